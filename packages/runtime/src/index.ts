@@ -18,7 +18,6 @@ export { diskProblem } from './disk-space.ts';
 export { editDistance } from './edit-distance.ts';
 export { type FileLock, lockFile } from './file-lock.ts';
 export { hideFolders } from './hide-folders.ts';
-export { amountText, parseAmount, type Unit } from './input/units.ts';
 export { createLogger, type Logger, type LoggerOptions } from './logger.ts';
 export { createMetrics, type Metrics, type MetricsOptions } from './metrics.ts';
 export { isLoopback } from './open-listeners.ts';

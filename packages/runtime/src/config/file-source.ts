@@ -3,7 +3,7 @@ import { isMap, isPair, isScalar, LineCounter, parseDocument, type YAMLMap } fro
 import { oneLine, StartupError } from '../startup-error.ts';
 import type { ConfigLeaf } from './leaves.ts';
 import type { OtherServices } from './other-services.ts';
-import { readText as readValue, type Setting, unknownSetting } from './source.ts';
+import { type Setting, unknownSetting } from './source.ts';
 
 /**
  * Reads the settings from a YAML file. @throws StartupError if the file can't be read, isn't valid YAML, or contains an
@@ -27,8 +27,7 @@ export function readConfigFile(file: string, leaves: readonly ConfigLeaf[], othe
       const from = `${file}:${lines.linePos(pair.key.range?.[0] ?? 0).line}`;
       const leaf = leaves.find((candidate) => candidate.key === key);
       const isSection = leaves.some((candidate) => candidate.key.startsWith(`${key}.`));
-      const value = nodeValue(pair.value);
-      if (leaf) settings.push({ path: leaf.path, value: typeof value === 'string' ? readValue(value, leaf) : value, from });
+      if (leaf) settings.push({ path: leaf.path, value: nodeValue(pair.value), from });
       else if (isSection && isMap(pair.value)) walk(pair.value as YAMLMap, at);
       else if (isSection && nodeValue(pair.value) === null) continue;
       else if (isSection)

@@ -92,8 +92,6 @@ describe('loadConfig', () => {
   it.each<[string, Given, object]>([
     ['--name=value', { argv: ['--acceptor-flush-interval-ms=5'] }, { flushIntervalMs: 5 }],
     ['a dotted flag', { argv: ['--acceptor.flushIntervalMs', '5'] }, { flushIntervalMs: 5 }],
-    ['a time in a flag', { argv: ['--acceptor-flush-interval-ms', '5s'] }, { flushIntervalMs: 5000 }],
-    ['a time in YAML', { yaml: 'acceptor: {flushIntervalMs: 1m}' }, { flushIntervalMs: 60_000 }],
     ['a boolean flag', { argv: ['--acceptor-tls'] }, { tls: true }],
     ['its negation', { yaml: 'acceptor: {tls: true}', argv: ['--no-acceptor-tls'] }, { tls: false }],
     ['a boolean text', { env: { SIGNALDB_ACCEPTOR_TLS: 'Yes' } }, { tls: true }],

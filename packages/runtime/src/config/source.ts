@@ -1,4 +1,3 @@
-import { parseAmount } from '../input/units.ts';
 import { StartupError } from '../startup-error.ts';
 import type { ConfigLeaf } from './leaves.ts';
 import { nearest } from './nearest.ts';
@@ -18,7 +17,7 @@ export interface Setting {
 export function readText(text: string, leaf: ConfigLeaf): unknown {
   switch (leaf.type) {
     case 'number':
-      return parseAmount(text, leaf.unit) ?? text;
+      return text.trim() !== '' && !Number.isNaN(Number(text)) ? Number(text) : text;
     case 'boolean':
       return (
         { true: true, '1': true, yes: true, on: true, false: false, '0': false, no: false, off: false }[
