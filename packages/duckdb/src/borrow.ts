@@ -1,4 +1,4 @@
-import { DirectCalls } from './calls.ts';
+import { DirectCalls } from './ffi/calls.ts';
 import { Connection } from './connection.ts';
 import { type DatabaseOptions, sqlBytesMaxDefault } from './database.ts';
 

@@ -1,9 +1,9 @@
-import { CallSlots } from './calls.ts';
+import { CallSlots } from './ffi/calls.ts';
 import { Connection } from './connection.ts';
 import { takeText } from './describe.ts';
 import { DuckDbError, parseError } from './error.ts';
-import { library, resultBytes } from './library.ts';
-import { cell, cString, pointerIn } from './memory.ts';
+import { library, resultBytes } from './ffi/library.ts';
+import { cell, cString, pointerIn } from './ffi/memory.ts';
 import { type DatabaseSettings, settingStatements } from './settings.ts';
 
 /** Options of `openDatabase`. */

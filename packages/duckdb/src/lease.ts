@@ -1,5 +1,5 @@
 import { DuckDbError } from './error.ts';
-import { library, type Pointer } from './library.ts';
+import { library, type Pointer } from './ffi/library.ts';
 
 /** The use of a connection from the start of a call to the end of its result. Aborting its signal interrupts DuckDB. */
 export class Lease {

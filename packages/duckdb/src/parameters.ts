@@ -1,6 +1,6 @@
 import { DuckDbError } from './error.ts';
-import { library, type Pointer } from './library.ts';
-import { addressOf, cell, cString } from './memory.ts';
+import { library, type Pointer } from './ffi/library.ts';
+import { addressOf, cell, cString } from './ffi/memory.ts';
 
 /**
  * A value for a `?`, `$1` or `$name` of a statement. A whole number becomes BIGINT, any other number DOUBLE. A bigint

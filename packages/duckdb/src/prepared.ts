@@ -1,7 +1,7 @@
-import type { Calls } from './calls.ts';
+import type { Calls } from './ffi/calls.ts';
 import { DuckDbError, parseError } from './error.ts';
-import { library, type Pointer } from './library.ts';
-import { cell, cString, pointerIn } from './memory.ts';
+import { library, type Pointer } from './ffi/library.ts';
+import { cell, cString, pointerIn } from './ffi/memory.ts';
 
 /** The parsed statements of one SQL text. Close it when they are prepared. */
 export interface ExtractedStatements {

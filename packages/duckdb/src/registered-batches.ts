@@ -1,8 +1,8 @@
 import type { RecordBatch } from 'apache-arrow';
-import { CExport } from './c-export.ts';
+import { CExport } from './arrow/c-export.ts';
 import { DuckDbError, parseError } from './error.ts';
-import { library, type Pointer, resultBytes } from './library.ts';
-import { cell, cString } from './memory.ts';
+import { library, type Pointer, resultBytes } from './ffi/library.ts';
+import { cell, cString } from './ffi/memory.ts';
 import { quoteIdentifier } from './quote.ts';
 
 /** Batches that a connection can read as a table. `release` drops the table and frees their memory. */

@@ -2,11 +2,11 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { connectFlight, createInprocNetwork, decodeSchemaBytes, type FlightClient } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { type RecordBatch, tableFromArrays } from 'apache-arrow';
-import type { FlightSqlClient } from './client.ts';
-import { columnMetadataOf } from './column-metadata.ts';
-import { createFlightSqlClient } from './create-client.ts';
-import type { IngestMode } from './ingest-request.ts';
-import { createFlightSqlService } from './service.ts';
+import type { FlightSqlClient } from './client/client.ts';
+import { columnMetadataOf } from './metadata/column-metadata.ts';
+import { createFlightSqlClient } from './client/create-client.ts';
+import type { IngestMode } from './wire/ingest-request.ts';
+import { createFlightSqlService } from './server/service.ts';
 import { type ExampleDatabase, openExampleDatabase } from './testing/example-database.ts';
 
 let database: ExampleDatabase;

@@ -1,4 +1,4 @@
-export { announcedParameters } from './announced-parameters.ts';
+export { announcedParameters } from './server/announced-parameters.ts';
 export type {
   FlightSqlClient,
   IngestTarget,
@@ -10,18 +10,18 @@ export type {
   StatementSource,
   TableReference,
   TablesFilter,
-} from './client.ts';
-export { type ColumnMetadata, columnMetadataKeys, columnMetadataOf, withColumnMetadata } from './column-metadata.ts';
-export { createFlightSqlClient } from './create-client.ts';
-export type { FetchSettings } from './fetch-query.ts';
+} from './client/client.ts';
+export { type ColumnMetadata, columnMetadataKeys, columnMetadataOf, withColumnMetadata } from './metadata/column-metadata.ts';
+export { createFlightSqlClient } from './client/create-client.ts';
+export type { FetchSettings } from './client/fetch-query.ts';
 export type {
   CancelledQuery,
   FlightSqlHandlers,
   SqlTransactions,
   SubstraitHandlers,
-} from './handlers.ts';
-export type { IngestMode, IngestRequest } from './ingest-request.ts';
-export { likePattern } from './like-pattern.ts';
+} from './server/handlers.ts';
+export type { IngestMode, IngestRequest } from './wire/ingest-request.ts';
+export { likePattern } from './metadata/like-pattern.ts';
 export type {
   ForeignKeyColumn,
   ForeignKeyRule,
@@ -32,10 +32,10 @@ export type {
   TableEntry,
   TableFilter,
   TableName,
-} from './metadata.ts';
-export { createFlightSqlService, type FlightSqlOptions } from './service.ts';
-export { fixedSessions } from './sessions.ts';
-export type { SqlInfoValue } from './sql-info.ts';
+} from './metadata/metadata.ts';
+export { createFlightSqlService, type FlightSqlOptions } from './server/service.ts';
+export { fixedSessions } from './server/sessions.ts';
+export type { SqlInfoValue } from './metadata/sql-info.ts';
 export type {
   QueryPlan,
   QueryProgress,
@@ -45,6 +45,6 @@ export type {
   StatementRun,
   SubstraitPlan,
   SubstraitStatement,
-} from './statement.ts';
-export { createHmacSeal, plainSeal, type TicketSeal } from './ticket-seal.ts';
-export { defaultSqlTypes, type SqlType } from './xdbc-types.ts';
+} from './wire/statement.ts';
+export { createHmacSeal, plainSeal, type TicketSeal } from './server/ticket-seal.ts';
+export { defaultSqlTypes, type SqlType } from './metadata/xdbc-types.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from '@jest/globals';
 import { addFlightService, connectFlight } from '@signaldb/flight';
 import { createGrpcServer } from '@signaldb/grpc';
-import { createFlightSqlClient } from './create-client.ts';
-import { createFlightSqlService } from './service.ts';
+import { createFlightSqlClient } from './client/create-client.ts';
+import { createFlightSqlService } from './server/service.ts';
 import { toyHandlers } from './testing/toy-handlers.ts';
 
 it('takes thousands of short updates over one connection', async () => {

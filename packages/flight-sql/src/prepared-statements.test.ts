@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
-import { decodeAs, encodeCommand } from './command.ts';
+import { decodeAs, encodeCommand } from './wire/command.ts';
 import { action, all, flight, log, open, rows, sql, texts } from './testing/toy-service.ts';
 
 beforeEach(() => open());

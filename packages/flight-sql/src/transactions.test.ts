@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
-import type { SqlTransaction } from './client.ts';
-import { encodeCommand } from './command.ts';
-import type { SqlTransactions } from './handlers.ts';
+import type { SqlTransaction } from './client/client.ts';
+import { encodeCommand } from './wire/command.ts';
+import type { SqlTransactions } from './server/handlers.ts';
 import { toyHandlers } from './testing/toy-handlers.ts';
 import { action, all, flight, log, open, openWith, rows, sql, texts } from './testing/toy-service.ts';
 

@@ -64,7 +64,7 @@ export {
   type WrappedCall,
   wrapClient,
   wrapService,
-} from './middleware/wrap-calls.ts';
+} from './wrap-calls.ts';
 export type { ClientTls } from './network/client-tls.ts';
 export { addFlightService, type FlightServerOptions } from './network/flight-server.ts';
 export type {

@@ -1,12 +1,12 @@
 import type { ObjectStore } from '@signaldb/object-store';
-import type { TableIdentifier } from './catalog.ts';
+import type { TableIdentifier } from './catalog/catalog.ts';
 import { CatalogError } from './catalog-error.ts';
 import { isClaimed } from './claimed-folders.ts';
 import { folderNotes } from './folder-notes.ts';
 import { findFolderOwners } from './folder-owners.ts';
 import type { PointerChange, PointerStore } from './pointers.ts';
-import { checkName } from './table-folders.ts';
-import { isViewFile } from './view-metadata.ts';
+import { checkName } from './store/table-folders.ts';
+import { isViewFile } from './metadata/view-metadata.ts';
 
 export type NamedKind = 'table' | 'view';
 

@@ -3,7 +3,7 @@ import { isCatalogError } from './catalog-error.ts';
 import { type FolderNote, folderNotes } from './folder-notes.ts';
 import { createMetadataFiles } from './metadata-files.ts';
 import type { PointerStore } from './pointers.ts';
-import { isViewFile } from './view-metadata.ts';
+import { isViewFile } from './metadata/view-metadata.ts';
 
 interface Deps {
   readonly store: ObjectStore;

@@ -3,9 +3,9 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { ObjectStore } from '@signaldb/object-store';
-import type { TableIdentifier } from './catalog.ts';
+import type { TableIdentifier } from './catalog/catalog.ts';
 import { CatalogError } from './catalog-error.ts';
-import type { TableMetadata } from './table-metadata.ts';
+import type { TableMetadata } from './metadata/table-metadata.ts';
 
 export interface FolderNote {
   /**

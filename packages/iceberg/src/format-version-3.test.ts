@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
-import { appendFiles } from './append-files.ts';
-import type { DataFile } from './data-file.ts';
-import { createManifestReader } from './manifest-cache.ts';
-import { applyUpdates } from './metadata-updates.ts';
-import { listFiles, planFiles } from './plan-files.ts';
-import { removeFiles } from './remove-files.ts';
+import { appendFiles } from './commit/append-files.ts';
+import type { DataFile } from './metadata/data-file.ts';
+import { createManifestReader } from './manifests/manifest-cache.ts';
+import { applyUpdates } from './metadata/metadata-updates.ts';
+import { listFiles, planFiles } from './scan/plan-files.ts';
+import { removeFiles } from './commit/remove-files.ts';
 import { createRestCatalogRoutes } from './rest-routes.ts';
-import type { IcebergSchema } from './schema.ts';
-import type { Snapshot } from './snapshot.ts';
+import type { IcebergSchema } from './schema/schema.ts';
+import type { Snapshot } from './metadata/snapshot.ts';
 import { addDeleteFile } from './testing/add-delete-file.ts';
 import { createTestCatalog, createTestTable, dataFile, type TestCatalog } from './testing/fixtures.ts';
 

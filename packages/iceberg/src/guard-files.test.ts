@@ -1,16 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ObjectBody } from '@signaldb/object-store';
-import { addToMain, appendFiles } from './append-files.ts';
-import type { Catalog } from './catalog.ts';
+import { addToMain, appendFiles } from './commit/append-files.ts';
+import type { Catalog } from './catalog/catalog.ts';
 import { guardFiles } from './guard-files.ts';
-import { readManifest } from './manifest.ts';
-import { readManifestList, writeManifestList } from './manifest-list.ts';
-import type { TableUpdate } from './metadata-updates.ts';
-import { newTableRequest } from './new-table.ts';
-import { planFiles } from './plan-files.ts';
-import type { TableRequirement } from './requirements.ts';
-import { createSnapshotWriter } from './snapshot-writer.ts';
-import { currentSchema, currentSnapshot, specById } from './table-metadata.ts';
+import { readManifest } from './manifests/manifest.ts';
+import { readManifestList, writeManifestList } from './manifests/manifest-list.ts';
+import type { TableUpdate } from './metadata/metadata-updates.ts';
+import { newTableRequest } from './catalog/new-table.ts';
+import { planFiles } from './scan/plan-files.ts';
+import type { TableRequirement } from './metadata/requirements.ts';
+import { createSnapshotWriter } from './commit/snapshot-writer.ts';
+import { currentSchema, currentSnapshot, specById } from './metadata/table-metadata.ts';
 import { createTestTable, dataFile, type TestCatalog, tracesSchema } from './testing/fixtures.ts';
 
 const table = { ns: 'default', table: 'traces' };

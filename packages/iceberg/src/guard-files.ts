@@ -1,18 +1,18 @@
 import { posix } from 'node:path';
 import type { ObjectStore } from '@signaldb/object-store';
-import { AvroError } from './avro-error.ts';
-import { readAvroFile } from './avro-file.ts';
-import type { Catalog, TableIdentifier } from './catalog.ts';
+import { AvroError } from './avro/avro-error.ts';
+import { readAvroFile } from './avro/avro-file.ts';
+import type { Catalog, TableIdentifier } from './catalog/catalog.ts';
 import { CatalogError } from './catalog-error.ts';
 import { isClaimed } from './claimed-folders.ts';
 import { folderNotes } from './folder-notes.ts';
 import { findFolderOwners } from './folder-owners.ts';
 import { createMetadataFiles } from './metadata-files.ts';
-import type { TableUpdate } from './metadata-updates.ts';
-import { requireSpecs } from './partition-spec-requirements.ts';
+import type { TableUpdate } from './metadata/metadata-updates.ts';
+import { requireSpecs } from './catalog/partition-spec-requirements.ts';
 import type { PointerStore } from './pointers.ts';
-import type { Snapshot } from './snapshot.ts';
-import type { TableMetadata } from './table-metadata.ts';
+import type { Snapshot } from './metadata/snapshot.ts';
+import type { TableMetadata } from './metadata/table-metadata.ts';
 
 /** The size limit of manifests and manifest lists. Writers start a new manifest at about 8 MiB. */
 const fileBytesMax = 64 << 20;

@@ -1,6 +1,6 @@
-export { type AppendFilesOptions, type AppendFilesResult, appendFiles } from './append-files.ts';
-export { arrowToIcebergSchema, fieldIdOf, icebergToArrowSchema, isUuidField, withFieldId } from './arrow-schema.ts';
-export { AvroError } from './avro-error.ts';
+export { type AppendFilesOptions, type AppendFilesResult, appendFiles } from './commit/append-files.ts';
+export { arrowToIcebergSchema, fieldIdOf, icebergToArrowSchema, isUuidField, withFieldId } from './arrow/arrow-schema.ts';
+export { AvroError } from './avro/avro-error.ts';
 export type {
   Catalog,
   CatalogConfig,
@@ -11,7 +11,7 @@ export type {
   PropertiesUpdateResult,
   RegisterOptions,
   TableIdentifier,
-} from './catalog.ts';
+} from './catalog/catalog.ts';
 export { CatalogError, type CatalogErrorCode, catalogErrorStatus, isCatalogError } from './catalog-error.ts';
 export {
   type ColumnMove,
@@ -21,11 +21,11 @@ export {
   makeNullable,
   moveColumns,
   renameColumns,
-} from './change-columns.ts';
-export { changeTable } from './change-table.ts';
-export { initialValue, projectNested, type SqlWords, type StoredField } from './column-projection.ts';
-export { commitWithRetry, type RetryOptions } from './commit-loop.ts';
-export { checkNewTable, emptyMetadata } from './create-table.ts';
+} from './metadata/change-columns.ts';
+export { changeTable } from './commit/change-table.ts';
+export { initialValue, projectNested, type SqlWords, type StoredField } from './schema/column-projection.ts';
+export { commitWithRetry, type RetryOptions } from './commit/commit-loop.ts';
+export { checkNewTable, emptyMetadata } from './catalog/create-table.ts';
 export type {
   Bounds,
   Counts,
@@ -36,29 +36,29 @@ export type {
   ManifestEntry,
   NewDataFile,
   NewDeleteFile,
-} from './data-file.ts';
-export { deletedPathId, deletedPositionId, deletesNeededBy, unneededDeletes } from './delete-files.ts';
-export type { RowDeletes } from './delete-manifests.ts';
-export { isDeletionVector, readDeletionVector } from './deletion-vector.ts';
-export { changeSchema, type EvolveTableOptions, evolveTable, sameColumns } from './evolve-table.ts';
+} from './metadata/data-file.ts';
+export { deletedPathId, deletedPositionId, deletesNeededBy, unneededDeletes } from './manifests/delete-files.ts';
+export type { RowDeletes } from './commit/delete-manifests.ts';
+export { isDeletionVector, readDeletionVector } from './manifests/deletion-vector.ts';
+export { changeSchema, type EvolveTableOptions, evolveTable, sameColumns } from './commit/evolve-table.ts';
 export {
   type ExpireSnapshotsOptions,
   type ExpireSnapshotsResult,
   expireSnapshots,
   expiringSnapshots,
   type SnapshotLimits,
-} from './expire-snapshots.ts';
-export { type FoundTable, findTable } from './find-table.ts';
+} from './commit/expire-snapshots.ts';
+export { type FoundTable, findTable } from './catalog/find-table.ts';
 export { guardFiles, registeredMetadata } from './guard-files.ts';
 export { type Long, parseJson, stringifyJson } from './json.ts';
-export { readManifest, writeManifest } from './manifest.ts';
+export { readManifest, writeManifest } from './manifests/manifest.ts';
 export {
   createManifestReader,
   type ManifestReader,
   type ManifestReaderOptions,
   type ResolvedEntry,
-} from './manifest-cache.ts';
-export { type ManifestFile, readManifestList, writeManifestList } from './manifest-list.ts';
+} from './manifests/manifest-cache.ts';
+export { type ManifestFile, readManifestList, writeManifestList } from './manifests/manifest-list.ts';
 export {
   copiedMarks,
   type Mark,
@@ -70,11 +70,11 @@ export {
   markProperties,
   marksOf,
   sameMark,
-} from './marks.ts';
-export { applyUpdates, type TableUpdate } from './metadata-updates.ts';
-export { fieldIdNamed, type MappedField, nameMapping, nameMappingProperty, updateNameMapping } from './name-mapping.ts';
-export { type NewTable, newTableRequest } from './new-table.ts';
-export type { PartitionField, PartitionSpec } from './partition-spec.ts';
+} from './metadata/marks.ts';
+export { applyUpdates, type TableUpdate } from './metadata/metadata-updates.ts';
+export { fieldIdNamed, type MappedField, nameMapping, nameMappingProperty, updateNameMapping } from './metadata/name-mapping.ts';
+export { type NewTable, newTableRequest } from './catalog/new-table.ts';
+export type { PartitionField, PartitionSpec } from './metadata/partition-spec.ts';
 export {
   type FilePlan,
   type LiveFiles,
@@ -82,9 +82,9 @@ export {
   type PlanFilesOptions,
   type PlannedFile,
   planFiles,
-} from './plan-files.ts';
+} from './scan/plan-files.ts';
 export type { PointerChange, PointerStore } from './pointers.ts';
-export type { ColumnRange } from './pruning.ts';
+export type { ColumnRange } from './scan/pruning.ts';
 export { continuePurges } from './purges.ts';
 export {
   NotRelocatableError,
@@ -92,14 +92,14 @@ export {
   type RelocateTableOptions,
   relocateTable,
   relocateView,
-} from './relocate-table.ts';
-export { createRelocation, findFormerRoot } from './relocation.ts';
-export { type RemoveFilesOptions, type RemoveFilesResult, removeFiles } from './remove-files.ts';
-export { FilesChangedError, overwriteFiles, type ReplaceFilesOptions, replaceFiles } from './replace-files.ts';
-export { checkRequirements, type TableRequirement } from './requirements.ts';
-export { createRestCatalogClient, type RestCatalogClientOptions } from './rest-client.ts';
+} from './store/relocate-table.ts';
+export { createRelocation, findFormerRoot } from './store/relocation.ts';
+export { type RemoveFilesOptions, type RemoveFilesResult, removeFiles } from './commit/remove-files.ts';
+export { FilesChangedError, overwriteFiles, type ReplaceFilesOptions, replaceFiles } from './commit/replace-files.ts';
+export { checkRequirements, type TableRequirement } from './metadata/requirements.ts';
+export { createRestCatalogClient, type RestCatalogClientOptions } from './catalog/rest-client.ts';
 export { createRestCatalogRoutes, type RestRequest, type RestResponse } from './rest-routes.ts';
-export { createScanPlanner } from './scan-planner.ts';
+export { createScanPlanner } from './scan/scan-planner.ts';
 export {
   columnByName,
   type FieldAt,
@@ -117,13 +117,13 @@ export {
   type PrimitiveType,
   type StructType,
   walkFields,
-} from './schema.ts';
-export { SchemaError } from './schema-error.ts';
-export { evolveSchema, type SchemaEvolution } from './schema-evolution.ts';
+} from './schema/schema.ts';
+export { SchemaError } from './schema/schema-error.ts';
+export { evolveSchema, type SchemaEvolution } from './arrow/schema-evolution.ts';
 export { type CatalogOptions, createCatalog, type Drop } from './server-catalog.ts';
-export { compareValues, deserializeValue, serializeValue, type Value } from './single-value.ts';
-export type { Operation, Snapshot, SnapshotRef, SnapshotSummary } from './snapshot.ts';
-export type { SortField, SortOrder } from './sort-order.ts';
+export { compareValues, deserializeValue, serializeValue, type Value } from './schema/single-value.ts';
+export type { Operation, Snapshot, SnapshotRef, SnapshotSummary } from './metadata/snapshot.ts';
+export type { SortField, SortOrder } from './metadata/sort-order.ts';
 export {
   folderOfFile,
   type RecordedNamespace,
@@ -131,10 +131,10 @@ export {
   type StoreRecord,
   serializeStoreRecord,
   storeRecordKey,
-} from './store-record.ts';
+} from './store/store-record.ts';
 export { createStoredCatalog, type StoredCatalog } from './stored-catalog.ts';
-export { findStoredTables, type StoredTable, type StoredTables, type StoredView } from './stored-tables.ts';
-export { checkName } from './table-folders.ts';
+export { findStoredTables, type StoredTable, type StoredTables, type StoredView } from './store/stored-tables.ts';
+export { checkName } from './store/table-folders.ts';
 export {
   ancestors,
   currentSchema,
@@ -144,10 +144,10 @@ export {
   type Properties,
   type TableMetadata,
   takesRows,
-} from './table-metadata.ts';
-export { parseTableMetadata, serializeTableMetadata } from './table-metadata-json.ts';
-export { applyTransform, type Transform, takesType } from './transforms.ts';
-export { describeClash, formerNames, hasFormerNames, nameClash } from './unique-names.ts';
+} from './metadata/table-metadata.ts';
+export { parseTableMetadata, serializeTableMetadata } from './metadata/table-metadata-json.ts';
+export { applyTransform, type Transform, takesType } from './schema/transforms.ts';
+export { describeClash, formerNames, hasFormerNames, nameClash } from './metadata/unique-names.ts';
 export {
   arraySize,
   type SqlTypeName,
@@ -157,6 +157,6 @@ export {
   storeColumns,
   type UserColumns,
   userColumns,
-} from './user-columns.ts';
-export { currentVersion, isViewFile, parseViewMetadata, type ViewMetadata, viewSchema } from './view-metadata.ts';
-export type { CreateViewRequest } from './view-updates.ts';
+} from './arrow/user-columns.ts';
+export { currentVersion, isViewFile, parseViewMetadata, type ViewMetadata, viewSchema } from './metadata/view-metadata.ts';
+export type { CreateViewRequest } from './metadata/view-updates.ts';

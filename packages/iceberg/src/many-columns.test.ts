@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
-import { checkNewTable } from './create-table.ts';
-import { applyUpdates } from './metadata-updates.ts';
-import type { IcebergSchema, IcebergType } from './schema.ts';
+import { checkNewTable } from './catalog/create-table.ts';
+import { applyUpdates } from './metadata/metadata-updates.ts';
+import type { IcebergSchema, IcebergType } from './schema/schema.ts';
 
 const listOfTexts = (id: number): IcebergType => ({
   type: 'list',

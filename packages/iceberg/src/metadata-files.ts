@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { getHeapStatistics } from 'node:v8';
 import type { ObjectStore } from '@signaldb/object-store';
 import { CatalogError } from './catalog-error.ts';
-import type { TableMetadata } from './table-metadata.ts';
-import { parseTableMetadata, serializeTableMetadata } from './table-metadata-json.ts';
+import type { TableMetadata } from './metadata/table-metadata.ts';
+import { parseTableMetadata, serializeTableMetadata } from './metadata/table-metadata-json.ts';
 import { createTurns } from './turns.ts';
 
 /** Reads and writes the metadata files of tables or views. */

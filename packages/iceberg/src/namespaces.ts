@@ -1,9 +1,9 @@
-import type { Catalog } from './catalog.ts';
+import type { Catalog } from './catalog/catalog.ts';
 import { CatalogError } from './catalog-error.ts';
 import type { PointerStore } from './pointers.ts';
-import { checkName, type TableFolders } from './table-folders.ts';
-import type { Properties } from './table-metadata.ts';
-import { isViewFile } from './view-metadata.ts';
+import { checkName, type TableFolders } from './store/table-folders.ts';
+import type { Properties } from './metadata/table-metadata.ts';
+import { isViewFile } from './metadata/view-metadata.ts';
 
 type NamespaceCalls = Pick<
   Catalog,

@@ -1,4 +1,4 @@
-import type { Properties } from './table-metadata.ts';
+import type { Properties } from './metadata/table-metadata.ts';
 
 /** A change of a table's or view's pointer to its metadata file. null means that there is none. */
 export interface PointerChange {

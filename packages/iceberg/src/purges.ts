@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ObjectStore } from '@signaldb/object-store';
-import type { Catalog, TableIdentifier } from './catalog.ts';
+import type { Catalog, TableIdentifier } from './catalog/catalog.ts';
 import { isClaimed } from './claimed-folders.ts';
-import { findTable } from './find-table.ts';
+import { findTable } from './catalog/find-table.ts';
 import {
   type FolderNote,
   folderNote,
@@ -13,8 +13,8 @@ import {
 } from './folder-notes.ts';
 import { findFolderOwners } from './folder-owners.ts';
 import type { PointerStore } from './pointers.ts';
-import { createTableFolders } from './table-folders.ts';
-import type { TableMetadata } from './table-metadata.ts';
+import { createTableFolders } from './store/table-folders.ts';
+import type { TableMetadata } from './metadata/table-metadata.ts';
 
 export interface PurgeOptions {
   readonly store: ObjectStore;

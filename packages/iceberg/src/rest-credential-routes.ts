@@ -1,8 +1,8 @@
 import { ObjectStoreError, type RequestSigner } from '@signaldb/object-store';
-import type { Catalog, LoadTableResult, StorageCredential } from './catalog.ts';
+import type { Catalog, LoadTableResult, StorageCredential } from './catalog/catalog.ts';
 import { CatalogError } from './catalog-error.ts';
 import type { Route } from './rest-route.ts';
-import type { Properties } from './table-metadata.ts';
+import type { Properties } from './metadata/table-metadata.ts';
 
 /** Gives clients temporary keys for the files of a table. */
 export interface TableKeys {

@@ -1,6 +1,6 @@
 import { expectText } from './rest-requests.ts';
 import type { Route } from './rest-route.ts';
-import type { ScanPlanner, ScanRequest } from './scan-planner.ts';
+import type { ScanPlanner, ScanRequest } from './scan/scan-planner.ts';
 
 /** The routes for scan planning, by the names in the configuration's `endpoints`. */
 export const planRoutes = (planner: ScanPlanner): Readonly<Record<string, Route>> => ({

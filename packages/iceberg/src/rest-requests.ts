@@ -1,11 +1,11 @@
-import type { CommitRequest, CreateTableRequest } from './catalog.ts';
+import type { CommitRequest, CreateTableRequest } from './catalog/catalog.ts';
 import { CatalogError } from './catalog-error.ts';
 import { type Long, stringifyJson } from './json.ts';
-import type { TableUpdate } from './metadata-updates.ts';
-import { checkSingleSource } from './partition-spec.ts';
-import type { TableRequirement } from './requirements.ts';
-import type { Properties } from './table-metadata.ts';
-import type { CommitViewRequest, CreateViewRequest } from './view-updates.ts';
+import type { TableUpdate } from './metadata/metadata-updates.ts';
+import { checkSingleSource } from './metadata/partition-spec.ts';
+import type { TableRequirement } from './metadata/requirements.ts';
+import type { Properties } from './metadata/table-metadata.ts';
+import type { CommitViewRequest, CreateViewRequest } from './metadata/view-updates.ts';
 
 /** Checks for request bodies. Each returns its argument or throws BadRequestException. */
 export function expectObject(value: unknown): Record<string, unknown> {

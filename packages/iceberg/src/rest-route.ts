@@ -1,5 +1,5 @@
 // What the routes of the REST protocol have in common.
-import type { Catalog, TableIdentifier } from './catalog.ts';
+import type { Catalog, TableIdentifier } from './catalog/catalog.ts';
 import { CatalogError } from './catalog-error.ts';
 import { expectArray, expectIdentifier, expectText } from './rest-requests.ts';
 

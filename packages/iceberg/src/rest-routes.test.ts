@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { createRestCatalogClient } from './rest-client.ts';
+import { createRestCatalogClient } from './catalog/rest-client.ts';
 import { createRestCatalogRoutes, type RestResponse } from './rest-routes.ts';
 import { createTestTable } from './testing/fixtures.ts';
 

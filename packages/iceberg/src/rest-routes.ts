@@ -1,9 +1,9 @@
 import type { RequestSigner } from '@signaldb/object-store';
-import type { Catalog, CommitRequest, LoadTableResult } from './catalog.ts';
+import type { Catalog, CommitRequest, LoadTableResult } from './catalog/catalog.ts';
 import { CatalogError } from './catalog-error.ts';
 import { stringifyJson } from './json.ts';
 import { credentialRoutes, type TableKeys, withKeys } from './rest-credential-routes.ts';
-import { errorBody, parseBody } from './rest-json.ts';
+import { errorBody, parseBody } from './catalog/rest-json.ts';
 import { planRoutes } from './rest-plan-routes.ts';
 import {
   expectArray,
@@ -26,7 +26,7 @@ import {
 } from './rest-route.ts';
 import { signRoutes, withSigning } from './rest-sign-routes.ts';
 import { viewRoutes } from './rest-view-routes.ts';
-import type { ScanPlanner } from './scan-planner.ts';
+import type { ScanPlanner } from './scan/scan-planner.ts';
 
 export interface RestRequest {
   readonly method: string;

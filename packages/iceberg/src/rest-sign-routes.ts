@@ -1,5 +1,5 @@
 import type { RequestSigner } from '@signaldb/object-store';
-import type { Catalog, LoadTableResult } from './catalog.ts';
+import type { Catalog, LoadTableResult } from './catalog/catalog.ts';
 import { CatalogError } from './catalog-error.ts';
 import { asSignerError, placeConfig } from './rest-credential-routes.ts';
 import { expectArray, expectObject, expectText } from './rest-requests.ts';

@@ -6,21 +6,21 @@ import type {
   LoadTableResult,
   RegisterOptions,
   TableIdentifier,
-} from './catalog.ts';
+} from './catalog/catalog.ts';
 import { CatalogError, isCatalogError } from './catalog-error.ts';
 import { CatalogNames, keepsChanging, swapAttemptsMax } from './catalog-names.ts';
-import { emptyMetadata, newTableMetadata } from './create-table.ts';
+import { emptyMetadata, newTableMetadata } from './catalog/create-table.ts';
 import { writeFolderNote } from './folder-notes.ts';
 import { createMetadataFiles, type MetadataFiles } from './metadata-files.ts';
-import { applyUpdates } from './metadata-updates.ts';
-import { urisOf } from './namespace-files.ts';
+import { applyUpdates } from './metadata/metadata-updates.ts';
+import { urisOf } from './manifests/namespace-files.ts';
 import { namespaceCalls } from './namespaces.ts';
 import type { PointerChange } from './pointers.ts';
 import { type PurgeOptions, Purges } from './purges.ts';
-import { checkReferences, checkRequirements } from './requirements.ts';
+import { checkReferences, checkRequirements } from './metadata/requirements.ts';
 import { viewCalls } from './server-views.ts';
-import { checkName, createTableFolders, type TableFolders } from './table-folders.ts';
-import { type MetadataLogEntry, mayDeleteFiles, type Properties, type TableMetadata } from './table-metadata.ts';
+import { checkName, createTableFolders, type TableFolders } from './store/table-folders.ts';
+import { type MetadataLogEntry, mayDeleteFiles, type Properties, type TableMetadata } from './metadata/table-metadata.ts';
 
 export interface CatalogOptions extends PurgeOptions {
   /** Sent to clients with each table. It tells them how to reach the store (`s3.endpoint`, …). */

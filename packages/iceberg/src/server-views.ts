@@ -1,17 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import type { ObjectStore } from '@signaldb/object-store';
-import type { LoadViewResult, ViewCatalog } from './catalog.ts';
+import type { LoadViewResult, ViewCatalog } from './catalog/catalog.ts';
 import { CatalogError, isCatalogError } from './catalog-error.ts';
 import { type CatalogNames, keepsChanging, swapAttemptsMax } from './catalog-names.ts';
 import { createFilesOf, type MetadataFiles, type MetadataFilesOptions } from './metadata-files.ts';
-import { checkSchema } from './metadata-validation.ts';
+import { checkSchema } from './metadata/metadata-validation.ts';
 import type { PointerStore } from './pointers.ts';
 import { expectViewVersion } from './rest-requests.ts';
-import { checkName, type TableFolders } from './table-folders.ts';
-import { mayDeleteFiles } from './table-metadata.ts';
-import { isViewFile, type ViewMetadata, viewFormat } from './view-metadata.ts';
-import type { CommitViewRequest, CreateViewRequest } from './view-updates.ts';
-import { commitToView, newViewMetadata } from './view-updates.ts';
+import { checkName, type TableFolders } from './store/table-folders.ts';
+import { mayDeleteFiles } from './metadata/table-metadata.ts';
+import { isViewFile, type ViewMetadata, viewFormat } from './metadata/view-metadata.ts';
+import type { CommitViewRequest, CreateViewRequest } from './metadata/view-updates.ts';
+import { commitToView, newViewMetadata } from './metadata/view-updates.ts';
 
 export interface ViewCallsOptions extends MetadataFilesOptions {
   readonly store: ObjectStore;

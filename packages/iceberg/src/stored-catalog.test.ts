@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
 import { Field, Int64, Schema } from 'apache-arrow';
-import type { Catalog } from './catalog.ts';
-import { newTableRequest } from './new-table.ts';
+import type { Catalog } from './catalog/catalog.ts';
+import { newTableRequest } from './catalog/new-table.ts';
 import type { PointerStore } from './pointers.ts';
 import { createCatalog } from './server-catalog.ts';
-import { folderOfFile, serializeStoreRecord, storeRecordKey } from './store-record.ts';
+import { folderOfFile, serializeStoreRecord, storeRecordKey } from './store/store-record.ts';
 import { createStoredCatalog, type StoredCatalog } from './stored-catalog.ts';
 import { createMemoryPointers } from './testing/memory-pointers.ts';
 

@@ -1,11 +1,11 @@
 import type { ObjectStat, ObjectStore } from '@signaldb/object-store';
-import type { Catalog, LoadTableResult } from './catalog.ts';
+import type { Catalog, LoadTableResult } from './catalog/catalog.ts';
 import { CatalogError } from './catalog-error.ts';
 import type { NamedKind } from './catalog-names.ts';
 import { createFilesOf, createMetadataFiles } from './metadata-files.ts';
-import { type RecordedNamespace, readStoreRecord } from './store-record.ts';
-import { folderPrefix } from './table-folders.ts';
-import { isViewFile, viewFormat } from './view-metadata.ts';
+import { type RecordedNamespace, readStoreRecord } from './store/store-record.ts';
+import { folderPrefix } from './store/table-folders.ts';
+import { isViewFile, viewFormat } from './metadata/view-metadata.ts';
 
 /** The calls of a catalog that queries need. */
 export type StoredCatalog = Pick<Catalog, 'loadTable' | 'listTables' | 'loadView' | 'listViews'>;

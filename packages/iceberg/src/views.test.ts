@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { createRestCatalogRoutes } from './rest-routes.ts';
 import { createTestTable } from './testing/fixtures.ts';
-import type { ViewVersion } from './view-metadata.ts';
-import type { CreateViewRequest } from './view-updates.ts';
+import type { ViewVersion } from './metadata/view-metadata.ts';
+import type { CreateViewRequest } from './metadata/view-updates.ts';
 
 const version = (sql: string, dialect = 'duckdb'): ViewVersion => ({
   'version-id': 1,

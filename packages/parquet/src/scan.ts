@@ -1,10 +1,10 @@
 // The functions on which @signaldb/columns is built: reading pages of column chunks, and converting Arrow columns to
 // such pages.
-export { columnsOfArrow } from './arrow-columns.ts';
-export { getBit } from './bits.ts';
-export { withColumnNames } from './column-names.ts';
-export { type LeafType as StoredLeafType, leafColumns, schemaElements } from './column-tree.ts';
-export { chunkStart } from './concat.ts';
+export { columnsOfArrow } from './encode/arrow-columns.ts';
+export { getBit } from './format/bits.ts';
+export { withColumnNames } from './format/column-names.ts';
+export { type LeafType as StoredLeafType, leafColumns, schemaElements } from './format/column-tree.ts';
+export { chunkStart } from './files/concat.ts';
 export { decodeDelta } from './decode/delta.ts';
 export { decodeHybrid, unpack } from './decode/hybrid.ts';
 export { type ListLevel, type SchemaLeaf, schemaLeaves } from './decode/leaves.ts';
@@ -19,7 +19,7 @@ export {
   placePages,
 } from './decode/pages.ts';
 export { ScratchInts } from './decode/scratch.ts';
-export { type ByteReader, ParquetError, readFooter } from './footer.ts';
+export { type ByteReader, ParquetError, readFooter } from './format/footer.ts';
 export {
   type ColumnChunk,
   type ColumnMetaData,
@@ -30,10 +30,10 @@ export {
   PhysicalType,
   type RowGroup,
   type SchemaElement,
-} from './format.ts';
-export { isLess } from './longs.ts';
-export { offsetIndexRange, parseOffsetIndex } from './offset-index.ts';
-export { packBatches } from './pack.ts';
-export { createShredder, type LeafValues } from './shred.ts';
-export { ThriftError } from './thrift.ts';
-export { putPlain, Scratch } from './values.ts';
+} from './format/format.ts';
+export { isLess } from './format/longs.ts';
+export { offsetIndexRange, parseOffsetIndex } from './format/offset-index.ts';
+export { packBatches } from './encode/pack.ts';
+export { createShredder, type LeafValues } from './encode/shred.ts';
+export { ThriftError } from './format/thrift.ts';
+export { putPlain, Scratch } from './encode/values.ts';

@@ -26,9 +26,9 @@ export {
   type ServiceStatus,
   type ServiceType,
   serviceInfo,
-} from './control-plane.ts';
-export * as wire from './control-plane-wire.ts';
-export { type DurabilityLevel, durabilityLevels } from './durability.ts';
+} from './cluster/control-plane.ts';
+export * as wire from './cluster/control-plane-wire.ts';
+export { type DurabilityLevel, durabilityLevels } from './write/durability.ts';
 export {
   behindTablesMax,
   copyPieceBytesMax,
@@ -44,7 +44,7 @@ export {
   logCopyOpened,
   logCopyOpening,
   logCopyPiece,
-} from './log-copy.ts';
+} from './write/log-copy.ts';
 export {
   type BatchHeader,
   type LogStreamAck,
@@ -56,7 +56,7 @@ export {
   logStreamLevels,
   logStreamMessage,
   logStreamOpened,
-} from './log-stream.ts';
+} from './write/log-stream.ts';
 export type { Content, Message } from './message.ts';
 export {
   cancelQuery,
@@ -68,7 +68,7 @@ export {
   type StatementDescription,
   type StatementPlan,
   type TableDescription,
-} from './query-actions.ts';
+} from './query/query-actions.ts';
 export {
   allowPartialHeader,
   busyHeader,
@@ -76,7 +76,7 @@ export {
   type QueryStage,
   queryOutcome,
   requireComplete,
-} from './query-outcome.ts';
+} from './query/query-outcome.ts';
 export {
   barrier,
   fetchHotFile,
@@ -86,8 +86,8 @@ export {
   type LogEnd,
   type RecentBatchesTicket,
   recentBatches,
-} from './read-barrier.ts';
-export { versionConflict, versionMetadata } from './service-version.ts';
+} from './query/read-barrier.ts';
+export { versionConflict, versionMetadata } from './cluster/service-version.ts';
 export {
   type AlterTableRequest,
   alterTable,
@@ -103,8 +103,8 @@ export {
   type PartitionFieldRequest,
   type TableChanges,
   tableActions,
-} from './table-actions.ts';
-export { type Ticket, type TicketOf, ticketKeyPurpose, ticketMessage } from './ticket.ts';
+} from './write/table-actions.ts';
+export { type Ticket, type TicketOf, ticketKeyPurpose, ticketMessage } from './query/ticket.ts';
 export {
   type ExemplarJson,
   type KeyValueJson,
@@ -114,7 +114,7 @@ export {
   searchRows,
   tagRows,
   tagValueRows,
-} from './trace-answers.ts';
+} from './query/traces/trace-answers.ts';
 export { tenantHeader, tenantPattern } from './values.ts';
-export { type WritePlan, writePlan } from './write-plan.ts';
-export { type WriteAck, type WriteRequest, writeAck, writeRequest } from './write-stream.ts';
+export { type WritePlan, writePlan } from './write/write-plan.ts';
+export { type WriteAck, type WriteRequest, writeAck, writeRequest } from './write/write-stream.ts';

@@ -1,4 +1,4 @@
-import type { Logger } from './logger.ts';
+import type { Logger } from './logging/logger.ts';
 
 /** Sections whose listeners serve nothing confidential. */
 const harmless: readonly string[] = ['ops', 'log'];

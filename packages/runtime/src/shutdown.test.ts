@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { createLogger } from './logger.ts';
+import { createLogger } from './logging/logger.ts';
 import { createShutdown } from './shutdown.ts';
 
 const logger = createLogger({ level: 'silent' });

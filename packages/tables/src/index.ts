@@ -7,8 +7,8 @@ export {
 } from './appender.ts';
 export { hourColumn } from './column-definitions.ts';
 export { ConformError, conformBatch } from './conform/conform-batch.ts';
-export { nullsOf } from './conform/null-column.ts';
-export { nullData, zerosFor } from './conform/null-data.ts';
+export { nullsOf } from './null-column.ts';
+export { nullData, zerosFor } from './null-data.ts';
 export { planColumns } from './conform/plan-columns.ts';
 export { type DroppedTable, lastDropMs, noteDrops } from './drop-notes.ts';
 export { encodeTraces } from './encode/traces.ts';

@@ -1,4 +1,4 @@
-export { SlowPatternError } from './filter/bounded-pattern.ts';
+export { SlowPatternError } from './fields/bounded-pattern.ts';
 export { TooManyAttributesError } from './metrics/compare-spans.ts';
 export {
   evaluateMetrics,

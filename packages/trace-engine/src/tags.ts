@@ -1,7 +1,7 @@
 // Data for autocompletion: the names of attributes, and the values of a field.
 import { type Column, pathOf, type RowGroup } from '@signaldb/columns';
 import { type Field, type FieldExpression, type Scalar, scalarsOf, type Value } from '@signaldb/traceql';
-import { isEmpty, type Mask, rowsIn } from './filter/mask.ts';
+import { isEmpty, type Mask, rowsIn } from './spans/mask.ts';
 import { FirstValues } from './first-values.ts';
 import { codesOfRows } from './pipeline/group-rows.ts';
 import { pathsOfExpression, pathsOfField } from './run/paths.ts';

@@ -15,7 +15,7 @@ import type {
 import { TraceQLError } from './errors.ts';
 import { labelOf } from './format.ts';
 import { comparisons } from './operators.ts';
-import { parse } from './parse.ts';
+import { parse } from './parse/parse.ts';
 import { type PipelinePlan, planOf, visitFields } from './plan.ts';
 import { ExpressionResolver } from './resolve.ts';
 import { checkFilter, checkNamesField, checkNumber, typeOf } from './types.ts';

@@ -3,9 +3,9 @@ import type { ComparisonOperator, FieldExpression, Literal } from './ast.ts';
 import { TraceQLError } from './errors.ts';
 import { idDigits } from './intrinsics.ts';
 import { comparisons } from './operators.ts';
-import { compilePattern, costOf, patternCostMax } from './pattern.ts';
-import { calculateFields, isDuration } from './units.ts';
-import { compareValues, type Value, valueOfLiteral } from './values.ts';
+import { compilePattern, costOf, patternCostMax } from './values/pattern.ts';
+import { calculateFields, isDuration } from './values/units.ts';
+import { compareValues, type Value, valueOfLiteral } from './values/values.ts';
 
 type Comparison = FieldExpression & { node: 'comparison' };
 

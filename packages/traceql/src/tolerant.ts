@@ -1,10 +1,10 @@
 // Parses the complete parts of queries that are still being typed.
 import type { FieldExpression } from './ast.ts';
 import { TraceQLError } from './errors.ts';
-import { type Token, tokenize } from './lexer.ts';
-import { parseField } from './parse-field.ts';
+import { type Token, tokenize } from './parse/lexer.ts';
+import { parseField } from './parse/parse-field.ts';
 import { ExpressionResolver } from './resolve.ts';
-import { TokenStream } from './token-stream.ts';
+import { TokenStream } from './parse/token-stream.ts';
 import { checkFilter } from './types.ts';
 
 /** Each condition narrows the result, so further ones can be left out. */

@@ -2,12 +2,12 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Log } from './log.ts';
-import { openLogCopy } from './log-copy.ts';
-import type { FindPieces } from './mend.ts';
-import { packPiece } from './packed-piece.ts';
-import type { MissingPieces } from './piece.ts';
-import { readLogCopy } from './read-log-copy.ts';
-import type { BrokenPart } from './recover.ts';
+import { openLogCopy } from './copies/log-copy.ts';
+import type { FindPieces } from './copies/mend.ts';
+import { packPiece } from './copies/packed-piece.ts';
+import type { MissingPieces } from './copies/piece.ts';
+import { readLogCopy } from './copies/read-log-copy.ts';
+import type { BrokenPart } from './recovery/recover.ts';
 import { createFaultyLogIo, type FaultyLogIo } from './testing/faulty-io.ts';
 import { lsnOfKey, payload, readAll, temporaryLogs, texts } from './testing/test-log.ts';
 

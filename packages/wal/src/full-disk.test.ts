@@ -1,8 +1,8 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { lockFile } from './folder-lock.ts';
-import { inspectLog } from './inspect.ts';
+import { lockFile } from './disk/folder-lock.ts';
+import { inspectLog } from './recovery/inspect.ts';
 import { createFaultyLogIo, type FaultyLogIo } from './testing/faulty-io.ts';
 import { lsnOfKey, payload, temporaryLogs, texts } from './testing/test-log.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Append, Log } from './log.ts';
 import { openLog } from './open-log.ts';
-import type { BrokenPart } from './recover.ts';
+import type { BrokenPart } from './recovery/recover.ts';
 import { lsnOfKey, payload, readAll, temporaryLogs, texts } from './testing/test-log.ts';
 
 let logs: Awaited<ReturnType<typeof temporaryLogs>>;

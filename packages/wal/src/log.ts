@@ -1,7 +1,7 @@
-import type { Mending } from './mend.ts';
-import type { PieceReader } from './piece.ts';
-import type { LogRecord } from './record.ts';
-import type { BrokenPart, RecoveryReport } from './recover.ts';
+import type { Mending } from './copies/mend.ts';
+import type { PieceReader } from './copies/piece.ts';
+import type { LogRecord } from './format/record.ts';
+import type { BrokenPart, RecoveryReport } from './recovery/recover.ts';
 
 /** A record to append. */
 export interface Append {

@@ -1,16 +1,16 @@
 import { dirname, join, resolve } from 'node:path';
 import { orIoError, unlessFull, WalError } from './errors.ts';
-import { expectIntact } from './expect-intact.ts';
+import { expectIntact } from './recovery/expect-intact.ts';
 import { createGroupCommit } from './group-commit.ts';
-import { createKeyIndex, type KeyEntry } from './idempotency.ts';
-import { identityOf, newIdentity, readIdentity, writeIdentity } from './identity.ts';
+import { createKeyIndex, type KeyEntry } from './recovery/idempotency.ts';
+import { identityOf, newIdentity, readIdentity, writeIdentity } from './recovery/identity.ts';
 import type { Append, Appended, Log } from './log.ts';
-import { createLogIo, type LogFile, type LogIo } from './log-io.ts';
-import { type Mending, missingPieces, writePieces } from './mend.ts';
+import { createLogIo, type LogFile, type LogIo } from './disk/log-io.ts';
+import { type Mending, missingPieces, writePieces } from './copies/mend.ts';
 import { type LogOptions, limitsOf } from './options.ts';
-import { createPieceReader } from './piece.ts';
+import { createPieceReader } from './copies/piece.ts';
 import { readRecords } from './read.ts';
-import { encodeRecord, type LogRecord } from './record.ts';
+import { encodeRecord, type LogRecord } from './format/record.ts';
 import {
   type BrokenPart,
   gapBetween,
@@ -19,9 +19,9 @@ import {
   type Recovered,
   type RecoveryReport,
   recoverSegments,
-} from './recover.ts';
-import { hasRecordAt } from './scan.ts';
-import { createSegment, type Segment } from './segments.ts';
+} from './recovery/recover.ts';
+import { hasRecordAt } from './disk/scan.ts';
+import { createSegment, type Segment } from './disk/segments.ts';
 import { createSteadyClock } from './steady-clock.ts';
 import { createTrimmer } from './trim.ts';
 

@@ -1,9 +1,9 @@
 import { WalError } from './errors.ts';
-import type { IntactOptions } from './expect-intact.ts';
-import type { KeyLimits } from './idempotency.ts';
+import type { IntactOptions } from './recovery/expect-intact.ts';
+import type { KeyLimits } from './recovery/idempotency.ts';
 import type { LogEvents } from './log.ts';
-import type { LogIo } from './log-io.ts';
-import type { FindPieces } from './mend.ts';
+import type { LogIo } from './disk/log-io.ts';
+import type { FindPieces } from './copies/mend.ts';
 
 export interface LogOptions extends LogEvents {
   /** The folder of the log. It is created if it is missing. */

@@ -20,15 +20,15 @@ import {
 } from '@signaldb/runtime';
 import { signalNames } from '@signaldb/tables';
 import type { FindPieces } from '@signaldb/wal';
-import { acceptorIdOf, openAcceptorLog } from './acceptor-log.ts';
+import { acceptorIdOf, openAcceptorLog } from './wal/acceptor-log.ts';
 import { requestAdmission } from './admission.ts';
 import type { AcceptorConfig } from './config.ts';
 import { type AcceptorCopies, openLogCopies } from './copies/log-copies.ts';
-import { mendLog, missingRecords } from './copies/mend-log.ts';
+import { mendLog, missingRecords } from './wal/mend-log.ts';
 import { createWasDropped } from './dropped-tables.ts';
 import { createAcceptorFlight } from './flight/flight-service.ts';
 import { withRights } from './flight/service-rights.ts';
-import { createUserTables } from './flight/user-tables.ts';
+import { createUserTables } from './user-tables/user-tables.ts';
 import { createWriteStream } from './flight/writes.ts';
 import { type ClusterSide, forwardLog, openCoverage } from './forward/forward-log.ts';
 import type { Forwarder } from './forward/forwarder.ts';

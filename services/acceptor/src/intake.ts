@@ -7,10 +7,10 @@ import type { WasDropped } from './dropped-tables.ts';
 import type { Coverage, WrittenRows } from './forward/coverage.ts';
 import type { StagedRows } from './forward/gatherer.ts';
 import type { LiveBuffer } from './forward/live-buffer.ts';
-import { arrowKind, encodeArrowPayload, type OtlpEncoding, otlpKind, repeatKeys } from './log-record.ts';
+import { arrowKind, encodeArrowPayload, type OtlpEncoding, otlpKind, repeatKeys } from './wal/log-record.ts';
 import type { AcceptorMetrics } from './metrics.ts';
 import { Refusal, toRefusal } from './refusal.ts';
-import { requestIdentity } from './request-identity.ts';
+import { requestIdentity } from './wal/request-identity.ts';
 import { TurnBudget } from './turn-budget.ts';
 
 export interface IntakeOptions {

@@ -2,7 +2,7 @@ import { defineConfig, path, runService } from '@signaldb/runtime';
 import { clusterConfig, enterCluster, openDataDir } from '@signaldb/startup';
 import { createAcceptor } from './acceptor.ts';
 import { acceptorConfig } from './config.ts';
-import { walCommands } from './wal-commands.ts';
+import { walCommands } from './wal/wal-commands.ts';
 
 const config = defineConfig({
   ...clusterConfig,

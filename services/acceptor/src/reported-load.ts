@@ -1,5 +1,5 @@
 import type { Log } from '@signaldb/wal';
-import { acceptorIdOf } from './acceptor-log.ts';
+import { acceptorIdOf } from './wal/acceptor-log.ts';
 import type { CopyGroup } from './copies/copy-group.ts';
 import { acknowledgedLsnFigure, committedLsnFigure, type LostRecords } from './copies/lost-records.ts';
 import type { Progress } from './forward/progress.ts';

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createLogger } from '@signaldb/runtime';
 import { openLog } from '@signaldb/wal';
-import { openEmbeddedMachine } from './embedded-machine.ts';
-import { recordKind } from './journal-record.ts';
+import { openEmbeddedMachine } from './journal/embedded-machine.ts';
+import { recordKind } from './journal/journal-record.ts';
 import { stateToJson } from './state/state-json.ts';
 import { exampleService } from './testing/example-service.ts';
 

@@ -1,9 +1,9 @@
 import { StartupError } from '@signaldb/runtime';
-import { openEmbeddedMachine } from './embedded-machine.ts';
+import { openEmbeddedMachine } from './journal/embedded-machine.ts';
 import { flowctlMetrics } from './metrics.ts';
-import { finishRestore } from './restore/replace-state.ts';
+import { finishRestore } from './journal/replace-state.ts';
 import { type Flowctl, type ServeOptions, serveControlPlane } from './serve.ts';
-import { isOfNode } from './state-files.ts';
+import { isOfNode } from './journal/state-files.ts';
 
 export type { Flowctl } from './serve.ts';
 

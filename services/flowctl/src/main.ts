@@ -18,7 +18,7 @@ import { flowctlConfig } from './config.ts';
 import { createFlowctl } from './flowctl.ts';
 import { readNodes } from './replicated/nodes.ts';
 import { createReplicatedFlowctl } from './replicated/replicated-flowctl.ts';
-import { restoreCommandLine, restoreDescription, restoreSettings, runRestore } from './restore/run-restore.ts';
+import { restoreCommandLine, restoreDescription, restoreSettings, runRestore } from './backup/run-restore.ts';
 import { tableBackupCommands } from './table-backup/commands.ts';
 
 const settings = {

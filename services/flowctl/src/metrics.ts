@@ -1,6 +1,6 @@
 import { isViewFile } from '@signaldb/iceberg';
 import type { Metrics } from '@signaldb/runtime';
-import type { Machine } from './machine.ts';
+import type { Machine } from './state/machine.ts';
 import { pointersOf } from './store/pointers.ts';
 
 /** Gauges of the state. Their values are read when Prometheus asks for them. */

@@ -1,7 +1,7 @@
 import type { QuerierConfig } from './config.ts';
 import type { Outcome } from './outcome.ts';
 import type { TableReader } from './tables/table-reader.ts';
-import type { SpanGroups } from './traces/span-groups.ts';
+import type { SpanGroups } from './row-groups/row-groups.ts';
 
 /** The parts of the querier that answer queries of traces. */
 export interface QueryContext {

@@ -19,7 +19,7 @@ import { TableList } from './sql/metadata/table-list.ts';
 import { SqlService } from './sql/sql-service.ts';
 import { StoredViews } from './sql/views/stored-views.ts';
 import { createTableReader } from './tables/create-table-reader.ts';
-import { SpanGroups } from './traces/span-groups.ts';
+import { SpanGroups } from './row-groups/row-groups.ts';
 
 /** What a querier needs to answer queries. */
 export interface EngineDeps {

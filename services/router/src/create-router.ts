@@ -18,7 +18,7 @@ import { acceptorsOf, queriersOf } from './cluster-view.ts';
 import type { RouterConfig } from './config.ts';
 import { createPublicFlight } from './flight/public-flight.ts';
 import { type QuerierSource, runAction } from './querier-pool.ts';
-import { createHttpApi } from './tempo/http-api.ts';
+import { createHttpApi } from './http/http-api.ts';
 import { addStreamingQuerier } from './tempo/streaming-querier.ts';
 
 export interface RouterDeps {

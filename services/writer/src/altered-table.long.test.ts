@@ -17,7 +17,7 @@ import {
 } from '@signaldb/iceberg';
 import { readFooter } from '@signaldb/parquet';
 import { type Data, type Field, Int32, Utf8, vectorFromArray } from 'apache-arrow';
-import { rowsOfFiles } from './foreign-files.ts';
+import { rowsOfFiles } from './files/foreign-files.ts';
 import { askHotFiles, type LogRows, openStream, type ScriptedStream } from './testing/acceptor.ts';
 import { deleteRows } from './testing/delete-rows.ts';
 import { type DuckDbReader, openDuckDbReader } from './testing/duckdb.ts';

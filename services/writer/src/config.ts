@@ -1,5 +1,5 @@
 import { advertisedHost, defineConfig, host, port, z } from '@signaldb/runtime';
-import { parseRetentionRules } from './maintenance/retention-rules.ts';
+import { parseRetentionRules } from './retention-rules.ts';
 
 const bytes = () => z.number().int().positive();
 const milliseconds = () => z.number().int().min(0);

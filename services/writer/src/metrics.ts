@@ -1,8 +1,8 @@
 import type { Metrics } from '@signaldb/runtime';
 import { signalTableOf } from '@signaldb/tables';
-import type { ByteBudget } from './byte-budget.ts';
-import type { HotFiles } from './hot-files.ts';
-import type { RecentBatches } from './recent-batches.ts';
+import type { ByteBudget } from './pacing/byte-budget.ts';
+import type { HotFiles } from './files/hot-files.ts';
+import type { RecentBatches } from './recent/recent-batches.ts';
 
 export interface WriterMetrics {
   received(table: string, rows: number): void;

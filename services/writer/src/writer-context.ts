@@ -3,15 +3,15 @@ import type { ObjectStore } from '@signaldb/object-store';
 import type { Encoder } from '@signaldb/parquet';
 import type { Logger, Probe } from '@signaldb/runtime';
 import type { SetAsideFiles } from '@signaldb/set-aside';
-import type { ByteBudget } from './byte-budget.ts';
-import type { CommitSlots } from './commit-slots.ts';
+import type { ByteBudget } from './pacing/byte-budget.ts';
+import type { CommitSlots } from './pacing/commit-slots.ts';
 import type { WriterConfig } from './config.ts';
-import type { HotFiles } from './hot-files.ts';
+import type { HotFiles } from './files/hot-files.ts';
 import type { KeyIndexes } from './keys/key-indexes.ts';
 import type { WriterMetrics } from './metrics.ts';
-import type { Successes } from './patience.ts';
-import type { RecentBatches } from './recent-batches.ts';
-import type { RepeatWindow } from './repeat-window.ts';
+import type { Successes } from './pacing/patience.ts';
+import type { RecentBatches } from './recent/recent-batches.ts';
+import type { RepeatWindow } from './rows/repeat-window.ts';
 
 /** Check what a writer depends on. */
 export interface WriterProbes {

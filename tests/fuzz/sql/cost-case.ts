@@ -7,9 +7,9 @@ import { querierConfig } from '../../../services/querier/src/config.ts';
 import { nearestName } from '../../../services/querier/src/sql/errors/nearest-name.ts';
 import { sqlError } from '../../../services/querier/src/sql/errors/sql-errors.ts';
 import { checkStatement } from '../../../services/querier/src/sql/statement/check-statement.ts';
-import { statementStarts, withoutComments } from '../../../services/querier/src/sql/statement/sql-tokens.ts';
+import { statementStarts, withoutComments } from '../../../services/querier/src/sql/syntax/sql-tokens.ts';
 import { parseWrite } from '../../../services/querier/src/sql/write/write-statement.ts';
-import { parseTag } from '../../../services/querier/src/tags/tag.ts';
+import { parseTag } from '../../../services/querier/src/traces/tags/tag.ts';
 import { wholeTableOf } from '../../../services/router/src/flight/whole-table.ts';
 import {
   duration,

@@ -15,7 +15,7 @@ import {
 } from '@signaldb/iceberg';
 import { tableProperties } from '@signaldb/tables';
 import { Field, Int64, Schema, TimestampMicrosecond, Utf8 } from 'apache-arrow';
-import { alterTable } from '../../../services/acceptor/src/flight/alter-table.ts';
+import { alterTable } from '../../../services/acceptor/src/user-tables/alter-table.ts';
 import { type CatalogServer, serveCatalog } from '../catalog-server.ts';
 import { mavenJar, runJava } from '../java-tool.ts';
 import type { SuiteContext } from '../suite.ts';

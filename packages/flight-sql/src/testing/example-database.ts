@@ -3,10 +3,10 @@ import { type Connection, type Database, openDatabase, quoteIdentifier } from '@
 import type { CallContext, FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { RecordBatch, type Schema } from 'apache-arrow';
-import type { FlightSqlHandlers } from '../handlers.ts';
-import type { IngestRequest } from '../ingest-request.ts';
-import { fixedSessions } from '../sessions.ts';
-import type { SqlStatement, StatementDescription } from '../statement.ts';
+import type { FlightSqlHandlers } from '../server/handlers.ts';
+import type { IngestRequest } from '../wire/ingest-request.ts';
+import { fixedSessions } from '../server/sessions.ts';
+import type { SqlStatement, StatementDescription } from '../wire/statement.ts';
 import { exampleMetadata } from './example-metadata.ts';
 import { parametersOf } from './example-parameters.ts';
 import { exampleTables } from './example-tables.ts';

@@ -1,7 +1,7 @@
 import { type Connection, quoteIdentifier } from '@signaldb/duckdb';
 import { Field, Schema } from 'apache-arrow';
-import { withColumnMetadata } from '../column-metadata.ts';
-import type { ForeignKeyColumn, PrimaryKeyColumn, SqlMetadata, TableEntry } from '../metadata.ts';
+import { withColumnMetadata } from '../metadata/column-metadata.ts';
+import type { ForeignKeyColumn, PrimaryKeyColumn, SqlMetadata, TableEntry } from '../metadata/metadata.ts';
 
 type During = <T>(work: (connection: Connection) => Promise<T>) => Promise<T>;
 type Row = Readonly<Record<string, string>>;

@@ -10,9 +10,9 @@ import {
   Utf8,
   vectorFromArray,
 } from 'apache-arrow';
-import type { FlightSqlHandlers } from '../handlers.ts';
-import { fixedSessions } from '../sessions.ts';
-import type { SqlStatement } from '../statement.ts';
+import type { FlightSqlHandlers } from '../server/handlers.ts';
+import { fixedSessions } from '../server/sessions.ts';
+import type { SqlStatement } from '../wire/statement.ts';
 
 const numbers = new Schema([new Field('n', new Int64(), false)]);
 const echo = new Schema([new Field('value', new Utf8(), true)]);

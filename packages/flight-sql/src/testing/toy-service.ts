@@ -1,9 +1,9 @@
 import { connectFlight, createInprocNetwork, type FlightClient, recordBatchOf } from '@signaldb/flight';
 import { Field, type RecordBatch, Schema, Utf8, vectorFromArray } from 'apache-arrow';
-import type { FlightSqlClient } from '../client.ts';
-import { createFlightSqlClient } from '../create-client.ts';
-import type { FlightSqlHandlers } from '../handlers.ts';
-import { createFlightSqlService, type FlightSqlOptions } from '../service.ts';
+import type { FlightSqlClient } from '../client/client.ts';
+import { createFlightSqlClient } from '../client/create-client.ts';
+import type { FlightSqlHandlers } from '../server/handlers.ts';
+import { createFlightSqlService, type FlightSqlOptions } from '../server/service.ts';
 import { toyHandlers } from './toy-handlers.ts';
 
 /** The service that was opened last: a Flight client, a Flight SQL client, and the statements that it has run. */

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { GrpcError, type Metadata, Status } from '@signaldb/grpc';
-import { wrapService } from '../middleware/wrap-calls.ts';
+import { wrapService } from '../wrap-calls.ts';
 import type { CallContext, FlightService, HandshakeMessage } from '../service.ts';
 import { deferred } from '../stream/deferred.ts';
 import { withAdmission } from './admission.ts';

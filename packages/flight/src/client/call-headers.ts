@@ -1,5 +1,5 @@
 import type { CallOptions, FlightClient } from '../client.ts';
-import { wrapClient } from '../middleware/wrap-calls.ts';
+import { wrapClient } from '../wrap-calls.ts';
 
 /**
  * Wraps a client so that it sends headers with every call. Headers of a single call take precedence. A function is

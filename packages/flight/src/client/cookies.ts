@@ -1,6 +1,6 @@
 import type { Metadata } from '@signaldb/grpc';
 import type { CallOptions, FlightClient } from '../client.ts';
-import { type ClientMiddleware, wrapClient } from '../middleware/wrap-calls.ts';
+import { type ClientMiddleware, wrapClient } from '../wrap-calls.ts';
 
 const COOKIES_MAX = 100;
 

@@ -20,14 +20,14 @@ import {
   Utf8,
   Utf8View,
 } from 'apache-arrow';
-import { layoutBody } from './body.ts';
+import { layoutBody } from './write/body.ts';
 import { type Compression, CompressionCodec, decompress } from './compression.ts';
-import { IpcDecoder } from './ipc-decoder.ts';
+import { IpcDecoder } from './read/ipc-decoder.ts';
 import { IpcError } from './ipc-error.ts';
 import { decodeIpcStream } from './ipc-stream.ts';
 import type { IpcLimits } from './limits.ts';
-import { type BatchHeader, writeBatchHeader } from './write-batch-header.ts';
-import { writeSchema } from './write-schema.ts';
+import { type BatchHeader, writeBatchHeader } from './write/write-batch-header.ts';
+import { writeSchema } from './write/write-schema.ts';
 
 const bytes = (...values: number[]) => Uint8Array.from(values);
 const words = (...values: number[]) => new Uint8Array(Int32Array.from(values).buffer);

@@ -1,8 +1,8 @@
 import type { RecordBatch, Schema } from 'apache-arrow';
-import { padding } from './body.ts';
+import { padding } from './write/body.ts';
 import type { Compression } from './compression.ts';
-import { IpcDecoder } from './ipc-decoder.ts';
-import { IpcEncoder, type IpcUnit } from './ipc-encoder.ts';
+import { IpcDecoder } from './read/ipc-decoder.ts';
+import { IpcEncoder, type IpcUnit } from './write/ipc-encoder.ts';
 import { malformed, unsupported } from './ipc-error.ts';
 import type { IpcLimits } from './limits.ts';
 

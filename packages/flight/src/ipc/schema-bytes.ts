@@ -1,9 +1,9 @@
 import type { Schema } from 'apache-arrow';
 import { malformed } from './ipc-error.ts';
 import { defaultIpcLimits, type IpcLimits } from './limits.ts';
-import { MessageKind, readMessage } from './message.ts';
-import { readSchema } from './read-schema.ts';
-import { writeSchema } from './write-schema.ts';
+import { MessageKind, readMessage } from './read/message.ts';
+import { readSchema } from './read/read-schema.ts';
+import { writeSchema } from './write/write-schema.ts';
 
 const CONTINUATION = 0xffff_ffff;
 

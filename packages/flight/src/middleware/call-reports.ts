@@ -11,7 +11,7 @@ import {
   type ServiceMiddleware,
   wrapClient,
   wrapService,
-} from './wrap-calls.ts';
+} from '../wrap-calls.ts';
 
 /** A call that has ended. */
 export interface FlightCallReport {

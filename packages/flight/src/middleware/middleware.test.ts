@@ -14,7 +14,7 @@ import { compose } from './compose.ts';
 import { clientDeadlines, serviceDeadlines } from './deadlines.ts';
 import { type TraceParent, traceHeaders } from './trace-parent.ts';
 import { type CallSpan, clientTracing, serviceTracing, type TracedCall } from './tracing.ts';
-import { type ServiceMiddleware, wrapClient, wrapService } from './wrap-calls.ts';
+import { type ServiceMiddleware, wrapClient, wrapService } from '../wrap-calls.ts';
 
 const nothing = new Uint8Array(0);
 const info = { endpoints: [], totalRecords: -1, totalBytes: -1, ordered: false };

@@ -10,7 +10,7 @@ import {
   type ServiceMiddleware,
   wrapClient,
   wrapService,
-} from './wrap-calls.ts';
+} from '../wrap-calls.ts';
 
 /** The call for which a span starts. */
 export interface TracedCall {

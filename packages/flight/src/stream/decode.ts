@@ -1,8 +1,8 @@
 import type { Schema } from 'apache-arrow';
 import type { FlightMessage } from '../flight-message.ts';
-import { type IpcContent, IpcDecoder } from '../ipc/ipc-decoder.ts';
+import { type IpcContent, IpcDecoder } from '../ipc/read/ipc-decoder.ts';
 import type { IpcLimits } from '../ipc/limits.ts';
-import { writeSchema } from '../ipc/write-schema.ts';
+import { writeSchema } from '../ipc/write/write-schema.ts';
 import { decodeFlightData } from '../wire/flight-data.ts';
 import { decodeDescriptor } from '../wire/messages.ts';
 import { rememberEncoded } from './encoded-batch.ts';

@@ -1,6 +1,6 @@
 import type { AskedCompression } from '../compression-header.ts';
 import type { FlightMessage } from '../flight-message.ts';
-import { IpcEncoder } from '../ipc/ipc-encoder.ts';
+import { IpcEncoder } from '../ipc/write/ipc-encoder.ts';
 import { encodeFlightData, type FlightFrame } from '../wire/flight-data.ts';
 import { encodeDescriptor } from '../wire/messages.ts';
 import { type EncodedBatch, encodedForm } from './encoded-batch.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Dictionary, Int32, type RecordBatch, Table, Utf8, vectorFromArray } from 'apache-arrow';
-import { IpcEncoder } from '../ipc/ipc-encoder.ts';
+import { IpcEncoder } from '../ipc/write/ipc-encoder.ts';
 import { decodeFlightData, encodeFlightData } from '../wire/flight-data.ts';
 import { FlightDataDecoder } from './decode.ts';
 import { type EncodeOptions, FlightDataEncoder } from './encode.ts';

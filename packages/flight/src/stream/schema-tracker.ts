@@ -1,5 +1,5 @@
 import type { Field, Schema } from 'apache-arrow';
-import { writeSchema } from '../ipc/write-schema.ts';
+import { writeSchema } from '../ipc/write/write-schema.ts';
 
 /** Tracks which schema a stream has announced. */
 export class SchemaTracker {

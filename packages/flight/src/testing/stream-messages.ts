@@ -1,5 +1,5 @@
-import { FlatTable } from '../ipc/flatbuffer.ts';
-import { MessageKind, readMessage } from '../ipc/message.ts';
+import { FlatTable } from '../ipc/read/flatbuffer.ts';
+import { MessageKind, readMessage } from '../ipc/read/message.ts';
 
 /** One message of an IPC stream. */
 export interface StreamMessage {

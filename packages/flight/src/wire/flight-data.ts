@@ -1,6 +1,6 @@
-import { padding } from '../ipc/body.ts';
+import { padding } from '../ipc/write/body.ts';
 import { malformed } from '../ipc/ipc-error.ts';
-import { pooledBytes } from '../ipc/pooled-bytes.ts';
+import { pooledBytes } from '../ipc/write/pooled-bytes.ts';
 
 /** One FlightData message of the protocol. Empty fields are absent. */
 export interface FlightFrame {

@@ -1,10 +1,10 @@
 import type { ObjectStore } from '@signaldb/object-store';
-import { addToMain } from '../append-files.ts';
-import type { Catalog } from '../catalog.ts';
-import type { DataFile } from '../data-file.ts';
-import { createManifestReader } from '../manifest-cache.ts';
-import { createSnapshotWriter } from '../snapshot-writer.ts';
-import { currentSnapshot } from '../table-metadata.ts';
+import { addToMain } from '../commit/append-files.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import type { DataFile } from '../metadata/data-file.ts';
+import { createManifestReader } from '../manifests/manifest-cache.ts';
+import { createSnapshotWriter } from '../commit/snapshot-writer.ts';
+import { currentSnapshot } from '../metadata/table-metadata.ts';
 
 /** Commits a delete file to a table that has a snapshot, as another engine does. */
 export async function addDeleteFile(

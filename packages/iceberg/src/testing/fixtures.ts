@@ -1,7 +1,7 @@
 import { Field, Float64, Int64, Schema, TimestampMicrosecond, Utf8 } from 'apache-arrow';
-import type { Catalog } from '../catalog.ts';
-import type { NewDataFile } from '../data-file.ts';
-import { newTableRequest } from '../new-table.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import type { NewDataFile } from '../metadata/data-file.ts';
+import { newTableRequest } from '../catalog/new-table.ts';
 import type { PointerStore } from '../pointers.ts';
 import { createCatalog } from '../server-catalog.ts';
 import { createMemoryPointers } from './memory-pointers.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Value } from '../single-value.ts';
+import type { Value } from '../schema/single-value.ts';
 
 /** A file that PyIceberg wrote, see testdata/generate.py. */
 export function golden(name: string): Buffer {

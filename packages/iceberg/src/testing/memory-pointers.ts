@@ -1,5 +1,5 @@
 import type { PointerChange, PointerStore } from '../pointers.ts';
-import type { Properties } from '../table-metadata.ts';
+import type { Properties } from '../metadata/table-metadata.ts';
 
 /** Keeps pointers in memory, for tests. */
 export function createMemoryPointers(): PointerStore {

@@ -1,6 +1,6 @@
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
-import { ParquetError } from '../footer.ts';
-import { Codec } from '../format.ts';
+import { ParquetError } from '../format/footer.ts';
+import { Codec } from '../format/format.ts';
 import { decompressLz4, decompressSnappy } from './lz.ts';
 import { PageBytes } from './page-bytes.ts';
 import { decompressZstd } from './zstd.ts';

@@ -1,5 +1,5 @@
 // Decodes DELTA_BINARY_PACKED (https://parquet.apache.org/docs/file-format/data-pages/encodings/#DELTAENC).
-import { ParquetError } from '../footer.ts';
+import { ParquetError } from '../format/footer.ts';
 import { bitsAt } from './hybrid.ts';
 import type { PageBytes } from './page-bytes.ts';
 

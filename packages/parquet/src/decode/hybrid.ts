@@ -1,6 +1,6 @@
 // Decodes Parquet's hybrid of run-length encoding and bit packing
 // (https://parquet.apache.org/docs/file-format/data-pages/encodings/#RLE).
-import { ParquetError } from '../footer.ts';
+import { ParquetError } from '../format/footer.ts';
 import type { PageBytes } from './page-bytes.ts';
 
 /** Shorter runs are written faster with a loop. */

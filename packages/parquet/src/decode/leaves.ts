@@ -1,7 +1,7 @@
 // Finds the leaves of a schema and their levels
 // (https://github.com/apache/parquet-format/blob/master/LogicalTypes.md#lists).
-import { ParquetError } from '../footer.ts';
-import { ConvertedType, Repetition, type SchemaElement } from '../format.ts';
+import { ParquetError } from '../format/footer.ts';
+import { ConvertedType, Repetition, type SchemaElement } from '../format/format.ts';
 
 /** A list around a leaf. */
 export interface ListLevel {

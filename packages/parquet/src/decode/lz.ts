@@ -1,6 +1,6 @@
 // Decompresses Snappy (https://github.com/google/snappy/blob/main/format_description.txt) and LZ4 blocks
 // (https://github.com/lz4/lz4/blob/dev/doc/lz4_Block_format.md), with which other engines compress pages.
-import { ParquetError } from '../footer.ts';
+import { ParquetError } from '../format/footer.ts';
 
 const damaged = () => new ParquetError('a compressed page is damaged');
 

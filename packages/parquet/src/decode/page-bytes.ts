@@ -1,4 +1,4 @@
-import { ParquetError } from '../footer.ts';
+import { ParquetError } from '../format/footer.ts';
 
 /** Packed values are read in whole words, which may extend beyond the end of the page. */
 const slackBytes = 8;

@@ -1,8 +1,8 @@
 // Reads the pages of a column chunk (https://parquet.apache.org/docs/file-format/data-pages/).
-import { ParquetError } from '../footer.ts';
-import { Codec, Encoding, type PageHeader, PageType, pageHeaderType } from '../format.ts';
-import { bitWidthOf } from '../hybrid.ts';
-import { readThrift } from '../thrift.ts';
+import { ParquetError } from '../format/footer.ts';
+import { Codec, Encoding, type PageHeader, PageType, pageHeaderType } from '../format/format.ts';
+import { bitWidthOf } from '../format/hybrid.ts';
+import { readThrift } from '../format/thrift.ts';
 import { decompress } from './decompress.ts';
 import { decodeHybrid, repeatsOf } from './hybrid.ts';
 import { PageBytes } from './page-bytes.ts';

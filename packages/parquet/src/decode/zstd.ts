@@ -1,5 +1,5 @@
 import { constants, createZstdDecompress, zstdDecompressSync } from 'node:zlib';
-import { ZstdContext } from '../zstd-context.ts';
+import { ZstdContext } from '../format/zstd-context.ts';
 
 let context: ZstdContext | undefined;
 

@@ -8,9 +8,9 @@ import {
   Struct,
   TimestampMicrosecond,
 } from 'apache-arrow';
-import { type EncodedFile, type EncodeOptions, encodePacked } from '../encode.ts';
-import { unionSchema } from '../encoder.ts';
-import { packBatches } from '../pack.ts';
+import { type EncodedFile, type EncodeOptions, encodePacked } from '../encode/encode.ts';
+import { unionSchema } from '../encode/encoder.ts';
+import { packBatches } from '../encode/pack.ts';
 
 export type Columns = Readonly<Record<string, readonly [type: DataType, values: readonly unknown[]]>>;
 

@@ -1,7 +1,7 @@
 import { validUtf8, type WireReader } from '@signaldb/otlp';
 import type { BoolColumn } from '../columns/bool.ts';
 import type { Column } from '../columns/column.ts';
-import { addKeyValue, type KeyValueListColumn } from '../columns/key-value-list.ts';
+import { addKeyValue, type KeyValueListColumn } from './key-value-list.ts';
 import type { ListColumn } from '../columns/list.ts';
 import type { TextColumn } from '../columns/text.ts';
 import type { WordsColumn } from '../columns/words.ts';

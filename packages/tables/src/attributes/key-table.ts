@@ -1,6 +1,6 @@
 import type { WireReader } from '@signaldb/otlp';
 import type { Column } from '../columns/column.ts';
-import { foldedName } from '../conform/attribute-name.ts';
+import { foldedName } from './attribute-name.ts';
 
 /** Keys that are longer than this, in bytes, don't get a column. */
 export const KEY_BYTES_MAX = 256;

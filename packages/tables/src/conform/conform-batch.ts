@@ -1,7 +1,7 @@
 import { type Data, type DataType, type Field, makeData, RecordBatch, type Schema, Struct } from 'apache-arrow';
-import { scopeOf } from './attribute-name.ts';
+import { scopeOf } from '../attributes/attribute-name.ts';
 import { foldColumns } from './fold-columns.ts';
-import { nullData, zerosFor } from './null-data.ts';
+import { nullData, zerosFor } from '../null-data.ts';
 import { sameType } from './same-type.ts';
 
 /** A batch doesn't fit a table's schema. */

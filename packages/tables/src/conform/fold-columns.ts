@@ -3,7 +3,7 @@ import { type Data, type RecordBatch, Type } from 'apache-arrow';
 import { jsonOfDouble, writeJsonString } from '../attributes/json-text.ts';
 import { keyValueListType } from '../column-definitions.ts';
 import { createColumn } from '../columns/create.ts';
-import type { KeyValueListColumn } from '../columns/key-value-list.ts';
+import type { KeyValueListColumn } from '../attributes/key-value-list.ts';
 import type { TextColumn } from '../columns/text.ts';
 import { type Cells, cellsOf } from '../encode/cells.ts';
 

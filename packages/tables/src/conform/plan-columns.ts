@@ -1,5 +1,5 @@
 import { Field, Schema } from 'apache-arrow';
-import { fullNames, scopeOf } from './attribute-name.ts';
+import { fullNames, scopeOf } from '../attributes/attribute-name.ts';
 import { sameType } from './same-type.ts';
 
 export interface ColumnPlan {

@@ -1,7 +1,7 @@
 import type { WireReader } from '@signaldb/otlp';
 import { KeyValueCursor } from '../attributes/any-value-json.ts';
 import type { Column } from '../columns/column.ts';
-import { addKeyValue, type KeyValueListColumn } from '../columns/key-value-list.ts';
+import { addKeyValue, type KeyValueListColumn } from '../attributes/key-value-list.ts';
 import type { ListColumn } from '../columns/list.ts';
 import type { StructColumn } from '../columns/struct.ts';
 import type { TextColumn } from '../columns/text.ts';

@@ -2,7 +2,7 @@ import type { WireReader } from '@signaldb/otlp';
 import { KeyValueCursor } from '../attributes/any-value-json.ts';
 import type { BoolColumn } from '../columns/bool.ts';
 import type { Int32Column } from '../columns/int32.ts';
-import type { KeyValueListColumn } from '../columns/key-value-list.ts';
+import type { KeyValueListColumn } from '../attributes/key-value-list.ts';
 import type { TextColumn } from '../columns/text.ts';
 import type { WordsColumn } from '../columns/words.ts';
 import type { Envelope } from './envelope.ts';

@@ -7,7 +7,7 @@ import { typeOfKind } from '../attributes/kinds.ts';
 import { hourColumn } from '../column-definitions.ts';
 import type { Column } from '../columns/column.ts';
 import { createColumn } from '../columns/create.ts';
-import type { KeyValueListColumn } from '../columns/key-value-list.ts';
+import type { KeyValueListColumn } from '../attributes/key-value-list.ts';
 import type { TextColumn } from '../columns/text.ts';
 import type { WordsColumn } from '../columns/words.ts';
 import type { SignalTable } from '../signal-table.ts';

@@ -8,7 +8,7 @@ import {
   type TimeSteps,
   type Value,
 } from '@signaldb/traceql';
-import { and, type Mask, rowsIn } from '../filter/mask.ts';
+import { and, type Mask, rowsIn } from '../spans/mask.ts';
 import { selectSpans } from '../filter/select-spans.ts';
 import { codesOfRows } from '../pipeline/group-rows.ts';
 import { pathsOfExpression, pathsOfField, pathsOfPipeline } from '../run/paths.ts';

@@ -10,7 +10,7 @@ import {
   type TimeSteps,
   timeSteps,
 } from '@signaldb/traceql';
-import type { Mask } from '../filter/mask.ts';
+import type { Mask } from '../spans/mask.ts';
 import { spanNodes } from '../run/paths.ts';
 import { PipelineRun, type Visits } from '../run/pipeline-run.ts';
 import type { SpanGroup, TimeRange } from '../run/span-group.ts';

@@ -1,5 +1,5 @@
 import { type Exemplar, type Labels, type Metrics, type Series, stepOf, type TimeSteps } from '@signaldb/traceql';
-import { type Mask, rowsIn } from '../filter/mask.ts';
+import { type Mask, rowsIn } from '../spans/mask.ts';
 import { pathsOfMetrics } from '../run/paths.ts';
 import { isOfSpanAlone } from '../run/pipeline-run.ts';
 import type { SpanGroup } from '../run/span-group.ts';

@@ -1,6 +1,6 @@
 import type { Codes } from '@signaldb/columns';
 import { type Field, keyOfLabels, type Labels, labelOf, type Value } from '@signaldb/traceql';
-import type { Mask } from '../filter/mask.ts';
+import type { Mask } from '../spans/mask.ts';
 import { codesOfRows } from '../pipeline/group-rows.ts';
 import type { Spans } from '../spans/spans.ts';
 

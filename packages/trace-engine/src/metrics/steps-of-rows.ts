@@ -1,5 +1,5 @@
 import type { TimeSteps } from '@signaldb/traceql';
-import type { Mask } from '../filter/mask.ts';
+import type { Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 
 /** Spans that start within the steps. */

@@ -1,5 +1,5 @@
 import { type FieldExpression, factOf, type Pipeline, type PipelinePlan, visitExpression } from '@signaldb/traceql';
-import { allRows, isEmpty, type Mask } from '../filter/mask.ts';
+import { allRows, isEmpty, type Mask } from '../spans/mask.ts';
 import { selectSpans } from '../filter/select-spans.ts';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { spansetsOfTraces } from '../pipeline/spansets.ts';

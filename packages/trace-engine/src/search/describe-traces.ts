@@ -8,7 +8,7 @@ import { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse } from '../run/trace-places.ts';
 import { longReader, startReader, textReader } from '../spans/column-readers.ts';
 import { tracesOfIds } from '../spans/group-traces.ts';
-import { fieldReader } from '../spans/read-field.ts';
+import { fieldReader } from '../fields/read-field.ts';
 import { none } from '../spans/span-links.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';

@@ -1,5 +1,5 @@
 import type { SearchQuery } from '@signaldb/traceql';
-import type { Mask } from '../filter/mask.ts';
+import type { Mask } from '../spans/mask.ts';
 import { pathsOfSearch } from '../run/paths.ts';
 import { type Found, type Next, PipelineRun } from '../run/pipeline-run.ts';
 import type { SpanGroup, TimeRange } from '../run/span-group.ts';

@@ -1,9 +1,9 @@
 import { pathOf } from '@signaldb/columns';
 import type { Value } from '@signaldb/traceql';
-import type { Mask } from '../filter/mask.ts';
+import type { Mask } from './mask.ts';
 import { textOf } from './hex-ids.ts';
 import { valueOfJson } from './json-values.ts';
-import { joinValues } from './read-field.ts';
+import { joinValues } from '../fields/read-field.ts';
 import type { Spans } from './spans.ts';
 
 /** Takes the values of one attribute. `code` is the same for equal values of the attribute, and absent where that isn't known. */

@@ -1,5 +1,5 @@
-import { createLogIo, type LogFile, type LogIo } from '../log-io.ts';
-import { pageBytes } from '../read-around.ts';
+import { createLogIo, type LogFile, type LogIo } from '../disk/log-io.ts';
+import { pageBytes } from '../disk/read-around.ts';
 
 export type LogOperation = 'create' | 'write' | 'sync' | 'truncate' | 'read' | 'syncFolder' | 'remove' | 'replaceText';
 

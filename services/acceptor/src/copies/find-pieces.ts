@@ -3,8 +3,8 @@ import { type GrpcError, Status } from '@signaldb/grpc';
 import { fetchLogCopy } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
 import type { FoundPiece, Log, MissingPieces } from '@signaldb/wal';
-import { acceptorIdOf } from '../acceptor-log.ts';
-import { isDamaged } from './mend-log.ts';
+import { acceptorIdOf } from '../wal/acceptor-log.ts';
+import { isDamaged } from '../wal/mend-log.ts';
 
 export interface FindPiecesOptions {
   readonly log: Pick<Log, 'id' | 'recovery' | 'trimmedLsn'>;

@@ -22,7 +22,7 @@ export interface KeptCopies {
   readonly all: ReadonlyMap<string, KeptCopy>;
   /** The size of the copies that are in use. */
   readonly bytes: number;
-  /** Serves a stream of `packages/protocol/src/log-copy.ts` until either side ends it. */
+  /** Serves a stream of `packages/protocol/src/write/log-copy.ts` until either side ends it. */
   serve(messages: AsyncIterable<FlightMessage>, context: Pick<CallContext, 'signal'>): AsyncIterable<FlightMessage>;
   /** Yields the pieces that a WAL lacks, if its copy has them. */
   read(missing: MissingPieces & { readonly logId: string }): AsyncIterable<LogCopyPiece>;

@@ -8,10 +8,10 @@ import { type Forwarder, startForwarder } from '../forward/forwarder.ts';
 import type { BatchLimits, Cut } from '../forward/live-buffer.ts';
 import { createProgress } from '../forward/progress.ts';
 import { replay, waitingForCopies } from '../forward/replay.ts';
-import { recordKinds } from '../log-record.ts';
+import { recordKinds } from '../wal/log-record.ts';
 import type { AcceptorMetrics } from '../metrics.ts';
 import { findPieces } from './find-pieces.ts';
-import { isDamaged, missingRecords } from './mend-log.ts';
+import { isDamaged, missingRecords } from '../wal/mend-log.ts';
 
 export interface RecoverLogOptions {
   readonly logId: string;

@@ -2,9 +2,9 @@ import { recordBatchOf } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { icebergToArrowSchema } from '@signaldb/iceberg';
 import { type RecordBatch, Schema } from 'apache-arrow';
-import { fieldsByName, type MeantFields, withCurrentNames } from './current-names.ts';
-import { MisfitError } from './misfit-error.ts';
-import type { UserTable } from './user-tables.ts';
+import { fieldsByName, type MeantFields, withCurrentNames } from '../convert/current-names.ts';
+import { MisfitError } from '../convert/misfit-error.ts';
+import type { UserTable } from '../user-tables/user-tables.ts';
 
 /** Which columns of a table the names in a schema refer to. */
 interface Binding {

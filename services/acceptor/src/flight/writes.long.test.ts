@@ -18,7 +18,7 @@ import {
   type Vector,
   vectorFromArray,
 } from 'apache-arrow';
-import { arrowKind, encodeArrowPayload } from '../log-record.ts';
+import { arrowKind, encodeArrowPayload } from '../wal/log-record.ts';
 import { createHarness, type Harness, type RunningAcceptor, type Transport, until } from '../testing/harness.ts';
 import type { StandInWriter } from '../testing/stand-in-writer.ts';
 

@@ -8,13 +8,13 @@ import type { Progress } from '../forward/progress.ts';
 import type { AdmittedBatch, BatchKey, Intake } from '../intake.ts';
 import { Refusal, type RefusalReason, toGrpcError, toRefusal } from '../refusal.ts';
 import { type AckQueue, createAckQueue } from './ack-queue.ts';
-import { batchFingerprint, formerFingerprint } from './batch-fingerprint.ts';
+import { batchFingerprint, formerFingerprint } from '../wal/batch-fingerprint.ts';
 import { createBatchNumbers } from './batch-numbers.ts';
 import { callTenant } from './call-tenant.ts';
-import { fitRows } from './fit-batch.ts';
-import { MisfitError } from './misfit-error.ts';
+import { fitRows } from '../convert/fit-batch.ts';
+import { MisfitError } from '../convert/misfit-error.ts';
 import { StreamColumns } from './stream-columns.ts';
-import { plainName, type UserTable, type UserTables } from './user-tables.ts';
+import { plainName, type UserTable, type UserTables } from '../user-tables/user-tables.ts';
 
 export interface WritesOptions {
   readonly intake: Intake;

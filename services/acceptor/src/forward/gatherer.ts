@@ -7,7 +7,7 @@ import {
 } from '@signaldb/tables';
 import type { LogRecord } from '@signaldb/wal';
 import type { RecordBatch } from 'apache-arrow';
-import type { OtlpEncoding } from '../log-record.ts';
+import type { OtlpEncoding } from '../wal/log-record.ts';
 
 /** Rows for one table of one tenant, with the LSNs that they belong to. */
 export interface TableBatch {

@@ -1,7 +1,7 @@
 import { WakeUp } from '@signaldb/runtime';
 import type { SignalName } from '@signaldb/tables';
 import type { Log } from '@signaldb/wal';
-import type { OtlpEncoding } from '../log-record.ts';
+import type { OtlpEncoding } from '../wal/log-record.ts';
 import { createGatherer, type Gatherer, type StagedRows, type TableBatch } from './gatherer.ts';
 
 /** All rows of the WAL after the previous cut, up to `throughLsn`. */

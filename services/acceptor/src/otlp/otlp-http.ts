@@ -5,7 +5,7 @@ import { Status, trustClient } from '@signaldb/grpc';
 import { encodeExportResponse, encodeStatus, type RpcStatus } from '@signaldb/otlp';
 import { type SignalName, signalNames, signals } from '@signaldb/tables';
 import type { Intake } from '../intake.ts';
-import type { OtlpEncoding } from '../log-record.ts';
+import type { OtlpEncoding } from '../wal/log-record.ts';
 import { Refusal, type RefusalReason } from '../refusal.ts';
 import { senderTenant, tenantHeader } from '../tenant.ts';
 import { corsHeaders } from './cors.ts';

@@ -1,5 +1,5 @@
 import type { ObjectStore } from '@signaldb/object-store';
-import { parseSnapshot, type Snapshot, serializeSnapshot } from '../snapshot-file.ts';
+import { parseSnapshot, type Snapshot, serializeSnapshot } from '../journal/snapshot-file.ts';
 import type { FlowState } from '../state/state.ts';
 
 /** Backups are snapshot files. Their names begin with the time, so the order of the names is that of their age. */

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ObjectStore } from '@signaldb/object-store';
 import type { Logger } from '@signaldb/runtime';
-import type { Machine } from '../machine.ts';
+import type { Machine } from '../state/machine.ts';
 import { writeBackup } from './backup-store.ts';
 
 export interface KeepBackupsOptions {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { openConfiguredStore, type StoreConfig } from '@signaldb/object-store';
 import type { FlowctlConfig } from '../config.ts';
-import { salvageState } from '../restore/salvage-state.ts';
+import { salvageState } from './salvage-state.ts';
 import { writeBackup } from './backup-store.ts';
 
 export const backupDescription = "writes the control plane's state to the object store now";

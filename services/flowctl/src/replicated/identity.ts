@@ -5,8 +5,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { readStoreRecord } from '@signaldb/iceberg';
 import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
 import type { Logger } from '@signaldb/runtime';
-import { replaceFile } from '../replace-file.ts';
-import { hasOwnState, nodeFile } from '../state-files.ts';
+import { replaceFile } from '../journal/replace-file.ts';
+import { hasOwnState, nodeFile } from '../journal/state-files.ts';
 
 /** The identity of a node among the others. It stays the same as long as the node keeps its folder. */
 export interface Identity {

@@ -17,7 +17,7 @@ import {
   type Readiness,
 } from '@signaldb/runtime';
 import { flowctlConfig } from '../config.ts';
-import { restoreState } from '../restore/restore-state.ts';
+import { restoreState } from '../backup/restore-state.ts';
 import { runFlowctl } from '../testing/running-flowctl.ts';
 import { readNodes } from './nodes.ts';
 import { createReplicatedFlowctl } from './replicated-flowctl.ts';

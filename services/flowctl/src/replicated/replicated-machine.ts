@@ -1,8 +1,8 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { RaftError, type RaftServer } from '@signaldb/raft';
 import { programVersion } from '@signaldb/runtime';
-import { recordKind } from '../journal-record.ts';
-import type { DurableMachine } from '../machine.ts';
+import { recordKind } from '../journal/journal-record.ts';
+import type { DurableMachine } from '../state/machine.ts';
 import type { Outcome } from '../state/command.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 

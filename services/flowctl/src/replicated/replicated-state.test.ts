@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { recordKind } from '../journal-record.ts';
+import { recordKind } from '../journal/journal-record.ts';
 import { initialState } from '../state/state.ts';
 import { stateToJson } from '../state/state-json.ts';
 import { exampleService } from '../testing/example-service.ts';

@@ -1,7 +1,7 @@
 import type { StateMachine } from '@signaldb/raft';
 import { createSteadyClock } from '@signaldb/wal';
-import { noteAnnounced, recordOf } from '../journal-record.ts';
-import { parseSnapshot, serializeSnapshot } from '../snapshot-file.ts';
+import { noteAnnounced, recordOf } from '../journal/journal-record.ts';
+import { parseSnapshot, serializeSnapshot } from '../journal/snapshot-file.ts';
 import type { Outcome } from '../state/command.ts';
 import { reduce } from '../state/reduce.ts';
 import { type FlowState, initialState } from '../state/state.ts';

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Access } from '@signaldb/access';
 import type { RaftServer } from '@signaldb/raft';
 import { StartupError } from '@signaldb/runtime';
-import { checkClock } from '../check-clock.ts';
+import { checkClock } from '../journal/check-clock.ts';
 import { type Flowctl, type ServeOptions, serveControlPlane } from '../serve.ts';
 import type { Outcome } from '../state/command.ts';
 import { hostOf, type Nodes, nameOfId } from './nodes.ts';

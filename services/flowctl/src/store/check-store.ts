@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { findFormerRoot, readStoreRecord, serializeStoreRecord, storeRecordKey } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { type Logger, programVersion, StartupError } from '@signaldb/runtime';
-import { type Machine, proposeOrThrow } from '../machine.ts';
+import { type Machine, proposeOrThrow } from '../state/machine.ts';
 import { pointersOf, type TablePointer } from './pointers.ts';
 import { recordedNamespaces } from './recorded-names.ts';
 

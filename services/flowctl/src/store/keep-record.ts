@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { readStoreRecord, serializeStoreRecord, storeRecordKey } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { type Logger, programVersion } from '@signaldb/runtime';
-import { type Machine, proposeOrThrow } from '../machine.ts';
+import { type Machine, proposeOrThrow } from '../state/machine.ts';
 import { isRecordChanged, recordedNamespaces } from './recorded-names.ts';
 
 export interface KeepRecordOptions {

@@ -1,7 +1,7 @@
 import { createRelocation, findFormerRoot, isViewFile, relocateTable, relocateView } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import type { Logger } from '@signaldb/runtime';
-import { type Machine, proposeOrThrow } from '../machine.ts';
+import { type Machine, proposeOrThrow } from '../state/machine.ts';
 import { isIn, pointersOf, type TablePointer } from './pointers.ts';
 import { relocateDeletes } from './relocate-deletes.ts';
 

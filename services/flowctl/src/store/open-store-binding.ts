@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
 import type { Logger } from '@signaldb/runtime';
-import type { DurableMachine } from '../machine.ts';
+import type { DurableMachine } from '../state/machine.ts';
 import { checkStore } from './check-store.ts';
 import { keepStoreRecord } from './keep-record.ts';
 import { moveTables } from './move-tables.ts';

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { newTableRequest, storeRecordKey } from '@signaldb/iceberg';
 import { openLog } from '@signaldb/wal';
 import { Field, Int64, Schema } from 'apache-arrow';
-import { recordKind } from '../journal-record.ts';
+import { recordKind } from '../journal/journal-record.ts';
 import { type RunningFlowctl, runFlowctl } from '../testing/running-flowctl.ts';
 
 let dir: string;

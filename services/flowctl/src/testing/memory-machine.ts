@@ -1,4 +1,4 @@
-import type { Machine } from '../machine.ts';
+import type { Machine } from '../state/machine.ts';
 import { reduce } from '../state/reduce.ts';
 import { type FlowState, initialState } from '../state/state.ts';
 

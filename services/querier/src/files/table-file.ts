@@ -1,5 +1,5 @@
 import { sideFileOf } from '@signaldb/tables';
-import type { TableColumn } from '../tables/table-columns.ts';
+import type { TableColumn } from '../columns/table-columns.ts';
 import type { TimeRange } from '../time-range.ts';
 
 /** The position of a deletion vector in its file, and the number of rows that it deletes. */

@@ -5,7 +5,7 @@ import type { TableList } from './metadata/table-list.ts';
 import { checkStatement } from './statement/check-statement.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { withoutDefaultSchema } from './statement/default-schema.ts';
-import { withoutComments } from './statement/sql-tokens.ts';
+import { withoutComments } from './syntax/sql-tokens.ts';
 import type { StoredViews } from './views/stored-views.ts';
 import { parseWrite, type WriteStatement } from './write/write-statement.ts';
 

@@ -10,7 +10,7 @@ import { readFileInfo } from '../files/file-info.ts';
 import type { TableFile } from '../files/table-file.ts';
 import { allTime } from '../time-range.ts';
 import { KeyIndexes } from './key-indexes.ts';
-import type { TableColumn } from './table-columns.ts';
+import type { TableColumn } from '../columns/table-columns.ts';
 
 let dir: string;
 let database: Database;

@@ -5,7 +5,7 @@ import { mapSome } from '../map-some.ts';
 import { type KeptOfFiles, KeptRowsBuilder } from './kept-rows.ts';
 import { KeyIndex } from './key-index.ts';
 import { readKeyIndex } from './read-key-index.ts';
-import type { TableColumn } from './table-columns.ts';
+import type { TableColumn } from '../columns/table-columns.ts';
 
 /** The uncommitted rows of a table. */
 export interface NewerRows {

@@ -2,9 +2,9 @@ import { ColumnCache, openRowGroups, pathOf } from '@signaldb/columns';
 import { ParquetError, type SchemaElement } from '@signaldb/parquet';
 import type { LocalFile, OpenFiles } from '../files/file-access.ts';
 import { fileId } from '../files/table-file.ts';
-import { columnNames } from './column-names.ts';
+import { columnNames } from '../columns/column-names.ts';
 import { type KeyColumn, KeyIndex } from './key-index.ts';
-import type { TableColumn } from './table-columns.ts';
+import type { TableColumn } from '../columns/table-columns.ts';
 import { numbersOf } from './value-numbers.ts';
 
 /** The columns are read once, so none of them is kept. */

@@ -12,7 +12,7 @@ import {
   versions,
 } from './current-rows.ts';
 import { numberedFiles, placeColumns, readSql } from './read-sql.ts';
-import type { TableColumn } from './table-columns.ts';
+import type { TableColumn } from '../columns/table-columns.ts';
 
 /** The rows that a table's files have, but the table doesn't. */
 export interface ReplacedRows {

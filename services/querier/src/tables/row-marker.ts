@@ -7,7 +7,7 @@ import { contestedFiles, type RowMarks, type TableKeys, type TableRows } from '.
 import { bytesOfKept, type KeptOfFiles, KeptRowsBuilder } from './kept-rows.ts';
 import { KeyIndexes, type NewerRows, rowsIn } from './key-indexes.ts';
 import { type ReplacedRows, replacedRows } from './replaced-rows.ts';
-import type { TableColumn } from './table-columns.ts';
+import type { TableColumn } from '../columns/table-columns.ts';
 
 /** The process that finds the rows, and the signal that stops the query. */
 export interface MarkingQuery {

@@ -1,7 +1,7 @@
 import { currentSchema, currentSnapshot, fieldById, MarkError, markOf, type TableMetadata } from '@signaldb/iceberg';
 import { isKeyedTable, signalTableOf } from '@signaldb/tables';
 import type { HotFile, RecentBatch } from '../barrier/hot-file.ts';
-import { baseColumns, columnsOf, type TableColumn } from './table-columns.ts';
+import { baseColumns, columnsOf, type TableColumn } from '../columns/table-columns.ts';
 
 /** What is known about a table without opening its files. */
 export interface TableOverview {

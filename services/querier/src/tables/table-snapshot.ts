@@ -27,7 +27,7 @@ import type { DeletedRows, TableFile } from '../files/table-file.ts';
 import { overlaps, type TimeRange } from '../time-range.ts';
 import type { TableKeys } from './current-rows.ts';
 import { listedRowsOf } from './listed-rows.ts';
-import { baseColumns, columnsOf, type TableColumn } from './table-columns.ts';
+import { baseColumns, columnsOf, type TableColumn } from '../columns/table-columns.ts';
 
 /**
  * All rows of a table at one moment. They are in immutable files and batches, and each row is in exactly one of them.

@@ -3,7 +3,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { defaultSinceNs, defaultStep, type MetricsAnswer, queryMetrics } from './metrics.ts';
 import { duration, moment, one, step, wholeNumber } from './params.ts';
 import { explainer, searchMetrics } from './query-cost.ts';
-import { checkComplete, clientGone, type QueryRouteOptions, queryOf, tenants } from './request.ts';
+import { checkComplete, clientGone, type QueryRouteOptions, queryOf, tenants } from '../http/request.ts';
 
 /** Metrics queries in TraceQL. */
 export function addMetrics(app: FastifyInstance, { config, source }: QueryRouteOptions): void {

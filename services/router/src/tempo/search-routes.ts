@@ -2,7 +2,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import type { FastifyInstance } from 'fastify';
 import { duration, logfmt, one, timeRange, wholeNumber } from './params.ts';
 import { explainer, searchMetrics } from './query-cost.ts';
-import { checkComplete, clientGone, type QueryRouteOptions, queryOf, tenants } from './request.ts';
+import { checkComplete, clientGone, type QueryRouteOptions, queryOf, tenants } from '../http/request.ts';
 import { type SearchAnswer, search } from './search.ts';
 
 /** Searches for traces. */

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
 import { type Connection, quoteLiteral } from '@signaldb/duckdb';
 import { deletedPathId, deletedPositionId, type NewDeleteFile, type TableMetadata } from '@signaldb/iceberg';
-import { tupleKey } from '../partitioning.ts';
+import { tupleKey } from '../columns/partitioning.ts';
 import type { IndexedFile, IndexedFiles, IndexedFilesDeps } from './indexed-files.ts';
 
 /** Stores position delete files for the rows in the session's table `replaced`, one file for each partition. */

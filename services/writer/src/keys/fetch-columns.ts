@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import type { ObjectStore } from '@signaldb/object-store';
 import { fileFields, readFooter } from '@signaldb/parquet';
 import { chunkStart } from '@signaldb/parquet/scan';
-import { type StoredColumn, storedColumn } from '../foreign-files.ts';
+import { type StoredColumn, storedColumn } from '../files/foreign-files.ts';
 
 /** Smaller files are downloaded as a whole, because each request takes some time. */
 const wholeBytesMax = 1 << 20;

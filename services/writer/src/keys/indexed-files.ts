@@ -17,9 +17,9 @@ import {
 import type { ObjectStore } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
 import { versionFields } from '@signaldb/tables';
-import { footerOf } from '../file-reader.ts';
-import { expressionsOf, type StoredColumn, sqlType } from '../foreign-files.ts';
-import type { HotFiles } from '../hot-files.ts';
+import { footerOf } from '../files/file-reader.ts';
+import { expressionsOf, type StoredColumn, sqlType } from '../files/foreign-files.ts';
+import type { HotFiles } from '../files/hot-files.ts';
 import { fetchColumns } from './fetch-columns.ts';
 
 /** What is needed to read files. */

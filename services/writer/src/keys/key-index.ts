@@ -11,8 +11,8 @@ import {
   unneededDeletes,
 } from '@signaldb/iceberg';
 import { ParquetError } from '@signaldb/parquet';
-import { partitionKey } from '../partitioning.ts';
-import { Mutex } from '../retry.ts';
+import { partitionKey } from '../columns/partitioning.ts';
+import { Mutex } from '../pacing/retry.ts';
 import { writeDeletes } from './delete-files.ts';
 import { IndexedFiles, type IndexedFilesDeps } from './indexed-files.ts';
 

@@ -1,9 +1,9 @@
 import { type DataFile, hasFormerNames, type PlannedFile } from '@signaldb/iceberg';
 import { timeColumnOf } from '@signaldb/tables';
-import { hasRenamedColumns } from '../current-columns.ts';
-import { isOfFormerSpec, partitionKey } from '../partitioning.ts';
+import { hasRenamedColumns } from '../columns/current-columns.ts';
+import { isOfFormerSpec, partitionKey } from '../columns/partitioning.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
-import type { MaintainedTable } from './maintained-table.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
 import { endOfRows } from './row-times.ts';
 import { atOnce, sizeClass } from './small-files.ts';
 

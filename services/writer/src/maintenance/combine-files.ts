@@ -11,19 +11,19 @@ import {
 import { ObjectStoreError } from '@signaldb/object-store';
 import { type FileMetaData, ParquetError } from '@signaldb/parquet';
 import { sideFileNames, sideFileOf } from '@signaldb/tables';
-import { discardColdFiles, storeSources } from '../cold-files.ts';
-import { hasRenamedColumns } from '../current-columns.ts';
-import { smallCutRowsMax } from '../cutter.ts';
-import { footerOf } from '../file-reader.ts';
-import { rowsOfFiles } from '../foreign-files.ts';
-import { withFixedWidths } from '../hot-rows.ts';
-import { isOfFormerSpec, tupleKey } from '../partitioning.ts';
-import { encodedSource, type Source } from '../sources.ts';
-import type { EncodedPart } from '../table-layout.ts';
-import type { TableVersion } from '../table-state.ts';
+import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
+import { hasRenamedColumns } from '../columns/current-columns.ts';
+import { smallCutRowsMax } from '../table/cutter.ts';
+import { footerOf } from '../files/file-reader.ts';
+import { rowsOfFiles } from '../files/foreign-files.ts';
+import { withFixedWidths } from '../rows/hot-rows.ts';
+import { isOfFormerSpec, tupleKey } from '../columns/partitioning.ts';
+import { encodedSource, type Source } from '../commit/sources.ts';
+import type { EncodedPart } from '../columns/table-layout.ts';
+import type { TableVersion } from '../table/table-state.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { sortedRowsMax } from './choose-files.ts';
-import type { MaintainedTable } from './maintained-table.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
 
 /** A data file that was downloaded. */
 export interface LocalFile {

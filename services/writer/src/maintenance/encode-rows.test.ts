@@ -3,7 +3,7 @@ import { recordBatchOf } from '@signaldb/flight';
 import type { TableMetadata } from '@signaldb/iceberg';
 import type { Encoder } from '@signaldb/parquet';
 import { Binary, Field, makeData, type RecordBatch, Schema } from 'apache-arrow';
-import type { TableLayout } from '../table-layout.ts';
+import type { TableLayout } from '../columns/table-layout.ts';
 import { encodeRows } from './encode-rows.ts';
 
 it('encodes few rows at once if they are large', async () => {

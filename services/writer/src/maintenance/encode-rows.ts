@@ -1,9 +1,9 @@
 import { currentSchema, icebergToArrowSchema } from '@signaldb/iceberg';
 import type { RecordBatch } from 'apache-arrow';
-import { writeEncoded } from '../hot-files.ts';
-import { withFixedWidths } from '../hot-rows.ts';
-import { encodedSource, type Source } from '../sources.ts';
-import type { TableVersion } from '../table-state.ts';
+import { writeEncoded } from '../files/hot-files.ts';
+import { withFixedWidths } from '../rows/hot-rows.ts';
+import { encodedSource, type Source } from '../commit/sources.ts';
+import type { TableVersion } from '../table/table-state.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 
 /** How many rows are encoded at the same time, and their size, because all of them are in memory. */

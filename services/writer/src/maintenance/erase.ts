@@ -11,12 +11,12 @@ import {
   planFiles,
   takesRows,
 } from '@signaldb/iceberg';
-import { footerOf } from '../file-reader.ts';
-import { rowsOfFiles, rowsWhere } from '../foreign-files.ts';
+import { footerOf } from '../files/file-reader.ts';
+import { rowsOfFiles, rowsWhere } from '../files/foreign-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
-import { rewriteKeyedFiles } from '../keys/rewrite-keyed-files.ts';
+import { rewriteKeyedFiles } from './rewrite-keyed-files.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
-import { type MaintainedTable, maintainedTable } from './maintained-table.ts';
+import { type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
 import { expectManifests } from './missing-manifests.ts';
 import { localCopy, rewriteFiles } from './rewrite-files.ts';
 import { type StoredData, withTools } from './tools.ts';

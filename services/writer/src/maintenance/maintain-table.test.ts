@@ -4,7 +4,7 @@ import { createLogger } from '@signaldb/runtime';
 import { type WriterConfig, writerConfig } from '../config.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
 import { firstVisit, maintainTable } from './maintain-table.ts';
-import { maintainedTable } from './maintained-table.ts';
+import { maintainedTable } from '../table/maintained-table.ts';
 import { withTools } from './tools.ts';
 
 const dayMs = 86_400_000;

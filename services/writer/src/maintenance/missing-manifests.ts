@@ -1,4 +1,4 @@
-import type { MaintainedTable } from './maintained-table.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
 
 /** Snapshots of a table lack manifests. Only these say which data files the snapshots need, so none can be deleted. */
 export class MissingManifestsError extends Error {

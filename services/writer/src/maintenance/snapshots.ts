@@ -2,7 +2,7 @@ import { expireSnapshots, expiringSnapshots, type SnapshotLimits, type TableMeta
 import type { WriterConfig } from '../config.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import type { Deletions } from './deletions.ts';
-import type { MaintainedTable } from './maintained-table.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
 import { expectManifests } from './missing-manifests.ts';
 
 /** The greatest number of snapshots that a table keeps, even if its own properties ask for more. */

@@ -9,7 +9,7 @@ import { createEncoder } from '@signaldb/parquet';
 import { createMetrics, type Logger } from '@signaldb/runtime';
 import { SetAsideFiles } from '@signaldb/set-aside';
 import { traceSideFiles } from '@signaldb/trace-index';
-import { compactionMemory } from '../compaction.ts';
+import { compactionMemory } from './compaction.ts';
 import type { WriterConfig } from '../config.ts';
 import { KeyIndexes } from '../keys/key-indexes.ts';
 import { createWriterMetrics } from '../metrics.ts';

@@ -1,8 +1,8 @@
 import type { Compare } from '../../ast.ts';
 import { labelOfAttribute } from '../../format.ts';
-import type { Series } from '../../series.ts';
-import type { TimeSteps } from '../../time-steps.ts';
-import { compareText, keyOf, type Value } from '../../values.ts';
+import type { Series } from '../../values/series.ts';
+import type { TimeSteps } from '../../values/time-steps.ts';
+import { compareText, keyOf, type Value } from '../../values/values.ts';
 import type { FoundSpan } from './found-spans.ts';
 import { valueFor } from './read-field.ts';
 import { serviceOf } from './trace-facts.ts';

@@ -1,4 +1,4 @@
-import type { Exemplar } from '../../series.ts';
+import type { Exemplar } from '../../values/series.ts';
 import type { FoundSpan } from './found-spans.ts';
 import { inOrder } from './trace-facts.ts';
 

@@ -1,5 +1,5 @@
 import type { Pipeline } from '../../ast.ts';
-import { stepOf, type TimeSteps } from '../../time-steps.ts';
+import { stepOf, type TimeSteps } from '../../values/time-steps.ts';
 import { runPipeline, spansOf } from './pipeline.ts';
 import type { PlainSpan, PlainTrace } from './plain-trace.ts';
 import { TraceFacts } from './trace-facts.ts';

@@ -1,11 +1,11 @@
-import { aggregate, aggregateOf, bucketOf, numbersOf } from '../../aggregate.ts';
+import { aggregate, aggregateOf, bucketOf, numbersOf } from '../../values/aggregate.ts';
 import type { Metrics } from '../../ast.ts';
 import type { MetricsQuery } from '../../check.ts';
 import { labelOf } from '../../format.ts';
-import { evaluateSeries, keyOfLabels, type Labels, type Series } from '../../series.ts';
-import { type MetricsRange, type TimeSteps, timeSteps } from '../../time-steps.ts';
-import { isDuration } from '../../units.ts';
-import type { Value } from '../../values.ts';
+import { evaluateSeries, keyOfLabels, type Labels, type Series } from '../../values/series.ts';
+import { type MetricsRange, type TimeSteps, timeSteps } from '../../values/time-steps.ts';
+import { isDuration } from '../../values/units.ts';
+import type { Value } from '../../values/values.ts';
 import { compareSpans } from './compare.ts';
 import { pickExemplars } from './exemplars.ts';
 import { type FoundSpan, spansIn } from './found-spans.ts';

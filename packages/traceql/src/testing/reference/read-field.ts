@@ -1,6 +1,6 @@
 import type { Field, FieldExpression, Intrinsic, OwnField } from '../../ast.ts';
-import { compileExpression, type ReadField } from '../../evaluate.ts';
-import { differentScalars, type Scalar, scalarsOf, type Value, valueOfMany } from '../../values.ts';
+import { compileExpression, type ReadField } from '../../values/evaluate.ts';
+import { differentScalars, type Scalar, scalarsOf, type Value, valueOfMany } from '../../values/values.ts';
 import type { Attributes, PlainSpan } from './plain-trace.ts';
 import { serviceOf, type TraceFacts } from './trace-facts.ts';
 

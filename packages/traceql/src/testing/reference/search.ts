@@ -1,5 +1,5 @@
 import type { SearchQuery } from '../../check.ts';
-import { compareText } from '../../values.ts';
+import { compareText } from '../../values/values.ts';
 import { runPipeline, type Spanset, spansOf } from './pipeline.ts';
 import type { PlainSpan, PlainTrace } from './plain-trace.ts';
 import { serviceOf, TraceFacts } from './trace-facts.ts';

@@ -1,6 +1,6 @@
 import { kindCodes, statusCodes } from '../../intrinsics.ts';
-import type { Series } from '../../series.ts';
-import { type Keyword, type Scalar, scalarsOf, type Value } from '../../values.ts';
+import type { Series } from '../../values/series.ts';
+import { type Keyword, type Scalar, scalarsOf, type Value } from '../../values/values.ts';
 
 /** Formats each series as a line, for tests and examples: `{name="GET /"} 1 0 -`. `-` means that there is no sample. */
 export function showSeries(series: readonly Series[]): string[] {

@@ -1,5 +1,5 @@
 import type { Relation } from '../../ast.ts';
-import { compareText } from '../../values.ts';
+import { compareText } from '../../values/values.ts';
 import type { PlainSpan, PlainTrace } from './plain-trace.ts';
 
 /** The position of a span in the tree, as in `nestedSetLeft` and the other fields. */

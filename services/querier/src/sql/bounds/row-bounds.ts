@@ -4,7 +4,7 @@ import type { RecordBatch } from 'apache-arrow';
 import { rowsOf } from '../../rows.ts';
 import { allTime, hull, intersection, type TimeRange, widen } from '../../time-range.ts';
 import { createFunctions, scalarFunctionOf } from '../builtins/builtins.ts';
-import { nodesOf, type TreeNode } from '../statement/syntax-tree.ts';
+import { nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
 import { type FunctionFacts, hasExactNumbers, integerOf, selectOf, stabilityOf, textOf } from './constants.ts';
 import type { RowCondition, RowConditions } from './row-conditions.ts';
 

@@ -1,5 +1,5 @@
 import { quoteLiteral } from '@signaldb/duckdb';
-import { catalogName } from '../metadata/catalog-name.ts';
+import { catalogName } from './catalog-name.ts';
 
 const asksForPlace = /\bcurrent_(?:catalog|database|schemas?)\b/i;
 

@@ -1,5 +1,5 @@
 import { quoteIdentifier } from '@signaldb/duckdb';
-import type { ShownColumn } from '../../tables/shown-columns.ts';
+import type { ShownColumn } from '../../columns/shown-columns.ts';
 
 /** A view that exists in every session, unless the tenant has a table of the same name. */
 export interface BuiltinView {

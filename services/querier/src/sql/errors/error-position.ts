@@ -1,5 +1,5 @@
-import { tokensOf } from '../statement/sql-tokens.ts';
-import { nodesOf, offsetOf, type TreeNode } from '../statement/syntax-tree.ts';
+import { tokensOf } from '../syntax/sql-tokens.ts';
+import { nodesOf, offsetOf, type TreeNode } from '../syntax/syntax-tree.ts';
 
 /** Offsets are in bytes of UTF-8. */
 type Place = number;

@@ -1,8 +1,8 @@
 import { DuckDbError, positionAt } from '@signaldb/duckdb';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { QuerierConfig } from '../../config.ts';
-import { statementStarts } from '../statement/sql-tokens.ts';
-import type { TreeNode } from '../statement/syntax-tree.ts';
+import { statementStarts } from '../syntax/sql-tokens.ts';
+import type { TreeNode } from '../syntax/syntax-tree.ts';
 import { plainMessage } from './error-message.ts';
 import { guessPlace } from './error-position.ts';
 

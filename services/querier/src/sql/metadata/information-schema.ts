@@ -1,5 +1,5 @@
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
-import { catalogName } from './catalog-name.ts';
+import { catalogName } from '../builtins/catalog-name.ts';
 import type { ListedTable } from './table-list.ts';
 
 type Row = Readonly<Record<string, string | number | null>>;

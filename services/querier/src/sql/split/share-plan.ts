@@ -4,7 +4,7 @@ import { type PlanRequest, type StatementPlan, schemaText, type TicketOf } from 
 import type { Schema } from 'apache-arrow';
 import type { OpenFiles } from '../../files/file-access.ts';
 import { storedSource, type TableFile } from '../../files/table-file.ts';
-import type { TableColumn } from '../../tables/table-columns.ts';
+import type { TableColumn } from '../../columns/table-columns.ts';
 import { allTime, type TimeRange } from '../../time-range.ts';
 import type { TableView } from '../table-view.ts';
 import { shareOut } from './shares.ts';

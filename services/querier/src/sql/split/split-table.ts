@@ -1,7 +1,7 @@
 import type { FunctionFacts } from '../bounds/constants.ts';
 import { scalarFunctionOf } from '../builtins/builtins.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
-import { isNode, nodesOf, type TreeNode } from '../statement/syntax-tree.ts';
+import { isNode, nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
 
 /** The classes of expressions whose value depends only on their own row, apart from the functions in them. */
 const classes = new Set([

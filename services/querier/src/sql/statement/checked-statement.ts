@@ -1,7 +1,7 @@
 import type { SyntaxTree } from '@signaldb/duckdb';
 import type { BuiltinView } from '../builtins/views.ts';
-import type { References } from './references.ts';
-import type { TreeNode } from './syntax-tree.ts';
+import type { References } from '../syntax/references.ts';
+import type { TreeNode } from '../syntax/syntax-tree.ts';
 
 /** A user's statement that was checked: it only reads tables of the tenant. */
 export interface CheckedStatement {

@@ -2,7 +2,7 @@
 // columns.
 import type { PartitionFieldRequest, TableChanges } from '@signaldb/protocol';
 import { bareText, type CopiedText } from '../statement/copied-text.ts';
-import { isWord, type Token } from '../statement/sql-tokens.ts';
+import { isWord, type Token } from '../syntax/sql-tokens.ts';
 import { StatementCursor, type WrittenTable } from './statement-cursor.ts';
 
 export interface AlterStatement {

@@ -3,7 +3,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { SchemaError, storeColumns } from '@signaldb/iceberg';
 import type { Sandbox, SandboxResult } from '@signaldb/sql-sandbox';
 import { DataType, Field, FixedSizeBinary, Schema } from 'apache-arrow';
-import { isWord, tokensOf } from '../statement/sql-tokens.ts';
+import { isWord, tokensOf } from '../syntax/sql-tokens.ts';
 import type { AlterStatement } from './alter-statement.ts';
 import type { CreateStatement, CreateViewStatement } from './write-statement.ts';
 import { runText, targetName, targetSql } from './write-text.ts';

@@ -2,8 +2,8 @@ import { type GrpcError, Status } from '@signaldb/grpc';
 import { signalTableOf } from '@signaldb/tables';
 import { nearestName } from '../errors/nearest-name.ts';
 import { invalidAt } from '../errors/sql-errors.ts';
-import { catalogName } from '../metadata/catalog-name.ts';
-import { findName } from '../statement/folded-name.ts';
+import { catalogName } from '../builtins/catalog-name.ts';
+import { findName } from '../syntax/folded-name.ts';
 import type { WriteStatement } from './write-statement.ts';
 import { existingView } from './written-view.ts';
 

@@ -1,6 +1,6 @@
 import { invalidAt } from '../errors/sql-errors.ts';
 import { bareText, type CopiedText } from '../statement/copied-text.ts';
-import { isWord, type Token } from '../statement/sql-tokens.ts';
+import { isWord, type Token } from '../syntax/sql-tokens.ts';
 
 /** Offsets in UTF-16 units. */
 export interface TextRange {

@@ -2,7 +2,7 @@ import { quoteIdentifier } from '@signaldb/duckdb';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { currentSchema, identifierFields, sqlTypesOf, type TableMetadata } from '@signaldb/iceberg';
 import { isKeyedTable } from '@signaldb/tables';
-import { shownType } from '../../tables/shown-type.ts';
+import { shownType } from '../../columns/shown-type.ts';
 import { type ChangedTable, mergeChange } from './change-writer.ts';
 import { eraseAdvice } from './named-table.ts';
 import type { InsertStatement } from './write-statement.ts';

@@ -2,7 +2,7 @@
 // everything else.
 
 import type { CopiedText } from '../statement/copied-text.ts';
-import { blankText, isWord, type Token, tokensOf } from '../statement/sql-tokens.ts';
+import { blankText, isWord, type Token, tokensOf } from '../syntax/sql-tokens.ts';
 import { AlterReader, type AlterStatement } from './alter-statement.ts';
 import { StatementCursor, type TextRange, type WrittenTable } from './statement-cursor.ts';
 

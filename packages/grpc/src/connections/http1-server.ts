@@ -1,0 +1,92 @@
+import http from 'node:http';
+import type { Socket } from 'node:net';
+import type { HttpHandler } from './http2-other.ts';
+import type { GrpcLimits } from '../limits.ts';
+import { requestTurns } from './request-turns.ts';
+
+/** How many requests of a connection may wait. Few clients send any before they have the answer to the one before. */
+const waitingMax = 1000;
+
+/**
+ * How long a connection stays open without a request. If a load balancer sends a request while the server closes the
+ * connection, its client gets an error. So this is longer than the 600 s for which Google's load balancers keep them.
+ */
+const keepAliveMs = 620_000;
+
+/** An HTTP/1.1 server that doesn't listen. It serves connections that were accepted elsewhere. */
+export class Http1Server {
+  readonly #server: http.Server;
+  /** How many requests each connection has. Those that have none are in the order in which they became idle. */
+  readonly #requests = new Map<Socket, number>();
+
+  constructor(handler: HttpHandler, limits: GrpcLimits) {
+    this.#server = http.createServer(
+      {
+        maxHeaderSize: limits.headerBytesMax,
+        headersTimeout: limits.handshakeTimeoutMs,
+        requestTimeout: 300_000,
+        keepAliveTimeout: keepAliveMs,
+        connectionsCheckingInterval: Math.min(limits.handshakeTimeoutMs, 30_000),
+      },
+      (request, response) => {
+        const { socket } = request;
+        // The parser continues to the end of the piece that it has received.
+        if (socket.destroyed) return;
+        this.#requests.set(socket, this.#requests.get(socket)! + 1);
+        response.once('close', () => this.#onAnswered(socket));
+        const start = () => {
+          if (!socket.destroyed) handler(request, response);
+        };
+        // Clients may send requests without waiting for answers.
+        if (requestTurns.take(socket, start) > waitingMax) socket.destroy();
+      },
+    );
+    this.#server.maxHeadersCount = limits.headersMax;
+    // Node starts to check for slow connections when a server emits this event.
+    this.#server.emit('listening');
+  }
+
+  /** Serves a connection, including bytes that were put back into it. */
+  serve(socket: Socket): void {
+    this.#requests.set(socket, 0);
+    socket.once('close', () => {
+      this.#requests.delete(socket);
+      requestTurns.cancelAll(socket);
+    });
+    this.#server.emit('connection', socket);
+    socket.resume();
+  }
+
+  #onAnswered(socket: Socket): void {
+    const requests = this.#requests.get(socket);
+    if (requests === undefined) return;
+    this.#requests.delete(socket);
+    this.#requests.set(socket, requests - 1);
+  }
+
+  /** Closes the connection that has had no request for the longest time. Returns false if there is none. */
+  closeOneIdle(): boolean {
+    for (const [socket, requests] of this.#requests) {
+      if (requests > 0 || socket.destroyed) continue;
+      socket.destroy();
+      return true;
+    }
+    return false;
+  }
+
+  /** Closes connections without a current request. */
+  closeIdle(): void {
+    this.#server.closeIdleConnections();
+  }
+
+  /** Closes each connection as soon as it has no current request. */
+  close(): void {
+    this.#server.close();
+    this.closeIdle();
+  }
+
+  /** Closes all connections at once. */
+  destroy(): void {
+    this.#server.closeAllConnections();
+  }
+}

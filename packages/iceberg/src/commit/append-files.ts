@@ -1,0 +1,223 @@
+import type { ObjectStore } from '@signaldb/object-store';
+import type { Catalog, CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
+import { type CommitAttempt, commitWithRetry, type RetryOptions } from './commit-loop.ts';
+import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
+import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
+import { createManifestReader, type ManifestReader } from '../manifests/manifest-cache.ts';
+import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
+import { checkMarks, type Mark, type Marks, markOf, markProperties, sameMark } from '../metadata/marks.ts';
+import { mergeManifests } from './merge-manifests.ts';
+import { specRequirements } from '../catalog/partition-spec-requirements.ts';
+import { SchemaError } from '../schema/schema-error.ts';
+import { mainBranch, type Snapshot } from '../metadata/snapshot.ts';
+import { summarizeCommit } from './snapshot-summary.ts';
+import { createSnapshotWriter, type SnapshotWriter } from './snapshot-writer.ts';
+import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
+
+export interface AppendFilesOptions {
+  readonly catalog: Catalog;
+  readonly store: ObjectStore;
+  readonly ns: string;
+  readonly table: string;
+  readonly files: readonly NewDataFile[];
+  /** The new marks of the write-ahead logs whose rows are committed. */
+  readonly marks?: Marks;
+  /** The marks that the table must have before the commit; undefined for a log that has none yet. */
+  readonly expectedMarks?: Readonly<Record<string, Mark | undefined>>;
+  /**
+   * The rows that are deleted together with the append, in older files and in the new ones. Called for each version of the table for which the
+   * commit is prepared.
+   */
+  readonly deletes?: ((base: TableMetadata) => Promise<RowDeletes>) | undefined;
+  /**
+   * Other changes of the table in the same commit. Called for each version of the table for which the commit is
+   * prepared. If it throws, the commit isn't tried again.
+   */
+  readonly updates?: (base: TableMetadata) => Promise<CommitRequest['updates']>;
+  /** Additional entries for the snapshot's summary. */
+  readonly summary?: Readonly<Record<string, string>>;
+  /** The table as the last commit left it, which saves loading it. */
+  readonly base?: LoadTableResult | undefined;
+  /** Keeps manifests between commits. Without a reader, manifests that have to be merged are fetched each time. */
+  readonly reader?: ManifestReader;
+  readonly retry?: RetryOptions;
+  readonly signal?: AbortSignal;
+  readonly now?: () => number;
+}
+
+export interface AppendFilesResult extends LoadTableResult {
+  readonly snapshotId: number;
+}
+
+/**
+ * Adds files to a table in one commit, exactly once, and moves the marks of the write-ahead logs that they come from.
+ * Marks only move with a new snapshot, which may add no files. The REST protocol can't require marks, but it can
+ * require the current snapshot, and that protects the marks too.
+ *
+ * Throws MarkMovedError if a mark isn't the expected one (nothing was committed), SchemaError if the table no longer has the
+ * partition spec of a file, CatalogError if the catalog refuses,
+ * and CommitStateUnknownException if it couldn't be determined whether the commit took effect. In that case, read the
+ * marks later.
+ */
+export async function appendFiles(options: AppendFilesOptions): Promise<AppendFilesResult> {
+  const append = new Append(options);
+  try {
+    const result = await commitWithRetry({
+      catalog: options.catalog,
+      namespace: options.ns,
+      table: options.table,
+      base: options.base,
+      retry: options.retry,
+      signal: options.signal,
+      prepare: (base) => append.prepare(base),
+    });
+    return { ...result, snapshotId: append.snapshotId };
+  } catch (error) {
+    await append.discardIfUnused();
+    throw error;
+  }
+}
+
+class Append {
+  private readonly options: AppendFilesOptions;
+  private readonly reader: ManifestReader;
+  private readonly writer: SnapshotWriter;
+  private readonly now: () => number;
+  private files: readonly NewDataFile[] | undefined;
+  /** The manifests of the new files. They are written once and used by every attempt. */
+  private added: readonly ManifestFile[] | undefined;
+  private attempts = 0;
+  private discarded = 0;
+
+  constructor(options: AppendFilesOptions) {
+    this.options = options;
+    this.reader = options.reader ?? createManifestReader({ store: options.store, cacheBytesMax: 0 });
+    this.writer = createSnapshotWriter(options.store);
+    this.now = options.now ?? Date.now;
+  }
+
+  get snapshotId(): number {
+    return this.writer.snapshotId;
+  }
+
+  async prepare(base: TableMetadata): Promise<CommitAttempt> {
+    const { marks = {}, expectedMarks = {}, ns, table } = this.options;
+    checkMarks(`${ns}.${table}`, base, Object.keys(marks), expectedMarks);
+    // Their manifests are written once, for the first version of the table.
+    this.files ??= this.options.files.map((file) => ({
+      ...file,
+      'spec-id': file['spec-id'] ?? base['default-spec-id'],
+    }));
+    checkSpecs(base, this.files);
+    const moveMarks: CommitRequest['updates'] =
+      Object.keys(marks).length > 0 ? [{ action: 'set-properties', updates: markProperties(marks) }] : [];
+    const others = (await this.options.updates?.(base)) ?? [];
+    const parent = currentSnapshot(base);
+    const requirements: CommitRequest['requirements'] = [
+      { type: 'assert-table-uuid', uuid: base['table-uuid'] },
+      { type: 'assert-ref-snapshot-id', ref: mainBranch, 'snapshot-id': parent?.['snapshot-id'] ?? null },
+      ...specRequirements(base, this.files),
+    ];
+    const written: string[] = [];
+    const snapshot = await this.writeSnapshot(base, parent, written).catch(async (error) => {
+      await this.writer.discard(written);
+      throw error;
+    });
+    this.attempts++;
+    return {
+      request: { requirements, updates: [...addToMain(snapshot), ...moveMarks, ...others] },
+      isCommitted: (metadata) => this.isCommitted(metadata),
+      discard: async () => {
+        this.discarded++;
+        await this.writer.discard(written);
+      },
+    };
+  }
+
+  /** Called after a failure. The new manifests are unused if every attempt was clearly refused. */
+  async discardIfUnused(): Promise<void> {
+    if (this.discarded < this.attempts) return;
+    await this.writer.discard((this.added ?? []).map((manifest) => manifest['manifest-path']));
+  }
+
+  /** The snapshot may have expired since, so the marks are checked as well. No other writer sets these values. */
+  private isCommitted(metadata: TableMetadata): boolean {
+    if (snapshotById(metadata, this.snapshotId)) return true;
+    const marks = Object.entries(this.options.marks ?? {});
+    return marks.length > 0 && marks.every(([log, mark]) => sameMark(markOf(metadata, log), mark));
+  }
+
+  private async writeSnapshot(base: TableMetadata, parent: Snapshot | undefined, written: string[]): Promise<Snapshot> {
+    const { marks = {}, files, summary, deletes } = this.options;
+    this.added ??= await this.writeAdded(base);
+    const before = parent ? (await this.reader.list(parent, base)).filter(hasLiveFiles) : [];
+    const rows = deletes && (await deletes(base));
+    const commit = { base, reader: this.reader, writer: this.writer, written };
+    const { manifests: deleted, removed } = await writeDeleteManifests(commit, before, rows);
+    const data = before.filter(({ content }) => content === 'data');
+    const kept = [...(await mergeManifests(commit, data)), ...deleted];
+    const sequenceNumber = base['last-sequence-number'] + 1;
+    const parentSnapshotId = parent?.['snapshot-id'];
+    const manifests = [...kept, ...this.added];
+    const list = await this.writer.list(base, { parentSnapshotId, sequenceNumber, manifests });
+    written.push(list['manifest-list']);
+    return {
+      'snapshot-id': this.snapshotId,
+      ...(parentSnapshotId === undefined ? {} : { 'parent-snapshot-id': parentSnapshotId }),
+      'sequence-number': sequenceNumber,
+      'timestamp-ms': Math.max(this.now(), base['last-updated-ms']),
+      ...list,
+      summary: summarizeCommit({
+        operation: rows && rows.add.length > 0 ? 'overwrite' : 'append',
+        parent,
+        added: files,
+        ...(rows && { deletes: { added: rows.add, removed } }),
+        extra: { ...summary, ...markProperties(marks) },
+      }),
+      'schema-id': base['current-schema-id'],
+    };
+  }
+
+  private async writeAdded(base: TableMetadata): Promise<ManifestFile[]> {
+    const bySpec = Map.groupBy(this.files!, (file) => file['spec-id']!);
+    const manifests: ManifestFile[] = [];
+    for (const [specId, files] of bySpec) {
+      manifests.push(
+        await this.writer.manifest(
+          base,
+          specId,
+          files.map((file) => this.addedEntry(file, specId)),
+        ),
+      );
+    }
+    return manifests;
+  }
+
+  private addedEntry(file: NewDataFile, specId: number): ManifestEntry {
+    const data: DataFile = { 'file-format': 'PARQUET', ...file, content: 'data', 'spec-id': specId };
+    return {
+      status: 'added',
+      'snapshot-id': this.snapshotId,
+      'sequence-number': null,
+      'file-sequence-number': null,
+      file: data,
+    };
+  }
+}
+
+/** A spec that no file used may have been removed: nobody could read a table with files of it. Throws SchemaError. */
+function checkSpecs(base: TableMetadata, files: readonly NewDataFile[]): void {
+  const known = new Set(base['partition-specs'].map((spec) => spec['spec-id']));
+  const unknown = files.find((file) => file['spec-id'] !== undefined && !known.has(file['spec-id']));
+  if (unknown)
+    throw new SchemaError('INCOMPATIBLE_CHANGE', `the table has no partition spec ${unknown['spec-id']} any more`);
+}
+
+/** The updates that make a snapshot the current one of the main branch. */
+export function addToMain(snapshot: Snapshot): CommitRequest['updates'] {
+  const ref = { 'snapshot-id': snapshot['snapshot-id'], type: 'branch' as const };
+  return [
+    { action: 'add-snapshot', snapshot },
+    { action: 'set-snapshot-ref', 'ref-name': mainBranch, ...ref },
+  ];
+}

@@ -1,0 +1,171 @@
+import type { ObjectStore } from '@signaldb/object-store';
+import { addToMain } from './append-files.ts';
+import type { Catalog, LoadTableResult } from '../catalog/catalog.ts';
+import { type CommitAttempt, type CommitLoopResult, commitWithRetry, type RetryOptions } from './commit-loop.ts';
+import { deletedEntry, existingEntry } from '../manifests/copied-entries.ts';
+import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
+import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
+import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
+import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
+import { specRequirements } from '../catalog/partition-spec-requirements.ts';
+import { mayListFile } from '../scan/pruning.ts';
+import { mainBranch, type Operation, type Snapshot } from '../metadata/snapshot.ts';
+import { summarizeCommit } from './snapshot-summary.ts';
+import { createSnapshotWriter } from './snapshot-writer.ts';
+import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
+
+export interface ChangeFilesOptions {
+  readonly catalog: Catalog;
+  readonly store: ObjectStore;
+  readonly ns: string;
+  readonly table: string;
+  readonly base?: LoadTableResult | undefined;
+  readonly reader?: ManifestReader;
+  readonly retry?: RetryOptions;
+  readonly signal?: AbortSignal;
+  readonly now?: () => number;
+}
+
+/** What one commit changes in the list of a table's data files. */
+export interface FileChange {
+  readonly operation: Operation;
+  /** The files to remove. */
+  readonly found: FoundFiles;
+  readonly add: readonly NewDataFile[];
+  /** Whether the added files get the sequence number of the commit, and not the highest of the removed ones. */
+  readonly isNew?: boolean;
+  /** Rows that are deleted in the same commit, and delete files that aren't needed any more. */
+  readonly deletes?: RowDeletes | undefined;
+}
+
+/** Where a snapshot lists some data files. */
+export interface FoundFiles {
+  readonly files: ReadonlyMap<string, DataFile>;
+  /** The highest sequence number of the files. */
+  readonly sequenceNumber: number;
+  /** The other manifests of data files. */
+  readonly untouched: readonly ManifestFile[];
+  readonly manifests: readonly { readonly specId: number; readonly entries: readonly ResolvedEntry[] }[];
+}
+
+/**
+ * Removes and adds data files in one commit. `plan` is called for each version of the table that the commit is prepared
+ * for. If it returns undefined, nothing is committed.
+ */
+export async function changeFiles(
+  options: ChangeFilesOptions,
+  plan: (
+    base: TableMetadata,
+    manifests: readonly ManifestFile[],
+    reader: ManifestReader,
+  ) => Promise<FileChange | undefined>,
+): Promise<CommitLoopResult> {
+  const { store, ns, table, now = Date.now } = options;
+  const reader = options.reader ?? createManifestReader({ store, cacheBytesMax: 0 });
+  const writer = createSnapshotWriter(store);
+
+  const prepare = async (base: TableMetadata): Promise<CommitAttempt | undefined> => {
+    const parent = currentSnapshot(base);
+    const before = parent ? await reader.list(parent, base) : [];
+    const change = await plan(base, before, reader);
+    if (!change) return undefined;
+    const { found, add, operation, deletes, isNew = false } = change;
+    const written: string[] = [];
+    const deleted = await writeDeleteManifests({ base, reader, writer, written }, before, deletes);
+    const manifests: ManifestFile[] = [...found.untouched.filter(hasLiveFiles), ...deleted.manifests];
+    const write = async (specId: number, entries: readonly ManifestEntry[]) => {
+      const manifest = await writer.manifest(base, specId, entries);
+      written.push(manifest['manifest-path']);
+      manifests.push(manifest);
+    };
+    for (const { specId, entries } of found.manifests)
+      await write(
+        specId,
+        entries.map((entry) => marked(entry, found.files, writer.snapshotId)),
+      );
+    for (const [specId, files] of Map.groupBy(add, (file) => file['spec-id'] ?? base['default-spec-id'])) {
+      await write(
+        specId,
+        files.map((file) => addedEntry(file, specId, writer.snapshotId, isNew ? null : found.sequenceNumber)),
+      );
+    }
+    const sequenceNumber = base['last-sequence-number'] + 1;
+    const list = await writer.list(base, { parentSnapshotId: parent?.['snapshot-id'], sequenceNumber, manifests });
+    written.push(list['manifest-list']);
+    const snapshot: Snapshot = {
+      'snapshot-id': writer.snapshotId,
+      ...(parent ? { 'parent-snapshot-id': parent['snapshot-id'] } : {}),
+      'sequence-number': sequenceNumber,
+      'timestamp-ms': Math.max(now(), base['last-updated-ms']),
+      ...list,
+      summary: summarizeCommit({
+        operation,
+        parent,
+        added: add,
+        removed: [...found.files.values()],
+        deletes: { added: deletes?.add ?? [], removed: deleted.removed },
+      }),
+      'schema-id': base['current-schema-id'],
+    };
+    return {
+      request: {
+        requirements: [
+          { type: 'assert-table-uuid', uuid: base['table-uuid'] },
+          { type: 'assert-ref-snapshot-id', ref: mainBranch, 'snapshot-id': parent?.['snapshot-id'] ?? null },
+          ...specRequirements(base, add),
+        ],
+        updates: addToMain(snapshot),
+      },
+      isCommitted: (metadata) => snapshotById(metadata, writer.snapshotId) !== undefined,
+      discard: () => writer.discard(written),
+    };
+  };
+  return commitWithRetry({ ...options, namespace: ns, table, prepare });
+}
+
+/** Finds data files in the manifests of a snapshot. Reads only manifests that can list them. */
+export async function findFiles(
+  base: TableMetadata,
+  manifests: readonly ManifestFile[],
+  wanted: readonly DataFile[],
+  reader: ManifestReader,
+): Promise<FoundFiles> {
+  const paths = new Set(wanted.map((file) => file['file-path']));
+  const files = new Map<string, DataFile>();
+  const untouched: ManifestFile[] = [];
+  const touched: { specId: number; entries: readonly ResolvedEntry[] }[] = [];
+  let sequenceNumber = 0;
+  for (const manifest of manifests) {
+    if (manifest.content !== 'data') continue;
+    const isCandidate = wanted.some((file) => mayListFile(manifest, file, base));
+    const entries = isCandidate ? await reader.entries(manifest, base) : [];
+    const live = entries.filter((entry) => entry.status !== 'deleted');
+    const found = live.filter((entry) => paths.has(entry.file['file-path']));
+    for (const entry of found) {
+      files.set(entry.file['file-path'], entry.file);
+      sequenceNumber = Math.max(sequenceNumber, entry.sequenceNumber);
+    }
+    if (found.length === 0) untouched.push(manifest);
+    else touched.push({ specId: manifest['partition-spec-id'], entries: live });
+  }
+  return { files, sequenceNumber, untouched, manifests: touched };
+}
+
+function marked(entry: ResolvedEntry, removed: ReadonlyMap<string, DataFile>, snapshotId: number): ManifestEntry {
+  return removed.has(entry.file['file-path']) ? deletedEntry(entry, snapshotId) : existingEntry(entry);
+}
+
+function addedEntry(
+  file: NewDataFile,
+  specId: number,
+  snapshotId: number,
+  sequenceNumber: number | null,
+): ManifestEntry {
+  return {
+    status: 'added',
+    'snapshot-id': snapshotId,
+    'sequence-number': sequenceNumber,
+    'file-sequence-number': null,
+    file: { 'file-format': 'PARQUET', ...file, content: 'data', 'spec-id': specId },
+  };
+}

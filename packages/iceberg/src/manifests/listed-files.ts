@@ -1,0 +1,48 @@
+import { hash } from 'node:crypto';
+import type { ManifestReader } from './manifest-cache.ts';
+import type { ManifestFile } from './manifest-list.ts';
+import type { TableMetadata } from '../metadata/table-metadata.ts';
+
+/** The number of files that are remembered for each reader. Each takes 8 bytes. */
+const rememberedMax = 4_000_000;
+
+interface Remembered {
+  /** The hashes of the files of each manifest, the one that was used last at the end. */
+  readonly manifests: Map<string, Float64Array>;
+  files: number;
+}
+
+const remembered = new WeakMap<ManifestReader, Remembered>();
+
+/** A hash of 48 bits. Two paths rarely have the same one. Code that chooses files to delete by their hashes has to keep both then. */
+export const pathHash = (path: string): number => hash('sha1', path, 'buffer').readUIntBE(0, 6);
+
+/**
+ * The hashes of the paths of a manifest's files, without those that it removes. Manifests never change, so each is read once.
+ * The reader's own cache has everything about each file, which is too much to keep for a table with many files.
+ */
+export async function listedFiles(
+  reader: ManifestReader,
+  manifest: ManifestFile,
+  metadata: TableMetadata,
+): Promise<Float64Array> {
+  const path = manifest['manifest-path'];
+  const known = remembered.get(reader) ?? { manifests: new Map(), files: 0 };
+  remembered.set(reader, known);
+  const { manifests } = known;
+  const files = manifests.get(path) ?? (await readHashes(reader, manifest, metadata));
+  if (!manifests.delete(path)) known.files += files.length;
+  manifests.set(path, files);
+  for (const [oldest, { length }] of manifests) {
+    if (known.files <= rememberedMax) break;
+    manifests.delete(oldest);
+    known.files -= length;
+  }
+  return files;
+}
+
+async function readHashes(reader: ManifestReader, manifest: ManifestFile, metadata: TableMetadata) {
+  const entries = await reader.entries(manifest, metadata);
+  const live = entries.filter(({ status }) => status !== 'deleted');
+  return Float64Array.from(live, ({ file }) => pathHash(file['file-path']));
+}

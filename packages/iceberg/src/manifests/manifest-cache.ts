@@ -1,0 +1,159 @@
+import type { ObjectStore } from '@signaldb/object-store';
+import { AvroError } from '../avro/avro-error.ts';
+import type { AvroLimits } from '../avro/avro-file.ts';
+import { CatalogError } from '../catalog-error.ts';
+import type { DataFile, EntryStatus, ManifestEntry } from '../metadata/data-file.ts';
+import type { Long } from '../json.ts';
+import { readManifest } from './manifest.ts';
+import { type ManifestFile, readManifestList } from './manifest-list.ts';
+import { checkSameNamespace, isSameNamespace } from './namespace-files.ts';
+import { inheritRowIds } from './row-ids.ts';
+import { fieldById, type IcebergSchema } from '../schema/schema.ts';
+import type { Snapshot } from '../metadata/snapshot.ts';
+import { schemaById, specById, type TableMetadata } from '../metadata/table-metadata.ts';
+
+/** A file in a manifest, including inherited values. */
+export interface ResolvedEntry {
+  readonly status: EntryStatus;
+  readonly snapshotId: Long;
+  readonly sequenceNumber: number;
+  readonly fileSequenceNumber: number;
+  readonly file: DataFile;
+}
+
+/**
+ * Reads manifest lists and manifests. They never change, so they are cached up to a size limit. Every method throws
+ * CatalogError TableDamagedException if a file of another namespace is named.
+ */
+export interface ManifestReader {
+  /** The manifests of a snapshot. */
+  list(snapshot: Pick<Snapshot, 'manifest-list'>, metadata: TableMetadata): Promise<readonly ManifestFile[]>;
+  /** The files of a manifest. Entries for removed files outside the namespace are left out, since nothing uses them. */
+  entries(manifest: ManifestFile, metadata: TableMetadata): Promise<readonly ResolvedEntry[]>;
+  /** The number of files that were fetched from the store. */
+  readonly fetches: number;
+}
+
+export interface ManifestReaderOptions {
+  readonly store: ObjectStore;
+  /** The approximate size of the cache. Default 64 MiB; 0 disables it. */
+  readonly cacheBytesMax?: number;
+  /** Limits for files that clients have written, so that they can't use up the memory. Larger ones are refused with BadRequestException. */
+  readonly limits?: ManifestLimits;
+}
+
+export interface ManifestLimits extends Required<AvroLimits> {
+  readonly fileBytesMax: number;
+}
+
+/** Decoded manifests take about this many times their compressed size. */
+const expansion = 12;
+
+interface Cached {
+  readonly value: Promise<unknown>;
+  bytes: number;
+}
+
+export function createManifestReader(options: ManifestReaderOptions): ManifestReader {
+  const { store, cacheBytesMax = 64 * 1024 * 1024, limits } = options;
+  const cache = new Map<string, Cached>();
+  let cachedBytes = 0;
+  let fetches = 0;
+
+  const forget = (key: string) => {
+    cachedBytes -= cache.get(key)?.bytes ?? 0;
+    cache.delete(key);
+  };
+
+  const load = <T>(path: string, decode: (bytes: Uint8Array) => Promise<T>, key = path): Promise<T> => {
+    const known = cache.get(key);
+    if (known) {
+      cache.delete(key);
+      cache.set(key, known);
+      return known.value as Promise<T>;
+    }
+    const entry: Cached = { value: fetch(path, decode, (bytes) => account(key, entry, bytes)), bytes: 0 };
+    cache.set(key, entry);
+    entry.value.catch(() => cache.get(key) === entry && forget(key));
+    return entry.value as Promise<T>;
+  };
+
+  const fetch = async <T>(path: string, decode: (bytes: Uint8Array) => Promise<T>, done: (bytes: number) => void) => {
+    fetches++;
+    if (limits) {
+      const { size } = await store.stat(store.keyOf(path));
+      if (size > limits.fileBytesMax) throw unreadable(path, `it has ${size} bytes, of at most ${limits.fileBytesMax}`);
+    }
+    const bytes = await store.get(store.keyOf(path));
+    const value = await decode(bytes).catch((error) => {
+      throw limits && error instanceof AvroError ? unreadable(path, error.message) : error;
+    });
+    done(bytes.length * expansion);
+    return value;
+  };
+
+  const account = (key: string, entry: Cached, bytes: number) => {
+    if (cache.get(key) !== entry) return;
+    entry.bytes = bytes;
+    cachedBytes += bytes;
+    for (const oldest of cache.keys()) {
+      if (cachedBytes <= cacheBytesMax) return;
+      forget(oldest);
+    }
+  };
+
+  return {
+    async list({ 'manifest-list': path }, metadata) {
+      checkSameNamespace(store, metadata.location, path);
+      return load(path, (bytes) => readManifestList(bytes, limits));
+    },
+    async entries(manifest, metadata) {
+      const path = manifest['manifest-path'];
+      checkSameNamespace(store, metadata.location, path);
+      const decode = async (bytes: Uint8Array) => {
+        const spec = specById(metadata, manifest['partition-spec-id']);
+        const read = await readManifest(bytes, spec, schemaFor(metadata, spec), limits);
+        const entries = inheritRowIds(read, manifest);
+        const isOwn = ({ file }: ManifestEntry) => isSameNamespace(store, path, file['file-path']);
+        const known = entries.filter((entry) => entry.status !== 'deleted' || isOwn(entry));
+        for (const { file } of known) checkSameNamespace(store, path, file['file-path']);
+        return known.map((entry) => resolve(entry, manifest));
+      };
+      // Rows get numbers when a table is upgraded to format version 3.
+      const { 'first-row-id': first } = manifest;
+      return load(path, decode, first === undefined ? path : `${path}#${first}`);
+    },
+    get fetches() {
+      return fetches;
+    },
+  };
+}
+
+const unreadable = (path: string, reason: string): CatalogError =>
+  new CatalogError(
+    'BadRequestException',
+    `The catalog can't read the manifest ${path}: ${reason}. Rewrite the table's manifests, or plan this scan in the client`,
+  );
+
+/** A schema that contains the spec's source columns. This is the current one, unless a column was dropped. */
+function schemaFor(
+  metadata: TableMetadata,
+  spec: { readonly fields: readonly { readonly 'source-id': number }[] },
+): IcebergSchema {
+  const current = schemaById(metadata, metadata['current-schema-id']);
+  const hasAll = (schema: IcebergSchema) =>
+    spec.fields.every((field) => fieldById(schema, field['source-id']) !== undefined);
+  return hasAll(current) ? current : (metadata.schemas.findLast(hasAll) ?? current);
+}
+
+/** https://iceberg.apache.org/spec/#sequence-number-inheritance */
+function resolve(entry: ManifestEntry, manifest: ManifestFile): ResolvedEntry {
+  const sequenceNumber = entry['sequence-number'] ?? manifest['sequence-number'];
+  return {
+    status: entry.status,
+    snapshotId: entry['snapshot-id'] ?? manifest['added-snapshot-id'],
+    sequenceNumber,
+    fileSequenceNumber: entry['file-sequence-number'] ?? manifest['sequence-number'],
+    file: entry.file,
+  };
+}

@@ -1,0 +1,161 @@
+import type { ObjectStore } from '@signaldb/object-store';
+import { CatalogError } from '../catalog-error.ts';
+import type { DataFile } from '../metadata/data-file.ts';
+import { type DeleteFile, deletesFor, indexDeletes } from '../manifests/delete-files.ts';
+import { isDeletionVector, isLargeVector } from '../manifests/deletion-vector.ts';
+import type { Long } from '../json.ts';
+import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
+import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
+import { bindRanges, type ColumnRange, mayMatchEntry, mayMatchManifest } from './pruning.ts';
+import type { Snapshot } from '../metadata/snapshot.ts';
+import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
+
+export interface PlanFilesOptions {
+  readonly metadata: TableMetadata;
+  readonly store: ObjectStore;
+  /** Keeps manifests between plans. Without a reader, each plan fetches them. */
+  readonly reader?: ManifestReader | undefined;
+  /** Default: the current snapshot. */
+  readonly snapshotId?: Long | undefined;
+  /** Conditions that all requested rows meet. Files that can't have such rows are left out. */
+  readonly where?: readonly ColumnRange[] | undefined;
+  /**
+   * The kinds of delete files that the caller applies. If others are needed, the plan states that the files can't be
+   * read correctly.
+   */
+  readonly supports?:
+    | {
+        readonly positionDeletes?: boolean;
+        readonly equalityDeletes?: boolean;
+        readonly deletionVectors?: boolean;
+      }
+    | undefined;
+}
+
+/** A file to read, and the delete files that have to be applied to it. */
+export interface PlannedFile {
+  readonly file: DataFile;
+  readonly sequenceNumber: number;
+  /** The sequence number of the snapshot that added the file. Its rows may be older. */
+  readonly fileSequenceNumber: number;
+  readonly deletes: readonly DeleteFile[];
+}
+
+export interface FilePlan {
+  /** Undefined if the table has no snapshot yet. */
+  readonly snapshot: Snapshot | undefined;
+  readonly files: readonly PlannedFile[];
+  /** Why reading these files wouldn't return the table's rows. Empty if it does. Callers must check it. */
+  readonly unsupported: readonly string[];
+  readonly counts: {
+    readonly manifests: number;
+    readonly manifestsSkipped: number;
+    readonly filesSkipped: number;
+  };
+}
+
+/**
+ * Determines from manifests alone which files have the requested rows. Throws CatalogError if the snapshot doesn't
+ * exist.
+ */
+export async function planFiles(options: PlanFilesOptions): Promise<FilePlan> {
+  const { metadata, supports = {} } = options;
+  const snapshot = snapshotOf(options);
+  if (!snapshot) {
+    return { snapshot, files: [], unsupported: [], counts: { manifests: 0, manifestsSkipped: 0, filesSkipped: 0 } };
+  }
+  const reader = options.reader ?? createManifestReader({ store: options.store, cacheBytesMax: 0 });
+  const ranges = bindRanges(metadata, options.where ?? []);
+  const manifests = await reader.list(snapshot, metadata);
+  const wanted = manifests.filter((manifest) => hasLiveFiles(manifest) && mayMatchManifest(manifest, metadata, ranges));
+  const entries = await readAll(reader, wanted, metadata);
+  const live = entries.filter((entry) => entry.status !== 'deleted');
+  const data = live.filter((entry) => entry.file.content === 'data');
+  const deletes = indexDeletes(live.filter((entry) => entry.file.content !== 'data'));
+  const matching = data.filter((entry) => mayMatchEntry(entry.file, metadata, ranges));
+  const files = matching.map((entry) => ({
+    file: entry.file,
+    sequenceNumber: entry.sequenceNumber,
+    fileSequenceNumber: entry.fileSequenceNumber,
+    deletes: deletesFor(entry, deletes),
+  }));
+  return {
+    snapshot,
+    files,
+    unsupported: [...new Set(files.flatMap((planned) => reasonsAgainst(planned, supports)))],
+    counts: {
+      manifests: manifests.length,
+      manifestsSkipped: manifests.length - wanted.length,
+      filesSkipped: data.length - matching.length,
+    },
+  };
+}
+
+/** All files of the current snapshot. */
+export interface LiveFiles {
+  readonly data: readonly ResolvedEntry[];
+  readonly deletes: readonly ResolvedEntry[];
+}
+
+/** Lists all files of the current snapshot, without saying which delete files apply to which data files. */
+export async function listFiles(metadata: TableMetadata, reader: ManifestReader): Promise<LiveFiles> {
+  const snapshot = currentSnapshot(metadata);
+  const manifests = snapshot ? await reader.list(snapshot, metadata) : [];
+  const entries = await readAll(reader, manifests.filter(hasLiveFiles), metadata);
+  const live = entries.filter((entry) => entry.status !== 'deleted');
+  return {
+    data: live.filter(({ file }) => file.content === 'data'),
+    deletes: live.filter(({ file }) => file.content !== 'data'),
+  };
+}
+
+/** The same for callers who ask about delete files alone: of a table that has none, nothing is listed. */
+export async function listFilesWithDeletes(metadata: TableMetadata, reader: ManifestReader): Promise<LiveFiles> {
+  const snapshot = currentSnapshot(metadata);
+  const manifests = snapshot ? await reader.list(snapshot, metadata) : [];
+  const hasDeletes = manifests.some((manifest) => manifest.content === 'deletes' && hasLiveFiles(manifest));
+  return hasDeletes ? listFiles(metadata, reader) : { data: [], deletes: [] };
+}
+
+function snapshotOf({ metadata, snapshotId }: PlanFilesOptions): Snapshot | undefined {
+  if (snapshotId === undefined) return currentSnapshot(metadata);
+  const found = snapshotById(metadata, snapshotId);
+  if (!found) throw new CatalogError('ValidationException', `Cannot find snapshot with ID ${snapshotId}`);
+  return found;
+}
+
+const readsAtOnce = 16;
+
+async function readAll(
+  reader: ManifestReader,
+  manifests: readonly ManifestFile[],
+  metadata: TableMetadata,
+): Promise<ResolvedEntry[]> {
+  const all: ResolvedEntry[] = [];
+  for (let i = 0; i < manifests.length; i += readsAtOnce) {
+    const some = manifests.slice(i, i + readsAtOnce);
+    for (const entries of await Promise.all(some.map((manifest) => reader.entries(manifest, metadata)))) {
+      for (const entry of entries) all.push(entry);
+    }
+  }
+  return all;
+}
+
+function reasonsAgainst(planned: PlannedFile, supports: NonNullable<PlanFilesOptions['supports']>): string[] {
+  const { file, deletes } = planned;
+  const reasons: string[] = [];
+  if (file['file-format'] !== 'PARQUET') reasons.push(`data file of format ${file['file-format']}`);
+  if (file['key-metadata']) reasons.push('encrypted data file');
+  for (const deletion of deletes) {
+    if (isDeletionVector(deletion)) {
+      if (!supports.deletionVectors) reasons.push('deletion vectors');
+      else if (isLargeVector(deletion)) reasons.push(`a deletion vector of ${deletion['record-count']} rows`);
+      continue;
+    }
+    const known = deletion.content === 'position-deletes' ? supports.positionDeletes : supports.equalityDeletes;
+    if (!known)
+      reasons.push(deletion.content === 'position-deletes' ? 'position delete files' : 'equality delete files');
+    else if (deletion['file-format'] !== 'PARQUET') reasons.push(`delete file of format ${deletion['file-format']}`);
+  }
+  return reasons;
+}

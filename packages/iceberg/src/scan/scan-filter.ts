@@ -1,0 +1,216 @@
+// Which files may have rows for which a filter is true. https://iceberg.apache.org/rest-catalog-spec (Expression)
+import { CatalogError } from '../catalog-error.ts';
+import type { DataFile } from '../metadata/data-file.ts';
+import type { PartitionSpec } from '../metadata/partition-spec.ts';
+import { type ColumnRange, mayMatchBounds } from './pruning.ts';
+import { columnByName, type IcebergSchema, type NestedField } from '../schema/schema.ts';
+import { compareValues, type Value } from '../schema/single-value.ts';
+import { valueFromJson } from '../schema/single-value-json.ts';
+import { applyTransform, parseTransform, preservesOrder } from '../schema/transforms.ts';
+
+type Operation =
+  | 'lt'
+  | 'lt-eq'
+  | 'gt'
+  | 'gt-eq'
+  | 'eq'
+  | 'not-eq'
+  | 'in'
+  | 'not-in'
+  | 'is-null'
+  | 'not-null'
+  | 'is-nan'
+  | 'not-nan'
+  | 'starts-with'
+  | 'not-starts-with';
+
+/** A condition on the values of a column. */
+interface Condition {
+  readonly type: Operation;
+  readonly column: NestedField & { readonly type: string };
+  readonly values: readonly Value[];
+}
+
+/** A filter without negations. Undefined stands for a condition that can't exclude any file. */
+export type ScanFilter =
+  | { readonly type: 'and' | 'or'; readonly parts: readonly ScanFilter[] }
+  | { readonly type: 'constant'; readonly value: boolean }
+  | Condition
+  | undefined;
+
+const negated: Readonly<Record<Operation, Operation>> = {
+  lt: 'gt-eq',
+  'lt-eq': 'gt',
+  gt: 'lt-eq',
+  'gt-eq': 'lt',
+  eq: 'not-eq',
+  'not-eq': 'eq',
+  in: 'not-in',
+  'not-in': 'in',
+  'is-null': 'not-null',
+  'not-null': 'is-null',
+  'is-nan': 'not-nan',
+  'not-nan': 'is-nan',
+  'starts-with': 'not-starts-with',
+  'not-starts-with': 'starts-with',
+};
+
+const depthMax = 500;
+
+/** Reads the JSON of a filter. Throws BadRequestException for one that isn't an expression, or names a column that isn't there. */
+export function parseFilter(json: unknown, schema: IcebergSchema, isCaseSensitive = true): ScanFilter {
+  return parse(json, false, 0);
+
+  function parse(part: unknown, isNegated: boolean, depth: number): ScanFilter {
+    if (depth > depthMax) throw bad('the filter is nested too deeply');
+    if (typeof part === 'boolean') return { type: 'constant', value: part !== isNegated };
+    const { type, left, right, child, ...rest } = (part ?? {}) as Record<string, unknown>;
+    switch (type) {
+      case 'true':
+      case 'false':
+        return { type: 'constant', value: (type === 'true') !== isNegated };
+      case 'not':
+        return parse(child, !isNegated, depth + 1);
+      case 'and':
+      case 'or':
+        return {
+          type: (type === 'and') === isNegated ? 'or' : 'and',
+          parts: [left, right].map((each) => parse(each, isNegated, depth + 1)),
+        };
+      default:
+        if (typeof type !== 'string' || !Object.hasOwn(negated, type)) throw bad(`unknown expression ${String(type)}`);
+        return condition(type as Operation, rest, isNegated);
+    }
+  }
+
+  function condition(
+    type: Operation,
+    { term, value, values }: Record<string, unknown>,
+    isNegated: boolean,
+  ): ScanFilter {
+    const name = typeof term === 'string' ? term : (term as { type?: unknown; term?: unknown } | null)?.term;
+    const isTransformed = typeof term !== 'string' && (term as { type?: unknown } | null)?.type !== 'reference';
+    if (typeof name !== 'string') throw bad('a condition has no column');
+    const column = columnByName(schema, name) ?? (isCaseSensitive ? undefined : insensitive(schema, name));
+    // A condition on a field inside a struct (`a.b`) excludes no files, because only the partitions and bounds of whole
+    // columns are read.
+    if (!column && !name.includes('.')) throw bad(`there is no column ${name}`);
+    if (!column || isTransformed || typeof column.type !== 'string') return undefined;
+    const given = values === undefined ? (value === undefined ? [] : [value]) : values;
+    if (!Array.isArray(given)) throw bad('the values of a condition must be a list');
+    const mayBeEmpty = values !== undefined && /^(not-)?in$/.test(type);
+    if (given.length === 0 && !mayBeEmpty && !/^(is|not)-(null|nan)$/.test(type))
+      throw bad(`the condition ${type} has no value`);
+    if (type.endsWith('starts-with') && column.type !== 'string')
+      throw bad(`the condition ${type} needs a column with texts, and ${name} has the type ${column.type}`);
+    const literals = given.map((each) => valueFromJson(column.type as string, each));
+    if (literals.some((literal) => literal === undefined)) return undefined;
+    const operation = isNegated ? negated[type] : type;
+    return { type: operation, column: column as Condition['column'], values: literals as Value[] };
+  }
+}
+
+const insensitive = (schema: IcebergSchema, name: string): NestedField | undefined =>
+  schema.fields.find((field) => field.name.toLowerCase() === name.toLowerCase());
+
+const bad = (message: string) => new CatalogError('BadRequestException', `Invalid filter: ${message}`);
+
+/**
+ * Whether a file may have such rows. Engines leave out conditions that the partitions decide alone, so for these the answer
+ * is exact.
+ */
+export function mayMatchFilter(filter: ScanFilter, file: DataFile, spec: PartitionSpec): boolean {
+  if (filter === undefined) return true;
+  if (filter.type === 'constant') return filter.value;
+  if (filter.type === 'and') return filter.parts.every((part) => mayMatchFilter(part, file, spec));
+  if (filter.type === 'or') return filter.parts.some((part) => mayMatchFilter(part, file, spec));
+  const { column } = filter as Condition;
+  const byPartition = spec.fields.every((field, i) => {
+    const value = file.partition[i];
+    return (
+      field['source-id'] !== column.id || value === undefined || mayHold(filter as Condition, field.transform, value)
+    );
+  });
+  const range = rangeOf(filter as Condition);
+  return byPartition && (range === undefined || mayMatchBounds(file, { id: column.id, type: column.type, ...range }));
+}
+
+/** Whether a condition may hold for rows of a partition, of which the transformed value is known. */
+function mayHold({ type, column, values }: Condition, transform: string, found: Value | null): boolean {
+  const { name, parameter } = parseTransform(transform);
+  if (name === 'void' || name === 'unknown') return true;
+  if (type === 'is-null') return found === null;
+  if (type === 'not-null') return found !== null;
+  const isNegative = type.startsWith('not-');
+  if (found === null) return isNegative;
+  const apply = (value: Value) => applyTransform(transform, column.type, value) as Value;
+  const isSame = (value: Value) => compareValues(found, apply(value)) === 0;
+  const isExact = name === 'identity';
+  switch (type) {
+    case 'is-nan':
+      return !isExact || Number.isNaN(found);
+    case 'not-nan':
+      return !isExact || !Number.isNaN(found);
+    case 'eq':
+    case 'in':
+      return values.some(isSame);
+    case 'not-eq':
+    case 'not-in':
+      return !isExact || !values.some(isSame);
+    case 'starts-with':
+    case 'not-starts-with': {
+      const [start] = values as readonly string[];
+      // `truncate` may have cut off a part of the text that the condition is about.
+      const isWhole = isExact || (name === 'truncate' && [...start!].length <= parameter);
+      if (!isWhole) return isNegative || name !== 'truncate' || isSame(start!);
+      return String(found).startsWith(start!) !== isNegative;
+    }
+    default: {
+      if (!preservesOrder(transform)) return true;
+      const [value] = values;
+      if (isExact) return isOrdered(type, compareValues(found, value!));
+      if (type === 'lt' || type === 'lt-eq')
+        return compareValues(found, apply(type === 'lt' ? neighbour(column.type, value!, -1) : value!)) <= 0;
+      return compareValues(found, apply(type === 'gt' ? neighbour(column.type, value!, 1) : value!)) >= 0;
+    }
+  }
+}
+
+function isOrdered(type: Operation, order: number): boolean {
+  if (type === 'lt') return order < 0;
+  if (type === 'lt-eq') return order <= 0;
+  return type === 'gt' ? order > 0 : order >= 0;
+}
+
+/** The next value of a type that has one: no row lies between them. */
+function neighbour(type: string, value: Value, step: 1 | -1): Value {
+  if (typeof value === 'bigint') return value + BigInt(step);
+  return typeof value === 'number' && !['float', 'double'].includes(type) ? value + step : value;
+}
+
+/** The values for which a condition can hold; undefined if that is no range. */
+function rangeOf({
+  type,
+  column,
+  values,
+}: Condition): { readonly min: Value | undefined; readonly max: Value | undefined } | undefined {
+  const sorted = [...values].sort(compareValues);
+  const [first, last] = [sorted[0], sorted.at(-1)];
+  if (type === 'eq' || type === 'in') return { min: first, max: last };
+  if (type === 'lt') return { min: undefined, max: neighbour(column.type, first!, -1) };
+  if (type === 'lt-eq') return { min: undefined, max: first };
+  if (type === 'gt') return { min: neighbour(column.type, first!, 1), max: undefined };
+  if (type === 'gt-eq') return { min: first, max: undefined };
+  return type === 'starts-with' ? { min: first, max: undefined } : undefined;
+}
+
+/** Ranges that all rows are in for which the filter is true. Manifests without such rows needn't be read. */
+export function rangesOfFilter(filter: ScanFilter): ColumnRange[] {
+  if (filter === undefined || filter.type === 'constant' || filter.type === 'or') return [];
+  if (filter.type === 'and') return filter.parts.flatMap(rangesOfFilter);
+  const condition = filter as Condition;
+  const range = rangeOf(condition);
+  if (range === undefined) return [];
+  const { min, max } = range;
+  return [{ column: condition.column.name, ...(min !== undefined && { min }), ...(max !== undefined && { max }) }];
+}

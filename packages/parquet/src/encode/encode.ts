@@ -1,0 +1,294 @@
+// Encodes packed rows as Parquet files: sorts them, splits them by partition and into row groups, and encodes the
+// columns.
+import { type Compression, type EncodedChunk, encodeChunk, nullChunk } from './column-chunk.ts';
+import { leafColumns, schemaElements } from '../format/column-tree.ts';
+import { buildDictionary, type Dictionary, releaseDictionary } from './dictionary.ts';
+import { createdBy } from '../format/doubtful-bounds.ts';
+import { fileHeader, ParquetError, writeFooter } from '../format/footer.ts';
+import { isLess } from '../format/longs.ts';
+import { type IndexedRowGroup, movedPages, writeOffsetIndexes } from '../format/offset-index.ts';
+import type { PackedColumn, PackedRows } from './pack.ts';
+import { createShredder, isAllNull, leafCount } from './shred.ts';
+import { columnNamed, orderRows, type RowOrder } from './sort.ts';
+
+export interface EncodeOptions {
+  /** Default: the order of the input. */
+  readonly order?: RowOrder;
+  /**
+   * Creates one file for each hour of this column, which must have timestamps in microseconds and no nulls. Default:
+   * one file.
+   */
+  readonly hourColumn?: string;
+  /** For other kinds of partitions: the number of each row's partition. Creates one file for each number. */
+  readonly partitions?: Int32Array;
+  /** A column with times in nanoseconds. Its smallest and largest value are returned for each file. */
+  readonly timeColumn?: string;
+  /** The greatest number of rows in a row group. Default 131072. */
+  readonly rowGroupRowsMax?: number;
+  /** The exact number of rows in each row group, for a single file. Empty row groups are left out. */
+  readonly rowGroupRows?: readonly number[];
+  readonly zstdLevel?: number;
+  /** Columns with random content, such as ids, which can't be compressed well. They get the fastest compression. */
+  readonly randomColumns?: readonly string[];
+  /** Whether to build side files, with the encoder's function for them. Requires an `order` that groups rows. */
+  readonly sideFiles?: boolean;
+}
+
+export interface EncodedFile {
+  readonly bytes: Uint8Array;
+  readonly rows: number;
+  readonly rowGroups: number;
+  /** Hours since 1970, if the files are split by hour. */
+  readonly hour?: number;
+  /** The partition's number in `partitions`. */
+  readonly partition?: number;
+  /** The smallest value of the time column. Absent if no row has a time. */
+  readonly minTime?: bigint;
+  readonly maxTime?: bigint;
+  /** The content of the side files, by name. */
+  readonly sideFiles?: SideFiles;
+}
+
+export type SideFiles = Readonly<Record<string, Uint8Array>>;
+
+/** The rows of one file, in groups. */
+export interface GroupedRows {
+  readonly packed: PackedRows;
+  /** The group of each row of `packed`. */
+  readonly groups: Dictionary;
+  /** The row numbers in the order of the file, by row group. */
+  readonly rowGroups: readonly Int32Array[];
+}
+
+/** Builds the side files of a file, such as an index of its groups. */
+export type BuildSideFiles = (rows: GroupedRows) => SideFiles;
+
+/**
+ * Measured on spans (`npm run bench parquet`): 7 % smaller than level 1, with about the same CPU time for the whole
+ * encoder.
+ */
+const zstdLevelDefault = 3;
+const rowGroupRowsDefault = 131_072;
+
+interface FilePlan {
+  readonly hour?: number;
+  readonly partition?: number;
+  readonly rowGroups: readonly Int32Array[];
+}
+
+/** Encodes rows on the calling thread. Returns no file if there are no rows. */
+export function encodePacked(
+  packed: PackedRows,
+  options: EncodeOptions = {},
+  buildSideFiles?: BuildSideFiles,
+): EncodedFile[] {
+  if (packed.rows === 0) return [];
+  const order = options.order ?? [];
+  const { rows, groups } = orderRows(packed, order);
+  const plans = split(packed, rows, options).map(
+    ({ rows: fileRows, ...key }): FilePlan => ({ ...key, rowGroups: cut(fileRows, options) }),
+  );
+  const { zstdLevel = zstdLevelDefault, randomColumns = [] } = options;
+  const compression = { zstdLevel, randomColumns };
+  const known = 'groupBy' in order && groups ? { column: order.groupBy, dictionary: groups } : undefined;
+  const chunks = encodeColumns(packed, plans, compression, known);
+  const files = plans.map(
+    (plan, i): EncodedFile => ({
+      ...assembleFile(packed, plan, chunks[i]!),
+      ...(plan.hour !== undefined && { hour: plan.hour }),
+      ...(plan.partition !== undefined && { partition: plan.partition }),
+      ...(options.timeColumn !== undefined && timeRange(packed, options.timeColumn, plan.rowGroups)),
+      ...(options.sideFiles &&
+        groups &&
+        buildSideFiles && { sideFiles: buildSideFiles({ packed, groups, rowGroups: plan.rowGroups }) }),
+    }),
+  );
+  if (groups) releaseDictionary(groups);
+  return files;
+}
+
+/** The rows of each file, in order. */
+function split(
+  packed: PackedRows,
+  rows: Int32Array,
+  options: EncodeOptions,
+): { hour?: number; partition?: number; rows: Int32Array }[] {
+  if (options.partitions)
+    return divide(rows, options.partitions).map(([number, part]) => ({ partition: number, rows: part }));
+  if (options.hourColumn === undefined) return [{ rows }];
+  const { column } = columnNamed(packed, options.hourColumn);
+  const pairs = column.values as Int32Array;
+  const hours = new Int32Array(packed.rows);
+  for (let i = 0; i < hours.length; i++)
+    hours[i] = Math.floor((pairs[2 * i + 1]! * 4294967296 + (pairs[2 * i]! >>> 0)) / 3_600_000_000);
+  return divide(rows, hours).map(([hour, part]) => ({ hour, rows: part }));
+}
+
+/** Groups rows by their keys, in ascending order of the keys. */
+function divide(rows: Int32Array, keys: Int32Array): [key: number, rows: Int32Array][] {
+  const counts = new Map<number, number>();
+  let last = keys[0]!;
+  let run = 0;
+  for (let i = 0; i < keys.length; i++) {
+    if (keys[i] === last) run++;
+    else {
+      counts.set(last, (counts.get(last) ?? 0) + run);
+      last = keys[i]!;
+      run = 1;
+    }
+  }
+  counts.set(last, (counts.get(last) ?? 0) + run);
+  if (counts.size === 1) return [[last, rows]];
+  const parts = new Map(
+    [...counts].sort((a, b) => a[0] - b[0]).map(([key, n]) => [key, { rows: new Int32Array(n), n: 0 }]),
+  );
+  for (const row of rows) {
+    const part = parts.get(keys[row]!)!;
+    part.rows[part.n++] = row;
+  }
+  return [...parts].map(([key, part]) => [key, part.rows]);
+}
+
+function cut(rows: Int32Array, { rowGroupRows, rowGroupRowsMax = rowGroupRowsDefault }: EncodeOptions): Int32Array[] {
+  if (rowGroupRows) {
+    let end = 0;
+    return rowGroupRows
+      .filter((size) => size > 0)
+      .map((size) => {
+        end += size;
+        return rows.subarray(end - size, end);
+      });
+  }
+  const groups = Math.ceil(rows.length / rowGroupRowsMax);
+  const size = Math.ceil(rows.length / groups);
+  return Array.from({ length: groups }, (_, i) => rows.subarray(i * size, (i + 1) * size));
+}
+
+/**
+ * Encodes all chunks: `[file][row group][leaf]`. The dictionary of a column is built once for all of them. `known`
+ * contains existing ones.
+ */
+function encodeColumns(
+  packed: PackedRows,
+  plans: readonly FilePlan[],
+  compression: Compression,
+  known?: { readonly column: string; readonly dictionary: Dictionary },
+): EncodedChunk[][][] {
+  const chunks: EncodedChunk[][][] = plans.map((plan) => plan.rowGroups.map(() => []));
+  const shredders = plans.map((plan) => plan.rowGroups.map(createShredder));
+  const leaves = leafColumns(packed.columns);
+  let next = 0;
+  packed.columns.forEach((node, c) => {
+    const column = packed.data[c]!;
+    const own = leaves.slice(next, next + leafCount(node));
+    next += own.length;
+    if (isAllNull(column)) {
+      plans.forEach((plan, f) => {
+        plan.rowGroups.forEach((rows, g) => {
+          chunks[f]![g]!.push(...own.map((leaf) => nullChunk(leaf, rows.length)));
+        });
+      });
+      return;
+    }
+    const isRandom = compression.randomColumns.includes(node.name);
+    const dictionaries = leafData(column, node.kind === 'leaf').map((data, i) => {
+      if (node.name === known?.column) return known.dictionary;
+      return isRandom ? undefined : buildDictionary(data, own[i]!.node.leaf!.physical);
+    });
+    plans.forEach((plan, f) => {
+      plan.rowGroups.forEach((rows, g) => {
+        shredders[f]![g]!(node, column).forEach((values, i) => {
+          chunks[f]![g]!.push(encodeChunk(own[i]!, values, rows.length, dictionaries[i], compression));
+        });
+      });
+    });
+    for (const dictionary of dictionaries)
+      if (dictionary && dictionary !== known?.dictionary) releaseDictionary(dictionary);
+  });
+  return chunks;
+}
+
+/** The buffers of the leaves, in the order of `leafColumns`. */
+function leafData(column: PackedColumn, isLeaf: boolean): PackedColumn[] {
+  return isLeaf || column.children.length === 0 ? [column] : column.children.flatMap((child) => leafData(child, false));
+}
+
+function assembleFile(
+  packed: PackedRows,
+  plan: FilePlan,
+  chunks: readonly (readonly EncodedChunk[])[],
+): Pick<EncodedFile, 'bytes' | 'rows' | 'rowGroups'> {
+  const parts: Uint8Array[] = [fileHeader];
+  let offset = fileHeader.length;
+  const rowGroups = chunks.map((columns, g): IndexedRowGroup => {
+    const start = offset;
+    const metaData = columns.map(({ parts: own, metaData: m, pages }) => {
+      const at = offset;
+      for (const part of own) {
+        parts.push(part);
+        offset += part.length;
+      }
+      const moved = {
+        ...m,
+        data_page_offset: at + m.data_page_offset,
+        ...(m.dictionary_page_offset !== undefined && { dictionary_page_offset: at }),
+      };
+      return { file_offset: 0, meta_data: moved, ...(pages && { pages: movedPages(pages, at) }) };
+    });
+    return {
+      columns: metaData,
+      total_byte_size: columns.reduce((sum, c) => sum + c.metaData.total_uncompressed_size, 0),
+      num_rows: plan.rowGroups[g]!.length,
+      file_offset: start,
+      total_compressed_size: offset - start,
+      ...(g <= 32_767 && { ordinal: g }),
+    };
+  });
+  const rows = plan.rowGroups.reduce((sum, group) => sum + group.length, 0);
+  const indexes = writeOffsetIndexes(rowGroups, offset);
+  parts.push(
+    ...indexes.parts,
+    writeFooter({
+      version: 2,
+      schema: schemaElements(packed.columns),
+      num_rows: rows,
+      row_groups: indexes.rowGroups,
+      created_by: createdBy,
+      column_orders: leafColumns(packed.columns).map(() => ({ TYPE_ORDER: {} })),
+    }),
+  );
+  return { bytes: joined(parts), rows, rowGroups: rowGroups.length };
+}
+
+/** Joins arrays into one that owns its buffer, so that it can be transferred to another thread. */
+function joined(parts: readonly Uint8Array[]): Uint8Array {
+  const bytes = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
+  let pos = 0;
+  for (const part of parts) {
+    bytes.set(part, pos);
+    pos += part.length;
+  }
+  return bytes;
+}
+
+function timeRange(
+  packed: PackedRows,
+  name: string,
+  groups: readonly Int32Array[],
+): { minTime?: bigint; maxTime?: bigint } {
+  const { column } = columnNamed(packed, name);
+  const pairs = column.values as Int32Array;
+  if (pairs.length !== column.length * 2) throw new ParquetError(`column ${name} does not contain 64-bit times`);
+  const times = new BigInt64Array(pairs.buffer, pairs.byteOffset, column.length);
+  let min = -1;
+  let max = -1;
+  for (const rows of groups) {
+    for (const row of rows) {
+      if (column.validity && ((column.validity[row >> 3]! >> (row & 7)) & 1) === 0) continue;
+      if (min < 0) min = max = row;
+      else if (isLess(pairs, row, min)) min = row;
+      else if (isLess(pairs, max, row)) max = row;
+    }
+  }
+  return min < 0 ? {} : { minTime: times[min]!, maxTime: times[max]! };
+}

@@ -1,0 +1,207 @@
+import { setImmediate } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
+import { type Field, type RecordBatch, Schema } from 'apache-arrow';
+import { type BuildSideFiles, type EncodedFile, type EncodeOptions, encodePacked } from './encode.ts';
+import { ParquetError } from '../format/footer.ts';
+import { layoutOf, ownBuffersOf, type PackedColumn, type PackedRows, packBatches, packColumns } from './pack.ts';
+import { type PackingBuffer, PackingBufferPool } from './packing-buffer.ts';
+
+export interface EncoderOptions {
+  /** The number of threads that encode. 0 means the calling thread. Default 1. */
+  readonly workers?: number;
+  /** How to build side files. Default: none are built. */
+  readonly sideFiles?: SideFileBuilder;
+}
+
+export interface SideFileBuilder {
+  readonly build: BuildSideFiles;
+  /** The module for the threads. It must call `serveEncoder(build)`. */
+  readonly worker: URL;
+}
+
+/**
+ * Encodes batches without blocking the event loop. They are copied for the threads column by column (about 0.2 µs per
+ * row of 70 columns) while others work too, so they must not change until the call has ended. Calls run concurrently if
+ * there are several threads; others wait in order.
+ */
+export interface Encoder {
+  /**
+   * Encodes the rows of all batches into files. `schema` determines the columns (default: the columns of all batches,
+   * in order of appearance), of which batches may lack some. Throws ParquetError for types that can't be stored. Any
+   * other error means that the thread has crashed; the next call starts a new one.
+   */
+  encode(
+    batches: readonly RecordBatch[],
+    options?: EncodeOptions & { readonly schema?: Schema },
+  ): Promise<EncodedFile[]>;
+  /** The number of unfinished calls. */
+  readonly pending: number;
+  /** Waits for running calls. May be called twice. */
+  close(): Promise<void>;
+}
+
+export interface EncodeRequest {
+  readonly id: number;
+  readonly packed: PackedRows;
+  readonly options: EncodeOptions;
+}
+export type EncodeReply =
+  | { readonly id: number; readonly files: EncodedFile[] }
+  | { readonly id: number; readonly error: { readonly name: string; readonly message: string } };
+
+/** The columns of all batches, in order of appearance. Throws ParquetError if a column has different types. */
+export function unionSchema(batches: readonly RecordBatch[]): Schema {
+  const fields = new Map<string, Field>();
+  for (const { schema } of batches) {
+    for (const field of schema.fields) {
+      const known = fields.get(field.name);
+      if (!known) fields.set(field.name, field);
+      else if (known !== field && String(known.type) !== String(field.type))
+        throw new ParquetError(
+          `column ${field.name} has the type ${known.type} in one batch and ${field.type} in another`,
+        );
+    }
+  }
+  return new Schema([...fields.values()]);
+}
+
+// The file is next to this one: as source code during development, compiled in a container image.
+const plainWorker = new URL(
+  import.meta.url.endsWith('.ts') ? './encode-worker.ts' : './encode-worker.js',
+  import.meta.url,
+);
+
+export function createEncoder({ workers = 1, sideFiles }: EncoderOptions = {}): Encoder {
+  const threads = Array.from({ length: workers }, () => new EncodeThread(sideFiles?.worker ?? plainWorker));
+  let closed = false;
+  return {
+    get pending() {
+      return threads.reduce((sum, thread) => sum + thread.pending, 0);
+    },
+    async encode(batches, { schema, ...options } = {}) {
+      if (closed) throw new Error('the encoder is closed');
+      const columns = schema ?? unionSchema(batches);
+      if (threads.length === 0) return encodePacked(packBatches(batches, columns), options, sideFiles?.build);
+      return threads.reduce((a, b) => (b.pending < a.pending ? b : a)).run(batches, columns, options);
+    },
+    async close() {
+      closed = true;
+      await Promise.all(threads.map((thread) => thread.close()));
+    },
+  };
+}
+
+/** How long rows are packed before others may work. */
+const turnMs = 1;
+
+async function packInTurns(
+  batches: readonly RecordBatch[],
+  schema: Schema,
+  memory: PackingBuffer,
+): Promise<PackedRows> {
+  const data: PackedColumn[] = [];
+  let turnEnds = performance.now() + turnMs;
+  for (const column of packColumns(batches, schema, memory)) {
+    data.push(column);
+    if (performance.now() < turnEnds) continue;
+    await setImmediate();
+    turnEnds = performance.now() + turnMs;
+  }
+  return { ...layoutOf(batches, schema), data };
+}
+
+interface Waiting {
+  /** The memory with the packed rows. Nobody else may use it until the thread has answered. */
+  readonly memory: PackingBuffer;
+  resolve(files: EncodedFile[]): void;
+  reject(error: Error): void;
+}
+
+/** A worker thread and the calls that wait for it. It starts with the first call, and again after a crash. */
+class EncodeThread {
+  readonly #module: URL;
+  #worker: Worker | undefined;
+  #waiting = new Map<number, Waiting>();
+  #lastId = 0;
+  readonly #buffers = new PackingBufferPool();
+
+  constructor(module: URL) {
+    this.#module = module;
+  }
+
+  get pending(): number {
+    return this.#waiting.size;
+  }
+
+  run(batches: readonly RecordBatch[], schema: Schema, options: EncodeOptions): Promise<EncodedFile[]> {
+    const memory = this.#buffers.take();
+    const id = ++this.#lastId;
+    return new Promise((resolve, reject) => {
+      this.#waiting.set(id, { resolve, reject, memory });
+      packInTurns(batches, schema, memory).then(
+        (packed) => this.#send({ id, packed, options }),
+        (error: Error) => {
+          const waiting = this.#waiting.get(id);
+          this.#waiting.delete(id);
+          waiting?.reject(error);
+        },
+      );
+    });
+  }
+
+  #send(request: EncodeRequest): void {
+    const waiting = this.#waiting.get(request.id);
+    if (!waiting) return; // The thread has crashed meanwhile, and the caller knows it.
+    this.#buffers.note(waiting.memory);
+    this.#worker ??= this.#start();
+    this.#worker.ref();
+    this.#worker.postMessage(request, [...ownBuffersOf(request.packed.data)]);
+  }
+
+  #start(): Worker {
+    const worker = new Worker(this.#module);
+    worker.on('message', (reply: EncodeReply) => this.#answer(reply));
+    const died = (error: Error) => {
+      if (this.#worker === worker) this.#worker = undefined;
+      const waiting = [...this.#waiting.values()];
+      this.#waiting.clear();
+      for (const { reject } of waiting) reject(error);
+    };
+    worker.on('error', (error: Error) => died(error));
+    worker.on('exit', (code) => died(new Error(`the encoder's thread ended with code ${code}`)));
+    return worker;
+  }
+
+  #answer(reply: EncodeReply): void {
+    const waiting = this.#waiting.get(reply.id);
+    this.#waiting.delete(reply.id);
+    if (waiting) this.#buffers.give(waiting.memory);
+    if (this.#waiting.size === 0) this.#worker?.unref();
+    if ('files' in reply) waiting?.resolve(reply.files);
+    else
+      waiting?.reject(
+        reply.error.name === 'ParquetError'
+          ? new ParquetError(reply.error.message)
+          : Object.assign(new Error(reply.error.message), { name: reply.error.name }),
+      );
+  }
+
+  async close(): Promise<void> {
+    await Promise.allSettled([...this.#waiting.values()].map((w) => new Promise<void>((done) => chain(w, done))));
+    const worker = this.#worker;
+    this.#worker = undefined;
+    await worker?.terminate();
+  }
+}
+
+function chain(waiting: Waiting, done: () => void): void {
+  const { resolve, reject } = waiting;
+  waiting.resolve = (files) => {
+    resolve(files);
+    done();
+  };
+  waiting.reject = (error) => {
+    reject(error);
+    done();
+  };
+}

@@ -1,0 +1,110 @@
+import { recordBatchOf, textAt } from '@signaldb/flight';
+import { GrpcError, Status } from '@signaldb/grpc';
+import {
+  type Data,
+  type DataType,
+  Field,
+  Float64,
+  Int64,
+  List,
+  makeData,
+  type RecordBatch,
+  Schema,
+  Utf8,
+  type Vector,
+  vectorFromArray,
+} from 'apache-arrow';
+import { wireName } from '../message.ts';
+import { textData } from './text-data.ts';
+
+/** The rows of an answer as a batch. Both services use the same object, so that they can't disagree about a column. */
+export interface AnswerRows<Row> {
+  encode(rows: readonly Row[]): RecordBatch;
+  /** @throws GrpcError INTERNAL if the batch lacks a column */
+  parse(batch: RecordBatch): Row[];
+}
+
+/** How a column stores the values of a field. */
+interface ColumnForm<T> {
+  readonly type: DataType;
+  readonly isNullable: boolean;
+  /** The end of the column's name. The field's name is in front of it. */
+  readonly suffix?: string;
+  write(values: readonly T[]): Data;
+  read(column: Vector, row: number): T;
+}
+
+type RowOf<C> = { readonly [K in keyof C]: C[K] extends ColumnForm<infer T> ? T : never };
+
+export const textColumn: ColumnForm<string> = {
+  type: new Utf8(),
+  isNullable: false,
+  write: textData,
+  read: (column, row) => textAt(column, row) ?? '',
+};
+
+export const optionalTextColumn: ColumnForm<string | undefined> = {
+  type: new Utf8(),
+  isNullable: true,
+  write: textData,
+  read: (column, row) => textAt(column, row) ?? undefined,
+};
+
+export const integerColumn: ColumnForm<bigint> = {
+  type: new Int64(),
+  isNullable: false,
+  write: (values) => makeData({ type: new Int64(), data: BigInt64Array.from(values) }),
+  read: (column, row) => column.get(row),
+};
+
+const numbers: DataType = new List(new Field('element', new Float64(), true));
+
+/** A list of numbers with gaps. */
+export const numbersColumn: ColumnForm<readonly (number | undefined)[]> = {
+  type: numbers,
+  isNullable: false,
+  write(values) {
+    const lists = values.map((list) => list.map((value) => value ?? null));
+    return vectorFromArray(lists, numbers).data[0]!;
+  },
+  read: (column, row) => Array.from(column.get(row) as Iterable<number | null>, (value) => value ?? undefined),
+};
+
+/** Values as JSON, in a column whose name ends in `_json`. `undefined` is null. */
+export const jsonColumn = <T>(): ColumnForm<T> => ({
+  type: new Utf8(),
+  isNullable: true,
+  suffix: '_json',
+  write: (values) => textData(values.map((value) => (value === undefined ? undefined : JSON.stringify(value)))),
+  read(column, row) {
+    const text = textAt(column, row);
+    return text === null ? undefined : JSON.parse(text);
+  },
+});
+
+/** Defines the rows of an answer. Fields are in camel case in the code, and columns in snake case (`traceId`, `trace_id`). */
+export function answerRows<C extends Readonly<Record<string, ColumnForm<unknown>>>>(forms: C): AnswerRows<RowOf<C>> {
+  const columns = Object.entries(forms).map(([key, form]) => ({
+    key,
+    form,
+    name: wireName(key) + (form.suffix ?? ''),
+  }));
+  const schema = new Schema(columns.map(({ name, form }) => new Field(name, form.type, form.isNullable)));
+  return {
+    encode(rows) {
+      const written = columns.map(({ key, form }) => form.write(rows.map((row) => row[key])));
+      return recordBatchOf(schema, written, rows.length);
+    },
+    parse(batch) {
+      const found = columns.map(({ key, form, name }) => {
+        const column = batch.getChild(name);
+        if (column === null) throw new GrpcError(Status.INTERNAL, `invalid rows of an answer: ${name} is missing`);
+        return { key, form, column };
+      });
+      return Array.from(
+        { length: batch.numRows },
+        (_, row) => Object.fromEntries(found.map(({ key, form, column }) => [key, form.read(column, row)])) as RowOf<C>,
+      );
+    },
+  };
+}

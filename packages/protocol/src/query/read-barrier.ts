@@ -1,0 +1,144 @@
+// What a query asks before it reads: how far each write-ahead log (WAL) was acknowledged, and which of its rows aren't committed yet.
+import { z } from 'zod';
+import type { Action } from '../action.ts';
+import { answerMessage, bytesMessage, type Content, emptyRequest, fields, requestMessage } from '../message.ts';
+import { count, nanoseconds, tenantName, text } from '../values.ts';
+
+/** How far a WAL has got: every row that was acknowledged before the question has an LSN up to `lsn`. */
+const logEnd = answerMessage(
+  'answer to barrier',
+  fields({
+    logId: text,
+    /** 0 while no writer has the WAL. */
+    epoch: count.default(0),
+    lsn: count,
+    /** Empty while no writer has the WAL. */
+    writerId: z.string().default(''),
+    /**
+     * The newest revision of the cluster's state that the acceptor knows. Absent while it can't reach the control plane
+     * itself, and in older versions.
+     */
+    revision: count.optional(),
+  }),
+);
+export type LogEnd = Content<typeof logEnd>;
+
+/** Asks an acceptor for the end of its WAL. */
+export const barrier: Action<object, LogEnd> = {
+  type: 'barrier',
+  description: 'sends waiting rows to the writer, and returns the last acknowledged LSN',
+  request: emptyRequest,
+  result: logEnd,
+};
+
+const hotFilesRequest = requestMessage(
+  'hot_files request',
+  fields({
+    tenant: tenantName,
+    /** Default: all tables. */
+    tables: z.array(z.string()).optional(),
+    /** The WALs, by id, with what the writer must have received of them. */
+    logs: z.record(z.string(), fields({ epoch: count, lsn: count })).default({}),
+    minTime: nanoseconds.optional(),
+    maxTime: nanoseconds.optional(),
+    /** The query found that another writer has committed some of the listed rows: the tables have to be read again. */
+    staleMarks: z.boolean().optional(),
+    /**
+     * Rows of the signals' tables that are in memory are listed as batches, and no file is cut for them. Writers of older versions
+     * cut files all the same.
+     */
+    batches: z.boolean().optional(),
+  }),
+);
+export type HotFilesRequest = Content<typeof hotFilesRequest>;
+
+/** Rows of one WAL and table that a writer has and that may not be committed. */
+const uncommittedRows = {
+  tenant: z.string(),
+  table: z.string(),
+  /** Set for a user's table, to distinguish it from others with the same name. */
+  tableUuid: z.string().optional(),
+  logId: z.string(),
+  epoch: count,
+  firstLsn: count,
+  lastLsn: count,
+  rows: count,
+  bytes: count,
+  minTime: nanoseconds.optional(),
+  maxTime: nanoseconds.optional(),
+  /**
+   * When the newest of these rows was accepted, in milliseconds since 1970 by the cluster's time. Absent if that isn't
+   * known. Tells rows of a dropped table from those of the next one with its name.
+   */
+  acceptedMs: count.optional(),
+  /** Identifies the file or batch at its writer. Never used twice. */
+  name: z.string().regex(/^[A-Za-z0-9_.-]+$/, 'must be a file name'),
+};
+
+const hotFilesAnswer = answerMessage(
+  'answer to hot_files',
+  fields({
+    files: z.array(
+      fields({
+        ...uncommittedRows,
+        /** Where the file is on the writer's machine. */
+        path: z.string(),
+        /** The file has a trace-id filter and index beside it. */
+        traceIndex: z.boolean().default(false),
+      }),
+    ),
+    /** Rows in the writer's memory, if the request asked for batches. See `recentBatches`. */
+    batches: z.array(fields(uncommittedRows)).default([]),
+    /** WALs whose files may be missing. `moved`: the writer doesn't receive the WAL any more, or not yet. */
+    missing: z.array(fields({ logId: z.string(), reason: z.string(), moved: z.boolean().default(false) })).default([]),
+    /** Rows that the tenant's tables lack because they were set aside, of all WALs. */
+    setAside: z
+      .array(
+        fields({
+          table: z.string(),
+          tableUuid: z.string().optional(),
+          rows: count,
+          reason: z.string(),
+          /** The rows may be in the table. */
+          uncertain: z.boolean(),
+        }),
+      )
+      .default([]),
+  }),
+);
+export type HotFilesAnswer = Content<typeof hotFilesAnswer>;
+
+/** Asks a writer for the hot files that hold the rows of some WALs, up to the LSNs that were acknowledged. */
+export const hotFiles: Action<HotFilesRequest, HotFilesAnswer> = {
+  type: 'hot_files',
+  description:
+    'lists the hot files of write-ahead logs, once they have the acknowledged rows: {"tenant", "tables"?, "logs": {"<log id>": {"epoch", "lsn"}}, "min_time"?, "max_time"?, "batches"?}',
+  request: hotFilesRequest,
+  result: hotFilesAnswer,
+};
+
+const hotFileName = requestMessage('fetch_hot_file request', fields({ name: text }));
+
+/** Fetches a hot file, or one of the files beside it, from a writer. The results are its bytes, in order. */
+export const fetchHotFile: Action<Content<typeof hotFileName>, Uint8Array> = {
+  type: 'fetch_hot_file',
+  description: 'returns the bytes of a hot file, or of <name>.trace-filter or <name>.trace-index.parquet: {"name"}',
+  request: hotFileName,
+  result: bytesMessage,
+};
+
+/**
+ * The ticket by which DoGet fetches rows from a writer's memory: batches that `hot_files` has listed. Each answer has the name of a batch
+ * in `app_metadata`, and its rows. NOT_FOUND: one of them is no longer in memory, so its rows have to be listed again.
+ */
+export const recentBatches = requestMessage(
+  'ticket of recent batches',
+  fields({
+    names: z.array(text).min(1),
+    /** Top-level columns; those that a batch doesn't have are left out. Default: all. */
+    columns: z.array(z.string()).optional(),
+    /** Only the spans of this trace: 32 hexadecimal digits. Batches without any come without rows. */
+    traceId: text.optional(),
+  }),
+);
+export type RecentBatchesTicket = Content<typeof recentBatches>;

@@ -1,0 +1,70 @@
+import { readFileSync } from 'node:fs';
+import { createSecureContext } from 'node:tls';
+import { oneLine, StartupError } from '../startup-error.ts';
+
+/**
+ * Certificates and key of a TLS server, in the form of `node:tls`. If `onChange` exists, they may change while they are
+ * in use.
+ */
+export interface TlsMaterial {
+  readonly cert: Buffer;
+  readonly key: Buffer;
+  /** Signers of clients' certificates. If set, clients must present a certificate. */
+  readonly ca?: Buffer | undefined;
+  readonly requestCert: boolean;
+  /** Signers of the certificates of servers that this service connects to. Default: those that Node.js trusts. */
+  readonly trusted?: Buffer | undefined;
+  /** Calls a listener after each change. Returns a function that removes it. */
+  onChange?(listener: () => void): () => void;
+}
+
+export interface TlsFiles {
+  readonly certFile?: string | undefined;
+  readonly keyFile?: string | undefined;
+  readonly clientCaFile?: string | undefined;
+  readonly caFile?: string | undefined;
+}
+
+/** Reads and checks certificates. @returns undefined if none are configured @throws StartupError `TLS_INVALID` */
+export function loadTlsMaterial({ certFile, keyFile, clientCaFile, caFile }: TlsFiles): TlsMaterial | undefined {
+  if (!certFile && !keyFile && !clientCaFile && !caFile) return undefined;
+  if (!certFile || !keyFile)
+    throw new StartupError('TLS_INVALID', 'TLS needs both a certificate (certFile) and its key (keyFile).');
+  const material = {
+    cert: read(certFile),
+    key: read(keyFile),
+    ...(clientCaFile && { ca: readAuthorities(clientCaFile) }),
+    requestCert: Boolean(clientCaFile),
+    ...(caFile && { trusted: readAuthorities(caFile) }),
+  };
+  try {
+    createSecureContext(material);
+    if (material.trusted) createSecureContext({ ca: material.trusted });
+  } catch (error) {
+    throw new StartupError(
+      'TLS_INVALID',
+      `The certificate ${certFile} and key ${keyFile} can't be used together: ${oneLine((error as Error).message)}.`,
+      { cause: error },
+    );
+  }
+  return material;
+}
+
+function readAuthorities(file: string): Buffer {
+  const pem = read(file);
+  const marks = pem.toString('latin1').split('CERTIFICATE-----').length - 1;
+  if (marks === 0) throw new StartupError('TLS_INVALID', `${file} contains no certificate in PEM format.`);
+  // OpenSSL would ignore the incomplete certificate, and clients that it signed would be refused.
+  if (marks % 2 === 1) throw new StartupError('TLS_INVALID', `${file} ends in the middle of a certificate.`);
+  return pem;
+}
+
+function read(file: string): Buffer {
+  try {
+    return readFileSync(file);
+  } catch (error) {
+    throw new StartupError('TLS_INVALID', `${file} can't be read (${(error as NodeJS.ErrnoException).code}).`, {
+      cause: error,
+    });
+  }
+}

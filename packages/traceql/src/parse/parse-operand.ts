@@ -1,0 +1,184 @@
+// Parses operators outside of braces: between spansets, numbers and series. By precedence, lowest first: && and ||,
+// comparison and structure, + and -, * / and %, ^.
+import type {
+  AggregateName,
+  ArithmeticOperator,
+  ComparisonOperator,
+  ScalarExpression,
+  SeriesExpression,
+  SeriesOperand,
+  SpansetExpression,
+  SpansetOperator,
+  Stage,
+} from '../ast.ts';
+import type { Position } from '../errors.ts';
+import { comparisonOperators, logicalOperators, structuralOperators } from '../operators.ts';
+import { negativeOf, parseField, tryLiteral } from './parse-field.ts';
+import { constantOf } from './scalar-constant.ts';
+import type { TokenStream } from './token-stream.ts';
+
+/** An operand, as far as its kind is known. */
+export type Operand =
+  | { readonly kind: 'spansets'; readonly spansets: SpansetExpression }
+  | { readonly kind: 'scalar'; readonly scalar: ScalarExpression }
+  /** A comparison of numbers that isn't in parentheses. */
+  | { readonly kind: 'compared'; readonly stage: Stage; readonly at: Position }
+  | { readonly kind: 'series'; readonly series: SeriesExpression };
+
+/** Parses an expression in parentheses. */
+export type ParseParenthesized = (tokens: TokenStream) => Operand;
+
+const aggregates: readonly string[] = ['count', 'avg', 'min', 'max', 'sum'] satisfies AggregateName[];
+const arithmetic: readonly (readonly ArithmeticOperator[])[] = [['+', '-'], ['*', '/', '%'], ['^']];
+
+/** Parses an operand and all operators after it. */
+export function parseOperand(tokens: TokenStream, parenthesized: ParseParenthesized): Operand {
+  return new OperandParser(tokens, parenthesized).logical();
+}
+
+class OperandParser {
+  readonly #tokens: TokenStream;
+  readonly #parenthesized: ParseParenthesized;
+
+  constructor(tokens: TokenStream, parenthesized: ParseParenthesized) {
+    this.#tokens = tokens;
+    this.#parenthesized = parenthesized;
+  }
+
+  logical(): Operand {
+    let left = this.#relation();
+    for (;;) {
+      const { at } = this.#tokens.current;
+      const operator = this.#tokens.takeJoin(logicalOperators);
+      if (!operator) return left;
+      left = this.#joined(operator, left, this.#relation(), at);
+    }
+  }
+
+  #joined(operator: SpansetOperator, left: Operand, right: Operand, at: Position): Operand {
+    const [a, b] = [this.#spansets(left, at), this.#spansets(right, at)];
+    return { kind: 'spansets', spansets: { node: 'spansets', operator, left: a, right: b, at } };
+  }
+
+  #spansets(operand: Operand, at: Position): SpansetExpression {
+    if (operand.kind === 'spansets') return operand.spansets;
+    if (operand.kind === 'compared')
+      return this.#tokens.fail(
+        'a comparison that is combined with others needs parentheses: (count() > 2) && …',
+        operand.at,
+      );
+    return this.#tokens.fail('this operator combines spansets such as { … } or ({ … } | count() > 2)', at);
+  }
+
+  #relation(): Operand {
+    const tokens = this.#tokens;
+    let left = this.#sum(0);
+    for (;;) {
+      const { at } = tokens.current;
+      const operator =
+        left.kind === 'spansets' ? tokens.takeJoin(structuralOperators) : tokens.takeJoin(comparisonOperators);
+      if (!operator) return left;
+      const right = this.#sum(0);
+      left =
+        left.kind === 'spansets'
+          ? this.#joined(operator as SpansetOperator, left, right, at)
+          : this.#compared(operator as ComparisonOperator, left, right, at);
+    }
+  }
+
+  #compared(operator: ComparisonOperator, left: Operand, right: Operand, at: Position): Operand {
+    if (left.kind === 'compared') return this.#tokens.fail('comparisons can’t be chained: combine them with |', at);
+    if (left.kind === 'scalar' && right.kind === 'scalar')
+      return {
+        kind: 'compared',
+        stage: { node: 'scalarFilter', operator, left: left.scalar, right: right.scalar, at },
+        at,
+      };
+    const [a, b] = [this.#series(left, at), this.#series(right, at)];
+    return { kind: 'series', series: { node: 'seriesComparison', operator, left: a, right: b, at } };
+  }
+
+  #series(operand: Operand, at: Position): SeriesOperand {
+    if (operand.kind === 'series') return operand.series;
+    if (operand.kind !== 'scalar') return this.#tokens.fail('numbers and series don’t go with spansets here', at);
+    return seriesNumber(operand.scalar, this.#tokens);
+  }
+
+  #sum(level: number): Operand {
+    const operators = arithmetic[level];
+    if (!operators) return this.#unary();
+    let left = this.#sum(level + 1);
+    for (;;) {
+      const { at } = this.#tokens.current;
+      const operator = this.#tokens.takeJoin(operators);
+      if (!operator) return left;
+      // `^` is right-associative: 2 ^ 3 ^ 2 is 2 ^ 9.
+      const right = operator === '^' ? this.#tokens.nested(() => this.#sum(level)) : this.#sum(level + 1);
+      left = this.#calculated(operator, left, right, at);
+    }
+  }
+
+  #calculated(operator: ArithmeticOperator, left: Operand, right: Operand, at: Position): Operand {
+    if (left.kind === 'scalar' && right.kind === 'scalar')
+      return {
+        kind: 'scalar',
+        scalar: { node: 'scalarArithmetic', operator, left: left.scalar, right: right.scalar, at },
+      };
+    const [a, b] = [this.#series(left, at), this.#series(right, at)];
+    return { kind: 'series', series: { node: 'seriesArithmetic', operator, left: a, right: b, at } };
+  }
+
+  #unary(): Operand {
+    const tokens = this.#tokens;
+    const { at } = tokens.current;
+    if (!tokens.take('-')) return this.#primary();
+    const operand = tokens.nested(() => this.#unary());
+    if (operand.kind !== 'scalar') return tokens.fail('- takes a number', at);
+    const negative = operand.scalar.node === 'scalar' ? negativeOf(operand.scalar.literal) : undefined;
+    if (negative) return { kind: 'scalar', scalar: { node: 'scalar', literal: negative, at } };
+    const zero: ScalarExpression = { node: 'scalar', literal: { type: 'int', value: 0n }, at };
+    return {
+      kind: 'scalar',
+      scalar: { node: 'scalarArithmetic', operator: '-', left: zero, right: operand.scalar, at },
+    };
+  }
+
+  #primary(): Operand {
+    const tokens = this.#tokens;
+    const { at, text } = tokens.current;
+    if (tokens.is('(')) return this.#parenthesized(tokens);
+    if (tokens.take('{')) return { kind: 'spansets', spansets: this.#filter(at) };
+    if (tokens.isCall() && aggregates.includes(text)) return { kind: 'scalar', scalar: this.#aggregate() };
+    const literal = tryLiteral(tokens);
+    if (literal) return { kind: 'scalar', scalar: { node: 'scalar', literal, at } };
+    return tokens.unexpected(
+      'expected a spanset such as { … }, or a stage: count(), avg(), min(), max(), sum(), by(), …',
+    );
+  }
+
+  #filter(at: Position): SpansetExpression {
+    const tokens = this.#tokens;
+    if (tokens.take('}')) return { node: 'filter', at };
+    const filter = parseField(tokens);
+    tokens.expect('}', ' or an operator');
+    return { node: 'filter', filter, at };
+  }
+
+  #aggregate(): ScalarExpression {
+    const tokens = this.#tokens;
+    const { at, text } = tokens.next();
+    tokens.expect('(');
+    const field = tokens.is(')') ? undefined : parseField(tokens);
+    tokens.expect(')', ' or an operator');
+    if (field && text === 'count') tokens.fail('count() takes no field: it counts spans', field.at);
+    if (!field && text !== 'count') tokens.fail(`${text}() takes a field, as in ${text}(duration)`, at);
+    return { node: 'aggregate', name: text as AggregateName, ...(field && { field }), at };
+  }
+}
+
+/** A number that is combined with series. Durations are in seconds, like samples. */
+function seriesNumber(scalar: ScalarExpression, tokens: TokenStream): SeriesOperand {
+  const value = constantOf(scalar);
+  if (value === undefined) return tokens.fail('series go with numbers, durations and other series', scalar.at);
+  return { node: 'number', value, at: scalar.at };
+}

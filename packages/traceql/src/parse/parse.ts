@@ -1,0 +1,148 @@
+// Parses complete queries. Whether a part is a spanset, a number or series becomes clear only while it is parsed,
+// because each may begin with `(`.
+import type {
+  Hints,
+  Literal,
+  Pipeline,
+  Query,
+  ScalarExpression,
+  SeriesExpression,
+  SpansetExpression,
+  Stage,
+} from '../ast.ts';
+import { tokenize } from './lexer.ts';
+import { parseField, trySignedLiteral } from './parse-field.ts';
+import { metricsFunctions, parseMetrics, parseSeriesFilters, parseSeriesStage } from './parse-metrics.ts';
+import { type Operand, parseOperand } from './parse-operand.ts';
+import { TokenStream } from './token-stream.ts';
+
+/** Parses a query without checking types. @throws TraceQLError with code `PARSE` */
+export function parse(text: string): Query {
+  const tokens = new TokenStream(tokenize(text));
+  if (tokens.current.type === 'end') tokens.fail('the query is empty; {} finds everything', tokens.current.at);
+  const whole = parseWhole(tokens);
+  const pipeline = whole.kind === 'scalar' ? endingInAggregate(whole.scalar) : undefined;
+  if (whole.kind === 'scalar' && !pipeline) return tokens.unexpected('expected a comparison, as in | count() > 2');
+  const hints = parseHints(tokens);
+  if (tokens.current.type !== 'end') tokens.unexpected('expected the end of the query, an operator or |');
+  if (whole.kind === 'series') return { kind: 'metrics', series: whole.series, hints };
+  return { kind: 'search', pipeline: whole.kind === 'pipeline' ? whole.pipeline : pipeline!, hints };
+}
+
+/** A query may end in an aggregate of its spans: `{ … } | count()`. Other numbers have to be compared. */
+function endingInAggregate(scalar: ScalarExpression): Pipeline | undefined {
+  if (scalar.node !== 'piped' || scalar.value.node !== 'aggregate') return undefined;
+  return { ...scalar.pipeline, stages: [...scalar.pipeline.stages, scalar.value] };
+}
+
+type Whole =
+  | { readonly kind: 'pipeline'; readonly pipeline: Pipeline }
+  | { readonly kind: 'scalar'; readonly scalar: ScalarExpression }
+  | { readonly kind: 'series'; readonly series: SeriesExpression };
+
+/** Parses the content of parentheses, or the whole query without its hints. */
+function parseWhole(tokens: TokenStream): Whole {
+  let whole = parseStart(tokens);
+  while (tokens.is('|')) {
+    if (whole.kind === 'scalar') return tokens.unexpected('expected a comparison before it, as in count() > 2');
+    tokens.takeJoin(['|']);
+    whole =
+      whole.kind === 'series'
+        ? { kind: 'series', series: parseSeriesStage(tokens, whole.series) }
+        : parseStage(tokens, whole.pipeline);
+  }
+  return whole;
+}
+
+function parseStart(tokens: TokenStream): Whole {
+  const { at, text } = tokens.current;
+  if (tokens.isCall('by'))
+    return { kind: 'pipeline', pipeline: { spansets: { node: 'filter', at }, stages: [parseBy(tokens)] } };
+  if (tokens.isCall('select') || tokens.isCall('coalesce') || (tokens.isCall() && metricsFunctions.includes(text)))
+    tokens.fail(`${text}() needs spans before it: write {} | ${text}(…)`, at);
+  return wholeOf(parseOperand(tokens, parseParenthesized), { node: 'filter', at });
+}
+
+/** Converts an operand to the beginning of a pipeline. Numbers and comparisons without braces refer to all spans. */
+function wholeOf(operand: Operand, everything: Pipeline['spansets']): Whole {
+  switch (operand.kind) {
+    case 'spansets':
+      return { kind: 'pipeline', pipeline: pipelineOf(operand.spansets) };
+    case 'compared':
+      return { kind: 'pipeline', pipeline: { spansets: everything, stages: [operand.stage] } };
+    default:
+      return operand;
+  }
+}
+
+/** Parentheses around a pipeline have no meaning of their own if no operator follows or precedes them. */
+const pipelineOf = (spansets: SpansetExpression): Pipeline =>
+  spansets.node === 'pipeline' ? spansets.pipeline : { spansets, stages: [] };
+
+function parseParenthesized(tokens: TokenStream): Operand {
+  const { at } = tokens.expect('(');
+  const whole = tokens.nested(() => parseWhole(tokens));
+  tokens.expect(')', ' or an operator');
+  if (whole.kind !== 'pipeline') return whole;
+  const { pipeline } = whole;
+  return {
+    kind: 'spansets',
+    spansets: pipeline.stages.length === 0 ? pipeline.spansets : { node: 'pipeline', pipeline, at },
+  };
+}
+
+/** Parses a stage after spans and a `|`. */
+function parseStage(tokens: TokenStream, pipeline: Pipeline): Whole {
+  const { at, text } = tokens.current;
+  const followedBy = (...stages: readonly Stage[]): Whole => ({
+    kind: 'pipeline',
+    pipeline: { ...pipeline, stages: [...pipeline.stages, ...stages] },
+  });
+  if (tokens.isCall('by')) return followedBy(parseBy(tokens));
+  if (tokens.isCall('select')) {
+    tokens.next();
+    return followedBy({ node: 'select', fields: tokens.list(() => parseField(tokens)), at });
+  }
+  if (tokens.isCall('coalesce')) {
+    tokens.next();
+    tokens.expect('(');
+    tokens.expect(')');
+    return followedBy({ node: 'coalesce', at });
+  }
+  if (tokens.isCall('topk') || tokens.isCall('bottomk'))
+    tokens.fail(`${text}() needs series before it: write | rate() by(name) | ${text}(…)`, at);
+  if (tokens.isCall() && metricsFunctions.includes(text))
+    return { kind: 'series', series: parseSeriesFilters(tokens, parseMetrics(tokens, pipeline)) };
+  const operand = parseOperand(tokens, parseParenthesized);
+  switch (operand.kind) {
+    case 'spansets': {
+      const { spansets, stages } = pipelineOf(operand.spansets);
+      return followedBy({ node: 'where', spansets, at }, ...stages);
+    }
+    case 'compared':
+      return followedBy(operand.stage);
+    case 'scalar':
+      return { kind: 'scalar', scalar: { node: 'piped', pipeline, value: operand.scalar, at } };
+    case 'series':
+      return tokens.fail('series can’t follow a |; a metrics function such as rate() can', at);
+  }
+}
+
+function parseBy(tokens: TokenStream): Stage {
+  const { at } = tokens.next();
+  return { node: 'by', fields: tokens.list(() => parseField(tokens)), at };
+}
+
+function parseHints(tokens: TokenStream): Hints {
+  const hints: Record<string, Literal> = Object.create(null);
+  if (!tokens.take('with')) return hints;
+  tokens.list(() => {
+    const name = tokens.next();
+    if (name.type !== 'word') tokens.fail('expected the name of a hint, as in with(most_recent=true)', name.at);
+    tokens.expect('=');
+    const literal = trySignedLiteral(tokens);
+    if (!literal) tokens.unexpected('expected a value');
+    hints[name.text] = literal;
+  });
+  return hints;
+}

@@ -1,0 +1,34 @@
+import { randomBytes } from 'node:crypto';
+import { expect, it } from '@jest/globals';
+import { batchOf, encode } from '@signaldb/parquet/testing/batches';
+import { Utf8 } from 'apache-arrow';
+import type { OpenTables } from '../tables/table-reader.ts';
+import { SpanGroups, type SpanGroupsOptions } from './row-groups.ts';
+
+it.each([
+  ['keeps a small file of a writer on another machine', 10, 1],
+  ['doesn’t keep files of such a writer that take more memory than all footers may', 200_000, 2],
+])('%s', async (_, bytes, fetches) => {
+  const [encoded] = encode([batchOf({ name: [new Utf8(), [randomBytes(bytes).toString('hex')]] })]);
+  let fetched = 0;
+  const writer = {
+    async *doAction() {
+      fetched++;
+      yield encoded!.bytes;
+    },
+  };
+  const groups = new SpanGroups({
+    origins: { clients: { get: () => writer } },
+    cacheBytesMax: 1000,
+    placesBytesMax: 1000,
+    footerBytesMax: 64 << 10,
+  } as unknown as SpanGroupsOptions);
+  const source = { kind: 'hot', name: 'a', path: '/nowhere/a', location: 'grpc://elsewhere' };
+  const file = { source, rows: 1, bytes: encoded!.bytes.length, times: {}, hasTraceFilter: false };
+  const open = {
+    tables: new Map([['traces', { files: [file], columns: [] }]]),
+    files: { readBatches: async () => new Map() },
+  } as unknown as OpenTables;
+  for (let i = 0; i < 2; i++) expect(await groups.open(open, { tenant: 'a' })).toHaveLength(1);
+  expect(fetched).toBe(fetches);
+});

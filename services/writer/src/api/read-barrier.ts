@@ -1,0 +1,189 @@
+// The writer's part of the read barrier: uncommitted rows of WALs, up to the LSNs that were acknowledged before the
+// query began.
+import type { CallContext } from '@signaldb/flight';
+import type { HotFilesAnswer, HotFilesRequest } from '@signaldb/protocol';
+import type { Probe } from '@signaldb/runtime';
+import { BoundedWait } from '../pacing/bounded-wait.ts';
+import type { HotFile } from '../files/hot-files.ts';
+import type { LogRegistry } from '../receive/log-registry.ts';
+import type { LogTable, TimeRange } from '../rows/log-table.ts';
+import { listBatches } from './read-recent.ts';
+import { awaitSetAside, setAsideRows } from '../set-aside/set-aside-answer.ts';
+import type { TableSet } from '../table/table-set.ts';
+import type { TableWriter } from '../table/table-writer.ts';
+import type { WriterContext } from '../writer-context.ts';
+
+export interface ReadBarrier {
+  readonly context: WriterContext;
+  readonly logs: LogRegistry;
+  readonly tables: TableSet;
+}
+
+interface WantedLog {
+  readonly logId: string;
+  readonly epoch: number;
+  readonly lsn: number;
+}
+
+/**
+ * The action `hot_files`. It waits until the rows of the WALs were received and can be read, and lists the hot files of
+ * the requested tables and times. Rows in memory are cut to hot files first, or listed as batches if the request has
+ * `batches`. If this writer doesn't have all rows of a WAL, the WAL is named as missing.
+ */
+export async function listHotFiles(
+  barrier: ReadBarrier,
+  request: HotFilesRequest,
+  call: CallContext,
+): Promise<HotFilesAnswer> {
+  const wanted = Object.entries(request.logs).map(([logId, log]): WantedLog => ({ logId, ...log }));
+  const reasons = new Map<string, string>();
+  const { config, probes, hotFiles } = barrier.context;
+  const bounded = async (uses: readonly Probe[], wait: (until: BoundedWait) => Promise<void>) => {
+    const until = new BoundedWait(call.signal, config.barrierTimeoutMs, uses);
+    await wait(until).finally(() => until.end());
+  };
+  if (!wanted.every((log) => hasCome(barrier, log)))
+    await bounded([probes.disk, probes.store], (until) => awaitLogs(barrier, wanted, until, reasons));
+  const received = new Map(wanted.map(({ logId }) => [logId, barrier.logs.get(logId)?.received ?? 0]));
+  await barrier.tables.followRenames(request.tenant, request.tables);
+  const tables = barrier.tables.of(request.tenant, request.tables);
+  if (request.staleMarks) await Promise.all(tables.map((table) => table.checkMarks()));
+  const reading = request.batches ? inMemory : inFiles;
+  if (!tables.every((table) => table.parts.every((part) => reading.isReadable(table, part, request)))) {
+    // If the table of some rows isn't open yet, they also wait for the object store.
+    const areOpen = tables.every(({ parts }) => parts.every(({ state }) => state === 'open'));
+    const uses = areOpen ? [probes.disk] : [probes.disk, probes.store];
+    await bounded(uses, (until) => awaitReadable(reading, tables, request, until, reasons));
+  }
+  const unlisted = wanted.flatMap(({ logId }) => {
+    const log = barrier.logs.get(logId);
+    return log?.isLive && log.earlierSetAside === undefined && !reasons.has(logId) ? [log] : [];
+  });
+  if (unlisted.length > 0) await bounded([probes.store], (until) => awaitSetAside(unlisted, until, reasons));
+
+  // From here on, nothing is awaited, so that each row is listed in one place.
+  const epochs = new Map<string, number>();
+  const moved = new Set<string>();
+  for (const { logId, epoch } of wanted) {
+    const stream = barrier.logs.get(logId);
+    if (!(stream?.isLive && stream.epoch === epoch)) {
+      // If a stream has ended in the meantime, its rows are gone.
+      moved.add(logId);
+      if (!reasons.has(logId)) reasons.set(logId, 'its stream has ended');
+    } else if (request.batches && !reasons.has(logId) && isReopening(tables, logId, received.get(logId)!)) {
+      moved.add(logId);
+      reasons.set(logId, 'its table is being opened again');
+    }
+    if (!reasons.has(logId)) epochs.set(logId, epoch);
+  }
+  const isWanted = (rows: TimeRange & { readonly logId: string; readonly epoch: number }) =>
+    epochs.get(rows.logId) === rows.epoch && overlaps(rows, request);
+  const names = request.tables && new Set(request.tables);
+  const files = [...hotFiles.list()].filter(
+    (file) =>
+      file.table.tenant === request.tenant &&
+      !file.isHidden() &&
+      (!names || names.has(file.table.name)) &&
+      isWanted(file),
+  );
+  return {
+    files: files.map(listedFile),
+    batches: request.batches ? tables.flatMap((table) => listBatches(barrier.context, table)).filter(isWanted) : [],
+    missing: wanted.flatMap(({ logId }) => {
+      const reason = reasons.get(logId);
+      return reason === undefined ? [] : [{ logId, reason, moved: moved.has(logId) }];
+    }),
+    setAside: setAsideRows(barrier.context, request.tenant),
+  };
+}
+
+/** Whether everything that a query needs of a WAL was received. */
+function hasCome({ logs }: ReadBarrier, { logId, epoch, lsn }: WantedLog): boolean {
+  const log = logs.get(logId);
+  return log?.isLive === true && log.epoch === epoch && log.received >= lsn;
+}
+
+async function awaitLogs(
+  { logs }: ReadBarrier,
+  wanted: readonly WantedLog[],
+  until: BoundedWait,
+  missing: Map<string, string>,
+): Promise<void> {
+  await Promise.all(
+    wanted.map(async ({ logId, epoch, lsn }) => {
+      const log = await logs.waitFor(logId, epoch, until.signal);
+      if (!log?.isLive) missing.set(logId, 'this writer does not receive it');
+      else if (log.epoch !== epoch) missing.set(logId, `this writer has epoch ${log.epoch} of it`);
+      else if (!(await log.waitFor(lsn, until.signal)))
+        missing.set(logId, `received through LSN ${log.received} only${until.because}`);
+    }),
+  );
+}
+
+/** Where a query can read uncommitted rows. */
+interface Reading {
+  isReadable(table: TableWriter, part: LogTable, range: TimeRange): boolean;
+  makeReadable(table: TableWriter, range: TimeRange): Promise<void>;
+}
+
+const inFiles: Reading = {
+  isReadable: (_, part, range) => !part.isUnwritten(range),
+  makeReadable: ({ cutter }, range) => cutter.flush(range),
+};
+
+const inMemory: Reading = {
+  isReadable: ({ cutter }, part, range) => cutter.isReadable(part, range),
+  makeReadable: ({ cutter }, range) => cutter.makeReadable(range),
+};
+
+/**
+ * If rows can't be written, for example because the disk is full, a query doesn't wait for them permanently. It is told
+ * that they are missing.
+ */
+async function awaitReadable(
+  reading: Reading,
+  tables: readonly TableWriter[],
+  range: TimeRange,
+  until: BoundedWait,
+  missing: Map<string, string>,
+): Promise<void> {
+  const late = Promise.withResolvers<void>();
+  until.signal.addEventListener('abort', () => late.resolve(), { once: true });
+  await Promise.race([Promise.all(tables.map((table) => reading.makeReadable(table, range))), late.promise]);
+  if (!until.signal.aborted) return;
+  for (const table of tables) {
+    for (const part of table.parts) {
+      if (!reading.isReadable(table, part, range) && !missing.has(part.log.logId))
+        missing.set(part.log.logId, `its rows are not on disk yet${until.because}`);
+    }
+  }
+}
+
+/** Whether a signal's table was dropped a moment ago, and it isn't known yet which rows of the WAL belonged to it. */
+const isReopening = (tables: readonly TableWriter[], logId: string, lsn: number): boolean =>
+  tables.some(
+    ({ parts, state }) =>
+      state.signal && parts.some((part) => part.log.logId === logId && part.state === 'opening' && part.holds(lsn)),
+  );
+
+const overlaps = (range: TimeRange, wanted: TimeRange): boolean =>
+  (wanted.minTime === undefined || range.maxTime === undefined || range.maxTime >= wanted.minTime) &&
+  (wanted.maxTime === undefined || range.minTime === undefined || range.minTime <= wanted.maxTime);
+
+const listedFile = (file: HotFile): HotFilesAnswer['files'][number] => ({
+  tenant: file.table.tenant,
+  table: file.table.name,
+  tableUuid: file.table.uuid,
+  logId: file.logId,
+  epoch: file.epoch,
+  firstLsn: file.firstLsn,
+  lastLsn: file.lastLsn,
+  acceptedMs: file.acceptedMs,
+  rows: file.rows,
+  bytes: file.bytes,
+  minTime: file.minTime,
+  maxTime: file.maxTime,
+  path: file.path,
+  name: file.name,
+  traceIndex: file.hasSideFiles,
+});

@@ -1,0 +1,210 @@
+// Converts hot files to files of the table and uploads them. Row groups are joined; the rows of small files are sorted
+// together first.
+import { randomUUID } from 'node:crypto';
+import { open, readFile, rm, writeFile } from 'node:fs/promises';
+import { currentSchema, type NewDataFile, SchemaError, type TableMetadata } from '@signaldb/iceberg';
+import {
+  bytesReader,
+  type ColumnNode,
+  type ConcatenatedFile,
+  type ConcatPart,
+  columnsOfIceberg,
+  concatFiles,
+  dataFileMetrics,
+  type FileMetaData,
+  ParquetError,
+  readConcatPart,
+  type SideFiles,
+} from '@signaldb/parquet';
+import { sideFileNames, sideFileOf, versionFields } from '@signaldb/tables';
+import { mergeSideFiles, type SideFilesPart } from '@signaldb/trace-index';
+import { withCurrentColumns } from '../columns/current-columns.ts';
+import { fileReader } from '../files/file-reader.ts';
+import { partitionPath } from '../columns/partition-path.ts';
+import { keepTrying } from '../pacing/retry.ts';
+import { groupSources, type Source } from './sources.ts';
+import type { FilesContext } from '../writer-context.ts';
+
+/** A file in the object store that no snapshot lists yet. */
+export interface ColdFile {
+  readonly dataFile: NewDataFile;
+  /** The size of the file and its side files. */
+  readonly keys: readonly string[];
+}
+
+/** Called after each failed upload. Returns whether to stop trying. */
+type IsFinal = (error: unknown) => boolean | Promise<boolean>;
+
+/**
+ * Uploads sources as files of the table, which must have their columns. If it is stopped, it rejects and leaves no
+ * files behind.
+ */
+export async function storeSources(
+  context: FilesContext,
+  metadata: TableMetadata,
+  sources: readonly Source[],
+  isFinal: IsFinal,
+): Promise<ColdFile[]> {
+  const cold: ColdFile[] = [];
+  try {
+    for (const group of groupSources(sources, context.config.coldFileBytesMax))
+      cold.push(...(await storeGroup(context, metadata, group, isFinal)));
+    return cold;
+  } catch (error) {
+    if (!context.stopping.aborted) await discardColdFiles(context, cold);
+    throw error;
+  }
+}
+
+/** Deletes files that no snapshot will list. A file that can't be deleted does no harm except for its size. */
+export async function discardColdFiles({ store, logger }: FilesContext, files: readonly ColdFile[]): Promise<void> {
+  const keys = files.flatMap((file) => file.keys);
+  if (keys.length === 0) return;
+  await store
+    .delete(keys)
+    .catch((error) => logger.warn({ err: error, keys }, 'files that are not needed could not be deleted'));
+}
+
+/** Joins all sources to one file. If their columns don't match, each of them becomes a file. */
+async function storeGroup(
+  context: FilesContext,
+  metadata: TableMetadata,
+  group: readonly Source[],
+  isFinal: IsFinal,
+): Promise<ColdFile[]> {
+  try {
+    return [await storeFile(context, metadata, group, isFinal)];
+  } catch (error) {
+    if (!(error instanceof ParquetError) || group.length === 1) throw error;
+    const cold: ColdFile[] = [];
+    for (const source of group) cold.push(await storeFile(context, metadata, [source], isFinal));
+    return cold;
+  }
+}
+
+interface OpenedSource {
+  readonly part: ConcatPart;
+  readonly close: () => Promise<void>;
+}
+
+async function storeFile(
+  context: FilesContext,
+  metadata: TableMetadata,
+  sources: readonly Source[],
+  isFinal: IsFinal,
+): Promise<ColdFile> {
+  const opened: OpenedSource[] = [];
+  try {
+    for (const source of sources) opened.push(await openSource(source));
+    const parts = opened.map(({ part }) => withCurrentColumns(part, metadata));
+    const file = concatFiles(parts, columnsPresent(metadata, parts));
+    const { specId, partition } = sources[0]!;
+    const spec = metadata['partition-specs'].find((one) => one['spec-id'] === specId);
+    if (!spec) throw new SchemaError('INCOMPATIBLE_CHANGE', `the table has no partition spec ${specId} any more`);
+    const key = newKey(context, partitionPath(spec, partition), metadata);
+    await uploadConcatenated(context, key, file, isFinal);
+    const sideFiles = await storeSideFiles(context, key, sources, file.firstRowGroups, isFinal);
+    return {
+      keys: [key, ...sideFiles],
+      dataFile: {
+        'file-path': context.store.uri(key),
+        'file-size-in-bytes': file.size,
+        'spec-id': specId,
+        partition,
+        ...dataFileMetrics(file.footer),
+      },
+    };
+  } finally {
+    for (const { close } of opened) await close();
+  }
+}
+
+async function openSource({ path, encoded }: Source): Promise<OpenedSource> {
+  if (encoded) {
+    const reader = bytesReader(encoded.bytes);
+    return { part: await readConcatPart(reader), close: async () => {} };
+  }
+  const handle = await open(path!);
+  try {
+    const reader = await fileReader(handle);
+    return { part: await readConcatPart(reader), close: () => handle.close() };
+  } catch (error) {
+    await handle.close();
+    throw error;
+  }
+}
+
+/** The columns of the table that at least one part has. A file doesn't need the others, but it needs at least one. */
+function columnsPresent(metadata: TableMetadata, parts: readonly ConcatPart[]): ColumnNode[] {
+  const present = new Set(parts.flatMap(({ footer }) => columnNames(footer)));
+  const { fields } = currentSchema(metadata);
+  const found = [...fields, ...versionFields].filter(({ name }) => present.has(name));
+  return columnsOfIceberg(found.length > 0 ? found : fields.slice(0, 1));
+}
+
+function columnNames(footer: FileMetaData): string[] {
+  return footer.row_groups[0]?.columns.map((column) => column.meta_data.path_in_schema[0]!) ?? [];
+}
+
+function newKey({ store }: FilesContext, partitionFolder: string, { location }: TableMetadata): string {
+  const folder = [store.keyOf(location), 'data', partitionFolder].filter((part) => part !== '');
+  return `${folder.join('/')}/${randomUUID()}.parquet`;
+}
+
+async function uploadConcatenated(
+  context: FilesContext,
+  key: string,
+  file: ConcatenatedFile,
+  isFinal: IsFinal,
+): Promise<void> {
+  const path = context.hotFiles.scratchPath();
+  try {
+    await writeFile(path, file.bytes());
+    await upload(context, key, { path }, isFinal);
+  } finally {
+    await rm(path, { force: true });
+  }
+}
+
+function upload(
+  context: FilesContext,
+  key: string,
+  body: Uint8Array | { path: string },
+  isFinal: IsFinal,
+): Promise<void> {
+  const { store, logger, stopping, metrics } = context;
+  return keepTrying(() => store.put(key, body, { signal: stopping }), {
+    what: 'uploading a file',
+    logger,
+    signal: stopping,
+    isFinal,
+    onFailure: () => metrics.failed('upload'),
+  });
+}
+
+/** Joins the side files of the sources and uploads them. Returns their keys. */
+async function storeSideFiles(
+  context: FilesContext,
+  key: string,
+  sources: readonly Source[],
+  firstRowGroups: readonly number[],
+  isFinal: IsFinal,
+): Promise<string[]> {
+  if (!sources.every(({ hasSideFiles }) => hasSideFiles)) return [];
+  const parts: SideFilesPart[] = [];
+  for (const [i, source] of sources.entries())
+    parts.push({ sideFiles: await sideFilesOf(source), firstRowGroup: firstRowGroups[i]! });
+  const keys: string[] = [];
+  for (const [sideFile, bytes] of Object.entries(await mergeSideFiles(parts))) {
+    const sideKey = sideFileOf(key, sideFile);
+    await upload(context, sideKey, bytes, isFinal);
+    keys.push(sideKey);
+  }
+  return keys;
+}
+
+async function sideFilesOf({ path, encoded }: Source): Promise<SideFiles> {
+  if (encoded) return encoded.sideFiles!;
+  const files = sideFileNames.map(async (sideFile) => [sideFile, await readFile(sideFileOf(path!, sideFile))]);
+  return Object.fromEntries(await Promise.all(files));
+}

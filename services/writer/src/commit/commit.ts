@@ -1,0 +1,231 @@
+import { GrpcError, Status } from '@signaldb/grpc';
+import { appendFiles, isCatalogError, MarkMovedError, sameMark } from '@signaldb/iceberg';
+import type { LogStreamLevel } from '@signaldb/protocol';
+import { type ColdFile, discardColdFiles, storeSources } from './cold-files.ts';
+import type { Share } from '../table/commit-queue.ts';
+import type { Slot } from '../pacing/commit-slots.ts';
+import type { LogTable } from '../rows/log-table.ts';
+import { keepTrying, within } from '../pacing/retry.ts';
+import { unionFields } from '../columns/schema-groups.ts';
+import { sourcesOf } from './sources.ts';
+import { isUnstorable } from '../columns/table-layout.ts';
+import { commitRetry, isMissing } from '../table/table-state.ts';
+import type { TableWriter } from '../table/table-writer.ts';
+import type { WriterContext } from '../writer-context.ts';
+
+/**
+ * Commits the oldest cuts of a table, from all WALs, in one snapshot that also moves the watermarks. If the object
+ * store or the catalog is unavailable, it waits. Rows that only this table can't take are set aside. If a watermark
+ * isn't where it should be, the WAL has another writer: its stream ends, and the acceptor sends the rows again. Returns
+ * whether anything was committed.
+ */
+export async function commitTable(context: WriterContext, table: TableWriter): Promise<boolean> {
+  const slot = await context.slots.take(() => table.waitingSince);
+  try {
+    const shares = table.commits.committable(table.parts, context.config.commitBytesMax);
+    return (
+      shares.length > 0 &&
+      (await commitShares({ context, table, shares, slot, isUncertain: false, isAcknowledged: false }))
+    );
+  } finally {
+    slot.release();
+  }
+}
+
+interface Commit {
+  readonly context: WriterContext;
+  readonly table: TableWriter;
+  readonly shares: readonly Share[];
+  readonly slot: Slot;
+  /** Whether an attempt may have succeeded although it failed. */
+  isUncertain: boolean;
+  /** Whether clients were told that the files are in the object store. */
+  isAcknowledged: boolean;
+}
+
+async function commitShares(commit: Commit): Promise<boolean> {
+  const { context, table, shares } = commit;
+  const startedAt = performance.now();
+  try {
+    await context.repeats.written(); // After a restart, it has to be known which rows these were.
+    const cold = await store(commit);
+    commit.isAcknowledged = acknowledge(commit, 'object_storage');
+    if (!(await table.commits.during(shares, () => appendOrDiscard(commit, cold)))) return false;
+    acknowledge(commit, 'iceberg_committed');
+    for (const share of shares) table.commits.settle(share);
+    table.patience.commit.succeeded();
+    report(context, table, shares, cold, (performance.now() - startedAt) / 1000);
+    return true;
+  } catch (error) {
+    context.stopping.throwIfAborted();
+    await release(commit, error as Error).catch((reason) => {
+      context.logger.error({ err: reason, tenant: table.tenant, table: table.name }, 'rows could not be set aside');
+      endAll(shares, (reason as Error).message);
+    });
+    return false;
+  }
+}
+
+/** Tells waiting clients that these rows have reached a level. Returns whether any client waits. */
+function acknowledge({ table, shares }: Commit, level: LogStreamLevel): boolean {
+  const { tenant, name, uuid: tableUuid } = table;
+  const awaited = shares.filter(({ part, cuts }) => part.log.isLive && part.awaitedLsn >= cuts[0]!.firstLsn);
+  if (tableUuid === undefined) return false;
+  for (const { part, cuts } of awaited)
+    part.log.acknowledgeTable({ tenant, table: name, tableUuid }, level, cuts.at(-1)!.lastLsn);
+  return awaited.length > 0;
+}
+
+/**
+ * The minimum for how long a commit may wait for the catalog before its files are stored again, whatever the
+ * configuration says.
+ */
+const filesMsMin = 60_000;
+
+/**
+ * Files that no snapshot lists are deleted when they are old enough, so a commit that takes very long needs new ones.
+ */
+class OutdatedFilesError extends Error {
+  override readonly name = 'OutdatedFilesError';
+}
+
+/**
+ * Rows that can't be committed must not delay the WALs. They are discarded with their table, sent again, or set aside.
+ */
+async function release({ table, shares, isUncertain }: Commit, error: Error): Promise<void> {
+  if (error instanceof OutdatedFilesError) return endAll(shares, error.message);
+  if (await table.drops.discardIfDropped()) return;
+  // Another writer has committed these rows, or has given a column another type. When the rows arrive again, they are
+  // converted to it.
+  const mayFit = isUnstorable(error) || error instanceof MarkMovedError;
+  if (mayFit && !table.patience.commit.isOverAfter(error)) {
+    const moved = error instanceof MarkMovedError ? shares.filter(({ part }) => hasMoved(table, part, error)) : shares;
+    return endAll(moved, error.message);
+  }
+  for (const share of shares) await table.commits.giveUp(share, error, isUncertain);
+}
+
+const hasMoved = (table: TableWriter, part: LogTable, { marks }: MarkMovedError): boolean =>
+  !sameMark(marks[part.log.logId], table.markOf(part));
+
+/** How long a commit may wait for the catalog. */
+const catalogMsMax = 120_000;
+
+const retryOptions = ({ context: { logger, stopping, metrics }, table, slot }: Commit) => ({
+  what: `commit to ${table.tenant}.${table.name}`,
+  logger,
+  signal: stopping,
+  onFailure: () => metrics.failed('commit'),
+  isFinal: async (error: unknown) =>
+    isUnstorable(error) ||
+    error instanceof MarkMovedError ||
+    error instanceof OutdatedFilesError ||
+    (await table.drops.isDropped()) ||
+    table.patience.commit.isOverAfter(error),
+  pause: (wait: () => Promise<void>) => slot.pause(wait),
+});
+
+/** Stores the rows of the cuts as files with the table's columns. */
+async function store(commit: Commit): Promise<ColdFile[]> {
+  const { context, table, shares } = commit;
+  const { encoder, stopping } = context;
+  const { state } = table;
+  const options = retryOptions(commit);
+  const cuts = shares.flatMap((share) => share.cuts);
+  const schemas = unionFields(cuts.flatMap((cut) => cut.schemas));
+  const evolve = async () => {
+    for (const schema of schemas) await state.evolve(schema, stopping);
+  };
+  await keepTrying(() => table.catalogTurn.run(() => within(catalogMsMax, options.what, evolve)), options);
+  await keepTrying(() => context.keys.prepare(state.metadata), options);
+  return keepTrying(async () => {
+    const { metadata } = state;
+    return storeSources(context, metadata, await sourcesOf(state, encoder, cuts), options.isFinal);
+  }, options);
+}
+
+async function appendOrDiscard(commit: Commit, cold: readonly ColdFile[]): Promise<boolean> {
+  const { context, table } = commit;
+  const options = retryOptions(commit);
+  const { orphanAgeMsMin, deleteGraceMs } = context.config;
+  const outdatedAt = performance.now() + Math.min(orphanAgeMsMin / 2, Math.max(deleteGraceMs, filesMsMin));
+  const attempt = () => {
+    if (performance.now() > outdatedAt) throw new OutdatedFilesError('its files have waited too long for the commit');
+    return table.catalogTurn.run(() => within(catalogMsMax, options.what, () => append(commit, cold)));
+  };
+  try {
+    const isCommitted = await keepTrying(attempt, {
+      ...options,
+      isFinal: (error) => {
+        commit.isUncertain ||= !isClearNo(error);
+        return options.isFinal(error);
+      },
+    });
+    if (isCommitted) return true;
+    await discard();
+    return false;
+  } catch (error) {
+    await discard();
+    throw error;
+  }
+
+  /**
+   * If an attempt failed without a definite answer, it may have succeeded or still succeed, so its files are needed.
+   * Files that clients were told about stay until their rows have certainly been sent again, which is when orphans are
+   * deleted. Nobody looks for orphans of a dropped table.
+   */
+  async function discard(): Promise<void> {
+    const files = cold.flatMap(({ keys }) => keys);
+    if (commit.isUncertain) context.logger.warn({ files }, 'a commit may have succeeded or not: keeping its files');
+    else if (!commit.isAcknowledged || table.drops.isGone) await discardColdFiles(context, cold);
+  }
+}
+
+/** Whether an error means that nothing was committed. */
+const isClearNo = (error: unknown): boolean =>
+  error instanceof MarkMovedError || isMissing(error) || isCatalogError(error, 'TableDamagedException');
+
+/**
+ * Returns whether the files are in the table. If it is false, the files must not be in the table: a stream has ended in
+ * the meantime, or the table was dropped and its rows were discarded.
+ */
+async function append({ context, table, shares }: Commit, cold: readonly ColdFile[]): Promise<boolean> {
+  if (shares.some(({ part, cuts }) => !part.log.isLive || cuts.some((cut) => cut.state !== 'hot'))) return false;
+  const { catalog, store, reader, stopping, now } = context;
+  const { state, tenant: ns, name } = table;
+  const marks = Object.fromEntries(
+    shares.map(({ part: { log }, cuts }) => [log.logId, { epoch: log.epoch, lsn: cuts.at(-1)!.lastLsn }]),
+  );
+  const expectedMarks = Object.fromEntries(shares.map(({ part }) => [part.log.logId, table.markOf(part)]));
+  const files = cold.map(({ dataFile }) => dataFile);
+  const deletes = context.keys.deletesOf(state.metadata, files);
+  const target = { catalog, store, ns, table: name, base: state.base, reader, now };
+  const commit = { ...target, files, deletes, marks, expectedMarks };
+  try {
+    state.update(await appendFiles({ ...commit, signal: stopping, retry: commitRetry }));
+  } catch (error) {
+    if (!(error instanceof MarkMovedError)) throw error;
+    // An earlier attempt without a definite answer may have succeeded.
+    if (!Object.entries(marks).every(([log, mark]) => sameMark(error.marks[log], mark))) throw error;
+    await state.refresh();
+  }
+  for (const { part } of shares) table.setMark(part, marks[part.log.logId]!);
+  return true;
+}
+
+function endAll(shares: readonly Share[], reason: string): void {
+  for (const { part } of shares) part.log.end(new GrpcError(Status.ABORTED, `log ${part.log.logId}: ${reason}`));
+}
+
+function report(
+  { metrics, logger }: WriterContext,
+  { tenant, name }: TableWriter,
+  shares: readonly Share[],
+  cold: readonly ColdFile[],
+  seconds: number,
+): void {
+  const rows = shares.flatMap(({ cuts }) => cuts).reduce((sum, cut) => sum + cut.rows, 0);
+  const bytes = cold.reduce((sum, { dataFile }) => sum + dataFile['file-size-in-bytes'], 0);
+  metrics.committed(name, rows, bytes, seconds);
+  logger.debug({ tenant, table: name, rows, bytes, files: cold.length, seconds }, 'committed');
+}

@@ -1,0 +1,72 @@
+import type { EncodedFile, Encoder } from '@signaldb/parquet';
+import type { Cut } from '../rows/cut.ts';
+import type { HotFile } from '../files/hot-files.ts';
+import { type PartitionTuple, tupleKey } from '../columns/partitioning.ts';
+import type { EncodedPart } from '../columns/table-layout.ts';
+import type { TableState } from '../table/table-state.ts';
+
+/** A file whose row groups become part of a file of the table. It is on disk, or was just encoded. */
+export interface Source {
+  /** The partition spec to which `partition` belongs. */
+  readonly specId: number;
+  readonly partition: PartitionTuple;
+  readonly bytes: number;
+  readonly path?: string;
+  readonly encoded?: EncodedFile;
+  /** Its side files are stored beside it, or encoded with it. */
+  readonly hasSideFiles: boolean;
+}
+
+export const encodedSource = ({ encoded, specId, partition }: EncodedPart): Source => ({
+  specId,
+  partition,
+  encoded,
+  bytes: encoded.bytes.length,
+  hasSideFiles: encoded.sideFiles !== undefined,
+});
+
+const hotSource = ({ specId, partition, path, bytes, hasSideFiles }: HotFile): Source => ({
+  specId,
+  partition,
+  path,
+  bytes,
+  hasSideFiles,
+});
+
+/**
+ * The files of cuts. If rows of small cuts are still in memory, they are sorted together and encoded again with the
+ * table's present columns.
+ */
+export async function sourcesOf(
+  { layout, planned }: Pick<TableState, 'layout' | 'planned'>,
+  encoder: Encoder,
+  cuts: readonly Cut[],
+): Promise<Source[]> {
+  const small = cuts.filter((cut) => cut.batches);
+  if (small.length < 2) return cuts.flatMap((cut) => cut.files.map(hotSource));
+  const batches = small.flatMap((cut) => cut.batches!).map((batch) => planned.refit(batch));
+  const { parts } = await layout.encode(encoder, batches);
+  return [
+    ...cuts.filter((cut) => !cut.batches).flatMap((cut) => cut.files.map(hotSource)),
+    ...parts.map(encodedSource),
+  ];
+}
+
+const partitionKey = ({ specId, partition }: Source): string => `${specId} ${tupleKey(partition)}`;
+
+/** Groups of sources that become one file each: they have the same partition, and a limited size. */
+export function groupSources(sources: readonly Source[], bytesMax: number): Source[][] {
+  const groups: Source[][] = [];
+  for (const own of Map.groupBy(sources, partitionKey).values()) {
+    let bytes = Number.POSITIVE_INFINITY;
+    for (const source of own) {
+      bytes += source.bytes;
+      if (bytes > bytesMax) {
+        groups.push([]);
+        bytes = source.bytes;
+      }
+      groups.at(-1)!.push(source);
+    }
+  }
+  return groups;
+}

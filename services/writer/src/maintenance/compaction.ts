@@ -1,0 +1,194 @@
+// Compaction: small files of a partition are combined, and files with deleted rows or former column names are rewritten.
+import { rm } from 'node:fs/promises';
+import type { Database } from '@signaldb/duckdb';
+import {
+  currentSnapshot,
+  type DataFile,
+  FilesChangedError,
+  type PlannedFile,
+  type TableMetadata,
+  takesRows,
+} from '@signaldb/iceberg';
+import { withSideFiles } from '@signaldb/tables';
+import { compactKeys } from './compact-keys.ts';
+import { hasUniqueKeys } from '../keys/key-indexes.ts';
+import { deletionsKeptMs } from './rewrite-keyed-files.ts';
+import { besideFirst, chooseMisnamedFiles, chooseSmallFiles } from './choose-files.ts';
+import { combineFiles, type LocalFile } from './combine-files.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
+import { rewriteFiles } from './rewrite-files.ts';
+import { findFilesWithDeletes, findRenamedFiles, findSmallFiles, type SmallFiles } from './small-files.ts';
+import { mayPass } from '../pacing/patience.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
+
+/** The settings of the database that reads the rows of files to sort them together. */
+export const compactionMemory = { memoryLimit: '256MB', threads: 1 };
+
+/** What is remembered about a table between two compactions. */
+export interface CompactionNotes {
+  /** The paths of data files that can't be compacted. They stay as they are. */
+  readonly leftAlone: Set<string>;
+  readonly smallFiles: SmallFiles;
+  /** For a primary-key table that had nothing to compact: its metadata file, whether it was at rest, and the day. */
+  keysDone: string | undefined;
+  /** Whether there will be more to compact when nobody writes to the table any more. */
+  awaitsRest: boolean;
+}
+
+export const newCompactionNotes = (): CompactionNotes => ({
+  leftAlone: new Set(),
+  smallFiles: new Map(),
+  keysDone: undefined,
+  awaitsRest: false,
+});
+
+/**
+ * Compacts one group of files. Returns false if there is none. If it fails because of the files, this is noted, and the
+ * next group is tried. Throws errors that may be temporary.
+ */
+export async function compactTable(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  database: () => Database,
+  notes: CompactionNotes,
+): Promise<boolean> {
+  const { metadata } = table.state;
+  if (!takesRows(metadata)) return false;
+  if (hasUniqueKeys(metadata)) {
+    const isAtRest = isResting(context, metadata);
+    notes.awaitsRest = !isAtRest && currentSnapshot(metadata)?.summary['total-position-deletes'] !== '0';
+    // Deletions are kept for a day, so there may be more to compact even if nobody has written.
+    const day = Math.floor(context.now() / deletionsKeptMs);
+    const version = `${table.state.base['metadata-location']} ${isAtRest} ${day}`;
+    if (notes.keysDone === version) return false;
+    const isCompacted = await compactKeys(context, table, isAtRest);
+    notes.keysDone = isCompacted ? undefined : version;
+    return isCompacted;
+  }
+  const small = await findSmallFiles(context, table, notes.smallFiles);
+  const renamed = await findRenamedFiles(context, table);
+  const withDeletes = await findFilesWithDeletes(context, table);
+  const leftAlone = new FilesLeftAlone(context, table, notes.leftAlone);
+  leftAlone.keepOnly([...small, ...[...renamed, ...withDeletes].map(({ file }) => file)]);
+  return (
+    (await applyDeletes(context, table, database, withDeletes, leftAlone)) ||
+    (await combineSome(context, table, database, { small, renamed }, leftAlone))
+  );
+}
+
+/** Files that can't be compacted. They aren't tried again. */
+class FilesLeftAlone {
+  readonly #context: MaintenanceContext;
+  readonly #table: MaintainedTable;
+  readonly #paths: Set<string>;
+
+  constructor(context: MaintenanceContext, table: MaintainedTable, paths: Set<string>) {
+    this.#context = context;
+    this.#table = table;
+    this.#paths = paths;
+  }
+
+  has(file: DataFile): boolean {
+    return this.#paths.has(file['file-path']);
+  }
+
+  /** Forgets all files except these. */
+  keepOnly(files: readonly DataFile[]): void {
+    const listed = new Set(files.map((file) => file['file-path']));
+    for (const path of this.#paths) if (!listed.has(path)) this.#paths.delete(path);
+  }
+
+  /** Adds files whose compaction has failed. Throws the error again if it may be temporary. */
+  add(error: unknown, some: readonly DataFile[]): void {
+    const { stopping, logger } = this.#context;
+    if (stopping.aborted || error instanceof FilesChangedError || mayPass(error)) throw error;
+    const files = some.map((file) => file['file-path']);
+    for (const path of files) this.#paths.add(path);
+    const { tenant, name } = this.#table;
+    logger.warn({ err: error, tenant, table: name, files }, 'files cannot be compacted and are left as they are');
+  }
+}
+
+/** Rewrites files of one partition without the rows that other engines have deleted. Returns false if there are none. */
+async function applyDeletes(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  database: () => Database,
+  planned: readonly PlannedFile[],
+  leftAlone: FilesLeftAlone,
+): Promise<boolean> {
+  for (;;) {
+    const group = besideFirst(planned.filter(({ file }) => !leftAlone.has(file)));
+    if (group.length === 0) return false;
+    try {
+      const connection = database().connect();
+      try {
+        await rewriteFiles(context, table, connection, group);
+      } finally {
+        await connection.close();
+      }
+      return true;
+    } catch (error) {
+      leftAlone.add(
+        error,
+        group.map(({ file }) => file),
+      );
+    }
+  }
+}
+
+/** Combines files of one partition. Returns false if there are none. */
+async function combineSome(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  database: () => Database,
+  { small, renamed }: { readonly small: readonly DataFile[]; readonly renamed: readonly PlannedFile[] },
+  leftAlone: FilesLeftAlone,
+): Promise<boolean> {
+  for (;;) {
+    const misnamed = chooseMisnamedFiles(
+      table,
+      renamed.filter(({ file }) => !leftAlone.has(file)),
+    );
+    const possible = small.filter((file) => !leftAlone.has(file));
+    const group = misnamed ?? chooseSmallFiles(context, table, possible);
+    if (!group) return false;
+    const local: LocalFile[] = [];
+    try {
+      await combineFiles(context, table, database, group, local);
+      return true;
+    } catch (error) {
+      // Files of other engines are the likely cause.
+      const foreign = local.filter(({ isOwn }) => !isOwn).map(({ file }) => file);
+      leftAlone.add(error, foreign.length > 0 ? foreign : group);
+    } finally {
+      for (const path of local.flatMap((file) => withSideFiles(file.path))) await rm(path, { force: true });
+    }
+  }
+}
+
+/** A table is at rest if it had no commits for this many rounds of maintenance. */
+const restingRounds = 2;
+const roundMs = 60_000;
+
+/** Whether nobody has written to a table for a while. */
+function isResting({ config, now }: MaintenanceContext, metadata: TableMetadata): boolean {
+  // Commits of compaction itself don't count. Otherwise each group of files would have to wait until the table is at rest again.
+  const written = metadata.snapshots.findLast(({ summary }) => summary?.operation !== 'replace');
+  return now() - (written?.['timestamp-ms'] ?? 0) >= restingRounds * (config.maintenanceIntervalMs || roundMs);
+}
+
+/** The files that compaction would combine now. Files that this would create aren't included. */
+export async function findFilesToCompact(
+  context: Pick<MaintenanceContext, 'config' | 'store' | 'reader' | 'now'>,
+  table: MaintainedTable,
+): Promise<DataFile[]> {
+  const files = takesRows(table.state.metadata) ? await findSmallFiles(context, table, new Map()) : [];
+  const found = new Set<DataFile>();
+  for (;;) {
+    const left = files.filter((file) => !found.has(file));
+    const group = chooseSmallFiles(context, table, left);
+    if (!group) return [...found];
+    for (const file of group) found.add(file);
+  }
+}

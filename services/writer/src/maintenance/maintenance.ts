@@ -1,0 +1,201 @@
+// Maintains the tables that this writer is responsible for, in the background: removes old rows, combines small files,
+// expires old snapshots, and deletes files that aren't needed any more.
+import { type Database, openDatabase } from '@signaldb/duckdb';
+import { compactionMemory } from './compaction.ts';
+import { allTables } from './all-tables.ts';
+import { Deletions } from './deletions.ts';
+import { firstVisit, isDue, maintainTable, type Visits } from './maintain-table.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
+import { mayPass } from '../pacing/patience.ts';
+import { type FailedTries, restoreSetAside } from './restore-set-aside.ts';
+import type { TableSet } from '../table/table-set.ts';
+import type { WriterContext } from '../writer-context.ts';
+
+export interface Maintenance {
+  /** Maintains all tables now. If a round is running, another one follows it, because that one may have missed something. */
+  run(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export interface MaintenanceOptions {
+  readonly context: WriterContext;
+  readonly tables: TableSet;
+  /** Whether this writer is responsible for a table. Exactly one writer is responsible for each table. */
+  readonly isOwn: (tenant: string, table: string) => boolean;
+}
+
+/** The pause after a table's first failure. It doubles with each further failure, up to the maximum. */
+const failurePauseMs = 60_000;
+const failurePauseMsMax = 3_600_000;
+
+/** The failures of a table that has a problem of its own, and when its maintenance is tried again. */
+interface Failures {
+  readonly count: number;
+  readonly retryAt: number;
+}
+
+interface VisitOptions {
+  readonly isForced: boolean;
+  readonly isGone?: () => Promise<boolean>;
+  /** Other engines may have changed the table since the last commit of this writer. */
+  readonly isStale?: boolean;
+}
+
+export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions): Maintenance {
+  const { config, logger, metrics } = context;
+  const stop = new AbortController();
+  const stopping = AbortSignal.any([context.stopping, stop.signal]);
+  const own: WriterContext = { ...context, stopping };
+  /** By the UUIDs of the tables. */
+  const visits = new Map<string, Visits>();
+  const failing = new Map<string, Failures>();
+  const failed: FailedTries = new Map();
+  /** The UUIDs of signals' tables that were dropped. They stay open here until rows arrive again. */
+  const dropped = new Set<string>();
+  const deletions = new Deletions(context.store, config.deleteGraceMs);
+  let allVisitedMs = Number.NEGATIVE_INFINITY;
+  let uploadsCleanedMs = Number.NEGATIVE_INFINITY;
+  let running: Promise<void> | undefined;
+  let database: Database | undefined;
+  const tools = {
+    deletions,
+    database: () => {
+      database ??= openDatabase(compactionMemory);
+      return database;
+    },
+  };
+
+  /**
+   * User tables may be dropped. If nothing was written to one for a round, this asks the catalog whether it still
+   * exists, and otherwise forgets it.
+   */
+  async function forgetDropped(): Promise<void> {
+    for (const table of tables.all()) {
+      if (stopping.aborted) return;
+      if (table.uuid !== undefined && table.isIdle && visits.has(table.uuid)) await table.drops.checkGone();
+    }
+    tables.forgetGone();
+  }
+
+  async function round(isWhole: boolean): Promise<void> {
+    await forgetDropped();
+    const isAllTurn = isWhole || performance.now() - allVisitedMs >= config.allTablesIntervalMs;
+    if (isAllTurn) dropped.clear();
+    const isThere = ({ state }: MaintainedTable) => !dropped.has(state.metadata['table-uuid']);
+    const open = [...tables.all()].filter((table) => table.state.isOpen && !table.drops.isGone && isThere(table));
+    for (const table of open) {
+      if (stopping.aborted) return;
+      const isGone = () => table.drops.checkGone();
+      if (isOwn(table.tenant, table.name)) await visit(table, { isForced: isWhole, isGone, isStale: isAllTurn });
+    }
+    // If other writers have created a dropped table again, it is one of the others.
+    if (isAllTurn) await visitOthers(open.filter(isThere), isWhole);
+    const isUploadsTurn =
+      config.orphanIntervalMs > 0 && performance.now() - uploadsCleanedMs >= config.orphanIntervalMs;
+    if (isUploadsTurn && isOwn('', 'uploads')) await cleanUploads();
+    await restoreSetAside(own, { tables, isOwn, failed }).catch((error) => {
+      if (!stopping.aborted) logger.warn({ err: error }, 'rows that were set aside cannot be listed');
+    });
+    await deletions.run(stopping).catch((error) => {
+      if (!stopping.aborted) logger.warn({ err: error }, 'files could not be deleted, left for the next round');
+    });
+  }
+
+  async function cleanUploads(): Promise<void> {
+    uploadsCleanedMs = performance.now();
+    try {
+      const count = await context.store.deleteAbandonedUploads(new Date(context.now() - config.orphanAgeMsMin), {
+        signal: stopping,
+      });
+      if (count > 0) logger.info({ count }, 'deleted what remained of abandoned uploads');
+    } catch (error) {
+      if (!stopping.aborted) logger.info({ err: error }, 'abandoned uploads cannot be deleted');
+    }
+  }
+
+  /** Visits the tables that this writer doesn't write to. */
+  async function visitOthers(open: readonly MaintainedTable[], isForced: boolean): Promise<void> {
+    allVisitedMs = performance.now();
+    const known = new Set(open.map((table) => table.state.metadata['table-uuid']));
+    const names = new Set(open.map(({ tenant, name }) => `${tenant}/${name}`));
+    const others = allTables(own, {
+      isLeftOut: (tenant, name) => names.has(`${tenant}/${name}`) || !isOwn(tenant, name),
+      onFailure: (err, tenant, table) => logger.warn({ err, tenant, table }, 'a table cannot be maintained'),
+    });
+    try {
+      for await (const table of others) {
+        const { 'table-uuid': uuid } = table.state.metadata;
+        known.add(uuid);
+        await visit(table, { isForced });
+        context.keys.forget(uuid); // this memory is only for tables that are written to
+      }
+      for (const uuid of visits.keys()) if (!known.has(uuid)) visits.delete(uuid);
+      for (const uuid of failing.keys()) if (!known.has(uuid)) failing.delete(uuid);
+    } catch (error) {
+      if (!stopping.aborted) logger.warn({ err: error }, 'the tables cannot be listed for maintenance');
+    }
+  }
+
+  async function visit(table: MaintainedTable, { isForced, isGone, isStale = false }: VisitOptions): Promise<void> {
+    const uuid = table.state.metadata['table-uuid'];
+    const known = visits.get(uuid) ?? firstVisit(performance.now(), config.orphanIntervalMs);
+    visits.set(uuid, known);
+    const isPaused = (failing.get(uuid)?.retryAt ?? 0) > performance.now();
+    if (isPaused && !isStale) return;
+    try {
+      if (isStale && !(await table.catalogTurn.run(() => table.state.catchUp()))) {
+        dropped.add(uuid);
+        return;
+      }
+      if (isPaused || (!isForced && !isDue(table, known))) return;
+      await maintainTable(own, table, known, tools);
+      failing.delete(uuid);
+    } catch (error) {
+      known.done = undefined;
+      if (stopping.aborted || isPaused || (await isGone?.())) return;
+      metrics.failed('maintenance');
+      const retryMs = mayPass(error) ? 0 : pauseAfter(uuid);
+      logger.warn(
+        { err: error, tenant: table.tenant, table: table.name, retryMs },
+        'maintenance of a table failed and will be tried again',
+      );
+    }
+  }
+
+  /** Counts a failure. Returns how long the table is skipped. */
+  function pauseAfter(uuid: string): number {
+    const count = (failing.get(uuid)?.count ?? 0) + 1;
+    const retryMs = Math.min(failurePauseMs * 2 ** (count - 1), failurePauseMsMax);
+    failing.set(uuid, { count, retryAt: performance.now() + retryMs });
+    return retryMs;
+  }
+
+  const run = (isWhole: boolean) => {
+    running ??= round(isWhole).finally(() => {
+      running = undefined;
+    });
+    return running;
+  };
+  let next: Promise<void> | undefined;
+  const runAnew = async (): Promise<void> => {
+    await running;
+    next = undefined;
+    if (!stopping.aborted) await run(true);
+  };
+  const timer =
+    config.maintenanceIntervalMs > 0 ? setInterval(() => void run(false), config.maintenanceIntervalMs) : undefined;
+  timer?.unref();
+  return {
+    run() {
+      next ??= runAnew();
+      return next;
+    },
+    async close() {
+      clearInterval(timer);
+      stop.abort(new Error('maintenance was stopped'));
+      await next;
+      await running;
+      await database?.close();
+    },
+  };
+}

@@ -1,0 +1,133 @@
+// Rewrites files of primary-key tables without rows that were replaced, deleted or erased.
+import { rm } from 'node:fs/promises';
+import { type Connection, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
+import {
+  currentSchema,
+  type DataFile,
+  FilesChangedError,
+  identifierFields,
+  markedLogs,
+  overwriteFiles,
+  replaceFiles,
+  type TableMetadata,
+} from '@signaldb/iceberg';
+import { versionColumns, versionFields } from '@signaldb/tables';
+import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
+import { footerOf } from '../files/file-reader.ts';
+import { expressionsOf, rowNumber } from '../files/foreign-files.ts';
+import { encodeRows } from './encode-rows.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
+import { localCopy } from './rewrite-files.ts';
+import type { Source } from '../commit/sources.ts';
+import type { TableVersion } from '../table/table-state.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
+import type { Replacement } from '../keys/key-index.ts';
+
+/**
+ * How long a deleted key is remembered after compaction, if there are several write-ahead logs. During this time, a write
+ * that was accepted before the deletion but arrives after it is recognised as older.
+ */
+export const deletionsKeptMs = 86_400_000;
+
+/**
+ * The greatest age of the list of rows that were set aside. A writer always knows those that it has set aside itself.
+ */
+const setAsideMsMax = 60_000;
+
+/**
+ * Deletions of keys since this time are kept, as a value of the column `time`. Undefined if none have to be kept. All
+ * of them are kept while rows of the table are set aside, because these may be restored at any time. An older row may be
+ * the first one that its write-ahead log brings to the table, so all logs of the cluster count.
+ */
+export async function deletionsKeptSince(
+  { now, setAsideFiles, hasSeveralLogs }: Pick<MaintenanceContext, 'now' | 'setAsideFiles' | 'hasSeveralLogs'>,
+  metadata: TableMetadata,
+): Promise<bigint | undefined> {
+  await setAsideFiles.refreshAfter(setAsideMsMax);
+  if (setAsideFiles.all().some(({ tableUuid }) => tableUuid === metadata['table-uuid'])) return 0n;
+  const isOrdered = markedLogs(metadata).length <= 1 && !hasSeveralLogs();
+  return isOrdered ? undefined : BigInt(now() - deletionsKeptMs) << 16n;
+}
+
+/**
+ * Rewrites files of one partition, sorted by their keys. Throws FilesChangedError if others have replaced one of them.
+ * @param erased an SQL condition for rows that are left out too
+ */
+export async function rewriteKeyedFiles(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  files: readonly DataFile[],
+  erased?: string,
+): Promise<void> {
+  const { version } = table.state;
+  const { metadata } = version;
+  const index = context.keys.indexOf(metadata);
+  const connection = context.keys.connect();
+  const replacement = await index.beginReplacement(metadata, files);
+  const paths: string[] = [];
+  try {
+    const sources = await rowsAnew(context, version, { connection, replacement, paths, erased });
+    const cold = sources.length > 0 ? await storeSources(context, metadata, sources, () => true) : [];
+    const add = cold.map(({ dataFile }) => dataFile);
+    try {
+      await table.catalogTurn.run(async () => {
+        const { catalog, store, reader, stopping: signal, now } = context;
+        const { base } = table.state;
+        const target = { catalog, store, reader, signal, now, ns: table.tenant, table: table.name, base };
+        const deletes = context.keys.deletesOf(metadata, add, replacement);
+        const replace = erased === undefined ? replaceFiles : overwriteFiles;
+        table.state.update(await replace({ ...target, remove: files, add, ...(deletes && { deletes }) }));
+      });
+    } catch (error) {
+      // Only a definite refusal allows this. After any other error, the new files may be in the table.
+      if (error instanceof FilesChangedError) await discardColdFiles(context, cold);
+      throw error;
+    }
+  } finally {
+    await connection.close();
+    await index.endReplacement(replacement);
+    for (const path of paths) await rm(path, { force: true });
+  }
+}
+
+interface Rewriting {
+  readonly connection: Connection;
+  readonly replacement: Replacement;
+  /** The paths of local files are added here. */
+  readonly paths: string[];
+  readonly erased: string | undefined;
+}
+
+async function rowsAnew(
+  context: MaintenanceContext,
+  version: TableVersion,
+  { connection, replacement, paths, erased }: Rewriting,
+): Promise<Source[]> {
+  const { metadata } = version;
+  const schema = currentSchema(metadata);
+  const keptSince = await deletionsKeptSince(context, metadata);
+  const isKept =
+    keptSince === undefined ? 'false' : `(${versionColumns.deleted} AND ${versionColumns.time} > ${keptSince})`;
+  const scans: string[] = [];
+  for (const file of replacement.files) {
+    const path = await localCopy(context, file, paths);
+    // The line break ends a comment at the end of the condition.
+    scans.push(`
+      SELECT * EXCLUDE (${rowNumber}) FROM (${await storedRowsSql(path, schema.fields)})
+      WHERE (${rowNumber} NOT IN (${replacement.leftOutOf(file)}) OR ${isKept})
+      ${erased === undefined ? '' : `AND (${erased}\n) IS NOT TRUE`}`);
+  }
+  const order = identifierFields(schema).map(({ name }) => quoteIdentifier(name));
+  const result = await connection.query(`${scans.join(' UNION ALL ')} ORDER BY ${order.join(', ')}`, {
+    signal: context.stopping,
+  });
+  return encodeRows(context, version, result, paths);
+}
+
+/** SQL for all rows of a local file, with the columns of a primary-key table and the number of each row. */
+async function storedRowsSql(path: string, columns: ReturnType<typeof currentSchema>['fields']): Promise<string> {
+  const fields = [...columns, ...versionFields];
+  const expressions = expressionsOf(await footerOf(path), fields);
+  const list = fields.map(({ name }, i) => `${expressions[i]} AS ${quoteIdentifier(name)}`).join(', ');
+  return `SELECT ${list}, file_row_number AS ${rowNumber} FROM read_parquet(${quoteLiteral(path)}, file_row_number = true)`;
+}

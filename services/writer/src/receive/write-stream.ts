@@ -1,0 +1,143 @@
+// The writer's side of a WAL's DoExchange: it receives batches and sends acknowledgements.
+import type { CallContext, FlightMessage } from '@signaldb/flight';
+import { GrpcError, Status } from '@signaldb/grpc';
+import {
+  type BatchHeader,
+  type LogStreamOpening,
+  logStreamAck,
+  logStreamMessage,
+  logStreamOpened,
+} from '@signaldb/protocol';
+import type { RecordBatch } from 'apache-arrow';
+import type { LogRegistry } from './log-registry.ts';
+import type { Acknowledgement, LogStream } from '../rows/log-stream.ts';
+import { learnSetAside } from '../set-aside/resume-set-aside.ts';
+import { withVersions } from './row-versions.ts';
+import { receivedRows } from '../rows/runs.ts';
+import type { TableSet } from '../table/table-set.ts';
+import type { TableWriter } from '../table/table-writer.ts';
+import type { WriterContext } from '../writer-context.ts';
+
+export interface WriteStreams {
+  readonly context: WriterContext;
+  readonly logs: LogRegistry;
+  readonly tables: TableSet;
+  /** Commits a table soon, because a client waits for its rows. */
+  readonly hasten: (table: TableWriter) => void;
+}
+
+/**
+ * Serves one stream until either side ends it. If the acceptor disappears, the received rows stay and are committed.
+ */
+export async function* serveWriteStream(
+  streams: WriteStreams,
+  messages: AsyncIterable<FlightMessage>,
+  call: CallContext,
+): AsyncGenerator<FlightMessage> {
+  const input = messages[Symbol.asyncIterator]();
+  const opening = await readOpening(input);
+  await keepLostRows(streams, opening, call.signal);
+  const log = streams.logs.open(opening);
+  learnSetAside(streams.context, log);
+  const { logger, repeats } = streams.context;
+  log.lostWrites = repeats.among(log.logId, log.lostLsns);
+  logger.info({ logId: log.logId, epoch: log.epoch, acceptorId: log.acceptorId }, 'log stream opened');
+  const signal = AbortSignal.any([log.ended, call.signal]);
+  receive(streams, log, input, signal).then(
+    () => log.endInput(),
+    (error) => log.endInput(error),
+  );
+  try {
+    const marks = streams.tables.marksOf(log.logId);
+    yield { appMetadata: logStreamOpened.encode({ logId: log.logId, epoch: log.epoch, marks }) };
+    for await (const acknowledgement of log.acknowledgements()) yield { appMetadata: ackBytes(acknowledgement) };
+  } finally {
+    log.endInput();
+    logger.info(
+      { logId: log.logId, epoch: log.epoch, received: log.received, committed: log.committed },
+      'log stream ended',
+    );
+  }
+}
+
+function ackBytes({ level, lsn, refused, table: single }: Acknowledgement): Uint8Array {
+  const ack = { lsn, durabilityLevel: level, timestampUs: Date.now() * 1000 };
+  if (single) {
+    const { table: tableName, ...about } = single;
+    return logStreamAck.encode({ ...ack, ...about, tableName, error: '' });
+  }
+  if (!refused) return logStreamAck.encode({ ...ack, error: '' });
+  const { reason, table, ...rows } = refused;
+  return logStreamAck.encode({ ...ack, error: reason, tableName: table, ...rows });
+}
+
+/**
+ * The previous stream ends when the new one begins, and its uncommitted rows are sent again. Rows that the acceptor no
+ * longer has can't be sent again, so they are committed first.
+ */
+async function keepLostRows(
+  { logs, context }: WriteStreams,
+  opening: LogStreamOpening,
+  signal: AbortSignal,
+): Promise<void> {
+  const before = logs.get(opening.logId);
+  if (!before?.isLive || before.epoch > opening.epoch || opening.lostLsns.length === 0) return;
+  // Nothing may happen between this check and the end of the stream. Otherwise, rows that arrive in between would be
+  // acknowledged and then discarded.
+  before.endInput(new GrpcError(Status.ABORTED, `log ${opening.logId} has a newer stream, of epoch ${opening.epoch}`));
+  if (!before.holdsAnyOf(opening.lostLsns)) return;
+  context.logger.warn({ ...opening }, 'the acceptor no longer has all rows of its log: they are committed first');
+  await before.whenIdle(signal);
+}
+
+async function readOpening(input: AsyncIterator<FlightMessage>): Promise<LogStreamOpening> {
+  for (let next = await input.next(); !next.done; next = await input.next()) {
+    const { appMetadata, batch } = next.value;
+    if (!appMetadata && !batch) continue; // The message has only a descriptor or a schema.
+    const message = appMetadata && logStreamMessage.parse(appMetadata);
+    if (message?.kind === 'opening' && !batch) return message;
+    break;
+  }
+  throw new GrpcError(Status.INVALID_ARGUMENT, 'log stream: it has to begin with log_id, epoch and acceptor_id');
+}
+
+async function receive(
+  streams: WriteStreams,
+  log: LogStream,
+  input: AsyncIterator<FlightMessage>,
+  signal: AbortSignal,
+): Promise<void> {
+  const { memory, disk } = streams.context;
+  for (;;) {
+    // Messages wait until there is room for their rows. This slows the acceptor down.
+    await memory.room(signal);
+    await disk.room(signal);
+    const next = await input.next();
+    if (next.done) return;
+    signal.throwIfAborted();
+    if (log.isInputOver) return; // Others rely on this: a WAL whose acceptor has left may be drained by now.
+    const { appMetadata, batch } = next.value;
+    if (!appMetadata) {
+      if (batch) throw new GrpcError(Status.INVALID_ARGUMENT, 'log stream: a batch without app_metadata');
+      continue;
+    }
+    const message = logStreamMessage.parse(appMetadata);
+    if (message.kind === 'through') log.receivedThrough(message.throughLsn);
+    else if (message.kind === 'batch' && batch) receiveBatch(streams, log, message, batch);
+    else
+      throw new GrpcError(Status.INVALID_ARGUMENT, `log stream: a message that does not belong here (${message.kind})`);
+  }
+}
+
+function receiveBatch(
+  { context, tables, hasten }: WriteStreams,
+  log: LogStream,
+  header: BatchHeader,
+  batch: RecordBatch,
+): void {
+  const { tenant, tableName, tableUuid, isAwaited, lastLsn } = header;
+  context.metrics.received(tableName, batch.numRows);
+  const table = tables.get(tenant, tableName, tableUuid);
+  table.receive(log, withVersions(log.logId, receivedRows(header, batch)));
+  if (isAwaited && log.hasTableAcks && table.awaitStored(log, lastLsn)) hasten(table);
+}

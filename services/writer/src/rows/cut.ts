@@ -1,0 +1,49 @@
+import type { RecordBatch, Schema } from 'apache-arrow';
+import type { HotFile } from '../files/hot-files.ts';
+import type { LogStream } from './log-stream.ts';
+import type { ReceivedRows, Run } from './runs.ts';
+
+/**
+ * Rows of one WAL and table that became hot files together. A commit includes a cut completely or not at all. So all
+ * rows of a hot file are on the same side of the table's watermark.
+ */
+export interface Cut {
+  readonly log: LogStream;
+  readonly firstLsn: number;
+  readonly lastLsn: number;
+  readonly rows: number;
+  /** How many rows belong to which LSN. */
+  readonly runs: readonly Run[];
+  /** When its oldest row arrived, by `performance.now()`. */
+  readonly since: number;
+  /** Another WAL has brought the same rows, so this cut is only needed if that WAL's rows are discarded. */
+  spareOf: { readonly isHeld: () => boolean; readonly isCommitted: () => boolean } | undefined;
+  /** `performance.now()` */
+  readonly madeAt: number;
+  /** Resolves when the files exist. Never rejects. */
+  ready: Promise<void>;
+  /**
+   * `dropped` means that the cut won't be committed: the WAL's stream ended, its table was dropped, or its rows were
+   * set aside.
+   */
+  state: 'encoding' | 'hot' | 'committed' | 'dropped';
+  /** The rows, until they are in the files. Absent for rows that are set aside. */
+  received: readonly ReceivedRows[] | undefined;
+  files: readonly HotFile[];
+  /** The columns of the files. */
+  schemas: readonly Schema[];
+  /**
+   * The rows of a small cut, as long as there is memory for them. They are sorted together with others before they are
+   * stored.
+   */
+  batches: readonly RecordBatch[] | undefined;
+  batchBytes: number;
+}
+
+/** Approximate memory for one of `runs`. */
+const runBytes = 256;
+
+/** The memory that a cut needs until it is committed. If requests are small, this may be more than their rows take on disk. */
+export const notesBytes = (cut: Cut): number => cut.runs.length * runBytes;
+
+export const cutBytes = (cut: Cut): number => cut.files.reduce((sum, file) => sum + file.bytes, 0);

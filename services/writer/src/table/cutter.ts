@@ -1,0 +1,202 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { CommitQueue } from './commit-queue.ts';
+import { type Cut, notesBytes } from '../rows/cut.ts';
+import type { DropHandling } from './drop-handling.ts';
+import type { LogTable, TimeRange } from '../rows/log-table.ts';
+import { makeHotFiles, type TargetTable } from './make-hot-files.ts';
+import type { Patience } from '../pacing/patience.ts';
+import type { Refusals } from './refusals.ts';
+import type { ReceivedRows } from '../rows/runs.ts';
+import { TableGoneError } from './table-state.ts';
+import type { WriterContext } from '../writer-context.ts';
+
+/** Cuts with fewer rows than this are joined before they are stored. */
+export const smallCutRowsMax = 30_000;
+/** A table that can't be opened, while others can, may use this share of the memory for rows without a hot file. */
+const tableShareMax = 0.25;
+
+interface CutOptions {
+  /** Why the table can't take the rows. */
+  readonly reason?: Error;
+  readonly batchesMax?: number;
+  readonly spareOf?: Cut['spareOf'];
+}
+
+interface CutTable extends TargetTable {
+  readonly parts: readonly LogTable[];
+  readonly refusals: Refusals;
+  readonly commits: CommitQueue;
+  readonly drops: Pick<DropHandling, 'checkGone' | 'discardForCut'>;
+  readonly patience: { readonly open: Patience; readonly cut: Patience };
+}
+
+/**
+ * Makes hot files of a table's rows: when there are enough of them, when they have waited long enough, or when a query
+ * needs them.
+ */
+export class Cutter {
+  readonly #context: WriterContext;
+  readonly #table: CutTable;
+  #lastCutAt = Number.NEGATIVE_INFINITY;
+  #requested: Promise<void> | undefined;
+  #isCuttingAged = false;
+
+  constructor(context: WriterContext, table: CutTable) {
+    this.#context = context;
+    this.#table = table;
+  }
+
+  cutIfLarge(part: LogTable): void {
+    const { cutRowsMin, cutBytesMin, memoryBytesMax } = this.#context.config;
+    if (part.state !== 'opening') {
+      if (part.waitingRows >= cutRowsMin || part.waitingBytes >= cutBytesMin) this.cut(part);
+    } else if (part.waitingBytes > memoryBytesMax * tableShareMax && this.#table.patience.open.isDoubtful) {
+      this.cut(part, { reason: new Error('the table cannot be opened, and its rows take memory that others need') });
+    }
+  }
+
+  /** Cuts the rows that have waited long enough. */
+  cutAged(now: number): void {
+    const isAged = (part: LogTable) =>
+      part.waitingRows > 0 && now - part.waitingSince >= this.#context.config.cutIntervalMs;
+    const aged = this.#table.parts.filter(isAged);
+    if (aged.length === 0 || this.#isCuttingAged) return;
+    this.#isCuttingAged = true;
+    this.#discardDropped()
+      .catch(() => {}) // The commit tries again.
+      .finally(() => {
+        this.#isCuttingAged = false;
+        for (const part of aged) this.cut(part);
+      });
+  }
+
+  /**
+   * Rows from before and after the drop of a signal's table must not be in the same file, because queries leave out
+   * whole files, not rows.
+   */
+  async #discardDropped(): Promise<void> {
+    await this.#table.drops.discardForCut();
+    await Promise.all(this.#table.parts.map((part) => part.opened));
+  }
+
+  /**
+   * Resolves when all received rows with times in the range are in hot files. Callers that wait at the same time share
+   * a cut.
+   */
+  async flush(range: TimeRange = {}): Promise<void> {
+    const waiting = () => this.#table.parts.filter((part) => part.waitingRows > 0 && part.mayHold(range));
+    await Promise.all(waiting().map((part) => part.opened));
+    if (waiting().length > 0) {
+      this.#requested ??= this.#cutAllWhenDue();
+      await this.#requested;
+    }
+    await Promise.all(this.#table.parts.flatMap((part) => part.cuts.map((cut) => cut.ready)));
+  }
+
+  /** Makes hot files of all received rows at once. Resolves when the files exist. */
+  async cutNow(): Promise<void> {
+    const { parts } = this.#table;
+    await Promise.all(parts.map((part) => part.opened));
+    for (const part of parts) this.cut(part);
+    await Promise.all(parts.flatMap((part) => part.cuts.map((cut) => cut.ready)));
+  }
+
+  /**
+   * Resolves when all received rows with times in the range can be read, in memory or from hot files. Cuts only rows
+   * that can't be read in memory: rows of users' tables, and rows that their table can't take, which are set aside.
+   */
+  async makeReadable(range: TimeRange): Promise<void> {
+    const { parts } = this.#table;
+    await Promise.all(parts.map((part) => (part.state === 'opening' && part.mayHold(range) ? part.opened : undefined)));
+    if (!parts.every((part) => this.isReadable(part, range))) await this.flush(range);
+  }
+
+  /** Whether the rows of a WAL with times in the range can be read, in memory or from hot files. */
+  isReadable(part: LogTable, range: TimeRange): boolean {
+    const { signal } = this.#table.state;
+    const isPlaced = signal !== undefined && part.state === 'open';
+    if (!isPlaced && part.mayHold(range)) return false;
+    const encoding = part.cuts.filter((cut) => cut.state === 'encoding' && !cut.spareOf);
+    if (encoding.some((cut) => !signal || !cut.received)) return false;
+    const rows = [...encoding.flatMap((cut) => cut.received!), ...(isPlaced ? part.waiting : [])];
+    if (rows.length === 0) return true;
+    return this.#context.recentBatches.fits(rows, { signal: signal!, planned: this.#table.state.planned });
+  }
+
+  async #cutAllWhenDue(): Promise<void> {
+    const waitMs = this.#lastCutAt + this.#context.config.barrierIntervalMs - performance.now();
+    // Even without a pause, this continues only after the caller has recorded the cut.
+    await (waitMs > 0 ? sleep(waitMs) : Promise.resolve());
+    try {
+      await this.#discardDropped();
+    } finally {
+      this.#requested = undefined; // After a failure, the next caller tries again.
+    }
+    for (const part of this.#table.parts) this.cut(part);
+  }
+
+  /** Makes hot files of the waiting rows. If the table can't take them, `reason` says why, and they are set aside. */
+  cut(part: LogTable, options: CutOptions = {}): void {
+    const { reason = part.refusal?.reason, batchesMax, spareOf } = options;
+    if (part.state === 'new' || (part.state === 'opening' && !reason)) return;
+    const since = part.waitingSince;
+    const taken = part.take(batchesMax);
+    if (!taken) return;
+    this.#lastCutAt = performance.now();
+    const cut: Cut = {
+      log: part.log,
+      firstLsn: taken.rows[0]!.firstLsn,
+      lastLsn: taken.rows.at(-1)!.lastLsn,
+      rows: taken.rows.reduce((sum, { batch }) => sum + batch.numRows, 0),
+      runs: taken.rows.flatMap(({ runs }) => runs),
+      since,
+      spareOf,
+      madeAt: this.#lastCutAt,
+      ready: Promise.resolve(),
+      state: 'encoding',
+      received: reason ? undefined : taken.rows,
+      files: [],
+      schemas: [],
+      batches: undefined,
+      batchBytes: 0,
+    };
+    part.cuts.push(cut);
+    this.#context.memory.take(notesBytes(cut));
+    cut.ready = (reason ? this.#giveUp(part, cut, taken.rows, reason) : this.#make(cut, taken.rows, taken.bytes))
+      .catch((error) => {
+        // The stream has ended, or the rows could neither be stored nor set aside. They will be sent again.
+        if (cut.log.isLive)
+          this.#context.logger.error(
+            { err: error, table: this.#table.name },
+            'rows could not be written to disk; the acceptor sends them again',
+          );
+        cut.log.end(error as Error);
+      })
+      .finally(() => {
+        cut.received = undefined;
+        this.#context.recentBatches.release(taken.rows);
+        this.#context.memory.give(taken.bytes);
+      });
+  }
+
+  async #make(cut: Cut, rows: readonly ReceivedRows[], bytes: number): Promise<void> {
+    const { mergeMemory, hotFiles, metrics } = this.#context;
+    const { files, batches } = await makeHotFiles(this.#context, this.#table, cut, rows);
+    if (!cut.log.isLive || cut.state !== 'encoding') return hotFiles.retire(files, false);
+    cut.files = files;
+    cut.state = 'hot';
+    if (!cut.spareOf && cut.rows < smallCutRowsMax && files.length > 0 && mergeMemory.tryTake(bytes)) {
+      cut.batches = batches;
+      cut.batchBytes = bytes;
+    }
+    metrics.cut(this.#table.name, cut.rows, (performance.now() - cut.madeAt) / 1000);
+  }
+
+  /** Rows without a table. If the table was dropped, they are discarded, and otherwise set aside. */
+  async #giveUp(part: LogTable, cut: Cut, rows: readonly ReceivedRows[], reason: Error): Promise<void> {
+    const { refusals, commits } = this.#table;
+    if (reason instanceof TableGoneError) refusals.tell(cut.log, cut, reason.message);
+    else await refusals.setAside(cut.log, rows, reason);
+    commits.forget(part, [cut]);
+  }
+}

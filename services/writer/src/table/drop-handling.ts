@@ -1,0 +1,122 @@
+import { GrpcError, Status } from '@signaldb/grpc';
+import { lastDropMs } from '@signaldb/tables';
+import type { CommitQueue } from './commit-queue.ts';
+import type { LogTable } from '../rows/log-table.ts';
+import type { Refusals } from './refusals.ts';
+import { type Mutex, within } from '../pacing/retry.ts';
+import type { Run } from '../rows/runs.ts';
+import { catalogMsMax, TableGoneError, type TableState } from './table-state.ts';
+import type { WriterContext } from '../writer-context.ts';
+
+const cutMsMax = 500;
+
+/** The parts of a table that this file needs. */
+interface DroppableTable {
+  readonly tenant: string;
+  readonly state: TableState;
+  readonly catalogTurn: Mutex;
+  readonly parts: readonly LogTable[];
+  readonly commits: CommitQueue;
+  readonly refusals: Refusals;
+  setMark(part: LogTable, mark: undefined): void;
+  letGo(part: LogTable): void;
+  reopen(part: LogTable): void;
+}
+
+/**
+ * Decides what happens to uncommitted rows when their table is dropped: they are discarded. A user table is gone
+ * permanently, and a later table with the same name has another UUID. A signal's table is created again for the rows
+ * that were accepted after the drop.
+ */
+export class DropHandling {
+  readonly #context: WriterContext;
+  readonly #table: DroppableTable;
+  #isGone = false;
+
+  constructor(context: WriterContext, table: DroppableTable) {
+    this.#context = context;
+    this.#table = table;
+  }
+
+  /** Whether this user table is known to be dropped. Its rows are then discarded. */
+  get isGone(): boolean {
+    return this.#isGone;
+  }
+
+  get reason(): string {
+    return `table ${this.#table.state.name} was dropped`;
+  }
+
+  /**
+   * Asks the catalog whether a user table was dropped, after a failure that this might explain. If so, its rows are
+   * discarded. Returns false if the catalog doesn't answer. Waits for `catalogTurn`, so the caller must not hold it.
+   */
+  async checkGone(): Promise<boolean> {
+    const { state, catalogTurn } = this.#table;
+    if (state.uuid === undefined || this.#isGone) return this.#isGone;
+    try {
+      await catalogTurn.run(() => within(catalogMsMax, 'looking for a table', () => state.refresh()));
+    } catch (error) {
+      if (error instanceof TableGoneError) this.discardAll();
+    }
+    return this.#isGone;
+  }
+
+  /**
+   * Whether the table was dropped. For a signal's table, no rows are discarded here. Returns false if the catalog
+   * doesn't answer.
+   */
+  async isDropped(): Promise<boolean> {
+    return (await this.checkGone()) || this.#isReplaced(catalogMsMax);
+  }
+
+  /** Discards the rows that were removed with the table, if it was dropped. Returns whether it was. */
+  async discardIfDropped(): Promise<boolean> {
+    const isDropped = await this.isDropped();
+    if (isDropped && !this.#isGone) await this.#startAnew();
+    return isDropped;
+  }
+
+  /** The same for a signal's table, before rows are written to a hot file. Doesn't wait long for the catalog. */
+  async discardForCut(): Promise<void> {
+    if (await this.#isReplaced(cutMsMax)) await this.#startAnew();
+  }
+
+  #isReplaced(msMax: number): Promise<boolean> {
+    return within(msMax, 'looking for a table', () => this.#table.state.isReplaced()).catch(() => false);
+  }
+
+  /** For a user table that was dropped. */
+  discardAll(): void {
+    this.#isGone = true;
+    const { parts, refusals, tenant, state } = this.#table;
+    if (state.uuid !== undefined) this.#context.keys.forget(state.uuid);
+    for (const part of parts) {
+      const rows = part.waitingRows + part.cuts.reduce((sum, cut) => sum + cut.rows, 0);
+      const { log, firstUncommittedLsn: firstLsn, lastLsn } = part;
+      this.#table.letGo(part);
+      if (firstLsn !== undefined) refusals.tell(log, { firstLsn, lastLsn }, this.reason);
+      const about = { tenant, table: state.name, rows, logId: log.logId };
+      this.#context.logger.info(about, 'discarded uncommitted rows of a dropped table');
+      log.progress();
+    }
+  }
+
+  /** For a signal's table that was dropped. Later rows will be in a new one. */
+  async #startAnew(): Promise<void> {
+    const { parts, tenant, state, commits } = this.#table;
+    const droppedMs = await lastDropMs(this.#context.store, tenant, state.name);
+    const isOld = ({ acceptedMs }: Run) => acceptedMs > 0 && acceptedMs <= droppedMs;
+    for (const part of parts) this.#table.setMark(part, undefined);
+    for (const part of parts) {
+      commits.discard(
+        part,
+        part.cuts.filter(({ runs }) => runs.every(isOld)),
+        this.reason,
+      );
+      // A file may have both old and new rows. The acceptor sends them again, and then they can be separated.
+      if (part.cuts.length > 0) part.log.end(new GrpcError(Status.ABORTED, this.reason));
+      else this.#table.reopen(part);
+    }
+  }
+}

@@ -1,0 +1,118 @@
+// Finds out which rows of a WAL a table already has. This must be known before any of the others are committed.
+import { GrpcError, Status } from '@signaldb/grpc';
+import { appendFiles, type Mark } from '@signaldb/iceberg';
+import type { LogTable } from '../rows/log-table.ts';
+import type { Patience } from '../pacing/patience.ts';
+import { type ResumedTable, resumeSetAside, setAsideBefore } from '../set-aside/resume-set-aside.ts';
+import { keepTrying, type Mutex, within } from '../pacing/retry.ts';
+import type { ReceivedRows } from '../rows/runs.ts';
+import { isUnstorable } from '../columns/table-layout.ts';
+import { catalogMsMax, TableGoneError, type TableState } from './table-state.ts';
+import type { WriterContext } from '../writer-context.ts';
+
+interface OpenedTable {
+  readonly tenant: string;
+  readonly state: TableState;
+  readonly catalogTurn: Mutex;
+  readonly patience: { readonly open: Patience; readonly commit: Patience };
+}
+
+export interface LogPosition {
+  /** The table's watermark of the WAL. */
+  readonly mark: Mark | undefined;
+  /** Rows up to this LSN are in the table or were set aside. */
+  readonly lsn: number;
+}
+
+/**
+ * Loads the table, or creates it for `first`, the first waiting row. Throws GrpcError if the WAL's stream has to end,
+ * TableGoneError, the reason for which the stream has ended, and other errors if the table can't be opened.
+ */
+export async function findLogPosition(
+  context: WriterContext,
+  table: OpenedTable,
+  part: LogTable,
+  first: ReceivedRows,
+): Promise<LogPosition> {
+  // The order matters: if a file isn't listed, or was deleted, its rows either are in the table when that is loaded, or
+  // won't be added any more.
+  const hasFiles = await hasSetAside(table, part);
+  let mark = await load(context, table, part, first);
+  const lsn = Math.max(mark?.lsn ?? 0, await setAsideThrough(context, table, part, mark?.lsn ?? 0));
+  if (hasFiles) mark = await load(context, table, part, first, { endsCommits: true });
+  return { mark, lsn };
+}
+
+/** Whether an earlier stream of the WAL has set rows aside. Waits until that is known. */
+function hasSetAside(table: OpenedTable, part: LogTable): Promise<boolean> {
+  return setAsideBefore(resumed(table, part)).then(
+    (files) => files.length > 0,
+    () => false, // The stream has ended.
+  );
+}
+
+/**
+ * Looks once for rows that an earlier stream of the WAL has set aside. Returns the LSN up to which repeated rows must
+ * be skipped because of them.
+ */
+export async function setAsideThrough(
+  context: WriterContext,
+  table: OpenedTable,
+  part: LogTable,
+  committedLsn: number,
+): Promise<number> {
+  const afterLsn = Math.max(part.afterLsn, committedLsn);
+  part.asideThrough ??= await keepTrying(() => resumeSetAside(context, { ...resumed(table, part), afterLsn }), {
+    what: 'looking for rows that were set aside',
+    logger: context.logger,
+    signal: part.log.ended,
+  }).catch(() => 0); // The stream has ended.
+  return part.asideThrough;
+}
+
+const resumed = ({ tenant, state }: OpenedTable, { log }: LogTable): Omit<ResumedTable, 'afterLsn'> => ({
+  log,
+  tenant,
+  name: state.name,
+  uuid: state.uuid,
+});
+
+/**
+ * Loads the table and returns its mark of the WAL.
+ * @param options `endsCommits`: adds an empty snapshot first. A commit that was prepared before then fails, so it can't
+ * add rows of a set-aside file that is deleted by now
+ */
+function load(
+  { logger, epochOf, catalog, store, reader, stopping }: WriterContext,
+  { tenant, state, catalogTurn, patience }: OpenedTable,
+  { log }: LogTable,
+  first: ReceivedRows,
+  { endsCommits = false } = {},
+): Promise<Mark | undefined> {
+  const what = `opening table ${tenant}.${state.name}`;
+  const attempt = async () => {
+    await state.open(first);
+    if (endsCommits) {
+      const target = { catalog, store, ns: tenant, table: state.name, base: state.base, reader, signal: stopping };
+      state.update(await appendFiles({ ...target, files: [] }));
+      patience.commit.succeeded();
+    }
+    const mark = state.markOf(log.logId);
+    if (!mark || mark.epoch <= log.epoch) return mark;
+    const message = `log ${log.logId}: epoch ${mark.epoch} has committed to ${state.name}, this is ${log.epoch}`;
+    // The cluster's state says that this writer has the WAL, so the table's property is wrong.
+    throw epochOf(log.logId) === log.epoch ? new Error(message) : new GrpcError(Status.FAILED_PRECONDITION, message);
+  };
+  return keepTrying(() => catalogTurn.run(() => within(catalogMsMax, what, attempt)), {
+    what,
+    logger,
+    signal: log.ended,
+    isFinal: (error) =>
+      error instanceof GrpcError ||
+      error instanceof TableGoneError ||
+      isUnstorable(error) ||
+      patience.open.isOverAfter(error) ||
+      // This also counts the commits of other tables, because other tables are opened too rarely to compare with.
+      (endsCommits && patience.commit.isOverAfter(error)),
+  });
+}

@@ -1,0 +1,29 @@
+import type { LoadTableResult } from '@signaldb/iceberg';
+import { signalTableOf, userTableProperty } from '@signaldb/tables';
+import { Mutex } from '../pacing/retry.ts';
+import { TableState, type TableStateDeps } from './table-state.ts';
+
+/**
+ * The parts of a table that maintenance needs. The table may be one that this writer writes to, or any other one in the
+ * catalog.
+ */
+export interface MaintainedTable {
+  readonly tenant: string;
+  readonly name: string;
+  readonly state: TableState;
+  /** Held during a commit to the table. */
+  readonly catalogTurn: Mutex;
+}
+
+/** A table that this writer doesn't write to. */
+export function maintainedTable(
+  deps: TableStateDeps,
+  tenant: string,
+  name: string,
+  loaded: LoadTableResult,
+): MaintainedTable {
+  const isSignal = signalTableOf(name) !== undefined && loaded.metadata.properties[userTableProperty] === undefined;
+  const state = new TableState(deps, tenant, name, isSignal ? undefined : loaded.metadata['table-uuid']);
+  state.update(loaded);
+  return { tenant, name, state, catalogTurn: new Mutex() };
+}

@@ -1,0 +1,148 @@
+// Writes received rows to hot files, after fitting them to the table's columns. Rows that the table can't store are set
+// aside.
+import type { RecordBatch } from 'apache-arrow';
+import { areNewer } from '../columns/current-columns.ts';
+import type { Cut } from '../rows/cut.ts';
+import type { DropHandling } from './drop-handling.ts';
+import type { HotFile } from '../files/hot-files.ts';
+import type { Patience } from '../pacing/patience.ts';
+import type { Refusals } from './refusals.ts';
+import { keepTrying, type Mutex, within } from '../pacing/retry.ts';
+import { newestAcceptedMs, type ReceivedRows } from '../rows/runs.ts';
+import { type EncodedPart, isUnstorable, type TableLayout } from '../columns/table-layout.ts';
+import { catalogMsMax, type TableState } from './table-state.ts';
+import type { WriterContext } from '../writer-context.ts';
+
+/** The table that the rows belong to. */
+export interface TargetTable {
+  readonly tenant: string;
+  /** Its current name. */
+  readonly name: string;
+  readonly uuid: string | undefined;
+  readonly state: TableState;
+  readonly catalogTurn: Mutex;
+  readonly patience: { readonly cut: Patience };
+  readonly drops: Pick<DropHandling, 'checkGone'>;
+  readonly refusals: Refusals;
+}
+
+export interface MadeFiles {
+  readonly files: readonly HotFile[];
+  /** The rows in the files, with the table's columns. */
+  readonly batches: readonly RecordBatch[];
+}
+
+/**
+ * Writes the hot files of a cut and records their columns in it. Repeats this until it works, or until it is certain
+ * that it can't work for this table. Rejects when the WAL's stream ends.
+ */
+export async function makeHotFiles(
+  context: WriterContext,
+  table: TargetTable,
+  cut: Cut,
+  rows: readonly ReceivedRows[],
+): Promise<MadeFiles> {
+  const nothing = { files: [], batches: [] };
+  if (!(await learnColumns(context, table, cut, rows))) return nothing;
+  const { storable, unfit, layout } = fitAll(table.state, rows);
+  for (const { received, error } of unfit) await table.refusals.setAside(cut.log, [received], error);
+  if (storable.length === 0) return nothing;
+  const batches = storable.map(({ batch }) => batch);
+  try {
+    const files = await encodeAndWrite(context, { table, layout }, cut, batches);
+    table.patience.cut.succeeded();
+    return { files, batches };
+  } catch (error) {
+    cut.log.ended.throwIfAborted();
+    if (await table.drops.checkGone()) return nothing;
+    // If some rows are already in other set-aside files, the remaining ones are stored one by one, because each file
+    // has to contain all rows of its LSN range.
+    const groups = storable.length === rows.length ? [storable] : storable.map((received) => [received]);
+    for (const group of groups) await table.refusals.setAside(cut.log, group, error);
+    return nothing;
+  }
+}
+
+/** Loads the table again if rows have columns that were added to it since. Returns whether the table still exists. */
+async function learnColumns(
+  { logger, metrics }: WriterContext,
+  { state, catalogTurn, tenant, name, drops, patience }: TargetTable,
+  { log }: Cut,
+  rows: readonly ReceivedRows[],
+): Promise<boolean> {
+  const what = `loading the new columns of ${tenant}.${name}`;
+  const load = async () => {
+    if (rows.some(({ batch }) => areNewer(batch.schema, state.metadata)))
+      await catalogTurn.run(() => within(catalogMsMax, what, () => state.refresh()));
+    return true;
+  };
+  const isFinal = async (error: unknown) => patience.cut.isOverAfter(error) || (await drops.checkGone());
+  const options = { what, logger, signal: log.ended, isFinal, onFailure: () => metrics.failed('cut') };
+  return keepTrying(load, options).catch(() => {
+    log.ended.throwIfAborted();
+    return drops.checkGone().then((isGone) => !isGone);
+  });
+}
+
+/** Converts all rows to the table's current columns, and returns them with the layout for these columns. */
+function fitAll({ planned, layout }: TableState, rows: readonly ReceivedRows[]) {
+  const storable: ReceivedRows[] = [];
+  const unfit: { readonly received: ReceivedRows; readonly error: unknown }[] = [];
+  for (const received of rows) {
+    try {
+      storable.push({ ...received, batch: planned.fit(received.batch) });
+    } catch (error) {
+      unfit.push({ received, error });
+    }
+  }
+  return { storable, unfit, layout };
+}
+
+async function encodeAndWrite(
+  context: WriterContext,
+  { table, layout }: { readonly table: TargetTable; readonly layout: TableLayout },
+  cut: Cut,
+  batches: readonly RecordBatch[],
+): Promise<HotFile[]> {
+  const { encoder, logger, metrics } = context;
+  const options = {
+    logger,
+    signal: cut.log.ended,
+    isFinal: async (error: unknown) =>
+      isUnstorable(error) || table.patience.cut.isOverAfter(error) || (await table.drops.checkGone()),
+    onFailure: () => metrics.failed('cut'),
+  };
+  const encoded = await keepTrying(async () => layout.encode(encoder, batches), {
+    ...options,
+    what: `encoding a hot file of ${table.tenant}.${table.name}`,
+  });
+  cut.schemas = encoded.schemas;
+  return keepTrying(() => write(context, table, cut, encoded.parts), { ...options, what: 'writing a hot file' });
+}
+
+async function write(
+  { hotFiles }: WriterContext,
+  table: TargetTable,
+  cut: Cut,
+  parts: readonly EncodedPart[],
+): Promise<HotFile[]> {
+  const { log, firstLsn, lastLsn } = cut;
+  const { logId, epoch } = log;
+  const made: HotFile[] = [];
+  try {
+    const origin = {
+      table,
+      logId,
+      epoch,
+      firstLsn,
+      lastLsn,
+      acceptedMs: newestAcceptedMs(cut.runs),
+      isHidden: () => cut.state === 'encoding' || cut.spareOf !== undefined,
+    };
+    for (const { encoded, ...place } of parts) made.push(await hotFiles.add(encoded, { ...origin, ...place }));
+    return made;
+  } catch (error) {
+    hotFiles.retire(made, false);
+    throw error;
+  }
+}

@@ -1,0 +1,73 @@
+import { signalTableOf } from '@signaldb/tables';
+import { tableKey } from './table-key.ts';
+import { TableWriter } from './table-writer.ts';
+import type { WriterContext } from '../writer-context.ts';
+
+/** The tables for which rows were received. */
+export class TableSet {
+  readonly #context: WriterContext;
+  readonly #tables = new Map<string, TableWriter>();
+
+  constructor(context: WriterContext) {
+    this.#context = context;
+  }
+
+  /** @param uuid only for a user's table: distinguishes it from others of the same name */
+  get(tenant: string, name: string, uuid?: string): TableWriter {
+    const key = tableKey(tenant, name, uuid);
+    let table = this.#tables.get(key);
+    if (!table) {
+      table = new TableWriter(this.#context, tenant, name, uuid);
+      this.#tables.set(key, table);
+    }
+    return table;
+  }
+
+  all(): IterableIterator<TableWriter> {
+    return this.#tables.values();
+  }
+
+  /** Removes dropped tables. */
+  forgetGone(): void {
+    for (const [key, table] of this.#tables) if (table.drops.isGone) this.#tables.delete(key);
+  }
+
+  /** The tables of a tenant, or only those with the given names. */
+  of(tenant: string, names: readonly string[] | undefined): TableWriter[] {
+    return [...this.#tables.values()].filter(
+      (table) => table.tenant === tenant && (!names || names.includes(table.name)),
+    );
+  }
+
+  /**
+   * Checks whether requested names belong to tables that this writer knows by another name. Users can rename tables,
+   * and uncommitted rows must be found under the new name at once. Asks the catalog only if users' tables have such
+   * rows.
+   */
+  async followRenames(tenant: string, names: readonly string[] | undefined): Promise<void> {
+    const uncommitted = this.of(tenant, undefined).filter((table) => table.uuid !== undefined && !table.isIdle);
+    const asked = names?.filter((name) => signalTableOf(name) === undefined) ?? [];
+    if (asked.length === 0 || uncommitted.every((table) => asked.includes(table.name))) return;
+    const { catalog, logger } = this.#context;
+    for (const name of asked) {
+      try {
+        const uuid = (await catalog.loadTable(tenant, name)).metadata['table-uuid'];
+        const table = uncommitted.find((known) => known.uuid === uuid);
+        if (table && table.name !== name) await table.drops.checkGone();
+      } catch (error) {
+        logger.debug({ err: error, tenant, table: name }, 'a table that was asked for cannot be loaded');
+      }
+    }
+  }
+
+  /** The watermarks of a WAL in the known tables, by `<tenant>/<table>` (and the UUID of a user's table). */
+  marksOf(logId: string): Record<string, number> {
+    const marks: Record<string, number> = {};
+    for (const table of this.#tables.values()) {
+      const mark = table.drops.isGone ? undefined : table.knownMarkOf(logId);
+      const { tenant, name, uuid } = table;
+      if (mark) marks[uuid === undefined ? `${tenant}/${name}` : `${tenant}/${name}/${uuid}`] = mark.lsn;
+    }
+    return marks;
+  }
+}

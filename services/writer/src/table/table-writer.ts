@@ -1,0 +1,272 @@
+import { GrpcError, Status } from '@signaldb/grpc';
+import { type Mark, sameMark } from '@signaldb/iceberg';
+import type { RecordBatch } from 'apache-arrow';
+import { CommitQueue } from './commit-queue.ts';
+import { Cutter } from './cutter.ts';
+import { DropHandling } from './drop-handling.ts';
+import { findLogPosition, setAsideThrough } from './log-position.ts';
+import type { LogStream } from '../rows/log-stream.ts';
+import { LogTable } from '../rows/log-table.ts';
+import type { TargetTable } from './make-hot-files.ts';
+import { Patience } from '../pacing/patience.ts';
+import { Refusals } from './refusals.ts';
+import { RepeatedRows } from './repeated-rows.ts';
+import { restoredRows } from './restored-rows.ts';
+import { Mutex, within } from '../pacing/retry.ts';
+import { type ReceivedRows, rowsByPlace } from '../rows/runs.ts';
+import { tableKey } from './table-key.ts';
+import { isUnstorable } from '../columns/table-layout.ts';
+import { catalogMsMax, TableGoneError, TableState } from './table-state.ts';
+import type { WriterContext } from '../writer-context.ts';
+
+/**
+ * Writes one table of a tenant. It receives rows from all WALs. Its cutter writes them to hot files, and its queue
+ * keeps those until they are committed. A problem with the table must affect only its own rows, because the streams of
+ * the WALs also have rows of other tables.
+ */
+export class TableWriter implements TargetTable {
+  readonly tenant: string;
+  /** Only for user tables: distinguishes the table from earlier and later ones with the same name. */
+  readonly uuid: string | undefined;
+  readonly state: TableState;
+  /** Held during calls to the catalog. */
+  readonly catalogTurn = new Mutex();
+  readonly patience: { readonly open: Patience; readonly cut: Patience; readonly commit: Patience };
+  readonly cutter: Cutter;
+  /** The cuts that can be committed, and what happened to earlier ones. */
+  readonly commits: CommitQueue;
+  readonly drops: DropHandling;
+  readonly refusals: Refusals;
+  readonly #context: WriterContext;
+  readonly #repeated: RepeatedRows;
+  readonly #parts = new Map<LogStream, LogTable>();
+  readonly #marks = new Map<LogTable, Mark | undefined>();
+
+  constructor(context: WriterContext, tenant: string, name: string, uuid?: string) {
+    this.#context = context;
+    this.tenant = tenant;
+    this.uuid = uuid;
+    this.state = new TableState(context, tenant, name, uuid);
+    this.refusals = new Refusals(context, this);
+    this.commits = new CommitQueue(context, this.refusals, () => this.#repeated.review());
+    this.#repeated = new RepeatedRows(context, this);
+    this.cutter = new Cutter(context, this);
+    this.drops = new DropHandling(context, this);
+    const { successes } = context;
+    this.patience = {
+      open: new Patience(successes, 'open'),
+      cut: new Patience(successes, 'cut'),
+      commit: new Patience(successes, 'commit'),
+    };
+  }
+
+  /** The current name of the table. */
+  get name(): string {
+    return this.state.name;
+  }
+
+  get key(): string {
+    return tableKey(this.tenant, this.name, this.uuid);
+  }
+
+  /** The WALs with open streams that have sent rows for this table. */
+  get parts(): readonly LogTable[] {
+    return [...this.#parts.values()];
+  }
+
+  get isIdle(): boolean {
+    return this.parts.every((part) => part.firstUncommittedLsn === undefined);
+  }
+
+  /** When the oldest uncommitted row arrived, by `performance.now()`. */
+  get waitingSince(): number {
+    return Math.min(...this.parts.flatMap((part) => (part.cuts[0] ? [part.cuts[0].since] : [])));
+  }
+
+  /** The expected mark of a WAL in the table. */
+  markOf(part: LogTable): Mark | undefined {
+    return this.#marks.get(part);
+  }
+
+  setMark(part: LogTable, mark: Mark | undefined): void {
+    this.#marks.set(part, mark);
+  }
+
+  /** The mark of a WAL that this writer last read from the table. */
+  knownMarkOf(logId: string): Mark | undefined {
+    try {
+      return this.state.isOpen ? this.state.markOf(logId) : undefined;
+    } catch {
+      return undefined; // the mark is damaged
+    }
+  }
+
+  get acceptedAfterMs(): number {
+    return this.state.isOpen ? this.state.acceptedAfterMs : 0;
+  }
+
+  /**
+   * Finds out whether another writer has committed rows that this one has received from a WAL. If so, the WAL's stream
+   * ends, and its acceptor sends the uncommitted rows again. Without this check, the next commit would notice it.
+   */
+  async checkMarks(): Promise<void> {
+    if (!this.state.isOpen || (await this.drops.discardIfDropped())) return;
+    await this.catalogTurn.run(async () => {
+      if (this.uuid === undefined) await within(catalogMsMax, 'reading watermarks', () => this.state.refresh());
+      for (const part of this.parts) {
+        if (part.state !== 'open' || sameMark(this.state.markOf(part.log.logId), this.markOf(part))) continue;
+        part.log.end(new GrpcError(Status.ABORTED, `another writer has committed rows of log ${part.log.logId}`));
+      }
+    });
+  }
+
+  /**
+   * Accepts rows. Their size counts towards the memory limit until they are in a hot file. Never fails because of a
+   * problem with the table.
+   */
+  receive(log: LogStream, received: ReceivedRows): void {
+    if (this.drops.isGone) {
+      this.refusals.tell(log, received, this.drops.reason);
+      return;
+    }
+    const part = this.#parts.get(log) ?? this.#attach(log);
+    const rows = part.unseen(received);
+    this.#context.metrics.skipped(received.batch.numRows - (rows?.batch.numRows ?? 0));
+    if (!rows) return;
+    if (part.state === 'open') this.#sort(part, rows);
+    else this.#add(part, rows);
+    const isDue = part.refusal !== undefined && performance.now() >= part.refusal.until;
+    if (part.state === 'new' || (part.state === 'refused' && isDue)) part.opened = this.#open(part);
+    else this.cutter.cutIfLarge(part);
+  }
+
+  /**
+   * Notes that a client waits for the rows of a WAL up to an LSN. Returns false if the table has already discarded
+   * them.
+   */
+  awaitStored(log: LogStream, lsn: number): boolean {
+    const part = this.#parts.get(log);
+    if (part) part.awaitedLsn = Math.max(part.awaitedLsn, lsn);
+    return part !== undefined;
+  }
+
+  /** Whether a client waits for rows that aren't committed. */
+  get isAwaited(): boolean {
+    return this.parts.some((part) => (part.firstUncommittedLsn ?? Number.POSITIVE_INFINITY) <= part.awaitedLsn);
+  }
+
+  #attach(log: LogStream): LogTable {
+    const part = new LogTable(log, this.state.signal?.timeColumn);
+    part.onDrop = () => this.#detach(part);
+    this.#parts.set(log, part);
+    log.tables.set(this.key, part);
+    return part;
+  }
+
+  /** Called when the WAL's stream has ended or the table is gone. */
+  #detach(part: LogTable): void {
+    this.#parts.delete(part.log);
+    this.#marks.delete(part);
+    this.#letGoOf(part);
+    this.commits.drop(part);
+    if (!this.drops.isGone) this.#repeated.review();
+  }
+
+  /** Frees the memory of waiting rows. */
+  #letGoOf(part: LogTable): void {
+    const waiting = part.take();
+    if (!waiting) return;
+    this.#context.recentBatches.release(waiting.rows);
+    this.#context.memory.give(waiting.bytes);
+  }
+
+  letGo(part: LogTable): void {
+    this.#detach(part);
+    part.log.tables.delete(this.key);
+  }
+
+  #add(part: LogTable, rows: ReceivedRows): void {
+    const bytes = batchBytes(rows.batch);
+    this.#context.memory.take(bytes);
+    part.add(rows, bytes);
+  }
+
+  /** Adds rows. Those that another WAL has also sent are skipped, or get their own cut. */
+  #sort(part: LogTable, received: ReceivedRows): void {
+    for (const { place, rows } of rowsByPlace(received, (run) => this.#repeated.placeOf(part, run))) {
+      if (place === 'stored') {
+        this.#context.metrics.skipped(rows.batch.numRows);
+      } else if (place === 'new') {
+        this.#add(part, rows);
+      } else {
+        this.cutter.cut(part);
+        this.#add(part, rows);
+        this.cutter.cut(part, { spareOf: this.#repeated.spareOf(place, rows.runs) });
+      }
+    }
+  }
+
+  reopen(part: LogTable): void {
+    part.opened = this.#open(part);
+  }
+
+  /**
+   * Finds out which of the WAL's rows the table already has. Repeats this as long as rows wait for the answer. Never
+   * rejects.
+   */
+  async #open(part: LogTable): Promise<void> {
+    const { log } = part;
+    part.state = 'opening';
+    part.refusal = undefined;
+    for (let first = part.firstWaiting; first && log.isLive && !this.drops.isGone; first = part.firstWaiting) {
+      try {
+        const { mark, lsn } = await findLogPosition(this.#context, this, part, first);
+        this.#begin(part, mark, lsn);
+        return log.progress();
+      } catch (error) {
+        if (!log.isLive || this.drops.isGone) return;
+        if (error instanceof GrpcError) return log.end(error);
+        if (error instanceof TableGoneError && this.uuid !== undefined) return this.drops.discardAll();
+        const lsn = await setAsideThrough(this.#context, this, part, 0);
+        this.#context.memory.give(part.skip({ lsn, acceptedMs: 0 }));
+        if (!(error instanceof TableGoneError) && !isUnstorable(error)) return this.#refuse(part, error as Error);
+        // Only these rows are affected. Later ones may have been accepted after the drop, or have columns that the
+        // table can store.
+        this.cutter.cut(part, { reason: error as Error, batchesMax: 1 });
+      }
+    }
+    part.state = 'new';
+  }
+
+  /** The table has the WAL's rows up to `lsn`, so the waiting rows after it can be stored. */
+  #begin(part: LogTable, mark: Mark | undefined, lsn: number): void {
+    part.restored = restoredRows(this.state.metadata, part.log.logId);
+    this.#context.memory.give(part.skip({ lsn, acceptedMs: this.state.acceptedAfterMs }));
+    part.state = 'open';
+    this.#marks.set(part, mark);
+    this.#repeated.settleLostWrites(part, mark?.lsn ?? 0);
+    const waiting = part.take();
+    this.#context.memory.give(waiting?.bytes ?? 0);
+    for (const rows of waiting?.rows ?? []) this.#sort(part, rows);
+    this.#repeated.review();
+    this.patience.open.succeeded();
+    this.cutter.cutIfLarge(part);
+  }
+
+  /** The table can't be opened. Its rows are set aside until the next attempt. */
+  #refuse(part: LogTable, reason: Error): void {
+    const { config, logger } = this.#context;
+    part.state = 'refused';
+    part.refusal = { reason, until: performance.now() + config.tableRetryMs };
+    logger.error({ err: reason, tenant: this.tenant, table: this.name }, 'a table cannot be opened');
+    this.cutter.cut(part);
+  }
+}
+
+/**
+ * The size of a batch's buffers. A slice counts as much as the whole batch that it is part of, so the result is never
+ * too small.
+ */
+function batchBytes(batch: RecordBatch): number {
+  return batch.data.byteLength + 1024;
+}
