@@ -50,12 +50,12 @@ importers:
       '@signaldb/client':
         specifier: workspace:*
         version: link:../packages/client
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../packages/cluster
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../packages/columns
-      '@signaldb/component':
-        specifier: workspace:*
-        version: link:../packages/component
       '@signaldb/duckdb':
         specifier: workspace:*
         version: link:../packages/duckdb
@@ -74,6 +74,9 @@ importers:
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../packages/object-store
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../packages/otlp-rows
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../packages/parquet
@@ -152,9 +155,9 @@ importers:
 
   packages/access:
     dependencies:
-      '@signaldb/component':
+      '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../component
+        version: link:../cluster
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../flight
@@ -189,23 +192,7 @@ importers:
         specifier: 21.2.0
         version: 21.2.0
 
-  packages/columns:
-    dependencies:
-      '@signaldb/parquet':
-        specifier: workspace:*
-        version: link:../parquet
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-    devDependencies:
-      '@signaldb/proto':
-        specifier: workspace:*
-        version: link:../../proto
-      '@signaldb/tables':
-        specifier: workspace:*
-        version: link:../tables
-
-  packages/component:
+  packages/cluster:
     dependencies:
       '@grpc/grpc-js':
         specifier: 1.14.7
@@ -225,6 +212,22 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../runtime
+
+  packages/columns:
+    dependencies:
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../parquet
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+    devDependencies:
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../otlp-rows
+      '@signaldb/proto':
+        specifier: workspace:*
+        version: link:../../proto
 
   packages/duckdb:
     dependencies:
@@ -299,6 +302,23 @@ importers:
       avsc:
         specifier: 5.7.9
         version: 5.7.9
+    devDependencies:
+      '@signaldb/iceberg-catalog':
+        specifier: workspace:*
+        version: link:../iceberg-catalog
+
+  packages/iceberg-catalog:
+    dependencies:
+      '@signaldb/iceberg':
+        specifier: workspace:*
+        version: link:../iceberg
+      '@signaldb/object-store':
+        specifier: workspace:*
+        version: link:../object-store
+    devDependencies:
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
 
   packages/object-store:
     dependencies:
@@ -314,9 +334,9 @@ importers:
 
   packages/operations:
     dependencies:
-      '@signaldb/component':
+      '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../component
+        version: link:../cluster
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../iceberg
@@ -328,6 +348,25 @@ importers:
         version: link:../runtime
 
   packages/otlp:
+    devDependencies:
+      '@signaldb/proto':
+        specifier: workspace:*
+        version: link:../../proto
+
+  packages/otlp-rows:
+    dependencies:
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../flight
+      '@signaldb/otlp':
+        specifier: workspace:*
+        version: link:../otlp
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../tables
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
     devDependencies:
       '@signaldb/proto':
         specifier: workspace:*
@@ -435,9 +474,9 @@ importers:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../access
-      '@signaldb/component':
+      '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../component
+        version: link:../cluster
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../iceberg
@@ -450,9 +489,6 @@ importers:
 
   packages/tables:
     dependencies:
-      '@signaldb/flight':
-        specifier: workspace:*
-        version: link:../flight
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../iceberg
@@ -466,9 +502,12 @@ importers:
         specifier: 21.2.0
         version: 21.2.0
     devDependencies:
-      '@signaldb/proto':
+      '@signaldb/flight':
         specifier: workspace:*
-        version: link:../../proto
+        version: link:../flight
+      '@signaldb/iceberg-catalog':
+        specifier: workspace:*
+        version: link:../iceberg-catalog
 
   packages/trace-engine:
     dependencies:
@@ -485,12 +524,12 @@ importers:
         specifier: 21.2.0
         version: 21.2.0
     devDependencies:
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../otlp-rows
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../parquet
-      '@signaldb/tables':
-        specifier: workspace:*
-        version: link:../tables
 
   packages/trace-index:
     dependencies:
@@ -524,9 +563,9 @@ importers:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/access
-      '@signaldb/component':
+      '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/component
+        version: link:../../packages/cluster
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -539,6 +578,9 @@ importers:
       '@signaldb/otlp':
         specifier: workspace:*
         version: link:../../packages/otlp
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../packages/otlp-rows
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -567,6 +609,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
+      '@signaldb/iceberg-catalog':
+        specifier: workspace:*
+        version: link:../../packages/iceberg-catalog
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../../packages/object-store
@@ -576,12 +621,12 @@ importers:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/access
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../../packages/cluster
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../../packages/columns
-      '@signaldb/component':
-        specifier: workspace:*
-        version: link:../../packages/component
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -591,6 +636,9 @@ importers:
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../../packages/iceberg
+      '@signaldb/iceberg-catalog':
+        specifier: workspace:*
+        version: link:../../packages/iceberg-catalog
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../../packages/object-store
@@ -640,12 +688,12 @@ importers:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/access
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../../packages/cluster
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../../packages/columns
-      '@signaldb/component':
-        specifier: workspace:*
-        version: link:../../packages/component
       '@signaldb/duckdb':
         specifier: workspace:*
         version: link:../../packages/duckdb
@@ -661,6 +709,9 @@ importers:
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../../packages/iceberg
+      '@signaldb/iceberg-catalog':
+        specifier: workspace:*
+        version: link:../../packages/iceberg-catalog
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../../packages/object-store
@@ -697,15 +748,19 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
+    devDependencies:
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../packages/otlp-rows
 
   services/router:
     dependencies:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/access
-      '@signaldb/component':
+      '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/component
+        version: link:../../packages/cluster
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -718,6 +773,9 @@ importers:
       '@signaldb/otlp':
         specifier: workspace:*
         version: link:../../packages/otlp
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../packages/otlp-rows
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -755,9 +813,9 @@ importers:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/access
-      '@signaldb/component':
+      '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/component
+        version: link:../../packages/cluster
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -803,9 +861,9 @@ importers:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/access
-      '@signaldb/component':
+      '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/component
+        version: link:../../packages/cluster
       '@signaldb/duckdb':
         specifier: workspace:*
         version: link:../../packages/duckdb
@@ -821,6 +879,9 @@ importers:
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../../packages/object-store
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../packages/otlp-rows
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../../packages/parquet
@@ -845,6 +906,10 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
+    devDependencies:
+      '@signaldb/iceberg-catalog':
+        specifier: workspace:*
+        version: link:../../packages/iceberg-catalog
 
   tests/chaos:
     dependencies:
@@ -917,6 +982,9 @@ importers:
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../../packages/iceberg
+      '@signaldb/iceberg-catalog':
+        specifier: workspace:*
+        version: link:../../packages/iceberg-catalog
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../../packages/object-store

@@ -16,3 +16,4 @@ ignoredBuiltDependencies:
   - koffi
   - protobufjs
   - unrs-resolver
+ignoreWorkspaceCycles: true

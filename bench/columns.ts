@@ -8,8 +8,9 @@ import {
   rowGroupOfBatch,
   toRecordBatch,
 } from '@signaldb/columns';
+import { createSignalAppender, encodeTraces } from '@signaldb/otlp-rows';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
-import { createSignalAppender, encodeOptionsOf, encodeTraces, signalTableOf } from '@signaldb/tables';
+import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
 import { openTraceFilter, traceSideFiles } from '@signaldb/trace-index';
 import type { RecordBatch } from 'apache-arrow';
 import { makeTraceRequests } from './spans.ts';

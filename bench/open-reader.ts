@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { joinAsService } from '@signaldb/component';
+import { joinAsService } from '@signaldb/cluster';
 import { createInprocNetwork } from '@signaldb/flight';
 import { createLocalStore } from '@signaldb/object-store';
 import { createLogger, createMetrics, createReadiness, createShutdown, loadConfig } from '@signaldb/runtime';

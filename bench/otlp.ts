@@ -1,4 +1,4 @@
-import { createSignalAppender } from '@signaldb/tables';
+import { createSignalAppender } from '@signaldb/otlp-rows';
 import { makeTraceRequests } from './spans.ts';
 
 const ROWS_PER_BATCH = 65_536;

@@ -2,14 +2,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import {
-  type Catalog,
-  createCatalog,
-  createRestCatalogClient,
-  createRestCatalogRoutes,
-  createScanPlanner,
-} from '@signaldb/iceberg';
-import { createMemoryPointers } from '@signaldb/iceberg/testing/memory-pointers';
+import { type Catalog, createRestCatalogClient, createScanPlanner } from '@signaldb/iceberg';
+import { createCatalog, createRestCatalogRoutes } from '@signaldb/iceberg-catalog';
+import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
 import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
 
 /** Serves the catalog's REST API on a local port, with tables in a folder. */

@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { ClusterKey } from '@signaldb/component';
+import { ClusterKey } from '@signaldb/cluster';
 import { connectFlight, createInprocNetwork, type FlightClient } from '@signaldb/flight';
 import { Metadata, Status } from '@signaldb/grpc';
 import { createLogger } from '@signaldb/runtime';

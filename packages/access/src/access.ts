@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import type { ClusterKey } from '@signaldb/component';
+import type { ClusterKey } from '@signaldb/cluster';
 import {
   type Authenticator,
   type Credentials,

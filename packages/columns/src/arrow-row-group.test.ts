@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
+import { createSignalAppender, encodeTraces } from '@signaldb/otlp-rows';
 import { batchOf } from '@signaldb/parquet/testing/batches';
 import { ExportTraceServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/trace/v1/trace_service';
-import { createSignalAppender, encodeTraces } from '@signaldb/tables';
 import { Dictionary, Int8, Int64, IntervalDayTime, Utf8 } from 'apache-arrow';
 import { pathOf, rowGroupOfBatch, toRecordBatch } from './index.ts';
 import { plainRows } from './testing/plain-rows.ts';

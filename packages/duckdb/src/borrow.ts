@@ -1,6 +1,6 @@
-import { DirectCalls } from './ffi/calls.ts';
 import { Connection } from './connection.ts';
 import { type DatabaseOptions, sqlBytesMaxDefault } from './database.ts';
+import { DirectCalls } from './ffi/calls.ts';
 
 /** Options of `borrowConnection`. */
 export interface BorrowOptions extends Pick<DatabaseOptions, 'sqlBytesMax'> {

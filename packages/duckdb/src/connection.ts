@@ -1,12 +1,12 @@
 import type { RecordBatch } from 'apache-arrow';
-import type { Calls } from './ffi/calls.ts';
 import { describePrepared, type StatementDescription, takeText } from './describe.ts';
 import { DuckDbError, parseError } from './error.ts';
 import { execute } from './execute.ts';
-import { Lease } from './lease.ts';
+import type { Calls } from './ffi/calls.ts';
 import { library, type Pointer } from './ffi/library.ts';
-import { findLostReason } from './lost-reason.ts';
 import { cell, cString } from './ffi/memory.ts';
+import { Lease } from './lease.ts';
+import { findLostReason } from './lost-reason.ts';
 import type { Parameters } from './parameters.ts';
 import { destroyPrepared, type ExtractedStatements, extractStatements, refuseNul } from './prepared.ts';
 import type { BatchLimits, QueryResult } from './query-result.ts';

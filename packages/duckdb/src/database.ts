@@ -1,7 +1,7 @@
-import { CallSlots } from './ffi/calls.ts';
 import { Connection } from './connection.ts';
 import { takeText } from './describe.ts';
 import { DuckDbError, parseError } from './error.ts';
+import { CallSlots } from './ffi/calls.ts';
 import { library, resultBytes } from './ffi/library.ts';
 import { cell, cString, pointerIn } from './ffi/memory.ts';
 import { type DatabaseSettings, settingStatements } from './settings.ts';

@@ -1,7 +1,7 @@
 import type { Schema } from 'apache-arrow';
+import { arrowSchemaOf } from './arrow/result-schema.ts';
 import { library, type Pointer } from './ffi/library.ts';
 import { cell, pointerIn, textAt } from './ffi/memory.ts';
-import { arrowSchemaOf } from './arrow/result-schema.ts';
 import { type StatementType, statementTypeOf } from './statement-type.ts';
 
 /** The description of a statement that wasn't run. */

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Calls } from './ffi/calls.ts';
 import { DuckDbError, parseError } from './error.ts';
-import type { Lease } from './lease.ts';
+import type { Calls } from './ffi/calls.ts';
 import { library, type Pointer, resultBytes } from './ffi/library.ts';
 import { cell, pointerIn } from './ffi/memory.ts';
+import type { Lease } from './lease.ts';
 import { bindParameters, type Parameters } from './parameters.ts';
 import { type BatchLimits, StreamedResult } from './query-result.ts';
 import { type StatementType, statementTypeOf } from './statement-type.ts';

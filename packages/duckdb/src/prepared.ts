@@ -1,5 +1,5 @@
-import type { Calls } from './ffi/calls.ts';
 import { DuckDbError, parseError } from './error.ts';
+import type { Calls } from './ffi/calls.ts';
 import { library, type Pointer } from './ffi/library.ts';
 import { cell, cString, pointerIn } from './ffi/memory.ts';
 

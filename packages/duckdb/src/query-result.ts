@@ -1,13 +1,13 @@
 import { type Data, makeData, RecordBatch, type Schema, Struct, Table } from 'apache-arrow';
 import koffi from 'koffi';
 import { arrayLayout, releaseStruct } from './arrow/c-schema.ts';
-import type { Calls } from './ffi/calls.ts';
 import { type ColumnCopier, createCopier } from './arrow/column-copier.ts';
+import { resultSchema, throwIfError } from './arrow/result-schema.ts';
 import { DuckDbError, parseError } from './error.ts';
-import type { Lease } from './lease.ts';
+import type { Calls } from './ffi/calls.ts';
 import { library, type Pointer, resultStruct } from './ffi/library.ts';
 import { addressOf, cell, wordAt } from './ffi/memory.ts';
-import { resultSchema, throwIfError } from './arrow/result-schema.ts';
+import type { Lease } from './lease.ts';
 import type { StatementType } from './statement-type.ts';
 
 /** Limits on the size of a result's batches. */

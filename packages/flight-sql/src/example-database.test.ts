@@ -3,11 +3,11 @@ import { connectFlight, createInprocNetwork, decodeSchemaBytes, type FlightClien
 import { Status } from '@signaldb/grpc';
 import { type RecordBatch, tableFromArrays } from 'apache-arrow';
 import type { FlightSqlClient } from './client/client.ts';
-import { columnMetadataOf } from './metadata/column-metadata.ts';
 import { createFlightSqlClient } from './client/create-client.ts';
-import type { IngestMode } from './wire/ingest-request.ts';
+import { columnMetadataOf } from './metadata/column-metadata.ts';
 import { createFlightSqlService } from './server/service.ts';
 import { type ExampleDatabase, openExampleDatabase } from './testing/example-database.ts';
+import type { IngestMode } from './wire/ingest-request.ts';
 
 let database: ExampleDatabase;
 let flight: FlightClient;

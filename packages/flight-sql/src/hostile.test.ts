@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { Field, Int64, Null, Schema, TimeMicrosecond, TimestampNanosecond } from 'apache-arrow';
+import { createHmacSeal } from './server/ticket-seal.ts';
+import { action, all, flight, open, openWith, rows, sql, texts } from './testing/toy-service.ts';
 import { packAny } from './wire/any.ts';
 import { encodeCommand } from './wire/command.ts';
-import { action, all, flight, open, openWith, rows, sql, texts } from './testing/toy-service.ts';
-import { createHmacSeal } from './server/ticket-seal.ts';
 
 beforeEach(() => open());
 afterEach(() => flight.close());

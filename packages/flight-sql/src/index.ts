@@ -1,4 +1,3 @@
-export { announcedParameters } from './server/announced-parameters.ts';
 export type {
   FlightSqlClient,
   IngestTarget,
@@ -11,16 +10,14 @@ export type {
   TableReference,
   TablesFilter,
 } from './client/client.ts';
-export { type ColumnMetadata, columnMetadataKeys, columnMetadataOf, withColumnMetadata } from './metadata/column-metadata.ts';
 export { createFlightSqlClient } from './client/create-client.ts';
 export type { FetchSettings } from './client/fetch-query.ts';
-export type {
-  CancelledQuery,
-  FlightSqlHandlers,
-  SqlTransactions,
-  SubstraitHandlers,
-} from './server/handlers.ts';
-export type { IngestMode, IngestRequest } from './wire/ingest-request.ts';
+export {
+  type ColumnMetadata,
+  columnMetadataKeys,
+  columnMetadataOf,
+  withColumnMetadata,
+} from './metadata/column-metadata.ts';
 export { likePattern } from './metadata/like-pattern.ts';
 export type {
   ForeignKeyColumn,
@@ -33,9 +30,19 @@ export type {
   TableFilter,
   TableName,
 } from './metadata/metadata.ts';
+export type { SqlInfoValue } from './metadata/sql-info.ts';
+export { defaultSqlTypes, type SqlType } from './metadata/xdbc-types.ts';
+export { announcedParameters } from './server/announced-parameters.ts';
+export type {
+  CancelledQuery,
+  FlightSqlHandlers,
+  SqlTransactions,
+  SubstraitHandlers,
+} from './server/handlers.ts';
 export { createFlightSqlService, type FlightSqlOptions } from './server/service.ts';
 export { fixedSessions } from './server/sessions.ts';
-export type { SqlInfoValue } from './metadata/sql-info.ts';
+export { createHmacSeal, plainSeal, type TicketSeal } from './server/ticket-seal.ts';
+export type { IngestMode, IngestRequest } from './wire/ingest-request.ts';
 export type {
   QueryPlan,
   QueryProgress,
@@ -46,5 +53,3 @@ export type {
   SubstraitPlan,
   SubstraitStatement,
 } from './wire/statement.ts';
-export { createHmacSeal, plainSeal, type TicketSeal } from './server/ticket-seal.ts';
-export { defaultSqlTypes, type SqlType } from './metadata/xdbc-types.ts';

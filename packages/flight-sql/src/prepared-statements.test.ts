@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
-import { decodeAs, encodeCommand } from './wire/command.ts';
 import { action, all, flight, log, open, rows, sql, texts } from './testing/toy-service.ts';
+import { decodeAs, encodeCommand } from './wire/command.ts';
 
 beforeEach(() => open());
 afterEach(() => flight.close());

@@ -2,11 +2,11 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { connectFlight, createInprocNetwork, type FlightService } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { Field, Schema, Utf8 } from 'apache-arrow';
-import { encodeCommand } from './wire/command.ts';
 import { createFlightSqlClient } from './client/create-client.ts';
 import { createFlightSqlService } from './server/service.ts';
 import { toyHandlers } from './testing/toy-handlers.ts';
 import { action, all, flight, log, open, openWith, sql, texts } from './testing/toy-service.ts';
+import { encodeCommand } from './wire/command.ts';
 
 beforeEach(() => open());
 afterEach(() => flight.close());

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
 import { DoPutPreparedStatementResult } from '@signaldb/proto/arrow/flight/protocol/sql/flight_sql';
-import { decodeAs, encodeCommand } from './wire/command.ts';
 import type { FlightSqlHandlers } from './server/handlers.ts';
+import { createHmacSeal } from './server/ticket-seal.ts';
 import { toyHandlers } from './testing/toy-handlers.ts';
 import { action, all, flight, open, openWith, rows, sql, texts } from './testing/toy-service.ts';
-import { createHmacSeal } from './server/ticket-seal.ts';
+import { decodeAs, encodeCommand } from './wire/command.ts';
 
 beforeEach(() => open());
 afterEach(() => flight.close());

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
 import type { SqlTransaction } from './client/client.ts';
-import { encodeCommand } from './wire/command.ts';
 import type { SqlTransactions } from './server/handlers.ts';
 import { toyHandlers } from './testing/toy-handlers.ts';
 import { action, all, flight, log, open, openWith, rows, sql, texts } from './testing/toy-service.ts';
+import { encodeCommand } from './wire/command.ts';
 
 beforeEach(() => open());
 afterEach(() => flight.close());

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
+import { all, flight, log, open, openWith, sql, texts } from './testing/toy-service.ts';
 import { encodeCommand } from './wire/command.ts';
 import type { IngestRequest } from './wire/ingest-request.ts';
-import { all, flight, log, open, openWith, sql, texts } from './testing/toy-service.ts';
 
 beforeEach(() => open());
 afterEach(() => flight.close());

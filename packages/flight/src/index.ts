@@ -57,14 +57,6 @@ export {
   serviceTracing,
   type TracedCall,
 } from './middleware/tracing.ts';
-export {
-  type CallWrapper,
-  type ClientMiddleware,
-  type ServiceMiddleware,
-  type WrappedCall,
-  wrapClient,
-  wrapService,
-} from './wrap-calls.ts';
 export type { ClientTls } from './network/client-tls.ts';
 export { addFlightService, type FlightServerOptions } from './network/flight-server.ts';
 export type {
@@ -78,3 +70,11 @@ export type {
 export { FlightDataDecoder } from './stream/decode.ts';
 export { type EncodedMessage, type EncodeOptions, FlightDataEncoder } from './stream/encode.ts';
 export { textAt } from './text-at.ts';
+export {
+  type CallWrapper,
+  type ClientMiddleware,
+  type ServiceMiddleware,
+  type WrappedCall,
+  wrapClient,
+  wrapService,
+} from './wrap-calls.ts';

@@ -5,8 +5,8 @@ import zlib from 'node:zlib';
 import type { ServiceError } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { HttpHandler } from './index.ts';
-import { Metadata } from './wire/metadata.ts';
 import { bytesService, frame, rawCall, startServer, type TestServer, unary, until } from './testing/test-server.ts';
+import { Metadata } from './wire/metadata.ts';
 
 let test: TestServer;
 afterEach(() => test?.stop());

@@ -1,23 +1,30 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { Call, type CallContext } from './calls/call.ts';
-import { statusTrailers } from './wire/call-status.ts';
-import { Decompressor } from './wire/compression.ts';
-import { type Connection, defaultKeepAlive, type KeepAlive } from './connections/connection.ts';
-import { GrpcError } from './wire/grpc-error.ts';
-import { type Health, HealthRegistry, healthService } from './services/health.ts';
-import { grpcSubtype, type Http2Other, type HttpHandler, isGrpc, refuse, serveByHttp1 } from './connections/http2-other.ts';
-import { defaultLimits, type GrpcLimits } from './limits.ts';
-import { Listener, type TlsOptions } from './connections/listener.ts';
-import { type GrpcLogger, silentLogger } from './logger.ts';
-import { Metadata } from './wire/metadata.ts';
 import { MethodTable, type ServiceOptions } from './calls/method.ts';
-import { reflectionServices } from './services/reflection.ts';
 import { RequestMemory } from './calls/request-memory.ts';
 import { baseHeaders, stopClient, trailersOnly } from './calls/responses.ts';
 import type { CallReport, Interceptor } from './calls/server-call.ts';
 import type { ServiceDefinition, ServiceImplementation } from './calls/service-definition.ts';
-import { Status } from './wire/status.ts';
+import { type Connection, defaultKeepAlive, type KeepAlive } from './connections/connection.ts';
+import {
+  grpcSubtype,
+  type Http2Other,
+  type HttpHandler,
+  isGrpc,
+  refuse,
+  serveByHttp1,
+} from './connections/http2-other.ts';
+import { Listener, type TlsOptions } from './connections/listener.ts';
 import { pacerOf } from './connections/young-garbage.ts';
+import { defaultLimits, type GrpcLimits } from './limits.ts';
+import { type GrpcLogger, silentLogger } from './logger.ts';
+import { type Health, HealthRegistry, healthService } from './services/health.ts';
+import { reflectionServices } from './services/reflection.ts';
+import { statusTrailers } from './wire/call-status.ts';
+import { Decompressor } from './wire/compression.ts';
+import { GrpcError } from './wire/grpc-error.ts';
+import { Metadata } from './wire/metadata.ts';
+import { Status } from './wire/status.ts';
 
 export interface GrpcServerOptions {
   /** Serves HTTP/1.1 requests on the same port. Without it, they are refused. */

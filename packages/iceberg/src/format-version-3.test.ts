@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
+import { createRestCatalogRoutes } from '@signaldb/iceberg-catalog';
 import { appendFiles } from './commit/append-files.ts';
-import type { DataFile } from './metadata/data-file.ts';
-import { createManifestReader } from './manifests/manifest-cache.ts';
-import { applyUpdates } from './metadata/metadata-updates.ts';
-import { listFiles, planFiles } from './scan/plan-files.ts';
 import { removeFiles } from './commit/remove-files.ts';
-import { createRestCatalogRoutes } from './rest-routes.ts';
-import type { IcebergSchema } from './schema/schema.ts';
+import { createManifestReader } from './manifests/manifest-cache.ts';
+import type { DataFile } from './metadata/data-file.ts';
+import { applyUpdates } from './metadata/metadata-updates.ts';
 import type { Snapshot } from './metadata/snapshot.ts';
+import { listFiles, planFiles } from './scan/plan-files.ts';
+import type { IcebergSchema } from './schema/schema.ts';
 import { addDeleteFile } from './testing/add-delete-file.ts';
 import { createTestCatalog, createTestTable, dataFile, type TestCatalog } from './testing/fixtures.ts';
 

@@ -5,7 +5,7 @@ import {
   connectControlPlane,
   connectionFailure,
   ownCertificate,
-} from '@signaldb/component';
+} from '@signaldb/cluster';
 import { type Catalog, type CatalogError, createRestCatalogClient, isCatalogError } from '@signaldb/iceberg';
 import {
   authConfig,

@@ -1,4 +1,4 @@
-import type { ControlPlane } from '@signaldb/component';
+import type { ControlPlane } from '@signaldb/cluster';
 import { emptyClusterState } from '@signaldb/protocol';
 import { defineCommand, defineConfig } from '@signaldb/runtime';
 import { clusterCommandConfig, flag, withCluster } from './cluster-connection.ts';

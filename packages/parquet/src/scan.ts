@@ -1,10 +1,6 @@
 // The functions on which @signaldb/columns is built: reading pages of column chunks, and converting Arrow columns to
 // such pages.
-export { columnsOfArrow } from './encode/arrow-columns.ts';
-export { getBit } from './format/bits.ts';
-export { withColumnNames } from './format/column-names.ts';
-export { type LeafType as StoredLeafType, leafColumns, schemaElements } from './format/column-tree.ts';
-export { chunkStart } from './files/concat.ts';
+
 export { decodeDelta } from './decode/delta.ts';
 export { decodeHybrid, unpack } from './decode/hybrid.ts';
 export { type ListLevel, type SchemaLeaf, schemaLeaves } from './decode/leaves.ts';
@@ -19,6 +15,14 @@ export {
   placePages,
 } from './decode/pages.ts';
 export { ScratchInts } from './decode/scratch.ts';
+export { columnsOfArrow } from './encode/arrow-columns.ts';
+export { packBatches } from './encode/pack.ts';
+export { createShredder, type LeafValues } from './encode/shred.ts';
+export { putPlain, Scratch } from './encode/values.ts';
+export { chunkStart } from './files/concat.ts';
+export { getBit } from './format/bits.ts';
+export { withColumnNames } from './format/column-names.ts';
+export { type LeafType as StoredLeafType, leafColumns, schemaElements } from './format/column-tree.ts';
 export { type ByteReader, ParquetError, readFooter } from './format/footer.ts';
 export {
   type ColumnChunk,
@@ -33,7 +37,4 @@ export {
 } from './format/format.ts';
 export { isLess } from './format/longs.ts';
 export { offsetIndexRange, parseOffsetIndex } from './format/offset-index.ts';
-export { packBatches } from './encode/pack.ts';
-export { createShredder, type LeafValues } from './encode/shred.ts';
 export { ThriftError } from './format/thrift.ts';
-export { putPlain, Scratch } from './encode/values.ts';

@@ -1,9 +1,10 @@
 // For code on the encoder's thread. It doesn't load Apache Arrow, because that would take longer than encoding a file.
-export { getBit } from './format/bits.ts';
-export { type ColumnNode, leafTypes } from './format/column-tree.ts';
+
 export { type BuildSideFiles, encodePacked, type GroupedRows } from './encode/encode.ts';
-export { ParquetError } from './format/footer.ts';
-export { isLess, longAt } from './format/longs.ts';
 export type { PackedColumn, PackedRows } from './encode/pack.ts';
 export { serveEncoder } from './encode/serve-encoder.ts';
 export { columnNamed } from './encode/sort.ts';
+export { getBit } from './format/bits.ts';
+export { type ColumnNode, leafTypes } from './format/column-tree.ts';
+export { ParquetError } from './format/footer.ts';
+export { isLess, longAt } from './format/longs.ts';

@@ -28,7 +28,7 @@ export {
   serviceInfo,
 } from './cluster/control-plane.ts';
 export * as wire from './cluster/control-plane-wire.ts';
-export { type DurabilityLevel, durabilityLevels } from './write/durability.ts';
+export { versionConflict, versionMetadata } from './cluster/service-version.ts';
 export {
   behindTablesMax,
   copyPieceBytesMax,
@@ -36,27 +36,6 @@ export {
   lostRangesMax,
   unreadAcksMax,
 } from './limits.ts';
-export {
-  fetchLogCopy,
-  type LogCopyPiece,
-  logCopyAck,
-  logCopyHeader,
-  logCopyOpened,
-  logCopyOpening,
-  logCopyPiece,
-} from './write/log-copy.ts';
-export {
-  type BatchHeader,
-  type LogStreamAck,
-  type LogStreamLevel,
-  type LogStreamMessage,
-  type LogStreamOpening,
-  type LsnRange,
-  logStreamAck,
-  logStreamLevels,
-  logStreamMessage,
-  logStreamOpened,
-} from './write/log-stream.ts';
 export type { Content, Message } from './message.ts';
 export {
   cancelQuery,
@@ -87,7 +66,40 @@ export {
   type RecentBatchesTicket,
   recentBatches,
 } from './query/read-barrier.ts';
-export { versionConflict, versionMetadata } from './cluster/service-version.ts';
+export { type Ticket, type TicketOf, ticketKeyPurpose, ticketMessage } from './query/ticket.ts';
+export {
+  type ExemplarJson,
+  type KeyValueJson,
+  metricsRows,
+  type ServiceStats,
+  type SpanSetJson,
+  searchRows,
+  tagRows,
+  tagValueRows,
+} from './query/traces/trace-answers.ts';
+export { tenantHeader, tenantPattern } from './values.ts';
+export { type DurabilityLevel, durabilityLevels } from './write/durability.ts';
+export {
+  fetchLogCopy,
+  type LogCopyPiece,
+  logCopyAck,
+  logCopyHeader,
+  logCopyOpened,
+  logCopyOpening,
+  logCopyPiece,
+} from './write/log-copy.ts';
+export {
+  type BatchHeader,
+  type LogStreamAck,
+  type LogStreamLevel,
+  type LogStreamMessage,
+  type LogStreamOpening,
+  type LsnRange,
+  logStreamAck,
+  logStreamLevels,
+  logStreamMessage,
+  logStreamOpened,
+} from './write/log-stream.ts';
 export {
   type AlterTableRequest,
   alterTable,
@@ -104,17 +116,5 @@ export {
   type TableChanges,
   tableActions,
 } from './write/table-actions.ts';
-export { type Ticket, type TicketOf, ticketKeyPurpose, ticketMessage } from './query/ticket.ts';
-export {
-  type ExemplarJson,
-  type KeyValueJson,
-  metricsRows,
-  type ServiceStats,
-  type SpanSetJson,
-  searchRows,
-  tagRows,
-  tagValueRows,
-} from './query/traces/trace-answers.ts';
-export { tenantHeader, tenantPattern } from './values.ts';
 export { type WritePlan, writePlan } from './write/write-plan.ts';
 export { type WriteAck, type WriteRequest, writeAck, writeRequest } from './write/write-stream.ts';

@@ -1,5 +1,5 @@
 import { type Access, createAccess, requireClusterKey } from '@signaldb/access';
-import { ClusterKey, type ControlPlane, clusterFetch, connectControlPlane, ownCertificate } from '@signaldb/component';
+import { ClusterKey, type ControlPlane, clusterFetch, connectControlPlane, ownCertificate } from '@signaldb/cluster';
 import { type Catalog, createRestCatalogClient } from '@signaldb/iceberg';
 import {
   authConfig,

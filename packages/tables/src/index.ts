@@ -1,17 +1,7 @@
-export {
-  type AppendResult,
-  createSignalAppender,
-  type SealedBatch,
-  type SignalAppender,
-  type SignalAppenderOptions,
-} from './appender.ts';
-export { hourColumn } from './column-definitions.ts';
-export { ConformError, conformBatch } from './conform/conform-batch.ts';
+export { hourColumn, keyValueListType } from './column-definitions.ts';
+export { type DroppedTable, lastDropMs, noteDrops } from './drop-notes.ts';
 export { nullsOf } from './null-column.ts';
 export { nullData, zerosFor } from './null-data.ts';
-export { planColumns } from './conform/plan-columns.ts';
-export { type DroppedTable, lastDropMs, noteDrops } from './drop-notes.ts';
-export { encodeTraces } from './encode/traces.ts';
 export {
   limitForms,
   parseLimits,

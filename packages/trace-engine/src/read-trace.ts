@@ -1,7 +1,13 @@
-import { bytesInBatch, type Column, type RowGroup, toRecordBatch } from '@signaldb/columns';
+import {
+  bytesInBatch,
+  type Column,
+  gatherColumn,
+  type RowGroup,
+  type RowRange,
+  toRecordBatch,
+} from '@signaldb/columns';
 import type { RecordBatch } from 'apache-arrow';
-import type { RowRange, SpanGroup } from './run/span-group.ts';
-import { gatherColumn } from './spans/gather.ts';
+import type { SpanGroup } from './run/span-group.ts';
 import { columnTypeOf } from './spans/gather-spans.ts';
 
 export interface ReadTraceOptions {

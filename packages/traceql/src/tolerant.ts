@@ -3,8 +3,8 @@ import type { FieldExpression } from './ast.ts';
 import { TraceQLError } from './errors.ts';
 import { type Token, tokenize } from './parse/lexer.ts';
 import { parseField } from './parse/parse-field.ts';
-import { ExpressionResolver } from './resolve.ts';
 import { TokenStream } from './parse/token-stream.ts';
+import { ExpressionResolver } from './resolve.ts';
 import { checkFilter } from './types.ts';
 
 /** Each condition narrows the result, so further ones can be left out. */

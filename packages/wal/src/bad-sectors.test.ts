@@ -1,12 +1,12 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { Log } from './log.ts';
 import { openLogCopy } from './copies/log-copy.ts';
 import type { FindPieces } from './copies/mend.ts';
 import { packPiece } from './copies/packed-piece.ts';
 import type { MissingPieces } from './copies/piece.ts';
 import { readLogCopy } from './copies/read-log-copy.ts';
+import type { Log } from './log.ts';
 import type { BrokenPart } from './recovery/recover.ts';
 import { createFaultyLogIo, type FaultyLogIo } from './testing/faulty-io.ts';
 import { lsnOfKey, payload, readAll, temporaryLogs, texts } from './testing/test-log.ts';

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
-import { isNoSpace, unlessFull, WalError } from './errors.ts';
 import type { LogFile } from './disk/log-io.ts';
-import { type EncodedRecord, setGap } from './format/record.ts';
 import { noteRecord, type Segment } from './disk/segments.ts';
+import { isNoSpace, unlessFull, WalError } from './errors.ts';
+import { type EncodedRecord, setGap } from './format/record.ts';
 
 /** A record that is waiting for the disk. */
 export interface Pending {

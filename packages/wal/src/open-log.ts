@@ -1,16 +1,18 @@
 import { dirname, join, resolve } from 'node:path';
+import { type Mending, missingPieces, writePieces } from './copies/mend.ts';
+import { createPieceReader } from './copies/piece.ts';
+import { createLogIo, type LogFile, type LogIo } from './disk/log-io.ts';
+import { hasRecordAt } from './disk/scan.ts';
+import { createSegment, type Segment } from './disk/segments.ts';
 import { orIoError, unlessFull, WalError } from './errors.ts';
-import { expectIntact } from './recovery/expect-intact.ts';
+import { encodeRecord, type LogRecord } from './format/record.ts';
 import { createGroupCommit } from './group-commit.ts';
+import type { Append, Appended, Log } from './log.ts';
+import { type LogOptions, limitsOf } from './options.ts';
+import { readRecords } from './read.ts';
+import { expectIntact } from './recovery/expect-intact.ts';
 import { createKeyIndex, type KeyEntry } from './recovery/idempotency.ts';
 import { identityOf, newIdentity, readIdentity, writeIdentity } from './recovery/identity.ts';
-import type { Append, Appended, Log } from './log.ts';
-import { createLogIo, type LogFile, type LogIo } from './disk/log-io.ts';
-import { type Mending, missingPieces, writePieces } from './copies/mend.ts';
-import { type LogOptions, limitsOf } from './options.ts';
-import { createPieceReader } from './copies/piece.ts';
-import { readRecords } from './read.ts';
-import { encodeRecord, type LogRecord } from './format/record.ts';
 import {
   type BrokenPart,
   gapBetween,
@@ -20,8 +22,6 @@ import {
   type RecoveryReport,
   recoverSegments,
 } from './recovery/recover.ts';
-import { hasRecordAt } from './disk/scan.ts';
-import { createSegment, type Segment } from './disk/segments.ts';
 import { createSteadyClock } from './steady-clock.ts';
 import { createTrimmer } from './trim.ts';
 

@@ -1,9 +1,9 @@
+import type { FindPieces } from './copies/mend.ts';
+import type { LogIo } from './disk/log-io.ts';
 import { WalError } from './errors.ts';
+import type { LogEvents } from './log.ts';
 import type { IntactOptions } from './recovery/expect-intact.ts';
 import type { KeyLimits } from './recovery/idempotency.ts';
-import type { LogEvents } from './log.ts';
-import type { LogIo } from './disk/log-io.ts';
-import type { FindPieces } from './copies/mend.ts';
 
 export interface LogOptions extends LogEvents {
   /** The folder of the log. It is created if it is missing. */

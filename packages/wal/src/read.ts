@@ -1,9 +1,9 @@
-import type { LogEvents } from './log.ts';
 import type { LogFile, LogIo } from './disk/log-io.ts';
-import { decodeRecord, type LogRecord } from './format/record.ts';
-import { copyAside, gapBetween } from './recovery/recover.ts';
 import { scanSegment } from './disk/scan.ts';
 import { offsetBefore, type Segment } from './disk/segments.ts';
+import { decodeRecord, type LogRecord } from './format/record.ts';
+import type { LogEvents } from './log.ts';
+import { copyAside, gapBetween } from './recovery/recover.ts';
 
 export interface ReadPlan {
   readonly io: LogIo;

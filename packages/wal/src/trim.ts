@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { unlessFull } from './errors.ts';
-import type { KeyIndex } from './recovery/idempotency.ts';
 import type { LogIo } from './disk/log-io.ts';
 import { readTextAround } from './disk/read-around.ts';
 import type { Segment } from './disk/segments.ts';
+import { unlessFull } from './errors.ts';
 import { decodeTrimMark, encodeTrimMark } from './format/trim-mark.ts';
+import type { KeyIndex } from './recovery/idempotency.ts';
 
 export interface TrimmerOptions {
   readonly io: LogIo;

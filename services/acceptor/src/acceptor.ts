@@ -6,7 +6,7 @@ import {
   type ControlPlane,
   createRequestMetrics,
   joinAsService,
-} from '@signaldb/component';
+} from '@signaldb/cluster';
 import type { InprocNetwork } from '@signaldb/flight';
 import type { Catalog } from '@signaldb/iceberg';
 import { isRecovered, type LogEnd } from '@signaldb/protocol';
@@ -20,15 +20,12 @@ import {
 } from '@signaldb/runtime';
 import { signalNames } from '@signaldb/tables';
 import type { FindPieces } from '@signaldb/wal';
-import { acceptorIdOf, openAcceptorLog } from './wal/acceptor-log.ts';
 import { requestAdmission } from './admission.ts';
 import type { AcceptorConfig } from './config.ts';
 import { type AcceptorCopies, openLogCopies } from './copies/log-copies.ts';
-import { mendLog, missingRecords } from './wal/mend-log.ts';
 import { createWasDropped } from './dropped-tables.ts';
 import { createAcceptorFlight } from './flight/flight-service.ts';
 import { withRights } from './flight/service-rights.ts';
-import { createUserTables } from './user-tables/user-tables.ts';
 import { createWriteStream } from './flight/writes.ts';
 import { type ClusterSide, forwardLog, openCoverage } from './forward/forward-log.ts';
 import type { Forwarder } from './forward/forwarder.ts';
@@ -39,6 +36,9 @@ import { openListeners } from './listeners.ts';
 import { acceptorGauges, acceptorMetrics, oldestAgeSeconds } from './metrics.ts';
 import { createRefusalRecord } from './refusal-record.ts';
 import { reportedLoad } from './reported-load.ts';
+import { createUserTables } from './user-tables/user-tables.ts';
+import { acceptorIdOf, openAcceptorLog } from './wal/acceptor-log.ts';
+import { mendLog, missingRecords } from './wal/mend-log.ts';
 
 export interface AcceptorDeps {
   readonly config: AcceptorConfig;

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type Access, createAccess } from '@signaldb/access';
-import { ClusterKey } from '@signaldb/component';
+import { ClusterKey } from '@signaldb/cluster';
 import { connectFlight, type FlightClient } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { createLogger } from '@signaldb/runtime';

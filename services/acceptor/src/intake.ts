@@ -1,5 +1,6 @@
+import type { AppendResult } from '@signaldb/otlp-rows';
 import type { DurabilityLevel, LogTable } from '@signaldb/protocol';
-import type { AppendResult, SignalName } from '@signaldb/tables';
+import type { SignalName } from '@signaldb/tables';
 import type { Append, Appended, KnownWrite, Log } from '@signaldb/wal';
 import type { RecordBatch } from 'apache-arrow';
 import type { CopyGroup } from './copies/copy-group.ts';
@@ -7,11 +8,11 @@ import type { WasDropped } from './dropped-tables.ts';
 import type { Coverage, WrittenRows } from './forward/coverage.ts';
 import type { StagedRows } from './forward/gatherer.ts';
 import type { LiveBuffer } from './forward/live-buffer.ts';
-import { arrowKind, encodeArrowPayload, type OtlpEncoding, otlpKind, repeatKeys } from './wal/log-record.ts';
 import type { AcceptorMetrics } from './metrics.ts';
 import { Refusal, toRefusal } from './refusal.ts';
-import { requestIdentity } from './wal/request-identity.ts';
 import { TurnBudget } from './turn-budget.ts';
+import { arrowKind, encodeArrowPayload, type OtlpEncoding, otlpKind, repeatKeys } from './wal/log-record.ts';
+import { requestIdentity } from './wal/request-identity.ts';
 
 export interface IntakeOptions {
   readonly log: Pick<Log, 'append' | 'findWrite'>;

@@ -1,5 +1,5 @@
 import { type Access, defaultTenant, tenantHeader } from '@signaldb/access';
-import type { RequestMetrics } from '@signaldb/component';
+import type { RequestMetrics } from '@signaldb/cluster';
 import { addFlightService, type FlightService } from '@signaldb/flight';
 import { createGrpcServer, type GrpcServer, Status, youngGarbageCollector } from '@signaldb/grpc';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';

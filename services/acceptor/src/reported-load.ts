@@ -1,9 +1,9 @@
 import type { Log } from '@signaldb/wal';
-import { acceptorIdOf } from './wal/acceptor-log.ts';
 import type { CopyGroup } from './copies/copy-group.ts';
 import { acknowledgedLsnFigure, committedLsnFigure, type LostRecords } from './copies/lost-records.ts';
 import type { Progress } from './forward/progress.ts';
 import type { RefusalRecord } from './refusal-record.ts';
+import { acceptorIdOf } from './wal/acceptor-log.ts';
 
 export interface ReportedLoadOptions {
   readonly log: Log;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { createAccess } from '@signaldb/access';
-import { ClusterKey } from '@signaldb/component';
+import { ClusterKey } from '@signaldb/cluster';
 import { createLogger } from '@signaldb/runtime';
 import { createHarness, type Harness, type RunningAcceptor, until } from './testing/harness.ts';
 import { traceRequest } from './testing/spans.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createAccess, openAccess } from '@signaldb/access';
-import { ClusterKey, clusterFetch, connectControlPlane } from '@signaldb/component';
+import { ClusterKey, clusterFetch, connectControlPlane } from '@signaldb/cluster';
 import { Status } from '@signaldb/grpc';
 import { appendFiles, type Catalog, createRestCatalogClient } from '@signaldb/iceberg';
 import { createLocalStore } from '@signaldb/object-store';

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { type ControlPlane, connectControlPlane } from '@signaldb/component';
+import { type ControlPlane, connectControlPlane } from '@signaldb/cluster';
 import { createRestCatalogClient } from '@signaldb/iceberg';
 import { createLocalStore } from '@signaldb/object-store';
 import {

@@ -1,9 +1,9 @@
 import { StartupError } from '@signaldb/runtime';
 import { openEmbeddedMachine } from './journal/embedded-machine.ts';
-import { flowctlMetrics } from './metrics.ts';
 import { finishRestore } from './journal/replace-state.ts';
-import { type Flowctl, type ServeOptions, serveControlPlane } from './serve.ts';
 import { isOfNode } from './journal/state-files.ts';
+import { flowctlMetrics } from './metrics.ts';
+import { type Flowctl, type ServeOptions, serveControlPlane } from './serve.ts';
 
 export type { Flowctl } from './serve.ts';
 

@@ -1,5 +1,5 @@
 export { type BackupCommandOptions, backupDescription, runBackup } from './backup/run-backup.ts';
+export { restoreCommandLine, restoreDescription, restoreSettings, runRestore } from './backup/run-restore.ts';
 export { type FlowctlConfig, flowctlConfig } from './config.ts';
 export { createFlowctl, type Flowctl, type FlowctlDeps } from './flowctl.ts';
-export { restoreCommandLine, restoreDescription, restoreSettings, runRestore } from './backup/run-restore.ts';
 export { tableBackupCommands } from './table-backup/commands.ts';

@@ -1,5 +1,5 @@
 import { createAccess, requireClusterKey } from '@signaldb/access';
-import { ClusterKey } from '@signaldb/component';
+import { ClusterKey } from '@signaldb/cluster';
 import { storeConfig } from '@signaldb/object-store';
 import { clusterCommands } from '@signaldb/operations';
 import {
@@ -14,11 +14,11 @@ import {
 } from '@signaldb/runtime';
 import { defaultWarehouse, openDataDir, openWarehouse } from '@signaldb/startup';
 import { backupDescription, runBackup } from './backup/run-backup.ts';
+import { restoreCommandLine, restoreDescription, restoreSettings, runRestore } from './backup/run-restore.ts';
 import { flowctlConfig } from './config.ts';
 import { createFlowctl } from './flowctl.ts';
 import { readNodes } from './replicated/nodes.ts';
 import { createReplicatedFlowctl } from './replicated/replicated-flowctl.ts';
-import { restoreCommandLine, restoreDescription, restoreSettings, runRestore } from './backup/run-restore.ts';
 import { tableBackupCommands } from './table-backup/commands.ts';
 
 const settings = {

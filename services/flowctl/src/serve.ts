@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { basename } from 'node:path';
 import { type Access, openAccess } from '@signaldb/access';
-import { ClusterKey, type ControlPlane, createRequestMetrics } from '@signaldb/component';
+import { ClusterKey, type ControlPlane, createRequestMetrics } from '@signaldb/cluster';
 import { createGrpcServer, youngGarbageCollector } from '@signaldb/grpc';
-import { type Catalog, type CatalogOptions, createCatalog } from '@signaldb/iceberg';
+import type { Catalog } from '@signaldb/iceberg';
+import { type CatalogOptions, createCatalog } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { ControlPlaneService } from '@signaldb/proto/flowctl/control_plane';
@@ -18,22 +19,22 @@ import {
   type TlsMaterial,
 } from '@signaldb/runtime';
 import { noteDrops } from '@signaldb/tables';
-import { keepBackups } from './backup/keep-backups.ts';
-import { createCatalogServer } from './catalog/catalog-server.ts';
 import { componentService } from './api/component-service.ts';
-import type { FlowctlConfig } from './config.ts';
 import { createControlPlane } from './api/control-plane.ts';
 import { controlPlaneService } from './api/control-plane-service.ts';
-import { keepPurging } from './catalog/keep-purging.ts';
 import { createLatest } from './api/latest.ts';
-import { createLeases } from './membership/leases.ts';
-import { type DurableMachine, proposeOrThrow } from './state/machine.ts';
-import { admitMembers } from './membership/members.ts';
-import { createPipelineRuns } from './pipelines/pipeline-runs.ts';
+import { keepBackups } from './backup/keep-backups.ts';
+import { createCatalogServer } from './catalog/catalog-server.ts';
+import { keepPurging } from './catalog/keep-purging.ts';
 import { createPointerStore } from './catalog/pointer-store.ts';
 import { recordDays } from './catalog/record-days.ts';
+import type { FlowctlConfig } from './config.ts';
+import { createLeases } from './membership/leases.ts';
+import { admitMembers } from './membership/members.ts';
+import { createPipelineRuns } from './pipelines/pipeline-runs.ts';
 import { createSchemaRegistry } from './schemas/schema-registry.ts';
 import { clusterState } from './state/cluster-state.ts';
+import { type DurableMachine, proposeOrThrow } from './state/machine.ts';
 import { openStoreBinding } from './store/open-store-binding.ts';
 
 export interface ServeOptions {

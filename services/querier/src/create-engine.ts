@@ -14,12 +14,14 @@ import { createFlightService } from './flight-service.ts';
 import { createQuerierProbes, type QuerierProbes } from './health.ts';
 import { countSqlProcessEnds, createQuerierMetrics } from './metrics.ts';
 import type { Peers } from './peers.ts';
+import { RowGroups } from './row-groups/row-groups.ts';
 import { ArrowTypes } from './sql/metadata/arrow-types.ts';
 import { TableList } from './sql/metadata/table-list.ts';
 import { SqlService } from './sql/sql-service.ts';
 import { StoredViews } from './sql/views/stored-views.ts';
 import { createTableReader } from './tables/create-table-reader.ts';
-import { SpanGroups } from './row-groups/row-groups.ts';
+import { SpanGroups } from './traces/span-groups.ts';
+import { traceAnswers } from './traces/trace-answers.ts';
 
 /** What a querier needs to answer queries. */
 export interface EngineDeps {
@@ -71,15 +73,15 @@ export function createEngine(
       settings: { parquet_metadata_cache: true },
     }),
   );
-  const spans = new SpanGroups({
+  const rowGroups = new RowGroups({
     access,
     origins,
     duck,
     cacheBytesMax: Math.min(config.memoryBytesMax, availableMemory() / 8),
-    placesBytesMax: config.traceFilterBytesMax,
     footerBytesMax: Math.min(footerBytesMax, availableMemory() / 12),
   });
-  const context = { config, reader, spans };
+  const spans = new SpanGroups({ access, rowGroups, placesBytesMax: config.traceFilterBytesMax });
+  const answers = traceAnswers({ config, reader, spans });
   const views = new StoredViews(catalog);
   const tables = new TableList({ catalog, reader, views, types: new ArrowTypes(duck) });
   const sql = new SqlService({ config, catalog, tables, views, reader, sandboxes, duck });
@@ -89,7 +91,7 @@ export function createEngine(
   );
   return {
     probes,
-    service: createFlightService({ context, sql, metrics: counted, logger, probes, forClients }),
+    service: createFlightService({ config, answers, sql, metrics: counted, logger, probes, forClients }),
     async close() {
       await sql.close();
       await duck.close();

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { openAccess } from '@signaldb/access';
-import { ClusterKey, type ControlPlane } from '@signaldb/component';
+import { ClusterKey, type ControlPlane } from '@signaldb/cluster';
 import { connectFlight, createInprocNetwork } from '@signaldb/flight';
 import { createHmacSeal } from '@signaldb/flight-sql';
 import { Status } from '@signaldb/grpc';

@@ -1,8 +1,9 @@
 import type { Access } from '@signaldb/access';
-import { type ControlPlane, createRequestMetrics, joinAsService } from '@signaldb/component';
+import { type ControlPlane, createRequestMetrics, joinAsService } from '@signaldb/cluster';
 import { addFlightService, type FlightService, type InprocNetwork } from '@signaldb/flight';
 import { createGrpcServer, youngGarbageCollector } from '@signaldb/grpc';
-import { type Catalog, createStoredCatalog } from '@signaldb/iceberg';
+import type { Catalog } from '@signaldb/iceberg';
+import { createStoredCatalog } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
 import {
   createShutdown,

@@ -13,21 +13,18 @@ import {
   ticketMessage,
 } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
-import type { RecordBatch } from 'apache-arrow';
-import type { QueryContext, QueryRun } from './context.ts';
+import { type Answers, answerTicket } from './answers.ts';
+import type { QuerierConfig } from './config.ts';
 import { problemsOf, type QuerierProbes } from './health.ts';
 import type { QuerierMetrics, QueryEnd } from './metrics.ts';
 import { Outcome } from './outcome.ts';
 import { RunningQueries } from './running-queries.ts';
 import type { SqlService } from './sql/sql-service.ts';
-import { tagNames } from './traces/tags/tag-names.ts';
-import { tagValues } from './traces/tags/tag-values.ts';
-import { queryMetrics } from './traces/metrics.ts';
-import { searchTraces } from './traces/search.ts';
-import { traceById } from './traces/trace-by-id.ts';
 
 export interface FlightServiceOptions {
-  readonly context: QueryContext;
+  readonly config: QuerierConfig;
+  /** Answers the tickets of all query languages but SQL. */
+  readonly answers: Answers;
   readonly sql: SqlService;
   readonly metrics: QuerierMetrics;
   readonly logger: Logger;
@@ -76,8 +73,8 @@ async function* answer(
   ticket: Ticket,
   callSignal: AbortSignal,
 ): AsyncGenerator<FlightMessage> {
-  const { context, sql, metrics, logger } = options;
-  const { sqlTimeoutMs, queryTimeoutMs } = context.config;
+  const { config, answers, sql, metrics, logger } = options;
+  const { sqlTimeoutMs, queryTimeoutMs } = config;
   const limit =
     ticket.kind === 'sql' || ticket.kind === 'share' || ticket.kind === 'write'
       ? { ms: sqlTimeoutMs, setting: 'querier.sqlTimeoutMs' }
@@ -91,7 +88,7 @@ async function* answer(
     else if (ticket.kind === 'share') yield* sql.share(ticket, run.outcome, run.signal);
     else if (ticket.kind === 'write') yield* sql.write(ticket, run.outcome, run.signal);
     else {
-      const batches = await rowsOf(options, ticket, run);
+      const batches = await answerTicket(answers, ticket, run);
       for (const batch of batches) yield { schema: batch.schema, batch };
       yield { appMetadata: run.outcome.toBytes() };
     }
@@ -104,26 +101,6 @@ async function* answer(
     throw told instanceof GrpcError ? told : new GrpcError(Status.INTERNAL, failed);
   } finally {
     ended(end);
-  }
-}
-
-async function rowsOf(
-  options: FlightServiceOptions,
-  ticket: Exclude<Ticket, { kind: 'sql' | 'share' | 'write' }>,
-  run: QueryRun,
-): Promise<readonly RecordBatch[]> {
-  const { context } = options;
-  switch (ticket.kind) {
-    case 'trace':
-      return traceById(context, ticket, run);
-    case 'search':
-      return [await searchTraces(context, ticket, run)];
-    case 'metrics':
-      return [await queryMetrics(context, ticket, run)];
-    case 'tags':
-      return [await tagNames(context, ticket, run)];
-    case 'tag_values':
-      return [await tagValues(context, ticket, run)];
   }
 }
 

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import type { JoinedService } from '@signaldb/component';
+import type { JoinedService } from '@signaldb/cluster';
 import { emptyClusterState } from '@signaldb/protocol';
 import { Peers } from './peers.ts';
 

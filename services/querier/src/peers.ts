@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ControlPlane, FlightClients, JoinedService, Membership } from '@signaldb/component';
+import type { ControlPlane, FlightClients, JoinedService, Membership } from '@signaldb/cluster';
 import type { FlightClient } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { emptyClusterState } from '@signaldb/protocol';

@@ -1,4 +1,4 @@
-import type { ClusterKey } from '@signaldb/component';
+import type { ClusterKey } from '@signaldb/cluster';
 import { type CallContext, type FlightMessage, type FlightService, openHandshake } from '@signaldb/flight';
 import { createHmacSeal } from '@signaldb/flight-sql';
 import { ticketKeyPurpose } from '@signaldb/protocol';

@@ -1,4 +1,4 @@
-import type { ClusterKey, JoinedService } from '@signaldb/component';
+import type { ClusterKey, JoinedService } from '@signaldb/cluster';
 import type { AcceptorFor } from './flight/writes.ts';
 import type { QuerierSource } from './querier-pool.ts';
 import { sealedQuerier } from './sealed-querier.ts';

@@ -1,5 +1,5 @@
 import type { Access } from '@signaldb/access';
-import { type ControlPlane, createRequestMetrics, joinAsService } from '@signaldb/component';
+import { type ControlPlane, createRequestMetrics, joinAsService } from '@signaldb/cluster';
 import { addFlightService, type InprocNetwork } from '@signaldb/flight';
 import { createGrpcServer, GrpcError, type GrpcServer, youngGarbageCollector } from '@signaldb/grpc';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
@@ -17,8 +17,9 @@ import {
 import { acceptorsOf, queriersOf } from './cluster-view.ts';
 import type { RouterConfig } from './config.ts';
 import { createPublicFlight } from './flight/public-flight.ts';
+import { createHttpServer } from './http/http-server.ts';
 import { type QuerierSource, runAction } from './querier-pool.ts';
-import { createHttpApi } from './http/http-api.ts';
+import { addTempoApi } from './tempo/http-api.ts';
 import { addStreamingQuerier } from './tempo/streaming-querier.ts';
 
 export interface RouterDeps {
@@ -66,8 +67,12 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   const removeCheck = readiness.add('router.queries', () => queries.check());
 
   const requests = createRequestMetrics('router', metrics, logger);
-  const api = createHttpApi({
+  const api = createHttpServer({
+    access,
     requests,
+    onError: (err, url) => logger.error({ err, url }, 'request failed'),
+  });
+  addTempoApi(api, {
     config,
     source,
     access,
@@ -77,7 +82,6 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
       return Object.entries(checks).flatMap(([name, outcome]) => (outcome === 'ok' ? [] : [`${name}: ${outcome}`]));
     },
     metricsText: () => metrics.text(),
-    onError: (err, url) => logger.error({ err, url }, 'request failed'),
   });
   await api.ready();
   const common = {

@@ -1,4 +1,4 @@
-import { connectionFailure } from '@signaldb/component';
+import { connectionFailure } from '@signaldb/cluster';
 import type { FlightClient, FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { ClusterKey } from '@signaldb/component';
+import { ClusterKey } from '@signaldb/cluster';
 import { connectFlight, createInprocNetwork } from '@signaldb/flight';
 import { createHmacSeal } from '@signaldb/flight-sql';
 import { ticketMessage } from '@signaldb/protocol';

@@ -1,4 +1,4 @@
-import { type ClusterKey, clockOffsetMsMax } from '@signaldb/component';
+import { type ClusterKey, clockOffsetMsMax } from '@signaldb/cluster';
 import type { FlightClient } from '@signaldb/flight';
 import { createHmacSeal, type TicketSeal } from '@signaldb/flight-sql';
 import { ticketKeyPurpose } from '@signaldb/protocol';

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { ClusterKey, connectControlPlane } from '@signaldb/component';
+import { ClusterKey, connectControlPlane } from '@signaldb/cluster';
 import { Status } from '@signaldb/grpc';
 import { readOwnClusterKey } from '@signaldb/operations';
 import { serviceInfo } from '@signaldb/protocol';

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Acceptor, createAcceptor } from '@signaldb/acceptor';
 import { createAccess } from '@signaldb/access';
-import { ClusterKey } from '@signaldb/component';
+import { ClusterKey } from '@signaldb/cluster';
 import { createInprocNetwork } from '@signaldb/flight';
 import { createFlowctl, type Flowctl, restoreCommandLine } from '@signaldb/flowctl';
 import { localFolders, openConfiguredStore } from '@signaldb/object-store';

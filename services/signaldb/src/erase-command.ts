@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { ownCertificate } from '@signaldb/component';
+import { ownCertificate } from '@signaldb/cluster';
 import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { checkName } from '@signaldb/iceberg';

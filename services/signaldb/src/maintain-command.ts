@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { deletionTime } from '@signaldb/component';
+import { deletionTime } from '@signaldb/cluster';
 import { openConfiguredStore } from '@signaldb/object-store';
 import { clusterCommandConfig, clusterTime, flag, withCluster } from '@signaldb/operations';
 import { createLogger, defineCommand, defineConfig, z } from '@signaldb/runtime';

@@ -7,7 +7,7 @@ import {
   joinAsService,
   type Membership,
   rendezvous,
-} from '@signaldb/component';
+} from '@signaldb/cluster';
 import { addFlightService, type FlightService, type InprocNetwork } from '@signaldb/flight';
 import { createGrpcServer, GrpcError, Status, youngGarbageCollector } from '@signaldb/grpc';
 import { type Catalog, createManifestReader } from '@signaldb/iceberg';
@@ -25,21 +25,21 @@ import {
 import { SetAsideFiles } from '@signaldb/set-aside';
 import { signalNames } from '@signaldb/tables';
 import { traceSideFiles } from '@signaldb/trace-index';
-import { ByteBudget } from './pacing/byte-budget.ts';
-import { CommitSlots } from './pacing/commit-slots.ts';
-import type { WriterConfig } from './config.ts';
 import { writerFlightService } from './api/flight-service.ts';
+import { startSchedule } from './commit/schedule.ts';
+import type { WriterConfig } from './config.ts';
 import { openHotFiles } from './files/hot-files.ts';
 import { writerIdentity } from './identity.ts';
 import { KeyIndexes } from './keys/key-indexes.ts';
-import { LogRegistry } from './receive/log-registry.ts';
-import { type LostLogs, startLostLogs } from './receive/lost-logs.ts';
 import { startMaintenance } from './maintenance/maintenance.ts';
 import { createWriterMetrics, watchBudgets } from './metrics.ts';
+import { ByteBudget } from './pacing/byte-budget.ts';
+import { CommitSlots } from './pacing/commit-slots.ts';
+import { LogRegistry } from './receive/log-registry.ts';
+import { type LostLogs, startLostLogs } from './receive/lost-logs.ts';
 import { RecentBatches } from './recent/recent-batches.ts';
 import { openRepeatWindow } from './rows/repeat-window.ts';
 import { learnSetAsideOfDrained } from './set-aside/resume-set-aside.ts';
-import { startSchedule } from './commit/schedule.ts';
 import { TableSet } from './table/table-set.ts';
 import type { WriterContext } from './writer-context.ts';
 

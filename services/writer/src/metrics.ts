@@ -1,7 +1,7 @@
 import type { Metrics } from '@signaldb/runtime';
 import { signalTableOf } from '@signaldb/tables';
-import type { ByteBudget } from './pacing/byte-budget.ts';
 import type { HotFiles } from './files/hot-files.ts';
+import type { ByteBudget } from './pacing/byte-budget.ts';
 import type { RecentBatches } from './recent/recent-batches.ts';
 
 export interface WriterMetrics {

@@ -11,14 +11,8 @@ import { statementStarts, withoutComments } from '../../../services/querier/src/
 import { parseWrite } from '../../../services/querier/src/sql/write/write-statement.ts';
 import { parseTag } from '../../../services/querier/src/traces/tags/tag.ts';
 import { wholeTableOf } from '../../../services/router/src/flight/whole-table.ts';
-import {
-  duration,
-  logfmt,
-  tagName,
-  timeRange,
-  traceId,
-  wholeNumber,
-} from '../../../services/router/src/tempo/params.ts';
+import { duration, wholeNumber } from '../../../services/router/src/http/params.ts';
+import { logfmt, tagName, timeRange, traceId } from '../../../services/router/src/tempo/params.ts';
 import { pick, repetitive } from './fragments.ts';
 
 interface Reader {

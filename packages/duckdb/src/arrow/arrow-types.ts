@@ -36,8 +36,8 @@ import {
   Uint64,
   Utf8,
 } from 'apache-arrow';
-import type { CSchema } from './c-schema.ts';
 import { DuckDbError } from '../error.ts';
+import type { CSchema } from './c-schema.ts';
 
 const plainTypes: Readonly<Record<string, () => DataType>> = {
   n: () => new Null(),

@@ -1,5 +1,5 @@
-import { GrowingBuffer } from './growing-buffer.ts';
 import { addressOf, copyBytes } from '../ffi/memory.ts';
+import { GrowingBuffer } from './growing-buffer.ts';
 
 /** A growing bitmap, least significant bit first, as in Arrow. */
 export class BitBuffer {

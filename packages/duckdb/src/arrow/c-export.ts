@@ -1,9 +1,9 @@
 import { type Data, DataType, Field, Null, type RecordBatch, type Schema } from 'apache-arrow';
-import { formatOf } from './arrow-formats.ts';
-import { arrayLayout, nullableFlag, schemaLayout } from './c-schema.ts';
 import { DuckDbError } from '../error.ts';
 import { library } from '../ffi/library.ts';
 import { addressOf, cString } from '../ffi/memory.ts';
+import { formatOf } from './arrow-formats.ts';
+import { arrayLayout, nullableFlag, schemaLayout } from './c-schema.ts';
 
 /**
  * Exports Arrow data through Arrow's C data interface. The structs point at JavaScript's memory, so the caller must

@@ -1,9 +1,9 @@
 import { type Data, DataType, type Dictionary, makeData, makeVector, type TypeMap, type Vector } from 'apache-arrow';
+import { DuckDbError } from '../error.ts';
+import { wordAt } from '../ffi/memory.ts';
 import { BitBuffer } from './bit-buffer.ts';
 import { arrayLayout } from './c-schema.ts';
-import { DuckDbError } from '../error.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
-import { wordAt } from '../ffi/memory.ts';
 
 /** Copies the chunks of one column from C's memory into one array in JavaScript's memory. */
 export interface ColumnCopier {

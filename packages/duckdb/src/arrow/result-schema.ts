@@ -1,9 +1,9 @@
 import type { Schema } from 'apache-arrow';
-import { toSchema } from './arrow-types.ts';
-import { readSchema, releaseStruct, schemaLayout } from './c-schema.ts';
 import { parseError } from '../error.ts';
 import { library, type Pointer } from '../ffi/library.ts';
 import { addressOf, cell, cString } from '../ffi/memory.ts';
+import { toSchema } from './arrow-types.ts';
+import { readSchema, releaseStruct, schemaLayout } from './c-schema.ts';
 import { refuseUnfaithful } from './refused-types.ts';
 
 /** A column with its name and DuckDB's logical type. Whoever created the type has to destroy it. */

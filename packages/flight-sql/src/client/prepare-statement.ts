@@ -7,8 +7,8 @@ import {
 } from '@signaldb/flight';
 import { DoPutPreparedStatementResult, DoPutUpdateResult } from '@signaldb/proto/arrow/flight/protocol/sql/flight_sql';
 import type { RecordBatch } from 'apache-arrow';
-import type { PreparedStatement } from './client.ts';
 import { decodeAs, encodeCommand } from '../wire/command.ts';
+import type { PreparedStatement } from './client.ts';
 import { type FetchSettings, fetchQuery } from './fetch-query.ts';
 import { firstResult, requiredResult } from './first-result.ts';
 

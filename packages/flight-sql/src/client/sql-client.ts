@@ -17,6 +17,8 @@ import {
 } from '@signaldb/flight';
 import { DoPutUpdateResult } from '@signaldb/proto/arrow/flight/protocol/sql/flight_sql';
 import type { RecordBatch, Schema } from 'apache-arrow';
+import { type CommandMessage, type CommandName, encodeCommand } from '../wire/command.ts';
+import { ingestToWire } from '../wire/ingest-request.ts';
 import type {
   FlightSqlClient,
   IngestTarget,
@@ -28,10 +30,8 @@ import type {
   TableReference,
   TablesFilter,
 } from './client.ts';
-import { type CommandMessage, type CommandName, encodeCommand } from '../wire/command.ts';
 import { type FetchSettings, fetchOptions, fetchQuery, readQuery } from './fetch-query.ts';
 import { requiredResult } from './first-result.ts';
-import { ingestToWire } from '../wire/ingest-request.ts';
 import { prepareStatement } from './prepare-statement.ts';
 import { beginTransaction } from './transaction-client.ts';
 

@@ -4,8 +4,8 @@ import {
   ActionEndSavepointRequest_EndSavepoint as EndSavepoint,
   ActionEndTransactionRequest_EndTransaction as EndTransaction,
 } from '@signaldb/proto/arrow/flight/protocol/sql/flight_sql';
-import type { SqlSavepoint, SqlTransaction } from './client.ts';
 import { decodeAs, encodeCommand } from '../wire/command.ts';
+import type { SqlSavepoint, SqlTransaction } from './client.ts';
 
 export async function beginTransaction(client: FlightClient, options?: CallOptions): Promise<SqlTransaction> {
   const request = encodeCommand('ActionBeginTransactionRequest', {});

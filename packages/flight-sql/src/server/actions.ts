@@ -11,11 +11,11 @@ import {
   CancelFlightInfoResult,
   FlightInfo,
 } from '@signaldb/proto/arrow/flight/protocol/flight';
-import { announcedParameters } from './announced-parameters.ts';
 import { decodeAs, encodeCommand } from '../wire/command.ts';
+import { planFromWire, transactionFromWire } from '../wire/statement-wire.ts';
+import { announcedParameters } from './announced-parameters.ts';
 import type { FlightSqlHandlers } from './handlers.ts';
 import { encodeHandle, type HeldStatement } from './statement-handle.ts';
-import { planFromWire, transactionFromWire } from '../wire/statement-wire.ts';
 import type { Statements } from './statements.ts';
 import type { TicketSeal } from './ticket-seal.ts';
 import { transactionAction, transactionActions } from './transaction-actions.ts';

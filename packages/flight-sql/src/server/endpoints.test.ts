@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type FlightEndpoint, renewFlightEndpoint } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
-import { encodeCommand } from '../wire/command.ts';
-import type { CancelledQuery } from './handlers.ts';
 import { toyHandlers } from '../testing/toy-handlers.ts';
 import { all, changed, flight, open, openWith, rows, sql, texts } from '../testing/toy-service.ts';
+import { encodeCommand } from '../wire/command.ts';
+import type { CancelledQuery } from './handlers.ts';
 import { createHmacSeal } from './ticket-seal.ts';
 
 beforeEach(() => open());

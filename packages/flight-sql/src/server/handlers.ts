@@ -1,7 +1,7 @@
 import type { CallContext, CancelFlightStatus, FlightEndpoint, FlightMessage, Sessions } from '@signaldb/flight';
-import type { IngestRequest } from '../wire/ingest-request.ts';
 import type { SqlMetadata } from '../metadata/metadata.ts';
 import type { SqlInfoValue } from '../metadata/sql-info.ts';
+import type { IngestRequest } from '../wire/ingest-request.ts';
 import type {
   QueryPlan,
   QueryProgress,

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { decodeSchemaBytes } from '@signaldb/flight';
 import type { Schema } from 'apache-arrow';
-import { encodeCommand } from '../wire/command.ts';
 import { all, flight, open, rows, sql } from '../testing/toy-service.ts';
+import { encodeCommand } from '../wire/command.ts';
 
 beforeEach(() => open());
 afterEach(() => flight.close());

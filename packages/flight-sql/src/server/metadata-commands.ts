@@ -1,9 +1,7 @@
 import { type CallContext, encodeSchemaBytes } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type RecordBatch, Schema } from 'apache-arrow';
-import type { Command, CommandMessage } from '../wire/command.ts';
 import { foreignKeys } from '../metadata/foreign-keys.ts';
-import type { FlightSqlHandlers } from './handlers.ts';
 import { likePattern } from '../metadata/like-pattern.ts';
 import type { TableEntry } from '../metadata/metadata.ts';
 import { compareTexts as compare, isNamed, isTable } from '../metadata/metadata-order.ts';
@@ -21,6 +19,8 @@ import {
 } from '../metadata/schemas.ts';
 import { type SqlInfoValue, sqlInfoBatch } from '../metadata/sql-info.ts';
 import { defaultSqlTypes, xdbcTypesBatch } from '../metadata/xdbc-types.ts';
+import type { Command, CommandMessage } from '../wire/command.ts';
+import type { FlightSqlHandlers } from './handlers.ts';
 
 /** The schema of a metadata command's rows, or undefined for other commands. */
 export function metadataSchema(command: Command): Schema | undefined {

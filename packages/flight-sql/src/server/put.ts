@@ -1,12 +1,12 @@
 import type { CallContext, FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { DoPutPreparedStatementResult, DoPutUpdateResult } from '@signaldb/proto/arrow/flight/protocol/sql/flight_sql';
-import { boundRows, type ParameterLimits } from './bound-rows.ts';
 import type { Command } from '../wire/command.ts';
-import type { FlightSqlHandlers } from './handlers.ts';
 import { ingestFromWire } from '../wire/ingest-request.ts';
-import { decodeHandle, encodeHandle } from './statement-handle.ts';
 import { planFromWire, transactionFromWire } from '../wire/statement-wire.ts';
+import { boundRows, type ParameterLimits } from './bound-rows.ts';
+import type { FlightSqlHandlers } from './handlers.ts';
+import { decodeHandle, encodeHandle } from './statement-handle.ts';
 import type { Statements } from './statements.ts';
 import type { TicketSeal } from './ticket-seal.ts';
 

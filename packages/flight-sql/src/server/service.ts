@@ -10,9 +10,11 @@ import {
 } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { Schema } from 'apache-arrow';
+import type { SqlInfoValue } from '../metadata/sql-info.ts';
+import { type Command, decodeCommand } from '../wire/command.ts';
+import { planFromWire, transactionFromWire } from '../wire/statement-wire.ts';
 import { type ActionContext, sqlAction, sqlActions } from './actions.ts';
 import type { ParameterLimits } from './bound-rows.ts';
-import { type Command, decodeCommand } from '../wire/command.ts';
 import { Endpoints } from './endpoints.ts';
 import type { FlightSqlHandlers } from './handlers.ts';
 import { metadataRows, metadataSchema } from './metadata-commands.ts';
@@ -20,10 +22,8 @@ import { peek } from './peek.ts';
 import { type PutContext, put, updateResult } from './put.ts';
 import { RunningQueries } from './running-queries.ts';
 import { fixedSessions } from './sessions.ts';
-import type { SqlInfoValue } from '../metadata/sql-info.ts';
 import { defaultSqlInfo } from './sql-info-defaults.ts';
 import { decodeHandle, type HeldStatement } from './statement-handle.ts';
-import { planFromWire, transactionFromWire } from '../wire/statement-wire.ts';
 import { Statements } from './statements.ts';
 import { plainSeal, type TicketSeal } from './ticket-seal.ts';
 

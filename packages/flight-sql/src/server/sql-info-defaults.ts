@@ -8,8 +8,8 @@ import {
   SqlSupportedTransaction,
   SqlTransactionIsolationLevel,
 } from '@signaldb/proto/arrow/flight/protocol/sql/flight_sql';
-import type { FlightSqlHandlers } from './handlers.ts';
 import type { SqlInfoValue } from '../metadata/sql-info.ts';
+import type { FlightSqlHandlers } from './handlers.ts';
 import { hasSavepoints } from './transaction-actions.ts';
 
 type Entries = readonly (readonly [id: number, value: SqlInfoValue])[];
@@ -27,7 +27,7 @@ const mask = (...values: number[]): SqlInfoValue => int32(values.reduce((bits, v
  */
 export function defaultSqlInfo(
   handlers: FlightSqlHandlers,
-  server: ServerName = { name: '@signaldb/flight-sql', version: '0.1.0' },
+  server: ServerName = { name: '@signaldb/flight-sql', version: '0.2.0' },
 ): Record<number, SqlInfoValue> {
   return Object.fromEntries([
     // There are no known limits.

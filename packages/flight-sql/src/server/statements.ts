@@ -11,9 +11,9 @@ import {
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type RecordBatch, Schema } from 'apache-arrow';
 import { encodeCommand } from '../wire/command.ts';
+import type { QueryPlan, QueryResult, StatementDescription, StatementRun } from '../wire/statement.ts';
 import type { FlightSqlHandlers } from './handlers.ts';
 import type { RunningQueries } from './running-queries.ts';
-import type { QueryPlan, QueryResult, StatementDescription, StatementRun } from '../wire/statement.ts';
 import { encodeHandle, type HeldStatement, type StatementText } from './statement-handle.ts';
 import type { TicketSeal } from './ticket-seal.ts';
 

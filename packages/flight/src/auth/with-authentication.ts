@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { GrpcError, type Metadata, Status } from '@signaldb/grpc';
-import { wrapService } from '../wrap-calls.ts';
 import type { CallContext, FlightService, HandshakeMessage } from '../service.ts';
 import { deferred } from '../stream/deferred.ts';
+import { wrapService } from '../wrap-calls.ts';
 import { withAdmission } from './admission.ts';
 import type { Authenticator } from './authenticator.ts';
 import { createBearerTokens } from './bearer-tokens.ts';

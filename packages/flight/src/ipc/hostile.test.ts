@@ -20,12 +20,12 @@ import {
   Utf8,
   Utf8View,
 } from 'apache-arrow';
-import { layoutBody } from './write/body.ts';
 import { type Compression, CompressionCodec, decompress } from './compression.ts';
-import { IpcDecoder } from './read/ipc-decoder.ts';
 import { IpcError } from './ipc-error.ts';
 import { decodeIpcStream } from './ipc-stream.ts';
 import type { IpcLimits } from './limits.ts';
+import { IpcDecoder } from './read/ipc-decoder.ts';
+import { layoutBody } from './write/body.ts';
 import { type BatchHeader, writeBatchHeader } from './write/write-batch-header.ts';
 import { writeSchema } from './write/write-schema.ts';
 

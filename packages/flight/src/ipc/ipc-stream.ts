@@ -1,10 +1,10 @@
 import type { RecordBatch, Schema } from 'apache-arrow';
-import { padding } from './write/body.ts';
 import type { Compression } from './compression.ts';
-import { IpcDecoder } from './read/ipc-decoder.ts';
-import { IpcEncoder, type IpcUnit } from './write/ipc-encoder.ts';
 import { malformed, unsupported } from './ipc-error.ts';
 import type { IpcLimits } from './limits.ts';
+import { IpcDecoder } from './read/ipc-decoder.ts';
+import { padding } from './write/body.ts';
+import { IpcEncoder, type IpcUnit } from './write/ipc-encoder.ts';
 
 const CONTINUATION = 0xffff_ffff;
 

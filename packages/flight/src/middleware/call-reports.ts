@@ -3,8 +3,6 @@ import type { Principal } from '../auth/principal.ts';
 import type { CallOptions } from '../client.ts';
 import type { FlightMessage } from '../flight-message.ts';
 import type { CallContext, FlightCall } from '../service.ts';
-import { type Ending, endingOf, failure } from './ending.ts';
-import { watched } from './watched-stream.ts';
 import {
   type CallWrapper,
   type ClientMiddleware,
@@ -12,6 +10,8 @@ import {
   wrapClient,
   wrapService,
 } from '../wrap-calls.ts';
+import { type Ending, endingOf, failure } from './ending.ts';
+import { watched } from './watched-stream.ts';
 
 /** A call that has ended. */
 export interface FlightCallReport {

@@ -2,8 +2,8 @@ import { deadlineExceeded } from '../call-failure.ts';
 import type { CallOptions } from '../client.ts';
 import type { CallContext, FlightCall } from '../service.ts';
 import { startTimer } from '../timer.ts';
-import { endedBy, failedBy } from './ended-by.ts';
 import { type ClientMiddleware, type ServiceMiddleware, wrapClient, wrapService } from '../wrap-calls.ts';
+import { endedBy, failedBy } from './ended-by.ts';
 
 /** Time limits in ms, either one for all calls or one per method. Without a value there is no limit. */
 export type CallTimes = number | Readonly<Partial<Record<FlightCall, number>>>;

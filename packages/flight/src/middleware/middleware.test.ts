@@ -9,12 +9,12 @@ import type { CallContext, FlightService } from '../service.ts';
 import { type Endpoint, openEndpoint, type TransportName } from '../testing/endpoints.ts';
 import { otherSchema, sampleBatch } from '../testing/sample.ts';
 import { aborted, all, from, gate, textOf } from '../testing/streams.ts';
+import { type ServiceMiddleware, wrapClient, wrapService } from '../wrap-calls.ts';
 import { type CallObserver, clientReports, type FlightCallReport, serviceReports } from './call-reports.ts';
 import { compose } from './compose.ts';
 import { clientDeadlines, serviceDeadlines } from './deadlines.ts';
 import { type TraceParent, traceHeaders } from './trace-parent.ts';
 import { type CallSpan, clientTracing, serviceTracing, type TracedCall } from './tracing.ts';
-import { type ServiceMiddleware, wrapClient, wrapService } from '../wrap-calls.ts';
 
 const nothing = new Uint8Array(0);
 const info = { endpoints: [], totalRecords: -1, totalBytes: -1, ordered: false };

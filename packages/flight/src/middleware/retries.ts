@@ -3,8 +3,8 @@ import { type GrpcError, type Metadata, Status } from '@signaldb/grpc';
 import { asGrpcError, cancelled, deadlineExceeded } from '../call-failure.ts';
 import type { CallOptions } from '../client.ts';
 import type { FlightCall } from '../service.ts';
-import { retryHint } from './retry-hint.ts';
 import { type ClientMiddleware, wrapClient } from '../wrap-calls.ts';
+import { retryHint } from './retry-hint.ts';
 
 export interface RetryOptions {
   /** The calls to repeat, among those that can be repeated. Default: all of these. */

@@ -1,9 +1,6 @@
 import { type GrpcError, Status } from '@signaldb/grpc';
 import type { CallOptions } from '../client.ts';
 import type { CallContext, FlightCall } from '../service.ts';
-import { endingOf, failure } from './ending.ts';
-import { readTraceParent, type TraceParent, traceHeaders } from './trace-parent.ts';
-import { watched } from './watched-stream.ts';
 import {
   type CallWrapper,
   type ClientMiddleware,
@@ -11,6 +8,9 @@ import {
   wrapClient,
   wrapService,
 } from '../wrap-calls.ts';
+import { endingOf, failure } from './ending.ts';
+import { readTraceParent, type TraceParent, traceHeaders } from './trace-parent.ts';
+import { watched } from './watched-stream.ts';
 
 /** The call for which a span starts. */
 export interface TracedCall {

@@ -1,7 +1,7 @@
 import type { Schema } from 'apache-arrow';
 import type { FlightMessage } from '../flight-message.ts';
-import { type IpcContent, IpcDecoder } from '../ipc/read/ipc-decoder.ts';
 import type { IpcLimits } from '../ipc/limits.ts';
+import { type IpcContent, IpcDecoder } from '../ipc/read/ipc-decoder.ts';
 import { writeSchema } from '../ipc/write/write-schema.ts';
 import { decodeFlightData } from '../wire/flight-data.ts';
 import { decodeDescriptor } from '../wire/messages.ts';

@@ -1,5 +1,5 @@
-import { padding } from '../ipc/write/body.ts';
 import { malformed } from '../ipc/ipc-error.ts';
+import { padding } from '../ipc/write/body.ts';
 import { pooledBytes } from '../ipc/write/pooled-bytes.ts';
 
 /** One FlightData message of the protocol. Empty fields are absent. */

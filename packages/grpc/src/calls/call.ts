@@ -1,20 +1,20 @@
 import type { X509Certificate } from 'node:crypto';
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
-import { statusTrailers, toGrpcError } from '../wire/call-status.ts';
-import { chooseEncoding, type Decompressor, parseEncoding, type RequestEncoding } from '../wire/compression.ts';
 import type { Connection } from '../connections/connection.ts';
-import { GrpcError } from '../wire/grpc-error.ts';
+import type { BytePacer } from '../connections/young-garbage.ts';
 import type { GrpcLimits } from '../limits.ts';
 import type { GrpcLogger } from '../logger.ts';
+import { statusTrailers, toGrpcError } from '../wire/call-status.ts';
+import { chooseEncoding, type Decompressor, parseEncoding, type RequestEncoding } from '../wire/compression.ts';
+import { GrpcError } from '../wire/grpc-error.ts';
 import { Metadata } from '../wire/metadata.ts';
+import { Status } from '../wire/status.ts';
+import { parseTimeoutMs } from '../wire/timeout.ts';
 import type { BoundMethod } from './method.ts';
 import type { HeldRequest, RequestMemory } from './request-memory.ts';
 import { Requests, type WaitingRequest } from './requests.ts';
 import { Responses, stopClient } from './responses.ts';
 import type { CallReport, ServerCall } from './server-call.ts';
-import { Status } from '../wire/status.ts';
-import { parseTimeoutMs } from '../wire/timeout.ts';
-import type { BytePacer } from '../connections/young-garbage.ts';
 
 /** The parts that all calls of a server share. */
 export interface CallContext {

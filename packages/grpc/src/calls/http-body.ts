@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
 import { GrpcError } from '../wire/grpc-error.ts';
-import type { HeldRequest, RequestMemory } from './request-memory.ts';
 import { Status } from '../wire/status.ts';
+import type { HeldRequest, RequestMemory } from './request-memory.ts';
 
 interface BodyLimit {
   readonly bytesMax: number;

@@ -1,11 +1,11 @@
 import type { ServerHttp2Stream } from 'node:http2';
-import { GrpcError } from '../wire/grpc-error.ts';
+import type { BytePacer } from '../connections/young-garbage.ts';
 import type { GrpcLimits } from '../limits.ts';
+import { GrpcError } from '../wire/grpc-error.ts';
 import { MessageDecoder, ofThisCall } from '../wire/message-decoder.ts';
+import { Status } from '../wire/status.ts';
 import type { HeldRequest } from './request-memory.ts';
 import type { AnyMethod } from './service-definition.ts';
-import { Status } from '../wire/status.ts';
-import type { BytePacer } from '../connections/young-garbage.ts';
 
 /** A received message that waits for its handler. */
 export interface WaitingRequest {

@@ -9,10 +9,10 @@ import http2, {
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
-import { EagerSocket } from './eager-socket.ts';
-import { keepReading } from './keep-reading.ts';
 import type { GrpcLimits } from '../limits.ts';
 import type { GrpcLogger } from '../logger.ts';
+import { EagerSocket } from './eager-socket.ts';
+import { keepReading } from './keep-reading.ts';
 import { PingGuard } from './ping-guard.ts';
 import { RequestRate } from './request-rate.ts';
 import { requestTurns } from './request-turns.ts';

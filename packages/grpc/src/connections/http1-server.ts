@@ -1,7 +1,7 @@
 import http from 'node:http';
 import type { Socket } from 'node:net';
-import type { HttpHandler } from './http2-other.ts';
 import type { GrpcLimits } from '../limits.ts';
+import type { HttpHandler } from './http2-other.ts';
 import { requestTurns } from './request-turns.ts';
 
 /** How many requests of a connection may wait. Few clients send any before they have the answer to the one before. */

@@ -3,8 +3,8 @@ import http2, { type OutgoingHttpHeaders } from 'node:http2';
 import net, { type AddressInfo, type Socket } from 'node:net';
 import { afterEach, expect, it } from '@jest/globals';
 import { trustClient } from '../index.ts';
-import { RequestRate } from './request-rate.ts';
 import { bytesService, frame, startServer, type TestServer, until } from '../testing/test-server.ts';
+import { RequestRate } from './request-rate.ts';
 
 let stop: () => Promise<unknown> | undefined;
 afterEach(() => stop());

@@ -1,8 +1,8 @@
 import http2 from 'node:http2';
 import net from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { requestTurns } from './request-turns.ts';
 import { bytesService, startServer, type TestServer } from '../testing/test-server.ts';
+import { requestTurns } from './request-turns.ts';
 
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 

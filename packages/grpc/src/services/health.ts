@@ -1,7 +1,7 @@
 import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
-import { GrpcError } from '../wire/grpc-error.ts';
 import type { ServerCall } from '../calls/server-call.ts';
 import type { MethodDefinition } from '../calls/service-definition.ts';
+import { GrpcError } from '../wire/grpc-error.ts';
 import { Status } from '../wire/status.ts';
 
 /** `grpc.health.v1.HealthCheckResponse.ServingStatus`. */

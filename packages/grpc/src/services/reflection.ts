@@ -1,7 +1,7 @@
 import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
-import { ReflectionIndex } from './reflection-index.ts';
 import type { MethodDefinition } from '../calls/service-definition.ts';
 import { Status } from '../wire/status.ts';
+import { ReflectionIndex } from './reflection-index.ts';
 
 /**
  * A `ServerReflectionRequest`: the field that contains the question, its value, and the bytes of the request, which the

@@ -1,6 +1,6 @@
 import type { OutgoingHttpHeaders } from 'node:http2';
-import { GrpcError } from './grpc-error.ts';
 import type { GrpcLogger } from '../logger.ts';
+import { GrpcError } from './grpc-error.ts';
 import type { Metadata } from './metadata.ts';
 import { percentEncode } from './percent-encoding.ts';
 import { isStatus, Status } from './status.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
+import { frame } from '../testing/test-server.ts';
 import { GrpcError } from './grpc-error.ts';
 import { MessageDecoder } from './message-decoder.ts';
 import { Status } from './status.ts';
-import { frame } from '../testing/test-server.ts';
 
 function decode(
   chunks: readonly Buffer[],

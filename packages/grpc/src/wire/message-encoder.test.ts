@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from '@jest/globals';
-import { type Serialized, serializedBytes, writeMessage } from './message-encoder.ts';
 import { frame } from '../testing/test-server.ts';
+import { type Serialized, serializedBytes, writeMessage } from './message-encoder.ts';
 
 const large = Buffer.alloc(100_000, 'large');
 const cases: [string, Serialized, Buffer][] = [

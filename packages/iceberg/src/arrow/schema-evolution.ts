@@ -1,5 +1,5 @@
 import type { DataType, Field, Schema } from 'apache-arrow';
-import { assignFields, icebergTypeOf, type NextId } from './arrow-schema.ts';
+import { describeClash, nameClash } from '../metadata/unique-names.ts';
 import {
   highestFieldId,
   type IcebergSchema,
@@ -12,7 +12,7 @@ import {
   type StructType,
 } from '../schema/schema.ts';
 import { SchemaError } from '../schema/schema-error.ts';
-import { describeClash, nameClash } from '../metadata/unique-names.ts';
+import { assignFields, icebergTypeOf, type NextId } from './arrow-schema.ts';
 
 export interface SchemaEvolution {
   /** The combined schema, or `current` itself if nothing has to change. Its schema-id is that of `current`. */

@@ -32,7 +32,6 @@ import {
   Uint64,
   Utf8,
 } from 'apache-arrow';
-import { arrowToIcebergSchema, icebergToArrowSchema, isUuidField, uuidMetadata } from './arrow-schema.ts';
 import {
   type IcebergSchema,
   type IcebergType,
@@ -43,6 +42,7 @@ import {
   type StructType,
 } from '../schema/schema.ts';
 import { SchemaError } from '../schema/schema-error.ts';
+import { arrowToIcebergSchema, icebergToArrowSchema, isUuidField, uuidMetadata } from './arrow-schema.ts';
 
 /**
  * The table property with the SQL types that Iceberg doesn't have, for columns and their parts: a JSON object of field

@@ -1,5 +1,5 @@
-import { AvroError } from './avro-error.ts';
 import { type Long, toLong } from '../json.ts';
+import { AvroError } from './avro-error.ts';
 
 /** Reads Avro's binary encoding, and never beyond its end. Throws AvroError. */
 export class AvroCursor {

@@ -3,10 +3,10 @@ import { randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import { deflateRaw, deflateRawSync, inflateRaw, inflateRawSync, zstdCompress, zstdDecompress } from 'node:zlib';
 import avro from 'avsc';
+import { toLong } from '../json.ts';
 import { AvroCursor } from './avro-cursor.ts';
 import { AvroError } from './avro-error.ts';
 import { type AvroReader, compileAvroReader } from './avro-reader.ts';
-import { toLong } from '../json.ts';
 
 /** An Avro schema as JSON. Additional attributes such as `field-id` are written to the file unchanged. */
 export type AvroSchema =

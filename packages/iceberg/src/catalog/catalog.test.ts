@@ -1,16 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Catalog, CreateTableRequest } from './catalog.ts';
+import { continuePurges, createCatalog, createRestCatalogRoutes } from '@signaldb/iceberg-catalog';
+import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
 import { CatalogError, catalogErrorStatus } from '../catalog-error.ts';
 import type { TableUpdate } from '../metadata/metadata-updates.ts';
-import { newTableRequest } from './new-table.ts';
-import { continuePurges } from '../purges.ts';
-import { createRestCatalogClient } from './rest-client.ts';
-import { createRestCatalogRoutes } from '../rest-routes.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
-import { createCatalog } from '../server-catalog.ts';
 import { createTestCatalog, type TestCatalog, tracesSchema } from '../testing/fixtures.ts';
-import { createMemoryPointers } from '../testing/memory-pointers.ts';
 import { createMemoryStore, type MemoryStore } from '../testing/memory-store.ts';
+import type { Catalog, CreateTableRequest } from './catalog.ts';
+import { newTableRequest } from './new-table.ts';
+import { createRestCatalogClient } from './rest-client.ts';
 
 /** A client whose requests go to the routes without a network. */
 function overRest(catalog: Catalog): Catalog {

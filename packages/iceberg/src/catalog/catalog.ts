@@ -1,11 +1,11 @@
 import type { TableUpdate } from '../metadata/metadata-updates.ts';
 import type { PartitionSpec } from '../metadata/partition-spec.ts';
 import type { TableRequirement } from '../metadata/requirements.ts';
-import type { IcebergSchema } from '../schema/schema.ts';
 import type { SortOrder } from '../metadata/sort-order.ts';
 import type { Properties, TableMetadata } from '../metadata/table-metadata.ts';
 import type { ViewMetadata } from '../metadata/view-metadata.ts';
 import type { CommitViewRequest, CreateViewRequest } from '../metadata/view-updates.ts';
+import type { IcebergSchema } from '../schema/schema.ts';
 
 export interface LoadTableResult {
   /** The location of the metadata file. Absent for a table that is only staged. */

@@ -1,11 +1,11 @@
-import type { CreateTableRequest } from './catalog.ts';
 import { CatalogError } from '../catalog-error.ts';
 import { MetadataBuilder } from '../metadata/metadata-builder.ts';
 import { checkSchema } from '../metadata/metadata-validation.ts';
 import { lastUnassignedPartitionId, type PartitionSpec, unpartitioned } from '../metadata/partition-spec.ts';
-import { type IcebergSchema, type IcebergType, isList, isMap, isStruct, type NestedField } from '../schema/schema.ts';
 import { type SortOrder, unsorted } from '../metadata/sort-order.ts';
 import { noSnapshot, type TableMetadata, unsupportedVersion } from '../metadata/table-metadata.ts';
+import { type IcebergSchema, type IcebergType, isList, isMap, isStruct, type NestedField } from '../schema/schema.ts';
+import type { CreateTableRequest } from './catalog.ts';
 
 /** The metadata of an empty table, to which the updates of a staged creation are applied. */
 export function emptyMetadata(uuid: string, location: string): TableMetadata {

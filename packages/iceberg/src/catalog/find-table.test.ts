@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Catalog } from './catalog.ts';
+import { createCatalog } from '@signaldb/iceberg-catalog';
+import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
 import { CatalogError } from '../catalog-error.ts';
-import { findTable } from './find-table.ts';
-import { createCatalog } from '../server-catalog.ts';
-import { createMemoryPointers } from '../testing/memory-pointers.ts';
 import { createMemoryStore } from '../testing/memory-store.ts';
+import type { Catalog } from './catalog.ts';
+import { findTable } from './find-table.ts';
 
 const schema = {
   type: 'struct' as const,

@@ -1,5 +1,5 @@
-import type { Catalog, LoadTableResult } from './catalog.ts';
 import { isCatalogError } from '../catalog-error.ts';
+import type { Catalog, LoadTableResult } from './catalog.ts';
 
 export interface FoundTable {
   readonly name: string;

@@ -1,10 +1,10 @@
 import type { Schema } from 'apache-arrow';
 import { arrowToIcebergSchema } from '../arrow/arrow-schema.ts';
-import type { CreateTableRequest } from './catalog.ts';
 import { nameMapping, nameMappingProperty } from '../metadata/name-mapping.ts';
-import { columnByName, type IcebergSchema } from '../schema/schema.ts';
 import type { Properties } from '../metadata/table-metadata.ts';
+import { columnByName, type IcebergSchema } from '../schema/schema.ts';
 import type { Transform } from '../schema/transforms.ts';
+import type { CreateTableRequest } from './catalog.ts';
 
 export interface NewTable {
   readonly name: string;

@@ -1,7 +1,7 @@
-import type { CommitRequest } from './catalog.ts';
 import { isCatalogError } from '../catalog-error.ts';
 import type { NewDataFile } from '../metadata/data-file.ts';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
+import type { CommitRequest } from './catalog.ts';
 
 /**
  * Partition specs are removed when no file uses them, which moves no branch. If a file of such a spec were added

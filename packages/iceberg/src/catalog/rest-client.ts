@@ -1,9 +1,9 @@
-import type { Catalog, CommitRequest, LoadTableResult } from './catalog.ts';
 import { CatalogError, isCatalogError } from '../catalog-error.ts';
 import { stringifyJson } from '../json.ts';
+import type { Properties } from '../metadata/table-metadata.ts';
+import type { Catalog, CommitRequest, LoadTableResult } from './catalog.ts';
 import { isSpecRequirementUnknown, withoutSpecRequirement } from './partition-spec-requirements.ts';
 import { errorOfAnswer, parseBody, parseLoadTableResult } from './rest-json.ts';
-import type { Properties } from '../metadata/table-metadata.ts';
 
 export interface RestCatalogClientOptions {
   /** The address before `/v1`: `http://flowctl:8181`. Several addresses of one catalog, separated by commas, are tried in turn. */

@@ -1,7 +1,7 @@
-import type { LoadTableResult } from './catalog.ts';
 import { CatalogError, type CatalogErrorCode, catalogErrorStatus } from '../catalog-error.ts';
 import { parseJson } from '../json.ts';
 import { asTableMetadata } from '../metadata/table-metadata-json.ts';
+import type { LoadTableResult } from './catalog.ts';
 
 /** The body of every error of the REST protocol. */
 export interface ErrorBody {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import { appendFiles } from './append-files.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { CatalogError } from '../catalog-error.ts';
 import { marksOf } from '../metadata/marks.ts';
 import { planFiles } from '../scan/plan-files.ts';
 import { createTestTable, dataFile, type TestCatalog } from '../testing/fixtures.ts';
+import { appendFiles } from './append-files.ts';
 
 const table = { ns: 'default', table: 'traces' };
 

@@ -1,18 +1,18 @@
 import type { ObjectStore } from '@signaldb/object-store';
 import type { Catalog, CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
-import { type CommitAttempt, commitWithRetry, type RetryOptions } from './commit-loop.ts';
-import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
-import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
+import { specRequirements } from '../catalog/partition-spec-requirements.ts';
 import { createManifestReader, type ManifestReader } from '../manifests/manifest-cache.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
+import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
 import { checkMarks, type Mark, type Marks, markOf, markProperties, sameMark } from '../metadata/marks.ts';
-import { mergeManifests } from './merge-manifests.ts';
-import { specRequirements } from '../catalog/partition-spec-requirements.ts';
-import { SchemaError } from '../schema/schema-error.ts';
 import { mainBranch, type Snapshot } from '../metadata/snapshot.ts';
+import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
+import { SchemaError } from '../schema/schema-error.ts';
+import { type CommitAttempt, commitWithRetry, type RetryOptions } from './commit-loop.ts';
+import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
+import { mergeManifests } from './merge-manifests.ts';
 import { summarizeCommit } from './snapshot-summary.ts';
 import { createSnapshotWriter, type SnapshotWriter } from './snapshot-writer.ts';
-import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
 
 export interface AppendFilesOptions {
   readonly catalog: Catalog;

@@ -1,18 +1,18 @@
 import type { ObjectStore } from '@signaldb/object-store';
-import { addToMain } from './append-files.ts';
 import type { Catalog, LoadTableResult } from '../catalog/catalog.ts';
-import { type CommitAttempt, type CommitLoopResult, commitWithRetry, type RetryOptions } from './commit-loop.ts';
+import { specRequirements } from '../catalog/partition-spec-requirements.ts';
 import { deletedEntry, existingEntry } from '../manifests/copied-entries.ts';
-import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
-import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
 import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
-import { specRequirements } from '../catalog/partition-spec-requirements.ts';
-import { mayListFile } from '../scan/pruning.ts';
+import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
 import { mainBranch, type Operation, type Snapshot } from '../metadata/snapshot.ts';
+import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
+import { mayListFile } from '../scan/pruning.ts';
+import { addToMain } from './append-files.ts';
+import { type CommitAttempt, type CommitLoopResult, commitWithRetry, type RetryOptions } from './commit-loop.ts';
+import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
 import { summarizeCommit } from './snapshot-summary.ts';
 import { createSnapshotWriter } from './snapshot-writer.ts';
-import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
 
 export interface ChangeFilesOptions {
   readonly catalog: Catalog;

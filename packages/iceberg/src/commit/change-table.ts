@@ -1,6 +1,6 @@
 import type { Catalog, CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
-import { commitWithRetry } from './commit-loop.ts';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
+import { commitWithRetry } from './commit-loop.ts';
 
 /** Identifies the last change of a table's columns, partitions or properties, so that it is made once. */
 const changeKeyProperty = 'signaldb.change-key';

@@ -1,6 +1,6 @@
 import { deletedEntry, existingEntry } from '../manifests/copied-entries.ts';
-import type { DataFile, ManifestEntry, NewDeleteFile } from '../metadata/data-file.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
+import type { DataFile, ManifestEntry, NewDeleteFile } from '../metadata/data-file.ts';
 import { type CommitFiles, mergeManifests } from './merge-manifests.ts';
 
 /** Rows that a commit deletes by their positions. */

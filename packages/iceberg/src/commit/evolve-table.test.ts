@@ -2,10 +2,10 @@ import { describe, expect, it } from '@jest/globals';
 import { Field, Float32, Int64, Schema, Utf8 } from 'apache-arrow';
 import type { Catalog } from '../catalog/catalog.ts';
 import { CatalogError } from '../catalog-error.ts';
-import { evolveTable } from './evolve-table.ts';
 import { nameMapping, nameMappingProperty } from '../metadata/name-mapping.ts';
 import { currentSchema } from '../metadata/table-metadata.ts';
 import { createTestTable, tracesSchema } from '../testing/fixtures.ts';
+import { evolveTable } from './evolve-table.ts';
 
 const wider = (...names: string[]) =>
   new Schema([...tracesSchema.fields, ...names.map((name) => new Field(name, new Utf8(), true))]);

@@ -1,12 +1,12 @@
 import type { Schema } from 'apache-arrow';
+import { evolveSchema } from '../arrow/schema-evolution.ts';
 import type { Catalog, LoadTableResult } from '../catalog/catalog.ts';
-import { commitWithRetry, type RetryOptions } from './commit-loop.ts';
 import type { TableUpdate } from '../metadata/metadata-updates.ts';
 import { changedNameMapping, nameMappingProperty } from '../metadata/name-mapping.ts';
 import type { TableRequirement } from '../metadata/requirements.ts';
-import type { IcebergSchema } from '../schema/schema.ts';
-import { evolveSchema } from '../arrow/schema-evolution.ts';
 import { currentSchema, type TableMetadata } from '../metadata/table-metadata.ts';
+import type { IcebergSchema } from '../schema/schema.ts';
+import { commitWithRetry, type RetryOptions } from './commit-loop.ts';
 
 export interface EvolveTableOptions {
   readonly base?: LoadTableResult | undefined;

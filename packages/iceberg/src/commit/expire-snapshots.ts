@@ -1,12 +1,12 @@
 import type { ObjectStore } from '@signaldb/object-store';
 import type { Catalog, LoadTableResult } from '../catalog/catalog.ts';
-import { type CommitAttempt, commitWithRetry, type RetryOptions } from './commit-loop.ts';
 import type { Long } from '../json.ts';
 import { listedFiles, pathHash } from '../manifests/listed-files.ts';
 import { createManifestReader, type ManifestReader } from '../manifests/manifest-cache.ts';
 import type { ManifestFile } from '../manifests/manifest-list.ts';
 import { mainBranch, type Snapshot, type SnapshotRef } from '../metadata/snapshot.ts';
 import { ancestors, mayDeleteFiles, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
+import { type CommitAttempt, commitWithRetry, type RetryOptions } from './commit-loop.ts';
 
 /** Which snapshots of a table are kept. */
 export interface SnapshotLimits {

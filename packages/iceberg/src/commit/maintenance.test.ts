@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
-import { appendFiles } from './append-files.ts';
 import type { Catalog } from '../catalog/catalog.ts';
-import type { NewDataFile } from '../metadata/data-file.ts';
-import { expireSnapshots } from './expire-snapshots.ts';
 import type { Long } from '../json.ts';
 import { createManifestReader } from '../manifests/manifest-cache.ts';
+import type { NewDataFile } from '../metadata/data-file.ts';
 import { listFiles, planFiles } from '../scan/plan-files.ts';
+import { createTestTable, dataFile, type TestCatalog } from '../testing/fixtures.ts';
+import { appendFiles } from './append-files.ts';
+import { expireSnapshots } from './expire-snapshots.ts';
 import { removeFiles } from './remove-files.ts';
 import { overwriteFiles, replaceFiles } from './replace-files.ts';
-import { createTestTable, dataFile, type TestCatalog } from '../testing/fixtures.ts';
 
 const table = { ns: 'default', table: 'traces' };
 const append = (test: TestCatalog, ...files: NewDataFile[]) => appendFiles({ ...test, ...table, files });

@@ -1,8 +1,8 @@
 import { existingEntry } from '../manifests/copied-entries.ts';
 import type { ManifestReader } from '../manifests/manifest-cache.ts';
 import type { ManifestFile } from '../manifests/manifest-list.ts';
-import type { SnapshotWriter } from './snapshot-writer.ts';
 import type { Properties, TableMetadata } from '../metadata/table-metadata.ts';
+import type { SnapshotWriter } from './snapshot-writer.ts';
 
 interface MergePolicy {
   /** If there are fewer small manifests, they aren't merged. */

@@ -1,8 +1,8 @@
 import type { LoadTableResult } from '../catalog/catalog.ts';
-import { type ChangeFilesOptions, changeFiles, findFiles } from './change-files.ts';
-import type { DataFile } from '../metadata/data-file.ts';
 import { unneededDeletes } from '../manifests/delete-files.ts';
+import type { DataFile } from '../metadata/data-file.ts';
 import { listFilesWithDeletes } from '../scan/plan-files.ts';
+import { type ChangeFilesOptions, changeFiles, findFiles } from './change-files.ts';
 
 export interface RemoveFilesOptions extends ChangeFilesOptions {
   /** The files to remove, as returned by a plan. */

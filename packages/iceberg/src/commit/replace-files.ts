@@ -1,11 +1,11 @@
 import type { LoadTableResult } from '../catalog/catalog.ts';
-import { type ChangeFilesOptions, changeFiles, findFiles } from './change-files.ts';
-import type { DataFile, NewDataFile } from '../metadata/data-file.ts';
 import { deletesNeededBy, unneededDeletes } from '../manifests/delete-files.ts';
-import type { RowDeletes } from './delete-manifests.ts';
 import type { ManifestReader, ResolvedEntry } from '../manifests/manifest-cache.ts';
-import { listFilesWithDeletes } from '../scan/plan-files.ts';
+import type { DataFile, NewDataFile } from '../metadata/data-file.ts';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
+import { listFilesWithDeletes } from '../scan/plan-files.ts';
+import { type ChangeFilesOptions, changeFiles, findFiles } from './change-files.ts';
+import type { RowDeletes } from './delete-manifests.ts';
 
 export interface ReplaceFilesOptions extends ChangeFilesOptions {
   /** The files to remove, as returned by a plan. */

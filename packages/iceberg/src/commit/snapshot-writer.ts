@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import type { ObjectStore } from '@signaldb/object-store';
-import type { ManifestEntry } from '../metadata/data-file.ts';
 import type { Long } from '../json.ts';
 import { writeManifest } from '../manifests/manifest.ts';
 import { describeManifest, type ManifestFile, writeManifestList } from '../manifests/manifest-list.ts';
-import { partitionColumns } from '../metadata/partition-spec.ts';
 import { numberManifests } from '../manifests/row-ids.ts';
+import type { ManifestEntry } from '../metadata/data-file.ts';
+import { partitionColumns } from '../metadata/partition-spec.ts';
 import type { Snapshot } from '../metadata/snapshot.ts';
 import { currentSchema, specById, type TableMetadata } from '../metadata/table-metadata.ts';
 

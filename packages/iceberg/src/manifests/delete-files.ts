@@ -1,7 +1,7 @@
 import type { DataFile } from '../metadata/data-file.ts';
+import type { Value } from '../schema/single-value.ts';
 import { isDeletionVector } from './deletion-vector.ts';
 import type { ResolvedEntry } from './manifest-cache.ts';
-import type { Value } from '../schema/single-value.ts';
 
 /** A file that lists deleted rows, by position or by equal values. */
 export type DeleteFile = DataFile;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { CatalogError } from '../catalog-error.ts';
-import { readDeletionVector } from './deletion-vector.ts';
 import { bitsOf, contentOf, listsOf, runsOf, vectorOf } from '../testing/deletion-vector.ts';
 import { golden } from '../testing/golden.ts';
 import { createRandom } from '../testing/random.ts';
+import { readDeletionVector } from './deletion-vector.ts';
 
 const read = (content: Buffer, rows: number) => [...readDeletionVector(vectorOf(content), rows)];
 

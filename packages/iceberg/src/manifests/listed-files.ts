@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
+import type { TableMetadata } from '../metadata/table-metadata.ts';
 import type { ManifestReader } from './manifest-cache.ts';
 import type { ManifestFile } from './manifest-list.ts';
-import type { TableMetadata } from '../metadata/table-metadata.ts';
 
 /** The number of files that are remembered for each reader. Each takes 8 bytes. */
 const rememberedMax = 4_000_000;

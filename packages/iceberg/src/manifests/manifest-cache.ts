@@ -2,15 +2,15 @@ import type { ObjectStore } from '@signaldb/object-store';
 import { AvroError } from '../avro/avro-error.ts';
 import type { AvroLimits } from '../avro/avro-file.ts';
 import { CatalogError } from '../catalog-error.ts';
-import type { DataFile, EntryStatus, ManifestEntry } from '../metadata/data-file.ts';
 import type { Long } from '../json.ts';
+import type { DataFile, EntryStatus, ManifestEntry } from '../metadata/data-file.ts';
+import type { Snapshot } from '../metadata/snapshot.ts';
+import { schemaById, specById, type TableMetadata } from '../metadata/table-metadata.ts';
+import { fieldById, type IcebergSchema } from '../schema/schema.ts';
 import { readManifest } from './manifest.ts';
 import { type ManifestFile, readManifestList } from './manifest-list.ts';
 import { checkSameNamespace, isSameNamespace } from './namespace-files.ts';
 import { inheritRowIds } from './row-ids.ts';
-import { fieldById, type IcebergSchema } from '../schema/schema.ts';
-import type { Snapshot } from '../metadata/snapshot.ts';
-import { schemaById, specById, type TableMetadata } from '../metadata/table-metadata.ts';
 
 /** A file in a manifest, including inherited values. */
 export interface ResolvedEntry {

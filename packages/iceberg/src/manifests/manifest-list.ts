@@ -1,11 +1,11 @@
 import { Buffer } from 'node:buffer';
 import { AvroError } from '../avro/avro-error.ts';
 import { type AvroLimits, avroType, readAvroFile, writeAvroFile } from '../avro/avro-file.ts';
-import type { ManifestEntry } from '../metadata/data-file.ts';
 import type { Long } from '../json.ts';
-import { manifestFileSchema } from './manifest-schema.ts';
+import type { ManifestEntry } from '../metadata/data-file.ts';
 import type { PartitionColumn } from '../metadata/partition-spec.ts';
 import { compareValues, serializeValue, type Value } from '../schema/single-value.ts';
+import { manifestFileSchema } from './manifest-schema.ts';
 
 /** A summary of one partition field over all files of a manifest. */
 export interface PartitionSummary {

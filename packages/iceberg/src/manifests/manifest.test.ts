@@ -2,14 +2,14 @@ import { describe, expect, it } from '@jest/globals';
 import { AvroError } from '../avro/avro-error.ts';
 import { avroType, readAvroFile, writeAvroFile } from '../avro/avro-file.ts';
 import type { DataFile, ManifestEntry } from '../metadata/data-file.ts';
-import { readManifest, writeManifest } from './manifest.ts';
-import { describeManifest, readManifestList, writeManifestList } from './manifest-list.ts';
 import { partitionColumns } from '../metadata/partition-spec.ts';
-import { deserializeValue, type Value } from '../schema/single-value.ts';
 import { currentSchema, defaultSpec } from '../metadata/table-metadata.ts';
 import { parseTableMetadata } from '../metadata/table-metadata-json.ts';
+import { deserializeValue, type Value } from '../schema/single-value.ts';
 import { type GoldenValue, golden, goldenValue } from '../testing/golden.ts';
 import { createRandom } from '../testing/random.ts';
+import { readManifest, writeManifest } from './manifest.ts';
+import { describeManifest, readManifestList, writeManifestList } from './manifest-list.ts';
 
 interface ExpectedManifest {
   readonly path: string;

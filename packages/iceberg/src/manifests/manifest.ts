@@ -1,12 +1,20 @@
 import { Buffer } from 'node:buffer';
 import { AvroError } from '../avro/avro-error.ts';
 import { type AvroCodec, type AvroLimits, avroType, readAvroFile, writeAvroFile } from '../avro/avro-file.ts';
-import type { Bounds, Counts, DataFile, EntryStatus, FileContent, FileFormat, ManifestEntry } from '../metadata/data-file.ts';
 import { type Long, stringifyJson } from '../json.ts';
-import { avroName, decimalBytes, manifestEntrySchema } from './manifest-schema.ts';
+import type {
+  Bounds,
+  Counts,
+  DataFile,
+  EntryStatus,
+  FileContent,
+  FileFormat,
+  ManifestEntry,
+} from '../metadata/data-file.ts';
 import { type PartitionColumn, type PartitionSpec, partitionColumns } from '../metadata/partition-spec.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
 import { deserializeDecimal, deserializeValue, type Value } from '../schema/single-value.ts';
+import { avroName, decimalBytes, manifestEntrySchema } from './manifest-schema.ts';
 
 const statuses: readonly EntryStatus[] = ['existing', 'added', 'deleted'];
 const contents: readonly FileContent[] = ['data', 'position-deletes', 'equality-deletes'];

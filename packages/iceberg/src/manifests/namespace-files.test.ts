@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { createCatalog } from '@signaldb/iceberg-catalog';
 import { appendFiles } from '../commit/append-files.ts';
-import { planFiles } from '../scan/plan-files.ts';
-import { createCatalog } from '../server-catalog.ts';
 import type { Snapshot } from '../metadata/snapshot.ts';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
 import { serializeTableMetadata } from '../metadata/table-metadata-json.ts';
+import { planFiles } from '../scan/plan-files.ts';
 import { createTestTable, dataFile, type TestCatalog } from '../testing/fixtures.ts';
 
 const table = { ns: 'default', table: 'traces' };

@@ -1,6 +1,7 @@
 // The numbers that rows have in tables of format version 3. https://iceberg.apache.org/spec/#row-lineage
-import type { ManifestEntry } from '../metadata/data-file.ts';
+
 import { type Long, toLong } from '../json.ts';
+import type { ManifestEntry } from '../metadata/data-file.ts';
 import type { ManifestFile } from './manifest-list.ts';
 
 const plus = (a: Long, b: number): Long => toLong(BigInt(a) + BigInt(b));

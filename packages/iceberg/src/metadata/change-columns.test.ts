@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { commentColumns, dropColumns, makeNullable, moveColumns, renameColumns } from './change-columns.ts';
 import { newTableMetadata } from '../catalog/create-table.ts';
-import { applyUpdates } from './metadata-updates.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
+import { commentColumns, dropColumns, makeNullable, moveColumns, renameColumns } from './change-columns.ts';
+import { applyUpdates } from './metadata-updates.ts';
 import { currentSchema, type TableMetadata } from './table-metadata.ts';
 
 const schema: IcebergSchema = {

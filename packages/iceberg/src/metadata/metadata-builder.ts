@@ -1,9 +1,9 @@
 import { CatalogError } from '../catalog-error.ts';
 import { type Long, toLong } from '../json.ts';
+import { highestFieldId, type IcebergSchema } from '../schema/schema.ts';
 import { markedLogs } from './marks.ts';
 import { checkSchema, checkSortOrder, checkSpec, sameFields } from './metadata-validation.ts';
 import { highestPartitionId, type PartitionSpec } from './partition-spec.ts';
-import { highestFieldId, type IcebergSchema } from '../schema/schema.ts';
 import { mainBranch, type Snapshot, type SnapshotRef } from './snapshot.ts';
 import type { SortOrder } from './sort-order.ts';
 import { noSnapshot, type Properties, type StatisticsFile, type TableMetadata } from './table-metadata.ts';

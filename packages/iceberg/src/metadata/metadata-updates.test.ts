@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
-import type { CatalogErrorCode } from '../catalog-error.ts';
 import { newTableMetadata } from '../catalog/create-table.ts';
+import type { CatalogErrorCode } from '../catalog-error.ts';
 import { parseJson, stringifyJson } from '../json.ts';
+import { golden } from '../testing/golden.ts';
 import { applyUpdates, type TableUpdate } from './metadata-updates.ts';
 import { checkRequirements, type TableRequirement } from './requirements.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { TableMetadata } from './table-metadata.ts';
 import { asTableMetadata, parseTableMetadata } from './table-metadata-json.ts';
-import { golden } from '../testing/golden.ts';
 
 const table = newTableMetadata(
   {

@@ -1,8 +1,8 @@
 import { CatalogError } from '../catalog-error.ts';
 import type { Long } from '../json.ts';
+import type { IcebergSchema } from '../schema/schema.ts';
 import { MetadataBuilder } from './metadata-builder.ts';
 import type { PartitionSpec } from './partition-spec.ts';
-import type { IcebergSchema } from '../schema/schema.ts';
 import type { Snapshot, SnapshotRef } from './snapshot.ts';
 import type { SortOrder } from './sort-order.ts';
 import type { Properties, StatisticsFile, TableMetadata } from './table-metadata.ts';

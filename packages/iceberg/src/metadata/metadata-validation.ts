@@ -1,5 +1,4 @@
 import { CatalogError } from '../catalog-error.ts';
-import type { PartitionSpec } from './partition-spec.ts';
 import {
   childFields,
   columnByName,
@@ -11,8 +10,9 @@ import {
   isStruct,
   walkFields,
 } from '../schema/schema.ts';
-import type { SortOrder } from './sort-order.ts';
 import { parseTransform, takesType } from '../schema/transforms.ts';
+import type { PartitionSpec } from './partition-spec.ts';
+import type { SortOrder } from './sort-order.ts';
 import { describeClash, nameClash } from './unique-names.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { CatalogError } from '../catalog-error.ts';
 import { parseJson, stringifyJson } from '../json.ts';
-import { checkSingleSource } from './partition-spec.ts';
 import { type IcebergSchema, walkFields } from '../schema/schema.ts';
+import { checkSingleSource } from './partition-spec.ts';
 import { mainBranch } from './snapshot.ts';
 import { unsorted } from './sort-order.ts';
 import { noSnapshot, type TableMetadata, unsupportedVersion } from './table-metadata.ts';

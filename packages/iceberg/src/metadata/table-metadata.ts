@@ -1,7 +1,7 @@
 import { CatalogError } from '../catalog-error.ts';
 import type { Long } from '../json.ts';
-import type { PartitionSpec } from './partition-spec.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
+import type { PartitionSpec } from './partition-spec.ts';
 import type { Snapshot, SnapshotRef } from './snapshot.ts';
 import type { SortOrder } from './sort-order.ts';
 

@@ -1,13 +1,14 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { createCatalog } from '@signaldb/iceberg-catalog';
+import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
 import { createLocalStore } from '@signaldb/object-store';
 import { Field, List, Schema, Struct, Utf8 } from 'apache-arrow';
-import { createCatalog, evolveTable, newTableRequest } from '../index.ts';
+import { evolveTable, newTableRequest } from '../index.ts';
 import type { IcebergSchema, IcebergType } from '../schema/schema.ts';
 import { currentSchema } from './table-metadata.ts';
 import { asTableMetadata } from './table-metadata-json.ts';
-import { createMemoryPointers } from '../testing/memory-pointers.ts';
 import { formerNames, nameClash } from './unique-names.ts';
 
 const list: IcebergType = { type: 'list', 'element-id': 101, element: 'string', 'element-required': false };

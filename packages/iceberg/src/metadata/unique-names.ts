@@ -1,7 +1,8 @@
 // Engines find fields by their full names: the names that lead to them, joined by dots. A column `tags.element` and the
 // elements of the list `tags` have the same full name, and no other engine can open a table with both.
-import type { DataFile } from './data-file.ts';
+
 import { type IcebergSchema, type StructType, walkFields } from '../schema/schema.ts';
+import type { DataFile } from './data-file.ts';
 import type { TableMetadata } from './table-metadata.ts';
 
 /** Two fields whose full names can't be distinguished. */

@@ -1,6 +1,6 @@
 import { CatalogError } from '../catalog-error.ts';
-import { checkSchema, sameFields } from './metadata-validation.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
+import { checkSchema, sameFields } from './metadata-validation.ts';
 import type { Properties } from './table-metadata.ts';
 import { currentVersion, type ViewMetadata, type ViewVersion } from './view-metadata.ts';
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { appendFiles } from '../commit/append-files.ts';
-import type { DataFile, NewDataFile } from '../metadata/data-file.ts';
 import { deletesFor, indexDeletes } from '../manifests/delete-files.ts';
 import { createManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
-import { planFiles } from './plan-files.ts';
-import type { ColumnRange } from './pruning.ts';
+import type { DataFile, NewDataFile } from '../metadata/data-file.ts';
 import { serializeValue, type Value } from '../schema/single-value.ts';
 import { createTestTable, dataFile, type TestCatalog } from '../testing/fixtures.ts';
+import { planFiles } from './plan-files.ts';
+import type { ColumnRange } from './pruning.ts';
 
 const hourMicros = 3_600_000_000n;
 const hours = (min: number, max: number) => [

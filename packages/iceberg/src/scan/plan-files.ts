@@ -1,14 +1,14 @@
 import type { ObjectStore } from '@signaldb/object-store';
 import { CatalogError } from '../catalog-error.ts';
-import type { DataFile } from '../metadata/data-file.ts';
+import type { Long } from '../json.ts';
 import { type DeleteFile, deletesFor, indexDeletes } from '../manifests/delete-files.ts';
 import { isDeletionVector, isLargeVector } from '../manifests/deletion-vector.ts';
-import type { Long } from '../json.ts';
 import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
-import { bindRanges, type ColumnRange, mayMatchEntry, mayMatchManifest } from './pruning.ts';
+import type { DataFile } from '../metadata/data-file.ts';
 import type { Snapshot } from '../metadata/snapshot.ts';
 import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
+import { bindRanges, type ColumnRange, mayMatchEntry, mayMatchManifest } from './pruning.ts';
 
 export interface PlanFilesOptions {
   readonly metadata: TableMetadata;

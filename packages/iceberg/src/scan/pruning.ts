@@ -1,9 +1,9 @@
-import type { DataFile } from '../metadata/data-file.ts';
 import type { ManifestFile } from '../manifests/manifest-list.ts';
+import type { DataFile } from '../metadata/data-file.ts';
 import { partitionColumns } from '../metadata/partition-spec.ts';
+import { currentSchema, specById, type TableMetadata } from '../metadata/table-metadata.ts';
 import { columnByName } from '../schema/schema.ts';
 import { compareValues, deserializeValue, type Value } from '../schema/single-value.ts';
-import { currentSchema, specById, type TableMetadata } from '../metadata/table-metadata.ts';
 import { applyTransform, preservesOrder } from '../schema/transforms.ts';
 
 /**

@@ -2,11 +2,11 @@
 import { CatalogError } from '../catalog-error.ts';
 import type { DataFile } from '../metadata/data-file.ts';
 import type { PartitionSpec } from '../metadata/partition-spec.ts';
-import { type ColumnRange, mayMatchBounds } from './pruning.ts';
 import { columnByName, type IcebergSchema, type NestedField } from '../schema/schema.ts';
 import { compareValues, type Value } from '../schema/single-value.ts';
 import { valueFromJson } from '../schema/single-value-json.ts';
 import { applyTransform, parseTransform, preservesOrder } from '../schema/transforms.ts';
+import { type ColumnRange, mayMatchBounds } from './pruning.ts';
 
 type Operation =
   | 'lt'

@@ -3,16 +3,12 @@ import { randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ObjectStore } from '@signaldb/object-store';
 import { CatalogError } from '../catalog-error.ts';
-import type { DataFile } from '../metadata/data-file.ts';
-import { type DeleteFile, deletesFor, indexDeletes } from '../manifests/delete-files.ts';
 import { type Long, parseJson, stringifyJson } from '../json.ts';
+import { type DeleteFile, deletesFor, indexDeletes } from '../manifests/delete-files.ts';
 import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
+import type { DataFile } from '../metadata/data-file.ts';
 import { partitionColumns } from '../metadata/partition-spec.ts';
-import { bindRanges, mayMatchManifest } from './pruning.ts';
-import { mayMatchFilter, parseFilter, rangesOfFilter, type ScanFilter } from './scan-filter.ts';
-import type { IcebergSchema } from '../schema/schema.ts';
-import { valueToJson } from '../schema/single-value-json.ts';
 import type { Snapshot } from '../metadata/snapshot.ts';
 import {
   ancestors,
@@ -23,7 +19,11 @@ import {
   specById,
   type TableMetadata,
 } from '../metadata/table-metadata.ts';
+import type { IcebergSchema } from '../schema/schema.ts';
+import { valueToJson } from '../schema/single-value-json.ts';
 import { createTurns } from '../turns.ts';
+import { bindRanges, mayMatchManifest } from './pruning.ts';
+import { mayMatchFilter, parseFilter, rangesOfFilter, type ScanFilter } from './scan-filter.ts';
 
 /** https://iceberg.apache.org/rest-catalog-spec (PlanTableScanRequest) */
 export interface ScanRequest {

@@ -1,4 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
+import { type GoldenValue, golden, goldenValue } from '../testing/golden.ts';
+import { createRandom } from '../testing/random.ts';
 import {
   compareValues,
   deserializeDecimal,
@@ -6,8 +8,6 @@ import {
   serializeDecimal,
   serializeValue,
 } from './single-value.ts';
-import { type GoldenValue, golden, goldenValue } from '../testing/golden.ts';
-import { createRandom } from '../testing/random.ts';
 import { applyTransform, takesType } from './transforms.ts';
 
 interface Line {

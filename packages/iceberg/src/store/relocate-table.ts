@@ -1,9 +1,9 @@
 import type { ObjectStore } from '@signaldb/object-store';
 import { readAvroFile } from '../avro/avro-file.ts';
-import type { Bounds } from '../metadata/data-file.ts';
 import { deletedPathId } from '../manifests/delete-files.ts';
 import { type AvroFields, editAvroFields } from '../manifests/edit-avro-fields.ts';
 import { readManifestList } from '../manifests/manifest-list.ts';
+import type { Bounds } from '../metadata/data-file.ts';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
 import { parseTableMetadata, serializeTableMetadata } from '../metadata/table-metadata-json.ts';
 import { parseViewMetadata, viewFormat } from '../metadata/view-metadata.ts';

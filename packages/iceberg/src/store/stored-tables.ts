@@ -1,9 +1,9 @@
 import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
 import { readManifestList } from '../manifests/manifest-list.ts';
-import { createRelocation, findFormerRoot } from './relocation.ts';
 import { currentSnapshot, type TableMetadata } from '../metadata/table-metadata.ts';
 import { parseTableMetadata } from '../metadata/table-metadata-json.ts';
 import { isViewFile } from '../metadata/view-metadata.ts';
+import { createRelocation, findFormerRoot } from './relocation.ts';
 
 /** A table that was found by its files in the store. They don't contain its name, which only a catalog knows. */
 export interface StoredTable {

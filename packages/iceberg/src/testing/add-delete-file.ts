@@ -1,9 +1,9 @@
 import type { ObjectStore } from '@signaldb/object-store';
-import { addToMain } from '../commit/append-files.ts';
 import type { Catalog } from '../catalog/catalog.ts';
-import type { DataFile } from '../metadata/data-file.ts';
-import { createManifestReader } from '../manifests/manifest-cache.ts';
+import { addToMain } from '../commit/append-files.ts';
 import { createSnapshotWriter } from '../commit/snapshot-writer.ts';
+import { createManifestReader } from '../manifests/manifest-cache.ts';
+import type { DataFile } from '../metadata/data-file.ts';
 import { currentSnapshot } from '../metadata/table-metadata.ts';
 
 /** Commits a delete file to a table that has a snapshot, as another engine does. */

@@ -1,10 +1,10 @@
+import type { PointerStore } from '@signaldb/iceberg-catalog';
+import { createCatalog } from '@signaldb/iceberg-catalog';
+import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
 import { Field, Float64, Int64, Schema, TimestampMicrosecond, Utf8 } from 'apache-arrow';
 import type { Catalog } from '../catalog/catalog.ts';
-import type { NewDataFile } from '../metadata/data-file.ts';
 import { newTableRequest } from '../catalog/new-table.ts';
-import type { PointerStore } from '../pointers.ts';
-import { createCatalog } from '../server-catalog.ts';
-import { createMemoryPointers } from './memory-pointers.ts';
+import type { NewDataFile } from '../metadata/data-file.ts';
 import { createMemoryStore, type MemoryStore } from './memory-store.ts';
 
 export const tracesSchema = new Schema([

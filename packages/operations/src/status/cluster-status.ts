@@ -1,4 +1,4 @@
-import type { ControlPlane } from '@signaldb/component';
+import type { ControlPlane } from '@signaldb/cluster';
 import type { Catalog } from '@signaldb/iceberg';
 import { emptyClusterState, versionMetadata } from '@signaldb/protocol';
 import { type LogSummary, summariseLogs } from '../log-summary.ts';

@@ -1,5 +1,12 @@
 import { type DataType, type Field, Precision, type Schema, TimeUnit, Type } from 'apache-arrow';
-import { type ColumnNode, decimalLeaf, fixedLeaf, type LeafType, leafTypes, timestampLeaf } from '../format/column-tree.ts';
+import {
+  type ColumnNode,
+  decimalLeaf,
+  fixedLeaf,
+  type LeafType,
+  leafTypes,
+  timestampLeaf,
+} from '../format/column-tree.ts';
 import { ParquetError } from '../format/footer.ts';
 
 /**

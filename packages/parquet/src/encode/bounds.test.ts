@@ -14,7 +14,14 @@ import {
   TimestampMicrosecond,
   Utf8,
 } from 'apache-arrow';
-import { columnsOfIceberg, concatFiles, dataFileMetrics, type FileMetaData, readFooter, writeFooter } from '../index.ts';
+import {
+  columnsOfIceberg,
+  concatFiles,
+  dataFileMetrics,
+  type FileMetaData,
+  readFooter,
+  writeFooter,
+} from '../index.ts';
 import { batchOf, encode } from '../testing/batches.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb-reader.ts';
 

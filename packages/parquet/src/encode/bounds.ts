@@ -2,8 +2,8 @@
 import type { LeafType } from '../format/column-tree.ts';
 import { ConvertedType, PhysicalType, type Statistics } from '../format/format.ts';
 import { isLess } from '../format/longs.ts';
-import type { PackedColumn } from './pack.ts';
 import { truncatedLower, truncatedUpper } from '../format/truncate-bounds.ts';
+import type { PackedColumn } from './pack.ts';
 
 /** Longer text is truncated, because statistics are only used to skip data. */
 const boundBytesMax = 64;

@@ -1,9 +1,7 @@
 // Encodes the values of one leaf and row group as a column chunk: a dictionary page if it is worthwhile, data pages,
 // and statistics.
-import { statisticsOf } from './bounds.ts';
+
 import type { LeafColumn } from '../format/column-tree.ts';
-import { compressZstd } from './compress.ts';
-import type { Dictionary } from './dictionary.ts';
 import {
   Codec,
   type ColumnMetaData,
@@ -15,11 +13,14 @@ import {
   pageHeaderType,
 } from '../format/format.ts';
 import { bitWidthOf, encodeHybrid, hybridBytesMax, putRun } from '../format/hybrid.ts';
+import { writeThrift } from '../format/thrift.ts';
+import { statisticsOf } from './bounds.ts';
+import { compressZstd } from './compress.ts';
+import type { Dictionary } from './dictionary.ts';
 import { giveInts, takeInts } from './int-pool.ts';
 import type { PackedColumn } from './pack.ts';
 import { type PagePart, pageParts } from './page-parts.ts';
 import type { LeafValues } from './shred.ts';
-import { writeThrift } from '../format/thrift.ts';
 import { putPlain, Scratch } from './values.ts';
 
 /** Compressing smaller pages saves nothing. */

@@ -35,11 +35,11 @@ import {
   Uint64,
   Utf8,
 } from 'apache-arrow';
-import { encodePacked } from './encode.ts';
 import { createEncoder } from '../index.ts';
-import { packBatches } from './pack.ts';
 import { batchOf, batchWithHours, encode } from '../testing/batches.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb-reader.ts';
+import { encodePacked } from './encode.ts';
+import { packBatches } from './pack.ts';
 
 let reader: DuckDbReader;
 beforeAll(async () => {

@@ -1,12 +1,13 @@
 // Encodes packed rows as Parquet files: sorts them, splits them by partition and into row groups, and encodes the
 // columns.
-import { type Compression, type EncodedChunk, encodeChunk, nullChunk } from './column-chunk.ts';
+
 import { leafColumns, schemaElements } from '../format/column-tree.ts';
-import { buildDictionary, type Dictionary, releaseDictionary } from './dictionary.ts';
 import { createdBy } from '../format/doubtful-bounds.ts';
 import { fileHeader, ParquetError, writeFooter } from '../format/footer.ts';
 import { isLess } from '../format/longs.ts';
 import { type IndexedRowGroup, movedPages, writeOffsetIndexes } from '../format/offset-index.ts';
+import { type Compression, type EncodedChunk, encodeChunk, nullChunk } from './column-chunk.ts';
+import { buildDictionary, type Dictionary, releaseDictionary } from './dictionary.ts';
 import type { PackedColumn, PackedRows } from './pack.ts';
 import { createShredder, isAllNull, leafCount } from './shred.ts';
 import { columnNamed, orderRows, type RowOrder } from './sort.ts';

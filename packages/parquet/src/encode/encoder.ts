@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { type Field, type RecordBatch, Schema } from 'apache-arrow';
-import { type BuildSideFiles, type EncodedFile, type EncodeOptions, encodePacked } from './encode.ts';
 import { ParquetError } from '../format/footer.ts';
+import { type BuildSideFiles, type EncodedFile, type EncodeOptions, encodePacked } from './encode.ts';
 import { layoutOf, ownBuffersOf, type PackedColumn, type PackedRows, packBatches, packColumns } from './pack.ts';
 import { type PackingBuffer, PackingBufferPool } from './packing-buffer.ts';
 

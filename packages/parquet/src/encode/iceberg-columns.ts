@@ -1,4 +1,11 @@
-import { type ColumnNode, decimalLeaf, fixedLeaf, type LeafType, leafTypes, timestampLeaf } from '../format/column-tree.ts';
+import {
+  type ColumnNode,
+  decimalLeaf,
+  fixedLeaf,
+  type LeafType,
+  leafTypes,
+  timestampLeaf,
+} from '../format/column-tree.ts';
 import { ParquetError } from '../format/footer.ts';
 
 /** The used parts of a type in the JSON of Iceberg's specification (Appendix C). */

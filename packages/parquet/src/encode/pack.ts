@@ -2,11 +2,11 @@
 // and the encoder reads them. The buffers of all batches are joined and converted to the file's physical types with a
 // single copy.
 import { type Data, type RecordBatch, type Schema, TimeUnit, Type, util } from 'apache-arrow';
-import { columnsOfArrow, typeParameters } from './arrow-columns.ts';
 import { copyBits, fillBits, getBit } from '../format/bits.ts';
 import type { ColumnNode } from '../format/column-tree.ts';
 import { ParquetError } from '../format/footer.ts';
 import { PhysicalType } from '../format/format.ts';
+import { columnsOfArrow, typeParameters } from './arrow-columns.ts';
 import { type Allocator, freshMemory } from './packing-buffer.ts';
 
 export type PackedValues = Uint8Array | Int32Array | Float32Array | Float64Array;

@@ -1,9 +1,9 @@
 // Sorts the rows of a file. It works on column buffers with row numbers, so no value becomes a JavaScript string.
 import { getBit } from '../format/bits.ts';
-import { buildDictionary, type Dictionary } from './dictionary.ts';
 import { ParquetError } from '../format/footer.ts';
 import { PhysicalType } from '../format/format.ts';
 import { isLess, orderKeys } from '../format/longs.ts';
+import { buildDictionary, type Dictionary } from './dictionary.ts';
 import type { PackedColumn, PackedRows } from './pack.ts';
 
 /**

@@ -1,9 +1,16 @@
 // Converts a file's footer to the metrics in an Iceberg manifest
 // (https://iceberg.apache.org/spec/#manifest-entry-fields).
-import { chunkStart } from './concat.ts';
+
 import { isUpperBoundDoubtful, mayHideNaN } from '../format/doubtful-bounds.ts';
-import { ConvertedType, type FileMetaData, PhysicalType, type SchemaElement, type Statistics } from '../format/format.ts';
+import {
+  ConvertedType,
+  type FileMetaData,
+  PhysicalType,
+  type SchemaElement,
+  type Statistics,
+} from '../format/format.ts';
 import { bytesOfCharacters, truncatedLower, truncatedUpper } from '../format/truncate-bounds.ts';
+import { chunkStart } from './concat.ts';
 
 /**
  * Names are those of the REST specification. Maps are by field id, and bounds are in Iceberg's single-value

@@ -1,6 +1,6 @@
-import type { ConcatPart } from './concat.ts';
 import { ParquetError } from '../format/footer.ts';
 import type { SchemaElement } from '../format/format.ts';
+import type { ConcatPart } from './concat.ts';
 
 /** The name that a column has now, or a field within one; undefined if it was dropped. */
 export type NameOf = (element: SchemaElement, isColumn: boolean) => string | undefined;

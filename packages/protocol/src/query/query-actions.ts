@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import type { Action } from '../action.ts';
 import { answerMessage, type Content, emptyRequest, fields, requestMessage } from '../message.ts';
-import { shareTicket, statement } from './ticket.ts';
 import { count, tenantName, text } from '../values.ts';
+import { shareTicket, statement } from './sql/sql-tickets.ts';
 
 const describeRequest = requestMessage('describe request', fields({ tenant: tenantName, sql: z.string() }));
 const description = answerMessage(

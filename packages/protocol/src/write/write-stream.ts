@@ -1,9 +1,9 @@
 // The write protocol (DoPut, DoExchange): clients and routers send batches to an acceptor, with a write request in `app_metadata`.
 import { z } from 'zod';
-import { durabilityLevels } from './durability.ts';
 import { idempotencyKeyBytesMax } from '../limits.ts';
 import { answerMessage, type Content, clientMessage, fields } from '../message.ts';
 import { count, text } from '../values.ts';
+import { durabilityLevels } from './durability.ts';
 
 /** What a client says about the batches that follow. What it leaves out stays as it was, except for the key. */
 export const writeRequest = clientMessage(

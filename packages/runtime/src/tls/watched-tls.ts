@@ -1,6 +1,6 @@
-import { isExpiring, type Validity, validityOf } from './certificate-expiry.ts';
 import type { Logger } from '../logging/logger.ts';
 import type { Metrics } from '../monitoring/metrics.ts';
+import { isExpiring, type Validity, validityOf } from './certificate-expiry.ts';
 import { loadTlsMaterial, type TlsFiles, type TlsMaterial } from './tls.ts';
 import { watchFiles } from './watched-files.ts';
 

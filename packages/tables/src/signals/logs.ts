@@ -1,7 +1,6 @@
 import { requests } from '@signaldb/otlp';
 import { Bool } from 'apache-arrow';
 import { int32, int64, ns, optional, originColumns, overflow, required, text } from '../column-definitions.ts';
-import { LogDecoder } from '../decode/log-decoder.ts';
 import type { Signal } from '../signal.ts';
 import { defineTable } from '../signal-table.ts';
 
@@ -45,7 +44,6 @@ export const logs: Signal = {
     request: requests.logs,
     rejectedField: 'rejectedLogRecords',
   },
-  decoder: LogDecoder,
   tables: [records],
   recordKinds: { protobuf: 2, json: 5 },
 };

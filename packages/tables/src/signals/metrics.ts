@@ -15,7 +15,6 @@ import {
   structsOf,
   text,
 } from '../column-definitions.ts';
-import { MetricDecoder } from '../decode/metric-decoder.ts';
 import type { Signal } from '../signal.ts';
 import { defineTable, type SignalTable } from '../signal-table.ts';
 
@@ -81,7 +80,6 @@ export const metrics: Signal = {
     request: requests.metrics,
     rejectedField: 'rejectedDataPoints',
   },
-  decoder: MetricDecoder,
   tables: [
     points('metrics_gauge', 'gauges', ...number, exemplars),
     points(

@@ -11,7 +11,6 @@ import {
   structsOf,
   text,
 } from '../column-definitions.ts';
-import { TraceDecoder } from '../decode/trace-decoder.ts';
 import type { Signal } from '../signal.ts';
 import { defineTable } from '../signal-table.ts';
 
@@ -73,7 +72,6 @@ export const traces: Signal = {
     request: requests.traces,
     rejectedField: 'rejectedSpans',
   },
-  decoder: TraceDecoder,
   tables: [spans],
   recordKinds: { protobuf: 1, json: 4 },
 };

@@ -2,10 +2,10 @@ import type { Column } from '@signaldb/columns';
 import { type Field, scalarsOf } from '@signaldb/traceql';
 import { computedColumn } from '../spans/computed-columns.ts';
 import { valueOfJson } from '../spans/json-values.ts';
+import { allRows, andNot, elementsWith, type Mask, noRows, or, rowsOfElements } from '../spans/mask.ts';
 import { type Meaning, type Source, sourcesOf, valueOfNull } from '../spans/sources.ts';
 import { childrenOf } from '../spans/span-links.ts';
 import type { Spans } from '../spans/spans.ts';
-import { allRows, andNot, elementsWith, type Mask, noRows, or, rowsOfElements } from '../spans/mask.ts';
 import { isOfType, type ScalarType, testAgainst, type ValueTest } from './value-test.ts';
 
 /** The spans for which at least one value of a field passes a test. The mask belongs to the caller. */

@@ -8,16 +8,16 @@ import {
   type Value,
   valueOfMany,
 } from '@signaldb/traceql';
-import { type Mask, maskOf, or, rowsOfElements } from '../spans/mask.ts';
-import { elementsWithKey } from './match-field.ts';
 import { computedColumn } from '../spans/computed-columns.ts';
 import { distinctLists } from '../spans/distinct-lists.ts';
 import { columnTypeOf } from '../spans/gather-spans.ts';
 import { textOf } from '../spans/hex-ids.ts';
 import { valueOfJson } from '../spans/json-values.ts';
+import { type Mask, maskOf, or, rowsOfElements } from '../spans/mask.ts';
 import { type Meaning, type Source, sourcesOf, valueOfNull } from '../spans/sources.ts';
 import { parentsOf } from '../spans/span-links.ts';
 import type { Spans } from '../spans/spans.ts';
+import { elementsWithKey } from './match-field.ts';
 
 /** Returns the value of a field for a row. */
 export type FieldReader = (row: number) => Value;

@@ -6,12 +6,12 @@ import {
   valueOfLiteral,
   visitExpression,
 } from '@signaldb/traceql';
-import { type FieldReader, fieldReader } from '../fields/read-field.ts';
-import type { Spans } from '../spans/spans.ts';
 import { patternsOf } from '../fields/bounded-pattern.ts';
-import { allRows, and, andNot, isEmpty, type Mask, noRows, not, or } from '../spans/mask.ts';
 import { haveField, matchField } from '../fields/match-field.ts';
+import { type FieldReader, fieldReader } from '../fields/read-field.ts';
 import { isOfType, testAgainst } from '../fields/value-test.ts';
+import { allRows, and, andNot, isEmpty, type Mask, noRows, not, or } from '../spans/mask.ts';
+import type { Spans } from '../spans/spans.ts';
 
 type Comparison = FieldExpression & { readonly node: 'comparison' };
 

@@ -6,9 +6,9 @@ import {
   evaluateMetrics as referenceMetrics,
   seededRandom,
 } from '@signaldb/traceql/reference';
-import { allRows } from '../spans/mask.ts';
 import { readSpans } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
+import { allRows } from '../spans/mask.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 import { SpanComparer, TooManyAttributesError } from './compare-spans.ts';

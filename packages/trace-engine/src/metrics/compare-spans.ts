@@ -8,14 +8,14 @@ import {
   type TimeSteps,
   type Value,
 } from '@signaldb/traceql';
-import { and, type Mask, rowsIn } from '../spans/mask.ts';
+import { visitOverflow } from '../fields/overflow.ts';
 import { selectSpans } from '../filter/select-spans.ts';
 import { codesOfRows } from '../pipeline/group-rows.ts';
 import { pathsOfExpression, pathsOfField, pathsOfPipeline } from '../run/paths.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import { TimeSlice } from '../run/time-slice.ts';
 import { keepStartsIn } from '../run/times.ts';
-import { visitOverflow } from '../spans/overflow.ts';
+import { and, type Mask, rowsIn } from '../spans/mask.ts';
 import { isUnsent } from '../spans/sources.ts';
 import type { Spans } from '../spans/spans.ts';
 import { samplesMax, TooManySeriesError } from './series-table.ts';

@@ -10,13 +10,13 @@ import {
   type TimeSteps,
   timeSteps,
 } from '@signaldb/traceql';
-import type { Mask } from '../spans/mask.ts';
 import { spanNodes } from '../run/paths.ts';
 import { PipelineRun, type Visits } from '../run/pipeline-run.ts';
 import type { SpanGroup, TimeRange } from '../run/span-group.ts';
 import { groupsWithin } from '../run/times.ts';
 import type { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';
+import type { Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import { SpanComparer } from './compare-spans.ts';
 import { SpanMeasurer } from './measure-spans.ts';

@@ -1,8 +1,8 @@
 import type { Values } from '@signaldb/columns';
 import { type FieldExpression, formatExpression, numbersOf } from '@signaldb/traceql';
-import type { Mask } from '../spans/mask.ts';
-import { expressionReader } from '../filter/select-spans.ts';
 import { soleColumn } from '../fields/read-field.ts';
+import { expressionReader } from '../filter/select-spans.ts';
+import type { Mask } from '../spans/mask.ts';
 import { numbersByValue, type Spans } from '../spans/spans.ts';
 
 type LongValues = Extract<Values, { kind: 'long' }>;

@@ -9,9 +9,9 @@ import {
   type Value,
   valueOfLiteral,
 } from '@signaldb/traceql';
-import type { Mask } from '../spans/mask.ts';
-import { expressionReader } from '../filter/select-spans.ts';
 import { soleColumn } from '../fields/read-field.ts';
+import { expressionReader } from '../filter/select-spans.ts';
+import type { Mask } from '../spans/mask.ts';
 import { numbersByValue, type Spans } from '../spans/spans.ts';
 import type { Spansets } from './spansets.ts';
 

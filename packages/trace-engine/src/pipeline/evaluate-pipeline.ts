@@ -10,8 +10,8 @@ import {
   type SpansetOperator,
   type Stage,
 } from '@signaldb/traceql';
-import { allRows, and, isEmpty, type Mask, maskOf, noRows, or } from '../spans/mask.ts';
 import { selectSpans } from '../filter/select-spans.ts';
+import { allRows, and, isEmpty, type Mask, maskOf, noRows, or } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import { aggregateSets, evaluateScalar, type ScalarOfSet, visitAggregates } from './aggregate.ts';
 import { type RowValues, valuesOfRows } from './group-rows.ts';

@@ -1,5 +1,4 @@
-import type { Column } from '@signaldb/columns';
-import { bytesOfColumn } from '../spans/gather.ts';
+import { bytesOfColumn, type Column } from '@signaldb/columns';
 import { gatherSpans, type SpansPart } from '../spans/gather-spans.ts';
 import type { GroupTraces } from '../spans/group-traces.ts';
 import { Spans } from '../spans/spans.ts';

@@ -1,9 +1,9 @@
 import { type FieldExpression, factOf, type Pipeline, type PipelinePlan, visitExpression } from '@signaldb/traceql';
-import { allRows, isEmpty, type Mask } from '../spans/mask.ts';
 import { selectSpans } from '../filter/select-spans.ts';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { spansetsOfTraces } from '../pipeline/spansets.ts';
 import type { GroupTraces } from '../spans/group-traces.ts';
+import { allRows, isEmpty, type Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import { gatherTraces } from './gather-traces.ts';
 import { readAhead } from './read-ahead.ts';

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { ColumnCache, openRowGroups } from '@signaldb/columns';
+import { createSignalAppender } from '@signaldb/otlp-rows';
 import { bytesReader } from '@signaldb/parquet';
 import { encode } from '@signaldb/parquet/testing/batches';
-import { createSignalAppender } from '@signaldb/tables';
 import { parseMetricsQuery, parseSearch } from '@signaldb/traceql';
 import { randomTrace, resourceSpansOf, seededRandom } from '@signaldb/traceql/reference';
 import { evaluateMetrics } from '../metrics/evaluate-metrics.ts';

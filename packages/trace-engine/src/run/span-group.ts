@@ -1,4 +1,4 @@
-import type { Column, RowGroup } from '@signaldb/columns';
+import type { Column, RowGroup, RowRange } from '@signaldb/columns';
 import { groupTraces } from '../spans/group-traces.ts';
 import { Spans } from '../spans/spans.ts';
 
@@ -23,11 +23,6 @@ export interface SpanGroup {
   readonly traceRows?: RowRange | undefined;
   /** Called whenever columns of the group are read. */
   readonly onRead?: (() => void) | undefined;
-}
-
-export interface RowRange {
-  readonly from: number;
-  readonly to: number;
 }
 
 const [earliest, latest] = [-(2n ** 63n), 2n ** 63n - 1n];

@@ -1,5 +1,5 @@
-import { and, elementsWith, type Mask } from '../spans/mask.ts';
 import { markLongs } from '../fields/number-range.ts';
+import { and, elementsWith, type Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import type { SpanGroup, TimeRange } from './span-group.ts';
 

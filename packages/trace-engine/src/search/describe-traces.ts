@@ -1,4 +1,5 @@
 import { type Field, labelOf, type SearchQuery, scalarsOf, type Value } from '@signaldb/traceql';
+import { fieldReader } from '../fields/read-field.ts';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { gatherTraces } from '../run/gather-traces.ts';
 import { pathsOfDescription } from '../run/paths.ts';
@@ -8,7 +9,6 @@ import { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse } from '../run/trace-places.ts';
 import { longReader, startReader, textReader } from '../spans/column-readers.ts';
 import { tracesOfIds } from '../spans/group-traces.ts';
-import { fieldReader } from '../fields/read-field.ts';
 import { none } from '../spans/span-links.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';

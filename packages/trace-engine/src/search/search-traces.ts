@@ -1,5 +1,4 @@
 import type { SearchQuery } from '@signaldb/traceql';
-import type { Mask } from '../spans/mask.ts';
 import { pathsOfSearch } from '../run/paths.ts';
 import { type Found, type Next, PipelineRun } from '../run/pipeline-run.ts';
 import type { SpanGroup, TimeRange } from '../run/span-group.ts';
@@ -7,6 +6,7 @@ import { isWithin, keepStartsIn, overlaps } from '../run/times.ts';
 import type { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';
 import { startReader } from '../spans/column-readers.ts';
+import type { Mask } from '../spans/mask.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';
 import { traceDurations } from '../spans/trace-facts.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
+import { columnOf } from '@signaldb/columns';
 import { distinctLists } from './distinct-lists.ts';
-import { columnOf } from './gather.ts';
 
 const values = { kind: 'bool', count: 2 } as const;
 

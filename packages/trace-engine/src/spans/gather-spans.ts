@@ -1,5 +1,4 @@
-import type { Column } from '@signaldb/columns';
-import { gatherColumn } from './gather.ts';
+import { type Column, gatherColumn } from '@signaldb/columns';
 import { Spans } from './spans.ts';
 
 /** Some rows of some spans. */

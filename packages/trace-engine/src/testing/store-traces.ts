@@ -1,8 +1,7 @@
-import { type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
-import { createSignalAppender } from '@signaldb/tables';
+import { RemainingRows, type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
+import { createSignalAppender } from '@signaldb/otlp-rows';
 import { type PlainTrace, type Random, resourceSpansOf } from '@signaldb/traceql/reference';
 import type { RecordBatch } from 'apache-arrow';
-import { RemainingRows } from '../run/remaining-rows.ts';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
 
 interface StoreOptions {

@@ -11,8 +11,8 @@ import type {
   StatusName,
 } from '../ast.ts';
 import { intrinsicTypes, kindCodes, statusCodes, unscopedIntrinsics } from '../intrinsics.ts';
-import type { Token } from './lexer.ts';
 import { comparisonOperators, logicalOperators } from '../operators.ts';
+import type { Token } from './lexer.ts';
 import type { TokenStream } from './token-stream.ts';
 
 /** Parses one expression and stops after it. */

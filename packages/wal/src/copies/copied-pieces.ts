@@ -1,6 +1,6 @@
 import type { LogFile } from '../disk/log-io.ts';
-import { decodePiece, type PackedPiece, packedBytesOf, pieceHeaderBytes, pieceMagic } from './packed-piece.ts';
 import { createWindow, type Window } from '../disk/scan.ts';
+import { decodePiece, type PackedPiece, packedBytesOf, pieceHeaderBytes, pieceMagic } from './packed-piece.ts';
 
 /** A piece in a file of a copy. */
 export interface StoredPiece {

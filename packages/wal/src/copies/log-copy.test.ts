@@ -2,16 +2,16 @@ import { randomBytes } from 'node:crypto';
 import { readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { segmentHeaderBytes } from '../format/segment.ts';
 import type { Log } from '../log.ts';
+import type { BrokenPart } from '../recovery/recover.ts';
+import { createFaultyLogIo } from '../testing/faulty-io.ts';
+import { payload, readAll, temporaryLogs, texts } from '../testing/test-log.ts';
 import { type LogCopy, openLogCopy } from './log-copy.ts';
 import type { FindPieces } from './mend.ts';
 import { encodePieceHeader, packPiece, pieceHeaderBytes } from './packed-piece.ts';
 import type { MissingPieces } from './piece.ts';
 import { expandLogCopy, readLogCopy } from './read-log-copy.ts';
-import type { BrokenPart } from '../recovery/recover.ts';
-import { segmentHeaderBytes } from '../format/segment.ts';
-import { createFaultyLogIo } from '../testing/faulty-io.ts';
-import { payload, readAll, temporaryLogs, texts } from '../testing/test-log.ts';
 
 let logs: Awaited<ReturnType<typeof temporaryLogs>>;
 beforeEach(async () => {

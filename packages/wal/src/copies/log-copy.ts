@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { readPieces } from './copied-pieces.ts';
-import { orIoError, WalError } from '../errors.ts';
 import { createLogIo, type LogFile, type LogIo } from '../disk/log-io.ts';
+import { writeAgain } from '../disk/write-again.ts';
+import { orIoError, WalError } from '../errors.ts';
+import { encodeTrimMark } from '../format/trim-mark.ts';
+import { readPieces } from './copied-pieces.ts';
 import { encodePieceHeader, type PackedPiece } from './packed-piece.ts';
 import type { LogPosition } from './piece.ts';
 import { type CheckedCopy, checkCopy, copyName, copyNames, lsnOfCopy } from './read-log-copy.ts';
-import { encodeTrimMark } from '../format/trim-mark.ts';
-import { writeAgain } from '../disk/write-again.ts';
 
 export interface LogCopyOptions {
   /** The folder of the copy. It is created if it is missing. */

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import type { LogFile, LogIo } from '../disk/log-io.ts';
+import { readAround, writeOver } from '../disk/read-around.ts';
+import { scanSegment } from '../disk/scan.ts';
+import type { Segment } from '../disk/segments.ts';
+import { decodeSegmentHeader, segmentHeaderBytes, segmentName } from '../format/segment.ts';
+import type { RecoveryReport } from '../recovery/recover.ts';
 import { type PackedPiece, unpackPiece } from './packed-piece.ts';
 import type { LogPosition, MissingPieces } from './piece.ts';
-import { readAround, writeOver } from '../disk/read-around.ts';
-import type { RecoveryReport } from '../recovery/recover.ts';
-import { scanSegment } from '../disk/scan.ts';
-import { decodeSegmentHeader, segmentHeaderBytes, segmentName } from '../format/segment.ts';
-import type { Segment } from '../disk/segments.ts';
 
 /** A piece of a copy, and what its holder knows of the log. */
 export interface FoundPiece extends PackedPiece {

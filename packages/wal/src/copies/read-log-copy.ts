@@ -1,14 +1,14 @@
 import { basename, join } from 'node:path';
-import { readPieces } from './copied-pieces.ts';
-import { orIoError } from '../errors.ts';
 import { createLogIo, type LogFile, type LogIo } from '../disk/log-io.ts';
+import { readTextAround } from '../disk/read-around.ts';
+import { createSegment } from '../disk/segments.ts';
+import { orIoError } from '../errors.ts';
+import { decodeSegmentHeader, type SegmentHeader, segmentHeaderBytes, segmentName } from '../format/segment.ts';
+import { decodeTrimMark, encodeTrimMark } from '../format/trim-mark.ts';
+import { readPieces } from './copied-pieces.ts';
 import type { FoundPiece } from './mend.ts';
 import { type PackedPiece, unpackPiece } from './packed-piece.ts';
 import type { MissingPieces } from './piece.ts';
-import { readTextAround } from '../disk/read-around.ts';
-import { decodeSegmentHeader, type SegmentHeader, segmentHeaderBytes, segmentName } from '../format/segment.ts';
-import { createSegment } from '../disk/segments.ts';
-import { decodeTrimMark, encodeTrimMark } from '../format/trim-mark.ts';
 
 /** The name of the file with the pieces of a segment. */
 export const copyName = (firstLsn: number) => segmentName(firstLsn).replace('.wal', '.copy');

@@ -1,7 +1,7 @@
-import type { LogFile, LogIo } from './log-io.ts';
-import { readAround } from './read-around.ts';
 import { decodeHeader, isIntact, type RecordHeader, recordHeaderBytes, recordMagic } from '../format/record.ts';
 import { segmentHeaderBytes } from '../format/segment.ts';
+import type { LogFile, LogIo } from './log-io.ts';
+import { readAround } from './read-around.ts';
 import type { Segment } from './segments.ts';
 
 const windowBytes = 1 << 20;

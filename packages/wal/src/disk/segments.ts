@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import type { LogFile, LogIo } from './log-io.ts';
 import { encodeSegmentHeader, type SegmentHeader, segmentHeaderBytes, segmentName } from '../format/segment.ts';
+import type { LogFile, LogIo } from './log-io.ts';
 
 /** A segment of an open log, with an index of some of its records. */
 export interface Segment {

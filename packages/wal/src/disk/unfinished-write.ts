@@ -1,6 +1,6 @@
+import { decodeHeader, recordHeaderBytes } from '../format/record.ts';
 import type { LogFile } from './log-io.ts';
 import { isReadable } from './read-around.ts';
-import { decodeHeader, recordHeaderBytes } from '../format/record.ts';
 import { sectorBytes } from './written-whole.ts';
 
 /**

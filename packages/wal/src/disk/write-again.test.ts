@@ -2,10 +2,10 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { openLogCopy } from '../copies/log-copy.ts';
-import type { LogIo } from './log-io.ts';
 import { packPiece } from '../copies/packed-piece.ts';
 import { createFaultyLogIo } from '../testing/faulty-io.ts';
 import { payload, temporaryLogs, texts } from '../testing/test-log.ts';
+import type { LogIo } from './log-io.ts';
 
 let logs: Awaited<ReturnType<typeof temporaryLogs>>;
 beforeEach(async () => {

@@ -1,5 +1,5 @@
-import type { LogFile } from './log-io.ts';
 import { decodeHeader, recordHeaderBytes } from '../format/record.ts';
+import type { LogFile } from './log-io.ts';
 
 /** Disks write whole sectors of this size, or of a multiple of it. */
 export const sectorBytes = 512;

@@ -1,5 +1,5 @@
-import { crc32c } from './crc32c.ts';
 import { WalError } from '../errors.ts';
+import { crc32c } from './crc32c.ts';
 
 /** A record with bytes, a kind and a tenant. Only the caller knows their meaning. See docs/formats/wal.md. */
 export interface LogRecord {

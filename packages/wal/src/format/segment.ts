@@ -1,5 +1,5 @@
-import { crc32c } from './crc32c.ts';
 import { WalError } from '../errors.ts';
+import { crc32c } from './crc32c.ts';
 
 export const segmentHeaderBytes = 64;
 export const formatVersion = 1;

@@ -1,11 +1,11 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { expectIntact } from './expect-intact.ts';
-import { readIdentity } from './identity.ts';
 import { createLogIo } from '../disk/log-io.ts';
 import { openLog } from '../open-log.ts';
 import { payload, temporaryLogs, texts } from '../testing/test-log.ts';
+import { expectIntact } from './expect-intact.ts';
+import { readIdentity } from './identity.ts';
 
 let logs: Awaited<ReturnType<typeof temporaryLogs>>;
 beforeEach(async () => {

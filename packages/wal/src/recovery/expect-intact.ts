@@ -1,12 +1,12 @@
 import { basename, join } from 'node:path';
-import { WalError } from '../errors.ts';
 import type { LogFile, LogIo } from '../disk/log-io.ts';
 import { isReadable, readAround } from '../disk/read-around.ts';
-import { decodeHeader, decodeRecord, type LogRecord, recordHeaderBytes } from '../format/record.ts';
-import type { LogIdentity } from './recover.ts';
 import { scanSegment } from '../disk/scan.ts';
-import { decodeSegmentHeader, lsnOfName, type SegmentHeader, segmentHeaderBytes } from '../format/segment.ts';
 import { isWrittenWhole } from '../disk/written-whole.ts';
+import { WalError } from '../errors.ts';
+import { decodeHeader, decodeRecord, type LogRecord, recordHeaderBytes } from '../format/record.ts';
+import { decodeSegmentHeader, lsnOfName, type SegmentHeader, segmentHeaderBytes } from '../format/segment.ts';
+import type { LogIdentity } from './recover.ts';
 
 /** Options for a log whose records depend on each other, such as the journal of a state machine. */
 export interface IntactOptions {

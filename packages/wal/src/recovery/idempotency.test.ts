@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { createKeyIndex, type KeyEntry } from './idempotency.ts';
 import type { LogIo } from '../disk/log-io.ts';
+import { createKeyIndex, type KeyEntry } from './idempotency.ts';
 
 const write = (lsn: number, timeMs: number): KeyEntry => ({ kind: 1, tenant: 't', key: 'k', lsn, timeMs });
 

@@ -1,11 +1,11 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { orIoError, WalError } from '../errors.ts';
 import type { LogIo } from '../disk/log-io.ts';
 import { readTextAround } from '../disk/read-around.ts';
-import type { LogIdentity } from './recover.ts';
-import { formatVersion, lsnOfName } from '../format/segment.ts';
 import type { Segment } from '../disk/segments.ts';
+import { orIoError, WalError } from '../errors.ts';
+import { formatVersion, lsnOfName } from '../format/segment.ts';
+import type { LogIdentity } from './recover.ts';
 
 /** Creates a unique id and salt. */
 export function newIdentity(): LogIdentity {

@@ -1,9 +1,9 @@
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { inspectLog } from './inspect.ts';
 import { decodeSegmentHeader, encodeSegmentHeader } from '../format/segment.ts';
 import { payload, temporaryLogs } from '../testing/test-log.ts';
+import { inspectLog } from './inspect.ts';
 
 let logs: Awaited<ReturnType<typeof temporaryLogs>>;
 beforeEach(async () => {

@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { orIoError, WalError } from '../errors.ts';
-import { readIdentity } from './identity.ts';
 import { createLogIo, type LogFile, type LogIo } from '../disk/log-io.ts';
 import { readAround, readTextAround } from '../disk/read-around.ts';
-import { decodeRecord, type LogRecord } from '../format/record.ts';
-import type { LogIdentity } from './recover.ts';
 import { type Scanned, scanSegment } from '../disk/scan.ts';
+import { mayBeAcknowledged } from '../disk/unfinished-write.ts';
+import { orIoError, WalError } from '../errors.ts';
+import { decodeRecord, type LogRecord } from '../format/record.ts';
 import { decodeSegmentHeader, lsnOfName, type SegmentHeader, segmentHeaderBytes } from '../format/segment.ts';
 import { decodeTrimMark } from '../format/trim-mark.ts';
-import { mayBeAcknowledged } from '../disk/unfinished-write.ts';
+import { readIdentity } from './identity.ts';
+import type { LogIdentity } from './recover.ts';
 
 export interface InspectOptions {
   readonly dir: string;

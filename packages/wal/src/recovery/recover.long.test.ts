@@ -1,8 +1,8 @@
 import { appendFile, copyFile, mkdir, mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { openLog } from '../open-log.ts';
 import { decodeSegmentHeader, encodeSegmentHeader } from '../format/segment.ts';
+import { openLog } from '../open-log.ts';
 import { createFaultyLogIo } from '../testing/faulty-io.ts';
 import { lsnOfKey, payload, readAll, temporaryLogs, texts } from '../testing/test-log.ts';
 

@@ -1,13 +1,13 @@
 import { basename, join } from 'node:path';
-import { orIoError, unlessFull, WalError } from '../errors.ts';
 import type { LogFile, LogIo } from '../disk/log-io.ts';
 import { isReadable, readAround } from '../disk/read-around.ts';
-import { decodeHeader, decodeRecord, type LogRecord, recordHeaderBytes } from '../format/record.ts';
 import { scanSegment } from '../disk/scan.ts';
-import { decodeSegmentHeader, lsnOfName, type SegmentHeader, segmentHeaderBytes } from '../format/segment.ts';
 import { newSegment, noteRecord, type Segment } from '../disk/segments.ts';
 import { mayBeAcknowledged } from '../disk/unfinished-write.ts';
 import { writeAgain } from '../disk/write-again.ts';
+import { orIoError, unlessFull, WalError } from '../errors.ts';
+import { decodeHeader, decodeRecord, type LogRecord, recordHeaderBytes } from '../format/record.ts';
+import { decodeSegmentHeader, lsnOfName, type SegmentHeader, segmentHeaderBytes } from '../format/segment.ts';
 
 /** LSNs whose records are missing. */
 export interface Gap {

@@ -1,10 +1,10 @@
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { LogRecord } from '../format/record.ts';
 import type { Log } from '../log.ts';
 import { openLog } from '../open-log.ts';
 import type { LogOptions } from '../options.ts';
-import type { LogRecord } from '../format/record.ts';
 
 /**
  * A temporary folder for logs. Cleaning up closes the logs and removes their files. They don't use fsync unless a test

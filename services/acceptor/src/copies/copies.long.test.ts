@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { rendezvous } from '@signaldb/component';
+import { rendezvous } from '@signaldb/cluster';
 import { barrier, callAction, type LogEntry } from '@signaldb/protocol';
 import { createHarness, type Harness, type RunningAcceptor, until } from '../testing/harness.ts';
 

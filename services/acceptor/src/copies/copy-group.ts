@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ControlPlane, type Membership, rendezvous } from '@signaldb/component';
+import { type ControlPlane, type Membership, rendezvous } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { LogCopies } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';

@@ -1,4 +1,4 @@
-import type { FlightClients, Membership } from '@signaldb/component';
+import type { FlightClients, Membership } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { fetchLogCopy } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';

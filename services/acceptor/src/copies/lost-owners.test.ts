@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import type { Membership } from '@signaldb/component';
+import type { Membership } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { LogEntry } from '@signaldb/protocol';
 import { createLogger, createMetrics } from '@signaldb/runtime';

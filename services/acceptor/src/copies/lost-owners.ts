@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ControlPlane } from '@signaldb/component';
+import type { ControlPlane } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { type CopyOffer, isRecovered, type LogEnd, type LogEntry } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';

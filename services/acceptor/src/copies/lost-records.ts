@@ -1,4 +1,4 @@
-import type { ControlPlane } from '@signaldb/component';
+import type { ControlPlane } from '@signaldb/cluster';
 import type { LogEntry } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
 import type { AcceptorMetrics } from '../metrics.ts';

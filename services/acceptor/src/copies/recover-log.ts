@@ -1,4 +1,4 @@
-import { type ControlPlane, createBackoff, type FlightClients, type Membership } from '@signaldb/component';
+import { type ControlPlane, createBackoff, type FlightClients, type Membership } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { type LogEnd, lostRangesMax } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
@@ -8,10 +8,10 @@ import { type Forwarder, startForwarder } from '../forward/forwarder.ts';
 import type { BatchLimits, Cut } from '../forward/live-buffer.ts';
 import { createProgress } from '../forward/progress.ts';
 import { replay, waitingForCopies } from '../forward/replay.ts';
-import { recordKinds } from '../wal/log-record.ts';
 import type { AcceptorMetrics } from '../metrics.ts';
-import { findPieces } from './find-pieces.ts';
+import { recordKinds } from '../wal/log-record.ts';
 import { isDamaged, missingRecords } from '../wal/mend-log.ts';
+import { findPieces } from './find-pieces.ts';
 
 export interface RecoverLogOptions {
   readonly logId: string;

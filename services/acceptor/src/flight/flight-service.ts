@@ -20,11 +20,11 @@ import {
 } from '@signaldb/protocol';
 import type { KeptCopies } from '../copies/kept-copies.ts';
 import { alterTable } from '../user-tables/alter-table.ts';
-import { callTenant } from './call-tenant.ts';
 import { describeTable } from '../user-tables/describe-table.ts';
-import { guardedActions } from './service-rights.ts';
 import type { UserTables } from '../user-tables/user-tables.ts';
 import { createView, dropView } from '../user-tables/user-views.ts';
+import { callTenant } from './call-tenant.ts';
+import { guardedActions } from './service-rights.ts';
 import type { WriteStream } from './writes.ts';
 
 export interface AcceptorFlightOptions {

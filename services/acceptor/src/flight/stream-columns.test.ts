@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { recordBatchOf } from '@signaldb/flight';
 import { type NestedField, userColumns } from '@signaldb/iceberg';
 import { Field, Schema, Utf8, vectorFromArray } from 'apache-arrow';
-import { StreamColumns } from './stream-columns.ts';
 import type { UserTable } from '../user-tables/user-tables.ts';
+import { StreamColumns } from './stream-columns.ts';
 
 const tableOf = (uuid: string, names: Readonly<Record<number, string>>): UserTable => {
   const fields = Object.entries(names).map(

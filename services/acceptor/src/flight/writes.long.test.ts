@@ -18,9 +18,9 @@ import {
   type Vector,
   vectorFromArray,
 } from 'apache-arrow';
-import { arrowKind, encodeArrowPayload } from '../wal/log-record.ts';
 import { createHarness, type Harness, type RunningAcceptor, type Transport, until } from '../testing/harness.ts';
 import type { StandInWriter } from '../testing/stand-in-writer.ts';
+import { arrowKind, encodeArrowPayload } from '../wal/log-record.ts';
 
 const schemaJson = JSON.stringify({
   fields: [

@@ -3,18 +3,18 @@ import type { CallContext, FlightDescriptor, FlightMessage } from '@signaldb/fli
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type DurabilityLevel, type WriteAck, writeRequest } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
+import { fitRows } from '../convert/fit-batch.ts';
+import { MisfitError } from '../convert/misfit-error.ts';
 import type { CopyGroup } from '../copies/copy-group.ts';
 import type { Progress } from '../forward/progress.ts';
 import type { AdmittedBatch, BatchKey, Intake } from '../intake.ts';
 import { Refusal, type RefusalReason, toGrpcError, toRefusal } from '../refusal.ts';
-import { type AckQueue, createAckQueue } from './ack-queue.ts';
+import { plainName, type UserTable, type UserTables } from '../user-tables/user-tables.ts';
 import { batchFingerprint, formerFingerprint } from '../wal/batch-fingerprint.ts';
+import { type AckQueue, createAckQueue } from './ack-queue.ts';
 import { createBatchNumbers } from './batch-numbers.ts';
 import { callTenant } from './call-tenant.ts';
-import { fitRows } from '../convert/fit-batch.ts';
-import { MisfitError } from '../convert/misfit-error.ts';
 import { StreamColumns } from './stream-columns.ts';
-import { plainName, type UserTable, type UserTables } from '../user-tables/user-tables.ts';
 
 export interface WritesOptions {
   readonly intake: Intake;

@@ -1,4 +1,4 @@
-import { type ControlPlane, refusesConnections } from '@signaldb/component';
+import { type ControlPlane, refusesConnections } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { isBehind, type LogBehind, type LogEntry, type LogTable } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';

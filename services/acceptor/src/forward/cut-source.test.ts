@@ -5,8 +5,8 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { recordBatchOf } from '@signaldb/flight';
 import { type Log, type LogRecord, openLog, WalError } from '@signaldb/wal';
 import { Field, Int64, Schema, Utf8, vectorFromArray } from 'apache-arrow';
-import { arrowKind, encodeArrowPayload, otlpKind } from '../wal/log-record.ts';
 import { traceRequest } from '../testing/spans.ts';
+import { arrowKind, encodeArrowPayload, otlpKind } from '../wal/log-record.ts';
 import { cutsAfter } from './cut-source.ts';
 import { type Cut, createLiveBuffer, type LiveBuffer } from './live-buffer.ts';
 

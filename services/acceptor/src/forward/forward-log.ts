@@ -1,4 +1,4 @@
-import type { ControlPlane, JoinedService } from '@signaldb/component';
+import type { ControlPlane, JoinedService } from '@signaldb/cluster';
 import type { Logger } from '@signaldb/runtime';
 import type { Log, LogRecord } from '@signaldb/wal';
 import type { Admission } from '../admission.ts';

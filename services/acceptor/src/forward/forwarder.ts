@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ControlPlane, createBackoff, type FlightClients, type Membership, rendezvous } from '@signaldb/component';
+import { type ControlPlane, createBackoff, type FlightClients, type Membership, rendezvous } from '@signaldb/cluster';
 import type { LogBehind, LogStreamAck, LsnRange, ServiceEntry } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
 import type { Log } from '@signaldb/wal';

@@ -1,10 +1,5 @@
-import {
-  type AppendResult,
-  createSignalAppender,
-  type SealedBatch,
-  type SignalAppender,
-  type SignalName,
-} from '@signaldb/tables';
+import { type AppendResult, createSignalAppender, type SealedBatch, type SignalAppender } from '@signaldb/otlp-rows';
+import type { SignalName } from '@signaldb/tables';
 import type { LogRecord } from '@signaldb/wal';
 import type { RecordBatch } from 'apache-arrow';
 import type { OtlpEncoding } from '../wal/log-record.ts';

@@ -1,8 +1,8 @@
-import { createBackoff } from '@signaldb/component';
+import { createBackoff } from '@signaldb/cluster';
 import { type Log, type LogRecord, WalError } from '@signaldb/wal';
-import { copiesBackoff } from '../wal/mend-log.ts';
 import { formerFingerprint } from '../wal/batch-fingerprint.ts';
 import { contentOf, decodeArrowPayload, repeatKeys } from '../wal/log-record.ts';
+import { copiesBackoff } from '../wal/mend-log.ts';
 import { createGatherer, type Gatherer } from './gatherer.ts';
 import type { BatchLimits, Cut } from './live-buffer.ts';
 

@@ -1,13 +1,13 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type Access, certificateOf, challenge, credentialHeaders } from '@signaldb/access';
-import type { AnsweredRequest } from '@signaldb/component';
+import type { AnsweredRequest } from '@signaldb/cluster';
 import { Status, trustClient } from '@signaldb/grpc';
 import { encodeExportResponse, encodeStatus, type RpcStatus } from '@signaldb/otlp';
 import { type SignalName, signalNames, signals } from '@signaldb/tables';
 import type { Intake } from '../intake.ts';
-import type { OtlpEncoding } from '../wal/log-record.ts';
 import { Refusal, type RefusalReason } from '../refusal.ts';
 import { senderTenant, tenantHeader } from '../tenant.ts';
+import type { OtlpEncoding } from '../wal/log-record.ts';
 import { corsHeaders } from './cors.ts';
 import { type BodyEncoding, type BodyLimits, createBodyReader } from './http-body.ts';
 

@@ -1,4 +1,4 @@
-import type { ControlPlane } from '@signaldb/component';
+import type { ControlPlane } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
   behindInAnyTable,

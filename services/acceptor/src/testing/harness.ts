@@ -5,8 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Access } from '@signaldb/access';
 import { addFlightService, connectFlight, createInprocNetwork, type FlightClient } from '@signaldb/flight';
 import { createGrpcServer, type GrpcServer } from '@signaldb/grpc';
-import { type Catalog, createCatalog } from '@signaldb/iceberg';
-import { createMemoryPointers } from '@signaldb/iceberg/testing/memory-pointers';
+import type { Catalog } from '@signaldb/iceberg';
+import { createCatalog } from '@signaldb/iceberg-catalog';
+import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
 import { createLocalStore } from '@signaldb/object-store';
 import { serviceInfo } from '@signaldb/protocol';
 import {

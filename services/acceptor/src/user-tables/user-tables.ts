@@ -23,8 +23,8 @@ import type { CreateTableRequest } from '@signaldb/protocol';
 import { SchemaError, schemaFromJson } from '@signaldb/schema';
 import { isKeyedTable, isVersionColumn, signalTableOf, tableProperties, userTableProperty } from '@signaldb/tables';
 import { Field, Schema } from 'apache-arrow';
-import { newPartitionSpec } from './partition-fields.ts';
 import { changeColumn } from '../convert/row-changes.ts';
+import { newPartitionSpec } from './partition-fields.ts';
 import { invalid, orGrpcError } from './table-errors.ts';
 import { alreadyTaken, findTaken } from './taken-names.ts';
 

@@ -1,8 +1,9 @@
 import { beforeEach, expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
-import { type Catalog, createCatalog, currentVersion, viewSchema } from '@signaldb/iceberg';
-import { createMemoryPointers } from '@signaldb/iceberg/testing/memory-pointers';
+import { type Catalog, currentVersion, viewSchema } from '@signaldb/iceberg';
 import { createMemoryStore } from '@signaldb/iceberg/testing/memory-store';
+import { createCatalog } from '@signaldb/iceberg-catalog';
+import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
 import { schemaText } from '@signaldb/protocol';
 import { Field, Int64, Schema, TimestampNanosecond, Utf8 } from 'apache-arrow';
 import { createView, dropView } from './user-views.ts';

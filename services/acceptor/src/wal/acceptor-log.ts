@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import type { Logger } from '@signaldb/runtime';
 import { type FindPieces, type Log, openLog } from '@signaldb/wal';
 import type { AcceptorConfig } from '../config.ts';
-import { otlpRecordKinds, recordKinds } from './log-record.ts';
 import type { AcceptorMetrics } from '../metrics.ts';
+import { otlpRecordKinds, recordKinds } from './log-record.ts';
 
 export interface AcceptorLogOptions {
   readonly config: AcceptorConfig;

@@ -1,4 +1,4 @@
-import { createBackoff } from '@signaldb/component';
+import { createBackoff } from '@signaldb/cluster';
 import type { Logger } from '@signaldb/runtime';
 import type { Log } from '@signaldb/wal';
 

@@ -1,4 +1,4 @@
-import type { ControlPlane } from '@signaldb/component';
+import type { ControlPlane } from '@signaldb/cluster';
 import { GrpcError, type ServiceImplementation, Status } from '@signaldb/grpc';
 import { type ComponentInfo, ComponentType, HealthStatus } from '@signaldb/proto/flowctl/v1/common';
 import type { ComponentStatusResponse, ControlPlaneServiceService } from '@signaldb/proto/flowctl/v1/control_plane';

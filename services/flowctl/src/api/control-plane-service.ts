@@ -1,4 +1,4 @@
-import type { ControlPlane } from '@signaldb/component';
+import type { ControlPlane } from '@signaldb/cluster';
 import { GrpcError, type ServiceImplementation, Status } from '@signaldb/grpc';
 import type { ControlPlaneService } from '@signaldb/proto/flowctl/control_plane';
 import { emptyClusterState, wire } from '@signaldb/protocol';

@@ -1,12 +1,18 @@
 import { randomUUID } from 'node:crypto';
-import type { ControlPlane } from '@signaldb/component';
+import type { ControlPlane } from '@signaldb/cluster';
 import { behindInAnyTable, type ClusterState, type OpenedLog } from '@signaldb/protocol';
-import type { Latest } from './latest.ts';
 import type { Leases } from '../membership/leases.ts';
-import { type Machine, proposeOrThrow } from '../state/machine.ts';
+import {
+  checkBehind,
+  checkHolders,
+  checkLogIds,
+  checkServiceInfo,
+  checkServiceVersion,
+} from '../membership/validate.ts';
 import type { SchemaRegistry } from '../schemas/schema-registry.ts';
 import { clusterState } from '../state/cluster-state.ts';
-import { checkBehind, checkHolders, checkLogIds, checkServiceInfo, checkServiceVersion } from '../membership/validate.ts';
+import { type Machine, proposeOrThrow } from '../state/machine.ts';
+import type { Latest } from './latest.ts';
 
 export interface ControlPlaneParts {
   readonly machine: Machine;

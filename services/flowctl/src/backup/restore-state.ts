@@ -16,14 +16,14 @@ import {
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { programVersion, StartupError } from '@signaldb/runtime';
-import { readNewestBackup } from './backup-store.ts';
-import { emptyLog, type FlowState, type LogRecord } from '../state/state.ts';
+import { finishRestore, replaceState } from '../journal/replace-state.ts';
 import { isOfNode, restoredFileIn } from '../journal/state-files.ts';
+import { emptyLog, type FlowState, type LogRecord } from '../state/state.ts';
 import { isIn, pointersOf } from '../store/pointers.ts';
 import { recordedNamespaces } from '../store/recorded-names.ts';
 import { relocateDeletes } from '../store/relocate-deletes.ts';
+import { readNewestBackup } from './backup-store.ts';
 import { planTables, type TablePlan } from './plan-tables.ts';
-import { finishRestore, replaceState } from '../journal/replace-state.ts';
 import { type SalvagedState, salvageState } from './salvage-state.ts';
 
 export interface RestoreOptions {

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { openConfiguredStore, type StoreConfig } from '@signaldb/object-store';
 import type { FlowctlConfig } from '../config.ts';
-import { salvageState } from './salvage-state.ts';
 import { writeBackup } from './backup-store.ts';
+import { salvageState } from './salvage-state.ts';
 
 export const backupDescription = "writes the control plane's state to the object store now";
 

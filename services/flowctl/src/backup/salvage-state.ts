@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { readMachine } from '@signaldb/raft';
 import { openLog } from '@signaldb/wal';
 import { parseJournalRecord } from '../journal/journal-record.ts';
-import { ReplicatedState } from '../replicated/replicated-state.ts';
 import { readSnapshot, type Snapshot, UnknownStateError } from '../journal/snapshot-file.ts';
+import { isOfNode, replicaFolder } from '../journal/state-files.ts';
+import { ReplicatedState } from '../replicated/replicated-state.ts';
 import { reduce } from '../state/reduce.ts';
 import { type FlowState, initialState } from '../state/state.ts';
-import { isOfNode, replicaFolder } from '../journal/state-files.ts';
 
 export interface SalvagedState {
   readonly state: FlowState;

@@ -1,13 +1,8 @@
 import { type Access, type Account, admitRequest, challenge, theCluster } from '@signaldb/access';
-import type { RequestMetrics } from '@signaldb/component';
+import type { RequestMetrics } from '@signaldb/cluster';
 import { createGrpcServer, GrpcError, RequestMemory, readBody, Status, youngGarbageCollector } from '@signaldb/grpc';
-import {
-  type Catalog,
-  createRestCatalogRoutes,
-  createScanPlanner,
-  guardFiles,
-  type PointerStore,
-} from '@signaldb/iceberg';
+import { type Catalog, createScanPlanner } from '@signaldb/iceberg';
+import { createRestCatalogRoutes, guardFiles, type PointerStore } from '@signaldb/iceberg-catalog';
 import { localFolders, type ObjectStore } from '@signaldb/object-store';
 import { hideFolders, type Logger, type TlsMaterial } from '@signaldb/runtime';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';

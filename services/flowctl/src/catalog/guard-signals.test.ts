@@ -7,12 +7,12 @@ import {
   type CommitRequest,
   type CreateTableRequest,
   changeSchema,
-  createCatalog,
   currentSchema,
   type NestedField,
   newTableRequest,
 } from '@signaldb/iceberg';
-import { createMemoryPointers } from '@signaldb/iceberg/testing/memory-pointers';
+import { createCatalog } from '@signaldb/iceberg-catalog';
+import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
 import { createLocalStore } from '@signaldb/object-store';
 import { newTableOf, signalTableOf } from '@signaldb/tables';
 import { guardSignals } from './guard-signals.ts';

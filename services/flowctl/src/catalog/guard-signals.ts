@@ -9,12 +9,12 @@ import {
   emptyMetadata,
   evolveSchema,
   type NestedField,
-  registeredMetadata,
   SchemaError,
   type TableMetadata,
   takesRows,
   walkFields,
 } from '@signaldb/iceberg';
+import { registeredMetadata } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
 import { type SignalTable, signalTableOf, userTableProperty } from '@signaldb/tables';
 

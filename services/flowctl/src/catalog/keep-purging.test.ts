@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
-import { createCatalog } from '@signaldb/iceberg';
-import { createMemoryPointers } from '@signaldb/iceberg/testing/memory-pointers';
 import { createMemoryStore } from '@signaldb/iceberg/testing/memory-store';
+import { createCatalog } from '@signaldb/iceberg-catalog';
+import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
 import { createLogger } from '@signaldb/runtime';
 import { keepPurging } from './keep-purging.ts';
 

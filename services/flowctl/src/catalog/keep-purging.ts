@@ -1,4 +1,5 @@
-import { type Catalog, type CatalogOptions, continuePurges } from '@signaldb/iceberg';
+import type { Catalog } from '@signaldb/iceberg';
+import { type CatalogOptions, continuePurges } from '@signaldb/iceberg-catalog';
 import type { Logger } from '@signaldb/runtime';
 
 export interface KeepPurgingOptions {

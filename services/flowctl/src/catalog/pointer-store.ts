@@ -1,4 +1,4 @@
-import type { PointerStore } from '@signaldb/iceberg';
+import type { PointerStore } from '@signaldb/iceberg-catalog';
 import { type Machine, proposeOrThrow } from '../state/machine.ts';
 
 /** Keeps the Iceberg catalog's pointers to tables in the state machine. */

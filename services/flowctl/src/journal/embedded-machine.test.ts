@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createLogger } from '@signaldb/runtime';
-import { openEmbeddedMachine } from './embedded-machine.ts';
-import type { DurableMachine } from '../state/machine.ts';
 import type { Command } from '../state/command.ts';
+import type { DurableMachine } from '../state/machine.ts';
 import { stateToJson } from '../state/state-json.ts';
 import { exampleService } from '../testing/example-service.ts';
+import { openEmbeddedMachine } from './embedded-machine.ts';
 
 let dir: string;
 beforeEach(() => {

@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Logger, programVersion } from '@signaldb/runtime';
 import { createSteadyClock, type Log, openLog, WalError } from '@signaldb/wal';
+import type { Command, Outcome } from '../state/command.ts';
+import type { DurableMachine } from '../state/machine.ts';
+import { reduce } from '../state/reduce.ts';
+import type { FlowState } from '../state/state.ts';
 import { openAcknowledgedMark } from './acknowledged-mark.ts';
 import { checkClock } from './check-clock.ts';
 import { noteAnnounced, recordKind } from './journal-record.ts';
-import type { DurableMachine } from '../state/machine.ts';
 import { damagedState, type RecoverOptions, recoverState } from './recover-state.ts';
 import { writeSnapshot } from './snapshot-file.ts';
-import type { Command, Outcome } from '../state/command.ts';
-import { reduce } from '../state/reduce.ts';
-import type { FlowState } from '../state/state.ts';
 
 export interface EmbeddedMachineOptions {
   readonly dir: string;

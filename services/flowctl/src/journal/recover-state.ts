@@ -1,9 +1,9 @@
 import { type Logger, programVersion, StartupError } from '@signaldb/runtime';
 import type { Log } from '@signaldb/wal';
-import { parseJournalRecord, recordKind, UnknownRecordError } from './journal-record.ts';
-import { readSnapshot, UnknownStateError } from './snapshot-file.ts';
 import { reduce } from '../state/reduce.ts';
 import type { FlowState } from '../state/state.ts';
+import { parseJournalRecord, recordKind, UnknownRecordError } from './journal-record.ts';
+import { readSnapshot, UnknownStateError } from './snapshot-file.ts';
 
 export interface RecoveredState {
   readonly state: FlowState;

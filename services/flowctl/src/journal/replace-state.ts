@@ -1,9 +1,9 @@
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { FlowState } from '../state/state.ts';
 import { keepFormerFiles } from './keep-former-files.ts';
 import { replaceFile, syncFolder } from './replace-file.ts';
 import { serializeSnapshot, snapshotName } from './snapshot-file.ts';
-import type { FlowState } from '../state/state.ts';
 import { restoredFile, restoredFileIn } from './state-files.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { createLogger } from '@signaldb/runtime';
-import { createLeases } from './leases.ts';
 import { exampleService } from '../testing/example-service.ts';
 import { createMemoryMachine } from '../testing/memory-machine.ts';
+import { createLeases } from './leases.ts';
 
 function setUp() {
   let nowMs = 0;

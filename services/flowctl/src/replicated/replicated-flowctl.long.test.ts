@@ -16,8 +16,8 @@ import {
   loadConfig,
   type Readiness,
 } from '@signaldb/runtime';
-import { flowctlConfig } from '../config.ts';
 import { restoreState } from '../backup/restore-state.ts';
+import { flowctlConfig } from '../config.ts';
 import { runFlowctl } from '../testing/running-flowctl.ts';
 import { readNodes } from './nodes.ts';
 import { createReplicatedFlowctl } from './replicated-flowctl.ts';

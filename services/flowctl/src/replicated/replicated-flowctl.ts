@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { openAccess } from '@signaldb/access';
-import { ClusterKey, ownCertificate } from '@signaldb/component';
+import { ClusterKey, ownCertificate } from '@signaldb/cluster';
 import { createGrpcServer, type GrpcServer } from '@signaldb/grpc';
 import { createArrowFlightTransport, createRaftServer, type RaftServer, type RaftTransport } from '@signaldb/raft';
 import { createShutdown, type Logger, StartupError, type TlsMaterial } from '@signaldb/runtime';
 import type { FlowctlDeps } from '../flowctl.ts';
 import { keepFormerFiles } from '../journal/keep-former-files.ts';
-import { flowctlMetrics } from '../metrics.ts';
 import { finishRestore } from '../journal/replace-state.ts';
-import type { Outcome } from '../state/command.ts';
 import { replicaFolder } from '../journal/state-files.ts';
+import { flowctlMetrics } from '../metrics.ts';
+import type { Outcome } from '../state/command.ts';
 import { forgetNodes } from './forget-nodes.ts';
 import { openIdentity } from './identity.ts';
 import { damagedNode, diskReporter, fullDisk, isDamage } from './node-disk.ts';

@@ -2,8 +2,8 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { RaftError, type RaftServer } from '@signaldb/raft';
 import { programVersion } from '@signaldb/runtime';
 import { recordKind } from '../journal/journal-record.ts';
-import type { DurableMachine } from '../state/machine.ts';
 import type { Outcome } from '../state/command.ts';
+import type { DurableMachine } from '../state/machine.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
 /**

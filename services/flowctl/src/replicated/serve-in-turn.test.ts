@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { openAccess } from '@signaldb/access';
-import { ClusterKey } from '@signaldb/component';
+import { ClusterKey } from '@signaldb/cluster';
 import { createLocalStore } from '@signaldb/object-store';
 import { createLogger, createMetrics, createReadiness, defineConfig, loadConfig } from '@signaldb/runtime';
 import { flowctlConfig } from '../config.ts';

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { RaftServer } from '@signaldb/raft';
 import type { Logger } from '@signaldb/runtime';
 import { openEmbeddedMachine } from '../journal/embedded-machine.ts';
-import type { Outcome } from '../state/command.ts';
 import { hasOwnState, isStateFile } from '../journal/state-files.ts';
+import type { Outcome } from '../state/command.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
 export interface TakeOverOptions {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ControlPlane } from '@signaldb/component';
+import type { ControlPlane } from '@signaldb/cluster';
 import { emptyClusterState, isRecovered, type LogEntry } from '@signaldb/protocol';
 
 const pauseMs = 500;

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { createInprocNetwork } from '@signaldb/flight';
 import { createArrowFlightTransport, createRaftServer, type RaftServer } from '@signaldb/raft';
+import { replicaFolder } from '../journal/state-files.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { Outcome } from '../state/command.ts';
-import { replicaFolder } from '../journal/state-files.ts';
 
 /** Replicates the state on a single node, `one`, which is the leader as soon as it answers. */
 export function startOnlyNode(dir: string, state: ReplicatedState): Promise<RaftServer<Outcome>> {

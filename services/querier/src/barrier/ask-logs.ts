@@ -1,4 +1,4 @@
-import { connectionFailure, createBackoff, type FlightClients } from '@signaldb/component';
+import { connectionFailure, createBackoff, type FlightClients } from '@signaldb/cluster';
 import type { FlightClient } from '@signaldb/flight';
 import {
   barrier,

@@ -3,7 +3,7 @@ import { chmod, copyFile, link, stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { fileURLToPath } from 'node:url';
-import type { FlightClients } from '@signaldb/component';
+import type { FlightClients } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type ObjectStore, ObjectStoreError, writeThenRename } from '@signaldb/object-store';
 import { fetchHotFile } from '@signaldb/protocol';

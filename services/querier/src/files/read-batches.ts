@@ -1,4 +1,4 @@
-import type { FlightClients } from '@signaldb/component';
+import type { FlightClients } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { recentBatches } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';

@@ -4,14 +4,14 @@ import { localDeletes } from '../files/local-deletes.ts';
 import type { TableFile } from '../files/table-file.ts';
 import { deletedRowsSql } from '../tables/current-rows.ts';
 
-export interface DeletedSpansDeps {
+export interface DeletedRowsDeps {
   readonly access: FileAccess;
   readonly duck: Pick<DuckPool, 'rows'>;
 }
 
-/** The numbers of the deleted rows in a tenant's file of spans, according to its delete files. In ascending order. */
-export async function deletedSpans(
-  { access, duck }: DeletedSpansDeps,
+/** The numbers of the deleted rows in a tenant's file, according to its delete files. In ascending order. */
+export async function deletedRows(
+  { access, duck }: DeletedRowsDeps,
   tenant: string,
   file: TableFile,
 ): Promise<Uint32Array> {

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { expect, it } from '@jest/globals';
 import { batchOf, encode } from '@signaldb/parquet/testing/batches';
 import { Utf8 } from 'apache-arrow';
-import type { OpenTables } from '../tables/table-reader.ts';
-import { SpanGroups, type SpanGroupsOptions } from './row-groups.ts';
+import type { TableFile } from '../files/table-file.ts';
+import { RowGroups, type RowGroupsOptions } from './row-groups.ts';
 
 it.each([
   ['keeps a small file of a writer on another machine', 10, 1],
@@ -17,18 +17,13 @@ it.each([
       yield encoded!.bytes;
     },
   };
-  const groups = new SpanGroups({
+  const groups = new RowGroups({
     origins: { clients: { get: () => writer } },
     cacheBytesMax: 1000,
-    placesBytesMax: 1000,
     footerBytesMax: 64 << 10,
-  } as unknown as SpanGroupsOptions);
+  } as unknown as RowGroupsOptions);
   const source = { kind: 'hot', name: 'a', path: '/nowhere/a', location: 'grpc://elsewhere' };
   const file = { source, rows: 1, bytes: encoded!.bytes.length, times: {}, hasTraceFilter: false };
-  const open = {
-    tables: new Map([['traces', { files: [file], columns: [] }]]),
-    files: { readBatches: async () => new Map() },
-  } as unknown as OpenTables;
-  for (let i = 0; i < 2; i++) expect(await groups.open(open, { tenant: 'a' })).toHaveLength(1);
+  for (let i = 0; i < 2; i++) expect((await groups.ofFile('a', file as TableFile, [])).groups).toHaveLength(1);
   expect(fetched).toBe(fetches);
 });

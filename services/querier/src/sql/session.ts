@@ -1,8 +1,8 @@
+import type { TableColumn } from '../columns/table-columns.ts';
 import { localDeletes } from '../files/local-deletes.ts';
 import type { Outcome } from '../outcome.ts';
 import type { RowMarks, TableRows } from '../tables/current-rows.ts';
 import { allColumns } from '../tables/read-sql.ts';
-import type { TableColumn } from '../columns/table-columns.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { allTime, intersection } from '../time-range.ts';
@@ -14,9 +14,9 @@ import { createBuiltinView } from './builtins/views.ts';
 import { createSchemaView } from './metadata/information-schema.ts';
 import type { ListedTable } from './metadata/table-list.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
+import { createCheckedView } from './statement/checked-view.ts';
 import { nodesOf } from './syntax/syntax-tree.ts';
 import { createDescribedView, createView, shownOf, type TableView } from './table-view.ts';
-import { createCheckedView } from './statement/checked-view.ts';
 
 /** SQL that creates everything that a statement names in its session. */
 export function sessionSql(

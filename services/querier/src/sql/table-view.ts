@@ -1,9 +1,9 @@
 import { quoteIdentifier } from '@signaldb/duckdb';
 import { signalTableOf } from '@signaldb/tables';
-import type { LocalFile } from '../files/file-access.ts';
-import { currentRowsSql, type TableRows } from '../tables/current-rows.ts';
 import { type ShownColumn, shownColumns } from '../columns/shown-columns.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
+import type { LocalFile } from '../files/file-access.ts';
+import { currentRowsSql, type TableRows } from '../tables/current-rows.ts';
 import type { TimeRange } from '../time-range.ts';
 import { timeCondition } from '../traces/conditions.ts';
 

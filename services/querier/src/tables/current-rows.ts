@@ -1,11 +1,11 @@
 // Reads the current rows of a table: without deleted rows, and with only the newest row of each key.
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import { versionColumns, versionFields } from '@signaldb/tables';
+import { duckTypeOfIceberg } from '../columns/iceberg-type.ts';
+import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile } from '../files/file-access.ts';
 import type { DeletedRows, TableFile } from '../files/table-file.ts';
-import { duckTypeOfIceberg } from '../columns/iceberg-type.ts';
 import { numberedFiles, placeColumns, readSql } from './read-sql.ts';
-import type { TableColumn } from '../columns/table-columns.ts';
 
 /** How to find the newest rows of a primary-key table. */
 export interface TableKeys {

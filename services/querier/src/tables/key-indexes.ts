@@ -1,3 +1,4 @@
+import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile, OpenFiles } from '../files/file-access.ts';
 import { Lru } from '../files/lru.ts';
 import { fileId } from '../files/table-file.ts';
@@ -5,7 +6,6 @@ import { mapSome } from '../map-some.ts';
 import { type KeptOfFiles, KeptRowsBuilder } from './kept-rows.ts';
 import { KeyIndex } from './key-index.ts';
 import { readKeyIndex } from './read-key-index.ts';
-import type { TableColumn } from '../columns/table-columns.ts';
 
 /** The uncommitted rows of a table. */
 export interface NewerRows {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Catalog, CatalogError, type StoredCatalog } from '@signaldb/iceberg';
+import { type Catalog, CatalogError } from '@signaldb/iceberg';
+import type { StoredCatalog } from '@signaldb/iceberg-catalog';
 import { createLogger } from '@signaldb/runtime';
 import { createReachableCatalog } from './reachable-catalog.ts';
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Catalog, isCatalogError, type StoredCatalog } from '@signaldb/iceberg';
+import { type Catalog, isCatalogError } from '@signaldb/iceberg';
+import type { StoredCatalog } from '@signaldb/iceberg-catalog';
 import type { Logger } from '@signaldb/runtime';
 
 export interface ReachableCatalogOptions {

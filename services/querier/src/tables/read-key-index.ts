@@ -1,10 +1,10 @@
 import { ColumnCache, openRowGroups, pathOf } from '@signaldb/columns';
 import { ParquetError, type SchemaElement } from '@signaldb/parquet';
+import { columnNames } from '../columns/column-names.ts';
+import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile, OpenFiles } from '../files/file-access.ts';
 import { fileId } from '../files/table-file.ts';
-import { columnNames } from '../columns/column-names.ts';
 import { type KeyColumn, KeyIndex } from './key-index.ts';
-import type { TableColumn } from '../columns/table-columns.ts';
 import { numbersOf } from './value-numbers.ts';
 
 /** The columns are read once, so none of them is kept. */

@@ -1,10 +1,10 @@
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import { projectNested } from '@signaldb/iceberg';
 import { isVersionColumn } from '@signaldb/tables';
-import type { LocalFile } from '../files/file-access.ts';
-import type { FileColumn } from '../files/file-info.ts';
 import { sqlWords } from '../columns/iceberg-type.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
+import type { LocalFile } from '../files/file-access.ts';
+import type { FileColumn } from '../files/file-info.ts';
 
 /** Files that contain the requested columns in the same way, so that one scan can read all of them. */
 export interface FileGroup {

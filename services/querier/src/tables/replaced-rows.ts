@@ -1,5 +1,6 @@
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import { versionColumns } from '@signaldb/tables';
+import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile } from '../files/file-access.ts';
 import {
   contestedFiles,
@@ -12,7 +13,6 @@ import {
   versions,
 } from './current-rows.ts';
 import { numberedFiles, placeColumns, readSql } from './read-sql.ts';
-import type { TableColumn } from '../columns/table-columns.ts';
 
 /** The rows that a table's files have, but the table doesn't. */
 export interface ReplacedRows {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Sandbox } from '@signaldb/sql-sandbox';
+import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile, OpenFiles } from '../files/file-access.ts';
 import { Lru } from '../files/lru.ts';
 import { mapSome } from '../map-some.ts';
@@ -7,7 +8,6 @@ import { contestedFiles, type RowMarks, type TableKeys, type TableRows } from '.
 import { bytesOfKept, type KeptOfFiles, KeptRowsBuilder } from './kept-rows.ts';
 import { KeyIndexes, type NewerRows, rowsIn } from './key-indexes.ts';
 import { type ReplacedRows, replacedRows } from './replaced-rows.ts';
-import type { TableColumn } from '../columns/table-columns.ts';
 
 /** The process that finds the rows, and the signal that stops the query. */
 export interface MarkingQuery {

@@ -1,4 +1,4 @@
-import { createBackoff } from '@signaldb/component';
+import { createBackoff } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { isCatalogError, MarkError } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';

@@ -23,11 +23,11 @@ import { hourColumn, isKeyedTable, type SignalTable, signalTableOf } from '@sign
 import type { Tail } from '../barrier/ask-logs.ts';
 import type { Gap } from '../barrier/gap.ts';
 import type { HotFile, RecentBatch } from '../barrier/hot-file.ts';
+import { baseColumns, columnsOf, type TableColumn } from '../columns/table-columns.ts';
 import type { DeletedRows, TableFile } from '../files/table-file.ts';
 import { overlaps, type TimeRange } from '../time-range.ts';
 import type { TableKeys } from './current-rows.ts';
 import { listedRowsOf } from './listed-rows.ts';
-import { baseColumns, columnsOf, type TableColumn } from '../columns/table-columns.ts';
 
 /**
  * All rows of a table at one moment. They are in immutable files and batches, and each row is in exactly one of them.

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import {
   appendFiles,
   type Catalog,
-  createCatalog,
   currentSchema,
   evolveTable,
   isCatalogError,
@@ -14,8 +13,10 @@ import {
   type NewDataFile,
   newTableRequest,
 } from '@signaldb/iceberg';
-import { createMemoryPointers } from '@signaldb/iceberg/testing/memory-pointers';
+import { createCatalog } from '@signaldb/iceberg-catalog';
+import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
 import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
+import { conformBatch, createSignalAppender, planColumns } from '@signaldb/otlp-rows';
 import {
   bytesReader,
   columnsOfIceberg,
@@ -27,13 +28,10 @@ import {
 } from '@signaldb/parquet';
 import type { HotFilesAnswer } from '@signaldb/protocol';
 import {
-  conformBatch,
-  createSignalAppender,
   encodeOptionsOf,
   hourColumn,
   newTableOf,
   noteDrops,
-  planColumns,
   type SignalName,
   sideFileOf,
   signalTableOf,

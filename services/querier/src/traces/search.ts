@@ -1,8 +1,9 @@
 import { type SpanSetJson, searchRows, type TicketOf } from '@signaldb/protocol';
 import { columnsOfSearch, type FoundSpanset, type FoundTrace, searchTraces as search } from '@signaldb/trace-engine';
 import type { RecordBatch } from 'apache-arrow';
-import type { QueryContext, QueryRun } from '../context.ts';
+import type { QueryRun } from '../answers.ts';
 import { nsPerMs } from '../time-range.ts';
+import type { QueryContext } from './context.ts';
 import { searchOf } from './search-query.ts';
 import { useSpans } from './use-spans.ts';
 

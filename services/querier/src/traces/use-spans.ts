@@ -10,11 +10,12 @@ import {
   TraceLimit,
   type TracePlaces,
 } from '@signaldb/trace-engine';
+import type { QueryRun } from '../answers.ts';
 import type { QuerierConfig } from '../config.ts';
-import type { QueryContext, QueryRun } from '../context.ts';
 import { Outcome } from '../outcome.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import { allTime, nsPerMs, type TimeRange, widen } from '../time-range.ts';
+import type { QueryContext } from './context.ts';
 
 /** The spans that a query can use. */
 export interface SpansInUse {

@@ -1,5 +1,5 @@
 import { accountOf, isTenant, mayName } from '@signaldb/access';
-import type { ClusterKey } from '@signaldb/component';
+import type { ClusterKey } from '@signaldb/cluster';
 import type { CallContext, SessionError, Sessions, SessionValue } from '@signaldb/flight';
 import { createHmacSeal, type TicketSeal } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';

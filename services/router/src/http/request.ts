@@ -1,13 +1,13 @@
-// What the routes of Tempo's API need to know about a request.
+// What the routes of all HTTP APIs need to know about a request.
 import { type Access, type Account, admitRequest, tenantHeader, tenantsOf } from '@signaldb/access';
 import { type QueryOutcome, requireComplete } from '@signaldb/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { RouterConfig } from '../config.ts';
 import { allowsPartial, partialHeader, partialHeaderText } from '../partial-answers.ts';
 import type { QuerierSource } from '../querier-pool.ts';
-import { one, type QueryString } from '../tempo/params.ts';
+import { one, type QueryString } from './params.ts';
 
-/** The settings and queriers that the routes of the Tempo API use. */
+/** The settings and queriers that the routes of queries use. */
 export interface QueryRouteOptions {
   readonly config: RouterConfig;
   readonly source: QuerierSource;
@@ -49,7 +49,7 @@ export function clientGone(reply: FastifyReply): AbortSignal {
 }
 
 /**
- * Refuses an answer from which rows may be missing, because Tempo's clients would show it as complete. If the request
+ * Refuses an answer from which rows may be missing, because clients such as Grafana would show it as complete. If the request
  * allows incomplete answers, it gets the answer with a header that says so.
  * @throws UNAVAILABLE
  */

@@ -1,9 +1,9 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { defaultSinceNs, defaultStep, type MetricsAnswer, queryMetrics } from './metrics.ts';
-import { duration, moment, one, step, wholeNumber } from './params.ts';
-import { explainer, searchMetrics } from './query-cost.ts';
+import { duration, moment, one, step, wholeNumber } from '../http/params.ts';
 import { checkComplete, clientGone, type QueryRouteOptions, queryOf, tenants } from '../http/request.ts';
+import { defaultSinceNs, defaultStep, type MetricsAnswer, queryMetrics } from './metrics.ts';
+import { explainer, searchMetrics } from './query-cost.ts';
 
 /** Metrics queries in TraceQL. */
 export function addMetrics(app: FastifyInstance, { config, source }: QueryRouteOptions): void {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { duration, logfmt, tagName, timeRange, traceId, wholeNumber } from './params.ts';
+import { duration, wholeNumber } from '../http/params.ts';
+import { logfmt, tagName, timeRange, traceId } from './params.ts';
 
 describe('logfmt', () => {
   it.each([

@@ -1,5 +1,5 @@
 import type { QueryOutcome } from '@signaldb/protocol';
-import { flag, type QueryString } from './params.ts';
+import { flag, type QueryString } from '../http/params.ts';
 
 /** With the parameter `explain=true`, the answer also says how long each stage of the query took. */
 export function explainer(query: QueryString): (outcome: QueryOutcome) => object {

@@ -1,8 +1,9 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { FastifyInstance } from 'fastify';
-import { duration, logfmt, one, timeRange, wholeNumber } from './params.ts';
-import { explainer, searchMetrics } from './query-cost.ts';
+import { duration, one, wholeNumber } from '../http/params.ts';
 import { checkComplete, clientGone, type QueryRouteOptions, queryOf, tenants } from '../http/request.ts';
+import { logfmt, timeRange } from './params.ts';
+import { explainer, searchMetrics } from './query-cost.ts';
 import { type SearchAnswer, search } from './search.ts';
 
 /** Searches for traces. */

@@ -1,9 +1,9 @@
 import { type QueryOutcome, type ServiceStats, type SpanSetJson, searchRows, type TicketOf } from '@signaldb/protocol';
 import { parseSearch } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
+import { type TimeRange, ticketRange } from '../http/params.ts';
 import { collect, joinOutcomes, type QuerierSource, runTicket } from '../querier-pool.ts';
 import { checkTraceQL } from './check-traceql.ts';
-import { type TimeRange, ticketRange } from './params.ts';
 
 export interface SearchQuery {
   readonly tenants: readonly string[];

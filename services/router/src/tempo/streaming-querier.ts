@@ -16,10 +16,10 @@ import {
 } from '@signaldb/proto/tempopb/tempo';
 import { type QueryOutcome, requireComplete } from '@signaldb/protocol';
 import type { RouterConfig } from '../config.ts';
+import { checkRange, type TimeRange } from '../http/params.ts';
 import { allowsPartial, partialHeader, partialHeaderText } from '../partial-answers.ts';
 import type { QuerierSource } from '../querier-pool.ts';
 import { defaultSinceNs, defaultStep, type MetricsAnswer, queryMetrics } from './metrics.ts';
-import { checkRange, type TimeRange } from './params.ts';
 import { portionsOf } from './portions.ts';
 import { search, type TraceSummaryJson } from './search.ts';
 import { scopeOf, type TagQuery, tagNames, tagValues, unscopedTag } from './tags.ts';

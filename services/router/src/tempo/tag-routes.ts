@@ -1,7 +1,8 @@
 import type { QueryOutcome } from '@signaldb/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { one, tagName, timeRange, wholeNumber } from './params.ts';
+import { one, wholeNumber } from '../http/params.ts';
 import { checkComplete, clientGone, type QueryRouteOptions, queryOf, tenants } from '../http/request.ts';
+import { tagName, timeRange } from './params.ts';
 import { scopeOf, type TagQuery, type TagValues, tagNames, tagValues, unscopedTag } from './tags.ts';
 
 /** Names of attributes and fields, and their values. */

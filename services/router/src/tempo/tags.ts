@@ -1,8 +1,8 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type QueryOutcome, type TicketOf, tagRows, tagValueRows } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
+import { type TimeRange, ticketRange } from '../http/params.ts';
 import { collect, joinOutcomes, type QuerierSource, runTicket } from '../querier-pool.ts';
-import { type TimeRange, ticketRange } from './params.ts';
 
 const scopes = ['resource', 'span', 'intrinsic', 'event', 'link', 'instrumentation'] as const;
 type TagScope = (typeof scopes)[number];

@@ -1,10 +1,10 @@
 import { WireWriter } from '@signaldb/otlp';
+import { encodeTraces } from '@signaldb/otlp-rows';
 import { TraceByIDResponse } from '@signaldb/proto/tempopb/tempo';
 import type { QueryOutcome } from '@signaldb/protocol';
-import { encodeTraces } from '@signaldb/tables';
 import type { RecordBatch } from 'apache-arrow';
+import { type TimeRange, ticketRange } from '../http/params.ts';
 import { type Answer, collect, joinOutcomes, type QuerierSource, runTicket } from '../querier-pool.ts';
-import { type TimeRange, ticketRange } from './params.ts';
 
 export interface TraceQuery {
   readonly tenants: readonly string[];

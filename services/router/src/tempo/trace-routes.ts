@@ -1,7 +1,7 @@
 import { requireComplete } from '@signaldb/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { timeRange, traceId } from './params.ts';
 import { checkComplete, clientGone, type QueryRouteOptions, queryOf, tenants } from '../http/request.ts';
+import { timeRange, traceId } from './params.ts';
 import { type FoundTrace, findTrace, traceBytes, traceJson, traceResponse } from './trace-by-id.ts';
 
 const protobuf = 'application/protobuf';

@@ -1,5 +1,5 @@
 import { type Access, openAccess } from '@signaldb/access';
-import { ClusterKey } from '@signaldb/component';
+import { ClusterKey } from '@signaldb/cluster';
 import { connectFlight, createInprocNetwork, type FlightClient, type FlightService } from '@signaldb/flight';
 import {
   type Action,

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { connectionFailure, createBackoff } from '@signaldb/component';
+import { connectionFailure, createBackoff } from '@signaldb/cluster';
 import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 

@@ -1,8 +1,8 @@
 import type { FlightService } from '@signaldb/flight';
 import { actionHandler, actionService, fetchHotFile, hotFiles, recentBatches } from '@signaldb/protocol';
+import { serveWriteStream, type WriteStreams } from '../receive/write-stream.ts';
 import { listHotFiles, type ReadBarrier } from './read-barrier.ts';
 import { readBatches, readHotFile } from './read-recent.ts';
-import { serveWriteStream, type WriteStreams } from '../receive/write-stream.ts';
 
 /**
  * The writer's Flight service: DoExchange receives WALs, DoGet returns rows in memory, and actions return hot files.

@@ -3,15 +3,15 @@
 import type { CallContext } from '@signaldb/flight';
 import type { HotFilesAnswer, HotFilesRequest } from '@signaldb/protocol';
 import type { Probe } from '@signaldb/runtime';
-import { BoundedWait } from '../pacing/bounded-wait.ts';
 import type { HotFile } from '../files/hot-files.ts';
+import { BoundedWait } from '../pacing/bounded-wait.ts';
 import type { LogRegistry } from '../receive/log-registry.ts';
 import type { LogTable, TimeRange } from '../rows/log-table.ts';
-import { listBatches } from './read-recent.ts';
 import { awaitSetAside, setAsideRows } from '../set-aside/set-aside-answer.ts';
 import type { TableSet } from '../table/table-set.ts';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
+import { listBatches } from './read-recent.ts';
 
 export interface ReadBarrier {
   readonly context: WriterContext;

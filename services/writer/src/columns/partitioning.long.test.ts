@@ -30,9 +30,9 @@ import {
   Utf8,
   vectorFromArray,
 } from 'apache-arrow';
-import { partitionPath } from './partition-path.ts';
 import { openStream } from '../testing/acceptor.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
+import { partitionPath } from './partition-path.ts';
 
 let harness: Harness;
 beforeEach(async () => {

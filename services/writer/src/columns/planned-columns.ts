@@ -6,7 +6,8 @@ import {
   icebergToArrowSchema,
   type TableMetadata,
 } from '@signaldb/iceberg';
-import { conformBatch, planColumns, withoutVersion } from '@signaldb/tables';
+import { conformBatch, planColumns } from '@signaldb/otlp-rows';
+import { withoutVersion } from '@signaldb/tables';
 import { type RecordBatch, Schema } from 'apache-arrow';
 import { type CurrentColumn, currentColumns } from './current-columns.ts';
 

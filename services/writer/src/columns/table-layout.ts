@@ -1,6 +1,7 @@
 import { SchemaError, type TableMetadata } from '@signaldb/iceberg';
+import { ConformError } from '@signaldb/otlp-rows';
 import { type EncodedFile, type EncodeOptions, type Encoder, ParquetError } from '@signaldb/parquet';
-import { ConformError, encodeOptionsOf, hourColumn, type SignalTable } from '@signaldb/tables';
+import { encodeOptionsOf, hourColumn, type SignalTable } from '@signaldb/tables';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import { type Partitioning, type PartitionTuple, partitioningOf, partitionRows } from './partitioning.ts';
 import { groupByTypes } from './schema-groups.ts';

@@ -19,11 +19,11 @@ import {
 import { sideFileNames, sideFileOf, versionFields } from '@signaldb/tables';
 import { mergeSideFiles, type SideFilesPart } from '@signaldb/trace-index';
 import { withCurrentColumns } from '../columns/current-columns.ts';
-import { fileReader } from '../files/file-reader.ts';
 import { partitionPath } from '../columns/partition-path.ts';
+import { fileReader } from '../files/file-reader.ts';
 import { keepTrying } from '../pacing/retry.ts';
-import { groupSources, type Source } from './sources.ts';
 import type { FilesContext } from '../writer-context.ts';
+import { groupSources, type Source } from './sources.ts';
 
 /** A file in the object store that no snapshot lists yet. */
 export interface ColdFile {

@@ -1,17 +1,17 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { appendFiles, isCatalogError, MarkMovedError, sameMark } from '@signaldb/iceberg';
 import type { LogStreamLevel } from '@signaldb/protocol';
-import { type ColdFile, discardColdFiles, storeSources } from './cold-files.ts';
-import type { Share } from '../table/commit-queue.ts';
-import type { Slot } from '../pacing/commit-slots.ts';
-import type { LogTable } from '../rows/log-table.ts';
-import { keepTrying, within } from '../pacing/retry.ts';
 import { unionFields } from '../columns/schema-groups.ts';
-import { sourcesOf } from './sources.ts';
 import { isUnstorable } from '../columns/table-layout.ts';
+import type { Slot } from '../pacing/commit-slots.ts';
+import { keepTrying, within } from '../pacing/retry.ts';
+import type { LogTable } from '../rows/log-table.ts';
+import type { Share } from '../table/commit-queue.ts';
 import { commitRetry, isMissing } from '../table/table-state.ts';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
+import { type ColdFile, discardColdFiles, storeSources } from './cold-files.ts';
+import { sourcesOf } from './sources.ts';
 
 /**
  * Commits the oldest cuts of a table, from all WALs, in one snapshot that also moves the watermarks. If the object

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { commitTable } from './commit.ts';
 import { cutBytes, notesBytes } from '../rows/cut.ts';
 import type { TableSet } from '../table/table-set.ts';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
+import { commitTable } from './commit.ts';
 
 const tickMs = 50;
 

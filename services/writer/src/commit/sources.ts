@@ -1,8 +1,8 @@
 import type { EncodedFile, Encoder } from '@signaldb/parquet';
-import type { Cut } from '../rows/cut.ts';
-import type { HotFile } from '../files/hot-files.ts';
 import { type PartitionTuple, tupleKey } from '../columns/partitioning.ts';
 import type { EncodedPart } from '../columns/table-layout.ts';
+import type { HotFile } from '../files/hot-files.ts';
+import type { Cut } from '../rows/cut.ts';
 import type { TableState } from '../table/table-state.ts';
 
 /** A file whose row groups become part of a file of the table. It is on disk, or was just encoded. */

@@ -1,7 +1,7 @@
 import { isCatalogError } from '@signaldb/iceberg';
 import type { Logger } from '@signaldb/runtime';
-import type { MaintenanceContext } from '../writer-context.ts';
 import { type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
 
 export interface AllTablesOptions {
   /** Tables to leave out. */

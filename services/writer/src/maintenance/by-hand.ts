@@ -1,8 +1,8 @@
 // Maintenance that an operator starts, without a writer.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { compactTable, findFilesToCompact, newCompactionNotes } from './compaction.ts';
-import { allTables } from './all-tables.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
+import { allTables } from './all-tables.ts';
+import { compactTable, findFilesToCompact, newCompactionNotes } from './compaction.ts';
 import { findOrphans } from './orphans.ts';
 import { findExpired, removeExpired } from './retention.ts';
 import { countExpiring, expireOldSnapshots } from './snapshots.ts';

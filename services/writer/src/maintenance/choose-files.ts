@@ -2,8 +2,8 @@ import { type DataFile, hasFormerNames, type PlannedFile } from '@signaldb/icebe
 import { timeColumnOf } from '@signaldb/tables';
 import { hasRenamedColumns } from '../columns/current-columns.ts';
 import { isOfFormerSpec, partitionKey } from '../columns/partitioning.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
 import { endOfRows } from './row-times.ts';
 import { atOnce, sizeClass } from './small-files.ts';
 

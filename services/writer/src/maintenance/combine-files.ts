@@ -11,19 +11,19 @@ import {
 import { ObjectStoreError } from '@signaldb/object-store';
 import { type FileMetaData, ParquetError } from '@signaldb/parquet';
 import { sideFileNames, sideFileOf } from '@signaldb/tables';
-import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
 import { hasRenamedColumns } from '../columns/current-columns.ts';
-import { smallCutRowsMax } from '../table/cutter.ts';
+import { isOfFormerSpec, tupleKey } from '../columns/partitioning.ts';
+import type { EncodedPart } from '../columns/table-layout.ts';
+import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
+import { encodedSource, type Source } from '../commit/sources.ts';
 import { footerOf } from '../files/file-reader.ts';
 import { rowsOfFiles } from '../files/foreign-files.ts';
 import { withFixedWidths } from '../rows/hot-rows.ts';
-import { isOfFormerSpec, tupleKey } from '../columns/partitioning.ts';
-import { encodedSource, type Source } from '../commit/sources.ts';
-import type { EncodedPart } from '../columns/table-layout.ts';
+import { smallCutRowsMax } from '../table/cutter.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { TableVersion } from '../table/table-state.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { sortedRowsMax } from './choose-files.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
 
 /** A data file that was downloaded. */
 export interface LocalFile {

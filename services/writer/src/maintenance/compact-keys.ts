@@ -1,12 +1,12 @@
 // Compacts primary-key tables: rewrites files with many replaced rows, and groups of small files, without the replaced
 // rows.
 import { type DataFile, type PlannedFile, planFiles, type TableMetadata } from '@signaldb/iceberg';
-import type { MaintainedTable } from '../table/maintained-table.ts';
-import { atOnce, deletedShareMin, sizeClass } from './small-files.ts';
 import { isOfFormerSpec, partitionKey } from '../columns/partitioning.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
 import type { IndexedTable } from '../keys/key-index.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
 import { deletionsKeptSince, rewriteKeyedFiles } from './rewrite-keyed-files.ts';
+import { atOnce, deletedShareMin, sizeClass } from './small-files.ts';
 
 /**
  * If nobody writes to a table, a large file is rewritten when this share of its rows was replaced or deleted. A small

@@ -10,16 +10,16 @@ import {
   takesRows,
 } from '@signaldb/iceberg';
 import { withSideFiles } from '@signaldb/tables';
-import { compactKeys } from './compact-keys.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
-import { deletionsKeptMs } from './rewrite-keyed-files.ts';
+import { mayPass } from '../pacing/patience.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
 import { besideFirst, chooseMisnamedFiles, chooseSmallFiles } from './choose-files.ts';
 import { combineFiles, type LocalFile } from './combine-files.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
+import { compactKeys } from './compact-keys.ts';
 import { rewriteFiles } from './rewrite-files.ts';
+import { deletionsKeptMs } from './rewrite-keyed-files.ts';
 import { findFilesWithDeletes, findRenamedFiles, findSmallFiles, type SmallFiles } from './small-files.ts';
-import { mayPass } from '../pacing/patience.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
 
 /** The settings of the database that reads the rows of files to sort them together. */
 export const compactionMemory = { memoryLimit: '256MB', threads: 1 };

@@ -1,8 +1,8 @@
 import { currentSchema, icebergToArrowSchema } from '@signaldb/iceberg';
 import type { RecordBatch } from 'apache-arrow';
+import { encodedSource, type Source } from '../commit/sources.ts';
 import { writeEncoded } from '../files/hot-files.ts';
 import { withFixedWidths } from '../rows/hot-rows.ts';
-import { encodedSource, type Source } from '../commit/sources.ts';
 import type { TableVersion } from '../table/table-state.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 

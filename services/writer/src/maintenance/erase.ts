@@ -14,11 +14,11 @@ import {
 import { footerOf } from '../files/file-reader.ts';
 import { rowsOfFiles, rowsWhere } from '../files/foreign-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
-import { rewriteKeyedFiles } from './rewrite-keyed-files.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
 import { type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
 import { expectManifests } from './missing-manifests.ts';
 import { localCopy, rewriteFiles } from './rewrite-files.ts';
+import { rewriteKeyedFiles } from './rewrite-keyed-files.ts';
 import { type StoredData, withTools } from './tools.ts';
 
 export interface ErasedRows {

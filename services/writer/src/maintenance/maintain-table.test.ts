@@ -2,9 +2,9 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { appendFiles, planFiles, removeFiles } from '@signaldb/iceberg';
 import { createLogger } from '@signaldb/runtime';
 import { type WriterConfig, writerConfig } from '../config.ts';
+import { maintainedTable } from '../table/maintained-table.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
 import { firstVisit, maintainTable } from './maintain-table.ts';
-import { maintainedTable } from '../table/maintained-table.ts';
 import { withTools } from './tools.ts';
 
 const dayMs = 86_400_000;

@@ -1,9 +1,9 @@
 import type { Database } from '@signaldb/duckdb';
-import { type CompactionNotes, compactTable, newCompactionNotes } from './compaction.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
 import { forgetRestored } from '../table/restored-rows.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
+import { type CompactionNotes, compactTable, newCompactionNotes } from './compaction.ts';
 import type { Deletions } from './deletions.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
 import { MissingManifestsError } from './missing-manifests.ts';
 import { findOrphans } from './orphans.ts';
 import { findExpired, removeExpired, type StoredTimes } from './retention.ts';

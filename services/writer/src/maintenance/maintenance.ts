@@ -1,15 +1,15 @@
 // Maintains the tables that this writer is responsible for, in the background: removes old rows, combines small files,
 // expires old snapshots, and deletes files that aren't needed any more.
 import { type Database, openDatabase } from '@signaldb/duckdb';
-import { compactionMemory } from './compaction.ts';
-import { allTables } from './all-tables.ts';
-import { Deletions } from './deletions.ts';
-import { firstVisit, isDue, maintainTable, type Visits } from './maintain-table.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
 import { mayPass } from '../pacing/patience.ts';
-import { type FailedTries, restoreSetAside } from './restore-set-aside.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { TableSet } from '../table/table-set.ts';
 import type { WriterContext } from '../writer-context.ts';
+import { allTables } from './all-tables.ts';
+import { compactionMemory } from './compaction.ts';
+import { Deletions } from './deletions.ts';
+import { firstVisit, isDue, maintainTable, type Visits } from './maintain-table.ts';
+import { type FailedTries, restoreSetAside } from './restore-set-aside.ts';
 
 export interface Maintenance {
   /** Maintains all tables now. If a round is running, another one follows it, because that one may have missed something. */

@@ -3,8 +3,8 @@
 import { mayDeleteFiles, type TableMetadata } from '@signaldb/iceberg';
 import type { ObjectStat } from '@signaldb/object-store';
 import { withSideFiles } from '@signaldb/tables';
-import type { MaintenanceContext } from '../writer-context.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
 import { expectManifests } from './missing-manifests.ts';
 
 /** How many files are compared with the table's files at a time, because all of them are in memory. */

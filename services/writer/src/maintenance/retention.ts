@@ -2,9 +2,9 @@
 import { currentSnapshot, type DataFile, type PlannedFile, planFiles, removeFiles } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { type RetentionLimits, retentionProperty, type TimeColumn, timeColumnOf } from '@signaldb/tables';
-import type { MaintenanceContext } from '../writer-context.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
 import { limitsOf, parseRetentionRules } from '../retention-rules.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
 import { endOfRows, since, until } from './row-times.ts';
 
 /** The greatest number of files that one commit removes. The next round removes the others. */

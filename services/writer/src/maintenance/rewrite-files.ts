@@ -13,12 +13,12 @@ import {
 import { type FileMetaData, ParquetError } from '@signaldb/parquet';
 import { withSideFiles } from '@signaldb/tables';
 import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
+import type { Source } from '../commit/sources.ts';
 import { footerOf } from '../files/file-reader.ts';
 import { expressionsOf, rowNumber, rowsOfFiles, rowsWhere } from '../files/foreign-files.ts';
-import type { Source } from '../commit/sources.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { encodeRows } from './encode-rows.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
 
 /**
  * Rewrites files of a table without a primary key. Throws FilesChangedError if others have replaced one of them or

@@ -13,15 +13,15 @@ import {
 } from '@signaldb/iceberg';
 import { versionColumns, versionFields } from '@signaldb/tables';
 import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
+import type { Source } from '../commit/sources.ts';
 import { footerOf } from '../files/file-reader.ts';
 import { expressionsOf, rowNumber } from '../files/foreign-files.ts';
-import { encodeRows } from './encode-rows.ts';
+import type { Replacement } from '../keys/key-index.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
-import { localCopy } from './rewrite-files.ts';
-import type { Source } from '../commit/sources.ts';
 import type { TableVersion } from '../table/table-state.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
-import type { Replacement } from '../keys/key-index.ts';
+import { encodeRows } from './encode-rows.ts';
+import { localCopy } from './rewrite-files.ts';
 
 /**
  * How long a deleted key is remembered after compaction, if there are several write-ahead logs. During this time, a write

@@ -1,8 +1,8 @@
 import { expireSnapshots, expiringSnapshots, type SnapshotLimits, type TableMetadata } from '@signaldb/iceberg';
 import type { WriterConfig } from '../config.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import type { Deletions } from './deletions.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
 import { expectManifests } from './missing-manifests.ts';
 
 /** The greatest number of snapshots that a table keeps, even if its own properties ask for more. */

@@ -9,11 +9,11 @@ import { createEncoder } from '@signaldb/parquet';
 import { createMetrics, type Logger } from '@signaldb/runtime';
 import { SetAsideFiles } from '@signaldb/set-aside';
 import { traceSideFiles } from '@signaldb/trace-index';
-import { compactionMemory } from './compaction.ts';
 import type { WriterConfig } from '../config.ts';
 import { KeyIndexes } from '../keys/key-indexes.ts';
 import { createWriterMetrics } from '../metrics.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
+import { compactionMemory } from './compaction.ts';
 import { Deletions } from './deletions.ts';
 
 /** The catalog and the store that maintenance by command works on. */

@@ -1,4 +1,4 @@
-import type { ControlPlane, Membership } from '@signaldb/component';
+import type { ControlPlane, Membership } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { behindInAnyTable, type LogEntry } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';

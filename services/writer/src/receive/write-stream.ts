@@ -9,14 +9,14 @@ import {
   logStreamOpened,
 } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
-import type { LogRegistry } from './log-registry.ts';
 import type { Acknowledgement, LogStream } from '../rows/log-stream.ts';
-import { learnSetAside } from '../set-aside/resume-set-aside.ts';
-import { withVersions } from './row-versions.ts';
 import { receivedRows } from '../rows/runs.ts';
+import { learnSetAside } from '../set-aside/resume-set-aside.ts';
 import type { TableSet } from '../table/table-set.ts';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
+import type { LogRegistry } from './log-registry.ts';
+import { withVersions } from './row-versions.ts';
 
 export interface WriteStreams {
   readonly context: WriterContext;

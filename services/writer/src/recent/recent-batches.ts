@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import type { SignalTable } from '@signaldb/tables';
 import type { RecordBatch } from 'apache-arrow';
-import type { TimeRange } from '../rows/log-table.ts';
 import type { PlannedColumns } from '../columns/planned-columns.ts';
-import { type FittedRows, RecentBatch, rowsOf } from './recent-batch.ts';
+import type { TimeRange } from '../rows/log-table.ts';
 import type { ReceivedRows } from '../rows/runs.ts';
+import { type FittedRows, RecentBatch, rowsOf } from './recent-batch.ts';
 
 /** The table to which the rows belong. */
 export interface ReadTable {

@@ -1,9 +1,9 @@
 // If rows were set aside and their acknowledgement was lost, they are sent again when the WAL's next stream begins.
-import type { Membership } from '@signaldb/component';
+import type { Membership } from '@signaldb/cluster';
 import type { SetAsideFile } from '@signaldb/set-aside';
+import { keepTrying } from '../pacing/retry.ts';
 import type { LogStream } from '../rows/log-stream.ts';
 import { rangeWith } from '../rows/lsn-range.ts';
-import { keepTrying } from '../pacing/retry.ts';
 import type { WriterContext } from '../writer-context.ts';
 
 /** Starts to look for rows of a WAL that earlier streams have set aside, perhaps at another writer. */

@@ -1,7 +1,7 @@
 import { encodeSetAside, type SetAsideRows, setAsideKey } from '@signaldb/set-aside';
 import type { RecordBatch } from 'apache-arrow';
-import type { LogStream } from '../rows/log-stream.ts';
 import { keepTrying } from '../pacing/retry.ts';
+import type { LogStream } from '../rows/log-stream.ts';
 import type { Run } from '../rows/runs.ts';
 import type { WriterContext } from '../writer-context.ts';
 

@@ -1,8 +1,8 @@
 import { type Cut, notesBytes } from '../rows/cut.ts';
 import { readHotRows } from '../rows/hot-rows.ts';
 import type { LogTable } from '../rows/log-table.ts';
-import type { Refusals } from './refusals.ts';
 import type { WriterContext } from '../writer-context.ts';
+import type { Refusals } from './refusals.ts';
 
 /** The part of one WAL that a commit contains. */
 export interface Share {

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CommitQueue } from './commit-queue.ts';
-import { type Cut, notesBytes } from '../rows/cut.ts';
-import type { DropHandling } from './drop-handling.ts';
-import type { LogTable, TimeRange } from '../rows/log-table.ts';
-import { makeHotFiles, type TargetTable } from './make-hot-files.ts';
 import type { Patience } from '../pacing/patience.ts';
-import type { Refusals } from './refusals.ts';
+import { type Cut, notesBytes } from '../rows/cut.ts';
+import type { LogTable, TimeRange } from '../rows/log-table.ts';
 import type { ReceivedRows } from '../rows/runs.ts';
-import { TableGoneError } from './table-state.ts';
 import type { WriterContext } from '../writer-context.ts';
+import type { CommitQueue } from './commit-queue.ts';
+import type { DropHandling } from './drop-handling.ts';
+import { makeHotFiles, type TargetTable } from './make-hot-files.ts';
+import type { Refusals } from './refusals.ts';
+import { TableGoneError } from './table-state.ts';
 
 /** Cuts with fewer rows than this are joined before they are stored. */
 export const smallCutRowsMax = 30_000;

@@ -1,12 +1,12 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { lastDropMs } from '@signaldb/tables';
-import type { CommitQueue } from './commit-queue.ts';
-import type { LogTable } from '../rows/log-table.ts';
-import type { Refusals } from './refusals.ts';
 import { type Mutex, within } from '../pacing/retry.ts';
+import type { LogTable } from '../rows/log-table.ts';
 import type { Run } from '../rows/runs.ts';
-import { catalogMsMax, TableGoneError, type TableState } from './table-state.ts';
 import type { WriterContext } from '../writer-context.ts';
+import type { CommitQueue } from './commit-queue.ts';
+import type { Refusals } from './refusals.ts';
+import { catalogMsMax, TableGoneError, type TableState } from './table-state.ts';
 
 const cutMsMax = 500;
 

@@ -1,14 +1,14 @@
 // Finds out which rows of a WAL a table already has. This must be known before any of the others are committed.
 import { GrpcError, Status } from '@signaldb/grpc';
 import { appendFiles, type Mark } from '@signaldb/iceberg';
-import type { LogTable } from '../rows/log-table.ts';
-import type { Patience } from '../pacing/patience.ts';
-import { type ResumedTable, resumeSetAside, setAsideBefore } from '../set-aside/resume-set-aside.ts';
-import { keepTrying, type Mutex, within } from '../pacing/retry.ts';
-import type { ReceivedRows } from '../rows/runs.ts';
 import { isUnstorable } from '../columns/table-layout.ts';
-import { catalogMsMax, TableGoneError, type TableState } from './table-state.ts';
+import type { Patience } from '../pacing/patience.ts';
+import { keepTrying, type Mutex, within } from '../pacing/retry.ts';
+import type { LogTable } from '../rows/log-table.ts';
+import type { ReceivedRows } from '../rows/runs.ts';
+import { type ResumedTable, resumeSetAside, setAsideBefore } from '../set-aside/resume-set-aside.ts';
 import type { WriterContext } from '../writer-context.ts';
+import { catalogMsMax, TableGoneError, type TableState } from './table-state.ts';
 
 interface OpenedTable {
   readonly tenant: string;

@@ -2,16 +2,16 @@
 // aside.
 import type { RecordBatch } from 'apache-arrow';
 import { areNewer } from '../columns/current-columns.ts';
-import type { Cut } from '../rows/cut.ts';
-import type { DropHandling } from './drop-handling.ts';
+import { type EncodedPart, isUnstorable, type TableLayout } from '../columns/table-layout.ts';
 import type { HotFile } from '../files/hot-files.ts';
 import type { Patience } from '../pacing/patience.ts';
-import type { Refusals } from './refusals.ts';
 import { keepTrying, type Mutex, within } from '../pacing/retry.ts';
+import type { Cut } from '../rows/cut.ts';
 import { newestAcceptedMs, type ReceivedRows } from '../rows/runs.ts';
-import { type EncodedPart, isUnstorable, type TableLayout } from '../columns/table-layout.ts';
-import { catalogMsMax, type TableState } from './table-state.ts';
 import type { WriterContext } from '../writer-context.ts';
+import type { DropHandling } from './drop-handling.ts';
+import type { Refusals } from './refusals.ts';
+import { catalogMsMax, type TableState } from './table-state.ts';
 
 /** The table that the rows belong to. */
 export interface TargetTable {

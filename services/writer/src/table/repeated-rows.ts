@@ -1,12 +1,12 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { Mark } from '@signaldb/iceberg';
-import type { CommitQueue } from './commit-queue.ts';
 import type { Cut } from '../rows/cut.ts';
 import type { LogTable } from '../rows/log-table.ts';
 import { rangeWith } from '../rows/lsn-range.ts';
 import type { FirstBrought } from '../rows/repeat-window.ts';
 import type { Run } from '../rows/runs.ts';
 import type { WriterContext } from '../writer-context.ts';
+import type { CommitQueue } from './commit-queue.ts';
 
 /** The table that the rows belong to. */
 export interface RepeatedRowsTable {

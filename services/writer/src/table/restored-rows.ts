@@ -10,8 +10,8 @@ import {
 } from '@signaldb/iceberg';
 import type { LsnRange } from '@signaldb/protocol';
 import type { SetAsideFile } from '@signaldb/set-aside';
-import type { MaintainedTable } from './maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
+import type { MaintainedTable } from './maintained-table.ts';
 
 type SetAsideLsns = Pick<SetAsideFile, 'logId' | 'firstLsn' | 'lastLsn'>;
 

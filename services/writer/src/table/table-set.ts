@@ -1,7 +1,7 @@
 import { signalTableOf } from '@signaldb/tables';
+import type { WriterContext } from '../writer-context.ts';
 import { tableKey } from './table-key.ts';
 import { TableWriter } from './table-writer.ts';
-import type { WriterContext } from '../writer-context.ts';
 
 /** The tables for which rows were received. */
 export class TableSet {

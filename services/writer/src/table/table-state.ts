@@ -24,11 +24,11 @@ import {
   withoutVersion,
 } from '@signaldb/tables';
 import { Field, Schema } from 'apache-arrow';
-import type { WriterConfig } from '../config.ts';
 import { currentColumns } from '../columns/current-columns.ts';
 import { type PlannedColumns, planSignalColumns, planUserColumns } from '../columns/planned-columns.ts';
-import { type ReceivedRows, rowsAcceptedAfter } from '../rows/runs.ts';
 import { TableLayout } from '../columns/table-layout.ts';
+import type { WriterConfig } from '../config.ts';
+import { type ReceivedRows, rowsAcceptedAfter } from '../rows/runs.ts';
 
 export interface TableStateDeps {
   readonly catalog: Catalog;

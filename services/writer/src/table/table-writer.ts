@@ -1,23 +1,23 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Mark, sameMark } from '@signaldb/iceberg';
 import type { RecordBatch } from 'apache-arrow';
+import { isUnstorable } from '../columns/table-layout.ts';
+import { Patience } from '../pacing/patience.ts';
+import { Mutex, within } from '../pacing/retry.ts';
+import type { LogStream } from '../rows/log-stream.ts';
+import { LogTable } from '../rows/log-table.ts';
+import { type ReceivedRows, rowsByPlace } from '../rows/runs.ts';
+import type { WriterContext } from '../writer-context.ts';
 import { CommitQueue } from './commit-queue.ts';
 import { Cutter } from './cutter.ts';
 import { DropHandling } from './drop-handling.ts';
 import { findLogPosition, setAsideThrough } from './log-position.ts';
-import type { LogStream } from '../rows/log-stream.ts';
-import { LogTable } from '../rows/log-table.ts';
 import type { TargetTable } from './make-hot-files.ts';
-import { Patience } from '../pacing/patience.ts';
 import { Refusals } from './refusals.ts';
 import { RepeatedRows } from './repeated-rows.ts';
 import { restoredRows } from './restored-rows.ts';
-import { Mutex, within } from '../pacing/retry.ts';
-import { type ReceivedRows, rowsByPlace } from '../rows/runs.ts';
 import { tableKey } from './table-key.ts';
-import { isUnstorable } from '../columns/table-layout.ts';
 import { catalogMsMax, TableGoneError, TableState } from './table-state.ts';
-import type { WriterContext } from '../writer-context.ts';
 
 /**
  * Writes one table of a tenant. It receives rows from all WALs. Its cutter writes them to hot files, and its queue

@@ -1,5 +1,6 @@
 // An acceptor that follows a test's script, and the request of a querier.
 import { type FlightClient, type FlightMessage, pathDescriptor } from '@signaldb/flight';
+import { createSignalAppender } from '@signaldb/otlp-rows';
 import {
   callAction,
   type HotFilesAnswer,
@@ -12,7 +13,7 @@ import {
   logStreamOpened,
 } from '@signaldb/protocol';
 import { WakeUp } from '@signaldb/runtime';
-import { createSignalAppender, type SignalName } from '@signaldb/tables';
+import type { SignalName } from '@signaldb/tables';
 import type { RecordBatch } from 'apache-arrow';
 
 export interface LogRows {

@@ -2,10 +2,11 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ControlPlane } from '@signaldb/component';
+import type { ControlPlane } from '@signaldb/cluster';
 import { connectFlight, createInprocNetwork, type FlightClient } from '@signaldb/flight';
-import { type Catalog, createCatalog, marksOf, planFiles } from '@signaldb/iceberg';
-import { createMemoryPointers } from '@signaldb/iceberg/testing/memory-pointers';
+import { type Catalog, marksOf, planFiles } from '@signaldb/iceberg';
+import { createCatalog } from '@signaldb/iceberg-catalog';
+import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
 import { createLocalStore, type ObjectStat, type ObjectStore } from '@signaldb/object-store';
 import { createFaultyStore, type FaultyStore } from '@signaldb/object-store/testing/faulty-store';
 import { type ClusterState, emptyClusterState, type ServiceInfo } from '@signaldb/protocol';

@@ -1,7 +1,7 @@
 import { decompress } from '../compression.ts';
-import { type FlatTable, type FlatVector, int64At } from './flatbuffer.ts';
 import { IpcError, malformed } from '../ipc-error.ts';
 import type { IpcLimits } from '../limits.ts';
+import { type FlatTable, type FlatVector, int64At } from './flatbuffer.ts';
 
 const EMPTY = new Uint8Array(0);
 /**

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { Utf8, Utf8View, vectorFromArray } from 'apache-arrow';
-import { Dictionaries } from './dictionaries.ts';
 import { defaultIpcLimits } from '../limits.ts';
+import { Dictionaries } from './dictionaries.ts';
 
 const pieceOf = (text: string | null) => vectorFromArray([text], new Utf8()).data[0]!;
 

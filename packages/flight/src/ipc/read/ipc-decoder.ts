@@ -1,12 +1,12 @@
 import type { RecordBatch, Schema } from 'apache-arrow';
-import { BatchBuffers } from './buffers.ts';
-import { Dictionaries } from './dictionaries.ts';
 import { malformed } from '../ipc-error.ts';
 import { defaultIpcLimits, type IpcLimits } from '../limits.ts';
+import { recordBatchOf } from '../record-batch.ts';
+import { BatchBuffers } from './buffers.ts';
+import { Dictionaries } from './dictionaries.ts';
 import { type IpcMessage, MessageKind, readMessage } from './message.ts';
 import { type ColumnSource, readColumns, readDictionaryValues } from './read-columns.ts';
 import { readSchema } from './read-schema.ts';
-import { recordBatchOf } from '../record-batch.ts';
 
 /** The content of an IPC message. Both fields are absent for a dictionary. */
 export interface IpcContent {

@@ -1,5 +1,5 @@
-import { FlatTable } from './flatbuffer.ts';
 import { IpcError, malformed, unsupported } from '../ipc-error.ts';
+import { FlatTable } from './flatbuffer.ts';
 import { type KeyValues, readKeyValues } from './key-values.ts';
 
 /** Message.fbs, MessageHeader. */

@@ -10,11 +10,11 @@ import {
   Vector,
 } from 'apache-arrow';
 import { strideForType } from 'apache-arrow/type';
-import type { BatchBuffers } from './buffers.ts';
 import { bitmapBytes, checkIndices, checkLargeOffsets, checkOffsets, checkUtf8, checkViews } from '../checks.ts';
-import type { Dictionaries } from './dictionaries.ts';
 import { emptyData } from '../empty-data.ts';
 import { malformed, quoted, unsupported } from '../ipc-error.ts';
+import type { BatchBuffers } from './buffers.ts';
+import type { Dictionaries } from './dictionaries.ts';
 
 const EMPTY = new Uint8Array(0);
 const METADATA_V5 = 4;

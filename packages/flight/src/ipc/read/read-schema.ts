@@ -1,8 +1,8 @@
 import { type DataType, Dictionary, Field, Int, Schema } from 'apache-arrow';
-import type { FlatTable } from './flatbuffer.ts';
 import { IpcError, malformed, quoted, unsupported } from '../ipc-error.ts';
-import { readKeyValues } from './key-values.ts';
 import type { IpcLimits } from '../limits.ts';
+import type { FlatTable } from './flatbuffer.ts';
+import { readKeyValues } from './key-values.ts';
 import { readInt, readType } from './read-type.ts';
 
 /**

@@ -26,8 +26,8 @@ import {
   Utf8View,
 } from 'apache-arrow';
 import type { IntBitWidth, TimeBitWidth } from 'apache-arrow/type';
-import type { FlatTable } from './flatbuffer.ts';
 import { malformed, unsupported } from '../ipc-error.ts';
+import type { FlatTable } from './flatbuffer.ts';
 
 /** Schema.fbs, Type. */
 const typeNames = [

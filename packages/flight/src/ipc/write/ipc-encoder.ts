@@ -1,8 +1,8 @@
 import type { Data, RecordBatch, Schema } from 'apache-arrow';
-import { type Body, layoutBody } from './body.ts';
-import { type ColumnDictionary, collectDictionaries } from './collect-dictionaries.ts';
 import type { Compression } from '../compression.ts';
 import { emptyData } from '../empty-data.ts';
+import { type Body, layoutBody } from './body.ts';
+import { type ColumnDictionary, collectDictionaries } from './collect-dictionaries.ts';
 import { type BatchHeader, writeBatchHeader } from './write-batch-header.ts';
 import { collectBuffers } from './write-columns.ts';
 import { writeSchema } from './write-schema.ts';

@@ -1,5 +1,12 @@
 // The rows with which a querier answers tickets of the Tempo API, apart from traces by id. The router makes Tempo's JSON from them.
-import { answerRows, integerColumn, jsonColumn, numbersColumn, optionalTextColumn, textColumn } from '../answer-rows.ts';
+import {
+  answerRows,
+  integerColumn,
+  jsonColumn,
+  numbersColumn,
+  optionalTextColumn,
+  textColumn,
+} from '../answer-rows.ts';
 
 /** An attribute or a label in OTLP's JSON. */
 export interface KeyValueJson {

@@ -1,7 +1,7 @@
-import { aggregate, aggregateOf, bucketOf, numbersOf } from '../../values/aggregate.ts';
 import type { Metrics } from '../../ast.ts';
 import type { MetricsQuery } from '../../check.ts';
 import { labelOf } from '../../format.ts';
+import { aggregate, aggregateOf, bucketOf, numbersOf } from '../../values/aggregate.ts';
 import { evaluateSeries, keyOfLabels, type Labels, type Series } from '../../values/series.ts';
 import { type MetricsRange, type TimeSteps, timeSteps } from '../../values/time-steps.ts';
 import { isDuration } from '../../values/units.ts';

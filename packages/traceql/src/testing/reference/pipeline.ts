@@ -1,7 +1,7 @@
-import { aggregate } from '../../values/aggregate.ts';
 import type { FieldExpression, Pipeline, Relation, ScalarExpression, SpansetExpression, Stage } from '../../ast.ts';
 import { formatExpression } from '../../format.ts';
 import { formatScalar } from '../../format-pipeline.ts';
+import { aggregate } from '../../values/aggregate.ts';
 import { calculateScalars } from '../../values/units.ts';
 import { compareValues, keyOf, type OrderOperator, type Value, valueOfLiteral } from '../../values/values.ts';
 import type { PlainSpan } from './plain-trace.ts';

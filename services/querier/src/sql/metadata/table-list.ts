@@ -3,15 +3,15 @@ import { type Catalog, isCatalogError } from '@signaldb/iceberg';
 import { schemaText, type TableDescription } from '@signaldb/protocol';
 import { signalTableOf, signalTables } from '@signaldb/tables';
 import { Field, Schema } from 'apache-arrow';
+import { type ShownColumn, shownColumns } from '../../columns/shown-columns.ts';
 import { Lru } from '../../files/lru.ts';
 import { mapSome } from '../../map-some.ts';
-import { type ShownColumn, shownColumns } from '../../columns/shown-columns.ts';
 import type { TableOverview } from '../../tables/table-overview.ts';
 import { readError, type TableReader } from '../../tables/table-reader.ts';
+import { catalogName } from '../builtins/catalog-name.ts';
 import { type BuiltinView, builtinViews } from '../builtins/views.ts';
 import type { StoredView, StoredViews } from '../views/stored-views.ts';
 import type { ArrowTypes } from './arrow-types.ts';
-import { catalogName } from '../builtins/catalog-name.ts';
 
 /** A table and its columns as SQL shows them. */
 export interface ListedTable extends TableOverview {

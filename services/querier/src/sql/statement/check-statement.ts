@@ -1,23 +1,23 @@
 import { DuckDbError, type SyntaxTree } from '@signaldb/duckdb';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { builtinViewOf, scalarFunctionOf, tableFunctionOf } from '../builtins/builtins.ts';
+import { catalogName } from '../builtins/catalog-name.ts';
 import { builtinViews } from '../builtins/views.ts';
 import { nearestName } from '../errors/nearest-name.ts';
 import { invalidAt } from '../errors/sql-errors.ts';
-import { catalogName } from '../builtins/catalog-name.ts';
 import { schemaViewNames, schemaViewOf, sessionNameOf } from '../metadata/information-schema.ts';
-import { checkView } from './checked-view.ts';
-import type { CheckedStatement, CheckedView, StatementRules, TableMeaning } from './checked-statement.ts';
-import { bareText, type CopiedText } from './copied-text.ts';
 import { findName, foldedName } from '../syntax/folded-name.ts';
-import { builtinTableFunctionNames, insteadOf, isFunctionRefused, isTableFunctionAllowed } from './function-rules.ts';
-import { otherStatement } from './other-statements.ts';
 import { type NamedTable, type References, referencesOf } from '../syntax/references.ts';
-import { showStatement } from './show-statement.ts';
 import { blankText, isWord, statementStarts, type Token, tokensOf, withoutComments } from '../syntax/sql-tokens.ts';
 import { isNode, nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
 import { ByteText, type TextEdit } from '../syntax/text-edits.ts';
 import { namesOfWith } from '../syntax/with-scopes.ts';
+import type { CheckedStatement, CheckedView, StatementRules, TableMeaning } from './checked-statement.ts';
+import { checkView } from './checked-view.ts';
+import { bareText, type CopiedText } from './copied-text.ts';
+import { builtinTableFunctionNames, insteadOf, isFunctionRefused, isTableFunctionAllowed } from './function-rules.ts';
+import { otherStatement } from './other-statements.ts';
+import { showStatement } from './show-statement.ts';
 
 /**
  * Checks a statement before any part of it is bound. It must be one SELECT (or FROM, VALUES, DESCRIBE, SHOW, SUMMARIZE,

@@ -1,8 +1,8 @@
 import { DuckDbError, quoteIdentifier } from '@signaldb/duckdb';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { textError } from '../errors/sql-errors.ts';
-import type { CheckedStatement, CheckedView, StatementRules } from './checked-statement.ts';
 import { nodesOf } from '../syntax/syntax-tree.ts';
+import type { CheckedStatement, CheckedView, StatementRules } from './checked-statement.ts';
 
 /** Views may read other views, up to this depth. */
 const depthMax = 16;

@@ -1,8 +1,8 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Catalog, currentVersion, isCatalogError, sqlTypesOf, viewSchema } from '@signaldb/iceberg';
-import { mapSome } from '../../map-some.ts';
 import type { ShownColumn } from '../../columns/shown-columns.ts';
 import { shownType } from '../../columns/shown-type.ts';
+import { mapSome } from '../../map-some.ts';
 import { readError } from '../../tables/table-reader.ts';
 
 /** A view in the Iceberg catalog. */

@@ -1,0 +1,90 @@
+import type { Column, Columns, RowGroup, Values } from './column.ts';
+import { bytesOfColumn, gatherColumn } from './gather.ts';
+
+/** Consecutive rows. The end isn't included. */
+export interface RowRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The rows of a group that remain after some were deleted, with new numbers. */
+export class RemainingRows implements RowGroup {
+  readonly rows: number;
+  readonly #all: RowGroup;
+  readonly #deleted: Uint32Array;
+  readonly #key: string;
+
+  /**
+   * @param deleted the numbers of the deleted rows, in ascending order
+   * @param key distinguishes these rows from other remaining rows of the same group
+   */
+  constructor(all: RowGroup, deleted: Uint32Array, key: string) {
+    this.rows = all.rows - deleted.length;
+    this.#all = all;
+    this.#deleted = deleted;
+    this.#key = key;
+  }
+
+  get leaves(): ReadonlyMap<string, Values['kind']> {
+    return this.#all.leaves;
+  }
+
+  range(path: string): { readonly min: bigint; readonly max: bigint } | undefined {
+    return this.#all.range(path);
+  }
+
+  async read(paths: readonly string[], signal?: AbortSignal): Promise<Columns> {
+    const columns = await this.#all.read(paths, signal);
+    const takeAll = (path: string, column: Column) =>
+      this.derived(`rows of ${path}`, () => {
+        const value = gatherColumn([{ column, rows: this.#kept }])!;
+        return { value, bytes: bytesOfColumn(value) };
+      });
+    return new Map([...columns].map(([path, column]) => [path, takeAll(path, column)]));
+  }
+
+  async readRows(paths: readonly string[], from: number, to: number, signal?: AbortSignal): Promise<Columns> {
+    const kept = this.#kept.subarray(from, to);
+    const first = kept[0] ?? 0;
+    const columns = await this.#all.readRows(paths, first, (kept.at(-1) ?? -1) + 1, signal);
+    const rows = kept.map((row) => row - first);
+    return new Map([...columns].map(([path, column]) => [path, gatherColumn([{ column, rows }])!]));
+  }
+
+  derived<T>(key: string, make: () => { readonly value: T; readonly bytes: number }): T {
+    return this.#all.derived(`${this.#key}\0${key}`, make);
+  }
+
+  known<T>(key: string): { readonly value: T } | undefined {
+    return this.#all.known(`${this.#key}\0${key}`);
+  }
+
+  /** Converts a range of rows in the whole group to the numbers that these rows have here. */
+  rangeOf({ from, to }: RowRange): RowRange {
+    return { from: from - countBelow(this.#deleted, from), to: to - countBelow(this.#deleted, to) };
+  }
+
+  /** The numbers of the remaining rows in the whole group. */
+  get #kept(): Uint32Array {
+    return this.derived('numbers', () => {
+      const value = new Uint32Array(this.rows);
+      let [at, next] = [0, 0];
+      for (let row = 0; at < value.length; row++) {
+        if (this.#deleted[next] === row) next++;
+        else value[at++] = row;
+      }
+      return { value, bytes: value.byteLength };
+    });
+  }
+}
+
+/** How many of the ascending numbers are less than a limit. */
+function countBelow(numbers: Uint32Array, limit: number): number {
+  let [from, to] = [0, numbers.length];
+  while (from < to) {
+    const middle = (from + to) >> 1;
+    if (numbers[middle]! < limit) from = middle + 1;
+    else to = middle;
+  }
+  return from;
+}

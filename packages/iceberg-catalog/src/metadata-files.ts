@@ -1,0 +1,155 @@
+import { randomUUID } from 'node:crypto';
+import { getHeapStatistics } from 'node:v8';
+import type { TableMetadata } from '@signaldb/iceberg';
+import { CatalogError, createTurns, parseTableMetadata, serializeTableMetadata } from '@signaldb/iceberg';
+import type { ObjectStore } from '@signaldb/object-store';
+
+/** Reads and writes the metadata files of tables or views. */
+export interface MetadataFiles<T = TableMetadata> {
+  /** @throws NoSuchTableException if there is no such file, BadRequestException if it doesn't contain valid metadata */
+  read(location: string): Promise<T>;
+  /** Writes a new version after `previous` and returns its location. */
+  write(metadata: T, previous: string | undefined): Promise<string>;
+  /** Deletes files as far as possible. Failures are ignored. */
+  discard(locations: readonly string[]): Promise<void>;
+}
+
+/**
+ * The default size limit of a metadata file. It is part of each answer about its table, and reading it takes about four times
+ * its size of the heap. Only a table whose snapshots never expired has such a file: a thousand columns and a hundred
+ * snapshots need less than 1 MiB.
+ */
+const fileBytesMax = Math.min(64 << 20, Math.floor(getHeapStatistics().heap_size_limit / 6));
+/** Larger files are read one by one. */
+const smallBytesMax = 1 << 20;
+const cacheBytesMax = 64 << 20;
+const readInTurn = createTurns({ atOnce: 1, waitingMax: 64, what: 'large metadata files are read' });
+
+export interface MetadataFilesOptions {
+  /** The number of tables whose metadata are cached. Default 64, with 64 MiB of text. */
+  readonly cacheEntriesMax?: number;
+  /** The size limit of a file. Default: a sixth of the heap, and 64 MiB at most. */
+  readonly metadataBytesMax?: number;
+  /** Called with the location of a file before it is written. */
+  readonly beforeWrite?: ((location: string) => Promise<void>) | undefined;
+}
+
+/** How metadata are stored in files. */
+export interface MetadataFormat<T> {
+  readonly parse: (text: string) => T;
+  readonly serialize: (metadata: T) => string;
+  /** The end of the files' names. */
+  readonly end: string;
+}
+
+const tableFormat: MetadataFormat<TableMetadata> = {
+  parse: parseTableMetadata,
+  serialize: serializeTableMetadata,
+  end: '.metadata.json',
+};
+
+export const createMetadataFiles = (store: ObjectStore, options: MetadataFilesOptions = {}): MetadataFiles =>
+  createFilesOf(tableFormat, store, options);
+
+/** The same for any kind of metadata. */
+export function createFilesOf<T extends { readonly location: string }>(
+  format: MetadataFormat<T>,
+  store: ObjectStore,
+  { cacheEntriesMax = 64, metadataBytesMax = fileBytesMax, beforeWrite }: MetadataFilesOptions,
+): MetadataFiles<T> {
+  const cache = new Map<string, { readonly metadata: T; readonly bytes: number }>();
+  let cachedBytes = 0;
+  const forget = (location: string) => {
+    cachedBytes -= cache.get(location)?.bytes ?? 0;
+    cache.delete(location);
+  };
+  const remember = (location: string, metadata: T, bytes: number) => {
+    forget(location);
+    cache.set(location, { metadata, bytes });
+    cachedBytes += bytes;
+    for (const oldest of cache.keys()) {
+      if (cache.size <= cacheEntriesMax && cachedBytes <= cacheBytesMax) return;
+      forget(oldest);
+    }
+  };
+  const load = async (location: string): Promise<T> => {
+    const known = cache.get(location); // Another call may have read it while this one waited.
+    const bytes = known ? undefined : await readBytes(store, location);
+    const metadata = known?.metadata ?? parse(format, location, Buffer.from(bytes!).toString('utf8'));
+    remember(location, metadata, known?.bytes ?? bytes!.length);
+    return metadata;
+  };
+  return {
+    async read(location) {
+      if (cache.has(location) || (await sizeOf(store, location, metadataBytesMax)) <= smallBytesMax)
+        return load(location);
+      return readInTurn(() => load(location));
+    },
+    async write(metadata, previous) {
+      const location = `${metadata.location}/metadata/${nextName(previous)}${format.end}`;
+      const bytes = Buffer.from(format.serialize(metadata));
+      checkSize(location, bytes.length, metadataBytesMax);
+      try {
+        await beforeWrite?.(location);
+        await store.put(store.keyOf(location), bytes);
+      } catch (cause) {
+        throw unavailable(location, cause);
+      }
+      remember(location, metadata, bytes.length);
+      if (previous !== undefined) forget(previous);
+      return location;
+    },
+    async discard(locations) {
+      for (const location of locations) forget(location);
+      await store.delete(locations.map((location) => store.keyOf(location))).catch(() => undefined);
+    },
+  };
+}
+
+function parse<T>(format: MetadataFormat<T>, location: string, text: string): T {
+  try {
+    return format.parse(text);
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new CatalogError('BadRequestException', `The metadata file ${location} is unreadable: ${reason}`, { cause });
+  }
+}
+
+const readBytes = (store: ObjectStore, location: string): Promise<Uint8Array> =>
+  store.get(store.keyOf(location)).catch((cause) => {
+    throw unreadable(location, cause);
+  });
+
+/** Throws BadRequestException if the file is too large to be read. */
+async function sizeOf(store: ObjectStore, location: string, bytesMax: number): Promise<number> {
+  const { size } = await store.stat(store.keyOf(location)).catch((cause) => {
+    throw unreadable(location, cause);
+  });
+  checkSize(location, size, bytesMax);
+  return size;
+}
+
+function checkSize(location: string, bytes: number, bytesMax: number): void {
+  if (bytes <= bytesMax) return;
+  throw new CatalogError(
+    'BadRequestException',
+    `The metadata file ${location} is too large, with ${bytes} bytes of at most ${bytesMax}. Expire snapshots: with "signaldb maintain", or with the engine that wrote the file if the table isn't in this catalog yet. Old schemas, properties and comments count too`,
+  );
+}
+
+function unreadable(location: string, cause: unknown): CatalogError {
+  if ((cause as { code?: string }).code !== 'NOT_FOUND') return unavailable(location, cause);
+  return new CatalogError('NoSuchTableException', `The metadata file is missing: ${location}`, { cause });
+}
+
+function unavailable(location: string, cause: unknown): CatalogError {
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  return new CatalogError('ServiceUnavailableException', `Object store failed for ${location}: ${reason}`, { cause });
+}
+
+/** `<n>-<uuid>`, where n is one higher than before. */
+function nextName(previous: string | undefined): string {
+  const version = /^(\d+)-/.exec(previous?.slice(previous.lastIndexOf('/') + 1) ?? '')?.[1];
+  const next = version === undefined ? 0 : Number(version) + 1;
+  return `${String(next).padStart(5, '0')}-${randomUUID()}`;
+}

@@ -1,0 +1,26 @@
+import type { WireReader } from '@signaldb/otlp';
+import type { ListColumn } from '../columns/list.ts';
+import type { StructColumn } from '../columns/struct.ts';
+import type { TextColumn } from '../columns/text.ts';
+import { writeAnyValue } from './any-value-json.ts';
+
+/** A list of attributes for each row: the keys, and the values in OTLP's JSON. */
+export type KeyValueListColumn = ListColumn<StructColumn<{ key: TextColumn; value: TextColumn }>>;
+
+/** Adds an attribute to a row's list. Its key is at `keyPos`, and its AnyValue in [valuePos, valueEnd). */
+export function addKeyValue(
+  list: KeyValueListColumn,
+  row: number,
+  wire: WireReader,
+  keyPos: number,
+  keyLength: number,
+  valuePos: number,
+  valueEnd: number,
+): void {
+  const element = list.add(row);
+  const { key, value } = list.child.fields;
+  key.append(element, wire, keyPos, keyLength);
+  value.begin(element, valueEnd - valuePos);
+  writeAnyValue(value, wire, valuePos, valueEnd);
+  value.finish(element);
+}

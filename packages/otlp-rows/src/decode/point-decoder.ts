@@ -1,0 +1,168 @@
+import type { WireReader } from '@signaldb/otlp';
+import { KeyValueCursor } from '../attributes/any-value-json.ts';
+import type { KeyValueListColumn } from '../attributes/key-value-list.ts';
+import type { BoolColumn } from '../columns/bool.ts';
+import type { Int32Column } from '../columns/int32.ts';
+import type { TextColumn } from '../columns/text.ts';
+import type { WordsColumn } from '../columns/words.ts';
+import type { Envelope } from './envelope.ts';
+import { readKeyValue } from './events-column.ts';
+import { ExemplarsColumn } from './exemplars-column.ts';
+import type { TableBuilder } from './table-builder.ts';
+
+/** The values that all points of a metric share. Texts are given by their position in the request. */
+export interface MetricHeader {
+  namePos: number;
+  nameLength: number;
+  descriptionPos: number;
+  descriptionLength: number;
+  unitPos: number;
+  unitLength: number;
+  /** The positions of the KeyValue fields in the metadata, beginning with their lengths. */
+  readonly metadata: number[];
+  /** The total size of these values. */
+  bytes: number;
+  end: number;
+  temporality: number;
+  monotonic: boolean;
+}
+
+/** Reads a field into its column. `wire` is after the field's tag, and after the field afterwards. */
+export type ReadField = (wire: WireReader, row: number, end: number) => void;
+
+/** What distinguishes a type of data points. Fields are named by their tags in the protocol. */
+export interface PointFields {
+  readonly attributes: number;
+  readonly flags: number;
+  readonly exemplars?: number;
+  /** Adds the values of a point that stay if it lacks the fields. */
+  readonly begin?: (row: number) => void;
+  /** The fields that other types don't have, or have with other tags. */
+  readonly others: Readonly<Record<number, ReadField>>;
+  /** Whether the table says how the points are aggregated, and whether they only rise. */
+  readonly aggregation?: 'temporality' | 'temporality and monotonicity';
+}
+
+/** Converts data points of one type to rows of their table. */
+export class PointDecoder {
+  readonly table: TableBuilder;
+  readonly #name: TextColumn;
+  readonly #description: TextColumn;
+  readonly #unit: TextColumn;
+  readonly #time: WordsColumn;
+  readonly #startTime: WordsColumn;
+  readonly #flags: WordsColumn;
+  readonly #metadata: KeyValueListColumn;
+  readonly #temporality: Int32Column | undefined;
+  readonly #monotonic: BoolColumn | undefined;
+  readonly #entry = new KeyValueCursor();
+  readonly #begin: ((row: number) => void) | undefined;
+  /** By tag. */
+  readonly #fields: (ReadField | undefined)[] = [];
+  /** A bit for the number of each field. */
+  #known = 0;
+  // The time of the current point.
+  #timeLo = 0;
+  #timeHi = 0;
+  #flagBits = 0;
+
+  constructor(table: TableBuilder, { attributes, flags, exemplars, begin, others, aggregation }: PointFields) {
+    this.table = table;
+    this.#name = table.column('name') as TextColumn;
+    this.#description = table.column('description') as TextColumn;
+    this.#unit = table.column('unit') as TextColumn;
+    this.#time = table.column('time') as WordsColumn;
+    this.#startTime = table.column('start_time') as WordsColumn;
+    this.#flags = table.column('flags') as WordsColumn;
+    this.#metadata = table.column('metadata') as KeyValueListColumn;
+    if (aggregation) this.#temporality = table.column('aggregation_temporality') as Int32Column;
+    if (aggregation === 'temporality and monotonicity') this.#monotonic = table.column('is_monotonic') as BoolColumn;
+    this.#begin = begin;
+    this.#addField(0x11, (wire, row, end) => this.#setStartTime(wire, row, end));
+    this.#addField(0x19, (wire, _row, end) => this.#setTime(wire, end));
+    this.#addField(attributes, (wire, row, end) => this.#addAttribute(wire, row, end));
+    this.#addField(flags, (wire, _row, end) => this.#setFlags(wire, end));
+    if (exemplars !== undefined) {
+      const column = new ExemplarsColumn(table.column('exemplars'));
+      this.#addField(exemplars, (wire, row, end) => column.add(row, wire, end));
+    }
+    for (const [tag, read] of Object.entries(others)) this.#addField(Number(tag), read);
+  }
+
+  #addField(tag: number, read: ReadField): void {
+    this.#fields[tag] = read;
+    this.#known |= 1 << (tag >>> 3);
+  }
+
+  /** Adds the point in [start, end). */
+  add(envelope: Envelope, header: MetricHeader, start: number, end: number): void {
+    const { table } = this;
+    const { wire } = envelope;
+    table.enter(envelope);
+    envelope.spend(header.bytes);
+    const row = table.rows;
+    this.#timeLo = this.#timeHi = this.#flagBits = 0;
+    this.#addHeader(wire, row, header);
+    wire.pos = start;
+    this.#readFields(wire, row, end);
+    table.hour.append(row, this.#timeLo, this.#timeHi);
+    this.#time.append(row, this.#timeLo, this.#timeHi);
+    this.#flags.append(row, this.#flagBits, 0);
+    this.#temporality?.append(row, header.temporality);
+    this.#monotonic?.append(row, header.monotonic);
+    table.rows = row + 1;
+  }
+
+  #addHeader(wire: WireReader, row: number, header: MetricHeader): void {
+    this.#name.append(row, wire, header.namePos, header.nameLength);
+    if (header.descriptionLength > 0) {
+      this.#description.append(row, wire, header.descriptionPos, header.descriptionLength);
+    }
+    if (header.unitLength > 0) this.#unit.append(row, wire, header.unitPos, header.unitLength);
+    for (const pos of header.metadata) {
+      wire.pos = pos;
+      readKeyValue(this.#metadata, row, wire, header.end, this.#entry);
+    }
+  }
+
+  #readFields(wire: WireReader, row: number, end: number): void {
+    this.#begin?.(row);
+    while (wire.pos < end) {
+      const tag = wire.tag(end);
+      const read = this.#fields[tag];
+      if (read) read(wire, row, end);
+      else wire.skip(tag, end, this.#known);
+    }
+  }
+
+  #addAttribute(wire: WireReader, row: number, end: number): void {
+    const next = (wire.length(end) + wire.pos) | 0;
+    this.table.attributes.add(wire, row, wire.pos, next);
+    wire.pos = next;
+  }
+
+  #setStartTime(wire: WireReader, row: number, end: number): void {
+    wire.fixed64(end);
+    this.#startTime.truncate(row);
+    if ((wire.lo | wire.hi) !== 0) this.#startTime.append(row, wire.lo, wire.hi);
+  }
+
+  #setTime(wire: WireReader, end: number): void {
+    wire.fixed64(end);
+    this.#timeLo = wire.lo;
+    this.#timeHi = wire.hi;
+  }
+
+  #setFlags(wire: WireReader, end: number): void {
+    wire.varint(end);
+    this.#flagBits = wire.lo;
+  }
+}
+
+/** Reads 64-bit numbers into a column. */
+export const fixed64Into =
+  (column: WordsColumn): ReadField =>
+  (wire, row, end) => {
+    wire.fixed64(end);
+    column.append(row, wire.lo, wire.hi);
+  };

@@ -1,0 +1,59 @@
+import { z } from 'zod';
+import { fields } from '../../message.ts';
+import { count, nanoseconds, tenantName, text } from '../../values.ts';
+import { limit, times } from '../ticket-fields.ts';
+
+/** The tickets of Tempo's API, by their kinds. */
+export const traceTickets = {
+  trace: fields({
+    tenant: tenantName,
+    traceId: z.string().regex(/^[0-9a-fA-F]{1,32}$/, 'must be 1 to 32 hexadecimal digits'),
+    ...times,
+    /** The most memory that the rows may take, in bytes. Of a larger trace, the answer has only the first spans. */
+    bytesMax: limit.optional(),
+  }),
+  search: fields({
+    tenant: tenantName,
+    /** TraceQL, or tags with texts that their values contain. */
+    q: z.string().optional(),
+    tags: z.record(z.string(), z.string()).optional(),
+    ...times,
+    /** The greatest number of traces. */
+    limit,
+    /** The greatest number of spans for each trace. */
+    spss: limit,
+    minDurationNs: nanoseconds.optional(),
+    maxDurationNs: nanoseconds.optional(),
+  }),
+  /** The series of a TraceQL metrics query. */
+  metrics: fields({
+    tenant: tenantName,
+    /** Tenants whose spans are measured together with those of `tenant`. */
+    otherTenants: z.array(tenantName).optional(),
+    q: z.string(),
+    start: nanoseconds,
+    end: nanoseconds,
+    /** Nanoseconds between samples. Absent: one sample for all of the time. */
+    step: nanoseconds.optional(),
+    /** A query with more series is refused. */
+    limit,
+    /** The most exemplars of a series. */
+    exemplars: count,
+  }),
+  tags: fields({
+    tenant: tenantName,
+    scope: z
+      .enum(['resource', 'span', 'scope', 'instrumentation', 'event', 'link', 'intrinsic', '', 'none'])
+      .optional(),
+    q: z.string().optional(),
+    ...times,
+    limit,
+  }),
+  tag_values: fields({
+    tenant: tenantName,
+    tag: text,
+    q: z.string().optional(),
+    ...times,
+    limit,
+  }),
+};

@@ -1,0 +1,82 @@
+// Reads ranges of a table's file, wherever it is: in the object store, or on the disk of a writer.
+import { closeSync, openSync, readSync } from 'node:fs';
+import { basename } from 'node:path';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { bytesReader } from '@signaldb/parquet';
+import { type FileOrigins, localPathOf, readWhole } from '../files/fetch-file.ts';
+import type { StoredSource, TableFile } from '../files/table-file.ts';
+import { noteBytesRead } from '../query-stages.ts';
+
+type ByteReader = ReturnType<typeof bytesReader>;
+
+/** If fewer bytes than this lie between two parts of an object, one request fetches both. */
+const gapBytesMax = 256 << 10;
+
+/** `bytesInMemory` is set if the whole file had to be fetched. */
+export async function fileReader(
+  origins: FileOrigins,
+  file: TableFile,
+  source: StoredSource,
+): Promise<ByteReader & { readonly bytesInMemory?: number }> {
+  if (source.kind === 'hot') {
+    const local = localReader(source.path, file.bytes);
+    // The path that a writer on another machine names doesn't exist here.
+    if (await canRead(local)) return local;
+    const whole = await readWhole(origins, source);
+    const { size, read } = bytesReader(whole);
+    // Copied, so that columns in the cache don't keep the whole file in memory.
+    return { size, read: async (start, end) => new Uint8Array(await read(start, end)), bytesInMemory: size };
+  }
+  const { store } = origins;
+  return {
+    size: file.bytes,
+    read(start, end) {
+      noteBytesRead(end - start);
+      return store.get(store.keyOf(source.uri), { range: { offset: start, length: end - start } });
+    },
+  };
+}
+
+/** The greatest distance between two ranges of a file that are read together. */
+export const gapOf = (source: StoredSource): number => (localPathOf(source) === undefined ? gapBytesMax : 64 << 10);
+
+async function canRead({ read }: ByteReader): Promise<boolean> {
+  try {
+    await read(0, 1);
+    return true;
+  } catch (error) {
+    if (error instanceof GrpcError && error.code === Status.NOT_FOUND) return false;
+    throw error;
+  }
+}
+
+/**
+ * Reads ranges of a writer's file on this machine. It was written a moment ago, so its bytes are still in memory, and the
+ * event loop waits only for microseconds. Reading them in a thread would take several turns of the event loop, each of
+ * which can take tens of milliseconds during ingest.
+ */
+function localReader(path: string, size: number): ByteReader {
+  return {
+    size,
+    async read(start, end) {
+      const file = openFile(path);
+      try {
+        const bytes = Buffer.allocUnsafe(end - start);
+        const bytesRead = readSync(file, bytes, 0, bytes.length, start);
+        noteBytesRead(bytesRead);
+        return bytes.subarray(0, bytesRead);
+      } finally {
+        closeSync(file);
+      }
+    },
+  };
+}
+
+function openFile(path: string): number {
+  try {
+    return openSync(path, 'r');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    throw new GrpcError(Status.NOT_FOUND, `the file ${basename(path)} was deleted`, undefined, { cause: error });
+  }
+}

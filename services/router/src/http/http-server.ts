@@ -1,0 +1,48 @@
+// What all HTTP APIs of the router share: authentication, errors as plain text, and metrics of requests. An API that
+// has another form of errors registers its routes as a plugin with an error handler of its own.
+import { type Access, challenge } from '@signaldb/access';
+import type { RequestMetrics } from '@signaldb/cluster';
+import { GrpcError } from '@signaldb/grpc';
+import fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
+import { httpError } from './http-status.ts';
+import { admitAccounts } from './request.ts';
+
+export interface HttpServerOptions {
+  readonly access: Access;
+  /** Called with each request after it was answered. */
+  readonly requests: Pick<RequestMetrics, 'answered' | 'failed'>;
+  /** Called with internal errors, whose messages clients don't get. */
+  readonly onError: (error: unknown, url: string) => void;
+}
+
+/** Creates a server without routes. */
+export function createHttpServer(options: HttpServerOptions): FastifyInstance {
+  const app = fastify({ exposeHeadRoutes: true, routerOptions: { maxParamLength: 4096 } });
+  app.setErrorHandler((error, request, reply) => {
+    const { status, message } = httpError(error);
+    if (!(error instanceof GrpcError) && status >= 500) options.onError(error, request.url);
+    else if (status >= 500 && status !== 501)
+      options.requests.failed({ route: routeOf(request), status: String(status), reason: message });
+    if (status === 401) reply.header('www-authenticate', challenge);
+    return reply.code(status).type('text/plain; charset=utf-8').send(message);
+  });
+  app.setNotFoundHandler((request, reply) =>
+    reply
+      .code(404)
+      .type('text/plain; charset=utf-8')
+      .send(`there is no ${request.method} ${request.url.split('?')[0]}; docs/traceql.md lists the addresses`),
+  );
+  app.addHook('onResponse', async (request, reply) =>
+    options.requests.answered({
+      protocol: 'http',
+      route: routeOf(request),
+      status: String(reply.statusCode),
+      seconds: reply.elapsedTime / 1000,
+    }),
+  );
+  admitAccounts(app, options.access);
+  return app;
+}
+
+/** The pattern of the URL. There are only a few of them. */
+const routeOf = (request: FastifyRequest) => request.routeOptions.url ?? 'unknown';
