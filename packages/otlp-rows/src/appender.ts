@@ -54,8 +54,11 @@ export interface SignalAppender {
    * If the generator is ended early (with `return`), no rows are added.
    */
   appendInParts(body: Uint8Array, encoding: 'protobuf' | 'json'): Generator<void, AppendResult>;
-  /** Assigns the rows of the last append to this LSN. */
-  commit(lsn: number): void;
+  /**
+   * Assigns the rows of the last append to this LSN.
+   * @param arrivalMs when the request arrived, in whole milliseconds since 1970. Log records without a time get this one
+   */
+  commit(lsn: number, arrivalMs?: number): void;
   /** Removes the rows of the last append. */
   rollback(): void;
   /** The number of rows that aren't sealed yet. */
@@ -146,8 +149,9 @@ class Appender implements SignalAppender {
     };
   }
 
-  commit(lsn: number): void {
+  commit(lsn: number, arrivalMs?: number): void {
     const before = this.#takePending();
+    this.#decoder.finishRequest(arrivalMs);
     this.#decoder.tables.forEach((table, i) => {
       const rows = table.rows - before[i]!.rows;
       if (rows > 0) this.#runs[i]!.push([lsn, rows]);
@@ -156,6 +160,7 @@ class Appender implements SignalAppender {
 
   rollback(): void {
     const before = this.#takePending();
+    this.#decoder.finishRequest();
     this.#decoder.tables.forEach((table, i) => {
       table.truncate(before[i]!);
     });

@@ -5,6 +5,7 @@ export { decimalOf, doubleOf } from './json/numbers.ts';
 export { pathAt } from './json/path.ts';
 export { type JsonObject, type JsonValue, toJson } from './json/to-json.ts';
 export { toProtobuf, writeJson } from './json/to-protobuf.ts';
+export { type ReadRequest, readRequest } from './request/read-request.ts';
 export { encodeExportResponse, encodeStatus, type RejectedItems, type RpcStatus } from './responses.ts';
 export { WireReader } from './wire/reader.ts';
 export { validUtf8, wellFormedUtf8 } from './wire/utf8.ts';

@@ -32,6 +32,24 @@ describe('the times at which rows were accepted', () => {
     }
   });
 
+  it('are the times of log records that have none, whether the WAL is read or not, and despite a retry', async () => {
+    const { otlp } = await harness.start();
+    const send = (text: string) => {
+      const logRecords = [{ body: { stringValue: text } }, { timeUnixNano: '7' }, { observedTimeUnixNano: '8' }, {}];
+      const body = JSON.stringify({ resourceLogs: [{ scopeLogs: [{ logRecords }] }] });
+      return otlp.http('/v1/logs', Buffer.from(body), { 'content-type': 'application/json' });
+    };
+    await send('read from the WAL');
+    await send('read from the WAL');
+    const { writer } = await harness.startWriter();
+    await until('a writer has the first rows', () => writer.rows.length === 4);
+    await send('sent on at once');
+    await until('a writer has the other rows', () => writer.rows.length === 8);
+    const accepted = writer.messages.flatMap((message) => (message.kind === 'batch' ? (message.acceptedMs ?? []) : []));
+    const times = accepted.map((ms) => BigInt(ms) * 1_000_000n).flatMap((ns) => [ns, 7n, 8n, ns + 1n]);
+    expect(writer.rows.map(({ name: time }) => time)).toEqual(times);
+  });
+
   it.each(clocks)(
     'tell how old uncommitted rows are, also with a clock %s the control plane’s',
     async (_what, offsetMs) => {

@@ -1,6 +1,7 @@
+import { type ReadRequest, readRequest } from '@signaldb/otlp';
 import type { AppendResult } from '@signaldb/otlp-rows';
 import type { DurabilityLevel, LogTable } from '@signaldb/protocol';
-import type { SignalName } from '@signaldb/tables';
+import { type SignalName, signals } from '@signaldb/tables';
 import type { Append, Appended, KnownWrite, Log } from '@signaldb/wal';
 import type { RecordBatch } from 'apache-arrow';
 import type { CopyGroup } from './copies/copy-group.ts';
@@ -140,9 +141,10 @@ export function createIntake(options: IntakeOptions): Intake {
 
   /** @param after the LSN of an identical request whose rows were removed when their table was dropped */
   function identify({ tenant, protocol, signal, encoding, body }: OtlpRequest, after: number | undefined): RecordName {
-    const kind = otlpKind(signal, encoding);
+    // JSON is converted before it is written, so that every release reads the same rows from the record.
+    const kind = otlpKind(signal, 'protobuf');
     if (!recognisesRepeats) return { kind, tenant };
-    const identity = `${protocol}:${requestIdentity(kind, body)}`;
+    const identity = `${protocol}:${requestIdentity(otlpKind(signal, encoding), body)}`;
     return { kind, tenant, idempotencyKey: after === undefined ? identity : `${identity}/${after}` };
   }
 
@@ -188,35 +190,40 @@ export function createIntake(options: IntakeOptions): Intake {
   async function takeRequest(request: OtlpRequest, after?: number): Promise<AppendResult> {
     const { tenant, signal, encoding, body } = request;
     const started = performance.now();
+    let read: ReadRequest | undefined;
     try {
       if (durability === 'replicated') copies?.check();
-      const record = { ...identify(request, after), payload: body, isAwaited: durability !== 'memory' };
+      read = readRequest(signals[signal].service.request, body, encoding);
+      const { protobuf: payload } = read;
+      const record = { ...identify(request, after), payload, isAwaited: durability !== 'memory' };
       const tablesOf = ({ tables }: AppendResult) => tables.map(({ table }) => ({ tenant, table }));
       const writeRows = (staged: StagedRows) => {
         const { result } = staged;
-        const written = () => ({ tables: tablesOf(result), rows: result.rows, bytes: body.length });
+        const written = () => ({ tables: tablesOf(result), rows: result.rows, bytes: payload.length });
         return { result, ...logOnce(staged, record, written) };
       };
       // A repeated request is decoded too, because its answer has to name the same rejected items as the first one.
       const { result, write, first } = decoding
-        ? await decoding.run(live.stageInParts(tenant, signal, body, encoding), writeRows)
-        : writeRows(live.stage(tenant, signal, body, encoding));
+        ? await decoding.run(live.stageInParts(tenant, signal, payload, 'protobuf'), writeRows)
+        : writeRows(live.stage(tenant, signal, payload, 'protobuf'));
+      if (result.rejected && !first) metrics.rejectedItems.inc({ signal }, result.rejected.count);
+      const rejected = read.check(result);
+      const answer = { ...result, ...(rejected && { rejected }) };
       const tables = () => tablesOf(result);
       if (first && (await areDropped(tables(), first))) return await takeRequest(request, first.lsn);
       if (write && durability !== 'memory') await acknowledgeable(write, tables);
       else if (write) acknowledgedInMemory = Math.max(acknowledgedInMemory, write.lsn);
       if (first) {
         metrics.repeats.inc({ signal });
-        return result;
+        return answer;
       }
       metrics.acceptedRequests.inc({ signal });
       metrics.acceptedBytes.inc({ signal }, body.length);
       for (const { table, rows } of result.tables) metrics.acceptedRows.inc({ table }, rows);
-      if (result.rejected) metrics.rejectedItems.inc({ signal }, result.rejected.count);
       metrics.logSeconds.observe((performance.now() - started) / 1000);
-      return result;
+      return answer;
     } catch (error) {
-      throw toRefusal(error);
+      throw toRefusal(read?.explain(error) ?? error);
     }
   }
 

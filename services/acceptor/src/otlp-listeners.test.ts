@@ -76,6 +76,18 @@ describe('OTLP over HTTP', () => {
     });
   });
 
+  it('stores JSON lines in any of their forms', async () => {
+    const plain = (name: string) => traceRequest([name]).json.toString();
+    const lines = [
+      plain('line 1').replace('resourceSpans', 'batches'),
+      plain('line 2').replace('scopeSpans', 'scope_spans'),
+    ];
+    const body = Buffer.from(`${lines.join('\n')}\n`);
+    const response = await acceptor.otlp.http('/v1/traces', body, { 'content-type': 'application/x-ndjson' });
+    expect([response.status, await response.json()]).toEqual([200, {}]);
+    await until('both are committed', () => writer.rows.filter(({ name }) => /^line/.test(`${name}`)).length === 2);
+  });
+
   const truncatedGzip = zlib.gzipSync(Buffer.alloc(1000, 'x')).subarray(0, 20);
   const bomb = zlib.gzipSync(Buffer.alloc(50_000_000));
   const zstdBomb = zlib.zstdCompressSync(Buffer.alloc(50_000_000));
@@ -96,6 +108,15 @@ describe('OTLP over HTTP', () => {
     ],
     ['a tenant of dots', '/v1/traces', { headers: { ...json, 'x-scope-orgid': '..' } }, 400, 3, /X-Scope-OrgID/],
     ['several tenants', '/v1/traces', { headers: { ...json, 'x-scope-orgid': 'a|b' } }, 400, 3, /X-Scope-OrgID/],
+    ['spans as logs in JSON', '/v1/logs', { body: traceRequest(['x']).json }, 400, 3, /send them to \/v1\/traces/],
+    [
+      'spans as metrics in protobuf',
+      '/v1/metrics',
+      { body: traceRequest(['x']).protobuf, headers: protobuf },
+      400,
+      3,
+      /send them to \/v1\/traces/,
+    ],
     ['broken JSON', '/v1/traces', { body: Buffer.from('{"resourceSpans":[{]}') }, 400, 3, /./],
     ['broken protobuf', '/v1/traces', { body: Buffer.from([0x0a, 0xff]), headers: protobuf }, 400, 3, /./],
     [
@@ -225,7 +246,7 @@ describe('OTLP over gRPC', () => {
   });
 
   it('answers with what it left out', async () => {
-    const body = traceRequest(['x']).protobuf;
+    const body = traceRequest(['x', 'y']).protobuf;
     const at = body.indexOf(Buffer.from('0a10', 'hex')); // trace_id = 1, 16 bytes
     const short = Buffer.concat([body.subarray(0, at), Buffer.from([0x0a, 0x10]), body.subarray(at + 2)]);
     short.fill(0, at + 2, at + 18); // all zeros: no trace id

@@ -28,6 +28,13 @@ export class WordsColumn extends FixedWidthColumn implements Column {
     this.rows = row + 1;
   }
 
+  /** Sets the value of a row, even if later rows have been written. */
+  set(row: number, lo: number, hi: number): void {
+    const { rows } = this;
+    this.append(row, lo, hi);
+    this.rows = Math.max(rows, row + 1);
+  }
+
   protected resizeValues(capacity: number): void {
     this.#words = resized(this.#words, capacity * 2);
   }

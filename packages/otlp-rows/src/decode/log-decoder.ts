@@ -29,6 +29,8 @@ export class LogDecoder extends SignalDecoder {
   readonly #flags: WordsColumn;
   readonly #droppedAttributes: WordsColumn;
   readonly #value = new ValueCursor();
+  /** The rows of the current request that have neither a time nor an observed time. */
+  #timeless: number[] = [];
 
   constructor(tables: readonly TableBuilder[]) {
     super(tables);
@@ -132,13 +134,13 @@ export class LogDecoder extends SignalDecoder {
           wire.skip(tag, end, LOG_RECORD_FIELDS);
       }
     }
-    if ((observedLo | observedHi) !== 0) {
-      this.#observedTime.append(row, observedLo, observedHi);
-      if ((timeLo | timeHi) === 0) {
-        timeLo = observedLo;
-        timeHi = observedHi;
-        this.#timeIsObserved.append(row, true);
-      }
+    const isObserved = (observedLo | observedHi) !== 0;
+    if (isObserved) this.#observedTime.append(row, observedLo, observedHi);
+    if ((timeLo | timeHi) === 0) {
+      timeLo = observedLo;
+      timeHi = observedHi;
+      this.#timeIsObserved.append(row, true);
+      if (!isObserved) this.#timeless.push(row);
     }
     table.hour.append(row, timeLo, timeHi);
     this.#time.append(row, timeLo, timeHi);
@@ -151,6 +153,25 @@ export class LogDecoder extends SignalDecoder {
     this.#flags.append(row, flags, 0);
     if (dropped !== 0) this.#droppedAttributes.append(row, dropped, 0);
     table.rows = row + 1;
+  }
+
+  /**
+   * Records without any time were observed when their request arrived. They are a nanosecond apart, so that sorting by
+   * time keeps their order.
+   */
+  override finishRequest(arrivalMs?: number): void {
+    const rows = this.#timeless;
+    if (rows.length === 0) return;
+    this.#timeless = [];
+    if (arrivalMs === undefined) return;
+    let time = BigInt(arrivalMs) * 1_000_000n;
+    for (const row of rows) {
+      const [lo, hi] = [Number(BigInt.asIntN(32, time)), Number(time >> 32n)];
+      this.#table.hour.set(row, lo, hi);
+      this.#time.set(row, lo, hi);
+      this.#observedTime.set(row, lo, hi);
+      time++;
+    }
   }
 
   /** Text is stored unchanged. Any other value is stored in another column, as OTLP's JSON. */

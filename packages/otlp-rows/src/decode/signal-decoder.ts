@@ -21,6 +21,9 @@ export abstract class SignalDecoder implements EnvelopeVisitor {
 
   abstract item(envelope: Envelope, start: number, end: number): void;
 
+  /** Called when the rows of a request are committed or rolled back. Only committed ones have a time of arrival. */
+  finishRequest(_arrivalMs?: number): void {}
+
   leaveScope(envelope: Envelope): void {
     for (const table of this.tables) table.leaveScope(envelope);
   }

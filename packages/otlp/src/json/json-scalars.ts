@@ -47,12 +47,16 @@ export function bytesOf(json: unknown): Uint8Array {
   return Buffer.from(json, 'base64');
 }
 
-/** Reads an id in hexadecimal, in upper or lower case. */
-export function hexOf(json: unknown): Uint8Array {
-  if (typeof json !== 'string' || json.length % 2 !== 0 || !/^[0-9a-fA-F]*$/.test(json)) {
-    throw new JsonFault(`${shown(json)} is not hexadecimal`);
-  }
-  return Buffer.from(json, 'hex');
+/** 8 or 16 bytes in base64. The unused bits of the last character are zero. */
+const base64Id = /^(?:[\w+/-]{10}[AEIMQUYcgkosw048]=?|[\w+/-]{21}[AQgw](?:==)?)$/;
+
+/** Reads an id in hexadecimal, in upper or lower case, or in base64, which protobuf's own JSON mapping uses. */
+export function idOf(json: unknown): Uint8Array {
+  if (typeof json === 'string' && json.length % 2 === 0 && /^[0-9a-fA-F]*$/.test(json)) return Buffer.from(json, 'hex');
+  // A few hexadecimal digits are more likely a shortened id than base64 without padding.
+  if (typeof json === 'string' && base64Id.test(json) && !/^[0-9a-fA-F]*$/.test(json))
+    return Buffer.from(json, 'base64');
+  throw new JsonFault(`${shown(json)} is not hexadecimal`);
 }
 
 /** Formats a value for an error message and shortens it if it is long. */

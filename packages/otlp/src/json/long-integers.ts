@@ -30,7 +30,7 @@ export function keepLongIntegers(json: string): string {
 }
 
 /** The position of the quote that ends a text. */
-function textEnd(json: string, start: number): number {
+export function textEnd(json: string, start: number): number {
   let at = start + 1;
   for (; at < json.length; at++) {
     const code = json.charCodeAt(at);

@@ -1,5 +1,5 @@
 import { OtlpDecodeError } from '../errors.ts';
-import { keepLongIntegers } from './long-integers.ts';
+import { keepLongIntegers, textEnd } from './long-integers.ts';
 
 const LONG_NUMBER = /[[:,\s]-?\d{16}/;
 
@@ -14,13 +14,60 @@ const valuesMax = 2_000_000;
  * and if it has too many values
  */
 export function parseJson(body: Uint8Array): unknown {
+  return parseText(textOf(body), 'the body');
+}
+
+/** One of the JSON values of a body. */
+export interface JsonDocument {
+  readonly json: unknown;
+  /** The line in which it begins. Absent if the body has only one value. */
+  readonly line?: number;
+}
+
+/**
+ * Like `parseJson`, for a body that may have several objects one after the other. They needn't be on lines of their
+ * own, because `curl -d @file` removes the line breaks.
+ */
+export function parseJsonSequence(body: Uint8Array): JsonDocument[] {
+  const text = textOf(body);
+  try {
+    return [{ json: parseText(text, 'the body') }];
+  } catch (error) {
+    const parts = splitValues(text);
+    if (parts.length < 2) throw error;
+    return parts.map(({ part, line }) => ({ json: parseText(part, `line ${line}`), line }));
+  }
+}
+
+function textOf(body: Uint8Array): string {
   if (body.length > valuesMax) checkValues(body);
-  const text = new TextDecoder().decode(body); // U+FFFD replaces what isn't valid UTF-8.
+  return new TextDecoder().decode(body); // U+FFFD replaces what isn't valid UTF-8.
+}
+
+function parseText(text: string, what: string): unknown {
   try {
     return JSON.parse(LONG_NUMBER.test(text) ? keepLongIntegers(text) : text);
   } catch (error) {
-    throw new OtlpDecodeError(`the body is not JSON: ${(error as Error).message}`);
+    throw new OtlpDecodeError(`${what} is not JSON: ${(error as Error).message}`);
   }
+}
+
+/** Splits a text after each outermost object. What follows the last one is a part too, unless it is white space. */
+function splitValues(text: string): { part: string; line: number }[] {
+  const parts: { part: string; line: number }[] = [];
+  let [start, startLine, line, depth] = [-1, 1, 1, 0];
+  for (let at = 0; at < text.length; at++) {
+    const char = text[at]!;
+    if (char === '\n') line++;
+    if (start < 0 && char > ' ') [start, startLine] = [at, line];
+    if (char === '"') at = textEnd(text, at);
+    else if (char === '{' || char === '[') depth++;
+    else if ((char === '}' || char === ']') && --depth === 0) {
+      parts.push({ part: text.slice(start, at + 1), line: startLine });
+      start = -1;
+    }
+  }
+  return start < 0 ? parts : [...parts, { part: text.slice(start), line: startLine }];
 }
 
 /** Counts commas and opening brackets, including those inside strings. */

@@ -10,6 +10,20 @@ import { arrayOf, fail, type ScalarField, writeScalars } from './write-scalars.t
  */
 const recursionMax = 32;
 
+/** A member of a JSON object. */
+export type Member = [name: string, value: unknown];
+
+/** Gives the members of a message the names that OTLP has for them. */
+export type Rename = (spec: MessageSpec, members: Member[], path: string) => Member[];
+
+const unchanged: Rename = (_spec, members) => members;
+
+/** Where messages are written to, and how their members are read. */
+interface Target {
+  readonly out: WireWriter;
+  readonly rename: Rename;
+}
+
 /**
  * Converts an OTLP message from JSON to protobuf. Unknown members are ignored, and members that are null count as
  * absent. Errors name the path of the invalid member. Values may be nested to any depth, as in protobuf.
@@ -17,42 +31,42 @@ const recursionMax = 32;
 export function toProtobuf(spec: MessageSpec, body: Uint8Array): Uint8Array {
   const json = parseJson(body);
   const out = new WireWriter();
-  writeMessage(out, spec, json, '', 0);
+  writeJson(out, spec, json);
   return out.finish();
 }
 
 /** Writes a parsed JSON value. */
-export function writeJson(out: WireWriter, spec: MessageSpec, json: unknown): void {
-  writeMessage(out, spec, json, '', 0);
+export function writeJson(out: WireWriter, spec: MessageSpec, json: unknown, rename = unchanged): void {
+  writeMessage({ out, rename }, spec, json, '', 0);
 }
 
-function writeMessage(out: WireWriter, spec: MessageSpec, json: unknown, path: string, depth: number): void {
+function writeMessage(target: Target, spec: MessageSpec, json: unknown, path: string, depth: number): void {
   if (depth > recursionMax) {
-    writeNested(out, spec, json, path);
+    writeNested(target, spec, json, path);
     return;
   }
-  for (const [name, value] of membersOf(json, path)) {
+  for (const [name, value] of target.rename(spec, membersOf(json, path), path)) {
     const field = spec.byName.get(name);
     if (!field || value === null) continue;
     const at = path === '' ? name : `${path}.${name}`;
-    if (isScalar(field)) writeScalars(out, field, value, at);
-    else if (!field.repeated) writeField(out, field, value, at, depth);
+    if (isScalar(field)) writeScalars(target.out, field, value, at);
+    else if (!field.repeated) writeField(target, field, value, at, depth);
     else
       arrayOf(value, at).forEach((item, i) => {
-        writeField(out, field, item, `${at}[${i}]`, depth);
+        writeField(target, field, item, `${at}[${i}]`, depth);
       });
   }
 }
 
-function writeField(out: WireWriter, { number, type }: FieldSpec, json: unknown, path: string, depth: number): void {
-  const start = out.open(number);
-  writeMessage(out, type as MessageSpec, json, path, depth + 1);
-  out.close(start);
+function writeField(target: Target, { number, type }: FieldSpec, json: unknown, path: string, depth: number): void {
+  const start = target.out.open(number);
+  writeMessage(target, type as MessageSpec, json, path, depth + 1);
+  target.out.close(start);
 }
 
 const isScalar = (field: FieldSpec): field is ScalarField => typeof field.type === 'string';
 
-function membersOf(json: unknown, path: string): [name: string, value: unknown][] {
+function membersOf(json: unknown, path: string): Member[] {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) fail(path, `${shown(json)} is not an object`);
   return Object.entries(json);
 }
@@ -73,7 +87,7 @@ interface OpenMessage {
  * Writes a message from its end to its beginning. So the length of each nested message is known when it is needed, and no
  * bytes are moved to make room for it. Errors name the path at which this began.
  */
-function writeNested(out: WireWriter, spec: MessageSpec, json: unknown, path: string): void {
+function writeNested({ out, rename }: Target, spec: MessageSpec, json: unknown, path: string): void {
   const written = new BackwardBytes();
   const piece = new WireWriter();
   const prepend = () => {
@@ -81,7 +95,7 @@ function writeNested(out: WireWriter, spec: MessageSpec, json: unknown, path: st
     piece.clear();
   };
   const begin = (of: MessageSpec, value: unknown, field?: FieldSpec): OpenMessage => {
-    const members = membersOf(value, path).flatMap(([name, member]): OpenMessage['members'] => {
+    const members = rename(of, membersOf(value, path), path).flatMap(([name, member]): OpenMessage['members'] => {
       const known = of.byName.get(name);
       return known && member !== null ? [[known, member]] : [];
     });

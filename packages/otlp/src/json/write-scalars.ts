@@ -1,6 +1,6 @@
 import { OtlpDecodeError } from '../errors.ts';
 import type { WireWriter } from '../wire/writer.ts';
-import { booleanOf, bytesOf, enumOf, hexOf, integerOf, JsonFault, numberOf, shown, textOf } from './json-scalars.ts';
+import { booleanOf, bytesOf, enumOf, idOf, integerOf, JsonFault, numberOf, shown, textOf } from './json-scalars.ts';
 import type { FieldSpec, ScalarType } from './messages.ts';
 
 const encoder = new TextEncoder();
@@ -36,7 +36,8 @@ export function arrayOf(json: unknown, path: string): readonly unknown[] {
   return Array.isArray(json) ? json : fail(path, `${shown(json)} is not an array`);
 }
 
-const wireTypes: Record<ScalarType, number> = {
+/** The wire type of each scalar type. */
+export const wireTypes: Record<ScalarType, number> = {
   string: 2,
   bytes: 2,
   id: 2,
@@ -69,7 +70,7 @@ function writeScalar(out: WireWriter, field: ScalarField, json: unknown, path: s
 const scalarWriters: Record<ScalarType, (out: WireWriter, json: unknown, field: FieldSpec) => void> = {
   string: (out, json) => writeBlob(out, encoder.encode(textOf(json))),
   bytes: (out, json) => writeBlob(out, bytesOf(json)),
-  id: (out, json) => writeBlob(out, hexOf(json)),
+  id: (out, json) => writeBlob(out, idOf(json)),
   bool: (out, json) => out.varint32(booleanOf(json) ? 1 : 0),
   double: (out, json) => out.double(numberOf(json)),
   enum: (out, json, field) => writeInteger(out, enumOf(json, field.names ?? {}), 'varint64'),

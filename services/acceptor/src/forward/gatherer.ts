@@ -99,7 +99,7 @@ export function createGatherer(options: GathererOptions): Gatherer {
 
   function staged(appender: SignalAppender, result: AppendResult): StagedRows {
     const commit = ({ lsn, timeMs }: LoggedRecord, repeatKeys: readonly string[] = []) => {
-      appender.commit(lsn);
+      appender.commit(lsn, timeMs);
       accepted.set(lsn, timeMs);
       note(lsn, repeatKeys);
     };

@@ -31,6 +31,10 @@ const contentTypes: ReadonlyMap<string, OtlpEncoding> = new Map([
   ['application/x-protobuf', 'protobuf'],
   ['application/protobuf', 'protobuf'],
   ['application/json', 'json'],
+  ['application/x-ndjson', 'json'],
+  ['application/ndjson', 'json'],
+  ['application/jsonl', 'json'],
+  ['application/jsonlines', 'json'],
 ]);
 const bodyEncodings: readonly string[] = ['identity', 'gzip', 'deflate', 'zstd'];
 

@@ -15,7 +15,7 @@ export interface CommittedRow {
   readonly tenant: string;
   readonly table: string;
   readonly lsn: number;
-  /** The value of the column `name`, or of the first column. */
+  /** The value of the column `name` (of logs: `time`), or of the first column. */
   readonly name: unknown;
 }
 
@@ -106,7 +106,7 @@ export function createStandInWriter(): StandInWriter {
     const { tenant, tableName: table, runs } = header;
     const name = `${tenant}/${table}`;
     const mark = marks.get(name) ?? 0;
-    const column = batch.getChild('name') ?? batch.getChildAt(0)!;
+    const column = batch.getChild(table === 'logs' ? 'time' : 'name') ?? batch.getChildAt(0)!;
     let row = 0;
     for (const [lsn, count] of runs) {
       for (let i = 0; i < count; i++, row++) if (lsn > mark) rows.push({ tenant, table, lsn, name: column.get(row) });
