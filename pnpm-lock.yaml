@@ -170,9 +170,6 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../runtime
-      yaml:
-        specifier: 2.9.1
-        version: 2.9.1
 
   packages/client:
     dependencies:

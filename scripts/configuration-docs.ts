@@ -27,11 +27,7 @@ You can set each setting in three ways:
 | an environment variable | \`SIGNALDB_LOG_LEVEL=debug\` |
 | a flag | \`--log-level debug\` |
 
-A flag overrides the environment variable, which overrides the file. This applies to each setting separately. An unknown name is an error that suggests the nearest known one. \`--help\`
-lists the settings of a program.
-
-In environment variables and flags, write lists as \`a,b\` and maps as \`key=value,key=value\`. A secret can be read from a file: \`SIGNALDB_STORE_SECRET_KEY_FILE=/run/secrets/key\`.
-Relative paths start at the folder in which you call the program.
+A flag overrides the environment variable, which overrides the file. This applies to each setting separately. If \`--config\` is repeated, later files override earlier ones. An unknown name is an error that suggests the nearest known one.
 
 \`\`\`yaml
 log:
@@ -40,7 +36,8 @@ store:
   url: s3://observability/signaldb
   endpoint: http://minio:9000
 acceptor:
-  logBytesMax: 50000000000
+  logBytesMax: 50GB
+  batchAgeMsMax: 1s
 \`\`\`
 
 Which sections apply depends on the program:
@@ -51,6 +48,19 @@ Which sections apply depends on the program:
 
 All services can share one file and the same environment variables, because each ignores the sections that it doesn't have. But every service needs its own data folder: on one machine, don't set a
 shared \`dataDir\`.
+
+## Values
+
+| kind | how to write it |
+| --- | --- |
+| size (\`Bytes\` in the name) | a number of bytes, \`512MiB\` or \`512Mi\` (powers of 1024), \`2GB\` or \`2G\` (powers of 1000) |
+| time (\`Ms\` in the name) | a number of milliseconds, \`200ms\`, \`5s\`, \`1h30m\`, \`7d\`, \`2w\`, \`1y\`. A timeout, a wait, or the interval of a timer is lowered to 21 days if it is longer |
+| switch | \`true\`, \`yes\`, \`on\`, \`1\` and their opposites. As a flag also \`--store-path-style\` and \`--no-store-path-style\` |
+| list | \`[a, b]\` or \`a,b\`. As a flag it can be repeated |
+| path | relative to the folder in which you call the program. \`~/\` is the home folder |
+| secret | also from a file: \`SIGNALDB_STORE_SECRET_KEY_FILE=/run/secrets/key\` or \`--store-secret-key-file FILE\`. Spaces and line ends around it in that file are ignored |
+
+Files may be UTF-8, UTF-16 or Windows-1252, with any line ends. Variables such as \`\${NAME}\` are not expanded in them. Put a text in single quotes if it begins with a sign such as \`*\`, \`!\`, \`&\` or \`#\`. An ambiguous value is an error that names the file, the line and the cause.
 
 ## Shared settings
 

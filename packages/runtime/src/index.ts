@@ -12,11 +12,16 @@ export { advertisedHost, type ConfigSchema, defineConfig, host, path, port, secr
 export { type DescribeConfigOptions, describeConfig, describeFlags } from './config/describe.ts';
 export { type ConfigLeaf, configLeaves } from './config/leaves.ts';
 export { callerDir, type LoadConfigOptions, loadConfig } from './config/load.ts';
+export { nearest } from './config/nearest.ts';
+export { parseBoolean, parseList } from './config/source.ts';
 export { stopDelay } from './config/stop-delay.ts';
 export { type DataFolder, type OpenDataFolderOptions, openDataFolder } from './data-folder.ts';
 export { diskProblem } from './disk-space.ts';
 export { editDistance } from './edit-distance.ts';
 export { type FileLock, lockFile } from './file-lock.ts';
+export { InputError } from './input/input-error.ts';
+export { readTextFile } from './input/text-file.ts';
+export { parseYaml, type YamlNode } from './input/yaml-tree.ts';
 export { hideFolders } from './logging/hide-folders.ts';
 export { createLogger, type Logger, type LoggerOptions } from './logging/logger.ts';
 export { createMetrics, type Metrics, type MetricsOptions } from './monitoring/metrics.ts';

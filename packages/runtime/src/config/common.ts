@@ -1,4 +1,4 @@
-import { defineConfig, host, path, port, z } from './define.ts';
+import { defineConfig, host, hostName, path, port, z } from './define.ts';
 
 /**
  * Sections that several services have. They have the same names everywhere, so that services can share a configuration
@@ -44,7 +44,8 @@ export const authConfig = defineConfig({
   clusterKey: z
     .string()
     .min(32)
-    .meta({ secret: true })
+    // Every service must derive the same bytes from it, whatever its version.
+    .meta({ secret: true, exact: true })
     .optional()
     .describe(
       'Secret that all services of the cluster share, 32 characters or more. Required with auth.file, except in the single process; without authentication flowctl creates one',
@@ -72,9 +73,7 @@ export const controlPlaneConfig = defineConfig({
 
 /** The settings that every service has. */
 export const commonConfig = {
-  listenHost: z
-    .string()
-    .min(1)
+  listenHost: hostName()
     .optional()
     .describe(
       'Address that all ports listen on, except those of sections with a host of their own. Default: with auth.file all addresses (0.0.0.0), otherwise only this machine (127.0.0.1)',

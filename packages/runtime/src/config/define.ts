@@ -9,6 +9,7 @@ export type ConfigSchema<S extends z.core.$ZodLooseShape = z.core.$ZodLooseShape
 /**
  * Defines a configuration, or one section of it. Every setting is a zod type with `.describe()`, one line that becomes
  * its documentation, and `.default()`, unless the operator must set it. Units come last in names (`flushIntervalMs`).
+ * A number with `Bytes`, `Ms` or `Seconds` in its name can be written as `512MiB` or `5s`.
  */
 export function defineConfig<S extends z.core.$ZodLooseShape>(shape: S): ConfigSchema<S> {
   return z.strictObject(shape);
@@ -29,7 +30,12 @@ export function path(): z.ZodString {
 
 /** The address on which a section listens. If it isn't set, `loadConfig` uses the common address of all sections. */
 export function host(): z.ZodDefault<z.ZodString> {
-  return z.string().min(1).refine(isHost, hostAdvice).default('127.0.0.1').meta({ host: true });
+  return hostName().default('127.0.0.1').meta({ host: true });
+}
+
+/** A name or an IP address. */
+export function hostName(): z.ZodString {
+  return z.string().refine(isHost, hostAdvice);
 }
 
 const isHost = (text: string) => isIP(text) !== 0 || /^[a-z0-9_](?:[a-z0-9._-]*[a-z0-9_.])?$/i.test(text);

@@ -1,3 +1,4 @@
+import { amountText } from '../input/units.ts';
 import type { ConfigSchema } from './define.ts';
 import { type ConfigLeaf, configLeaves, configSections, sectionDescription } from './leaves.ts';
 
@@ -59,5 +60,6 @@ function plainDefault(leaf: ConfigLeaf): string {
   if (leaf.isHost) return 'listenHost';
   if (leaf.defaultValue === undefined) return 'none';
   if (leaf.secret) return 'secret';
+  if (leaf.unit && typeof leaf.defaultValue === 'number') return amountText(leaf.defaultValue, leaf.unit);
   return typeof leaf.defaultValue === 'string' ? leaf.defaultValue : JSON.stringify(leaf.defaultValue);
 }

@@ -1,8 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { StartupError } from '../startup-error.ts';
 import type { ConfigLeaf } from './leaves.ts';
 import type { OtherServices } from './other-services.ts';
-import { readText, type Setting, unknownSetting } from './source.ts';
+import { readSecretFile, type Setting, unknownSetting } from './source.ts';
 
 /**
  * Variables with SignalDB's prefix that aren't settings: the path of the configuration file, and the folder in which
@@ -23,6 +22,7 @@ export function readEnvironment(
   prefix: string,
   leaves: readonly ConfigLeaf[],
   others: OtherServices,
+  cwd: string,
 ): Setting[] {
   const settings: Setting[] = [];
   for (const [name, text] of Object.entries(environment)) {
@@ -30,10 +30,10 @@ export function readEnvironment(
     if (serviceLinkValue.test(text)) continue;
     const leaf = leaves.find((candidate) => candidate.environment === name);
     const fromFile = leaves.find((candidate) => candidate.secret && `${candidate.environment}_FILE` === name);
-    if (leaf) settings.push({ path: leaf.path, value: readText(text, leaf), from: name });
+    if (leaf) settings.push({ path: leaf.path, value: text, from: name });
     else if (fromFile && environment[fromFile.environment] !== undefined)
       throw new StartupError('CONFIG_INVALID', `Both ${fromFile.environment} and ${name} are set. Remove one of them.`);
-    else if (fromFile) settings.push({ path: fromFile.path, value: readSecret(text, name), from: name });
+    else if (fromFile) settings.push({ path: fromFile.path, value: readSecretFile(text, name, cwd), from: name });
     else if (!serviceLink.test(name) && !others.hasVariable(name))
       throw unknownSetting(
         name,
@@ -42,16 +42,4 @@ export function readEnvironment(
       );
   }
   return settings;
-}
-
-function readSecret(file: string, name: string): string {
-  try {
-    return readFileSync(file, 'utf8').replace(/\r?\n$/, '');
-  } catch (error) {
-    throw new StartupError(
-      'CONFIG_INVALID',
-      `${name} is set to ${file}, which can't be read (${(error as NodeJS.ErrnoException).code}).`,
-      { cause: error },
-    );
-  }
 }

@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs';
-import { isMap, isPair, isScalar, LineCounter, parseDocument, type YAMLMap } from 'yaml';
-import { oneLine, StartupError } from '../startup-error.ts';
+import { InputError } from '../input/input-error.ts';
+import { readTextFile } from '../input/text-file.ts';
+import { parseYaml, type YamlMap, type YamlNode } from '../input/yaml-tree.ts';
+import { StartupError } from '../startup-error.ts';
 import type { ConfigLeaf } from './leaves.ts';
 import type { OtherServices } from './other-services.ts';
 import { type Setting, unknownSetting } from './source.ts';
@@ -10,53 +11,42 @@ import { type Setting, unknownSetting } from './source.ts';
  * unknown setting
  */
 export function readConfigFile(file: string, leaves: readonly ConfigLeaf[], others: OtherServices): Setting[] {
-  const lines = new LineCounter();
-  const document = parseDocument(readText(file), { lineCounter: lines });
-  const broken = document.errors[0];
-  if (broken) throw new StartupError('CONFIG_INVALID', `${file} is not valid YAML: ${oneLine(broken.message)}`);
-  if (document.contents === null) return [];
-  if (!isMap(document.contents))
-    throw new StartupError('CONFIG_INVALID', `${file} must contain settings as "key: value" lines.`);
-
-  const settings: Setting[] = [];
-  const walk = (map: YAMLMap, path: string[]) => {
-    for (const pair of map.items) {
-      if (!isPair(pair) || !isScalar(pair.key)) continue;
-      const at = [...path, String(pair.key.value)];
-      const key = at.join('.');
-      const from = `${file}:${lines.linePos(pair.key.range?.[0] ?? 0).line}`;
+  const settingsOf = (map: YamlMap, path: string): Setting[] =>
+    map.entries.flatMap(({ key: name, line, value }) => {
+      const key = path + name;
+      const from = `${file}:${line}`;
       const leaf = leaves.find((candidate) => candidate.key === key);
-      const isSection = leaves.some((candidate) => candidate.key.startsWith(`${key}.`));
-      if (leaf) settings.push({ path: leaf.path, value: nodeValue(pair.value), from });
-      else if (isSection && isMap(pair.value)) walk(pair.value as YAMLMap, at);
-      else if (isSection && nodeValue(pair.value) === null) continue;
-      else if (isSection)
-        throw new StartupError('CONFIG_INVALID', `${from}: "${key}" is a section; its settings go below it, indented.`);
-      else if (!others.hasKey(key)) throw unknownSetting(key, `key in ${from}:`, knownKeys(leaves));
-    }
-  };
-  walk(document.contents as YAMLMap, []);
-  return settings;
+      if (leaf?.secret && value.kind === 'scalar' && value.doubt) throw new InputError(value.doubt, line);
+      if (leaf) return [{ path: leaf.path, value: plainValue(value), from }];
+      if (!leaves.some((candidate) => candidate.key.startsWith(`${key}.`))) {
+        if (others.hasKey(key)) return [];
+        throw unknownSetting(key, `key in ${from}:`, knownKeys(leaves));
+      }
+      if (value.kind === 'map') return settingsOf(value, `${key}.`);
+      if (plainValue(value) === null) return [];
+      throw new InputError(`"${key}" is a section; its settings go below it as indented "key: value" lines`, line);
+    });
+  try {
+    const content = parseYaml(readTextFile(file));
+    if (content === undefined) return [];
+    if (content.kind === 'map') return settingsOf(content, '');
+    throw new InputError(
+      'the file must contain settings as "key: value" lines, with a space after the colon',
+      content.line,
+    );
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    throw new StartupError('CONFIG_INVALID', `The configuration file ${error.in(file)}.`);
+  }
 }
 
 function knownKeys(leaves: readonly ConfigLeaf[]): string[] {
   return [...new Set(leaves.flatMap(({ path }) => path.map((_, i) => path.slice(0, i + 1).join('.'))))];
 }
 
-function nodeValue(node: unknown): unknown {
-  return node && typeof (node as { toJSON?: unknown }).toJSON === 'function'
-    ? (node as { toJSON(): unknown }).toJSON()
-    : node;
-}
-
-function readText(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch (error) {
-    throw new StartupError(
-      'CONFIG_INVALID',
-      `The configuration file ${file} can't be read (${(error as NodeJS.ErrnoException).code}).`,
-      { cause: error },
-    );
-  }
+/** Scalars stay texts: the setting decides their type, as it does for variables and flags. */
+function plainValue(node: YamlNode): unknown {
+  if (node.kind === 'scalar') return node.text;
+  if (node.kind === 'list') return node.items.map(plainValue);
+  return Object.fromEntries(node.entries.map(({ key, value }) => [key, plainValue(value)]));
 }

@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import type { Unit } from '../input/units.ts';
 import type { ConfigSchema } from './define.ts';
 
 export type LeafType = 'string' | 'number' | 'boolean' | 'enum' | 'list' | 'map' | 'yaml';
@@ -14,12 +15,16 @@ export interface ConfigLeaf {
   /** `--acceptor-otlp-grpc-port` */
   readonly flag: string;
   readonly type: LeafType;
+  /** The unit of a number whose name has the word `Bytes`, `Ms` or `Seconds`, or that has `unit` in its metadata. */
+  readonly unit: Unit | undefined;
   /** The values of an enum. */
   readonly choices: readonly string[];
   readonly required: boolean;
   readonly defaultValue: unknown;
   readonly description: string;
   readonly secret: boolean;
+  /** Whether the text is used as it is, even with a line end. */
+  readonly isExact: boolean;
   readonly isPath: boolean;
   readonly isPort: boolean;
   /** Whether the setting was defined with `host`. */
@@ -89,6 +94,8 @@ interface LeafMeta {
   path?: boolean;
   port?: boolean;
   host?: boolean;
+  exact?: boolean;
+  unit?: Unit;
 }
 
 function metaOf(chain: z.core.$ZodType[]): LeafMeta {
@@ -109,14 +116,23 @@ function toLeaf(path: string[], type: z.core.$ZodType, prefix: string): ConfigLe
     environment: environmentName(path, prefix),
     flag: `--${words.join('-')}`,
     ...leafType(chain.at(-1)!),
+    unit: chain.at(-1)!._zod.def.type === 'number' ? (meta.unit ?? unitOf(path.at(-1)!)) : undefined,
     required: !withDefault && !chain.some((t) => t._zod.def.type === 'optional'),
     defaultValue,
     description: meta.description ?? '',
     secret: meta.secret ?? false,
+    isExact: meta.exact ?? false,
     isPath: meta.path ?? false,
     isPort: meta.port ?? false,
     isHost: meta.host ?? false,
   };
+}
+
+function unitOf(name: string): Unit | undefined {
+  const words = wordsOf(name);
+  if (words.includes('bytes')) return 'bytes';
+  if (words.includes('ms')) return 'milliseconds';
+  return words.includes('seconds') ? 'seconds' : undefined;
 }
 
 function leafType(type: z.core.$ZodType): { type: LeafType; choices: readonly string[] } {

@@ -1,5 +1,5 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { StartupError } from '../startup-error.ts';
@@ -27,14 +27,14 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(dir, { recursive: true }));
 
-function file(text: string): string {
+function file(text: string | Buffer): string {
   const name = join(dir, `${Math.random()}.yaml`);
   writeFileSync(name, text);
   return name;
 }
 
 interface Given {
-  yaml?: string;
+  yaml?: string | Buffer;
   env?: Record<string, string>;
   argv?: string[];
 }
@@ -92,6 +92,28 @@ describe('loadConfig', () => {
   it.each<[string, Given, object]>([
     ['--name=value', { argv: ['--acceptor-flush-interval-ms=5'] }, { flushIntervalMs: 5 }],
     ['a dotted flag', { argv: ['--acceptor.flushIntervalMs', '5'] }, { flushIntervalMs: 5 }],
+    ['a time in a flag', { argv: ['--acceptor-flush-interval-ms', '5s'] }, { flushIntervalMs: 5000 }],
+    ['a time in YAML', { yaml: 'acceptor: {flushIntervalMs: 1m}' }, { flushIntervalMs: 60_000 }],
+    ['a number in quotes', { yaml: 'acceptor: {otlpGrpcPort: "14318"}' }, { otlpGrpcPort: 14318 }],
+    ['a line of an env file', { env: { SIGNALDB_ACCEPTOR_OTLP_GRPC_PORT: '"14318"\r' } }, { otlpGrpcPort: 14318 }],
+    ['digits as a text', { yaml: 'acceptor: {password: 007}' }, { password: '007' }],
+    ['a secret with a line end', { env: { SIGNALDB_ACCEPTOR_PASSWORD: '"a b"\n' } }, { password: '"a b"' }],
+    ['one value for a list', { yaml: 'acceptor: {peers: a}' }, { peers: ['a'] }],
+    ['a list in brackets', { env: { SIGNALDB_ACCEPTOR_PEERS: '["a", "b"]' } }, { peers: ['a', 'b'] }],
+    ['a repeated flag', { argv: ['--acceptor-peers', 'a', '--acceptor-peers=b'] }, { peers: ['a', 'b'] }],
+    ['a boolean flag with a word', { yaml: 'acceptor: {tls: yes}', argv: ['--acceptor-tls', 'false'] }, { tls: false }],
+    ['an alias', { yaml: 'cluster: &c x\nacceptor: {peers: [*c]}' }, { peers: ['x'] }],
+    ['a merge key', { yaml: 'writer: &w {tls: true}\nacceptor: {<<: *w}' }, { tls: true }],
+    ['CR line ends', { yaml: '# ours\racceptor:\r  tls: true\r' }, { tls: true }],
+    ['an empty second document', { yaml: '---\nacceptor: {tls: true}\n---\n' }, { tls: true }],
+    ['UTF-16', { yaml: Buffer.from('\ufeffacceptor: {password: pä€}', 'utf16le') }, { password: 'pä€' }],
+    ['UTF-16BE without a mark', { yaml: Buffer.from('acceptor: {tls: on}', 'utf16le').swap16() }, { tls: true }],
+    ['Windows-1252', { yaml: Buffer.from('acceptor: {password: p\xe4\x80}', 'latin1') }, { password: 'pä€' }],
+    [
+      'any encoding in a comment',
+      { yaml: Buffer.from('acceptor: {password: \xc3\xa4} # \xef\xe0\xf0\xee', 'latin1') },
+      { password: 'ä' },
+    ],
     ['a boolean flag', { argv: ['--acceptor-tls'] }, { tls: true }],
     ['its negation', { yaml: 'acceptor: {tls: true}', argv: ['--no-acceptor-tls'] }, { tls: false }],
     ['a boolean text', { env: { SIGNALDB_ACCEPTOR_TLS: 'Yes' } }, { tls: true }],
@@ -109,6 +131,33 @@ describe('loadConfig', () => {
 
   it('reads a secret from a file that the environment names', () => {
     expect(load({ env: { SIGNALDB_ACCEPTOR_PASSWORD_FILE: file('hunter2\n') } }).acceptor.password).toBe('hunter2');
+  });
+
+  it('reads a secret from a file of Windows that a flag names, relative to the caller', () => {
+    writeFileSync(join(dir, 'secret'), Buffer.from('\ufeffhunter2 \r\n\r\n', 'utf16le'));
+    expect(loadConfig(schema, { argv: ['--acceptor-password-file', 'secret'], cwd: dir }).acceptor.password).toBe(
+      'hunter2',
+    );
+  });
+
+  it('lets a later file win over an earlier one, setting by setting', () => {
+    const config = load({ argv: ['--config', file('{cluster: a, ops.port: 1}'), '--config', file('cluster: b')] });
+    expect([config.cluster, config.ops.port]).toEqual(['b', 1]);
+  });
+
+  it('takes ~ for the home folder, unless a folder of that name has the path', () => {
+    const options = { argv: ['--data-dir=~/x'], cwd: dir };
+    expect(loadConfig(schema, options).dataDir).toBe(join(homedir(), 'x'));
+    mkdirSync(join(dir, '~', 'x'), { recursive: true });
+    expect(() => loadConfig(schema, options)).toThrow('exists and may have your data');
+  });
+
+  it('lowers a time that would overflow a timer, but not an age', () => {
+    const times = defineConfig({ sqlTimeoutMs: z.number(), snapshotAgeMsMax: z.number() });
+    expect(loadConfig(times, { argv: ['--sql-timeout-ms=30d', '--snapshot-age-ms-max=30d'] })).toEqual({
+      sqlTimeoutMs: 21 * 86_400_000,
+      snapshotAgeMsMax: 30 * 86_400_000,
+    });
   });
 
   it('finds its file by flag and by environment, relative to the caller', () => {
@@ -183,7 +232,23 @@ describe('loadConfig refuses', () => {
     ],
     ['an empty text for a number', { env: { SIGNALDB_OPS_PORT: '' } }, /ops\.port/],
     ['a port out of range', { argv: ['--ops-port', '70000'] }, /ops\.port.*65535.*--ops-port/],
-    ['a number for a text', { yaml: 'cluster: 5' }, /cluster: expected string.*\.yaml:1/],
+    ['a flag in place of a value', { argv: ['--data-dir', '--ops-port=1'] }, /--data-dir needs a value/],
+    ['a flag with one hyphen', { argv: ['-config', 'x'] }, /"-config"\. Did you mean "--config"/],
+    ['a list for a text', { yaml: 'cluster: [5]' }, /cluster: expected a text, not a list.*\.yaml:1/],
+    ['a size for a time', { yaml: 'acceptor.flushIntervalMs: 5MB' }, /expected a time such as .*not "5MB".*yaml:1/],
+    ['a port in a host', { argv: ['--listen-host=0.0.0.0:4317'] }, /without port/],
+    ['a variable in a path', { env: { SIGNALDB_DATA_DIR: '$HOME/data' } }, /only a shell expands/],
+    ['a variable in the file', { yaml: `\nacceptor.password: \${SECRET}` }, /yaml:2: environment variables/],
+    ['a tag', { yaml: 'acceptor.password: !Secret 123' }, /yaml:1: .* as a tag/],
+    ['a tab', { yaml: 'log:\n\tlevel: warn' }, /yaml:2: .* with a tab/],
+    ['a no-break space', { yaml: 'log:\n\u00a0\u00a0level: warn' }, /yaml:2: .*no-break space/],
+    ['a second document', { yaml: 'cluster: a\n---\ncluster: b' }, /yaml:2: a second document/],
+    ['a key twice', { yaml: 'log: {}\nlog: {}' }, /yaml:2: .*appears twice/],
+    [
+      'Windows-1251',
+      { yaml: Buffer.from('\ncluster: \xef\xe0\xf0\xee', 'latin1') },
+      /yaml:2: .*Save the file as UTF-8/,
+    ],
     ['a value outside an enum', { yaml: '\nlog:\n  level: loud\n' }, /log\.level.*\.yaml:3/],
     ['a value for a section', { yaml: 'acceptor: 5' }, /"acceptor" is a section/],
     ['broken YAML', { yaml: 'a: [1' }, /not valid YAML/],

@@ -1,5 +1,8 @@
 import { resolve } from 'node:path';
 import type { z } from 'zod';
+import { InputError } from '../input/input-error.ts';
+import { typedPath } from '../input/typed-path.ts';
+import { unitExamples } from '../input/units.ts';
 import { StartupError } from '../startup-error.ts';
 import type { ConfigSchema } from './define.ts';
 import { readEnvironment } from './environment-source.ts';
@@ -8,7 +11,7 @@ import { readFlags } from './flag-source.ts';
 import { type ConfigLeaf, configLeaves, configSections } from './leaves.ts';
 import { commonHost, unsetHosts } from './listen-hosts.ts';
 import { otherServices } from './other-services.ts';
-import type { Setting } from './source.ts';
+import { type Setting, typedValue } from './source.ts';
 
 export interface LoadConfigOptions {
   /** A YAML file. `--config` and `SIGNALDB_CONFIG` take precedence over it. */
@@ -23,7 +26,7 @@ export interface LoadConfigOptions {
 }
 
 /**
- * Loads a configuration. Each setting comes from the last of these that has it: defaults, file, environment, flags.
+ * Loads a configuration. Each setting comes from the last of these that has it: defaults, files, environment, flags.
  * Settings of other services are ignored in the file and in the environment, so that all services can share them.
  * @throws StartupError `CONFIG_INVALID` with one line: either an unknown name and the most similar known one, or all
  * invalid values and their sources
@@ -33,11 +36,12 @@ export function loadConfig<S extends ConfigSchema>(schema: S, options: LoadConfi
   const cwd = options.cwd ?? callerDir(env);
   const leaves = configLeaves(schema, prefix);
   const others = otherServices(leaves, prefix);
-  const flags = readFlags(argv, leaves);
-  const file = flags.configFile ?? env[`${prefix}CONFIG`] ?? options.file;
+  const flags = readFlags(argv, leaves, cwd);
+  const files = flags.configFiles.length > 0 ? flags.configFiles : [env[`${prefix}CONFIG`] ?? options.file ?? ''];
+  const pathOf = (file: string) => explained('The configuration file', file, () => resolve(cwd, typedPath(file, cwd)));
   const settings = [
-    ...(file ? readConfigFile(resolve(cwd, file), leaves, others) : []),
-    ...readEnvironment(env, prefix, leaves, others),
+    ...files.flatMap((file) => (file === '' ? [] : readConfigFile(pathOf(file), leaves, others))),
+    ...readEnvironment(env, prefix, leaves, others, cwd),
     ...flags.settings,
   ];
   return validate(schema, settings, leaves, cwd);
@@ -48,6 +52,23 @@ export function callerDir(env: NodeJS.ProcessEnv = process.env): string {
   return env.SIGNALDB_CALLER_DIR ?? process.cwd();
 }
 
+function explained<T>(subject: string, source: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    throw new StartupError('CONFIG_INVALID', `${subject}: ${error.message} (${source}).`);
+  }
+}
+
+/**
+ * Node runs a timer of more than 24.8 days after 1 ms. Whoever sets such a time means "never", so settings that become
+ * timers are lowered to this, with room for jitter. Ages and lifetimes are compared with a clock, and have no limit.
+ */
+const timerMsMax = 21 * 86_400_000;
+const timerName =
+  /timeout|wait|stall|unread|drain|lease|retryAfter|(connection|batch)Age|hotFileGrace|(cut|barrier|commit|maintenance|backup)Interval/i;
+
 function validate<S extends ConfigSchema>(
   schema: S,
   settings: readonly Setting[],
@@ -56,7 +77,13 @@ function validate<S extends ConfigSchema>(
 ): z.output<S> {
   const raw: Record<string, unknown> = {};
   for (const section of configSections(schema)) put(raw, section, {});
-  for (const { path, value } of settings) put(raw, path, value === null ? undefined : value);
+  for (const leaf of leaves) {
+    const setting = settings.findLast(({ path }) => path === leaf.path);
+    if (setting === undefined || setting.value === null) continue;
+    const value = explained(leaf.key, `set by ${setting.from}`, () => typedValue(setting.value, leaf, cwd));
+    const isTimer = typeof value === 'number' && leaf.unit === 'milliseconds' && timerName.test(leaf.key);
+    put(raw, leaf.path, isTimer ? Math.min(value, timerMsMax) : value);
+  }
   const parsed = schema.safeParse(raw);
   if (!parsed.success)
     throw new StartupError(
@@ -80,8 +107,22 @@ function describeIssue(issue: z.core.$ZodIssue, settings: readonly Setting[], le
   const setting = settings.findLast(({ path }) => key === path.join('.') || key.startsWith(`${path.join('.')}.`));
   const leaf = leaves.find((candidate) => candidate.key === key);
   if (!setting && leaf?.required) return `${key} must be set, for example with ${leaf.environment} or ${leaf.flag}.`;
-  const text = issue.message.replace(/^Invalid (input|option): /, '');
+  const text =
+    leaf && setting && (issue.code === 'invalid_type' || (setting.value === '' && issue.code === 'too_small'))
+      ? `expected ${expectedOf(leaf)}, not ${givenOf(setting.value, leaf)}`
+      : issue.message.replace(/^Invalid (input|option): /, '');
   return `${key || 'The configuration'}: ${text}${setting ? ` (set by ${setting.from})` : ''}.`;
+}
+
+function expectedOf({ type, unit, isPort }: ConfigLeaf): string {
+  if (unit) return unitExamples[unit];
+  if (type === 'number') return isPort ? 'number of a port, without a host' : 'number';
+  return type === 'boolean' ? 'true or false' : type === 'list' ? 'a list' : type === 'map' ? 'a mapping' : 'a text';
+}
+
+function givenOf(value: unknown, { secret }: ConfigLeaf): string {
+  if (typeof value === 'object') return `a ${Array.isArray(value) ? 'list' : 'mapping'}`;
+  return value === '' ? 'an empty value' : secret ? 'this value' : JSON.stringify(value);
 }
 
 function put(target: Record<string, unknown>, path: readonly string[], value: unknown): void {

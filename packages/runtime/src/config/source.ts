@@ -1,3 +1,8 @@
+import { resolve } from 'node:path';
+import { InputError } from '../input/input-error.ts';
+import { readTextFile } from '../input/text-file.ts';
+import { typedPath, unwrap } from '../input/typed-path.ts';
+import { parseAmount } from '../input/units.ts';
 import { StartupError } from '../startup-error.ts';
 import type { ConfigLeaf } from './leaves.ts';
 import { nearest } from './nearest.ts';
@@ -5,30 +10,48 @@ import { nearest } from './nearest.ts';
 /** A value from one of the sources, with its origin in the operator's terms. */
 export interface Setting {
   readonly path: readonly string[];
+  /** Texts are as they were typed. `typedValue` converts them. */
   readonly value: unknown;
   /** `SIGNALDB_LOG_LEVEL`, `--log-level`, `signaldb.yaml:3` */
   readonly from: string;
 }
 
+const booleans = new Map([
+  ...['true', '1', 'yes', 'on'].map((word) => [word, true] as const),
+  ...['false', '0', 'no', 'off'].map((word) => [word, false] as const),
+]);
+
+/** Undefined if the text is none of the words for true and false. */
+export const parseBoolean = (text: string): boolean | undefined => booleans.get(text.trim().toLowerCase());
+
+/** Splits `a, b`, and also `[a, b]` and `["a","b"]`. */
+export function parseList(text: string): string[] {
+  return unwrap(text)
+    .replace(/^\[([^[\]]*)\]$/, '$1')
+    .split(',')
+    .map(unwrap)
+    .filter(Boolean);
+}
+
 /**
- * Converts a text from the environment or a flag to the type of a setting. An invalid text is returned unchanged, so
- * that validation reports it.
+ * Converts a text to the type of a setting. An invalid text is returned unchanged, so that validation reports it.
+ * @throws InputError for an ambiguous path
  */
-export function readText(text: string, leaf: ConfigLeaf): unknown {
+export function typedValue(value: unknown, leaf: ConfigLeaf, cwd: string): unknown {
+  if (typeof value !== 'string' || leaf.isExact) return value;
+  // A secret may contain spaces and quotes. Its line end comes from `echo` or from an editor.
+  if (leaf.secret) return value.replace(/[\r\n]+$/, '');
+  if (leaf.isPath) return typedPath(value, cwd);
+  const text = unwrap(value);
   switch (leaf.type) {
     case 'number':
-      return text.trim() !== '' && !Number.isNaN(Number(text)) ? Number(text) : text;
+      return parseAmount(text, leaf.unit) ?? text;
     case 'boolean':
-      return (
-        { true: true, '1': true, yes: true, on: true, false: false, '0': false, no: false, off: false }[
-          text.trim().toLowerCase()
-        ] ?? text
-      );
+      return parseBoolean(text) ?? text;
+    case 'enum':
+      return leaf.choices.find((choice) => choice.toLowerCase() === text.toLowerCase()) ?? text;
     case 'list':
-      return text
-        .split(',')
-        .map((part) => part.trim())
-        .filter(Boolean);
+      return parseList(text);
     case 'map':
       return Object.fromEntries(
         text
@@ -44,11 +67,23 @@ export function readText(text: string, leaf: ConfigLeaf): unknown {
   }
 }
 
+/** Reads a secret from the file that a variable or flag names, without the spaces and empty lines around it. */
+export function readSecretFile(file: string, from: string, cwd: string): string {
+  try {
+    const secret = readTextFile(resolve(cwd, typedPath(file, cwd))).trim();
+    if (secret === '') throw new InputError('is empty');
+    return secret;
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    throw new StartupError('CONFIG_INVALID', `${from} is set to ${file}: ${error.message}.`);
+  }
+}
+
 /** The error for an unknown setting. */
 export function unknownSetting(name: string, from: string, known: readonly string[]): StartupError {
   const near = nearest(name, known);
   return new StartupError(
     'CONFIG_INVALID',
-    `Unknown ${from} "${name}".${near ? ` Did you mean "${near}"?` : ' Run with --help to see all.'}`,
+    `Unknown ${from} "${name}".${near ? ` Did you mean "${near}"?` : ' Run with --help-all to see all.'}`,
   );
 }

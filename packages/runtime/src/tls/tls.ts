@@ -1,5 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
+import { InputError } from '../input/input-error.ts';
+import { readTextFile } from '../input/text-file.ts';
 import { oneLine, StartupError } from '../startup-error.ts';
 
 /**
@@ -41,9 +42,14 @@ export function loadTlsMaterial({ certFile, keyFile, clientCaFile, caFile }: Tls
     createSecureContext(material);
     if (material.trusted) createSecureContext({ ca: material.trusted });
   } catch (error) {
+    const reason = !material.cert.includes('CERTIFICATE-----')
+      ? 'certFile contains no certificate in PEM format'
+      : !material.key.includes('PRIVATE KEY-----')
+        ? 'keyFile contains no private key in PEM format'
+        : oneLine((error as Error).message);
     throw new StartupError(
       'TLS_INVALID',
-      `The certificate ${certFile} and key ${keyFile} can't be used together: ${oneLine((error as Error).message)}.`,
+      `The certificate ${certFile} and key ${keyFile} can't be used together: ${reason}.`,
       { cause: error },
     );
   }
@@ -59,12 +65,18 @@ function readAuthorities(file: string): Buffer {
   return pem;
 }
 
+/** Reads PEM, also if it was pasted with indentation, or if two files were joined without a line end. */
 function read(file: string): Buffer {
   try {
-    return readFileSync(file);
+    const pem = readTextFile(file)
+      .replace(/^[ \t]+|[ \t]+$/gm, '')
+      .replaceAll('----------BEGIN', '-----\n-----BEGIN');
+    if (/^(-----BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED)/m.test(pem))
+      throw new InputError('has a key with a passphrase. Remove it with: openssl pkey -in FILE -out NEW');
+    return Buffer.from(pem);
   } catch (error) {
-    throw new StartupError('TLS_INVALID', `${file} can't be read (${(error as NodeJS.ErrnoException).code}).`, {
-      cause: error,
-    });
+    if (!(error instanceof InputError)) throw error;
+    const binary = `${file} is not in PEM format. Convert DER and PKCS #12 files with openssl`;
+    throw new StartupError('TLS_INVALID', `${error.line === undefined ? error.in(file) : binary}.`);
   }
 }

@@ -1,0 +1,64 @@
+import { expect, it } from '@jest/globals';
+import { parseAccessFile } from './access-file.ts';
+
+const parse = (...lines: string[]) =>
+  parseAccessFile(`users:\n  - name: ada\n${lines.map((line) => `    ${line}\n`).join('')}`, 'auth.yaml');
+
+it.each([
+  ['007', '007'],
+  ['1e3', '1e3'],
+  ['true', 'true'],
+  ["'!Secret 123'", '!Secret 123'],
+  ['!!str 123', '123'],
+  ['a#b # a comment', 'a#b'],
+  ['|\n      abc', 'abc'],
+])('reads the password %s as %s', (typed, password) => {
+  expect(parse(`password: ${typed}`, 'tenants: []').users.get('ada')?.password).toBe(password);
+});
+
+it.each([
+  ['shop', ['shop']],
+  ['shop, billing', ['shop', 'billing']],
+  ['[1234, 007, 1.10]', ['1234', '007', '1.10']],
+  ['"*"', '*'],
+  ['["*"]', '*'],
+])('reads the tenants %s as %j', (typed, tenants) => {
+  expect(parse('password: x', `tenants: ${typed}`, 'write: yes').users.get('ada')).toMatchObject({
+    tenants,
+    write: true,
+  });
+});
+
+it.each([
+  ['!hunter 123', 'as a tag'],
+  ['! hunter', 'as a tag'],
+  ['&hunter 123', 'as an anchor'],
+  ['*hunter', 'as an alias'],
+  ['#hunter', 'begins with #'],
+  ['@hunter', "can't begin with this character"],
+  ['|hunter', 'single quotes'],
+  ['[hunter]', 'single quotes'],
+  ['{hunter}', 'single quotes'],
+  ['hunter: 2', 'single quotes'],
+  ['"\\hunter"', 'backslash'],
+  ['“hunter”', 'typographic quotes'],
+  ['hunter\u00a0', 'no-break space'],
+  [`\${HUNTER}`, 'not expanded'],
+])('refuses the password %s with its line and the cause, but without the password', (typed, cause) => {
+  const read = () => parse(`password: ${typed}`, 'tenants: []');
+  expect(read).toThrow('auth.yaml:3: ');
+  expect(read).toThrow(cause);
+  expect(read).not.toThrow(/hunter/i);
+});
+
+it.each([
+  ['tenants: *', /:4: .*alias.*single quotes/],
+  ['tenants: [shop-*]', /:4: users.0.tenants has "shop-\*", which is not a valid tenant name/],
+  ['tenant: shop', /:4: unknown key "users.0.tenant". Did you mean "tenants"/],
+])('refuses %s', (line, message) => {
+  expect(() => parse('password: x', line)).toThrow(message);
+});
+
+it('has no accounts in a section whose last entry was removed', () => {
+  expect(parseAccessFile('users:\n#  - name: ada\n', 'auth.yaml').users.size).toBe(0);
+});
