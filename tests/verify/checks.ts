@@ -1,5 +1,5 @@
 import { TraceByIDResponse } from '@signaldb/proto/tempopb/tempo';
-import { anyValueOf } from '@signaldb/trace-engine';
+import { anyValueOf, scalarValueOf } from '@signaldb/trace-engine';
 import { parseMetricsQuery, parseSearch, type Series, timeSteps } from '@signaldb/traceql';
 import {
   evaluateMetrics,
@@ -119,7 +119,7 @@ const spellExpected = ({ traceId, spansets, services, ...trace }: FoundTrace): s
         spans.map(({ spanId }) => spanId).sort(),
         sorted(
           [...attributes].flatMap(([key, value]) => {
-            const json = anyValueOf(value);
+            const json = scalarValueOf(value);
             return json === undefined ? [] : [[key, json]];
           }),
         ),

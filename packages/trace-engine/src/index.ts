@@ -14,7 +14,7 @@ export { PlacesOfTenants } from './run/places-of-tenants.ts';
 export { type SpanGroup, spanGroup, type TimeRange } from './run/span-group.ts';
 export { TraceLimit } from './run/trace-limit.ts';
 export { TooManyTracesError, type TracePlaces } from './run/trace-places.ts';
-export { type AnyValueJson, anyValueOf } from './search/any-value.ts';
+export { type AnyValueJson, anyValueOf, scalarValueOf } from './search/any-value.ts';
 export type { FoundSpan, FoundSpanset, FoundTrace, KeyValueJson } from './search/describe-traces.ts';
 export { type SearchOptions, type SearchResult, searchTraces } from './search/search-traces.ts';
 export { type AttributePlace, attributeNames, type FieldValue, fieldValues } from './tags.ts';

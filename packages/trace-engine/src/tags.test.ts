@@ -45,6 +45,7 @@ it.each([
   expect(await namesOf(q)).toEqual(names);
 });
 
-it('considers only spans of the range of times, if there is a condition', async () => {
-  expect(await namesOf('{ duration > 0 }', { min: epochNs + 1000n })).toEqual(['late', '', 'late']);
+it('considers only spans that are running in the range of times, if there is a condition', async () => {
+  expect(await namesOf('{ duration > 0 }', { min: epochNs + 1003n })).toEqual(['late', '', 'late']);
+  expect(await namesOf('{ .n > 0 }', { min: epochNs + 1002n })).toEqual(['db.system n', 'service.name', 'rows']);
 });

@@ -6,7 +6,7 @@ import { codesOfRows } from './pipeline/group-rows.ts';
 import { pathsOfExpression, pathsOfField } from './run/paths.ts';
 import { type Found, isOfSpanAlone, PipelineRun, type PipelineRunOptions } from './run/pipeline-run.ts';
 import type { SpanGroup, TimeRange } from './run/span-group.ts';
-import { groupsWithin, keepStartsIn } from './run/times.ts';
+import { groupsRunningIn, isWithin, keepRunningIn } from './run/times.ts';
 import type { TraceLimit } from './run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from './run/trace-places.ts';
 import { type TextValues, textOf } from './spans/hex-ids.ts';
@@ -48,7 +48,7 @@ export async function attributeNames(
 ): Promise<{ readonly names: NameSets; readonly inspected: readonly SpanGroup[] }> {
   const { condition, groups, times, signal } = options;
   const names = new Map(wanted.map((place) => [place, new Set<string>()]));
-  const inspected = groupsWithin(groups, times);
+  const inspected = groupsRunningIn(groups, times);
   if (condition !== undefined) await addNamesOfMatching(names, options);
   else await Promise.all(inspected.map(({ rows }) => addNamesOfAll(names, rows, signal)));
   return { names, inspected };
@@ -113,7 +113,7 @@ function usedCodes({ codes, lists, values }: Column, mask: Mask, max = values.co
   return used;
 }
 
-/** The spans that meet the condition and start within the range of times, group by group. */
+/** The spans that meet the condition and are running within the range of times, group by group. */
 async function* matchingSpans(
   { condition, groups, times, traceLimit, signal, places: known }: TaggedSpans,
   { paths, wantsWholeTraces }: Pick<PipelineRunOptions, 'paths' | 'wantsWholeTraces'>,
@@ -125,14 +125,14 @@ async function* matchingSpans(
     pipeline: { spansets: { node: 'filter', ...(condition && { filter: condition }), at }, stages: [] },
     plan: { isPerSpan: true, facts: new Set(), found: condition, required: [] },
     wantsWholeTraces: wantsWholeTraces || !isOfSpanAlone(condition),
-    paths: (group) => [...conditionPaths, ...paths(group)],
+    paths: (group) => [...conditionPaths, ...(isWithin(group, times) ? [] : ['duration_ns']), ...paths(group)],
     places: () => (inUse ??= known.use(groups)),
     limit: traceLimit,
     signal,
   });
   try {
-    for await (const { spans, mask: selected } of run.findIn(groupsWithin(groups, times))) {
-      const mask = keepStartsIn(spans, times, selected);
+    for await (const { spans, mask: selected } of run.findIn(groupsRunningIn(groups, times))) {
+      const mask = keepRunningIn(spans, times, selected);
       if (!isEmpty(mask)) yield { spans, mask };
     }
   } finally {
@@ -158,7 +158,7 @@ export async function fieldValues(
       if (!isUnsent(field, value)) found.add(shown(value));
     }
   }
-  return { values: found.sorted(), inspected: groupsWithin(options.groups, options.times) };
+  return { values: found.sorted(), inspected: groupsRunningIn(options.groups, options.times) };
 }
 
 /** The values of the selected rows. A value may occur several times. */

@@ -157,8 +157,6 @@ export type Stage =
       readonly right: ScalarExpression;
       readonly at: Position;
     }
-  /** Adds the value to the answer, and has no other effect. Only the last stage of a query can be an aggregate. */
-  | Aggregate
   /**
    * `by` divides a spanset by the values of the expressions; spans without a value form a group too. `select` names
    * additional fields for the answer and has no other effect.

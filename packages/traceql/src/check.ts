@@ -124,8 +124,6 @@ class QueryChecker {
       case 'by':
         for (const field of stage.fields) checkNamesField(field, 'by()');
         return { ...stage, fields: stage.fields.map((field) => this.#resolver.value(field)) };
-      case 'aggregate':
-        return this.#aggregate(stage);
       case 'scalarFilter':
         return this.#scalarFilter(stage);
     }

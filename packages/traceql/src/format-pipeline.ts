@@ -20,8 +20,6 @@ function formatStage(stage: Stage): string {
       return formatSpansets(stage.spansets);
     case 'coalesce':
       return 'coalesce()';
-    case 'aggregate':
-      return formatScalar(stage);
     case 'scalarFilter':
       return `${formatScalar(stage.left)} ${stage.operator} ${formatScalar(stage.right)}`;
     default:

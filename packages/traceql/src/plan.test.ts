@@ -4,7 +4,6 @@ import { parseSearch } from './index.ts';
 it.each<[query: string, isPerSpan: boolean, facts: string[]]>([
   ['{ .a }', true, []],
   ['{ .a } | { .b } | select(.c)', true, []],
-  ['{ .a } | count()', true, []],
   ['{ .a } | count() > 1', false, []],
   ['({ .a } | select(.c)) | count() > 1', false, []],
   ['({ .a } | { .b }) | max(childCount) > 1', false, ['childCount']],

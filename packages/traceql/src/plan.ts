@@ -36,7 +36,7 @@ export function planOf(pipeline: Pipeline): PipelinePlan {
       isPerSpan &&= stage.spansets.node === 'filter';
       const found = [conditions.found, more.found].filter((condition) => condition !== undefined);
       conditions = { found: joined('&&', found), required: [...conditions.required, ...more.required] };
-    } else if (stage.node !== 'select' && stage.node !== 'aggregate') isPerSpan = false;
+    } else if (stage.node !== 'select') isPerSpan = false;
   }
   // For a pipeline in parentheses, `conditions` is a whole plan, whose other fields are only about that part.
   return { ...conditions, isPerSpan, facts };
@@ -89,7 +89,6 @@ function visitSpansets(spansets: SpansetExpression, visit: (field: Field) => voi
 function visitStage(stage: Stage, visit: (field: Field) => void): void {
   if (stage.node === 'where') visitSpansets(stage.spansets, visit);
   if (stage.node === 'by') for (const field of stage.fields) visitExpression(field, visit);
-  if (stage.node === 'aggregate') visitScalar(stage, visit);
   if (stage.node === 'scalarFilter') for (const side of [stage.left, stage.right]) visitScalar(side, visit);
 }
 

@@ -71,7 +71,7 @@ describe('queries are understood as', () => {
     ['count() > 2', '{} | count() > 2'],
     ['max(duration) > 3s | { status = error }', '{} | max(duration) > 3000000000ns | { status = error }'],
     ['by(.a) | count() > 1', '{} | by(.a) | count() > 1'],
-    ['{ .a } | count() > 1 | max(.b + 1)', '{ .a } | count() > 1 | max(.b + 1)'],
+    ['{ .a } | count() > 1 | max(.b + 1) > 2', '{ .a } | count() > 1 | max(.b + 1) > 2'],
     ['{ .a } || { .b } && { .c } >> { .d }', '({ .a } || { .b }) && ({ .c } >> { .d })'],
     ['{ .a } >> { .b } > { .c }', '({ .a } >> { .b }) > { .c }'],
     ['{ .a } &>> { .b } !~ { .c }', '({ .a } &>> { .b }) !~ { .c }'],

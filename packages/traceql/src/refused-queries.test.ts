@@ -40,9 +40,10 @@ describe('a search is refused, with place and reason', () => {
       '{} | count() | count() > 1',
       'parse error at line 1, col 14: unexpected |, expected a comparison before it, as in count() > 2',
     ],
-    ['{} | avg(name)', 'type error at line 1, col 10: avg() takes numbers, this is a string'],
+    ['{} | avg(name) > 1', 'type error at line 1, col 10: avg() takes numbers, this is a string'],
     ['{} | by()', 'parse error at line 1, col 9: unexpected ), expected an attribute, a field or a value'],
-    ['select(.a)', 'parse error at line 1, col 1: select() needs spans before it: write {} | select(…)'],
+    ['{ true } | count()', expect.stringMatching(/col 19: .*expected a comparison, as in \| count\(\) > 2$/)],
+    ['{} | avg(duration) with(a=1)', expect.stringContaining('expected a comparison')],
     ['coalesce()', 'parse error at line 1, col 1: coalesce() needs spans before it: write {} | coalesce(…)'],
     ['rate()', 'parse error at line 1, col 1: rate() needs spans before it: write {} | rate(…)'],
     [
@@ -108,7 +109,7 @@ describe('a search is refused, with place and reason', () => {
     ['{} | rate() | { .a }', 'parse error at line 1, col 15: unexpected {, expected topk() or bottomk()'],
     ['{} | count(.a) > 1', 'parse error at line 1, col 12: count() takes no field: it counts spans'],
   ])('%s', (text, message) => {
-    expect(errorOf(parseSearch, text)).toBe(message);
+    expect(errorOf(parseSearch, text)).toEqual(message);
   });
 });
 

@@ -48,7 +48,7 @@ export const routerConfig = defineConfig({
     .positive()
     .default(1_000)
     .describe(
-      'Most series in the answer to a TraceQL metrics query; a query that gives more is refused. topk() and comparisons can select them from ten times as many',
+      'Most series in the answer to a TraceQL metrics query; of more, the answer has the first ones and the status PARTIAL. topk() and comparisons can select them from ten times as many',
     ),
   exemplarsMax: z
     .number()

@@ -109,15 +109,15 @@ const spellTrace = (trace: FoundTrace): string => {
   });
 };
 
-/** The trace as the search should describe it. Empty if no span in the time range matches. */
+/** The trace as the search should describe it. Empty if no span matches, or the trace doesn't overlap the range. */
 function expectedTrace(
   id: string,
   spans: readonly SpanInTrace[],
   filter: SpanFilter,
   range: Range | undefined,
 ): FoundTrace[] {
-  const matched = spans.filter((span) => isWithin(span, range) && matches(filter, span));
-  if (matched.length === 0) return [];
+  const matched = spans.filter((span) => matches(filter, span));
+  if (matched.length === 0 || !overlaps(spans[0]!, range)) return [];
   const { rootName, rootService, duration } = spans[0]!.trace;
   const serviceStats: Record<string, { spanCount: number; errorCount: number }> = Object.create(null);
   for (const span of spans) {
@@ -143,8 +143,10 @@ function expectedTrace(
   ];
 }
 
-function isWithin(span: SpanInTrace, range: Range | undefined): boolean {
+function overlaps(first: SpanInTrace, range: Range | undefined): boolean {
   if (!range) return true;
-  const start = startOf(span);
-  return start >= BigInt(range.start) * 1_000_000_000n && start <= BigInt(range.end) * 1_000_000_000n;
+  const start = startOf(first);
+  return (
+    start + first.trace.duration >= BigInt(range.start) * 1_000_000_000n && start <= BigInt(range.end) * 1_000_000_000n
+  );
 }

@@ -3,6 +3,7 @@ import {
   differentScalars,
   type Field,
   type FieldExpression,
+  type OwnField,
   type Scalar,
   scalarsOf,
   type Value,
@@ -31,6 +32,22 @@ export function fieldReader(spans: Spans, field: Field): FieldReader {
   }
   const [own, other] = sourcesOf(field).map((sources) => sourcesReader(spans, sources));
   return other === undefined ? own! : (row) => own!(row) ?? other(row);
+}
+
+/** Returns a function for the values that a field of events or links has in each of a row's events or links. */
+export function itemsReader(spans: Spans, field: OwnField): (row: number) => readonly Value[] {
+  const source = sourcesOf(field)[0]![0]!;
+  const [column] =
+    source.place === 'computed'
+      ? [computedColumn(spans, source.name)]
+      : spans.columns(source.place === 'list' ? source.values : source.path);
+  if (column === undefined) return () => [];
+  // Without the outermost list, each event or link is a row.
+  const inner = { ...column, lists: column.lists.slice(1) };
+  const read =
+    source.place === 'list' ? listReaders(spans, source, inner)[0] : columnReader(inner, 'plain', joinValues);
+  const offsets = column.lists[0]!;
+  return (row) => Array.from({ length: offsets[row + 1]! - offsets[row]! }, (_, i) => read?.(offsets[row]! + i));
 }
 
 /** If several spans have the parent's id, all of their different values count. */
@@ -73,9 +90,12 @@ const joinerOf = (path: string): JoinElements => (path.includes('\0') ? joinValu
 const asArray: JoinElements = (values) =>
   values.length === 0 ? undefined : values.filter((value) => value !== undefined);
 
-function listReaders(spans: Spans, source: Source & { place: 'list' }): readonly FieldReader[] {
+function listReaders(
+  spans: Spans,
+  source: Source & { place: 'list' },
+  column = spans.columns(source.values)[0],
+): readonly FieldReader[] {
   const [keys] = spans.columns(source.keys);
-  const [column] = spans.columns(source.values);
   const elements = keys && elementsWithKey(keys, source.key);
   if (elements === undefined || column?.values.kind !== 'text') return [];
   const { codes, values } = column;

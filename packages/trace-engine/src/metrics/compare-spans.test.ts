@@ -64,7 +64,9 @@ describe('compare()', () => {
       const comparer = new SpanComparer(query.series as Compare, { steps: timeSteps(range), valueBytesMax });
       const read = await readSpans(group!, comparer.paths(group!));
       await comparer.add(read, allRows(read.rows));
-      const values = comparer.finish().flatMap(({ labels }) => labels.filter(([, value]) => value !== undefined));
+      const values = comparer
+        .finish()
+        .series.flatMap(({ labels }) => labels.filter(([, value]) => value !== undefined));
       return ['span.frequent', 'span.rare'].map((name) => values.filter(([other]) => other === name).length);
     };
     expect(await valuesOf(1 << 20)).toEqual([1, 2]);

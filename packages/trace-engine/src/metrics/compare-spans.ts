@@ -18,7 +18,7 @@ import { keepStartsIn } from '../run/times.ts';
 import { and, type Mask, rowsIn } from '../spans/mask.ts';
 import { isUnsent } from '../spans/sources.ts';
 import type { Spans } from '../spans/spans.ts';
-import { samplesMax, TooManySeriesError } from './series-table.ts';
+import { samplesMax } from './series-table.ts';
 import { stepsOfRows } from './steps-of-rows.ts';
 import { type Side, ValueCounts } from './value-counts.ts';
 
@@ -190,13 +190,22 @@ export class SpanComparer {
     }
   }
 
-  /** @throws TooManySeriesError */
-  finish(): Series[] {
+  /** If the series have too many samples, those of the last attributes are left out. */
+  finish(): { readonly series: Series[]; readonly isCut: boolean } {
     const { top } = this.#compare;
-    const seriesMax = Math.floor(samplesMax / this.#steps.count);
-    const series = [...this.#counts.values()].reduce((sum, { size }) => sum + 2 * Math.min(size, top + 1), 0);
-    if (series > seriesMax) throw new TooManySeriesError(seriesMax);
-    return [...this.#counts].flatMap(([name, counts]) =>
+    let room = Math.floor(samplesMax / this.#steps.count);
+    const fitting = [...this.#counts]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .filter(([, { size }]) => {
+        room -= 2 * Math.min(size, top + 1);
+        return room >= 0;
+      });
+    return { series: this.#seriesOf(fitting), isCut: fitting.length < this.#counts.size };
+  }
+
+  #seriesOf(attributes: readonly (readonly [name: string, counts: ValueCounts])[]): Series[] {
+    const { top } = this.#compare;
+    return attributes.flatMap(([name, counts]) =>
       sides.flatMap((side): Series[] => {
         const summary = counts.summary(side, top);
         if (summary === undefined) return [];

@@ -1,6 +1,8 @@
 import {
   type Compare,
+  compareText,
   evaluateSeries,
+  keyOfLabels,
   type Metrics,
   type MetricsQuery,
   type MetricsRange,
@@ -19,6 +21,7 @@ import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';
 import type { Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import { SpanComparer } from './compare-spans.ts';
+import { FirstSeries } from './first-series.ts';
 import { SpanMeasurer } from './measure-spans.ts';
 import { samplesMax, TooManySeriesError } from './series-table.ts';
 
@@ -39,7 +42,7 @@ export interface MetricsOptions {
   /** Their spans are measured together. Traces with the same id in different tenants remain different traces. */
   readonly tenants: readonly SpansOfTenant[];
   readonly range: MetricsRange;
-  /** Queries whose answers have more series are refused. If series have thousands of samples, fewer are allowed. */
+  /** Of more series, only the first ones in the order of their labels are measured. If series have thousands of samples, fewer are allowed. */
   readonly seriesMax: number;
   /** The greatest number of exemplars per series. The query may ask for fewer. */
   readonly exemplarsMax: number;
@@ -48,12 +51,14 @@ export interface MetricsOptions {
 
 export interface MetricsResult {
   readonly series: readonly Series[];
+  /** Whether series were left out. `topk()` and other operations have then seen only the first ones. */
+  readonly isCut: boolean;
   readonly steps: TimeSteps;
   /** The groups that may have spans of the time range. Those whose results were kept aren't read. */
   readonly inspected: readonly SpanGroup[];
 }
 
-/** Evaluates a metrics query. @throws TooManySeriesError, TooManyTracesError */
+/** Evaluates a metrics query. @throws TooManyTracesError */
 export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsResult> {
   const { query, range, seriesMax } = options;
   const steps = timeSteps(range);
@@ -62,12 +67,13 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
   const times = { min: steps.first - steps.stepNs + 1n, max: steps.first + steps.stepNs * BigInt(steps.count - 1) };
   const tenants = options.tenants.map((tenant) => new TenantInUse(tenant, times));
   try {
-    const found = new Map<SeriesExpression, readonly Series[]>();
+    const found = new Map<SeriesExpression, FoundSeries>();
     for (const node of spanNodes(query.series)) found.set(node, await seriesOf(node, { ...collecting, tenants }));
-    const series = evaluateSeries(query.series, (node) => found.get(node)!);
-    if (selects && series.length > seriesMax) throw new TooManySeriesError(seriesMax);
+    const series = evaluateSeries(query.series, (node) => found.get(node)!.series);
+    const kept = selects ? series.slice(0, seriesMax) : series;
     return {
-      series,
+      series: kept,
+      isCut: kept.length < series.length || [...found.values()].some(({ isCut }) => isCut),
       steps,
       inspected: tenants.flatMap(({ inspected }) => inspected),
     };
@@ -101,7 +107,7 @@ interface SeriesOptions extends Omit<MetricsOptions, 'tenants'> {
   readonly tenants: readonly TenantInUse[];
 }
 
-/** Collects matching spans, group by group, and returns their series. */
+/** Collects matching spans, group by group. */
 interface Collector {
   /** The columns of a group that the collector reads. */
   readonly paths: (group: SpanGroup) => readonly string[];
@@ -113,7 +119,6 @@ interface Collector {
   hasKept?(group: SpanGroup, selection: string): boolean;
   /** Adds the kept result. Returns false if there is none. */
   addKept?(group: SpanGroup, selection: string): boolean;
-  finish(): Series[];
 }
 
 /** Groups whose results are kept needn't be read. */
@@ -125,14 +130,49 @@ function visitsOf(collector: Collector, selection: string | undefined): Visits {
   };
 }
 
-async function seriesOf(node: Metrics | Compare, options: SeriesOptions): Promise<readonly Series[]> {
-  const { query, tenants, signal } = options;
-  const exemplarsMax = Math.min(query.exemplarsMax ?? options.exemplarsMax, options.exemplarsMax);
+interface FoundSeries {
+  readonly series: readonly Series[];
+  readonly isCut: boolean;
+}
+
+async function seriesOf(node: Metrics | Compare, options: SeriesOptions): Promise<FoundSeries> {
+  if (node.node === 'compare') {
+    const comparer = new SpanComparer(node, options);
+    await collect(node, comparer, options);
+    return comparer.finish();
+  }
+  const exemplarsMax = Math.min(options.query.exemplarsMax ?? options.exemplarsMax, options.exemplarsMax);
   const seriesMax = Math.min(options.seriesMax, Math.floor(samplesMax / options.steps.count));
-  const collector: Collector =
-    node.node === 'compare'
-      ? new SpanComparer(node, options)
-      : new SpanMeasurer(node, { ...options, seriesMax, exemplarsMax });
+  try {
+    const measurer = new SpanMeasurer(node, { ...options, seriesMax, exemplarsMax });
+    await collect(node, measurer, options);
+    return { series: measurer.finish(), isCut: false };
+  } catch (error) {
+    if (!(error instanceof TooManySeriesError)) throw error;
+    return firstSeriesOf(node, { ...options, seriesMax, exemplarsMax });
+  }
+}
+
+async function firstSeriesOf(node: Metrics, options: SeriesOptions): Promise<FoundSeries> {
+  // One more series tells whether any is left out. `first` also limits the series of the measurer.
+  const first = new FirstSeries(node, options.steps, options.seriesMax + 1);
+  const measurer = new SpanMeasurer(node, { ...options, seriesMax: Number.POSITIVE_INFINITY });
+  const { paths, needsWholeTraces } = measurer;
+  const pass = (add: Collector['add']) => collect(node, { paths, needsWholeTraces, add }, options);
+  await pass((spans, mask) => first.add(spans, mask));
+  await pass((spans, mask) => measurer.add(spans, first.keep(spans, mask)));
+  const all = measurer
+    .finish()
+    .map((series) => ({ series, key: keyOfLabels(series.labels) }))
+    .sort((a, b) => compareText(a.key, b.key));
+  return { series: all.slice(0, options.seriesMax).map(({ series }) => series), isCut: all.length > options.seriesMax };
+}
+
+async function collect(
+  node: Metrics | Compare,
+  collector: Collector,
+  { tenants, signal }: SeriesOptions,
+): Promise<void> {
   for (const { inspected, places, traceLimit } of tenants) {
     const run = new PipelineRun({
       pipeline: node.pipeline,
@@ -146,5 +186,4 @@ async function seriesOf(node: Metrics | Compare, options: SeriesOptions): Promis
     for await (const { spans, mask, selection } of run.findIn(inspected, visitsOf(collector, run.selection)))
       await collector.add(spans, mask, selection);
   }
-  return collector.finish();
 }

@@ -5,10 +5,11 @@ import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan, spanIdOf } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 import { evaluateMetrics, type MetricsOptions } from './evaluate-metrics.ts';
-import { TooManySeriesError } from './series-table.ts';
 
-async function seriesOf(spans: readonly PlainSpan[], q: string, options: Partial<MetricsOptions> = {}) {
-  const { series } = await evaluateMetrics({
+const seriesOf = async (...query: Parameters<typeof evaluate>) => (await evaluate(...query)).series;
+
+function evaluate(spans: readonly PlainSpan[], q: string, options: Partial<MetricsOptions> = {}) {
+  return evaluateMetrics({
     query: parseMetricsQuery(q),
     tenants: [
       {
@@ -21,7 +22,6 @@ async function seriesOf(spans: readonly PlainSpan[], q: string, options: Partial
     exemplarsMax: 0,
     ...options,
   });
-  return series;
 }
 
 it('tells groups apart by many fields that have many values', async () => {
@@ -64,7 +64,7 @@ describe('exemplars', () => {
   });
 });
 
-describe('a query is refused if it gives too many series', () => {
+describe('a query that gives too many series gets the first ones', () => {
   const spans = Array.from({ length: 60 }, (_, i) =>
     plainSpan(i + 1, { name: `n${i % 10}`, durationNs: 2n ** BigInt(i % 6) }),
   );
@@ -75,22 +75,29 @@ describe('a query is refused if it gives too many series', () => {
     ['{} | histogram_over_time(duration) by(name)', 30],
     ['{} | quantile_over_time(duration, .5, .9) by(name)', 20],
   ])('%s gives %i', async (q, count) => {
-    expect(await seriesOf(spans, q, { seriesMax: count })).toHaveLength(count);
-    await expect(seriesOf(spans, q, { seriesMax: count - 1 })).rejects.toThrow(TooManySeriesError);
+    const { series, isCut } = await evaluate(spans, q, { seriesMax: count, exemplarsMax: 1 });
+    expect([series.length, isCut]).toEqual([count, false]);
+    for (const seriesMax of [1, 4, count - 1]) {
+      const cut = { series: series.slice(0, seriesMax), isCut: true };
+      expect(await evaluate(spans, q, { seriesMax, exemplarsMax: 1 })).toMatchObject(cut);
+    }
   });
 
   it.each(['{} | count_over_time() by(name) | topk(3)', '{} | count_over_time() by(duration) > 9 | topk(3)'])(
     'unless %s leaves out the others',
     async (q) => {
-      expect(await seriesOf(spans, q, { seriesMax: 3 })).toHaveLength(3);
-      await expect(seriesOf(spans, q, { seriesMax: 2 })).rejects.toThrow('results in more than 2 series');
+      const { series, isCut } = await evaluate(spans, q, { seriesMax: 3 });
+      expect([series.length, isCut]).toEqual([3, false]);
+      expect(await evaluate(spans, q, { seriesMax: 2 })).toMatchObject({ series: series.slice(0, 2), isCut: true });
     },
   );
 
   it('with many samples there may be fewer', async () => {
     const range = { startNs: epochNs, endNs: epochNs + 1_000_000n, stepNs: 4n };
-    await expect(seriesOf(spans, '{} | rate() by(name)', { range })).rejects.toThrow('results in more than 8 series');
-    await expect(seriesOf(spans, '{} | compare({})', { range })).rejects.toThrow('results in more than 8 series');
+    const byName = await evaluate(spans, '{} | rate() by(name)', { range });
+    expect([byName.series.length, byName.isCut]).toEqual([8, true]);
+    const compared = await evaluate(spans, '{} | compare({})', { range });
+    expect([compared.series.length <= 8, compared.isCut]).toEqual([true, true]);
     expect(await seriesOf(spans, '{} | rate()', { range })).toHaveLength(1);
   });
 });

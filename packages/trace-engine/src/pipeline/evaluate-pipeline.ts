@@ -70,9 +70,6 @@ function runStage(spans: Spans, stage: Stage, sets: Spansets): Spansets {
         (divided, field) => divide(divided, `by(${formatExpression(field)})`, valuesOfRows(spans, field, sets.mask)),
         sets,
       );
-    case 'aggregate':
-      // The facts are calculated later, when the result's mask may have changed.
-      return { ...sets, mask: sets.mask.slice(), facts: withAggregates(spans, [stage], sets) };
     case 'scalarFilter':
       return filterSets(spans, stage, sets);
   }

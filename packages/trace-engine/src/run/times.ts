@@ -1,4 +1,5 @@
 import { markLongs } from '../fields/number-range.ts';
+import { longReader, startReader } from '../spans/column-readers.ts';
 import { and, elementsWith, type Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import type { SpanGroup, TimeRange } from './span-group.ts';
@@ -27,4 +28,25 @@ export function keepStartsIn(spans: Spans, { min = earliest, max = latest }: Tim
   const hits = new Uint8Array(column.values.count + 1);
   if (!markLongs(column.values, { min, max }, hits)) return mask.fill(0);
   return and(mask, elementsWith(column, hits));
+}
+
+/** The times from the start of a group's first span to the end of its last one. They may be wider. */
+export function extentOf({ times, rows }: SpanGroup): Pick<SpanGroup, 'times'> {
+  const longest = rows.range('duration_ns')?.max ?? 0n;
+  return { times: { min: times.min, max: times.max + (longest > 0n ? longest : 0n) } };
+}
+
+/** The groups that may have spans that are running at some time of a range. */
+export const groupsRunningIn = (groups: readonly SpanGroup[], times: TimeRange): readonly SpanGroup[] =>
+  groups.filter((group) => overlaps(group, times) || overlaps(extentOf(group), times));
+
+/** Removes spans from a mask that aren't running at any time of a range. */
+export function keepRunningIn(spans: Spans, { min, max }: TimeRange, mask: Mask): Mask {
+  const started = keepStartsIn(spans, { max }, mask);
+  if (min === undefined) return started;
+  const kept = keepStartsIn(spans, { min }, started.slice());
+  const [startOf, durationOf] = [startReader(spans), longReader(spans, 'duration_ns')];
+  for (let row = 0; row < kept.length; row++)
+    if (started[row] !== kept[row] && startOf(row) + (durationOf(row) ?? 0n) >= min) kept[row] = 1;
+  return kept;
 }

@@ -9,6 +9,8 @@ interface Known {
   readonly number: number;
   readonly fingerprints: Uint32Array;
   users: number;
+  /** The groups with which it had a trace in common when that was first asked. */
+  neighbours?: readonly number[];
 }
 
 /** The places of the traces in some groups, valid until `release` is called. */
@@ -17,6 +19,8 @@ export interface PlacesInUse {
   sharedIn(group: SpanGroup): ReadonlySet<number>;
   /** The groups that may contain spans of a trace. */
   groupsOf(fingerprint: number): readonly SpanGroup[];
+  /** Groups that may have a trace in common with one of these groups. Of two such groups, at least one names the other. */
+  neighboursOf(group: SpanGroup): readonly SpanGroup[];
   /** May be called twice. */
   release(): void;
 }
@@ -108,8 +112,19 @@ export class TracePlaces {
           .groupsOf(fingerprint)
           .map((number) => own.get(number))
           .filter((group) => group !== undefined),
+      neighboursOf: (group) => this.#neighboursOf(used.get(group)!).flatMap((number) => own.get(number) ?? []),
       release,
     };
+  }
+
+  /** The result can be kept, because a group that is added later finds this one among its own neighbours. */
+  #neighboursOf(known: Known): readonly number[] {
+    if (known.neighbours !== undefined) return known.neighbours;
+    const found = new Set<number>();
+    for (const fingerprint of this.#directory.sharedIn(known.number))
+      for (const number of this.#directory.groupsOf(fingerprint)) found.add(number);
+    known.neighbours = [...found];
+    return known.neighbours;
   }
 
   /** Forgets everything that no query uses at the moment. */

@@ -17,6 +17,19 @@ export function anyValueOf(value: Value): AnyValueJson | undefined {
   return Array.isArray(value) ? { arrayValue: { values: value.map(ofScalar) } } : ofScalar(value as Scalar);
 }
 
+/**
+ * The value of a field in the result of a search. An array becomes a text, because Grafana's data source fails on other
+ * values than scalars there. A single text stands for itself, as in Tempo.
+ */
+export function scalarValueOf(value: Value): AnyValueJson | undefined {
+  if (!Array.isArray(value)) return anyValueOf(value);
+  if (value.length === 1 && typeof value[0] === 'string') return { stringValue: value[0] };
+  const texts = value.map((element: Scalar) =>
+    typeof element === 'string' ? JSON.stringify(element) : String(Object.values(ofScalar(element))[0]),
+  );
+  return { stringValue: `[${texts.join(', ')}]` };
+}
+
 function ofScalar(value: Scalar): AnyValueJson {
   switch (typeof value) {
     case 'string':

@@ -1,10 +1,7 @@
-import { type Field, labelOf, type SearchQuery, scalarsOf, type Value } from '@signaldb/traceql';
-import { fieldReader } from '../fields/read-field.ts';
+import { type Field, labelOf, type SearchQuery, type Value } from '@signaldb/traceql';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { gatherTraces } from '../run/gather-traces.ts';
 import { pathsOfDescription } from '../run/paths.ts';
-import type { TimeRange } from '../run/span-group.ts';
-import { keepStartsIn } from '../run/times.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse } from '../run/trace-places.ts';
 import { longReader, startReader, textReader } from '../spans/column-readers.ts';
@@ -13,7 +10,8 @@ import { none } from '../spans/span-links.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';
 import { traceDurations, traceFacts } from '../spans/trace-facts.ts';
-import { type AnyValueJson, anyValueOf } from './any-value.ts';
+import { type AnyValueJson, scalarValueOf } from './any-value.ts';
+import { shownValues } from './shown-values.ts';
 
 export interface KeyValueJson {
   readonly key: string;
@@ -56,8 +54,6 @@ export interface FoundTrace {
 export interface DescribeOptions {
   readonly query: SearchQuery;
   readonly ids: readonly string[];
-  /** Only spans that start within this range are included. */
-  readonly times: TimeRange;
   readonly spansMax: number;
   readonly placesOfAll: () => Promise<PlacesInUse>;
   readonly traceLimit?: TraceLimit | undefined;
@@ -113,9 +109,8 @@ function summaryOf(spans: Spans, trace: number): Omit<FoundTrace, 'isCut' | 'spa
   };
 }
 
-function spansetsByTrace(spans: Spans, { query, times, spansMax }: DescribeOptions): Map<number, FoundSpanset[]> {
-  const { mask: found, setOf, facts } = evaluatePipeline(spans, query.pipeline);
-  const mask = keepStartsIn(spans, times, found);
+function spansetsByTrace(spans: Spans, { query, spansMax }: DescribeOptions): Map<number, FoundSpanset[]> {
+  const { mask, setOf, facts } = evaluatePipeline(spans, query.pipeline);
   const rowsOfSet = new Map<number, number[]>();
   for (let row = 0; row < mask.length; row++) {
     if (mask[row] === 0) continue;
@@ -123,7 +118,7 @@ function spansetsByTrace(spans: Spans, { query, times, spansMax }: DescribeOptio
     if (rows === undefined) rowsOfSet.set(setOf[row]!, [row]);
     else rows.push(row);
   }
-  const describe = spanDescriber(spans, query.selected);
+  const describe = spanDescriber(spans, query);
   const byTrace = new Map<number, FoundSpanset[]>();
   for (const [set, rows] of rowsOfSet) {
     const trace = spans.traces.ofRow[rows[0]!]!;
@@ -145,7 +140,8 @@ interface SpanKey {
   readonly id: string;
 }
 
-function spanDescriber(spans: Spans, selected: readonly Field[]) {
+function spanDescriber(spans: Spans, { selected, pipeline }: SearchQuery) {
+  const shown = shownValues(spans, pipeline);
   const id = textReader(spans, 'span_id');
   const name = textReader(spans, 'name');
   const startOf = startReader(spans);
@@ -154,7 +150,7 @@ function spanDescriber(spans: Spans, selected: readonly Field[]) {
   const isNamed = selected.some((field) => field.node === 'intrinsic' && field.intrinsic === 'span:name');
   const others = selected
     .filter((field) => field.node !== 'intrinsic' || !['span:name', 'span:duration'].includes(field.intrinsic))
-    .map((field) => ({ key: keyOfField(field), read: fieldReader(spans, field), isList: !isOfEachEvent(field) }));
+    .map((field) => ({ key: keyOfField(field), read: shown(field) }));
   return {
     keyOf: (row: number): SpanKey => ({ row, id: id(row) ?? '' }),
     compareKeys: (a: SpanKey, b: SpanKey): number => byStart(a.row, b.row) || (a.id < b.id ? -1 : a.id > b.id ? 1 : 0),
@@ -166,10 +162,7 @@ function spanDescriber(spans: Spans, selected: readonly Field[]) {
         startTime: startOf(row),
         // Spans may end before they start, but Tempo's durations are unsigned.
         durationNs: duration < 0n ? 0n : duration,
-        attributes: others.flatMap(({ key, read, isList }) => {
-          const value = read(row);
-          return keyValue(key, isList ? value : scalarsOf(value)[0]);
-        }),
+        attributes: others.flatMap(({ key, read }) => keyValue(key, read(row))),
       };
     },
   };
@@ -181,14 +174,7 @@ function keyOfField(field: Field): string {
   return field.node === 'attribute' ? field.name : labelOf(field);
 }
 
-/** Whether a span has a value for each of its events or links. The answer contains the first one. */
-function isOfEachEvent(field: Field): boolean {
-  if (field.node === 'parent') return isOfEachEvent(field.field);
-  const scope = field.node === 'attribute' ? field.scope : field.intrinsic.split(':')[0];
-  return scope === 'event' || scope === 'link';
-}
-
 function keyValue(key: string, value: Value): KeyValueJson[] {
-  const json = anyValueOf(value);
+  const json = scalarValueOf(value);
   return json === undefined ? [] : [{ key, value: json }];
 }

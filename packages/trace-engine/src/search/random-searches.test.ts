@@ -10,7 +10,7 @@ import {
 import { TraceLimit } from '../run/trace-limit.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { storeTraces } from '../testing/store-traces.ts';
-import { anyValueOf } from './any-value.ts';
+import { scalarValueOf } from './any-value.ts';
 import type { FoundTrace } from './describe-traces.ts';
 import { searchTraces } from './search-traces.ts';
 
@@ -93,7 +93,7 @@ function shownReference({ traceId, rootName, rootService, startNs, durationNs, s
         spans.map(({ spanId }) => spanId).sort(),
         sorted(
           [...attributes].flatMap(([key, value]) => {
-            const json = anyValueOf(value);
+            const json = scalarValueOf(value);
             return json === undefined ? [] : [[key, json]];
           }),
         ),

@@ -3,13 +3,14 @@ import { pathsOfSearch } from '../run/paths.ts';
 import { type Found, type Next, PipelineRun } from '../run/pipeline-run.ts';
 import type { SpanGroup, TimeRange } from '../run/span-group.ts';
 import { isWithin, keepStartsIn, overlaps } from '../run/times.ts';
-import type { TraceLimit } from '../run/trace-limit.ts';
+import { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';
 import { startReader } from '../spans/column-readers.ts';
-import type { Mask } from '../spans/mask.ts';
+import { andNot, type Mask, rowsIn } from '../spans/mask.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';
-import { traceDurations } from '../spans/trace-facts.ts';
+import { traceDurations, traceFacts } from '../spans/trace-facts.ts';
+import { borderGroups } from './border-groups.ts';
 import { describeTraces, type FoundTrace } from './describe-traces.ts';
 import { TopTraces } from './top-traces.ts';
 
@@ -17,7 +18,7 @@ export interface SearchOptions {
   readonly query: SearchQuery;
   /** All groups that may contain a part of a trace, including those outside of `times`. */
   readonly groups: readonly SpanGroup[];
-  /** Only spans that start within this range can match. The rest of their trace may be outside. */
+  /** Only traces that overlap this range are found. Their matching spans may be outside of it. */
   readonly times: TimeRange;
   /** The greatest number of traces. */
   readonly limit: number;
@@ -56,24 +57,40 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
       signal,
     });
     const ranking = new Ranking(options);
-    const inspected: SpanGroup[] = [];
+    const inspected = new Set<SpanGroup>();
     await inStage('find', async () => {
       const begin = (group: SpanGroup): Next => {
         if (ranking.isComplete(group)) return 'stop';
-        inspected.push(group);
+        inspected.add(group);
         return 'read';
       };
       for await (const found of run.findIn(ranking.order(groups), { begin })) {
         const countsOwn = query.wantsTotal && found.group !== undefined;
         ranking.add(found, countsOwn ? (await placesOfAll()).sharedIn(found.group) : undefined);
       }
+      if (ranking.isFull) return;
+      const border = await borderGroups(groups, options.times, placesOfAll, signal);
+      for (const group of border) inspected.add(group);
+      for await (const found of wholeTracesRun(options, placesOfAll).findIn(border)) ranking.addOutside(found);
     });
     const traces = await inStage('describe', () => describeTraces({ ...options, ids: ranking.ids, placesOfAll }));
-    return { traces, inspected, ...(query.wantsTotal && { total: ranking.total }) };
+    return { traces, inspected: [...inspected], ...(query.wantsTotal && { total: ranking.total }) };
   } finally {
     (await inUse?.catch(() => undefined))?.release();
   }
 }
+
+/** Selects spans together with the rest of their traces, whose first start and last end are then known. */
+function wholeTracesRun({ query, traceLimit, signal }: SearchOptions, places: () => Promise<PlacesInUse>): PipelineRun {
+  const paths = pathsOfSearch({ ...query, order: { ...query.order, by: 'duration' } });
+  // A query that judges each span on its own doesn't fail because of a large trace.
+  const isPerSpan = query.plan.isPerSpan && query.plan.facts.size === 0 && query.order.by === 'time';
+  const limit = isPerSpan ? new TraceLimit(traceLimit) : traceLimit;
+  return new PipelineRun({ ...query, paths: () => paths, wantsWholeTraces: true, places, limit, signal });
+}
+
+/** Subtracted from the rank of a span that starts after the range, so that it doesn't displace newer ones within it. */
+const afterRangePenalty = 2n ** 65n;
 
 /** Determines which traces come first, by the time of their newest (or oldest) matching span, or by their duration. */
 class Ranking {
@@ -110,6 +127,35 @@ class Ranking {
     const { order, wantsTotal } = this.#options.query;
     const { least } = this.#top;
     return order.by === 'time' && !wantsTotal && least !== undefined && this.#bestRank(group) < least;
+  }
+
+  /** Whether spans that start outside of the range can't change the result. */
+  get isFull(): boolean {
+    const { order, wantsTotal } = this.#options.query;
+    return order.by === 'time' && !order.ascending && !wantsTotal && this.#top.least !== undefined;
+  }
+
+  /** Adds the matching spans that start outside of the range, if their trace overlaps it. The traces have to be whole. */
+  addOutside({ spans, mask }: Found): void {
+    const { times, query } = this.#options;
+    const { traces } = spans;
+    const inside = keepStartsIn(spans, times, mask.slice());
+    const counted = new Set(Array.from(rowsIn(inside), (row) => traces.ofRow[row]!));
+    const [{ firstRows }, startOf, durationOf] = [traceFacts(spans), startReader(spans), traceDurations(spans)];
+    for (const [trace, rows] of Map.groupBy(rowsIn(andNot(mask, inside)), (row) => traces.ofRow[row]!)) {
+      const [start, duration] = [startOf(firstRows[trace]!), durationOf(trace)];
+      if (!overlaps({ times: { min: start, max: start + duration } }, times)) continue;
+      const id = traces.id(trace);
+      if (query.wantsTotal && !counted.has(trace)) this.#divided.add(id);
+      if (query.order.by === 'duration') this.#top.offer(id, this.#isAscending ? -duration : duration);
+      else for (const row of rows) this.#top.offer(id, this.#rankOfStart(startOf(row)));
+    }
+  }
+
+  #rankOfStart(start: bigint): bigint {
+    if (this.#isAscending) return -start;
+    const { max = start } = this.#options.times;
+    return start > max ? start - afterRangePenalty : start;
   }
 
   #bestRank({ times }: SpanGroup): bigint {

@@ -192,7 +192,7 @@ class Lexer {
     // characters.
     let name = this.#match(rawName)?.slice(1, -1) ?? '';
     for (;;) {
-      const part = this.#text[this.#offset] === '"' ? this.#string('"') : this.#match(attributePart);
+      const part = this.#text[this.#offset] === '"' ? this.#string('"', 'name') : this.#match(attributePart);
       if (part === undefined) break;
       name += part;
     }
@@ -234,7 +234,8 @@ class Lexer {
     return ns;
   }
 
-  #string(quote: string): string {
+  /** As in Tempo, a quoted name may have line breaks, but a text only between backticks. */
+  #string(quote: string, what: 'text' | 'name' = 'text'): string {
     const at = this.#here();
     let value = '';
     for (this.#offset++; ; this.#offset++) {
@@ -242,7 +243,7 @@ class Lexer {
       if (c === undefined) this.#fail(`the string is not closed by ${quote}`, at);
       if (c === quote) break;
       if (c === '\n') {
-        if (quote === '"') this.#fail('a line break in a string: write \\n', at);
+        if (quote === '"' && what === 'text') this.#fail('a line break in a string: write \\n', at);
         this.#line++;
         this.#lineStart = this.#offset + 1;
       }

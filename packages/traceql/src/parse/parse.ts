@@ -21,18 +21,11 @@ export function parse(text: string): Query {
   const tokens = new TokenStream(tokenize(text));
   if (tokens.current.type === 'end') tokens.fail('the query is empty; {} finds everything', tokens.current.at);
   const whole = parseWhole(tokens);
-  const pipeline = whole.kind === 'scalar' ? endingInAggregate(whole.scalar) : undefined;
-  if (whole.kind === 'scalar' && !pipeline) return tokens.unexpected('expected a comparison, as in | count() > 2');
+  if (whole.kind === 'scalar') return tokens.unexpected('expected a comparison, as in | count() > 2');
   const hints = parseHints(tokens);
   if (tokens.current.type !== 'end') tokens.unexpected('expected the end of the query, an operator or |');
   if (whole.kind === 'series') return { kind: 'metrics', series: whole.series, hints };
-  return { kind: 'search', pipeline: whole.kind === 'pipeline' ? whole.pipeline : pipeline!, hints };
-}
-
-/** A query may end in an aggregate of its spans: `{ … } | count()`. Other numbers have to be compared. */
-function endingInAggregate(scalar: ScalarExpression): Pipeline | undefined {
-  if (scalar.node !== 'piped' || scalar.value.node !== 'aggregate') return undefined;
-  return { ...scalar.pipeline, stages: [...scalar.pipeline.stages, scalar.value] };
+  return { kind: 'search', pipeline: whole.pipeline, hints };
 }
 
 type Whole =
@@ -56,9 +49,9 @@ function parseWhole(tokens: TokenStream): Whole {
 
 function parseStart(tokens: TokenStream): Whole {
   const { at, text } = tokens.current;
-  if (tokens.isCall('by'))
-    return { kind: 'pipeline', pipeline: { spansets: { node: 'filter', at }, stages: [parseBy(tokens)] } };
-  if (tokens.isCall('select') || tokens.isCall('coalesce') || (tokens.isCall() && metricsFunctions.includes(text)))
+  if (tokens.isCall('by') || tokens.isCall('select'))
+    return parseStage(tokens, { spansets: { node: 'filter', at }, stages: [] });
+  if (tokens.isCall('coalesce') || (tokens.isCall() && metricsFunctions.includes(text)))
     tokens.fail(`${text}() needs spans before it: write {} | ${text}(…)`, at);
   return wholeOf(parseOperand(tokens, parseParenthesized), { node: 'filter', at });
 }

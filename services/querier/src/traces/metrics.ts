@@ -20,7 +20,7 @@ export async function queryMetrics(
   const { start: startNs, end: endNs, step: stepNs } = ticket;
   const options = { times: { min: startNs, max: endNs }, columns: columnsOfMetrics(query) };
   return useSpansOf(context, [ticket.tenant, ...(ticket.otherTenants ?? [])], options, run, async (tenants) => {
-    const { series, steps, inspected } = await run.outcome.stages.run('measure', () =>
+    const { series, isCut, steps, inspected } = await run.outcome.stages.run('measure', () =>
       evaluateMetrics({
         query,
         tenants,
@@ -31,6 +31,7 @@ export async function queryMetrics(
       }),
     );
     run.outcome.addGroups(inspected);
+    run.outcome.isCut = isCut;
     return toBatch(series, steps.first, steps.stepNs);
   });
 }

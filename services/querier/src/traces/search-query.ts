@@ -34,9 +34,10 @@ function tagsToTraceQL({ tags = {}, minDurationNs: min, maxDurationNs: max }: Ti
   const conditions = Object.entries(tags).map(([name, value]) =>
     Object.hasOwn(specialTags, name) ? specialTags[name]!(value) : anyScope(name, value),
   );
-  if (min !== undefined) conditions.push(`traceDuration >= ${min}ns`);
-  if (max !== undefined) conditions.push(`traceDuration <= ${max}ns`);
-  return `{ ${conditions.map((condition) => `(${condition})`).join(' && ')} }`;
+  const durations = [...(min ? [`traceDuration >= ${min}ns`] : []), ...(max ? [`traceDuration <= ${max}ns`] : [])];
+  const filters = [...conditions, ...durations].map((condition) => `{ ${condition} }`);
+  // As in Tempo, each tag may be in another span of the trace.
+  return filters.join(' && ') || '{}';
 }
 
 function anyScope(name: string, value: string): string {

@@ -96,9 +96,13 @@ function expected(
   min: bigint,
   max: bigint,
 ): Found[] {
-  const hits = all.filter((span) => BigInt(span.at!) >= min && BigInt(span.at!) <= max && matches(span));
+  const tracesWith = (test: (span: TestSpan) => boolean) => new Set(all.filter(test).map(({ trace }) => trace));
+  const started = tracesWith(({ at }) => BigInt(at!) <= max);
+  const unfinished = tracesWith(({ at, durationNs }) => BigInt(at!) + BigInt(durationNs!) >= min);
+  const hits = all.filter((span) => started.has(span.trace) && unfinished.has(span.trace) && matches(span));
   const byTrace = [...Map.groupBy(hits, ({ trace }) => trace)];
-  const latest = (spans: readonly TestSpan[]) => spans.map(({ at }) => BigInt(at!)).reduce((a, b) => (a > b ? a : b));
+  const latest = (spans: readonly TestSpan[]) =>
+    spans.map(({ at }) => (BigInt(at!) > max ? -1n : BigInt(at!))).reduce((a, b) => (a > b ? a : b));
   const start = (trace: string) =>
     all
       .filter((span) => span.trace === trace)
@@ -215,8 +219,10 @@ describe.each(layouts)('search, %s', (_name, write) => {
       tags: { 'http.status': '200', 'service.name': 'cart' },
       limit: 1000,
     });
+    // The two tags may be in different spans.
+    const ofCart = new Set(all.filter((s) => s.service === 'cart').map((s) => s.trace));
     const traces = expected(
-      (s) => s.attributes!['http.status'] === 200 && s.service === 'cart',
+      (s) => s.attributes!['http.status'] === 200 && ofCart.has(s.trace),
       1000,
       1,
       0n,

@@ -51,7 +51,7 @@ export interface TimeRange {
 export function moment(query: QueryString, name: string): bigint | undefined {
   const text = one(query, name);
   if (text === undefined) return undefined;
-  const seconds = /^(\d{1,11})(?:\.(\d{1,9}))?$/.exec(text);
+  const seconds = /^(\d{1,11})(?:\.(\d{0,9})\d*)?$/.exec(text);
   if (seconds) return BigInt(seconds[1]!) * 1_000_000_000n + BigInt((seconds[2] ?? '').padEnd(9, '0'));
   if (/^\d{12,19}$/.test(text)) return BigInt(text);
   const ms = /^\d{4}-\d\d-\d\dT/.test(text) ? Date.parse(text) : Number.NaN;
@@ -64,7 +64,7 @@ export function moment(query: QueryString, name: string): bigint | undefined {
 /** A duration such as `15s`, or a number of seconds. */
 export function step(query: QueryString, name: string): bigint | undefined {
   const text = one(query, name);
-  return text !== undefined && /^\d{1,9}(\.\d{1,9})?$/.test(text)
+  return text !== undefined && /^(\d{1,9}(\.\d*)?|\.\d+)(e[+-]?0?\d)?$/i.test(text)
     ? BigInt(Math.round(Number(text) * 1e9))
     : duration(query, name);
 }
@@ -86,13 +86,15 @@ export function ticketRange({ startNs, endNs }: TimeRange): { start?: bigint | u
 const nsPerUnit: Readonly<Record<string, number>> = {
   ns: 1,
   us: 1e3,
-  µs: 1e3,
+  µs: 1e3, // the micro sign
+  μs: 1e3, // the Greek letter
   ms: 1e6,
   s: 1e9,
   m: 60e9,
   h: 3600e9,
   d: 86_400e9,
   w: 7 * 86_400e9,
+  y: 365 * 86_400e9,
 };
 
 /** A duration such as `1.5s`, `1h30m` or `7d`, in nanoseconds. Only 0 needs no unit. */
@@ -100,7 +102,7 @@ export function duration(query: QueryString, name: string): bigint | undefined {
   const text = one(query, name);
   if (text === undefined) return undefined;
   if (text === '0') return 0n;
-  const part = /(\d{1,15}(?:\.\d{1,15})?)(ns|us|µs|ms|s|m|h|d|w)/y;
+  const part = /(\d{1,15}(?:\.\d{0,15})?|\.\d{1,15})(ns|us|µs|μs|ms|s|m|h|d|w|y)/y;
   let ns = 0;
   do {
     const [, count, unit] = part.exec(text) ?? [];

@@ -3,6 +3,7 @@ import { type Access, type Account, openAccess } from '@signaldb/access';
 import { ClusterKey, createRequestMetrics } from '@signaldb/cluster';
 import type { FlightClient, FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
+import { SearchResponse } from '@signaldb/proto/tempopb/tempo';
 import {
   metricsRows,
   type QueryOutcome,
@@ -243,6 +244,33 @@ describe('search', () => {
       limit: 20,
       spss: 3,
     });
+  });
+
+  it.each([
+    ['service.name=shop&limit=3&explain=true', { tags: { 'service.name': 'shop' } }],
+    ['service.name=shop&start=1&end=2', { q: '{}' }],
+    ['q=%7B%7D&other=1', { q: '{}' }],
+    ['spss=0', { spss: 50_000 }],
+  ])('takes %s', async (parameters, ticket) => {
+    const { get, asked } = api(() => [outcome('COMPLETE')]);
+    await get(`/api/search?${parameters}`);
+    expect(asked).toMatchObject([ticket]);
+  });
+
+  it('answers in protobuf if it is asked to', async () => {
+    api(() => [{ batch: found('abc', 5n) }, outcome('COMPLETE')]);
+    const { rawPayload } = await app!.inject({ url: '/api/search', headers: { accept: 'application/protobuf' } });
+    expect(SearchResponse.decode(rawPayload).traces).toMatchObject([{ traceID: 'abc', spanSets: [{ matched: 7 }] }]);
+  });
+
+  it('says that the querier has left out series', async () => {
+    const complete = queryOutcome.parse(outcomeOf('COMPLETE'));
+    const { get } = api(() => [{ appMetadata: queryOutcome.encode({ ...complete, isCut: true }) }]);
+    for (const route of ['query', 'query_range'])
+      expect((await get(`/api/metrics/${route}?q=%7B%7D%7Crate()`)).json()).toMatchObject({
+        status: 'PARTIAL',
+        message: expect.stringContaining('router.seriesMax'),
+      });
   });
 
   it('reads several tenants, newest first, and keeps the limit', async () => {
@@ -497,7 +525,10 @@ describe('the time between samples', () => {
   const second = 1_000_000_000n;
 
   it.each([
-    ['start=100&end=110', second],
+    ['start=100&end=110', second / 20n],
+    ['start=100&end=159', second / 5n],
+    ['start=100&end=160', second],
+    ['start=100&end=100&step=.5', second / 2n],
     ['start=0&end=3600', 15n * second],
     ['start=0&end=21600', 60n * second],
     ['start=0&end=86400', 300n * second],
@@ -529,6 +560,18 @@ describe('tag values', () => {
     const { get, asked } = api(() => [{ batch: tagValueRows.encode([value]) }, outcome('COMPLETE')]);
     expect((await get(url)).json().tagValues).toEqual([url.startsWith('/api/v2') ? value : 'x']);
     expect(asked).toMatchObject([{ kind: 'tag_values', tag }]);
+  });
+
+  it.each([
+    ['root.name', 'root.name'],
+    ['span.kind', '.span.kind'],
+    ['exception.type', 'event.exception.type'],
+  ])('of %s in the first version are those of %s, if only that has any', async (name, stored) => {
+    const { get } = api((ticket) => [
+      { batch: tagValueRows.encode((ticket as TicketOf<'tag_values'>).tag === stored ? [value] : []) },
+      outcome('COMPLETE'),
+    ]);
+    expect((await get(`/api/search/tag/${name}/values?start=5&end=5`)).json().tagValues).toEqual(['x']);
   });
 
   it.each(['/api/v2/search/tag/span.a', '/api/v2/search/tag/values', '/api/search/tag/a/value'])(

@@ -13,7 +13,7 @@ export interface MetricsQuery {
   readonly endNs: bigint;
   /** If absent, a single sample covers the whole range of times. */
   readonly stepNs?: bigint;
-  /** A query with more series is refused. */
+  /** Of more series, the answer has the first ones. */
   readonly seriesMax: number;
   /** How many series the client wants at most. 0 means all. */
   readonly seriesWanted: number;
@@ -40,7 +40,7 @@ export interface SeriesJson {
 
 export interface MetricsAnswer {
   readonly series: readonly SeriesJson[];
-  /** Says that there are more series than the client wants. */
+  /** Says that there are more series than the client wants or the settings allow. */
   readonly cut?: string;
   readonly outcome: QueryOutcome;
 }
@@ -64,7 +64,8 @@ export async function queryMetrics(source: QuerierSource, query: MetricsQuery): 
   const { tenants, startNs, endNs, stepNs, timeoutMs, signal } = query;
   const isWhole = stepNs !== undefined && isWholeRange(stepNs, startNs, endNs);
   const [tenant, ...otherTenants] = tenants;
-  if (startNs >= endNs)
+  // The steps around a single moment still have a length.
+  if (startNs > endNs || (startNs === endNs && (stepNs === undefined || isWhole)))
     throw new GrpcError(
       Status.INVALID_ARGUMENT,
       `start (${startNs / nsPerSecond}) has to be before end (${endNs / nsPerSecond})`,
@@ -89,7 +90,10 @@ export async function queryMetrics(source: QuerierSource, query: MetricsQuery): 
   };
   const { batches, outcome } = await collect(runTicket(source, ticket, { timeoutMs, ...(signal && { signal }) }));
   const series = batches.flatMap((batch) => seriesOf(batch, query.q));
-  return { ...firstSeries(series, query.seriesWanted), outcome };
+  const cut = outcome.isCut && {
+    cut: `the query has too many series, so only the first ones in the order of their labels were calculated (at most ${query.seriesMax} in an answer, setting router.seriesMax); group by fields with fewer values, add conditions, or choose a longer step`,
+  };
+  return { ...firstSeries(series, query.seriesWanted), ...cut, outcome };
 }
 
 /** The first series in the order of their labels, so that the same query always gets the same ones. */
@@ -113,12 +117,15 @@ const isWholeRange = (stepNs: bigint, startNs: bigint, endNs: bigint): boolean =
 
 /** Default steps are multiples of one of these, so that charts of different ranges have samples at the same times. */
 const stepUnits = [3600n, 300n, 60n, 15n, 5n, 1n];
+/** The same for ranges of less than a minute. */
+const shortStepNs = 50n * nsPerMs;
 
 /** The default step for charts. It gives 240 samples or a few more. */
 export function defaultStep(startNs: bigint, endNs: bigint): bigint {
-  const seconds = (endNs - startNs) / nsPerSecond / 240n;
-  const unit = stepUnits.find((some) => some < seconds) ?? 1n;
-  return (seconds > 1n ? seconds - (seconds % unit) : 1n) * nsPerSecond;
+  const stepNs = (endNs - startNs) / 240n;
+  const units = endNs - startNs < 60n * nsPerSecond ? [shortStepNs] : stepUnits.map((unit) => unit * nsPerSecond);
+  const unit = units.find((some) => some < stepNs);
+  return unit === undefined ? units.at(-1)! : stepNs - (stepNs % unit);
 }
 
 function seriesOf(batch: RecordBatch, q: string): SeriesJson[] {

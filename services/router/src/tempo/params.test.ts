@@ -8,6 +8,7 @@ describe('logfmt', () => {
     ['service.name=shop', { 'service.name': 'shop' }],
     ['a=1 b="two words" c="say \\"hi\\""', { a: '1', b: 'two words', c: 'say "hi"' }],
     ['  a=  b ', { a: '', b: '' }],
+    ['a="x\\n\\u00fc\\\\n"', { a: 'x\nü\\n' }],
     ['größe=ü', { größe: 'ü' }],
   ])('%s', (text, tags) => {
     expect({ ...logfmt(text) }).toEqual(tags);
@@ -19,6 +20,10 @@ describe('logfmt', () => {
     ['a="x"y', 1],
   ])('refuses %s', (text, at) => {
     expect(() => logfmt(text)).toThrow(`invalid tags at character ${at}: logfmt such as`);
+  });
+
+  it('refuses two values for a name, of which one would be ignored', () => {
+    expect(() => logfmt('a=1 a=2')).toThrow('"a" has two values');
   });
 
   it('refuses a name that would be lost on the way to the querier', () => {
@@ -50,12 +55,15 @@ describe('numbers, durations and ids', () => {
     ['1.5s', 1_500_000_000n],
     ['1h30m', 5_400_000_000_000n],
     ['7µs', 7000n],
+    ['7μs', 7000n],
+    ['.5s', 500_000_000n],
+    ['1y', 31_536_000_000_000_000n],
     ['1w2d', 777_600_000_000_000n],
   ])('%s', (minDuration, ns) => {
     expect(duration({ minDuration }, 'minDuration')).toBe(ns);
   });
 
-  it.each(['5', 's', '1 s', '-1s', '1y'])('refuses the duration %s', (minDuration) => {
+  it.each(['5', 's', '1 s', '-1s', '1x'])('refuses the duration %s', (minDuration) => {
     expect(() => duration({ minDuration }, 'minDuration')).toThrow('a duration such as 100ms or 1h30m');
   });
 
@@ -76,6 +84,7 @@ describe('ranges and tags', () => {
     });
     expect(timeRange({})).toEqual({});
     expect(timeRange({ start: '0', end: '0' })).toEqual({});
+    expect(timeRange({ start: '1', end: '0' })).toEqual({ startNs: 1_000_000_000n });
   });
 
   it.each([

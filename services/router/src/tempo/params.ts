@@ -1,13 +1,16 @@
 // Parses the parameters of the Tempo API. Errors name the parameter and the values that it accepts.
 import { checkRange, one, type QueryString, refuse, shown, type TimeRange } from '../http/params.ts';
 
-/** `start` and `end` in seconds since 1970. Both or one may be missing. Some clients send two zeros instead. */
-export function timeRange(query: QueryString): TimeRange {
+/** `start` and `end` in seconds since 1970. Both or one may be missing. Some clients send zero instead. */
+export function timeRange(query: QueryString, check = checkRange): TimeRange {
   const start = seconds(one(query, 'start'), 'start');
   const end = seconds(one(query, 'end'), 'end');
-  if (start === 0n && end === 0n) return {};
-  return checkRange({ ...(start !== undefined && { startNs: start }), ...(end !== undefined && { endNs: end }) });
+  return check({ ...(start ? { startNs: start } : {}), ...(end ? { endNs: end } : {}) });
 }
+
+/** Like `checkRange`, but the range may be a single moment, as for Tempo's tags. */
+export const checkTagRange = (range: TimeRange): TimeRange =>
+  range.startNs === range.endNs ? range : checkRange(range);
 
 function seconds(text: string | undefined, name: string): bigint | undefined {
   if (text === undefined) return undefined;
@@ -36,10 +39,26 @@ export function logfmt(text: string): Record<string, string> {
     // Readers of JSON messages ignore a field with this name, so the condition would be lost.
     if (name.text === '__proto__')
       return refuse('invalid tags: an attribute named __proto__ is searched for with q, not tags');
+    if ((tags[name.text] ?? value.text) !== value.text)
+      return refuse(`invalid tags: ${shown(name.text)} has two values; use q to search for both`);
     tags[name.text] = value.text;
     offset = value.end;
   }
   return tags;
+}
+
+const searchParameters = ['q', 'tags', 'minDuration', 'maxDuration', 'limit', 'spss', 'start', 'end', 'explain'];
+
+/**
+ * The tags of a search without `q`. Without `tags` and a range of times, Tempo takes all unknown parameters for tags, as in
+ * `/api/search?service.name=shop`. Undefined if there are none.
+ */
+export function searchTags(query: QueryString): Record<string, string> | undefined {
+  const text = one(query, 'tags');
+  if (text !== undefined) return logfmt(text);
+  if (Object.keys(timeRange(query)).length > 0) return undefined;
+  const names = Object.keys(query).filter((name) => !searchParameters.includes(name) && one(query, name));
+  return names.length > 0 ? Object.fromEntries(names.map((name) => [name, one(query, name)!])) : undefined;
 }
 
 interface Piece {
@@ -54,13 +73,14 @@ function wordAt(text: string, start: number, pattern: RegExp): Piece {
   return { text: found, end: start + found.length };
 }
 
-/** Reads a quoted text, in which a backslash escapes the next character. Undefined if the closing quote is missing. */
+/** Reads a quoted text, with the escapes of JSON. Other characters stand for themselves after a backslash. Undefined if the closing quote is missing. */
 function quotedAt(text: string, start: number): Piece | undefined {
   let value = '';
   for (let at = start + 1; at < text.length; at++) {
     if (text[at] === '"') return { text: value, end: at + 1 };
-    if (text[at] === '\\') at++;
-    value += text[at] ?? '';
+    const [escaped] = text[at] === '\\' ? (/^\\(?:[bfnrt]|u[0-9a-fA-F]{4})/.exec(text.slice(at, at + 6)) ?? []) : [];
+    if (text[at] === '\\') at += (escaped?.length ?? 2) - 1;
+    value += escaped ? JSON.parse(`"${escaped}"`) : (text[at] ?? '');
   }
   return undefined;
 }

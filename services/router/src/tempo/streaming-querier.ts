@@ -20,15 +20,16 @@ import { checkRange, type TimeRange } from '../http/params.ts';
 import { allowsPartial, partialHeader, partialHeaderText } from '../partial-answers.ts';
 import type { QuerierSource } from '../querier-pool.ts';
 import { defaultSinceNs, defaultStep, type MetricsAnswer, queryMetrics } from './metrics.ts';
+import { checkTagRange } from './params.ts';
 import { portionsOf } from './portions.ts';
 import { search, type TraceSummaryJson } from './search.ts';
-import { scopeOf, type TagQuery, tagNames, tagValues, unscopedTag } from './tags.ts';
+import { scopeOf, type TagQuery, tagNames, tagValues, unscopedTagValues } from './tags.ts';
 
 const nsPerSecond = 1_000_000_000n;
 const nsPerMs = 1_000_000n;
 
-function rangeOf({ start, end }: { readonly start: number; readonly end: number }): TimeRange {
-  return checkRange({
+function rangeOf({ start, end }: { readonly start: number; readonly end: number }, check = checkRange): TimeRange {
+  return check({
     ...(start > 0 && { startNs: BigInt(start) * nsPerSecond }),
     ...(end > 0 && { endNs: BigInt(end) * nsPerSecond }),
   });
@@ -66,7 +67,7 @@ function createStreamingQuerier(
     call: ServerCall,
   ): TagQuery => ({
     tenants: tenants(call),
-    range: rangeOf(request),
+    range: rangeOf(request, checkTagRange),
     ...(request.query && { q: request.query }),
     limit: Math.min(limit || config.tagsMax, config.tagsMax),
     timeoutMs: config.queryTimeoutMs,
@@ -131,10 +132,10 @@ function createStreamingQuerier(
       yield { scopes: scopes.map(({ name, tags }) => ({ name, tags: [...tags] })), metrics: metadataMetrics(outcome) };
     },
     async *searchTagValues(request, call) {
-      const { values, outcome } = await tagValues(
+      const { values, outcome } = await unscopedTagValues(
         source,
         tagQuery(request, request.maxTagValues, call),
-        unscopedTag(request.tagName),
+        request.tagName,
       );
       checkComplete(call, outcome);
       yield { tagValues: [...new Set(values.map(({ value }) => value))], metrics: metadataMetrics(outcome) };
@@ -153,19 +154,14 @@ function createStreamingQuerier(
       const messages = series.map((one) => TimeSeries.fromJSON(one));
       const bytesOf = (one: TimeSeries) => TimeSeries.encode(one).finish().length;
       for (const portion of portionsOf(messages, bytesOf))
-        yield {
-          series: portion,
-          metrics: searchMetrics(outcome),
-          status: cut ? PartialStatus.PARTIAL : PartialStatus.COMPLETE,
-          message: cut ?? '',
-        };
+        yield { series: portion, metrics: searchMetrics(outcome), ...statusOf(cut) };
     },
     async *metricsQueryInstant(request, call) {
-      const { series, outcome } = await metrics(request, call);
+      const { series, cut, outcome } = await metrics(request, call);
       const instant = series.map(({ samples: [{ value = 0 } = {}], ...one }) =>
         InstantSeries.fromJSON({ ...one, value }),
       );
-      yield { series: instant, metrics: searchMetrics(outcome), status: PartialStatus.COMPLETE, message: '' };
+      yield { series: instant, metrics: searchMetrics(outcome), ...statusOf(cut) };
     },
   };
 }
@@ -179,6 +175,11 @@ function checkComplete(call: ServerCall, outcome: QueryOutcome): void {
   if (!allowsPartial((name) => call.metadata.get(name))) requireComplete(outcome);
   call.trailers.set(partialHeader, partialHeaderText(outcome));
 }
+
+const statusOf = (cut: string | undefined) => ({
+  status: cut ? PartialStatus.PARTIAL : PartialStatus.COMPLETE,
+  message: cut ?? '',
+});
 
 function summary(trace: TraceSummaryJson): TraceSearchMetadata {
   const spanSets = trace.spanSets?.map((set) => SpanSet.fromJSON(set)) ?? [];

@@ -1,9 +1,16 @@
+import {
+  SearchTagsResponse,
+  SearchTagsV2Response,
+  SearchTagValuesResponse,
+  SearchTagValuesV2Response,
+} from '@signaldb/proto/tempopb/tempo';
 import type { QueryOutcome } from '@signaldb/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { one, wholeNumber } from '../http/params.ts';
 import { checkComplete, clientGone, type QueryRouteOptions, queryOf, tenants } from '../http/request.ts';
-import { tagName, timeRange } from './params.ts';
-import { scopeOf, type TagQuery, type TagValues, tagNames, tagValues, unscopedTag } from './tags.ts';
+import { type AnswerMessage, sendAnswer } from './answer-format.ts';
+import { checkTagRange, tagName, timeRange } from './params.ts';
+import { scopeOf, type TagQuery, type TagValues, tagNames, tagValues, unscopedTagValues } from './tags.ts';
 
 /** Names of attributes and fields, and their values. */
 export function addTags(app: FastifyInstance, { config, source }: QueryRouteOptions): void {
@@ -12,7 +19,7 @@ export function addTags(app: FastifyInstance, { config, source }: QueryRouteOpti
     const q = one(query, 'q');
     return {
       tenants: tenants(request),
-      range: timeRange(query),
+      range: timeRange(query, checkTagRange),
       ...(q !== undefined && { q }),
       limit: Math.min(
         wholeNumber(query, 'limit', { min: 0, max: Number.MAX_SAFE_INTEGER, default: 0 }) || config.tagsMax,
@@ -26,13 +33,18 @@ export function addTags(app: FastifyInstance, { config, source }: QueryRouteOpti
    * Answers `<address>/<tag>/values`. A name such as `app.kubernetes.io/name` has a slash, which newer versions of Grafana
    * don't encode.
    */
-  const addValues = (address: string, answer: (found: TagValues) => unknown, tagOf = (tag: string) => tag) =>
+  const addValues = <T>(
+    address: string,
+    find: typeof tagValues,
+    message: AnswerMessage<T>,
+    answer: (found: TagValues) => unknown,
+  ) =>
     app.get(`${address}/*`, async (request, reply) => {
       const [, tag] = /^(.+)\/values$/s.exec((request.params as { '*': string })['*']) ?? [];
       if (tag === undefined) return reply.callNotFound();
-      const found = await tagValues(source, tagQuery(request, reply), tagOf(tagName(tag)));
+      const found = await find(source, tagQuery(request, reply), tagName(tag));
       checkComplete(request, reply, found.outcome);
-      return reply.send({ tagValues: answer(found), metrics: metrics(found.outcome) });
+      return sendAnswer(reply, message, { tagValues: answer(found), metrics: metrics(found.outcome) });
     });
   const metrics = (outcome: QueryOutcome) => ({ inspectedBytes: String(outcome.metrics.inspectedBytes) });
 
@@ -41,7 +53,10 @@ export function addTags(app: FastifyInstance, { config, source }: QueryRouteOpti
     const { scopes, outcome } = await tagNames(source, tagQuery(request, reply), scope);
     checkComplete(request, reply, outcome);
     const named = scopes.filter(({ name }) => scope !== undefined || name !== 'intrinsic');
-    return reply.send({ tagNames: [...new Set(named.flatMap(({ tags }) => tags))].sort(), metrics: metrics(outcome) });
+    return sendAnswer(reply, SearchTagsResponse, {
+      tagNames: [...new Set(named.flatMap(({ tags }) => tags))].sort(),
+      metrics: metrics(outcome),
+    });
   });
 
   app.get('/api/v2/search/tags', async (request, reply) => {
@@ -51,10 +66,10 @@ export function addTags(app: FastifyInstance, { config, source }: QueryRouteOpti
       scopeOf(one(queryOf(request), 'scope')),
     );
     checkComplete(request, reply, outcome);
-    return reply.send({ scopes, metrics: metrics(outcome) });
+    return sendAnswer(reply, SearchTagsV2Response, { scopes, metrics: metrics(outcome) });
   });
 
   const textsOf = ({ values }: TagValues) => [...new Set(values.map(({ value }) => value))];
-  addValues('/api/search/tag', textsOf, unscopedTag);
-  addValues('/api/v2/search/tag', ({ values }) => values);
+  addValues('/api/search/tag', unscopedTagValues, SearchTagValuesResponse, textsOf);
+  addValues('/api/v2/search/tag', tagValues, SearchTagValuesV2Response, ({ values }) => values);
 }

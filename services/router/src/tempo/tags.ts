@@ -133,9 +133,27 @@ export async function tagValues(source: QuerierSource, query: TagQuery, tag: str
   return { values: rows.slice(0, query.limit), outcome };
 }
 
-/** Adds the dot to an attribute without a scope, because older addresses of the API name attributes without it. */
-export function unscopedTag(tag: string): string {
-  return intrinsics.includes(tag) || tag.startsWith('.') || /^(resource|span|event|link|instrumentation)\./.test(tag)
-    ? tag
-    : `.${tag}`;
+/** Values that a search by tags understands, even if no attribute has them. */
+const searchValues: ReadonlyMap<string, readonly string[]> = new Map([
+  ['status.code', ['error', 'ok', 'unset']],
+  ['error', ['true']],
+]);
+
+/**
+ * The values of a tag as the first version of the API names it, which is without a scope. That version lists the attributes
+ * of all scopes, and some of their names begin like a scope, such as `span.kind`. So the first reading with values counts.
+ */
+export async function unscopedTagValues(source: QuerierSource, query: TagQuery, tag: string): Promise<TagValues> {
+  const isField = intrinsics.includes(tag) || tag === 'root.name' || tag === 'root.service.name';
+  const isScoped = /^(resource|span|event|link|instrumentation)?\./.test(tag);
+  const asNames = ['', 'event', 'link', 'instrumentation'].map((scope) => `${scope}.${tag}`);
+  const outcomes: QueryOutcome[] = [];
+  const values = (searchValues.get(tag) ?? []).map((value) => ({ type: 'string', value }));
+  for (const reading of isField ? [tag] : isScoped ? [tag, ...asNames] : asNames) {
+    const found = await tagValues(source, query, reading);
+    outcomes.push(found.outcome);
+    for (const value of found.values) values.push(value);
+    if (values.length > 0 || found.outcome.status !== 'COMPLETE') break;
+  }
+  return { values: values.slice(0, query.limit), outcome: joinOutcomes(outcomes) };
 }

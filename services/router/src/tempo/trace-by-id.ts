@@ -1,10 +1,11 @@
-import { WireWriter } from '@signaldb/otlp';
+import { requests, WireWriter, writeJson } from '@signaldb/otlp';
 import { encodeTraces } from '@signaldb/otlp-rows';
 import { TraceByIDResponse } from '@signaldb/proto/tempopb/tempo';
 import type { QueryOutcome } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
 import { type TimeRange, ticketRange } from '../http/params.ts';
 import { type Answer, collect, joinOutcomes, type QuerierSource, runTicket } from '../querier-pool.ts';
+import { hasRepeatedIds, resolveRepeatedIds } from './repeated-spans.ts';
 
 export interface TraceQuery {
   readonly tenants: readonly string[];
@@ -45,12 +46,17 @@ export async function findTrace(source: QuerierSource, query: TraceQuery): Promi
 
 /** Converts a trace to OTLP's JSON: `{resourceSpans}`. */
 export function traceJson({ batches }: FoundTrace): { resourceSpans: unknown[] } {
-  return encodeTraces([...batches], 'json-otlp') as { resourceSpans: unknown[] };
+  const trace = encodeTraces(batches, 'json-otlp');
+  if (hasRepeatedIds(batches)) resolveRepeatedIds(trace);
+  return trace as { resourceSpans: unknown[] };
 }
 
 /** Converts a trace to a `Trace` message of protobuf. */
-export function traceBytes({ batches }: FoundTrace): Uint8Array {
-  return encodeTraces([...batches], 'protobuf') as Uint8Array;
+export function traceBytes(found: FoundTrace): Uint8Array {
+  if (!hasRepeatedIds(found.batches)) return encodeTraces(found.batches, 'protobuf');
+  const out = new WireWriter();
+  writeJson(out, requests.traces, traceJson(found));
+  return out.finish();
 }
 
 /** A TraceByIDResponse. Its first field is the trace, which is encoded once. */

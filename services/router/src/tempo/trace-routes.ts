@@ -1,10 +1,9 @@
 import { requireComplete } from '@signaldb/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { checkComplete, clientGone, type QueryRouteOptions, queryOf, tenants } from '../http/request.ts';
+import { protobufType, wantsProtobuf } from './answer-format.ts';
 import { timeRange, traceId } from './params.ts';
 import { type FoundTrace, findTrace, traceBytes, traceJson, traceResponse } from './trace-by-id.ts';
-
-const protobuf = 'application/protobuf';
 
 /** Traces by id. */
 export function addTraces(app: FastifyInstance, { config, source }: QueryRouteOptions): void {
@@ -27,7 +26,7 @@ export function addTraces(app: FastifyInstance, { config, source }: QueryRouteOp
     if (found.batches.length === 0) requireComplete(found.outcome);
     checkComplete(request, reply, found.outcome);
     if (found.batches.length === 0) return reply.code(404).send();
-    if (wantsProtobuf(request)) return reply.type(protobuf).send(Buffer.from(traceBytes(found)));
+    if (wantsProtobuf(request)) return reply.type(protobufType).send(Buffer.from(traceBytes(found)));
     return reply.send({ batches: traceJson(found).resourceSpans });
   });
 
@@ -44,7 +43,7 @@ export function addTraces(app: FastifyInstance, { config, source }: QueryRouteOp
         status: partial ? 1 : 0,
         message,
       });
-      return reply.type(protobuf).send(Buffer.from(body));
+      return reply.type(protobufType).send(Buffer.from(body));
     }
     return reply.send({
       trace: found.batches.length > 0 ? traceJson(found) : {},
@@ -56,5 +55,3 @@ export function addTraces(app: FastifyInstance, { config, source }: QueryRouteOp
     });
   });
 }
-
-const wantsProtobuf = (request: FastifyRequest) => (request.headers.accept ?? '').includes(protobuf);

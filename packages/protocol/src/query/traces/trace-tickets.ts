@@ -35,7 +35,7 @@ export const traceTickets = {
     end: nanoseconds,
     /** Nanoseconds between samples. Absent: one sample for all of the time. */
     step: nanoseconds.optional(),
-    /** A query with more series is refused. */
+    /** Of more series, the answer has the first ones, and its outcome says that it is cut. */
     limit,
     /** The most exemplars of a series. */
     exemplars: count,

@@ -62,12 +62,6 @@ function runStage(facts: TraceFacts, stage: Stage, sets: readonly Spanset[]): re
       return sets;
     case 'by':
       return sets.flatMap((set) => divide(facts, stage.fields, set));
-    case 'aggregate':
-      return sets.map((set) => {
-        const seen = new Map(set.attributes);
-        scalarOf(facts, stage, set.spans, seen);
-        return { ...set, attributes: seen };
-      });
     case 'scalarFilter':
       return sets.flatMap((set) => {
         const seen = new Map(set.attributes);

@@ -49,7 +49,7 @@ export class RandomQueries {
 
   /** A query for traces. */
   search(): string {
-    return this.#random(8) === 0 ? `${this.#pipeline(2)} | ${this.#aggregate()}` : this.#pipeline(2);
+    return this.#pipeline(2);
   }
 
   /** A query for series. */

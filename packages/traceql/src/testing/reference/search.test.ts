@@ -216,14 +216,13 @@ describe('operators and stages', () => {
     ]);
   });
 
-  it('gives the value of an aggregate at the end of a query', () => {
+  it('gives the values of the aggregates', () => {
     const attributesOf = (query: string) =>
       evaluateSearch(parseSearch(query), [sampleTrace]).flatMap(({ spansets }) =>
         spansets.map(({ attributes }) => Object.fromEntries(attributes)),
       );
-    expect(attributesOf('{ kind = client } | count()')).toEqual([{ 'count()': 3n }]);
-    expect(attributesOf('{} | by(resource.service.name) | count() > 1 | sum(.codes)')).toEqual([
-      { 'by(resource.service.name)': 'shop', 'count()': 2n, 'sum(.codes)': undefined },
+    expect(attributesOf('{ kind = client } | count() > 0')).toEqual([{ 'count()': 3n }]);
+    expect(attributesOf('{} | by(resource.service.name) | count() > 1 | sum(.codes) > 0')).toEqual([
       { 'by(resource.service.name)': 'db', 'count()': 2n, 'sum(.codes)': 3n },
     ]);
   });

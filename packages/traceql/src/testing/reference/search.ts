@@ -1,7 +1,7 @@
 import type { SearchQuery } from '../../check.ts';
 import { compareText } from '../../values/values.ts';
 import { runPipeline, type Spanset, spansOf } from './pipeline.ts';
-import type { PlainSpan, PlainTrace } from './plain-trace.ts';
+import type { PlainTrace } from './plain-trace.ts';
 import { serviceOf, TraceFacts } from './trace-facts.ts';
 
 /** A trace in the result of a search. Everything except `spansets` refers to the whole trace. */
@@ -18,10 +18,7 @@ export interface FoundTrace {
 /** The options of a search. */
 export interface SearchOptions {
   readonly limit?: number;
-  /**
-   * Limits the result to matching spans that start within these times, inclusive, and to their traces. Conditions on
-   * other spans of the trace, and aggregates, still concern the whole trace.
-   */
+  /** Limits the result to traces that overlap these times, inclusive. All of their spans can match. */
   readonly within?: { readonly from: bigint; readonly to: bigint };
 }
 
@@ -29,6 +26,7 @@ export interface SearchOptions {
  * Evaluates a search. It selects the `limit` traces with the newest matching spans, and returns them by their start,
  * newest first. With
  * `order="duration"`, it selects the longest traces and returns them by duration. Equal ones are ordered by id.
+ * Spans that start after `within` count as older than all others, so that they don't displace those within it.
  */
 export function evaluateSearch(
   { pipeline, order }: SearchQuery,
@@ -38,12 +36,12 @@ export function evaluateSearch(
   const direction = order.ascending ? 1 : -1;
   const found = traces.flatMap((trace) => {
     const facts = new TraceFacts(trace);
-    const isWithin = ({ startNs }: PlainSpan) => !within || (startNs >= within.from && startNs <= within.to);
-    const spansets = runPipeline(facts, pipeline, trace.spans)
-      .map((set) => ({ ...set, spans: set.spans.filter(isWithin) }))
-      .filter(({ spans }) => spans.length > 0);
+    if (within && (facts.startNs > within.to || facts.startNs + facts.durationNs < within.from)) return [];
+    const spansets = runPipeline(facts, pipeline, trace.spans);
     if (spansets.length === 0) return [];
-    const starts = spansOf(spansets).map(({ startNs }) => startNs);
+    const starts = spansOf(spansets).map(({ startNs }) =>
+      within && startNs > within.to && !order.ascending ? startNs - 2n ** 65n : startNs,
+    );
     const first = starts.reduce((a, b) => (a < b === order.ascending ? a : b));
     return [{ trace: describe(facts, spansets), rank: order.by === 'time' ? first : facts.durationNs }];
   });
