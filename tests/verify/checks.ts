@@ -50,7 +50,12 @@ const checkTrace: Check = async ({ target, random, traces }) => {
   const { trace: found, message } = TraceByIDResponse.decode(await askTempo(target, path, 'application/protobuf'));
   if (message) throw new Error(`the trace is partial: ${message}`);
   const [sent] = requestsOf([trace], 1);
-  const spell = (some: Parameters<typeof itemsOf>[0]) => itemsOf(some).map((span) => spellRow(spanRow(span)));
+  // A server span (kind 2) with the id of a client span (3) is shown with another id, and its children with another parent.
+  const clientIds = new Set(trace.spans.filter(({ kind }) => kind === 3).map(({ spanId }) => spanId));
+  const hasSharedId = trace.spans.some(({ kind, spanId }) => kind === 2 && clientIds.has(spanId));
+  const ids = hasSharedId ? { span_id: null, parent_span_id: null } : {};
+  const spell = (some: Parameters<typeof itemsOf>[0]) =>
+    itemsOf(some).map((span) => spellRow({ ...spanRow(span), ...ids }));
   compare(path, spell(sent!), spell(found ?? { resourceSpans: [] }));
 };
 

@@ -13,9 +13,12 @@ export function makeLogs(values: Values, origins: readonly Origin[], count: numb
 function makeLog(values: Values): LogRecord {
   const { random } = values;
   const body = random.between(0, 9);
+  const time = random.chance(0.9) ? values.time() : 0n;
+  const observed = random.chance(0.5) ? values.time() : 0n;
   return {
-    timeUnixNano: random.chance(0.9) ? values.time() : 0n,
-    observedTimeUnixNano: random.chance(0.5) ? values.time() : 0n,
+    timeUnixNano: time,
+    // A record with neither time gets the time of its arrival, which the model can't know.
+    observedTimeUnixNano: time === 0n && observed === 0n ? 1n : observed,
     severityNumber: random.between(0, 24) as SeverityNumber,
     severityText: random.chance(0.3) ? values.text() : '',
     body: body === 0 ? undefined : body < 7 ? { value: { $case: 'stringValue', value: values.text() } } : values.any(),
