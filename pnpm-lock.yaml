@@ -334,9 +334,15 @@ importers:
       '@signaldb/cluster':
         specifier: workspace:*
         version: link:../cluster
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../grpc
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../iceberg
+      '@signaldb/object-store':
+        specifier: workspace:*
+        version: link:../object-store
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../protocol

@@ -27,7 +27,7 @@ You can set each setting in three ways:
 | an environment variable | \`SIGNALDB_LOG_LEVEL=debug\` |
 | a flag | \`--log-level debug\` |
 
-A flag overrides the environment variable, which overrides the file. This applies to each setting separately. If \`--config\` is repeated, later files override earlier ones. An unknown name is an error that suggests the nearest known one.
+A flag overrides the environment variable, which overrides the file. This applies to each setting separately. If \`--config\` is repeated, later files override earlier ones. An unknown name is an error that suggests the nearest known one. \`signaldb help settings\` lists all flags, and \`signaldb help settings memory\` those with a word in their name.
 
 \`\`\`yaml
 log:

@@ -9,7 +9,7 @@ import type { OwnCertificate } from './own-certificate.ts';
  * presents the service's own certificate, which the global `fetch` can't do. There it supports only what the catalog
  * client uses: a method, headers and a text body.
  */
-export function clusterFetch(clusterKey: ClusterKey, certificate?: OwnCertificate): typeof fetch {
+export function clusterFetch(clusterKey: ClusterKey, certificate?: Partial<OwnCertificate>): typeof fetch {
   return (input, init = {}) => {
     const authorization = clusterKey.authorization();
     const headers = new Headers(init.headers);
@@ -24,7 +24,7 @@ export function clusterFetch(clusterKey: ClusterKey, certificate?: OwnCertificat
 async function fetchWithCertificate(
   url: string,
   { method = 'GET', headers, body, signal }: RequestInit & { readonly headers: Headers },
-  certificate: OwnCertificate,
+  certificate: Partial<OwnCertificate>,
 ): Promise<Response> {
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const sent = request(url, {

@@ -2,9 +2,19 @@ import type { Command } from '@signaldb/runtime';
 import { giveUpLog, listLogs } from './log-commands.ts';
 import { showStatus } from './status/status-command.ts';
 
+export {
+  type Credentials,
+  clientConfig,
+  clientTls,
+  clusterCredentials,
+  credentialsOf,
+  notAuthenticated,
+} from './client-config.ts';
 export { clusterCommandConfig, clusterTime, flag, withCluster } from './cluster-connection.ts';
+export { checkClusterStore } from './cluster-store.ts';
 export { isConfirmed } from './confirm.ts';
 export { ownClusterKey, readOwnClusterKey } from './own-cluster-key.ts';
+export { diagnose, serverUrl } from './server-address.ts';
 export { textTable } from './text-table.ts';
 
 /** The commands for operators, which the programs `signaldb` and `flowctl` have. */

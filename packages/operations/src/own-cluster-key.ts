@@ -2,7 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const keyFile = (dataDir: string) => join(dataDir, 'cluster-key');
+/** The file of `ownClusterKey`. */
+export const keyFile = (dataDir: string): string => join(dataDir, 'cluster-key');
 
 /**
  * The cluster key of a single process with authentication, if the operator didn't configure one. It is created once and
@@ -25,6 +26,9 @@ export function readOwnClusterKey(dataDir: string): string | undefined {
     return readFileSync(keyFile(dataDir), 'utf8').trim();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
+    throw new Error(
+      `The cluster’s key ${keyFile(dataDir)} can't be read (${(error as NodeJS.ErrnoException).code}). Check --data-dir, run this as the user of the server, or give --token.`,
+      { cause: error },
+    );
   }
 }

@@ -1,8 +1,20 @@
 import type { z } from 'zod';
-import type { ConfigSchema } from './config/define.ts';
-import { describeFlags } from './config/describe.ts';
+import { type ConfigSchema, defineConfig } from './config/define.ts';
+import { splitArguments } from './config/flag-source.ts';
+import { configLeaves } from './config/leaves.ts';
 import { loadConfig } from './config/load.ts';
+import { nearest } from './config/nearest.ts';
+import {
+  type CommandHelp,
+  commandHelp,
+  commandList,
+  type ProgramHelp,
+  programHelp,
+  settingsHelp,
+  usageOf,
+} from './help.ts';
 import { StartupError, toStartupError } from './startup-error.ts';
+import { programVersion } from './version.ts';
 
 /** A task of an operator that ends by itself, such as `signaldb restore`. */
 export interface CommandDefinition<S extends ConfigSchema> {
@@ -12,82 +24,177 @@ export interface CommandDefinition<S extends ConfigSchema> {
   readonly parameters?: readonly string[];
   /** One line for the help. */
   readonly description: string;
-  /** Must include the service's own settings, because the environment and the configuration file contain them too. */
+  /** The settings that it uses. It accepts those of its program too, so that it can be given the server's flags. */
   readonly config: S;
+  /** The keys of the shared settings that its help lists. Default: those of `usualKeys` that it has. */
+  readonly shows?: readonly string[];
   /** Prints what it did to standard output. An error ends the process with exit code 1 and the error's message. */
   run(context: { readonly config: z.output<S>; readonly parameters: readonly string[] }): Promise<void>;
 }
 
 /** A command whose configuration type is hidden, so that commands can be kept in one list. */
-export interface Command {
-  readonly name: string;
-  readonly parameters: readonly string[];
-  readonly description: string;
-  readonly help: string;
-  run(parameters: readonly string[], argv: readonly string[], env: NodeJS.ProcessEnv): Promise<void>;
+export interface Command extends CommandHelp {
+  run(context: { readonly config: unknown; readonly parameters: readonly string[] }): Promise<void>;
 }
 
+const usualKeys = [
+  'controlPlane.address',
+  'controlPlane.catalogUri',
+  'tls.caFile',
+  'backup.url',
+  'store.url',
+  'dataDir',
+];
+
 export function defineCommand<S extends ConfigSchema>(definition: CommandDefinition<S>): Command {
-  const { name, description, parameters = [], config } = definition;
-  return {
-    name,
-    description,
-    parameters,
-    get help() {
-      return describeFlags(config);
-    },
-    run: async (given, argv, env) => definition.run({ config: loadConfig(config, { env, argv }), parameters: given }),
-  };
+  return { parameters: [], shows: usualKeys, ...definition } as Command;
+}
+
+interface Program extends ProgramHelp {
+  readonly commands: readonly Command[];
 }
 
 /**
- * Runs the command that the arguments begin with.
- * @returns false if they begin with a setting, which means that the service itself should start
+ * Runs the command that the arguments name, or prints the help or the version. Flags may stand anywhere.
+ * @returns false if the arguments are only settings, which means that the service itself should start
  */
-export async function runCommand(
-  program: string,
-  commands: readonly Command[],
-  argv: readonly string[],
-  env: NodeJS.ProcessEnv,
-): Promise<boolean> {
-  const settingsAt = argv.findIndex((argument) => argument.startsWith('-'));
-  const words = settingsAt < 0 ? argv : argv.slice(0, settingsAt);
-  if (words.length === 0) return false;
+export async function runCommand(program: Program, argv: readonly string[], env: NodeJS.ProcessEnv): Promise<boolean> {
   try {
-    const command = commands.find(({ name }) => `${words.join(' ')} `.startsWith(`${name} `));
-    if (!command) throw unknownCommand(words, commands);
-    const parameters = words.slice(command.name.split(' ').length);
-    const settings = argv.slice(words.length);
-    const usage = [program, command.name, ...command.parameters].join(' ');
-    if (settings.includes('--help') || settings.includes('-h')) {
-      process.stdout.write(`${usage}: ${command.description}\n\n${command.help}\n`);
-      return true;
+    const leaves = configLeaves(program.config);
+    const { flags, words } = splitArguments(argv, leaves);
+    const has = (...names: string[]) => flags.some(({ name }) => names.includes(name));
+    const wantsHelp = has('--help', '-h', '-help', '--help-all');
+    const call = words.length > 0 ? findCall(program, argv) : undefined;
+    if (call && wantsHelp)
+      print(has('--help-all') ? settingsHelp(call.config, [])! : commandHelp(program, call.command));
+    else if (call) await run(program, call, env);
+    else if (words[0] === 'help') print(helpOn(program, words.slice(1)));
+    else if (wantsHelp) print(helpOn(program, has('--help-all') ? ['settings'] : words));
+    else if (has('--version', '-v', '-V', '-version') || words.join() === 'version')
+      print(`${program.name} ${programVersion}\n`);
+    else {
+      refuseFlagsOfNpm(program.config, argv, env);
+      // Without a command, a word after a flag belongs to a mistyped flag, which `loadConfig` reports.
+      if (words.length === 0 || (argv[0] !== words[0] && flags.some(({ text }) => text === undefined))) return false;
+      throw unknownCommand(program, words);
     }
-    if (parameters.length !== command.parameters.length)
-      throw new StartupError('CONFIG_INVALID', `Wrong number of parameters. Usage: ${usage}`);
-    await command.run(parameters, settings, env);
   } catch (error) {
-    process.stderr.write(`${program}: ${toStartupError(error).message}\n`);
+    process.stderr.write(`${program.name}: ${toStartupError(error).message}\n`);
     process.exitCode = 1;
   }
   return true;
 }
 
-/** The text about commands in the output of `--help`. */
-export function describeCommands(program: string, commands: readonly Command[]): string {
-  const usages = commands.map(({ name, parameters }) => [program, name, ...parameters].join(' '));
-  const width = Math.max(...usages.map((usage) => usage.length));
-  return commands.map(({ description }, i) => `  ${usages[i]!.padEnd(width)}  ${description}`).join('\n');
+interface Call {
+  readonly command: Command;
+  /** The settings of the command and of its program. */
+  readonly config: ConfigSchema;
+  readonly parameters: readonly string[];
+  readonly flags: readonly string[];
 }
 
-function unknownCommand(words: readonly string[], commands: readonly Command[]): StartupError {
-  const known = commands.map(({ name }) => `"${name}"`).join(', ');
-  const advice =
-    known === '' ? 'Settings are given as --name value.' : `Commands are ${known}; settings are given as --name value.`;
-  return new StartupError('CONFIG_INVALID', `Unknown command "${words.join(' ')}". ${advice}`);
+/** Each command splits the arguments by itself, because only it knows which of its flags take a value. */
+function findCall(program: Program, argv: readonly string[]): Call | undefined {
+  for (const command of program.commands) {
+    const name = command.name.split(' ');
+    if (!name.every((word) => argv.includes(word))) continue;
+    const config = defineConfig({ ...program.config.shape, ...command.config.shape });
+    const { words, flags } = splitArguments(argv, configLeaves(config));
+    if (!name.every((word, i) => words[i] === word)) continue;
+    const joined = flags.map(({ name, text }) => (text === undefined ? name : `${name}=${text}`));
+    return { command, config, parameters: words.slice(name.length), flags: joined };
+  }
+  return undefined;
+}
+
+async function run(
+  program: Program,
+  { command, config, parameters, flags }: Call,
+  env: NodeJS.ProcessEnv,
+): Promise<void> {
+  refuseFlagsOfNpm(config, flags, env);
+  const settings = loadConfig(config, { env, argv: flags });
+  if (parameters.length !== command.parameters.length) {
+    const hasSpaces = command.parameters.length > 0 && parameters.length > command.parameters.length;
+    const advice = hasSpaces ? '. Put a parameter that has spaces in quotes' : '';
+    throw new StartupError(
+      'CONFIG_INVALID',
+      `Wrong number of parameters. Usage: ${usageOf(program.name, command)}${advice}`,
+    );
+  }
+  endQuietlyWithReader();
+  await command.run({ config: settings, parameters });
+}
+
+function helpOn(program: Program, words: readonly string[]): string {
+  const topic = words.join(' ');
+  if (topic === '' || topic === 'help') return programHelp(program);
+  if (words[0] === 'settings') {
+    const help = settingsHelp(program.config, words.slice(1));
+    if (help) return help;
+    throw new StartupError('CONFIG_INVALID', `No setting has "${words.slice(1).join(' ')}" in its name.`);
+  }
+  const command = program.commands.find(({ name }) => name === topic);
+  if (command) return commandHelp(program, command);
+  const group = program.commands.filter(({ name }) => name.startsWith(`${topic} `));
+  if (group.length > 0) return `${commandList(program.name, group)}\n`;
+  throw unknownCommand(program, words);
+}
+
+function unknownCommand({ name: program, commands }: Program, words: readonly string[]): StartupError {
+  const names = [...commands.map(({ name }) => name), 'help', 'version'];
+  const [first = ''] = words;
+  const typed = words.slice(0, 2).join(' ');
+  const group = names.filter((name) => name.split(' ')[0] === first);
+  const near = nearest(typed, group.length > 0 ? group : names) ?? nearest(first, names);
+  const meant = words.length === 1 && group.length > 0 ? group : near ? [near] : group;
+  const advice = ['start', 'serve', 'server', 'run'].includes(first)
+    ? 'The server starts without a command.'
+    : /\.(ya?ml|json)$/.test(first)
+      ? 'A configuration file is given as --config FILE.'
+      : meant.length > 0
+        ? `Did you mean ${meant.map((name) => `"${name}"`).join(' or ')}?`
+        : `"${programCall(program)} help" lists the commands; settings are given as --name value.`;
+  return new StartupError('CONFIG_INVALID', `Unknown command "${typed}". ${advice}`);
+}
+
+/** Flags whose names npm has for itself. Its own configuration may set them. */
+const npmNames = ['--user', '--token', '--password', '--yes', '--json', '--all', '--dir'];
+
+/**
+ * npm keeps the flags that stand before `--`, and leaves them in the environment. Without this check,
+ * `npm start --auth-file=FILE` would start without authentication, and `maintain --dry-run` would delete files.
+ */
+function refuseFlagsOfNpm(config: ConfigSchema, argv: readonly string[], env: NodeJS.ProcessEnv): void {
+  const call = npmCall(env);
+  if (call === undefined) return;
+  const lost = ['--config', ...configLeaves(config).map(({ flag }) => flag)].find(
+    (flag) =>
+      env[`npm_config_${flag.slice(2).replaceAll('-', '_')}`] &&
+      !npmNames.includes(flag) &&
+      !argv.some((argument) => argument.split('=', 1)[0] === flag),
+  );
+  if (lost)
+    throw new StartupError('CONFIG_INVALID', `npm kept ${lost} for itself. Put "--" before the arguments: ${call} …`);
+}
+
+function print(text: string): void {
+  endQuietlyWithReader();
+  process.stdout.write(text);
+}
+
+/** A reader such as `head` closes the pipe early. The command still finishes its work. */
+function endQuietlyWithReader(): void {
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE') throw error;
+  });
+}
+
+function npmCall({ npm_lifecycle_event: script }: NodeJS.ProcessEnv): string | undefined {
+  return script === 'start' ? 'npm start --' : script === 'signaldb' ? 'npm run signaldb --' : undefined;
 }
 
 /** How the user called this program, for error messages that recommend a command. */
 export function programCall(program: string, env: NodeJS.ProcessEnv = process.env): string {
-  return env.npm_lifecycle_event === 'start' ? 'npm start --' : program;
+  return npmCall(env) ?? program;
 }

@@ -32,7 +32,7 @@ export { isLoopback } from './open-listeners.ts';
 export { runService, type ServiceContext, type ServiceDefinition } from './run-service.ts';
 export { createShutdown, type Shutdown } from './shutdown.ts';
 export { oneLine, StartupError, type StartupErrorCode, toStartupError } from './startup-error.ts';
-export { loadTlsMaterial, type TlsFiles, type TlsMaterial } from './tls/tls.ts';
+export { loadTlsMaterial, readAuthorities, type TlsFiles, type TlsMaterial } from './tls/tls.ts';
 export { type WatchedFiles, type WatchFilesOptions, watchFiles } from './tls/watched-files.ts';
 export { type WatchedTls, type WatchTlsOptions, watchTls } from './tls/watched-tls.ts';
 export { programVersion } from './version.ts';

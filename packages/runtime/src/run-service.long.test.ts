@@ -114,7 +114,7 @@ describe('a command', () => {
     const program = join(import.meta.dirname, 'testdata', 'service.ts');
     const { status, stdout, stderr } = spawnSync(process.execPath, [program, ...args], {
       encoding: 'utf8',
-      env: { PATH: process.env.PATH },
+      env: { PATH: process.env.PATH, SIGNALDB_TOKEN: 'for other commands' },
     });
     return { status, stdout, stderr };
   };
@@ -127,12 +127,32 @@ describe('a command', () => {
   it.each([
     [['people', 'greet', 'nobody'], 'example: nobody is there\n'],
     [['people', 'greet'], 'example: Wrong number of parameters. Usage: example people greet <name>\n'],
-    [
-      ['people'],
-      'example: Unknown command "people". Commands are "people greet"; settings are given as --name value.\n',
-    ],
+    [['people'], 'example: Unknown command "people". Did you mean "people greet"?\n'],
+    [['help', 'peple', 'gret'], 'example: Unknown command "peple gret". Did you mean "people greet"?\n'],
+    [['people', 'greet', 'Ada', '--mod', 'x'], 'example: Unknown flag "--mod". Did you mean "--mode"?\n'],
   ])('says why %j fails', (args, stderr) => {
     expect(run(...args)).toEqual({ status: 1, stdout: '', stderr });
+  });
+
+  it('takes flags anywhere, also those of its program', () => {
+    const { stdout } = run('--mode', 'fail', 'people', 'greet', '--politely', '--', '-Ada');
+    expect(stdout).toBe('hello -Ada, with a bow\n');
+  });
+
+  it('does not run without a flag that npm has kept', () => {
+    const program = join(import.meta.dirname, 'testdata', 'service.ts');
+    const env = { npm_lifecycle_event: 'signaldb', npm_config_politely: 'true' };
+    const { stdout, stderr } = spawnSync(process.execPath, [program, 'people', 'greet', 'Ada'], {
+      encoding: 'utf8',
+      env,
+    });
+    expect([stdout, stderr]).toEqual(['', expect.stringContaining('npm kept --politely for itself')]);
+  });
+
+  it('has a short help, and a long one with all settings', () => {
+    expect(run('help').stdout).not.toContain('--log-format');
+    expect(run('help', 'settings', 'log').stdout.match(/^ {2}--[\w-]+/gm)).toEqual(['  --log-level', '  --log-format']);
+    expect(run('help', 'people', 'greet').stdout).toMatch(/--politely +Add a bow\n {2}--config /);
   });
 
   it('is part of the help', () => {

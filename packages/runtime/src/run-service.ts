@@ -1,9 +1,9 @@
 import type { z } from 'zod';
-import { type Command, describeCommands, runCommand } from './commands.ts';
+import { type Command, runCommand } from './commands.ts';
 import type { ConfigSchema } from './config/define.ts';
-import { describeFlags } from './config/describe.ts';
 import { configLeaves } from './config/leaves.ts';
 import { loadConfig } from './config/load.ts';
+import { credentialNames } from './config/other-services.ts';
 import { createLogger, type Logger, type LoggerOptions } from './logging/logger.ts';
 import { addDataFolderMetrics } from './monitoring/data-folder-metrics.ts';
 import { createMetrics, type Metrics } from './monitoring/metrics.ts';
@@ -13,7 +13,6 @@ import { addReadinessMetric } from './monitoring/readiness-metric.ts';
 import { warnOfOpenListeners } from './open-listeners.ts';
 import { createShutdown, type Shutdown } from './shutdown.ts';
 import { toStartupError } from './startup-error.ts';
-import { programVersion } from './version.ts';
 
 /** What `start` receives. */
 export interface ServiceContext<Config> {
@@ -35,7 +34,7 @@ export interface ServiceDefinition<S extends ConfigSchema> {
   readonly description: string;
   /** Must contain the sections of `commonConfig`. */
   readonly config: S;
-  /** Commands of the program. If the first argument names one, it runs instead of the service. */
+  /** Commands of the program. If the arguments name one, it runs instead of the service. */
   readonly commands?: readonly Command[];
   /** How long a shutdown may take, from the signal to the exit. Default 9 s. */
   readonly shutdownMs?: (config: z.output<S>) => number;
@@ -63,10 +62,7 @@ const sameSignalMs = 1000;
  */
 export async function runService<S extends ConfigSchema>(definition: ServiceDefinition<S>): Promise<void> {
   const argv = process.argv.slice(2);
-  const { commands = [] } = definition;
-  if (await runCommand(definition.name, commands, argv, process.env)) return;
-  if (argv.includes('--help') || argv.includes('-h')) return printHelp(definition);
-  if (argv.includes('--version')) return void process.stdout.write(`${definition.name} ${programVersion}\n`);
+  if (await runCommand({ commands: [], ...definition }, argv, process.env)) return;
 
   let config: z.output<S> | undefined;
   let shutdown: Shutdown | undefined;
@@ -82,6 +78,11 @@ export async function runService<S extends ConfigSchema>(definition: ServiceDefi
     process.on('unhandledRejection', (error) => end(1, { err: error }));
 
     warnOfOpenListeners(config as Record<string, unknown>, logger);
+    const credential = credentialNames
+      .map((name) => `SIGNALDB_${name.toUpperCase()}`)
+      .find((name) => process.env[name]);
+    if (credential && !auth?.file)
+      logger.warn(`${credential} is only what commands send to a server. Authentication is off until auth.file is set`);
     const metrics = createMetrics({ processMetrics: true });
     const readiness = createReadiness();
     addReadinessMetric(metrics, readiness);
@@ -124,11 +125,4 @@ function portSetting(schema: ConfigSchema, config: unknown, port: number): strin
       path.reduce<unknown>((at, name) => (at as Record<string, unknown> | undefined)?.[name], config) === port,
   );
   return leaf && `${leaf.flag} or ${leaf.environment}`;
-}
-
-function printHelp({ name, description, commands = [], config }: ServiceDefinition<ConfigSchema>): void {
-  const about = commands.length === 0 ? '' : `Commands:\n${describeCommands(name, commands)}\n\n`;
-  process.stdout.write(
-    `${name}: ${description}\n\n${about}Settings, from a YAML file (--config FILE), the environment, or flags:\n${describeFlags(config)}\n`,
-  );
 }

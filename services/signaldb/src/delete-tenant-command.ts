@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Catalog, checkName, isCatalogError } from '@signaldb/iceberg';
 import { type ObjectStore, openConfiguredStore } from '@signaldb/object-store';
-import { clusterCommandConfig, flag, isConfirmed, withCluster } from '@signaldb/operations';
+import { checkClusterStore, clusterCommandConfig, flag, isConfirmed, withCluster } from '@signaldb/operations';
 import { defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { SetAsideFiles } from '@signaldb/set-aside';
 import { signaldbConfig } from './config.ts';
@@ -28,6 +28,7 @@ export const deleteTenant = defineCommand({
     const { store } = openConfiguredStore({ config: config.store, defaultDir: join(config.dataDir, 'warehouse') });
     try {
       await withCluster(config, async (_plane, catalog) => {
+        await checkClusterStore(store, catalog);
         const found = (await catalog.namespaceExists(tenant)) ? await catalog.listTables(tenant) : [];
         const loss = `This deletes the tenant "${tenant}" for good: ${found.length} tables and everything in the folder ${store.uri(tenant)}.`;
         if (!config.yes && !(await isConfirmed(`${loss} Delete it? [y/N] `)))

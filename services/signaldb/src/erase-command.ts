@@ -1,13 +1,23 @@
 import { join } from 'node:path';
-import { ownCertificate } from '@signaldb/cluster';
 import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { checkName } from '@signaldb/iceberg';
 import { openConfiguredStore } from '@signaldb/object-store';
-import { clusterCommandConfig, clusterTime, flag, isConfirmed, withCluster } from '@signaldb/operations';
-import { createLogger, defineCommand, defineConfig, loadTlsMaterial, secret, z } from '@signaldb/runtime';
+import {
+  checkClusterStore,
+  clientTls,
+  clusterCommandConfig,
+  clusterCredentials,
+  clusterTime,
+  credentialsOf,
+  flag,
+  isConfirmed,
+  withCluster,
+} from '@signaldb/operations';
+import { createLogger, defineCommand, defineConfig } from '@signaldb/runtime';
 import { eraseFromTable } from '@signaldb/writer';
 import { signaldbConfig } from './config.ts';
+import { explainFlightError, flightUrlOf, flightUrlSetting } from './flight-endpoint.ts';
 
 /** `signaldb erase <tenant> <table> <condition>`: erases personal data. */
 export const erase = defineCommand({
@@ -17,17 +27,20 @@ export const erase = defineCommand({
   config: defineConfig({
     ...signaldbConfig.shape,
     ...clusterCommandConfig,
-    flightUrl: z.string().default('grpc://127.0.0.1:8082').describe('Flight SQL; grpc+tls://host:port with TLS'),
-    token: secret().optional().describe('Bearer token of an account that may read the tenant’s data'),
+    flightUrl: flightUrlSetting,
     yes: flag('Do not ask'),
   }),
   async run({ config, parameters: [tenant = '', table = '', where = ''] }) {
     checkName(tenant, 'namespace');
     const { store } = openConfiguredStore({ config: config.store, defaultDir: join(config.dataDir, 'warehouse') });
-    const authorization = config.token === undefined ? {} : { authorization: `Bearer ${config.token}` };
-    const flight = connectFlight(config.flightUrl, {
-      headers: { 'x-scope-orgid': tenant, ...authorization },
-      ...ownCertificate(loadTlsMaterial(config.tls)),
+    const credentials = credentialsOf(config);
+    // With the cluster's key at hand, the account only counts the rows, so it needs no more than the right to read them.
+    const ofCluster = clusterCredentials(config);
+    const authorization = credentials.key.authorization();
+    const endpoint = { url: flightUrlOf(config), credentials, ...clientTls(config) };
+    const flight = connectFlight(endpoint.url, {
+      headers: { 'x-scope-orgid': tenant, ...(authorization && { authorization }) },
+      ...(endpoint.tls && { tls: endpoint.tls }),
     });
     const client = createFlightSqlClient(flight);
     const countRows = async () => {
@@ -38,22 +51,30 @@ export const erase = defineCommand({
       return rows;
     };
     try {
-      const loss = `This erases ${await countRows()} rows of ${tenant}.${table} for good.`;
+      const count = await countRows().catch(async (error) => {
+        throw await explainFlightError(error, endpoint);
+      });
+      const loss = `This erases ${count} rows of ${tenant}.${table} for good.`;
       if (!config.yes && !(await isConfirmed(`${loss} Erase them? [y/N] `)))
         throw new Error(`${loss} Nothing was changed. Add --yes to confirm.`);
-      const { rows, files } = await withCluster(config, async (plane, catalog) =>
-        eraseFromTable({
-          now: await clusterTime(plane),
-          config: config.writer,
-          catalog,
-          store,
-          logger: createLogger({ level: 'error' }),
-          signal: new AbortController().signal,
-          tenant,
-          table,
-          where,
-          countRows,
-        }),
+      const { rows, files } = await withCluster(
+        config,
+        async (plane, catalog) => {
+          await checkClusterStore(store, catalog);
+          return eraseFromTable({
+            now: await clusterTime(plane),
+            config: config.writer,
+            catalog,
+            store,
+            logger: createLogger({ level: 'error' }),
+            signal: new AbortController().signal,
+            tenant,
+            table,
+            where,
+            countRows,
+          });
+        },
+        ofCluster.source ? ofCluster : credentials,
       );
       process.stdout.write(
         `Erased ${rows} rows of ${tenant}.${table}, which were in ${files} files. No file of the table has them any more.\n`,

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { deletionTime } from '@signaldb/cluster';
 import { openConfiguredStore } from '@signaldb/object-store';
-import { clusterCommandConfig, clusterTime, flag, withCluster } from '@signaldb/operations';
+import { checkClusterStore, clusterCommandConfig, clusterTime, flag, withCluster } from '@signaldb/operations';
 import { createLogger, defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { type MaintenanceStep, maintainTables, maintenanceSteps, type StepResult } from '@signaldb/writer';
 import { signaldbConfig } from './config.ts';
@@ -9,8 +9,7 @@ import { signaldbConfig } from './config.ts';
 /** `signaldb maintain`: runs retention, compaction, snapshot expiry and the search for unused files now. */
 export const maintain = defineCommand({
   name: 'maintain',
-  description:
-    'removes old rows, compacts tables, expires snapshots and deletes unused files, as writers do by themselves',
+  description: 'runs retention, compaction, snapshot expiry and the deletion of unused files now',
   config: defineConfig({
     ...signaldbConfig.shape,
     ...clusterCommandConfig,
@@ -34,6 +33,7 @@ export const maintain = defineCommand({
     let failures = 0;
     try {
       const tables = await withCluster(config, async (plane, catalog) => {
+        await checkClusterStore(store, catalog);
         const clusterMs = await clusterTime(plane);
         return maintainTables({
           now: () => deletionTime(clusterMs()),

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { openConfiguredStore } from '@signaldb/object-store';
-import { isConfirmed, textTable } from '@signaldb/operations';
+import { checkClusterStore, isConfirmed, textTable } from '@signaldb/operations';
 import { defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { type SetAsideFile, SetAsideFiles } from '@signaldb/set-aside';
 import { type SignaldbConfig, signaldbConfig } from './config.ts';
@@ -61,6 +61,7 @@ async function withSetAside<T>(
   try {
     const files = new SetAsideFiles(store);
     await files.refresh();
+    if (files.all().length === 0) await checkClusterStore(store);
     return await use(files);
   } finally {
     await store.close();

@@ -35,15 +35,31 @@ function table(leaves: readonly ConfigLeaf[]): string {
 }
 
 /**
- * The flags as `--help` prints them, each with its default and description. Those that belong to no section come first,
+ * The flags as `--help-all` prints them, each with its default and description. Those that belong to no section come first,
  * because a command's own flags are among them.
  */
 export function describeFlags(schema: ConfigSchema, prefix = 'SIGNALDB_'): string {
   const all = configLeaves(schema, prefix);
   const isInSection = ({ path }: ConfigLeaf) => path.length > 1;
   const leaves = [...all.filter((leaf) => !isInSection(leaf)), ...all.filter(isInSection)];
-  const width = Math.max(...leaves.map(({ flag }) => flag.length));
-  return leaves.map((leaf) => `  ${leaf.flag.padEnd(width)}  ${meaning(leaf)} [${plainDefault(leaf)}]`).join('\n');
+  return flagLines(leaves);
+}
+
+type FlagRow = readonly [flag: string, text: string];
+
+/** One line for each setting, between the given rows. A brief line has only the first part of the description. */
+export function flagLines(
+  leaves: readonly ConfigLeaf[],
+  { before = [], after = [], isBrief = false }: { before?: FlagRow[]; after?: FlagRow[]; isBrief?: boolean } = {},
+): string {
+  const rowOf = (leaf: ConfigLeaf): FlagRow => {
+    const text = isBrief ? leaf.description.split(/\. |; |, (?:except|as|such) /, 1)[0]! : meaning(leaf);
+    const value = plainDefault(leaf);
+    return [leaf.flag, ['none', '', 'false'].includes(value) ? text : `${text} [${value}]`];
+  };
+  const rows = [...before, ...leaves.map(rowOf), ...after];
+  const width = Math.max(...rows.map(([flag]) => flag.length));
+  return rows.map(([flag, text]) => `  ${flag.padEnd(width)}  ${text}`).join('\n');
 }
 
 function meaning(leaf: ConfigLeaf): string {

@@ -14,7 +14,7 @@ const secretOf = (name: string, leaves: readonly ConfigLeaf[]) =>
   leaves.find(({ flag, secret }) => secret && `${flag}-file` === name);
 
 /** Splits a command line. An unknown flag takes no value. Everything after `--` is a word. */
-function splitArguments(args: readonly string[], leaves: readonly ConfigLeaf[]): Arguments {
+export function splitArguments(args: readonly string[], leaves: readonly ConfigLeaf[]): Arguments {
   const flags: { name: string; text: string | undefined }[] = [];
   const words: string[] = [];
   const nameOf = (arg: string) => arg.split('=', 1)[0]!;

@@ -18,6 +18,9 @@ export const topLevelNames: readonly string[] = [
   'flowctl',
 ];
 
+/** The credentials of commands. They may stay in the environment of a shell that also runs other commands or a server. */
+export const credentialNames: readonly string[] = ['token', 'user', 'password'];
+
 /**
  * Recognises names that belong only to other services. They are ignored, so that all services can share one file and
  * one environment.
@@ -30,7 +33,7 @@ export interface OtherServices {
 
 export function otherServices(leaves: readonly ConfigLeaf[], prefix: string): OtherServices {
   const others = topLevelNames.filter((name) => !leaves.some(({ path }) => path[0] === name));
-  const variables = others.map((name) => environmentName([name], prefix));
+  const variables = [...others, ...credentialNames].map((name) => environmentName([name], prefix));
   return {
     hasKey: (key) => others.includes(key.split('.', 1)[0]!),
     hasVariable: (name) => variables.some((variable) => name === variable || name.startsWith(`${variable}_`)),

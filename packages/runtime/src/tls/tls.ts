@@ -56,7 +56,8 @@ export function loadTlsMaterial({ certFile, keyFile, clientCaFile, caFile }: Tls
   return material;
 }
 
-function readAuthorities(file: string): Buffer {
+/** Reads the certificates of authorities. @throws StartupError `TLS_INVALID` */
+export function readAuthorities(file: string): Buffer {
   const pem = read(file);
   const marks = pem.toString('latin1').split('CERTIFICATE-----').length - 1;
   if (marks === 0) throw new StartupError('TLS_INVALID', `${file} contains no certificate in PEM format.`);

@@ -1,5 +1,5 @@
 import { openConfiguredStore, type StoreConfig, storeConfig } from '@signaldb/object-store';
-import { clusterCommandConfig, flag, withCluster } from '@signaldb/operations';
+import { checkClusterStore, clusterCommandConfig, flag, withCluster } from '@signaldb/operations';
 import { type Command, defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { backupTables } from './backup-tables.ts';
 import { restoreTables } from './restore-tables.ts';
@@ -36,9 +36,10 @@ export function tableBackupCommands(warehouseOf: (dataDir: string) => string): r
     config: defineConfig({ ...settings, ...backupSettings }),
     run: ({ config }) =>
       withStores(config, warehouseOf, (stores) =>
-        withCluster(config, (plane, catalog) =>
-          backupTables({ ...config, ...stores, plane, catalog, waitMsMax: config.waitMs }),
-        ),
+        withCluster(config, async (plane, catalog) => {
+          await checkClusterStore(stores.store, catalog);
+          await backupTables({ ...config, ...stores, plane, catalog, waitMsMax: config.waitMs });
+        }),
       ),
   });
   const restore = defineCommand({
@@ -47,7 +48,10 @@ export function tableBackupCommands(warehouseOf: (dataDir: string) => string): r
     config: defineConfig({ ...settings, ...restoreSettings }),
     run: ({ config }) =>
       withStores(config, warehouseOf, (stores) =>
-        withCluster(config, (_plane, catalog) => restoreTables({ ...config, ...stores, catalog })),
+        withCluster(config, async (_plane, catalog) => {
+          await checkClusterStore(stores.store, catalog);
+          await restoreTables({ ...config, ...stores, catalog });
+        }),
       ),
   });
   return [backup, restore];

@@ -1,6 +1,7 @@
-import { defaultTenant } from '@signaldb/access';
-import { defineCommand, defineConfig, secret, z } from '@signaldb/runtime';
+import { clientConfig, clientTls, credentialsOf, serverUrl } from '@signaldb/operations';
+import { defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { signaldbConfig } from '../config.ts';
+import { flightUrlOf, flightUrlSetting, hasTls } from '../flight-endpoint.ts';
 import { roundTrip } from './round-trip.ts';
 
 /** `signaldb check`: what `helm test` runs. */
@@ -9,11 +10,33 @@ export const check = defineCommand({
   description: 'writes a trace and reads it back by id, by search and by SQL',
   config: defineConfig({
     ...signaldbConfig.shape,
-    otlpUrl: z.string().default('http://127.0.0.1:4318').describe('OTLP over HTTP'),
-    tempoUrl: z.string().default('http://127.0.0.1:3200').describe('Tempo API'),
-    flightUrl: z.string().default('grpc://127.0.0.1:8082').describe('Flight SQL; grpc+tls://host:port with TLS'),
-    token: secret().optional().describe('Bearer token of an account that may write'),
-    tenant: z.string().default(defaultTenant).describe('Tenant that gets the trace'),
+    otlpUrl: z
+      .string()
+      .optional()
+      .describe('OTLP over HTTP, such as http://host:4318. Default: that of the server’s settings'),
+    tempoUrl: z
+      .string()
+      .optional()
+      .describe('Tempo API, such as http://host:3200. Default: that of the server’s settings'),
+    flightUrl: flightUrlSetting,
+    tenant: z
+      .string()
+      .optional()
+      .describe('Tenant that gets the trace. Default: the account’s only tenant, or "default"'),
+    ...clientConfig,
   }),
-  run: ({ config }) => roundTrip({ ...config, print: (line) => process.stdout.write(`${line}\n`) }),
+  shows: ['tls.caFile', 'dataDir'],
+  run({ config }) {
+    const { acceptor, router } = config;
+    const http = { protocol: 'http', hasTls: hasTls(config) } as const;
+    return roundTrip({
+      otlpUrl: serverUrl(config.otlpUrl, { ...http, host: acceptor.host, port: acceptor.otlpHttpPort }),
+      tempoUrl: serverUrl(config.tempoUrl, { ...http, host: router.host, port: router.httpPort }),
+      flightUrl: flightUrlOf(config),
+      tenant: config.tenant,
+      credentials: credentialsOf(config),
+      ...clientTls(config),
+      print: (line) => process.stdout.write(`${line}\n`),
+    });
+  },
 });
