@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -9,18 +9,23 @@ import { createRestCatalogClient } from '@signaldb/iceberg';
 import { createSystemClient } from './client.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { shopTrace } from './shop-trace.ts';
+import { runSignaldb } from './signaldb-command.ts';
 import { until } from './until.ts';
 
 const secrets = {
   collector: 'collector-token-of-this-test',
   reader: 'reader-token-of-this-test',
   other: 'other-token-of-this-test',
+  admin: 'admin-token-of-this-test',
+  leaving: 'leaving-token-of-this-test',
   ada: 'a password of this test',
 };
 const auth = {
   users: [{ name: 'ada', password: secrets.ada, tenants: ['acme'], write: true }],
   tokens: [
     { name: 'collector', token: secrets.collector, tenants: ['acme'], write: true },
+    { name: 'admin', token: secrets.admin, tenants: '*', write: true },
+    { name: 'leaving', token: secrets.leaving, tenants: ['acme'], write: true },
     { name: 'reader', token: secrets.reader, tenants: ['acme'] },
     { name: 'other', token: secrets.other, tenants: ['other'], write: true },
   ],
@@ -134,6 +139,52 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
     expect(authorization).toMatch(/^Bearer /);
     expect(await last!.getSchema({ command: Buffer.from('SELECT 1') }, { metadata: { authorization } })).toBeDefined();
   });
+
+  it('answers commands that have a token', async () => {
+    const { flowctlGrpc, flowctlHttp } = cluster.ports;
+    const server = [
+      `--flowctl-grpc-port=${flowctlGrpc}`,
+      `--flowctl-http-port=${flowctlHttp}`,
+      `--data-dir=${dir}/none`,
+    ];
+    const run = (...args: string[]) => runSignaldb(...args, ...server).catch(({ stderr }) => stderr);
+    expect(await run('status', '--token', secrets.admin)).toMatch(/acme +traces/);
+    if (processes === 'five') return;
+    expect(await run('status')).toContain('The server requires credentials. Give --token');
+    expect(await run('maintain', '--token', secrets.admin)).toContain(
+      'Wrong object store: the server keeps its tables in',
+    );
+  }, 120_000);
+
+  it('ends the open streams of an account that is removed', async () => {
+    const ended = Promise.withResolvers<void>();
+    const { promise: isOpen, resolve: onOpen } = Promise.withResolvers<void>();
+    const client = connect(cluster.ports.routerFlight);
+    const sql = createFlightSqlClient(client);
+    await sql.update('CREATE TABLE open_stream (n INTEGER)', asToken(secrets.leaving));
+    const messages = async function* () {
+      for await (const batch of await sql.query('SELECT 1 AS n', asToken(secrets.leaving))) {
+        yield { descriptor: { path: ['open_stream'] }, schema: batch.schema };
+        yield { batch };
+      }
+      await ended.promise;
+    };
+    const written = (async () => {
+      for await (const _ of client.doPut(messages(), asToken(secrets.leaving))) onOpen();
+    })();
+    await Promise.race([isOpen, written]);
+    const file = join(dir, 'auth.json');
+    writeFileSync(
+      `${file}.new`,
+      JSON.stringify({ ...auth, tokens: auth.tokens.filter(({ name }) => name !== 'leaving') }),
+    );
+    renameSync(`${file}.new`, file);
+    await expect(written).rejects.toMatchObject({
+      code: Status.UNAUTHENTICATED,
+      details: expect.stringContaining('was removed'),
+    });
+    ended.resolve();
+  }, 60_000);
 
   const rowsOf = async (client: FlightClient, ticket: Uint8Array, options: object) => {
     let rows = 0;

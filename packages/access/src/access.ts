@@ -12,11 +12,12 @@ import {
   openHandshake,
   withAuthentication,
 } from '@signaldb/flight';
-import { GrpcError, Metadata, Status, trustClient } from '@signaldb/grpc';
-import { type AuthConfig, type Logger, watchFiles } from '@signaldb/runtime';
+import { type BrowserGuard, GrpcError, Metadata, Status, trustClient } from '@signaldb/grpc';
+import { type AuthConfig, browserGuardOf, type Logger, watchFiles } from '@signaldb/runtime';
 import { readAccessFile } from './access-file.ts';
 import { type Account, everyone, theCluster } from './account.ts';
 import { Accounts } from './accounts.ts';
+import { follow, type OpenCall } from './grant.ts';
 
 export interface AccessOptions {
   readonly config: AuthConfig;
@@ -35,14 +36,17 @@ export interface Access {
   /** False if authentication is off. Then every caller is accepted. */
   readonly required: boolean;
   readonly clusterKey: ClusterKey;
+  /** Pass it to every server that serves HTTP. */
+  readonly browserGuard: BrowserGuard;
   /** Wraps a Flight service for clients and other services. Each call gets a `context.principal`, see `accountOf`. */
   flight(service: Partial<FlightService>): Partial<FlightService>;
   /** Wraps a Flight service that only other services of the cluster may call. */
   internalFlight(service: Partial<FlightService>): Partial<FlightService>;
   /**
    * Authenticates a request that isn't a Flight call. @throws GrpcError UNAUTHENTICATED that says which header to send
+   * @param call is ended if the account loses a right that the call uses
    */
-  admit(headers: Metadata, certificate?: X509Certificate): Promise<Account>;
+  admit(headers: Metadata, certificate?: X509Certificate, call?: OpenCall): Promise<Account>;
   /** Issues a token to a caller who signed in with a password. Every service of the cluster accepts it. */
   issue(account: Account): Promise<IssuedToken>;
   /**
@@ -59,7 +63,7 @@ export interface Access {
  */
 export function createAccess({ config, clusterKey, logger }: AccessOptions): Access {
   const { file, bearerLifetimeMs } = config;
-  if (!file) return openAccess(clusterKey);
+  if (!file) return { ...openAccess(clusterKey), browserGuard: browserGuardOf(config) };
   const accounts = new Accounts();
   const watched = watchFiles({
     paths: [file],
@@ -95,10 +99,10 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
     return { token, expires: expires! };
   };
   const authenticator: Authenticator = {
-    basic: (user, password) => accounts.password(user, password),
-    bearer: (token) => bearer(token),
-    apiKey: async (key) => accounts.token(key),
-    certificate: async (certificate) => accounts.certificate(certificate),
+    basic: async (user, password, call) => follow(await accounts.password(user, password), call),
+    bearer: async (token, call) => follow(await bearer(token), call),
+    apiKey: async (key, call) => follow(accounts.token(key), call),
+    certificate: async (certificate, call) => follow(accounts.certificate(certificate), call),
     issue: (principal) => issue(principal as Account),
   };
   const known = async (credentials: Credentials | undefined, certificate: X509Certificate | undefined) => {
@@ -116,15 +120,16 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
 
   return {
     required: true,
+    browserGuard: browserGuardOf(config),
     clusterKey,
     flight: (service) => withAuthentication(service, authenticator),
     internalFlight: (service) => withAuthentication(service, internalAuthenticator(clusterKey)),
-    async admit(headers, certificate) {
+    async admit(headers, certificate, call) {
       const credentials = credentialsOf(headers, apiKeyHeader);
       if (credentials?.kind === 'unreadable')
         throw unauthenticated(`the header "authorization" is invalid: ${credentials.problem}`);
       const account = await known(credentials, certificate);
-      if (account) return account;
+      if (account) return follow(account, call);
       throw unauthenticated(credentials ? refusals[credentials.kind] : 'the request has no credentials');
     },
     issue,
@@ -145,6 +150,7 @@ export function openAccess(clusterKey: ClusterKey): Access {
   };
   return {
     required: false,
+    browserGuard: browserGuardOf(),
     clusterKey,
     flight,
     internalFlight: flight,
@@ -183,9 +189,30 @@ function unauthenticated(problem: string): GrpcError {
 
 /** Authenticates an HTTP request. @throws GrpcError as `Access.admit` does */
 export async function admitRequest(access: Access, request: IncomingMessage): Promise<Account> {
-  const account = await access.admit(credentialHeaders(request.headers), certificateOf(request.socket));
+  const account = await access.admit(
+    credentialHeaders(request.headers),
+    certificateOf(request.socket),
+    openRequest(request),
+  );
   trustClient(request);
   return account;
+}
+
+/** An HTTP request as a call for `admit`. It is ended by closing its connection, so the client's retry gets the reason. */
+export function openRequest(request: IncomingMessage): OpenCall {
+  return {
+    recheck(check) {
+      const timer = setInterval(() => {
+        if (request.destroyed || request.socket.destroyed) return clearInterval(timer);
+        try {
+          check();
+        } catch {
+          request.socket.destroy();
+        }
+      }, 1000).unref();
+      request.once('close', () => clearInterval(timer));
+    },
+  };
 }
 
 /**

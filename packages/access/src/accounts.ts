@@ -2,8 +2,9 @@ import { createHash, createHmac, randomBytes, type X509Certificate } from 'node:
 import { isDeepStrictEqual } from 'node:util';
 import { secretsEqual } from '@signaldb/flight';
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
-import { type AccessFile, type Rights, tokenDigest, type UserEntry } from './access-file.ts';
+import { type AccessFile, tokenDigest, type UserEntry } from './access-file.ts';
 import type { Account } from './account.ts';
+import { grant } from './grant.ts';
 import { hashOfNothing, verifyPassword } from './password-hash.ts';
 
 /** Checking a password takes much CPU time, so only a few are checked at once, and only a limited number may wait. */
@@ -32,30 +33,38 @@ export class Accounts {
 
   /** @throws RESOURCE_EXHAUSTED if too many passwords are being checked */
   async password(name: string, password: string): Promise<Account | undefined> {
+    // `echo user:password | base64` and the password files of some clients add a line end.
+    const bare = password.replace(/\r?\n$/, '');
+    return (
+      (await this.#withPassword(name, bare)) ?? (bare === password ? undefined : this.#withPassword(name, password))
+    );
+  }
+
+  async #withPassword(name: string, password: string): Promise<Account | undefined> {
     const user = this.#file.users.get(name);
     const memory = createHmac('sha256', this.#memoryKey)
       .update(JSON.stringify([name, password]))
       .digest('base64');
-    if (user && hasSamePassword(user, this.#right.get(memory))) return accountOfEntry(user);
+    if (user && hasSamePassword(user, this.#right.get(memory))) return this.#accountOf(user);
     const right = await this.#slots.run(() => this.#check(user, password));
     // The file may have been replaced during the check. Then the user's new rights apply, if the password is the same.
     const current = this.#file.users.get(name);
     if (!right || !current || !hasSamePassword(current, user)) return undefined;
     if (this.#right.size >= rememberedMax) this.#right.delete(this.#right.keys().next().value!);
     this.#right.set(memory, current);
-    return accountOfEntry(current);
+    return this.#accountOf(current);
   }
 
   token(token: string): Account | undefined {
-    const entry = this.#file.tokens.get(tokenDigest(token));
-    return entry && accountOfEntry(entry);
+    const digest = tokenDigest(token);
+    return grant(() => this.#file.tokens.get(digest));
   }
 
   /** Finds an account by the certificate's common name or one of its alternative names (DNS, URI, e-mail). */
   certificate(certificate: X509Certificate): Account | undefined {
     for (const name of certificateNames(certificate)) {
-      const entry = this.#file.certificates.get(name);
-      if (entry) return accountOfEntry(entry);
+      const account = grant(() => this.#file.certificates.get(name));
+      if (account) return account;
     }
     return undefined;
   }
@@ -63,7 +72,14 @@ export class Accounts {
   /** Finds a user by name, to check a token that was issued for a password. `version` changes with the password. */
   user(name: string): { readonly account: Account; readonly version: string } | undefined {
     const user = this.#file.users.get(name);
-    return user && { account: accountOfEntry(user), version: versionOf(user) };
+    return user && { account: this.#accountOf(user)!, version: versionOf(user) };
+  }
+
+  #accountOf(user: UserEntry): Account | undefined {
+    return grant(() => {
+      const current = this.#file.users.get(user.name);
+      return hasSamePassword(user, current) ? current : undefined;
+    });
   }
 
   /**
@@ -80,8 +96,6 @@ export class Accounts {
     return hashOfNothing(hashed?.passwordHash);
   }
 }
-
-const accountOfEntry = ({ name, tenants, write }: Rights): Account => ({ name, tenants, write });
 
 function hasSamePassword(a: UserEntry, b: UserEntry | undefined): boolean {
   return a.passwordHash === b?.passwordHash && a.password === b?.password;

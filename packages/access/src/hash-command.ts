@@ -25,6 +25,8 @@ if (what === 'password') {
 } else if (what === 'token') {
   const token = randomBytes(32).toString('base64url');
   process.stdout.write(`token for the client: ${token}\nline for the file:    sha256: ${tokenDigest(token)}\n`);
+} else if (what === 'help' || what === '--help' || what === '-h') {
+  process.stdout.write(usage);
 } else {
   process.stderr.write(usage);
   process.exit(2);

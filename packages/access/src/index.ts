@@ -8,9 +8,11 @@ export {
   createAccess,
   credentialHeaders,
   openAccess,
+  openRequest,
 } from './access.ts';
 export { tokenDigest } from './access-file.ts';
 export { type Account, accountOf, everyone, mayName, theCluster } from './account.ts';
+export type { OpenCall } from './grant.ts';
 export { hashPassword } from './password-hash.ts';
 export { requireClusterKey } from './require-cluster-key.ts';
 export {

@@ -1,6 +1,7 @@
 import { GrpcError, type Metadata, Status } from '@signaldb/grpc';
 import { tenantHeader, tenantPattern } from '@signaldb/protocol';
 import { type Account, mayName } from './account.ts';
+import { noteTenant, noteWrite } from './grant.ts';
 
 /** The tenant of requests that name none, if the account allows it. */
 export const defaultTenant = 'default';
@@ -21,13 +22,19 @@ export function tenantInHeader(metadata: Metadata): string | undefined {
 
 /** @throws PERMISSION_DENIED if the account may not use the tenant */
 export function checkTenant(account: Account, tenant: string): void {
-  if (mayName(account, tenant)) return;
+  if (mayName(account, tenant)) {
+    noteTenant(account, tenant);
+    return;
+  }
   throw new GrpcError(Status.PERMISSION_DENIED, `"${account.name}" may not use the tenant "${tenant}"`);
 }
 
 /** @throws PERMISSION_DENIED if the account may only read */
 export function checkWrite(account: Account): void {
-  if (account.write) return;
+  if (account.write) {
+    noteWrite(account);
+    return;
+  }
   throw new GrpcError(
     Status.PERMISSION_DENIED,
     `the account "${account.name}" can only read; set "write: true" for it in the authentication file`,

@@ -43,6 +43,8 @@ export interface CallContext {
   readonly peerCertificate?: X509Certificate;
   /** Call this when the request has proved that its sender may make it. See the option `isOpen` of `addFlightService`. */
   readonly trust?: () => void;
+  /** Calls `check` every second while a call over the network is open. If it throws, the call ends with that error. */
+  readonly recheck?: (check: () => void) => void;
 }
 
 /**

@@ -9,6 +9,7 @@ export type {
   ServiceDefinition,
   ServiceImplementation,
 } from './calls/service-definition.ts';
+export { type BrowserGuard, matchesPattern } from './connections/browser-guard.ts';
 export { type KeepAlive, trustClient } from './connections/connection.ts';
 export { EagerSocket } from './connections/eager-socket.ts';
 export type { Http2Other, HttpHandler } from './connections/http2-other.ts';

@@ -5,6 +5,7 @@ import { RequestMemory } from './calls/request-memory.ts';
 import { baseHeaders, stopClient, trailersOnly } from './calls/responses.ts';
 import type { CallReport, Interceptor } from './calls/server-call.ts';
 import type { ServiceDefinition, ServiceImplementation } from './calls/service-definition.ts';
+import { type BrowserGuard, browserRefusal } from './connections/browser-guard.ts';
 import { type Connection, defaultKeepAlive, type KeepAlive } from './connections/connection.ts';
 import {
   grpcSubtype,
@@ -31,6 +32,8 @@ export interface GrpcServerOptions {
   readonly http1?: HttpHandler;
   /** Serves HTTP/2 requests that aren't gRPC. Without it, `http1` serves them through Node's compatibility layer. */
   readonly http2Other?: Http2Other;
+  /** Refuses HTTP requests of foreign web pages with 403, before they reach `http1` or `http2Other`. */
+  readonly browserGuard?: BrowserGuard | undefined;
   /** TLS options. ALPN selects the protocol. Without them, the server doesn't encrypt. */
   readonly tls?: TlsOptions;
   readonly limits?: Partial<GrpcLimits>;
@@ -97,6 +100,7 @@ export function createGrpcServer(options: GrpcServerOptions = {}): GrpcServer {
   return new Http2GrpcServer(options);
 }
 
+const warnEveryMs = 60_000;
 const defaultRetryHint = new Metadata({ 'grpc-retry-pushback-ms': '1000' });
 
 class Http2GrpcServer implements GrpcServer {
@@ -106,6 +110,8 @@ class Http2GrpcServer implements GrpcServer {
   readonly #listener: Listener;
   readonly #calls = new Set<Call>();
   readonly #closing = new AbortController();
+  #isOnLoopback = false;
+  #warnedAtMs = Number.NEGATIVE_INFINITY;
   #health: HealthRegistry | undefined;
   #closed: Promise<void> | undefined;
 
@@ -131,7 +137,7 @@ class Http2GrpcServer implements GrpcServer {
       limits,
       logger,
       pacer: this.#context.pacer,
-      http1: options.http1,
+      http1: options.http1 && this.#guarded(options.http1),
       tls: options.tls,
       keepAlive: { ...defaultKeepAlive, ...options.keepAlive },
       onStream: (stream, headers, rawHeaders, connection) => this.#onStream(stream, headers, rawHeaders, connection),
@@ -169,6 +175,7 @@ class Http2GrpcServer implements GrpcServer {
   listen(address: UnixAddress): Promise<{ path: string }>;
   async listen(address: TcpAddress | UnixAddress): Promise<{ host: string; port: number } | { path: string }> {
     const taken = await this.#listener.listen(address);
+    this.#isOnLoopback = typeof taken !== 'string' && /^(::1$|(::ffff:)?127\.)/.test(taken.address);
     return typeof taken === 'string' ? { path: taken } : { host: taken.address, port: taken.port };
   }
 
@@ -251,13 +258,34 @@ class Http2GrpcServer implements GrpcServer {
     );
   }
 
+  #guarded(handler: HttpHandler): HttpHandler {
+    return (request, response) => {
+      const refusal = this.#browserRefusal(request.method, request.headers);
+      if (refusal === undefined) return handler(request, response);
+      response.writeHead(403, { 'content-type': 'text/plain; charset=utf-8' }).end(`${refusal}\n`);
+    };
+  }
+
+  /** Logs refusals too, because many clients show only the status of an answer. */
+  #browserRefusal(method = '', headers: IncomingHttpHeaders): string | undefined {
+    const guard = this.#options.browserGuard;
+    const reason = guard && browserRefusal(guard, { method, headers, isOnLoopback: this.#isOnLoopback });
+    if (reason !== undefined && performance.now() - this.#warnedAtMs > warnEveryMs) {
+      this.#warnedAtMs = performance.now();
+      this.#context.logger.warn({ reason }, 'An HTTP request was refused');
+    }
+    return reason;
+  }
+
   #serveOther(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, rawHeaders: readonly string[]): void {
     const { http1, http2Other } = this.#options;
     if (!http1 && !http2Other) {
       refuse(stream, 415, 'This server speaks gRPC: the content type has to be application/grpc.');
       return;
     }
-    if (http2Other) http2Other(stream, headers);
+    const refusal = this.#browserRefusal(headers[':method'], headers);
+    if (refusal !== undefined) refuse(stream, 403, refusal);
+    else if (http2Other) http2Other(stream, headers);
     else if (http1) serveByHttp1(http1, stream, headers, rawHeaders);
   }
 }

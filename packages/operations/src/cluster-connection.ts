@@ -39,8 +39,8 @@ export async function withCluster<T>(
   const unreachable = async (subject: string, url: string, setting: string, reason: string) =>
     new Error(`${subject}: ${(await diagnose({ url, setting: `controlPlane.${setting}`, ...own, reason })).text}`);
   try {
-    // Of the two, only the control plane refuses an account with too few rights. The catalog would show it fewer tables.
-    await plane.listServices();
+    // Only the control plane refuses an account with too few rights. The catalog would show it fewer tables.
+    if (credentials.source && !credentials.key.known) await plane.listServices();
     return await use(plane, catalog);
   } catch (error) {
     const reason =

@@ -1,4 +1,5 @@
 export { availableMemory } from './available-memory.ts';
+export { browserGuardOf } from './browser-guard.ts';
 export { type Command, type CommandDefinition, defineCommand, programCall } from './commands.ts';
 export {
   type AuthConfig,

@@ -1,5 +1,7 @@
 import type { z } from 'zod';
+import { browserGuardOf } from './browser-guard.ts';
 import { type Command, runCommand } from './commands.ts';
+import type { AuthConfig } from './config/common.ts';
 import type { ConfigSchema } from './config/define.ts';
 import { configLeaves } from './config/leaves.ts';
 import { loadConfig } from './config/load.ts';
@@ -44,6 +46,7 @@ export interface ServiceDefinition<S extends ConfigSchema> {
 
 interface CommonSettings {
   readonly log: Required<Pick<LoggerOptions, 'level' | 'format'>>;
+  readonly auth?: AuthConfig;
   readonly ops: { readonly host: string; readonly port: number };
 }
 
@@ -68,7 +71,7 @@ export async function runService<S extends ConfigSchema>(definition: ServiceDefi
   let shutdown: Shutdown | undefined;
   try {
     config = loadConfig(definition.config, { env: process.env, argv });
-    const { log, ops } = config as z.output<S> & CommonSettings;
+    const { log, ops, auth } = config as z.output<S> & CommonSettings;
     const logger = createLogger({ ...log, name: definition.name });
     const timeoutMs = definition.shutdownMs?.(config) ?? defaultShutdownMs;
     shutdown = createShutdown({ logger, timeoutMs });
@@ -89,7 +92,10 @@ export async function runService<S extends ConfigSchema>(definition: ServiceDefi
     const { dataDir } = config as { readonly dataDir?: string };
     if (dataDir !== undefined) addDataFolderMetrics(metrics, dataDir);
     const started = readiness.add('started', () => 'starting');
-    const opsServer = shutdown.add('ops', await createOpsServer({ ...ops, metrics, readiness, logger }));
+    const opsServer = shutdown.add(
+      'ops',
+      await createOpsServer({ ...ops, browserGuard: browserGuardOf(auth), metrics, readiness, logger }),
+    );
     const fail = (error: unknown) => end(1, { err: error });
     await definition.start({ config, logger, metrics, readiness, shutdown, opsPort: opsServer.port, fail });
     started();

@@ -28,7 +28,7 @@ function upload(port: number, bytes: number, headers = ''): Socket {
   const socket = connect(port, '127.0.0.1');
   socket.on('error', () => {});
   socket.write(
-    `POST /v1/traces HTTP/1.1\r\nhost: x\r\ncontent-type: application/x-protobuf\r\ncontent-length: 2000000\r\n${headers}\r\n`,
+    `POST /v1/traces HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/x-protobuf\r\ncontent-length: 2000000\r\n${headers}\r\n`,
   );
   socket.write(Buffer.alloc(bytes));
   open.push(socket);

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { type Access, checkWrite, tenantHeader, tenantOf } from '@signaldb/access';
+import { type Access, checkWrite, type OpenCall, tenantHeader, tenantOf } from '@signaldb/access';
 import { GrpcError, type Metadata, Status } from '@signaldb/grpc';
 import { Refusal, type RefusalReason } from './refusal.ts';
 
@@ -21,10 +21,11 @@ export async function senderTenant(
   access: Access,
   headers: Metadata,
   tenant: string | undefined,
-  certificate?: X509Certificate,
+  certificate: X509Certificate | undefined,
+  call: OpenCall,
 ): Promise<string> {
   try {
-    const account = await access.admit(headers, certificate);
+    const account = await access.admit(headers, certificate, call);
     checkWrite(account);
     return tenantOf(account, tenant);
   } catch (error) {

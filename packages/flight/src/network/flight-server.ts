@@ -110,6 +110,7 @@ function contextOf(call: ServerCall): CallContext {
     responseHeaders: call.responseHeaders,
     transport: 'grpc',
     trust: () => call.trust(),
+    recheck: (check) => call.recheck(check),
     ...(call.deadline && { deadline: call.deadline }),
     ...(call.peerCertificate && { peerCertificate: call.peerCertificate }),
   };

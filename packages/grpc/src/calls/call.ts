@@ -29,6 +29,7 @@ export interface CallContext {
 const timerMsMax = 2 ** 31 - 1;
 /** How long a client may continue to send after its call was refused, before it gets the status. */
 const refusalMsMax = 100;
+const recheckMs = 1000;
 
 /** One call of any of the four kinds, from its headers to its status. */
 export class Call implements ServerCall {
@@ -49,6 +50,7 @@ export class Call implements ServerCall {
   readonly #startedMs: number;
   #encoding: RequestEncoding | undefined;
   #timer: NodeJS.Timeout | undefined;
+  #recheckTimer: NodeJS.Timeout | undefined;
   #metadata: Metadata | undefined;
   #responseHeaders: Metadata | undefined;
   #trailers: Metadata | undefined;
@@ -130,6 +132,18 @@ export class Call implements ServerCall {
 
   trust(): void {
     this.#connection.trust();
+  }
+
+  recheck(check: () => void): void {
+    clearInterval(this.#recheckTimer);
+    if (this.#finished) return;
+    this.#recheckTimer = setInterval(() => {
+      try {
+        check();
+      } catch (error) {
+        this.cancel(toGrpcError(error, this.path, this.#context.logger));
+      }
+    }, recheckMs).unref();
   }
 
   /** Starts the call. Its messages are read once the interceptors have accepted it. */
@@ -326,6 +340,7 @@ export class Call implements ServerCall {
     if (this.#finished) return;
     this.#finished = true;
     clearTimeout(this.#timer);
+    clearInterval(this.#recheckTimer);
     this.#requests.discard(error);
     if (this.#iterator) void this.#stopHandler();
     const stream = this.#stream;

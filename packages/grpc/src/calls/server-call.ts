@@ -34,6 +34,8 @@ export interface ServerCall {
    * limits how many calls the client may begin.
    */
   trust(): void;
+  /** Calls `check` every second while the call is open. If it throws, the call ends with that error. Replaces an earlier check. */
+  recheck(check: () => void): void;
   /** Sends `responseHeaders` now instead of with the first response. */
   sendHeaders(): void;
 }

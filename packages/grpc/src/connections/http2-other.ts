@@ -34,7 +34,7 @@ export function serveByHttp1(
 }
 
 /** Refuses a request that isn't gRPC. Specification: PROTOCOL-HTTP2.md, Content-Type. */
-export function refuse(stream: ServerHttp2Stream, status: 405 | 415, text: string): void {
+export function refuse(stream: ServerHttp2Stream, status: 403 | 405 | 415, text: string): void {
   stream.respond({ ':status': status, 'content-type': 'text/plain; charset=utf-8' });
   stream.end(`${text}\n`);
   if (!stream.readableEnded) stream.close(http2.constants.NGHTTP2_NO_ERROR);

@@ -6,6 +6,7 @@ import {
   type ClientTls,
   type ConnectOptions,
   connectFlight,
+  type FlightActionType,
   type FlightMessage,
   type FlightService,
   type InprocNetwork,
@@ -106,11 +107,14 @@ class ArrowFlightTransport implements RaftTransport {
   readonly #service: Partial<FlightService> = {
     doExchange: (messages, context) => this.#receive(messages, context),
     doAction: ({ type, body }, context) => this.#receiveOne(type, body, context),
-    listActions: async function* () {
-      yield { type: raftMessageAction, description: 'Delivers Raft messages: a signaldb.raft.Frame' };
-      yield { type: raftJoinAction, description: 'Adds a member to the cluster: a signaldb.raft.Join' };
-    },
+    listActions: (context) => this.#listActions(context),
   };
+
+  async *#listActions(context: CallContext): AsyncGenerator<FlightActionType> {
+    this.#checkSecret(context);
+    yield { type: raftMessageAction, description: 'Delivers Raft messages: a signaldb.raft.Frame' };
+    yield { type: raftJoinAction, description: 'Adds a member to the cluster: a signaldb.raft.Join' };
+  }
 
   async *#receive(messages: AsyncIterable<FlightMessage>, context: CallContext): AsyncGenerator<FlightMessage> {
     const reader = this.#reader();
@@ -126,11 +130,13 @@ class ArrowFlightTransport implements RaftTransport {
   async *#receiveOne(type: string, body: Uint8Array, context: CallContext): AsyncGenerator<Uint8Array> {
     if (type === raftJoinAction) yield this.#join(body, context);
     else if (type === raftMessageAction) this.#read(this.#reader(), body, context);
-    else
+    else {
+      this.#checkSecret(context);
       throw new GrpcError(
         Status.UNIMPLEMENTED,
         `unknown action "${type}"; this service has "${raftMessageAction}" and "${raftJoinAction}"`,
       );
+    }
   }
 
   async #join(body: Uint8Array, context: CallContext): Promise<Uint8Array> {
@@ -168,13 +174,17 @@ class ArrowFlightTransport implements RaftTransport {
     }
   }
 
-  /** @throws GrpcError if the caller isn't the member that it claims to be */
-  #admit(from: string, { metadata, peerCertificate }: CallContext): void {
-    const { bearer, tls } = this.#options;
+  #checkSecret({ metadata }: CallContext): void {
+    const { bearer } = this.#options;
     const token = String(metadata.get('authorization') ?? '').replace(/^Bearer /i, '');
     if (bearer !== undefined && !secretsEqual(token, bearer))
       throw new GrpcError(Status.UNAUTHENTICATED, 'the caller does not know the secret of the cluster');
-    if (tls && !isFor(peerCertificate, this.#certificateName(from)))
+  }
+
+  /** @throws GrpcError if the caller isn't the member that it claims to be */
+  #admit(from: string, context: CallContext): void {
+    this.#checkSecret(context);
+    if (this.#options.tls && !isFor(context.peerCertificate, this.#certificateName(from)))
       throw new GrpcError(Status.PERMISSION_DENIED, `the certificate is not for the member "${from}"`);
   }
 

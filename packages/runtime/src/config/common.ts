@@ -50,6 +50,19 @@ export const authConfig = defineConfig({
     .describe(
       'Secret that all services of the cluster share, 32 characters or more. Required with auth.file, except in the single process; without authentication flowctl creates one',
     ),
+  allowedHosts: z
+    .array(
+      z
+        .string()
+        .regex(
+          /^[\w*.-]+(:\d+)?$/,
+          'expected a name such as traces.example.org or *.example.org, without http:// and path',
+        ),
+    )
+    .optional()
+    .describe(
+      'Further names under which HTTP clients reach ports on a loopback address without authentication, such as traces.example.org or *.example.org; * for any. IP addresses, localhost and host.docker.internal always work',
+    ),
   bearerLifetimeMs: z
     .number()
     .int()

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createGrpcServer, youngGarbageCollector } from '@signaldb/grpc';
+import { type BrowserGuard, createGrpcServer, youngGarbageCollector } from '@signaldb/grpc';
 import type { Logger } from '../logging/logger.ts';
 import type { Metrics } from './metrics.ts';
 import type { Readiness, ReadinessReport } from './readiness.ts';
@@ -8,6 +8,7 @@ export interface OpsServerOptions {
   readonly host?: string;
   /** 0 means any free port. */
   readonly port: number;
+  readonly browserGuard?: BrowserGuard;
   readonly metrics: Metrics;
   readonly readiness: Readiness;
   /** Gets a line when an answer of `/readyz` differs from the one before. */
@@ -29,6 +30,7 @@ export interface OpsServer {
 export async function createOpsServer({
   host = '127.0.0.1',
   port,
+  browserGuard,
   metrics,
   readiness,
   logger,
@@ -42,7 +44,7 @@ export async function createOpsServer({
   };
   // This server closes idle connections to accept new ones, so that a flood of connections can't block the probes of
   // Kubernetes.
-  const server = createGrpcServer({ http1: handle, collectGarbage: youngGarbageCollector() });
+  const server = createGrpcServer({ http1: handle, browserGuard, logger, collectGarbage: youngGarbageCollector() });
   const bound = await server.listen({ host, port });
   return { host, port: bound.port, close: () => server.close({ graceMs: 0 }) };
 }

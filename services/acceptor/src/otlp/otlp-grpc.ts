@@ -29,7 +29,7 @@ export function addOtlpServices(
   const admit = async (call: ServerCall) => {
     try {
       const { metadata, peerCertificate } = call;
-      const tenant = await senderTenant(access, metadata, tenantInHeader(metadata), peerCertificate);
+      const tenant = await senderTenant(access, metadata, tenantInHeader(metadata), peerCertificate, call);
       tenants.set(call, tenant);
       call.setTenant(tenant);
     } catch (error) {

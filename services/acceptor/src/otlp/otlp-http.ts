@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { type Access, certificateOf, challenge, credentialHeaders } from '@signaldb/access';
+import { type Access, certificateOf, challenge, credentialHeaders, openRequest } from '@signaldb/access';
 import type { AnsweredRequest } from '@signaldb/cluster';
 import { Status, trustClient } from '@signaldb/grpc';
 import { encodeExportResponse, encodeStatus, type RpcStatus } from '@signaldb/otlp';
@@ -177,7 +177,13 @@ function signalOf(request: IncomingMessage): SignalName {
 async function tenantOfRequest(access: Access, request: IncomingMessage): Promise<string> {
   const header = request.headers[tenantHeader];
   const text = Array.isArray(header) ? header.join(',') : header;
-  const tenant = await senderTenant(access, credentialHeaders(request.headers), text, certificateOf(request.socket));
+  const tenant = await senderTenant(
+    access,
+    credentialHeaders(request.headers),
+    text,
+    certificateOf(request.socket),
+    openRequest(request),
+  );
   trustClient(request);
   return tenant;
 }

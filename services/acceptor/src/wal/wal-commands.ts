@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineCommand, defineConfig, path, z } from '@signaldb/runtime';
 import { inspectLog, type LogInspection, type LogProblem, type LogRecord, type RecordPlace } from '@signaldb/wal';
@@ -22,11 +23,15 @@ export interface WalCommandOptions {
 export function walCommands({ shape, folder }: WalCommandOptions) {
   const dirOf = (config: object) => {
     const { dir, dataDir } = config as { dir?: string; dataDir: string };
-    return dir ?? join(dataDir, folder, 'wal');
+    const found = dir ?? join(dataDir, folder, 'wal');
+    if (existsSync(found)) return found;
+    throw new Error(
+      `There is no write-ahead log in ${found}. Give the server’s --data-dir or --config, or the log’s folder as --dir.`,
+    );
   };
   const inspect = defineCommand({
     name: 'wal inspect',
-    description: 'lists the segments of a write-ahead log, its tables and what is broken; with --records each record',
+    description: 'lists the segments of a write-ahead log, its tables and what is broken',
     config: defineConfig({
       ...shape,
       ...settings,

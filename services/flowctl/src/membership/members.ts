@@ -20,7 +20,7 @@ export function admitMembers(access: Access): Members {
   return {
     async interceptor(call) {
       if (!access.required || isOpen(call.path)) return;
-      const account = await access.admit(call.metadata, call.peerCertificate).catch((error: GrpcError) => {
+      const account = await access.admit(call.metadata, call.peerCertificate, call).catch((error: GrpcError) => {
         throw new GrpcError(error.code, `${error.details}. ${advice}`, error.metadata);
       });
       if (account.tenants !== '*')

@@ -22,7 +22,7 @@ export const bombs: Attack = (port, signal) =>
     const socket = open(port, signal);
     if (number % 2 === 0) {
       const headers = `content-type: application/json\r\ncontent-encoding: gzip\r\ncontent-length: ${bomb.length}`;
-      socket.write(`POST /v1/traces HTTP/1.1\r\nhost: x\r\n${headers}\r\n\r\n`);
+      socket.write(`POST /v1/traces HTTP/1.1\r\nhost: localhost\r\n${headers}\r\n\r\n`);
       socket.write(bomb);
     } else {
       socket.write(greeting);

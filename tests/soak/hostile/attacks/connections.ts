@@ -1,7 +1,7 @@
 import { type Attack, closed, keepUp, open } from '../attack.ts';
 import { greeting } from '../http2-bytes.ts';
 
-const beginnings = ['', 'PRI * HT', 'GET / HTTP/1.1\r\nhost: x\r\n', greeting, Buffer.of(0x16, 3, 1, 2, 0, 1)];
+const beginnings = ['', 'PRI * HT', 'GET / HTTP/1.1\r\nhost: localhost\r\n', greeting, Buffer.of(0x16, 3, 1, 2, 0, 1)];
 
 /** Opens many connections that send little or nothing and stay open. */
 export const connections: Attack = (port, signal) =>

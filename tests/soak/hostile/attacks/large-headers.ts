@@ -9,7 +9,7 @@ export const largeHeaders: Attack = (port, signal) =>
   keepUp(signal, { tasks: 6, pauseMs: 200 }, async (number) => {
     const socket = open(port, signal);
     if (number % 2 === 0) {
-      socket.write('GET / HTTP/1.1\r\nhost: x\r\n');
+      socket.write('GET / HTTP/1.1\r\nhost: localhost\r\n');
       await pour(
         socket,
         times(200, () => Buffer.from(line)),

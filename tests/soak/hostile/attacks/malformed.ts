@@ -28,10 +28,10 @@ const messages: readonly (() => Iterable<Uint8Array>)[] = [
 
 const requests = [
   'GET / HTTP/9.9\r\n\r\n',
-  'POST /v1/traces HTTP/1.1\r\nhost: x\r\ncontent-length: 5\r\ntransfer-encoding: chunked\r\n\r\nzzz\r\n',
-  'POST /v1/traces HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\nffffffffffffffff\r\n',
-  'GET /%00%ff\x00 HTTP/1.1\r\nhost: x\r\n\r\n',
-  `GET /api/traces/${'f'.repeat(9000)} HTTP/1.1\r\nhost: x\r\n\r\n`,
+  'POST /v1/traces HTTP/1.1\r\nhost: localhost\r\ncontent-length: 5\r\ntransfer-encoding: chunked\r\n\r\nzzz\r\n',
+  'POST /v1/traces HTTP/1.1\r\nhost: localhost\r\ntransfer-encoding: chunked\r\n\r\nffffffffffffffff\r\n',
+  'GET /%00%ff\x00 HTTP/1.1\r\nhost: localhost\r\n\r\n',
+  `GET /api/traces/${'f'.repeat(9000)} HTTP/1.1\r\nhost: localhost\r\n\r\n`,
 ];
 
 /** Sends bytes of no protocol, frames that violate HTTP/2, and floods of valid but useless frames. */

@@ -10,7 +10,7 @@ export const resets: Attack = (port, signal) =>
     const socket = open(port, signal);
     if (number % 2 === 0) {
       await once(socket, 'connect');
-      socket.write('POST /v1/traces HTTP/1.1\r\nhost: x\r\ncontent-length: 100\r\n\r\nhalf');
+      socket.write('POST /v1/traces HTTP/1.1\r\nhost: localhost\r\ncontent-length: 100\r\n\r\nhalf');
       socket.resetAndDestroy();
       return;
     }

@@ -21,7 +21,7 @@ export const slowReaders: Attack = (port, signal) =>
     const socket = open(port, signal).pause();
     if (number % 2 === 0) {
       for (let i = 0; i < requestsAtOnce; i++)
-        socket.write(`GET ${pages[i % pages.length]} HTTP/1.1\r\nhost: x\r\n\r\n`);
+        socket.write(`GET ${pages[i % pages.length]} HTTP/1.1\r\nhost: localhost\r\n\r\n`);
     } else {
       socket.write(greeting);
       for (let i = 0; i < requestsAtOnce; i++) {

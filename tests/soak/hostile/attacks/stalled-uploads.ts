@@ -10,7 +10,7 @@ export const stalledUploads: Attack = (port, signal) =>
     const socket = open(port, signal);
     if (number % 2 === 0) {
       socket.write(
-        `POST /v1/traces HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: ${announced}\r\n\r\n`,
+        `POST /v1/traces HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: ${announced}\r\n\r\n`,
       );
       await pour(
         socket,
