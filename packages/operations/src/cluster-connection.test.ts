@@ -1,9 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { createGrpcServer } from '@signaldb/grpc';
 import { expect, it } from '@jest/globals';
+import { createGrpcServer } from '@signaldb/grpc';
 import { defineConfig, loadConfig } from '@signaldb/runtime';
 import { clusterCommandConfig, withCluster } from './cluster-connection.ts';
 

@@ -14,7 +14,8 @@ export interface Listener {
 /** The URLs that were given, with a scheme and without a slash at the end. Default: the listener, from its own machine. */
 export function serverUrl(given: string | undefined, { protocol, host, port, hasTls }: Listener): string {
   // Error messages show the URL.
-  if (given?.includes('@')) throw new Error('An address must not contain credentials. Give them with --user and --password, or --token.');
+  if (given?.includes('@'))
+    throw new Error('An address must not contain credentials. Give them with --user and --password, or --token.');
   const scheme = hasTls ? { grpc: 'grpc+tls', http: 'https' }[protocol] : protocol;
   const complete = (url: string) => (url.includes('://') ? url : `${scheme}://${url}`).replace(/\/+$/, '');
   if (given)

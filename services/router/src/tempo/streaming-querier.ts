@@ -50,7 +50,7 @@ export interface StreamingQuerierOptions {
 export function addStreamingQuerier(server: GrpcServer, { access, ...options }: StreamingQuerierOptions): void {
   const accounts = new WeakMap<ServerCall, Account>();
   const admit = async (call: ServerCall) => {
-    accounts.set(call, await access.admit(call.metadata, call.peerCertificate));
+    accounts.set(call, await access.admit(call.metadata, call.peerCertificate, call));
   };
   const service = createStreamingQuerier(options, (call) => accounts.get(call)!);
   server.addService(StreamingQuerierService, service, { interceptors: [admit] });
