@@ -3,7 +3,7 @@
 const isLong = process.env.TEST_SELECTION === 'long';
 
 export default {
-  testEnvironment: 'node',
+  testEnvironment: '<rootDir>/scripts/jest/environment.mjs',
   rootDir: import.meta.dirname,
   roots: [
     '<rootDir>/proto',
@@ -24,5 +24,6 @@ export default {
   testRunner: '<rootDir>/scripts/jest/run-test-file.mjs',
   // Clusters of processes need both cores for themselves.
   maxWorkers: isLong ? 1 : '100%',
-  testTimeout: 30_000,
+  // Only ends a test that hangs. A busy machine may take twenty times as long as an idle one.
+  testTimeout: 120_000,
 };
