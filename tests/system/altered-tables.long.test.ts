@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { connectFlight, type FlightClient, type FlightMessage, recordBatchOf } from '@signaldb/flight';
 import { createFlightSqlClient, type FlightSqlClient } from '@signaldb/flight-sql';
+import { seededRandom } from '@signaldb/traceql/reference';
 import { Field, Int64, Schema, Utf8, vectorFromArray } from 'apache-arrow';
 import { type Cluster, startCluster } from './cluster.ts';
 
@@ -17,12 +18,7 @@ interface Column {
 }
 
 const seed = Number(process.env.SEED ?? 1);
-let state = seed;
-/** Random numbers that are the same for the same seed. */
-const random = (below: number): number => {
-  state = (state * 1_103_515_245 + 12_345) % 2_147_483_648;
-  return Math.floor((state / 2_147_483_648) * below);
-};
+const random = seededRandom(seed);
 const pick = <T>(from: readonly T[]): T => from[random(from.length)]!;
 
 const valueIn = ({ number, isText }: Column, id: number): string | number =>

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { connectFlight, type FlightClient, recordBatchOf } from '@signaldb/flight';
 import { createFlightSqlClient, type FlightSqlClient } from '@signaldb/flight-sql';
+import { seededRandom } from '@signaldb/traceql/reference';
 import { Field, Int64, type RecordBatch, Schema, Utf8, vectorFromArray } from 'apache-arrow';
 import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
 
@@ -38,15 +39,6 @@ function batchOf(changes: readonly Change[]): RecordBatch {
   );
 }
 
-/** Random numbers that are the same for the same seed. */
-function randomFrom(seed: number): (below: number) => number {
-  let state = seed;
-  return (below) => {
-    state = (state * 1_103_515_245 + 12_345) % 2_147_483_648;
-    return Math.floor((state / 2_147_483_648) * below);
-  };
-}
-
 const seed = Number(process.env.SEED ?? 1);
 const commitOften = ['--writer-commit-interval-ms', '300'];
 
@@ -58,7 +50,7 @@ describe.each([
   let cluster: Cluster;
   let flight: FlightClient;
   let client: FlightSqlClient;
-  const random = randomFrom(seed);
+  const random = seededRandom(seed);
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-keys-'));
     const flags = processes === 'one' ? { signaldb: commitOften } : { writer: commitOften };

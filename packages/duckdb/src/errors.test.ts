@@ -44,7 +44,10 @@ describe('errors', () => {
   });
 
   it('shows errors of the second statement at their place', async () => {
-    await expect(connection.run('SELECT 1;\nSELECT foo')).rejects.toMatchObject({ kind: 'Binder' });
+    await expect(connection.run('SELECT 1;\nSELECT foo')).rejects.toMatchObject({
+      kind: 'Binder',
+      position: { line: 2, column: 8 },
+    });
   });
 
   it('refuses settings and paths that do not work', () => {

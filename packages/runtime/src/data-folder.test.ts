@@ -30,13 +30,14 @@ function refusal(dir: string): StartupError {
 }
 
 /** Another process that opens the folder: says so, and stays until it is killed; or says why not. */
-function otherProcess(dir: string, options: { uid?: number } = {}) {
+function otherProcess(dir: string, { uid }: { uid?: number } = {}) {
+  // The user changes after the import, because another user may be unable to read the repository.
   const code = `import { openDataFolder } from ${JSON.stringify(new URL('./data-folder.ts', import.meta.url).href)};
+    ${uid === undefined ? '' : `process.setuid(${uid});`}
     try { openDataFolder({ dir: ${JSON.stringify(dir)}, formatVersion: 1 }); gc(); console.log('open'); setInterval(() => {}, 1000); }
     catch (error) { console.log(error.code + ' ' + error.message); }`;
   const child = spawn(process.execPath, ['--expose-gc', '--input-type=module', '-e', code], {
     stdio: ['ignore', 'pipe', 'inherit'],
-    ...options,
   });
   children.push(child);
   return child;
@@ -97,14 +98,14 @@ describe('openDataFolder', () => {
     expect(refusal(join(base, name)).code).toBe('FOLDER_INVALID');
   });
 
-  const asRoot = process.getuid?.() === 0 ? it : it.skip;
-  asRoot('refuses a folder that the user may not write in', async () => {
+  it('refuses a folder that the user may not write in', async () => {
     const dir = join(base, 'closed');
     mkdirSync(dir);
-    chmodSync(dir, 0o755);
+    chmodSync(dir, 0o555);
+    const user = process.getuid?.() === 0 ? { uid: 65534 } : {}; // Root may write anywhere.
     const wanted =
       /^FOLDER_FORBIDDEN No permission to write in the data folder .*\. Give this user access to it, or choose another folder\.$/;
-    expect(await firstLine(otherProcess(dir, { uid: 65534 }))).toMatch(wanted);
-    expect(await firstLine(otherProcess(join(dir, 'new'), { uid: 65534 }))).toMatch(wanted);
+    expect(await firstLine(otherProcess(dir, user))).toMatch(wanted);
+    expect(await firstLine(otherProcess(join(dir, 'new'), user))).toMatch(wanted);
   });
 });

@@ -172,6 +172,9 @@ it('a client that doesn’t read its answers may take its time', async () => {
 });
 
 describe('stalled requests that hold all the memory', () => {
+  /** A new request is refused, or an earlier one is ended if the server has already found it to be slow. */
+  const noMemory = /^8: .*(requestBytesMax|others needed its memory)/;
+
   it.each([
     ['on one connection', 1],
     ['on many', 8],
@@ -200,7 +203,7 @@ describe('stalled requests that hold all the memory', () => {
     test = await startServer({}, small({}));
     const hog = connect();
     const refused = Array.from({ length: 20 }, () => statusOf(stalled(hog, 100_000)));
-    expect(await Promise.race(refused)).toMatch(/^8: .*requestBytesMax/);
+    expect(await Promise.race(refused)).toMatch(noMemory);
     expect(await unary(test.client(), Buffer.alloc(50_000))).toHaveLength(50_000);
   });
 
@@ -209,7 +212,7 @@ describe('stalled requests that hold all the memory', () => {
       call.setTenant(call.metadata.get('tenant') ?? 'busy');
     test = await startServer({}, { ...small({}), interceptors: [interceptor] });
     const refused = Array.from({ length: 40 }, () => statusOf(stalled(connect(), 60_000)));
-    expect(await Promise.race(refused)).toMatch(/^8: .*requestBytesMax/);
+    expect(await Promise.race(refused)).toMatch(noMemory);
     const answer = await rawCall(test.port, [frame(Buffer.alloc(30_000))], { tenant: 'other' });
     expect(answer.status).toBe(0);
   });

@@ -2,14 +2,15 @@ import { once } from 'node:events';
 import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { ServingStatus } from '../index.ts';
-import { startServer, type TestServer } from '../testing/test-server.ts';
+import { type ServerCall, ServingStatus } from '../index.ts';
+import { startServer, type TestServer, until } from '../testing/test-server.ts';
+import { HealthRegistry } from './health.ts';
 
 let test: TestServer;
 let client: Client;
 afterEach(async () => {
-  client.close();
-  await test.stop();
+  client?.close();
+  await test?.stop();
 });
 
 const request = (service: string): Buffer =>
@@ -79,12 +80,29 @@ describe('grpc.health.v1.Health', () => {
     expect(health.get('x')).toBe(ServingStatus.NOT_SERVING);
   });
 
-  it('forgets those who stop watching', async () => {
+  it('forgets those who stop watching, so that others get their place', async () => {
+    const { watch } = new HealthRegistry().implementation;
+    const begin = () => {
+      const abort = new AbortController();
+      const statuses = watch('', { signal: abort.signal } as ServerCall)[Symbol.asyncIterator]();
+      return { abort, statuses, first: statuses.next() };
+    };
+    const watchers = Array.from({ length: 10_000 }, begin);
+    await expect(begin().first).rejects.toMatchObject({ code: 8 });
+    const { abort, statuses } = watchers[0]!;
+    const waiting = statuses.next();
+    abort.abort();
+    expect(await waiting).toMatchObject({ done: true });
+    expect(await begin().first).toMatchObject({ value: ServingStatus.SERVING });
+  });
+
+  it('ends the call of a client that stops watching', async () => {
     const { watch } = await start();
     const stream = watch('');
     stream.on('error', () => {});
     await once(stream, 'data');
     stream.cancel();
-    await test.server.close();
+    await until(() => test.reports.length === 1, 'the call has ended');
+    expect(test.reports).toMatchObject([{ code: 1 }]);
   });
 });

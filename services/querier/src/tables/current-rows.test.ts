@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type Connection, type Database, openDatabase } from '@signaldb/duckdb';
 import type { ByteReader } from '@signaldb/parquet';
+import { seededRandom } from '@signaldb/traceql/reference';
 import type { LocalFile } from '../files/file-access.ts';
 import { withLocalFile } from '../files/file-footer.ts';
 import { readFileInfo } from '../files/file-info.ts';
@@ -166,12 +167,8 @@ const newestOf = (rows: readonly Version[]): Version[] =>
 it.each([false, true])(
   'random rows have the newest version of each key; several logs: %s',
   async (isContested) => {
-    const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
-    let state = seed;
-    const random = (below: number): number => {
-      state = (state * 1_103_515_245 + 12_345) % 2_147_483_648;
-      return Math.floor((state / 2_147_483_648) * below);
-    };
+    const seed = Number(process.env.SEED ?? 1);
+    const random = seededRandom(seed);
     for (let round = 0; round < 10; round++) {
       const committed = 1 + random(20);
       const all = Array.from({ length: committed + 1 + random(10) }, (_, i): Version => {
