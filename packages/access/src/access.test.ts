@@ -9,8 +9,8 @@ import { createLogger } from '@signaldb/runtime';
 import { type Access, createAccess, credentialHeaders, openAccess } from './access.ts';
 import { parseAccessFile, tokenDigest } from './access-file.ts';
 import { accountOf } from './account.ts';
-import { hashPassword } from './password-hash.ts';
 import { tenantOf, tenantsOf } from './tenant.ts';
+import { cheapHash } from './testing/cheap-hash.ts';
 
 const secret = 'a secret of thirty-two characters or more';
 const passwords = { alice: 'wonder:land ü', bob: 'builder-of-things' };
@@ -29,9 +29,10 @@ afterEach(() => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-const users = async () => ({
+const aliceHash = cheapHash(passwords.alice);
+const users = () => ({
   users: [
-    { name: 'alice', passwordHash: await hashPassword(passwords.alice), tenants: ['acme'], write: true },
+    { name: 'alice', passwordHash: aliceHash, tenants: ['acme'], write: true },
     { name: 'bob', password: passwords.bob, tenants: ['acme', 'two'] },
   ],
   tokens: [
@@ -56,7 +57,7 @@ const basic = (user: string, password: string) => `Basic ${Buffer.from(`${user}:
 const headers = (values: Record<string, string>) => new Metadata(values);
 
 describe('who comes in', () => {
-  beforeEach(async () => write(await users()));
+  beforeEach(() => write(users()));
 
   it.each([
     ['a password', { authorization: basic('alice', passwords.alice) }, 'alice'],
@@ -112,7 +113,7 @@ describe('who comes in', () => {
 });
 
 describe('tokens that are handed out', () => {
-  beforeEach(async () => write(await users()));
+  beforeEach(() => write(users()));
   const bearer = (token: string) => headers({ authorization: `Bearer ${token}` });
 
   it('are good at every service of the cluster, and no other', async () => {
@@ -149,14 +150,14 @@ describe('tokens that are handed out', () => {
     const access = open();
     const { token } = await access.issue(await access.admit(headers({ authorization: basic('bob', passwords.bob) })));
     access.close();
-    write(change(await users()));
+    write(change(users()));
     await expect(open().admit(bearer(token))).rejects.toMatchObject({ code: Status.UNAUTHENTICATED });
   });
 });
 
 describe('the file', () => {
   it('is read again when it changes, and a broken one changes nothing', async () => {
-    write(await users());
+    write(users());
     const access = open();
     const known = (token: string) =>
       access.admit(headers({ 'x-api-key': token })).then(
@@ -264,7 +265,7 @@ describe('Flight services', () => {
   }
 
   it('know their callers', async () => {
-    write(await users());
+    write(users());
     const { flight, internalFlight } = open();
     const proof = new ClusterKey(secret).authorization();
     expect(await callerSeen(flight(service), 'Bearer root-token')).toBe('root');

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { UserEntry } from './access-file.ts';
 import { Accounts } from './accounts.ts';
 import { hashOfNothing, hashPassword, isPasswordHash, verifyPassword } from './password-hash.ts';
+import { cheapHash } from './testing/cheap-hash.ts';
 
 let hashes = 0;
 const counter = createHook({
@@ -17,7 +18,7 @@ const rights = { tenants: ['acme'], write: false };
 
 it('checks one hash for every wrong answer, so that the time does not tell who is there', async () => {
   const accounts = new Accounts();
-  const passwordHash = await hashPassword('right');
+  const passwordHash = cheapHash('right');
   accounts.replace({
     users: new Map([
       ['ada', { name: 'ada', ...rights, passwordHash }],
@@ -42,7 +43,7 @@ it('accepts a right password while the file is replaced, unless that password wa
     certificates: new Map(),
   });
   let accounts = new Accounts();
-  const [passwordHash, otherHash] = [await hashPassword('right'), await hashPassword('other')];
+  const [passwordHash, otherHash] = [cheapHash('right'), cheapHash('other')];
   accounts.replace(file(passwordHash, false));
   const first = accounts.password('ada', 'right');
   accounts.replace(file(passwordHash, true));
@@ -55,7 +56,7 @@ it('accepts a right password while the file is replaced, unless that password wa
 });
 
 it('checks a right password only once, also if other parts of the file change', async () => {
-  const ada = { name: 'ada', ...rights, passwordHash: await hashPassword('right') };
+  const ada = { name: 'ada', ...rights, passwordHash: cheapHash('right') };
   const file = (...users: UserEntry[]) => ({
     users: new Map(users.map((user) => [user.name, user])),
     tokens: new Map(),
@@ -68,7 +69,7 @@ it('checks a right password only once, also if other parts of the file change', 
   hashes = 0;
   expect(await accounts.password('ada', 'right')).toMatchObject({ name: 'ada' });
   expect(hashes).toBe(0);
-  accounts.replace(file({ ...ada, passwordHash: await hashPassword('new') }));
+  accounts.replace(file({ ...ada, passwordHash: cheapHash('new') }));
   expect(await accounts.password('ada', 'right')).toBeUndefined();
 });
 
@@ -78,4 +79,8 @@ it('has a hash for users that are not there, as dear as those of the file', asyn
     expect(await verifyPassword('', hashOfNothing(like))).toBe(false);
   }
   expect(hashOfNothing('scrypt:15:4:2:AAAAAAAAAAAAAAAAAAAAAA:AAAAAAAAAAAAAAAAAAAAAA')).toMatch(/^scrypt:15:4:2:/);
+});
+
+it('verifies a password against its hash at the usual cost', async () => {
+  expect(await verifyPassword('right', await hashPassword('right'))).toBe(true);
 });

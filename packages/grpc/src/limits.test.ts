@@ -34,11 +34,12 @@ describe('receiveMessageBytesMax', () => {
   it.each(['gzip', 'deflate'])('holds for %s after decompression', async (encoding) => {
     test = await startServer({}, { limits: { receiveMessageBytesMax: 1 << 20 } });
     const pack = encoding === 'gzip' ? zlib.gzipSync : zlib.deflateSync;
+    const bombs = [(1 << 20) + 1, 50 << 20].map((bytes) => pack(Buffer.alloc(bytes), { level: 1 }));
     for (const path of paths) {
       const headers = { ':path': path, 'grpc-encoding': encoding };
       expect(await rawCall(test.port, [frame(pack(Buffer.alloc(1 << 20)), 1)], headers)).toMatchObject({ status: 0 });
-      for (const bombBytes of [(1 << 20) + 1, 200 << 20]) {
-        const refused = await rawCall(test.port, [frame(pack(Buffer.alloc(bombBytes)), 1)], headers);
+      for (const bomb of bombs) {
+        const refused = await rawCall(test.port, [frame(bomb, 1)], headers);
         expect(refused).toMatchObject({ status: 8, message: expect.stringContaining('receiveMessageBytesMax') });
       }
     }

@@ -1,4 +1,4 @@
-import { deflateRawSync } from 'node:zlib';
+import { constants, deflateRawSync } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
 import { createRestCatalogRoutes } from '@signaldb/iceberg-catalog';
 import { Field, Int64, Schema, TimestampMicrosecond, Utf8 } from 'apache-arrow';
@@ -40,7 +40,10 @@ async function plannedFiles(planner: ScanPlanner, { catalog }: TestCatalog, requ
 function hugeRecord(bytes: number): Uint8Array {
   const head = (text: string) => [encodeLong(text.length), Buffer.from(text)];
   const sync = Buffer.alloc(16);
-  const block = deflateRawSync(Buffer.concat([encodeLong(bytes), Buffer.alloc(bytes)]));
+  // Parts that end with a flush can be joined, so one megabyte of zeros is compressed only once.
+  const part = (data: Uint8Array) => deflateRawSync(data, { finishFlush: constants.Z_FULL_FLUSH });
+  const zeros = Array<Buffer>(bytes >> 20).fill(part(Buffer.alloc(1 << 20)));
+  const block = Buffer.concat([part(encodeLong(bytes)), ...zeros, deflateRawSync('')]);
   return Buffer.concat([
     Buffer.from('Obj\x01', 'latin1'),
     encodeLong(2),

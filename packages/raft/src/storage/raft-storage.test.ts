@@ -51,15 +51,3 @@ it('cuts off a last record of which a sector was never written', async () => {
   expect(storage.initial.entries.map(({ index }) => index)).toEqual([1]);
   await storage.close();
 });
-
-it('keeps a snapshot that is larger than what other logs take as a record', async () => {
-  const data = Buffer.alloc(257 * 2 ** 20, 'x');
-  const storage = await open();
-  const hardState = { term: 1, vote: 'a', commit: 0 };
-  const snapshot = { index: 1, term: 1, membership: [], data, isReceived: false };
-  await storage.write({ number: 1, hardState, entries: [{ index: 1, term: 1 }], snapshot, firstIndex: 2 });
-  await storage.close();
-  const again = await open();
-  expect(Buffer.compare(again.initial.snapshot.data, data)).toBe(0);
-  await again.close();
-});

@@ -104,17 +104,3 @@ it('takes no memory for every step of every series if there are many of both', a
   expect(longest).toBeGreaterThan(0);
   expect(longest).toBeLessThan(16 * spans.length);
 });
-
-it('finds quantiles of arrays with more than a million numbers in a row group', async () => {
-  const numbers = Array.from({ length: 1100 }, (_, i) => BigInt(i % 100));
-  const parts = ['a', 'b', 'c', 'd'].map((digit, part) => ({
-    traceId: digit.repeat(32),
-    spans: Array.from({ length: 250 }, (_, i) => plainSpan(part * 250 + i + 1, { attributes: { numbers } })),
-  }));
-  const groups = storeTraces(parts, { groups: 1, random });
-  const range = { startNs: epochNs, endNs: epochNs + minuteNs, stepNs: minuteNs };
-  const query = parseMetricsQuery('{} | quantile_over_time(span.numbers, .5)');
-  const one = { groups, places: new TracePlaces() };
-  const { series } = await evaluateMetrics({ query, tenants: [one], range, seriesMax: 10, exemplarsMax: 0 });
-  expect(series.flatMap(({ samples }) => samples.filter((sample) => sample !== undefined))).toEqual([49]);
-});

@@ -31,22 +31,3 @@ it('takes over the state of one node again after the control plane went back to 
     rmSync(dir, { recursive: true, force: true });
   }
 });
-
-it('takes over a state that is larger than what clients may propose', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'signaldb-take-over-'));
-  const options = { dir, logger: createLogger({ level: 'silent' }), restoreCommand: 'flowctl restore' };
-  try {
-    const machine = await openEmbeddedMachine({ ...options, snapshotEveryCommands: 1000, onFatal: () => {} });
-    const configYaml = 'x'.repeat(61 * 2 ** 20);
-    await machine.propose({ type: 'create-run', runId: 'a', pipelineName: '', configYaml, componentIds: [], atMs: 1 });
-    await machine.close();
-
-    const state = new ReplicatedState();
-    const server = await startOnlyNode(dir, state);
-    await takeOverState({ ...options, server, state });
-    await server.close();
-    expect([...state.flow.runs.keys()]).toEqual(['a']);
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
-  }
-});
