@@ -1,5 +1,5 @@
-// `npm run check`: types, lint and format, the direction of imports, generated code. `--fix` corrects what can be
-// corrected automatically.
+// `npm run check`: types, lint and format, the direction of imports, generated code, and the linters of other
+// languages. `--fix` corrects what can be corrected automatically.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -35,6 +35,7 @@ const results = [
   checkImports(),
   run('types', bin('tsc'), ['--incremental', '--tsBuildInfoFile', checkedTypes()]),
   run('generated code', process.execPath, ['scripts/gen.ts', '--check']),
+  run('Python, Go and shell', process.execPath, ['scripts/lint/main.ts']),
 ];
 if (results.includes(false)) {
   const hint = fix ? 'Correct what is listed above by hand.' : '"npm run fix" corrects format and simple lint.';
