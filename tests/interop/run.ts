@@ -1,10 +1,12 @@
 // Runs the interoperability suites one after another: `npm run test:interop [-- suite…]`. Every file in suites/ is one.
+// `--quick` selects those that every change has to pass, and `--slow` the others.
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cacheDir } from './iceberg-venv.ts';
 import type { Suite } from './suite.ts';
 
-const wanted = process.argv.slice(2);
+/** Suites that take minutes, most of them to download or compile their clients. `npm run test:release` runs them. */
+const slowSuites = ['adbc-go', 'grpc', 'iceberg-kit', 'ipc-go', 'spark', 'trino'];
 
 async function loadSuites(): Promise<Suite[]> {
   const folder = join(import.meta.dirname, 'suites');
@@ -27,6 +29,9 @@ async function runSuite(suite: Suite): Promise<boolean> {
 }
 
 const suites = await loadSuites();
+const quickSuites = suites.map(({ name }) => name).filter((name) => !slowSuites.includes(name));
+const groups: Record<string, string[]> = { '--quick': quickSuites, '--slow': slowSuites };
+const wanted = process.argv.slice(2).flatMap((name) => groups[name] ?? [name]);
 const unknown = wanted.filter((name) => !suites.some((suite) => suite.name === name));
 if (unknown.length > 0) {
   console.error(`There is no suite ${unknown.join(', ')}. There are: ${suites.map(({ name }) => name).join(', ')}.`);

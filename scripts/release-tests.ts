@@ -1,0 +1,45 @@
+// The tests that a release has to pass besides .ci/run: npm run test:release -- --help
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { readArguments } from './arguments.ts';
+
+/** The commands of each part, as arguments of `npm run`. */
+const parts: Readonly<Record<string, readonly string[]>> = {
+  interop: ['test:interop -- --slow'],
+  simulate: ['simulate -- --seed 1 --histories 100'],
+  model: ['model -- --rounds 1 --readers --seed 1480091834'],
+  fuzz: ['fuzz -- flight --cases 150000 --minutes 0.4 --seed 1', 'fuzz -- flight-stress --cases 1 --seed 5'],
+  chaos: ['chaos -- --faults 12 --minutes 1 --seed 22', 'chaos -- --faults 100 --minutes 20'],
+  soak: ['soak -- --minutes 20', 'soak -- --hostile --minutes 3'],
+  cluster: ['test:cluster'],
+};
+
+const usage = `npm run test:release [-- PART…]
+
+Runs the tests that take too long for .ci/run, or only the named parts. It continues after a failure, and lists the results at
+the end. The part "cluster" needs Linux and root.
+
+${Object.entries(parts)
+  .flatMap(([part, commands]) =>
+    commands.map((command, i) => `  ${(i === 0 ? part : '').padEnd(10)}npm run ${command}`),
+  )
+  .join('\n')}`;
+
+const wanted = readArguments(usage, (args) => {
+  const { positionals } = parseArgs({ args, options: {}, allowPositionals: true });
+  const unknown = positionals.find((part) => !Object.hasOwn(parts, part));
+  if (unknown) throw new Error(`There is no part "${unknown}". There are: ${Object.keys(parts).join(', ')}`);
+  return positionals.length > 0 ? positionals : Object.keys(parts);
+});
+
+const results: string[] = [];
+for (const command of wanted.flatMap((part) => parts[part]!)) {
+  const began = performance.now();
+  const options = { cwd: join(import.meta.dirname, '..'), stdio: 'inherit' } as const;
+  const { status } = spawnSync('npm', ['run', ...command.split(' ')], options);
+  if (status !== 0) process.exitCode = 1;
+  const seconds = Math.round((performance.now() - began) / 1000);
+  results.push(`${status === 0 ? 'passed' : 'FAILED'} in ${seconds} s: npm run ${command}`);
+}
+console.log(`\n${results.join('\n')}`);
