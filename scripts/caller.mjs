@@ -1,6 +1,7 @@
-// Finds out whether the program that called a task still runs. Plain JavaScript, as run.mjs.
+// Makes a child process end with the program that called for it. Plain JavaScript, as run.mjs.
 import { spawnSync } from 'node:child_process';
 import { readFileSync, readlinkSync } from 'node:fs';
+import { constants } from 'node:os';
 import { basename } from 'node:path';
 
 const shells = /^-?(?:sh|bash|dash|ash|zsh|busybox)$/;
@@ -46,7 +47,7 @@ function isAlive(pid) {
  * @returns a function that tells whether npm and the shells between still run; always true for a task that npm didn't start
  */
 export function watchCaller() {
-  if (!process.env.npm_lifecycle_event || process.platform === 'win32') return () => true;
+  if (!process.env.npm_lifecycle_event) return () => true;
   const callers = [process.ppid];
   for (
     let found = look(process.ppid);
@@ -57,4 +58,24 @@ export function watchCaller() {
   // Some systems hide processes of other users.
   const visible = callers.filter(isAlive);
   return () => visible.every(isAlive);
+}
+
+/**
+ * Passes signals on to the child, stops it when the caller has ended, and ends this process with the child's exit code.
+ * If a signal ended the child, the code is 128 plus its number, as in a shell.
+ * @param remedy what the user can do if the child doesn't start
+ */
+export function superviseChild(child, isCallerAlive, remedy) {
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2'])
+    process.on(signal, () => child.kill(signal));
+  const callerCheck = setInterval(() => {
+    if (isCallerAlive()) return;
+    clearInterval(callerCheck);
+    child.kill('SIGTERM');
+  }, 500);
+  child.on('error', (error) => {
+    console.error(`Could not start ${child.spawnfile}: ${error.message}. ${remedy}`);
+    process.exit(1);
+  });
+  child.on('exit', (code, signal) => process.exit(code ?? 128 + constants.signals[signal]));
 }

@@ -36,6 +36,17 @@ it('accepts imports that go one way', async () => {
   expect(importFaults(root)).toEqual([]);
 });
 
+it('finds what the installed command lacks or needn’t have in the root package.json', async () => {
+  await write('packages/wal', ['pino', 'zod'], "import 'pino'; import 'zod';");
+  await write('packages/unused', ['yaml'], "import 'yaml';");
+  await write('services/signaldb', ['@signaldb/wal'], "import '@signaldb/wal';");
+  await writeFile(join(root, 'package.json'), JSON.stringify({ dependencies: { pino: '1', zod: '2', yaml: '1' } }));
+  expect(importFaults(root)).toEqual([
+    expect.stringContaining('needs "zod": "1"'),
+    expect.stringContaining('doesn\'t need "yaml"'),
+  ]);
+});
+
 it.each<[string, () => Promise<void>, string]>([
   [
     'a package that imports a service',

@@ -1,9 +1,10 @@
 // Checks the rules for imports: proto → packages → services; no service imports another one; there are no cycles; only
 // dependencies in the package.json are used. Also finds unused exports.
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, join, relative, resolve } from 'node:path';
 import { importCycles } from './import-cycles.ts';
+import { rootDependencyFaults } from './root-dependencies.ts';
 import { unusedExports } from './unused-exports.ts';
 
 /** A forbidden import, described for developers. */
@@ -47,6 +48,7 @@ export function importFaults(root: string): ImportFault[] {
   return [
     ...packages.flatMap((own) => own.sources.flatMap((source) => sourceFaults(root, own, source, byName))),
     ...packages.flatMap(unusedDependencies),
+    ...installedCommandFaults(root, packages),
     ...unusedExports(
       [...files, ...scriptsOf(root)].map(({ path, text }) => ({
         path: relative(root, path).replaceAll('\\', '/'),
@@ -57,6 +59,15 @@ export function importFaults(root: string): ImportFault[] {
       (cycle) => `these files import each other: ${cycle.map((path) => relative(root, path)).join(' → ')}`,
     ),
   ];
+}
+
+function installedCommandFaults(root: string, packages: readonly Package[]): ImportFault[] {
+  if (!existsSync(join(root, 'package.json'))) return [];
+  const manifestIn = (folder: string) => JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
+  return rootDependencyFaults(
+    manifestIn('.'),
+    packages.map(({ folder }) => manifestIn(folder)),
+  );
 }
 
 /** Scripts don't belong to a package. */

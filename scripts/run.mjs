@@ -5,7 +5,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { watchCaller } from './caller.mjs';
+import { superviseChild, watchCaller } from './caller.mjs';
+import { requireSupportedPlatform } from './platform.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const inRoot = (...parts) => join(root, ...parts);
@@ -21,11 +22,14 @@ const tasks = {
   'test:long': jest,
   'test:interop': ['tests/interop/run.ts'],
   'test:cluster': ['tests/cluster/main.ts'],
+  'test:release': ['scripts/release-tests.ts'],
   images: ['scripts/images.ts'],
   check: ['scripts/check.ts'],
   fix: ['scripts/check.ts', '--fix'],
   bench: ['bench/run.ts'],
   gen: ['scripts/gen.ts'],
+  // npm runs this when it packs the repository or installs it from git.
+  prepare: ['scripts/build.ts', 'signaldb', 'dist/signaldb'],
   pack: ['scripts/pack.ts'],
   cluster: ['scripts/cluster.ts'],
   demo: ['deploy/demo/main.ts'],
@@ -45,6 +49,14 @@ if (!task) {
   process.exit(2);
 }
 
+const isCheckout = existsSync(inRoot('pnpm-lock.yaml'));
+// pnpm runs "prepare" as a part of `install` below, and an installed package is compiled already.
+if (name === 'prepare' && (!isCheckout || process.env.npm_config_user_agent?.startsWith('pnpm/'))) process.exit(0);
+if (!isCheckout && name !== 'start' && name !== 'signaldb') {
+  console.error(`"${name}" needs a checkout of SignalDB's repository. This package has only the command signaldb.`);
+  process.exit(2);
+}
+
 /** What an installation depends on: if this is unchanged, nothing needs to be installed. */
 function wantedState() {
   const hash = createHash('sha256');
@@ -60,11 +72,14 @@ function install() {
   console.error(
     `Installing dependencies and Node.js 24 with ${packageManager} (once; takes as long as the download) …`,
   );
-  const npx = process.platform === 'win32' ? 'npx.cmd' : 'npx';
-  const done = spawnSync(npx, ['--yes', packageManager, 'install', '--frozen-lockfile', '--prefer-offline'], {
+  // npm passes its own flags on in the environment, as in "npm pack --dry-run". They aren't meant for this installation.
+  const callerFlag = /^npm_config_(?:dry_run|global|location|omit|only|production|json)$/;
+  const env = Object.fromEntries(Object.entries(process.env).filter(([variable]) => !callerFlag.test(variable)));
+  const flags = ['--frozen-lockfile', '--prefer-offline', '--prod=false'];
+  const done = spawnSync('npx', ['--yes', packageManager, 'install', ...flags], {
     cwd: root,
     stdio: ['ignore', 2, 2], // progress belongs on stderr: stdout is the task's own
-    env: { ...process.env, npm_config_loglevel: 'error', CI: 'true' },
+    env: { ...env, npm_config_loglevel: 'error', CI: 'true' },
   });
   if (done.status !== 0) {
     console.error(
@@ -75,30 +90,31 @@ function install() {
   writeFileSync(stamp, wanted);
 }
 
-const isCallerAlive = watchCaller();
-install();
-if (!isCallerAlive()) process.exit(1);
+function runTask() {
+  const isCallerAlive = watchCaller();
+  install();
+  if (!isCallerAlive()) process.exit(1);
 
-const node = inRoot('node_modules', 'node', 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
-// npm changes to the package's folder and says where it was called.
-const callerDir = process.env.npm_lifecycle_event ? (process.env.INIT_CWD ?? process.cwd()) : process.cwd();
-const child = spawn(node, [...task, ...args], {
-  cwd: root,
-  stdio: 'inherit',
-  env: {
-    ...process.env,
-    SIGNALDB_CALLER_DIR: callerDir,
-    ...(name === 'test:long' && { TEST_SELECTION: 'long' }),
-  },
-});
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill(signal));
-const callerCheck = setInterval(() => {
-  if (isCallerAlive()) return;
-  clearInterval(callerCheck);
-  child.kill('SIGTERM');
-}, 500);
-child.on('error', (error) => {
-  console.error(`Could not start ${node}: ${error.message}. Delete node_modules and run the command again.`);
-  process.exit(1);
-});
-child.on('exit', (code, signal) => process.exit(signal ? 1 : (code ?? 1)));
+  const node = inRoot('node_modules', 'node', 'bin', 'node');
+  // npm changes to the package's folder and says where it was called.
+  const callerDir = process.env.npm_lifecycle_event ? (process.env.INIT_CWD ?? process.cwd()) : process.cwd();
+  const child = spawn(node, [...task, ...args], {
+    cwd: root,
+    stdio: 'inherit',
+    env: {
+      // Each process would otherwise remove the types of hundreds of files and compile them again.
+      NODE_COMPILE_CACHE: inRoot('node_modules', '.cache', 'compiled'),
+      ...process.env,
+      SIGNALDB_CALLER_DIR: callerDir,
+      ...(name === 'test:long' && { TEST_SELECTION: 'long' }),
+    },
+  });
+  superviseChild(child, isCallerAlive, 'Delete node_modules and run the command again.');
+}
+
+requireSupportedPlatform();
+if (isCheckout) runTask();
+else {
+  process.argv.splice(2, 1);
+  await import('./installed/signaldb.mjs');
+}
