@@ -204,6 +204,9 @@ importers:
 
   packages/access:
     dependencies:
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../async
       '@signaldb/cluster':
         specifier: workspace:*
         version: link:../cluster
@@ -219,6 +222,15 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../runtime
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
+
+  packages/async:
+    dependencies:
+      p-limit:
+        specifier: 7.3.3
+        version: 7.3.3
 
   packages/client:
     dependencies:
@@ -243,6 +255,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../async
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../flight
@@ -261,12 +276,18 @@ importers:
 
   packages/columns:
     dependencies:
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../async
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../parquet
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
     devDependencies:
       '@signaldb/otlp-rows':
         specifier: workspace:*
@@ -280,6 +301,9 @@ importers:
       '@duckdb/node-api':
         specifier: 1.5.6-r.1
         version: 1.5.6-r.1
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../async
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -339,6 +363,9 @@ importers:
 
   packages/iceberg:
     dependencies:
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../async
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../object-store
@@ -348,6 +375,9 @@ importers:
       avsc:
         specifier: 5.7.9
         version: 5.7.9
+      p-map:
+        specifier: 7.1.1
+        version: 7.1.1
     devDependencies:
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
@@ -355,6 +385,9 @@ importers:
 
   packages/iceberg-catalog:
     dependencies:
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../async
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../iceberg
@@ -371,9 +404,15 @@ importers:
       '@aws-sdk/credential-provider-node':
         specifier: 3.973.1
         version: 3.973.1
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../async
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../runtime
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
       minio:
         specifier: 8.0.7
         version: 8.0.7
@@ -469,6 +508,9 @@ importers:
 
   packages/runtime:
     dependencies:
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../async
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../grpc
@@ -615,6 +657,9 @@ importers:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/access
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../../packages/async
       '@signaldb/cluster':
         specifier: workspace:*
         version: link:../../packages/cluster
@@ -657,6 +702,9 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
     devDependencies:
       '@grpc/grpc-js':
         specifier: 1.14.7
@@ -673,6 +721,9 @@ importers:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/access
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../../packages/async
       '@signaldb/cluster':
         specifier: workspace:*
         version: link:../../packages/cluster
@@ -730,6 +781,9 @@ importers:
       fastify:
         specifier: 5.12.8
         version: 5.12.8
+      p-map:
+        specifier: 7.1.1
+        version: 7.1.1
     devDependencies:
       '@grpc/grpc-js':
         specifier: 1.14.7
@@ -740,6 +794,9 @@ importers:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/access
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../../packages/async
       '@signaldb/cluster':
         specifier: workspace:*
         version: link:../../packages/cluster
@@ -800,6 +857,12 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
+      p-map:
+        specifier: 7.1.1
+        version: 7.1.1
     devDependencies:
       '@signaldb/otlp-rows':
         specifier: workspace:*
@@ -852,6 +915,9 @@ importers:
       fastify:
         specifier: 5.12.8
         version: 5.12.8
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
     devDependencies:
       '@grpc/grpc-js':
         specifier: 1.14.7
@@ -865,6 +931,9 @@ importers:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/access
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../../packages/async
       '@signaldb/cluster':
         specifier: workspace:*
         version: link:../../packages/cluster
@@ -913,6 +982,9 @@ importers:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/access
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../../packages/async
       '@signaldb/cluster':
         specifier: workspace:*
         version: link:../../packages/cluster
@@ -3215,9 +3287,17 @@ packages:
     resolution: {integrity: sha512-TYOanM3wGwNGsZN2cVTYPArw454xnXj5qmWF1bEoAc4+cU/ol7GVh7odevjp1FNHduHc3KZMcFduxU5Xc6uJRQ==}
     engines: {node: '>=10'}
 
+  p-limit@7.3.3:
+    resolution: {integrity: sha512-SKgVvDU5TNIxQ4r30U75BNLC6a+6GOEjngrk/ysM5+Zu3oJuk1SC5ApzIzY/7PjCEjoVPMWJ0zho/4QUiEB7TQ==}
+    engines: {node: '>=20'}
+
   p-locate@4.1.0:
     resolution: {integrity: sha512-R79ZZ/0wAxKGu3oYMlz8jy/kbhsNrS7SKZ7PxEHBgJ5+F2mtFW2fK2cOtBh1cHYkQsbzFV7I+EoRKe6Yt0oK7A==}
     engines: {node: '>=8'}
+
+  p-map@7.1.1:
+    resolution: {integrity: sha512-6Lh3jQPLthYujSrlw6ccWXBGZTkoTCz27Hd92g79LH/kjAbgoEu0t442cCCNbegPSJsA0lwDX8z0bcKtkpA32g==}
+    engines: {node: '>=18'}
 
   p-try@2.2.0:
     resolution: {integrity: sha512-R4nPAVTAU0B9D35/Gk3uJf/7XYbQcyohSKdvAxIRSNghFl4e71hVoGnBNQz9cWaXxO2I10KTC+3jMdvvoKw6dQ==}
@@ -3593,6 +3673,10 @@ packages:
   yocto-queue@0.1.0:
     resolution: {integrity: sha512-rVksvsnNCdJ/ohGc6xgPwyN8eheCxsiLM8mxuE/t/mOVqJewPuO1miLpTHQiRgTKCLexL4MeAFVagts7HmNZ2Q==}
     engines: {node: '>=10'}
+
+  yocto-queue@1.2.2:
+    resolution: {integrity: sha512-4LCcse/U2MHZ63HAJVE+v71o7yOdIe4cZ70Wpf8D/IyjDKYQLV5GD46B+hSTjJsvV5PztjvHoU580EftxjDZFQ==}
+    engines: {node: '>=12.20'}
 
   zod@4.6.7:
     resolution: {integrity: sha512-g8W2D2kU6a8untc053fX1uVBKzM7yqAxW/3zwk83+6RyF2+SKOuV+c0wBDhUwzV1PaGapmZH+rmcUzPf+3CGwg==}
@@ -5765,9 +5849,15 @@ snapshots:
     dependencies:
       yocto-queue: 0.1.0
 
+  p-limit@7.3.3:
+    dependencies:
+      yocto-queue: 1.2.2
+
   p-locate@4.1.0:
     dependencies:
       p-limit: 2.3.0
+
+  p-map@7.1.1: {}
 
   p-try@2.2.0: {}
 
@@ -6157,5 +6247,7 @@ snapshots:
       yargs-parser: 21.1.1
 
   yocto-queue@0.1.0: {}
+
+  yocto-queue@1.2.2: {}
 
   zod@4.6.7: {}

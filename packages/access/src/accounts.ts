@@ -1,7 +1,9 @@
 import { createHash, createHmac, randomBytes, type X509Certificate } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { Turns } from '@signaldb/async';
 import { secretsEqual } from '@signaldb/flight';
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
+import { LRUCache } from 'lru-cache';
 import { type AccessFile, tokenDigest, type UserEntry } from './access-file.ts';
 import type { Account } from './account.ts';
 import { grant } from './grant.ts';
@@ -16,13 +18,20 @@ const waitingMax = 64;
  */
 const rememberedMax = 1000;
 
+const tooManyChecks = () =>
+  new GrpcError(
+    Status.RESOURCE_EXHAUSTED,
+    'too many passwords are being checked; try again in a moment',
+    new Metadata({ 'grpc-retry-pushback-ms': '1000' }),
+  );
+
 /** Finds accounts by their credentials. The authentication file behind them may be replaced at any time. */
 export class Accounts {
   #file: AccessFile = { users: new Map(), tokens: new Map(), certificates: new Map() };
   readonly #memoryKey = randomBytes(32);
   /** The digests of correct passwords, each with the user's entry in the file at that time. */
-  readonly #right = new Map<string, UserEntry>();
-  readonly #slots = new Slots(checksMax, waitingMax);
+  readonly #right = new LRUCache<string, UserEntry>({ max: rememberedMax });
+  readonly #checks = new Turns({ atOnce: checksMax, queue: { max: waitingMax, error: tooManyChecks } });
 
   /** Returns whether the new file differs from the one before. */
   replace(file: AccessFile): boolean {
@@ -46,11 +55,10 @@ export class Accounts {
       .update(JSON.stringify([name, password]))
       .digest('base64');
     if (user && hasSamePassword(user, this.#right.get(memory))) return this.#accountOf(user);
-    const right = await this.#slots.run(() => this.#check(user, password));
+    const right = await this.#checks.run(() => this.#check(user, password));
     // The file may have been replaced during the check. Then the user's new rights apply, if the password is the same.
     const current = this.#file.users.get(name);
     if (!right || !current || !hasSamePassword(current, user)) return undefined;
-    if (this.#right.size >= rememberedMax) this.#right.delete(this.#right.keys().next().value!);
     this.#right.set(memory, current);
     return this.#accountOf(current);
   }
@@ -118,34 +126,4 @@ function certificateNames({ subject, subjectAltName }: Pick<X509Certificate, 'su
     return name && !name.startsWith('"') ? [name] : [];
   });
   return [...(common ? [common] : []), ...others];
-}
-
-/** Limits how many tasks run at once and how many wait. */
-class Slots {
-  #free: number;
-  readonly #waitingMax: number;
-  readonly #waiting: (() => void)[] = [];
-
-  constructor(count: number, waiting: number) {
-    this.#free = count;
-    this.#waitingMax = waiting;
-  }
-
-  async run<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#free > 0) this.#free--;
-    else if (this.#waiting.length >= this.#waitingMax)
-      throw new GrpcError(
-        Status.RESOURCE_EXHAUSTED,
-        'too many passwords are being checked; try again in a moment',
-        new Metadata({ 'grpc-retry-pushback-ms': '1000' }),
-      );
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    try {
-      return await work();
-    } finally {
-      const next = this.#waiting.shift();
-      if (next) next();
-      else this.#free++;
-    }
-  }
 }

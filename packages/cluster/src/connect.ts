@@ -1,7 +1,7 @@
+import { createBackoff } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import * as pb from '@signaldb/proto/flowctl/control_plane';
 import { behindInAnyTable, type ClusterState, type SchemaInfo, serviceInfo, wire } from '@signaldb/protocol';
-import { createBackoff } from './backoff.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { type ChannelOptions, openChannel } from './control-plane-channel.ts';
 

@@ -1,5 +1,4 @@
 export { advertisedAddress, type ListeningAddress } from './advertised-address.ts';
-export { type Backoff, createBackoff } from './backoff.ts';
 export { ClusterClock, deletionTime } from './cluster-clock.ts';
 export { clusterFetch } from './cluster-fetch.ts';
 export { ClusterKey, type ClusterKeyOptions, clockOffsetMsMax } from './cluster-key.ts';

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { createBackoff, orAfter, pause } from '@signaldb/async';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import {
   type ClusterState,
@@ -7,10 +7,8 @@ import {
   type ServiceEntry,
   type ServiceInfo,
 } from '@signaldb/protocol';
-import { createBackoff } from './backoff.ts';
 import { ClusterClock } from './cluster-clock.ts';
 import type { ControlPlane } from './control-plane.ts';
-import { pause } from './pause.ts';
 import { rendezvous } from './rendezvous.ts';
 
 /** How long leaving may take if the control plane doesn't answer. */
@@ -225,7 +223,7 @@ export function joinCluster({
 
   async function leave(): Promise<void> {
     stop.abort();
-    await Promise.race([running, sleep(leaveTimeoutMs, undefined, { ref: false })]);
+    await orAfter(running, leaveTimeoutMs);
     if (registration) await controlPlane.unregister(registration.serviceId).catch(() => {});
     registered = false;
   }

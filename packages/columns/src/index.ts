@@ -3,7 +3,6 @@ export { bytesOf, type Codes, type Column, type Columns, pathOf, type RowGroup, 
 export { ColumnCache } from './column-cache.ts';
 export { sliceColumn } from './decoded-column.ts';
 export { bytesOfColumn, columnOf, gatherColumn } from './gather.ts';
-export { orAborted } from './or-aborted.ts';
 export { type OpenOptions, openRowGroups } from './parquet-row-groups.ts';
 export { bytesInBatch, toRecordBatch } from './record-batch.ts';
 export { RemainingRows, type RowRange } from './remaining-rows.ts';

@@ -1,3 +1,4 @@
+import { orAborted } from '@signaldb/async';
 import {
   type ByteReader,
   type PageLocation,
@@ -15,7 +16,6 @@ import { ColumnChunks } from './column-chunks.ts';
 import { sliceColumn } from './decoded-column.ts';
 import { type FileLayout, layoutOf } from './file-layout.ts';
 import { unsupportedType } from './leaf.ts';
-import { orAborted } from './or-aborted.ts';
 import { type ByteRange, readRanges } from './read-ranges.ts';
 
 export interface OpenOptions {

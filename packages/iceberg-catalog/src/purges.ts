@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { orAfter } from '@signaldb/async';
 import type { Catalog, TableIdentifier, TableMetadata } from '@signaldb/iceberg';
 import { createTableFolders, findTable } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
@@ -71,7 +71,7 @@ export class Purges {
       if (deleted) deleted.then(end, end);
       else end();
     }
-    await Promise.race([deleted, sleep(purgeMsMax, undefined, { ref: false })]);
+    await orAfter(deleted, purgeMsMax);
     return true;
   }
 

@@ -1,3 +1,4 @@
+import { Turns } from '@signaldb/async';
 import { CatalogError } from './catalog-error.ts';
 
 export interface TurnsOptions {
@@ -11,20 +12,8 @@ export interface TurnsOptions {
 
 /** Runs work that takes much memory a few at a time. Throws ServiceUnavailableException if too many calls wait. */
 export function createTurns({ atOnce, waitingMax, what }: TurnsOptions): <T>(work: () => Promise<T>) => Promise<T> {
-  let running = 0;
-  const waiting: (() => void)[] = [];
-  return async (work) => {
-    if (running >= atOnce) {
-      if (waiting.length >= waitingMax)
-        throw new CatalogError('ServiceUnavailableException', `Too many ${what} at the same time, try again later`);
-      await new Promise<void>((resolve) => waiting.push(resolve));
-    } else running++;
-    try {
-      return await work();
-    } finally {
-      const next = waiting.shift();
-      if (next) next();
-      else running--;
-    }
-  };
+  const error = () =>
+    new CatalogError('ServiceUnavailableException', `Too many ${what} at the same time, try again later`);
+  const turns = new Turns({ atOnce, queue: { max: waitingMax, error } });
+  return (work) => turns.run(work);
 }

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { backoffMs } from '@signaldb/async';
 import { ObjectStoreError } from './object-store.ts';
 
 export interface RetryPolicy {
@@ -44,7 +45,7 @@ export async function withRetries<T>(
       const attemptsMax = code === 'THROTTLED' ? policy.throttledAttemptsMax : policy.attemptsMax;
       if (++failures[code] >= attemptsMax) throw error;
       policy.onRetry?.(code);
-      const pause = Math.min(policy.pauseMs * 2 ** count, pauseMsMax) * (1 - Math.random() / 2);
+      const pause = backoffMs(count, { firstMs: policy.pauseMs, maxMs: pauseMsMax });
       await sleep(pause, undefined, { signal }).catch(() => {
         caller?.throwIfAborted();
         throw timedOut(what, policy, error);

@@ -1,5 +1,7 @@
 // Keys for others that expire and reach only some objects, from the AWS Security Token Service (STS) or one like it.
+
 import { createHash } from 'node:crypto';
+import { LRUCache } from 'lru-cache';
 import { signAws } from './aws-signature.ts';
 import { ObjectStoreError } from './object-store.ts';
 import type { TemporaryKeys } from './request-signer.ts';
@@ -32,16 +34,14 @@ export function tokenServiceOf(s3: URL, region: string): string {
 type IssueKeys = (prefix: string, rights: { readonly write: boolean }) => Promise<TemporaryKeys>;
 
 export function createKeyIssuer({ bucket, now = Date.now, ...service }: KeyIssuerOptions): IssueKeys {
-  const kept = new Map<string, TemporaryKeys>();
+  const kept = new LRUCache<string, TemporaryKeys>({ max: keptMax });
   const bucketArn = `arn:${partitionOf(service.role)}:s3:::${bucket}`;
   return async (prefix, { write }) => {
     const policy = JSON.stringify(policyFor(bucketArn, prefix, write));
     const known = kept.get(policy);
     if (known && known.expiresAtMs - now() > leftMsMin) return known;
     const keys = await assumeRole(service, policy, now());
-    kept.delete(policy);
     kept.set(policy, keys);
-    if (kept.size > keptMax) kept.delete(kept.keys().next().value!);
     return keys;
   };
 }

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { orAfter } from '@signaldb/async';
 import type { Logger } from './logging/logger.ts';
 
 /** Closes resources in the opposite order of their opening. */
@@ -34,7 +35,11 @@ export function createShutdown({ logger, timeoutMs = 9000 }: ShutdownOptions): S
     for (let step = steps.pop(); step; step = steps.pop()) {
       const startedAt = performance.now();
       try {
-        const closed = await within(step.close(), deadline - startedAt);
+        const closed = await orAfter(
+          Promise.resolve(step.close()).then(() => true),
+          deadline - startedAt,
+          false,
+        );
         if (closed) logger.debug({ step: step.name, durationMs: Math.round(performance.now() - startedAt) }, 'closed');
         else logger.error({ step: step.name, timeoutMs }, 'did not close in time');
       } catch (error) {
@@ -51,17 +56,4 @@ export function createShutdown({ logger, timeoutMs = 9000 }: ShutdownOptions): S
     addDelay: (delayMs) => steps.push({ name: 'delay', close: () => pause(delayMs) }),
     run: () => (running ??= runAll()),
   };
-}
-
-/** Waits for a result, up to a time limit. @returns false if it took longer */
-async function within(result: unknown, timeoutMs: number): Promise<boolean> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<boolean>((resolve) => {
-    timer = setTimeout(resolve, Math.max(0, timeoutMs), false);
-  });
-  try {
-    return await Promise.race([Promise.resolve(result).then(() => true), late]);
-  } finally {
-    clearTimeout(timer);
-  }
 }

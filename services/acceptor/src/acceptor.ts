@@ -1,5 +1,5 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { type Access, openAccess } from '@signaldb/access';
+import { orAfter } from '@signaldb/async';
 import {
   advertisedAddress,
   ClusterKey,
@@ -254,7 +254,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     });
     // Usually the control plane answers at once, so that the first write is accepted. Otherwise writes are refused
     // until it answers.
-    await Promise.race([opening, pause(admissionWaitMs, undefined, { ref: false })]);
+    await orAfter(opening, admissionWaitMs);
     logger.info({ ...ports, logId: log.id }, 'the acceptor is listening');
 
     const isDrained = async () => {

@@ -1,4 +1,5 @@
-import { type ControlPlane, createBackoff, type Membership } from '@signaldb/cluster';
+import { createBackoff } from '@signaldb/async';
+import type { ControlPlane, Membership } from '@signaldb/cluster';
 import { emptyClusterState, type LsnRange, lostRangesMax } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
 import type { Log } from '@signaldb/wal';

@@ -1,3 +1,4 @@
+import { orAfter } from '@signaldb/async';
 import { type Catalog, isCatalogError } from '@signaldb/iceberg';
 import { acceptedAfterProperty } from '@signaldb/tables';
 import type { KnownWrite } from '@signaldb/wal';
@@ -29,10 +30,7 @@ export function createWasDropped(catalog: Pick<Catalog, 'loadTable'>, progress: 
     const name = `${tenant}/${table}`;
     const answer = asked.get(name) ?? acceptedAfterMs(tenant, table).finally(() => asked.delete(name));
     asked.set(name, answer);
-    const late = Promise.withResolvers<number>();
-    const timer = setTimeout(() => late.resolve(0), answerMsMax);
-    const afterMs = await Promise.race([answer, late.promise]);
-    clearTimeout(timer);
+    const afterMs = await orAfter(answer, answerMsMax, 0);
     // Before its first commit, the table may not exist yet.
     return afterMs === undefined ? progress.reached('iceberg_committed') >= lsn : timeMs <= afterMs;
   };

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { orAfter } from '@signaldb/async';
 import type { ControlPlane, FlightClients, JoinedService, Membership } from '@signaldb/cluster';
 import type { FlightClient } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
@@ -37,7 +37,7 @@ export class Peers {
     const known = membership?.state ?? emptyClusterState;
     if (!membership?.registered || known.revision === 0) return { state: known, isCurrent: false };
     const current = this.#controlPlane!.currentState(known).catch(() => undefined);
-    const state = await Promise.race([current, sleep(stateWaitMsMax, undefined, { ref: false })]);
+    const state = await orAfter(current, stateWaitMsMax);
     // A newer state may have been received in the meantime.
     return state ? { state, isCurrent: true } : { state: membership.state, isCurrent: false };
   }

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Access } from '@signaldb/access';
+import { orAfter } from '@signaldb/async';
 import {
   type ControlPlane,
   createRequestMetrics,
@@ -159,7 +160,13 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     const schedule = opened.add('schedule', startSchedule(context, tables, fail));
     let lostLogs: LostLogs | undefined;
     const flushed = () => schedule.flush().then(() => lostLogs?.drain());
-    opened.add('flush', { close: () => Promise.race([flushed().catch(() => {}), pause(closeFlushMsMax)]) });
+    opened.add('flush', {
+      close: () =>
+        orAfter(
+          flushed().catch(() => {}),
+          closeFlushMsMax,
+        ),
+    });
 
     const service = writerFlightService({ context, logs, tables, hasten: (table) => schedule.hasten(table) });
     const flightPort = await serve(service);
@@ -228,5 +235,3 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     return port;
   }
 }
-
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms).unref());

@@ -1,3 +1,4 @@
+import { Turns } from '@signaldb/async';
 import type { NativeFunction } from './library.ts';
 
 /** Calls C functions. */
@@ -11,25 +12,19 @@ export interface Calls {
  * and DNS, so long calls of queries must not fill it. Callers are served in order of arrival.
  */
 export class CallSlots implements Calls {
-  #free: number;
-  readonly #waiting: (() => void)[] = [];
+  readonly #turns: Turns;
 
   constructor(slots: number) {
-    this.#free = slots;
+    this.#turns = new Turns({ atOnce: slots });
   }
 
-  async call<T>(native: NativeFunction, ...args: readonly unknown[]): Promise<T> {
-    if (this.#free > 0) this.#free--;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    try {
-      return await new Promise<T>((resolve, reject) => {
-        native.async(...args, (error: Error | null, value: T) => (error ? reject(error) : resolve(value)));
-      });
-    } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.#free++;
-      else next();
-    }
+  call<T>(native: NativeFunction, ...args: readonly unknown[]): Promise<T> {
+    return this.#turns.run(
+      () =>
+        new Promise<T>((resolve, reject) => {
+          native.async(...args, (error: Error | null, value: T) => (error ? reject(error) : resolve(value)));
+        }),
+    );
   }
 }
 

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { backoffMs } from '@signaldb/async';
 import type { Catalog, CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
 import { CatalogError, isCatalogError } from '../catalog-error.ts';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
@@ -106,8 +107,6 @@ async function reload(options: CommitLoopOptions, retryMsMax: number): Promise<L
   }
 }
 
-/** A random pause between a half and the whole of a time that doubles. */
 function pauseMs(count: number, { pauseMs = 10, pauseMsMax = 1_000, random = Math.random }: RetryOptions = {}): number {
-  const longest = Math.min(pauseMsMax, pauseMs * 2 ** Math.min(count - 1, 20));
-  return longest * (0.5 + random() / 2);
+  return backoffMs(count - 1, { firstMs: pauseMs, maxMs: pauseMsMax, random });
 }

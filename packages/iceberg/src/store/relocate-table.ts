@@ -1,4 +1,5 @@
 import type { ObjectStore } from '@signaldb/object-store';
+import pMap from 'p-map';
 import { readAvroFile } from '../avro/avro-file.ts';
 import { deletedPathId } from '../manifests/delete-files.ts';
 import { type AvroFields, editAvroFields } from '../manifests/edit-avro-fields.ts';
@@ -47,23 +48,23 @@ export async function relocateTable(options: RelocateTableOptions): Promise<void
   const metadata = parseTableMetadata(Buffer.from(await store.get(metadataKey)).toString('utf8'));
   const lists = metadata.snapshots.map((snapshot) => store.keyOf(relocate(snapshot['manifest-list'])));
   const manifests = new Map<string, { readonly isDelete: boolean }>();
-  await inParallel(lists, async (key) => {
+  await eachOnce(lists, async (key) => {
     for (const manifest of await readManifestList(await store.get(key)))
       manifests.set(store.keyOf(relocate(manifest['manifest-path'])), { isDelete: manifest.content === 'deletes' });
   });
   const deletes = [...manifests].filter(([, { isDelete }]) => isDelete).map(([key]) => key);
   const deleteFiles: string[] = [];
-  await inParallel(deletes, async (key) => void deleteFiles.push(...(await positionDeletes(options, key))));
+  await eachOnce(deletes, async (key) => void deleteFiles.push(...(await positionDeletes(options, key))));
   /** By their new URIs. */
   const moved = new Map<string, Omit<RelocatedDeletes, 'file'> & { readonly bytes: number }>();
-  await inParallel(deleteFiles.map(relocate), async (uri) => {
+  await eachOnce(deleteFiles.map(relocate), async (uri) => {
     const { file, ...range } = await options.relocateDeletes!(await store.get(store.keyOf(uri)), relocate);
     await store.put(store.keyOf(uri), file);
     moved.set(uri, { ...range, bytes: file.length });
   });
 
   const lengths = new Map<string, number>();
-  await inParallel([...manifests.keys()], async (key) => {
+  await eachOnce([...manifests.keys()], async (key) => {
     const before = await store.get(key);
     const paths = manifests.get(key)!.isDelete ? [...pathFields, ...deleteFields] : pathFields;
     const after = await editAvroFields(before, paths, (fields) => {
@@ -80,7 +81,7 @@ export async function relocateTable(options: RelocateTableOptions): Promise<void
     if (after) await store.put(key, after);
     lengths.set(key, (after ?? before).length);
   });
-  await inParallel(lists, async (key) => {
+  await eachOnce(lists, async (key) => {
     const after = await editAvroFields(await store.get(key), ['manifest_path', 'manifest_length'], (fields) => {
       const path = relocate(String(fields.manifest_path));
       return { manifest_path: path, manifest_length: lengths.get(store.keyOf(path))! };
@@ -163,10 +164,6 @@ function mapValues<T>(values: Readonly<Record<string, T>>, change: (value: T) =>
   return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, change(value)]));
 }
 
-async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
-  const left = [...new Set(items)].values();
-  const worker = async () => {
-    for (const item of left) await work(item);
-  };
-  await Promise.all(Array.from({ length: filesAtOnce }, worker));
+async function eachOnce<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
+  await pMap(new Set(items), work, { concurrency: filesAtOnce });
 }

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { StoredRecord, StoredWrite } from '@signaldb/proto/raft/raft';
 import { type Log, type LogIo, openLog, WalError } from '@signaldb/wal';
 import type { Member } from '../core/messages.ts';
@@ -89,7 +90,7 @@ async function begin(write: RaftStorage['write'], membership: readonly Member[])
   return { hardState, snapshot, previous: { index: 0, term: 0 }, entries: [], commit: 0 };
 }
 
-const pauseOneSecond = () => new Promise<void>((resolve) => setTimeout(resolve, 1000));
+const pauseOneSecond = () => sleep(1000);
 
 function createWriter(log: Log, positions: RecordPositions, pause: () => Promise<void>): Omit<RaftStorage, 'initial'> {
   let waiting: Write[] = [];

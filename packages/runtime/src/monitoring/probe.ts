@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { orAfter } from '@signaldb/async';
 
 /**
  * Resolves with the reason why something doesn't work, or with undefined if it works. A rejection counts as a failure
@@ -40,10 +41,10 @@ export function createProbe(check: ProbeCheck, options: ProbeOptions = {}): Prob
   let freshUntil = Number.NEGATIVE_INFINITY;
 
   async function run(): Promise<string | undefined> {
-    let reason = await within(check, timeoutMs, late);
+    let reason = await reasonOf(check, timeoutMs, late);
     if (reason !== undefined && last === undefined) {
       await sleep(againAfterMs, undefined, { ref: false });
-      reason = await within(check, timeoutMs, late);
+      reason = await reasonOf(check, timeoutMs, late);
     }
     last = reason;
     freshUntil = performance.now() + intervalMs;
@@ -55,7 +56,7 @@ export function createProbe(check: ProbeCheck, options: ProbeOptions = {}): Prob
     check() {
       if (running === undefined && performance.now() < freshUntil) return Promise.resolve(last);
       running ??= run();
-      return last === undefined ? running : Promise.race([running, sleep(waitMsMax, last, { ref: false })]);
+      return last === undefined ? running : orAfter(running, waitMsMax, last);
     },
     get last() {
       return last;
@@ -63,15 +64,10 @@ export function createProbe(check: ProbeCheck, options: ProbeOptions = {}): Prob
   };
 }
 
-async function within(check: ProbeCheck, timeoutMs: number, lateReason: string): Promise<string | undefined> {
-  const timer = new AbortController();
-  const late = sleep(timeoutMs, lateReason, { signal: timer.signal, ref: false });
-  late.catch(() => {});
+async function reasonOf(check: ProbeCheck, timeoutMs: number, lateReason: string): Promise<string | undefined> {
   try {
-    return await Promise.race([check(), late]);
+    return await orAfter(check(), timeoutMs, lateReason);
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
-  } finally {
-    timer.abort();
   }
 }

@@ -1,3 +1,5 @@
+import { orAfter } from '@signaldb/async';
+
 /** Returns why the service isn't ready, or undefined if it is. An exception also means that it isn't ready. */
 export type ReadinessCheck = () => string | undefined | Promise<string | undefined>;
 
@@ -36,15 +38,9 @@ export function createReadiness({ timeoutMs = 2000 } = {}): Readiness {
 }
 
 async function outcome(check: ReadinessCheck, timeoutMs: number): Promise<string> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<string>((resolve) => {
-    timer = setTimeout(resolve, timeoutMs, `no answer within ${timeoutMs} ms`);
-  });
   try {
-    return (await Promise.race([check(), late])) ?? 'ok';
+    return (await orAfter(check(), timeoutMs, `no answer within ${timeoutMs} ms`)) ?? 'ok';
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
-  } finally {
-    clearTimeout(timer);
   }
 }

@@ -1,4 +1,4 @@
-import { createBackoff } from '@signaldb/cluster';
+import { createBackoff } from '@signaldb/async';
 import type { FlightClient, FlightMessage } from '@signaldb/flight';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import {

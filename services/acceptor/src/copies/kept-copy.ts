@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Turns } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { LogCopyPiece } from '@signaldb/protocol';
 import { type CheckedCopy, createLogIo, expandLogCopy, type LogCopy, openLogCopy } from '@signaldb/wal';
@@ -22,7 +23,7 @@ export class KeptCopy {
   #copy: LogCopy | undefined;
   #sender: AbortController | undefined;
   /** Operations on the files run one after another. */
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Turns();
   #isReleased = false;
   #checked: (CheckedCopy & { readonly state: string }) | undefined;
   /** When a sender last wrote, by `performance.now`. */
@@ -53,7 +54,7 @@ export class KeptCopy {
    * @throws GrpcError FAILED_PRECONDITION if the copy was offered in this epoch or later
    */
   async admit(copiesEpoch: number): Promise<{ readonly copy: LogCopy; readonly sender: AbortController }> {
-    return this.#inTurn(async () => {
+    return this.#turns.run(async () => {
       this.#checkNotReleased();
       const offeredEpoch = await this.#offeredEpoch();
       if (copiesEpoch <= offeredEpoch) {
@@ -72,7 +73,7 @@ export class KeptCopy {
 
   /** Writes a piece, unless another sender has taken over. */
   append(sender: AbortController, piece: LogCopyPiece): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#turns.run(async () => {
       sender.signal.throwIfAborted();
       const copy = this.#copy!;
       if (piece.length > 0) await copy.append(piece);
@@ -83,7 +84,7 @@ export class KeptCopy {
 
   /** Accepts nothing more from senders that know only this epoch. Returns what the copy can give back. */
   offer(copiesEpoch: number): Promise<CheckedCopy> {
-    return this.#inTurn(async () => {
+    return this.#turns.run(async () => {
       this.#checkNotReleased();
       this.#endSender('the acceptor of the log is gone');
       const copy = await this.#open();
@@ -95,7 +96,7 @@ export class KeptCopy {
 
   /** Finds out what the copy can give back. */
   check(): Promise<CheckedCopy> {
-    return this.#inTurn(async () => {
+    return this.#turns.run(async () => {
       this.#checkNotReleased();
       return this.#check(await this.#open());
     });
@@ -108,7 +109,7 @@ export class KeptCopy {
 
   /** Deletes what the WAL doesn't need any more. */
   trim(throughLsn: number): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#turns.run(async () => {
       this.#checkNotReleased();
       await (await this.#open()).trim(throughLsn);
     });
@@ -116,7 +117,7 @@ export class KeptCopy {
 
   /** Closes the copy. It can't be used any more, unless `reuse` is called. */
   release(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#turns.run(async () => {
       this.#isReleased = true;
       this.#endSender('the copy is not kept any more');
       await this.#copy?.close();
@@ -166,11 +167,5 @@ export class KeptCopy {
 
   #endSender(reason: string): void {
     this.#sender?.abort(new GrpcError(Status.ABORTED, reason));
-  }
-
-  #inTurn<T>(task: () => Promise<T>): Promise<T> {
-    const result = this.#turn.then(task, task);
-    this.#turn = result.catch(() => {});
-    return result;
   }
 }

@@ -1,4 +1,5 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { pause } from '@signaldb/async';
 import type { ControlPlane } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { type CopyOffer, isRecovered, type LogEnd, type LogEntry } from '@signaldb/protocol';
@@ -79,7 +80,7 @@ export function watchLostOwners(o: LostOwnersOptions): LostOwners {
     // The acceptor may continue with a copy of which nothing seems to be needed.
     const { lastLsn, isWhole } = isCommitted(log) ? await copy.check() : await copy.offer(copiesEpoch);
     // Of several copies with the same last LSN, the control plane chooses the one that was offered first.
-    if (!isWhole) await pause(damagedDelayMs, undefined, { signal: stop.signal });
+    if (!isWhole) await sleep(damagedDelayMs, undefined, { signal: stop.signal });
     const isNeeded = await controlPlane.offerCopy({ logId, holderId: membership.serviceId, copiesEpoch, lastLsn }).then(
       () => true,
       (error: GrpcError) => {
@@ -134,7 +135,7 @@ export function watchLostOwners(o: LostOwnersOptions): LostOwners {
         () => true,
         () => false, // the others may not have offered their copies yet
       );
-      await pause(checkMs, undefined, { signal: stop.signal }).catch(() => {});
+      await pause(checkMs, stop.signal);
     }
     if (isPassedOn) logger.warn({ logId: log.logId }, 'another holder of a copy recovers the log');
   }

@@ -1,4 +1,5 @@
-import { type ControlPlane, createBackoff, type FlightClients, type Membership } from '@signaldb/cluster';
+import { aborted, createBackoff } from '@signaldb/async';
+import type { ControlPlane, FlightClients, Membership } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { type LogEnd, lostRangesMax } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
@@ -127,11 +128,4 @@ async function drained(
     }
     await backoff.wait(signal);
   }
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    signal.addEventListener('abort', () => resolve(), { once: true });
-  });
 }

@@ -1,3 +1,4 @@
+import { Turns } from '@signaldb/async';
 import { copyPieceBytesMax } from '@signaldb/protocol';
 import { type Log, type LogPosition, type PackedPiece, packPiece } from '@signaldb/wal';
 
@@ -18,14 +19,13 @@ export function createSharedPieces(log: Pick<Log, 'pieces'>): SharedPieces {
   const reader = log.pieces(copyPieceBytesMax);
   const recent = new Map<string, Promise<PackedPiece | undefined>>();
   /** The reader answers one request at a time. */
-  let turn: Promise<unknown> = Promise.resolve();
+  const turns = new Turns();
   return {
     next(after) {
       const key = after ? `${after.segmentLsn}/${after.offset}` : '';
       const known = recent.get(key);
       if (known) return known;
-      const reading = turn.then(() => reader.next(after));
-      turn = reading.catch(() => {});
+      const reading = turns.run(() => reader.next(after));
       const packed = reading.then((piece) => piece && packPiece(piece));
       recent.set(key, packed);
       const forget = () => recent.delete(key);
@@ -36,9 +36,6 @@ export function createSharedPieces(log: Pick<Log, 'pieces'>): SharedPieces {
       }
       return packed;
     },
-    async close() {
-      await turn;
-      await reader.close();
-    },
+    close: () => turns.run(() => reader.close()),
   };
 }

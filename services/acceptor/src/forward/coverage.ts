@@ -1,3 +1,4 @@
+import { Turns } from '@signaldb/async';
 import { type ControlPlane, refusesConnections } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { isBehind, type LogBehind, type LogEntry, type LogTable } from '@signaldb/protocol';
@@ -124,14 +125,8 @@ export function createCoverage(o: CoverageOptions): Coverage {
   /** The end of the WAL some time ago, which shows how far the writer is behind. */
   let mark: { readonly lsn: number; readonly at: number } | undefined;
   let isClosed = false;
-  let turn: Promise<unknown> = Promise.resolve();
-
   /** Changes of the record run one after another. */
-  function inTurn<T>(change: () => Promise<T>): Promise<T> {
-    const result = turn.then(change, change);
-    turn = result.catch(() => {});
-    return result;
-  }
+  const changes = new Turns();
 
   /** The control plane may be running and tell queries that nothing is missing, while this acceptor can't reach it. */
   const isIsolated = () => isAlone && failures > 1 && !isControlPlaneDown;
@@ -185,7 +180,8 @@ export function createCoverage(o: CoverageOptions): Coverage {
   function reportNow(): void {
     if (isReporting || isClosed) return;
     isReporting = true;
-    inTurn(report)
+    changes
+      .run(report)
       .then(
         () => {
           failures = 0;
@@ -277,7 +273,7 @@ export function createCoverage(o: CoverageOptions): Coverage {
       return waiter.promise;
     },
     assign: (assignLog) =>
-      inTurn(async () => {
+      changes.run(async () => {
         onRecord = null;
         hasWriter = false;
         isWriterOnRecord = false;

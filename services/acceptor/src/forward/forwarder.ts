@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ControlPlane, createBackoff, type FlightClients, type Membership, rendezvous } from '@signaldb/cluster';
+import { aborted, createBackoff } from '@signaldb/async';
+import { type ControlPlane, type FlightClients, type Membership, rendezvous } from '@signaldb/cluster';
 import type { LogBehind, LogStreamAck, LsnRange, ServiceEntry } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
 import type { Log } from '@signaldb/wal';
@@ -237,13 +238,6 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
       return closing;
     },
   };
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    signal.addEventListener('abort', () => resolve(), { once: true });
-  });
 }
 
 /** Waits for the next change of the cluster, the signal, or a time limit, whichever comes first. */

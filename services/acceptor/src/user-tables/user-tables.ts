@@ -23,6 +23,7 @@ import type { CreateTableRequest } from '@signaldb/protocol';
 import { SchemaError, schemaFromJson } from '@signaldb/schema';
 import { isKeyedTable, isVersionColumn, signalTableOf, tableProperties, userTableProperty } from '@signaldb/tables';
 import { Field, Schema } from 'apache-arrow';
+import { LRUCache } from 'lru-cache';
 import { changeColumn } from '../convert/row-changes.ts';
 import { newPartitionSpec } from './partition-fields.ts';
 import { invalid, orGrpcError } from './table-errors.ts';
@@ -61,7 +62,9 @@ const ageMsMax = 5000;
 const knownMax = 1000;
 
 export function createUserTables(catalog: Catalog, now: () => number = () => performance.now()): UserTables {
-  const tables = new Map<string, { readonly table: Promise<UserTable>; readonly timeMs: number }>();
+  const tables = new LRUCache<string, { readonly table: Promise<UserTable>; readonly timeMs: number }>({
+    max: knownMax,
+  });
   const nameOf = (tenant: string, table: string) => `${tenant}/${table}`;
 
   async function load(tenant: string, table: string): Promise<UserTable> {
@@ -123,9 +126,7 @@ export function createUserTables(catalog: Catalog, now: () => number = () => per
       if (known && known.timeMs >= sinceMs && now() - known.timeMs < ageMsMax) return known.table;
       const opened = load(tenant, own);
       opened.catch(() => tables.delete(name));
-      tables.delete(name);
       tables.set(name, { table: opened, timeMs: now() });
-      if (tables.size > knownMax) tables.delete(tables.keys().next().value!);
       return opened;
     },
   };

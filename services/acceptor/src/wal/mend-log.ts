@@ -1,4 +1,4 @@
-import { createBackoff } from '@signaldb/cluster';
+import { createBackoff } from '@signaldb/async';
 import type { Logger } from '@signaldb/runtime';
 import type { Log } from '@signaldb/wal';
 

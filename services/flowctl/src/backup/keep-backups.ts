@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { orAfter } from '@signaldb/async';
 import type { ObjectStore } from '@signaldb/object-store';
 import type { Logger } from '@signaldb/runtime';
 import type { Machine } from '../state/machine.ts';
@@ -46,7 +46,7 @@ export function keepBackups(options: KeepBackupsOptions): { close(): Promise<voi
     async close() {
       clearInterval(timer);
       const last = (writing ?? Promise.resolve()).then(start);
-      await Promise.race([last, pause(closeMsMax, undefined, { ref: false })]);
+      await orAfter(last, closeMsMax);
     },
   };
 }

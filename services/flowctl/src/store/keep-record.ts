@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { orAfter, pause } from '@signaldb/async';
 import { readStoreRecord, serializeStoreRecord, storeRecordKey } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { type Logger, programVersion } from '@signaldb/runtime';
@@ -37,7 +37,7 @@ export function keepStoreRecord(options: KeepRecordOptions): { close(): Promise<
         isDue = true;
         if (closing.signal.aborted) return;
         logger.warn({ err: error }, "the object store's record of tables is out of date, trying again");
-        await pause(retryMs, undefined, { signal: closing.signal }).catch(() => {});
+        await pause(retryMs, closing.signal);
       }
     }
   }
@@ -59,7 +59,7 @@ export function keepStoreRecord(options: KeepRecordOptions): { close(): Promise<
     async close() {
       stop();
       closing.abort();
-      await Promise.race([writing, pause(closeMsMax, undefined, { ref: false })]);
+      await orAfter(writing, closeMsMax);
     },
   };
 }

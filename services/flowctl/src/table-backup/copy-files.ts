@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createManifestReader, currentSnapshot, type DataFile, type TableMetadata } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { withSideFiles } from '@signaldb/tables';
+import pMap from 'p-map';
 
 /** The number of files that are copied at the same time. */
 const copiesAtOnce = 8;
@@ -116,17 +117,9 @@ export async function deleteFolder(store: ObjectStore, folder: string): Promise<
  * ones have ended.
  */
 export async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
-  const left = items.values();
-  let hasFailed = false;
-  const worker = async () => {
-    for (const item of left) {
-      if (hasFailed) return;
-      await work(item).catch((error) => {
-        hasFailed = true;
-        throw error;
-      });
-    }
-  };
-  const outcomes = await Promise.allSettled(Array.from({ length: copiesAtOnce }, worker));
-  for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+  const errors: unknown[] = [];
+  await pMap(items, (item) => (errors.length > 0 ? undefined : work(item).catch((error) => void errors.push(error))), {
+    concurrency: copiesAtOnce,
+  });
+  if (errors.length > 0) throw errors[0];
 }

@@ -1,4 +1,5 @@
-import { connectionFailure, createBackoff, type FlightClients } from '@signaldb/cluster';
+import { createBackoff } from '@signaldb/async';
+import { connectionFailure, type FlightClients } from '@signaldb/cluster';
 import type { FlightClient } from '@signaldb/flight';
 import {
   barrier,

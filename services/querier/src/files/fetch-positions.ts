@@ -1,4 +1,5 @@
 import { writeFile } from 'node:fs/promises';
+import { Turns } from '@signaldb/async';
 import { recordBatchOf } from '@signaldb/flight';
 import { readDeletionVector } from '@signaldb/iceberg';
 import { type ObjectStore, writeThenRename } from '@signaldb/object-store';
@@ -10,7 +11,7 @@ const schema = new Schema([new Field('pos', new Int64(), false)]);
 /** If there are more rows, they are encoded in another thread, so that other queries don't have to wait. */
 const rowsAtOnce = 50_000;
 /** Large vectors are converted one after another, because each takes much more memory than its file has bytes. */
-let largeOnes: Promise<unknown> = Promise.resolve();
+const largeOnes = new Turns();
 
 /**
  * Stores the positions of a deletion vector as a Parquet file with the column `pos`, so that DuckDB can read them.
@@ -18,10 +19,7 @@ let largeOnes: Promise<unknown> = Promise.resolve();
  */
 export function fetchPositions(store: ObjectStore, uri: string, vector: VectorPlace, to: string): Promise<number> {
   const convert = () => convertVector(store, uri, vector, to);
-  if (vector.rows <= rowsAtOnce) return convert();
-  const converted = largeOnes.then(convert);
-  largeOnes = converted.catch(() => {});
-  return converted;
+  return vector.rows <= rowsAtOnce ? convert() : largeOnes.run(convert);
 }
 
 async function convertVector(

@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
-import { orAborted } from '@signaldb/columns';
+import { orAborted } from '@signaldb/async';
 import type { ByteReader } from '@signaldb/parquet';
 import { openTraceFilter, type TraceFilter } from '@signaldb/trace-index';
 import type { RecordBatch } from 'apache-arrow';
-import { mapSome } from '../map-some.ts';
+import pMap from 'p-map';
 import { type FileOrigins, isFileGone, readWhole } from './fetch-file.ts';
 import { withLocalFile } from './file-footer.ts';
 import { type FileInfo, readFileInfo } from './file-info.ts';
@@ -125,12 +125,16 @@ export class OpenFiles {
 
   /** Fetches files to this machine, several at a time, and reads their footers. Keeps the order. */
   async local(files: readonly TableFile[]): Promise<LocalFile[]> {
-    return mapSome(files, fetchesAtOnce, async (file) => {
-      const source = storedSource(file);
-      const { path } = await this.#pin(source, file.bytes, file.hasKeys);
-      const info = await this.#access.info(source, path);
-      return { file, path: this.#user.reader === 'sandbox' ? basename(path) : path, info };
-    });
+    return pMap(
+      files,
+      async (file) => {
+        const source = storedSource(file);
+        const { path } = await this.#pin(source, file.bytes, file.hasKeys);
+        const info = await this.#access.info(source, path);
+        return { file, path: this.#user.reader === 'sandbox' ? basename(path) : path, info };
+      },
+      { concurrency: fetchesAtOnce },
+    );
   }
 
   /** Reads the local copy of a file without SQL. */
@@ -158,9 +162,9 @@ export class OpenFiles {
 
   /** The local paths of the trace indexes, and the files that have none. */
   async traceIndexes(files: readonly TableFile[]): Promise<{ paths: string[]; without: TableFile[] }> {
-    const found = await mapSome(files, fetchesAtOnce, (file) =>
-      file.hasTraceFilter ? this.#traceIndex(file) : undefined,
-    );
+    const found = await pMap(files, (file) => (file.hasTraceFilter ? this.#traceIndex(file) : undefined), {
+      concurrency: fetchesAtOnce,
+    });
     return {
       paths: found.filter((path) => path !== undefined),
       without: files.filter((_, i) => found[i] === undefined),

@@ -1,51 +1,43 @@
-import { orAborted } from '@signaldb/columns';
+import { orAborted } from '@signaldb/async';
+import { LRUCache } from 'lru-cache';
 
 /**
  * A bounded cache of promises. Each value is created once, failures aren't kept, and the least recently used value is
  * removed first.
  */
 export class Lru<V> {
-  readonly #entries = new Map<string, { value: Promise<V>; weight: number; isReady: boolean }>();
-  readonly #weightMax: number;
+  readonly #ready: LRUCache<string, Promise<V>>;
+  /** Values that are being created. They have no weight yet. */
+  readonly #pending = new Map<string, Promise<V>>();
   readonly #weightOf: (value: V) => number;
-  #weight = 0;
 
   constructor(weightMax: number, weightOf: (value: V) => number = () => 1) {
-    this.#weightMax = weightMax;
+    this.#ready = new LRUCache({ maxSize: wholeWeight(weightMax) });
     this.#weightOf = weightOf;
   }
 
   get weight(): number {
-    return this.#weight;
+    return this.#ready.calculatedSize;
   }
 
   /** Whether a value is kept and needn't be waited for. */
   has(key: string): boolean {
-    return this.#entries.get(key)?.isReady === true;
+    return this.#ready.has(key);
   }
 
   get(key: string, make: () => Promise<V>): Promise<V> {
-    const known = this.#entries.get(key);
-    if (known !== undefined) {
-      this.#entries.delete(key);
-      this.#entries.set(key, known);
-      return known.value;
-    }
-    const entry = { value: make(), weight: 0, isReady: false };
-    this.#entries.set(key, entry);
-    entry.value.then(
+    const known = this.#ready.get(key) ?? this.#pending.get(key);
+    if (known !== undefined) return known;
+    const made = make();
+    this.#pending.set(key, made);
+    made.then(
       (value) => {
-        if (this.#entries.get(key) !== entry) return;
-        entry.isReady = true;
-        entry.weight = this.#weightOf(value);
-        this.#weight += entry.weight;
-        this.#shrink();
+        this.#pending.delete(key);
+        this.#ready.set(key, made, { size: wholeWeight(this.#weightOf(value)) });
       },
-      () => {
-        if (this.#entries.get(key) === entry) this.#entries.delete(key);
-      },
+      () => this.#pending.delete(key),
     );
-    return entry.value;
+    return made;
   }
 
   /**
@@ -67,12 +59,7 @@ export class Lru<V> {
       }
     }
   }
-
-  #shrink(): void {
-    for (const [key, { weight }] of this.#entries) {
-      if (this.#weight <= this.#weightMax) return;
-      this.#entries.delete(key);
-      this.#weight -= weight;
-    }
-  }
 }
+
+/** The library takes only positive whole numbers. */
+const wholeWeight = (weight: number): number => Math.max(1, Math.ceil(weight));

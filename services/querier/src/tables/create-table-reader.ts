@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { orAfter } from '@signaldb/async';
 import { type Catalog, createManifestReader } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { SetAsideFiles } from '@signaldb/set-aside';
@@ -39,10 +39,12 @@ export function createTableReader(deps: TableReaderDeps): TableReader {
   const { barrierTimeoutMs, hotFilesTimeoutMs, logMoveWaitMsMax } = deps.config;
   const setAside = new SetAsideFiles(store);
   const findSetAside = async (tenant: string) => {
-    const late = sleep(hotFilesTimeoutMs, undefined, { ref: false }).then(() => {
-      throw new Error('the object store does not answer');
-    });
-    await Promise.race([setAside.refreshAfter(setAsideMsMax), late]);
+    const isListed = await orAfter(
+      setAside.refreshAfter(setAsideMsMax).then(() => true),
+      hotFilesTimeoutMs,
+      false,
+    );
+    if (!isListed) throw new Error('the object store does not answer');
     return setAside.missingFor(tenant);
   };
   const options = {

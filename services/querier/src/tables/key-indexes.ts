@@ -1,8 +1,8 @@
+import pMap from 'p-map';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile, OpenFiles } from '../files/file-access.ts';
 import { Lru } from '../files/lru.ts';
 import { fileId } from '../files/table-file.ts';
-import { mapSome } from '../map-some.ts';
 import { type KeptOfFiles, KeptRowsBuilder } from './kept-rows.ts';
 import { KeyIndex } from './key-index.ts';
 import { readKeyIndex } from './read-key-index.ts';
@@ -52,8 +52,10 @@ export class KeyIndexes {
     const columns = JSON.stringify(key.map(({ name, fieldId }) => [name, fieldId]));
     const idOf = ({ file }: LocalFile): string => `${fileId(file.source)} ${columns}`;
     const isLate = committed.some((file) => file.info.rows > rowsAtOnce && !this.#indexes.has(idOf(file)));
-    const finding = mapSome([...committed, ...hot], filesAtOnce, (file) =>
-      this.#indexes.getShared(idOf(file), () => readKeyIndex(open, file, key)),
+    const finding = pMap(
+      [...committed, ...hot],
+      (file) => this.#indexes.getShared(idOf(file), () => readKeyIndex(open, file, key)),
+      { concurrency: filesAtOnce },
     );
     if (isLate) {
       finding.catch(() => {}); // This query does without the indexes. The next one reads them again.

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { orAfter } from '@signaldb/async';
 import { type Catalog, isCatalogError } from '@signaldb/iceberg';
 import type { StoredCatalog } from '@signaldb/iceberg-catalog';
 import type { Logger } from '@signaldb/runtime';
@@ -45,7 +45,7 @@ export function createReachableCatalog(options: ReachableCatalogOptions): Catalo
     let isPrompt = false;
     const patienceMs = awayUntilMs === undefined ? answerMsMax : Math.min(answerMsMax, answerMsMaxAgain);
     try {
-      const first = await Promise.race([answer, sleep(patienceMs, late, { ref: false })]);
+      const first = await orAfter(answer, patienceMs, late);
       if (first !== late) {
         reached();
         return first;

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { Sandbox } from '@signaldb/sql-sandbox';
+import pMap from 'p-map';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile, OpenFiles } from '../files/file-access.ts';
 import { Lru } from '../files/lru.ts';
-import { mapSome } from '../map-some.ts';
 import { contestedFiles, type RowMarks, type TableKeys, type TableRows } from './current-rows.ts';
 import { bytesOfKept, type KeptOfFiles, KeptRowsBuilder } from './kept-rows.ts';
 import { KeyIndexes, type NewerRows, rowsIn } from './key-indexes.ts';
@@ -127,12 +127,14 @@ export class RowMarker {
     search: Search,
     query: MarkingQuery,
   ): Promise<RowMarks | undefined> {
-    const canMark = await mapSome(search.files, filesAtOnce, ({ file }) => open.canMark(file));
+    const canMark = await pMap(search.files, ({ file }) => open.canMark(file), { concurrency: filesAtOnce });
     if (canMark.includes(false)) return undefined;
     const kept = await this.#keptRows(search, query);
     if (kept === undefined) return undefined;
     const files = search.files.map((local, i) => ({ local, rows: kept[i] }));
-    const names = await mapSome(files, filesAtOnce, ({ local, rows }) => rows && open.markRows(local.file, rows));
+    const names = await pMap(files, ({ local, rows }) => rows && open.markRows(local.file, rows), {
+      concurrency: filesAtOnce,
+    });
     if (files.some(({ rows }, i) => rows !== undefined && names[i] === undefined)) return undefined;
     return { columns: new Map(files.map(({ local }, i) => [local, names[i]])), areReplacedLeftOut: false };
   }

@@ -1,14 +1,14 @@
-import { createBackoff } from '@signaldb/cluster';
+import { createBackoff } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { isCatalogError, MarkError } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { signalTableOf } from '@signaldb/tables';
+import pMap from 'p-map';
 import type { TailRequest } from '../barrier/ask-logs.ts';
 import type { SharedBarrier } from '../barrier/shared-barrier.ts';
 import { isFileGone } from '../files/fetch-file.ts';
 import type { FileAccess, OpenFiles } from '../files/file-access.ts';
 import type { FileReader } from '../files/local-files.ts';
-import { mapSome } from '../map-some.ts';
 import { Outcome } from '../outcome.ts';
 import { allTime, nsPerMs, type TimeRange } from '../time-range.ts';
 import { listedRowsOf } from './listed-rows.ts';
@@ -126,11 +126,19 @@ export class TableReader {
   async overview(tenant: string, names: readonly string[]): Promise<TableOverview[]> {
     try {
       const tail = await this.#options.barrier.tail({ tenant, tables: names, times: allTime });
-      const found = await mapSome(names, loadsAtOnce, async (name) => {
-        const metadata = await loadTable(this.#options.catalog, tenant, name);
-        if (metadata === undefined && signalTableOf(name) === undefined) return undefined;
-        return tableOverview(name, metadata, await listedRowsOf(tail, { tenant, name }, metadata, this.#options.store));
-      });
+      const found = await pMap(
+        names,
+        async (name) => {
+          const metadata = await loadTable(this.#options.catalog, tenant, name);
+          if (metadata === undefined && signalTableOf(name) === undefined) return undefined;
+          return tableOverview(
+            name,
+            metadata,
+            await listedRowsOf(tail, { tenant, name }, metadata, this.#options.store),
+          );
+        },
+        { concurrency: loadsAtOnce },
+      );
       return found.filter((overview) => overview !== undefined);
     } catch (error) {
       throw readError(error);

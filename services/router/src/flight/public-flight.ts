@@ -1,10 +1,12 @@
 // The Flight endpoint for clients. Queries and table metadata come from the queriers, and writes go to the acceptors.
+
 import { randomBytes } from 'node:crypto';
 import { type Access, accountOf } from '@signaldb/access';
 import type { CallContext, FlightDescriptor, FlightService } from '@signaldb/flight';
 import { createFlightSqlService, createHmacSeal } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { tableActions } from '@signaldb/protocol';
+import { LRUCache } from 'lru-cache';
 import type { RouterConfig } from '../config.ts';
 import type { QuerierSource } from '../querier-pool.ts';
 import { querierSeal } from '../sealed-querier.ts';
@@ -34,11 +36,10 @@ const sessionActions: readonly string[] = ['GetSessionOptions', 'SetSessionOptio
 /** One service for all tenants. It forwards each call to the service of the call's tenant. */
 export function createPublicFlight(options: PublicFlightOptions): Partial<FlightService> {
   const cookies = new SessionCookies(options.access.clusterKey);
-  const services = new Map<string, Required<FlightService>>();
+  const services = new LRUCache<string, Required<FlightService>>({ max: tenantsMax });
   const serviceOf = (tenant: string): Required<FlightService> => {
     let service = services.get(tenant);
     if (!service) {
-      if (services.size >= tenantsMax) services.delete(services.keys().next().value!);
       service = tenantService(tenant, cookies, options) as Required<FlightService>;
       services.set(tenant, service);
     }

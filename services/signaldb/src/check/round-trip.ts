@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { ClusterKey, clusterFetch, createBackoff, type OwnCertificate } from '@signaldb/cluster';
+import { createBackoff } from '@signaldb/async';
+import { ClusterKey, clusterFetch, type OwnCertificate } from '@signaldb/cluster';
 import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { type Credentials, diagnose, notAuthenticated } from '@signaldb/operations';

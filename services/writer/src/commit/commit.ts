@@ -1,10 +1,11 @@
+import { within } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { appendFiles, isCatalogError, MarkMovedError, sameMark } from '@signaldb/iceberg';
 import type { LogStreamLevel } from '@signaldb/protocol';
 import { unionFields } from '../columns/schema-groups.ts';
 import { isUnstorable } from '../columns/table-layout.ts';
 import type { Slot } from '../pacing/commit-slots.ts';
-import { keepTrying, within } from '../pacing/retry.ts';
+import { keepTrying } from '../pacing/retry.ts';
 import type { LogTable } from '../rows/log-table.ts';
 import type { Share } from '../table/commit-queue.ts';
 import { commitRetry, isMissing } from '../table/table-state.ts';

@@ -1,5 +1,6 @@
 // Knows the keys of a primary-key table's rows and where these are. Commits need this to delete the rows that newer
 // ones replace.
+import { Turns } from '@signaldb/async';
 import type { Connection } from '@signaldb/duckdb';
 import {
   type DataFile,
@@ -12,7 +13,6 @@ import {
 } from '@signaldb/iceberg';
 import { ParquetError } from '@signaldb/parquet';
 import { partitionKey } from '../columns/partitioning.ts';
-import { Mutex } from '../pacing/retry.ts';
 import { writeDeletes } from './delete-files.ts';
 import { IndexedFiles, type IndexedFilesDeps } from './indexed-files.ts';
 
@@ -42,7 +42,7 @@ export class KeyIndex {
   readonly #deps: IndexedFilesDeps;
   readonly #connection: Connection;
   readonly #files: IndexedFiles;
-  readonly #turn = new Mutex();
+  readonly #turn = new Turns();
   #replacements = 0;
   #isPrepared = false;
 

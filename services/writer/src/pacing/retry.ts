@@ -1,4 +1,4 @@
-import { createBackoff } from '@signaldb/cluster';
+import { createBackoff } from '@signaldb/async';
 import type { Logger } from '@signaldb/runtime';
 
 export interface RetryOptions {
@@ -31,29 +31,5 @@ export async function keepTrying<T>(action: () => Promise<T>, options: RetryOpti
       options.logger.warn({ err: error }, `${options.what} failed, trying again`);
       await pause(() => backoff.wait(signal));
     }
-  }
-}
-
-/** Rejects with a TimeoutError if an action takes longer. The action may still take effect later. */
-export async function within<T>(ms: number, what: string, action: () => Promise<T>): Promise<T> {
-  const late = Promise.withResolvers<never>();
-  const timer = setTimeout(() => {
-    late.reject(new DOMException(`${what} did not end within ${ms} ms`, 'TimeoutError'));
-  }, ms);
-  try {
-    return await Promise.race([action(), late.promise]);
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
-/** Runs actions one after another. */
-export class Mutex {
-  #last: Promise<unknown> = Promise.resolve();
-
-  run<T>(action: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(action, action);
-    this.#last = result.catch(() => {});
-    return result;
   }
 }

@@ -1,6 +1,6 @@
+import { type Turns, within } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { lastDropMs } from '@signaldb/tables';
-import { type Mutex, within } from '../pacing/retry.ts';
 import type { LogTable } from '../rows/log-table.ts';
 import type { Run } from '../rows/runs.ts';
 import type { WriterContext } from '../writer-context.ts';
@@ -14,7 +14,7 @@ const cutMsMax = 500;
 interface DroppableTable {
   readonly tenant: string;
   readonly state: TableState;
-  readonly catalogTurn: Mutex;
+  readonly catalogTurn: Turns;
   readonly parts: readonly LogTable[];
   readonly commits: CommitQueue;
   readonly refusals: Refusals;

@@ -1,9 +1,10 @@
 // Finds out which rows of a WAL a table already has. This must be known before any of the others are committed.
+import { type Turns, within } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { appendFiles, type Mark } from '@signaldb/iceberg';
 import { isUnstorable } from '../columns/table-layout.ts';
 import type { Patience } from '../pacing/patience.ts';
-import { keepTrying, type Mutex, within } from '../pacing/retry.ts';
+import { keepTrying } from '../pacing/retry.ts';
 import type { LogTable } from '../rows/log-table.ts';
 import type { ReceivedRows } from '../rows/runs.ts';
 import { type ResumedTable, resumeSetAside, setAsideBefore } from '../set-aside/resume-set-aside.ts';
@@ -13,7 +14,7 @@ import { catalogMsMax, TableGoneError, type TableState } from './table-state.ts'
 interface OpenedTable {
   readonly tenant: string;
   readonly state: TableState;
-  readonly catalogTurn: Mutex;
+  readonly catalogTurn: Turns;
   readonly patience: { readonly open: Patience; readonly commit: Patience };
 }
 

@@ -1,6 +1,6 @@
+import { Turns } from '@signaldb/async';
 import type { LoadTableResult } from '@signaldb/iceberg';
 import { signalTableOf, userTableProperty } from '@signaldb/tables';
-import { Mutex } from '../pacing/retry.ts';
 import { TableState, type TableStateDeps } from './table-state.ts';
 
 /**
@@ -12,7 +12,7 @@ export interface MaintainedTable {
   readonly name: string;
   readonly state: TableState;
   /** Held during a commit to the table. */
-  readonly catalogTurn: Mutex;
+  readonly catalogTurn: Turns;
 }
 
 /** A table that this writer doesn't write to. */
@@ -25,5 +25,5 @@ export function maintainedTable(
   const isSignal = signalTableOf(name) !== undefined && loaded.metadata.properties[userTableProperty] === undefined;
   const state = new TableState(deps, tenant, name, isSignal ? undefined : loaded.metadata['table-uuid']);
   state.update(loaded);
-  return { tenant, name, state, catalogTurn: new Mutex() };
+  return { tenant, name, state, catalogTurn: new Turns() };
 }

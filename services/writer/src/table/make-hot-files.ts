@@ -1,11 +1,12 @@
 // Writes received rows to hot files, after fitting them to the table's columns. Rows that the table can't store are set
 // aside.
+import { type Turns, within } from '@signaldb/async';
 import type { RecordBatch } from 'apache-arrow';
 import { areNewer } from '../columns/current-columns.ts';
 import { type EncodedPart, isUnstorable, type TableLayout } from '../columns/table-layout.ts';
 import type { HotFile } from '../files/hot-files.ts';
 import type { Patience } from '../pacing/patience.ts';
-import { keepTrying, type Mutex, within } from '../pacing/retry.ts';
+import { keepTrying } from '../pacing/retry.ts';
 import type { Cut } from '../rows/cut.ts';
 import { newestAcceptedMs, type ReceivedRows } from '../rows/runs.ts';
 import type { WriterContext } from '../writer-context.ts';
@@ -20,7 +21,7 @@ export interface TargetTable {
   readonly name: string;
   readonly uuid: string | undefined;
   readonly state: TableState;
-  readonly catalogTurn: Mutex;
+  readonly catalogTurn: Turns;
   readonly patience: { readonly cut: Patience };
   readonly drops: Pick<DropHandling, 'checkGone'>;
   readonly refusals: Refusals;

@@ -1,9 +1,9 @@
+import { Turns, within } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Mark, sameMark } from '@signaldb/iceberg';
 import type { RecordBatch } from 'apache-arrow';
 import { isUnstorable } from '../columns/table-layout.ts';
 import { Patience } from '../pacing/patience.ts';
-import { Mutex, within } from '../pacing/retry.ts';
 import type { LogStream } from '../rows/log-stream.ts';
 import { LogTable } from '../rows/log-table.ts';
 import { type ReceivedRows, rowsByPlace } from '../rows/runs.ts';
@@ -30,7 +30,7 @@ export class TableWriter implements TargetTable {
   readonly uuid: string | undefined;
   readonly state: TableState;
   /** Held during calls to the catalog. */
-  readonly catalogTurn = new Mutex();
+  readonly catalogTurn = new Turns();
   readonly patience: { readonly open: Patience; readonly cut: Patience; readonly commit: Patience };
   readonly cutter: Cutter;
   /** The cuts that can be committed, and what happened to earlier ones. */

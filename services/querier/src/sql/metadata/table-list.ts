@@ -3,9 +3,9 @@ import { type Catalog, isCatalogError } from '@signaldb/iceberg';
 import { schemaText, type TableDescription } from '@signaldb/protocol';
 import { signalTableOf, signalTables } from '@signaldb/tables';
 import { Field, Schema } from 'apache-arrow';
+import pMap from 'p-map';
 import { type ShownColumn, shownColumns } from '../../columns/shown-columns.ts';
 import { Lru } from '../../files/lru.ts';
-import { mapSome } from '../../map-some.ts';
 import type { TableOverview } from '../../tables/table-overview.ts';
 import { readError, type TableReader } from '../../tables/table-reader.ts';
 import { catalogName } from '../builtins/catalog-name.ts';
@@ -68,15 +68,19 @@ export class TableList {
   /** Describes all tables for clients. */
   async describe(tenant: string): Promise<TableDescription[]> {
     const tables = await this.list(tenant);
-    return mapSome(tables, 1, async (table) => ({
-      name: table.name,
-      type: table.type,
-      schema: await this.#schemaOf(tenant, table),
-      rows: table.rows,
-      bytes: table.bytes,
-      primaryKey: table.primaryKey,
-      comment: table.comment ?? null,
-    }));
+    return pMap(
+      tables,
+      async (table) => ({
+        name: table.name,
+        type: table.type,
+        schema: await this.#schemaOf(tenant, table),
+        rows: table.rows,
+        bytes: table.bytes,
+        primaryKey: table.primaryKey,
+        comment: table.comment ?? null,
+      }),
+      { concurrency: 1 },
+    );
   }
 
   #schemaOf(tenant: string, table: ListedTable): Promise<string> {

@@ -1,8 +1,8 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Catalog, currentVersion, isCatalogError, sqlTypesOf, viewSchema } from '@signaldb/iceberg';
+import pMap from 'p-map';
 import type { ShownColumn } from '../../columns/shown-columns.ts';
 import { shownType } from '../../columns/shown-type.ts';
-import { mapSome } from '../../map-some.ts';
 import { readError } from '../../tables/table-reader.ts';
 
 /** A view in the Iceberg catalog. */
@@ -79,12 +79,15 @@ export class StoredViews {
 
   /** The views that SQL can use. */
   async list(tenant: string): Promise<StoredView[]> {
-    const found = await mapSome(await this.names(tenant), loadsAtOnce, (name) =>
-      this.load(tenant, name).catch((error: unknown) => {
-        const isUsable = !(error instanceof GrpcError);
-        if (isUsable || ![Status.NOT_FOUND, Status.FAILED_PRECONDITION].includes(error.code as never)) throw error;
-        return undefined;
-      }),
+    const found = await pMap(
+      await this.names(tenant),
+      (name) =>
+        this.load(tenant, name).catch((error: unknown) => {
+          const isUsable = !(error instanceof GrpcError);
+          if (isUsable || ![Status.NOT_FOUND, Status.FAILED_PRECONDITION].includes(error.code as never)) throw error;
+          return undefined;
+        }),
+      { concurrency: loadsAtOnce },
     );
     return found.filter((view) => view !== undefined);
   }
