@@ -1,3 +1,4 @@
+import { joinCluster } from './testing/join-cluster.ts';
 import { type AddressInfo, createConnection, createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { createGrpcServer, GrpcError, type GrpcServer, type ServiceImplementation, Status } from '@signaldb/grpc';
@@ -5,7 +6,6 @@ import { ControlPlaneService } from '@signaldb/proto/flowctl/control_plane';
 import { behindInAnyTable, type ClusterState, emptyClusterState, wire } from '@signaldb/protocol';
 import { connectControlPlane } from './connect.ts';
 import type { ControlPlane } from './control-plane.ts';
-import { joinCluster } from './membership.ts';
 import { refusesConnections } from './refuses-connections.ts';
 import {
   createFakeControlPlane,

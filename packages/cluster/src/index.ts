@@ -10,8 +10,9 @@ export {
   type JoinAsServiceOptions,
   type JoinedService,
   joinAsService,
+  prepareService,
 } from './join-as-service.ts';
-export { type JoinClusterOptions, joinCluster, type Membership, type MembershipLogger } from './membership.ts';
+export { type Membership, type MembershipLogger } from './membership.ts';
 export { type OwnCertificate, ownCertificate } from './own-certificate.ts';
 export { refusesConnections } from './refuses-connections.ts';
 export { rendezvous } from './rendezvous.ts';

@@ -5,15 +5,23 @@ import { advertisedAddress, type ListeningAddress } from './advertised-address.t
 import type { ClusterKey } from './cluster-key.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { createFlightClients, type FlightClients } from './flight-clients.ts';
-import { joinCluster, type Membership, type MembershipLogger } from './membership.ts';
+import { createMembership, type Membership, type MembershipLogger } from './membership.ts';
 import { addMembershipMetrics } from './membership-metrics.ts';
 import { ownCertificate } from './own-certificate.ts';
 
-export interface JoinAsServiceOptions {
+/** What a service registers, once it listens. */
+export interface ServiceRegistration {
   /** Describes the service. The location is added here. */
   readonly info: Partial<Omit<ServiceInfo, 'location'>> & Pick<ServiceInfo, 'role' | 'type'>;
   /** The service's Flight listener for other services. Omit it if the service has none. */
   readonly flight?: ListeningAddress & { readonly port: number | undefined };
+  /** Values for `signaldb status`, sent with each heartbeat. */
+  readonly load?: () => Record<string, number>;
+}
+
+export type JoinAsServiceOptions = ServiceOptions & ServiceRegistration;
+
+export interface ServiceOptions {
   readonly controlPlane: ControlPlane;
   readonly logger: MembershipLogger;
   /** Signs calls to other services, to show that they come from the cluster. It gets the cluster's time from here on. */
@@ -28,8 +36,6 @@ export interface JoinAsServiceOptions {
    * to stop at its first pod. Afterwards, it stays ready without the control plane.
    */
   readonly readiness?: Readiness;
-  /** Values for `signaldb status`, sent with each heartbeat. */
-  readonly load?: () => Record<string, number>;
   /** Interval of pings on idle connections to other services, in milliseconds. */
   readonly keepAliveMs?: number;
 }
@@ -44,21 +50,26 @@ export interface JoinedService {
   close(): Promise<void>;
 }
 
-/** Registers a service and connects it to the others. Returns at once; `joinCluster` registers in the background. */
+/** A service whose parts can be built on its membership before it listens. */
+export interface PreparedService extends Omit<JoinedService, 'location'> {
+  /** Registers the service in the background, and returns its location. */
+  register(registration: ServiceRegistration): string;
+}
+
+/** Registers a service and connects it to the others. Returns at once; it is registered in the background. */
 export function joinAsService(options: JoinAsServiceOptions): JoinedService {
-  const { info, flight, controlPlane, logger, clusterKey, tls, inproc, keepAliveMs } = options;
-  const location = flight ? locationOf(info.role, flight, options) : '';
-  const metadata = { ...info.metadata, [versionMetadata]: programVersion };
-  const membership = joinCluster({
-    controlPlane,
-    logger,
-    info: serviceInfo({ ...info, location, metadata }),
-    ...(options.load && { metrics: options.load }),
-  });
+  const { register, ...service } = prepareService(options.info.role, options);
+  return { ...service, location: register(options) };
+}
+
+/** The first half of `joinAsService`. Until `register`, the service isn't ready and sees an empty cluster. */
+export function prepareService(role: string, options: ServiceOptions): PreparedService {
+  const { controlPlane, logger, clusterKey, tls, inproc, keepAliveMs } = options;
+  const membership = createMembership({ controlPlane, logger });
   clusterKey?.useClock(() => membership.clock.now() || Date.now());
-  if (options.metrics) addMembershipMetrics(info.role, options.metrics, membership);
-  const unknown = `the control plane does not know this ${info.role} yet`;
-  const removeCheck = options.readiness?.add(`${info.role}.accepted`, () =>
+  if (options.metrics) addMembershipMetrics(role, options.metrics, membership);
+  const unknown = `the control plane does not know this ${role} yet`;
+  const removeCheck = options.readiness?.add(`${role}.accepted`, () =>
     membership.epoch > 0 ? undefined : (membership.refusal ?? unknown),
   );
   const clients = createFlightClients({
@@ -71,7 +82,12 @@ export function joinAsService(options: JoinAsServiceOptions): JoinedService {
   return {
     membership,
     clients,
-    location,
+    register({ info, flight, load }) {
+      const location = flight ? locationOf(role, flight, options) : '';
+      const metadata = { ...info.metadata, [versionMetadata]: programVersion };
+      membership.join({ info: serviceInfo({ ...info, location, metadata }), ...(load && { metrics: load }) });
+      return location;
+    },
     async close() {
       removeCheck?.();
       await membership.leave();

@@ -1,6 +1,6 @@
+import { joinCluster } from './testing/join-cluster.ts';
 import { expect, it } from '@jest/globals';
 import { createMetrics } from '@signaldb/runtime';
-import { joinCluster } from './membership.ts';
 import { addMembershipMetrics } from './membership-metrics.ts';
 import { createFakeControlPlane, exampleInfo } from './testing/fake-control-plane.ts';
 import { until } from './testing/until.ts';

@@ -1,5 +1,6 @@
+import { joinCluster } from './testing/join-cluster.ts';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { joinCluster, type Membership } from './membership.ts';
+import { type Membership } from './membership.ts';
 import { createFakeControlPlane, exampleEntry, exampleInfo } from './testing/fake-control-plane.ts';
 import { until } from './testing/until.ts';
 

@@ -6,6 +6,7 @@ import {
   type Registration,
   type ServiceEntry,
   type ServiceInfo,
+  serviceInfo,
 } from '@signaldb/protocol';
 import { ClusterClock } from './cluster-clock.ts';
 import type { ControlPlane } from './control-plane.ts';
@@ -20,11 +21,15 @@ export interface MembershipLogger {
   warn(fields: object, message: string): void;
 }
 
-export interface JoinClusterOptions {
-  readonly controlPlane: ControlPlane;
+/** What a service tells the control plane about itself. */
+interface Member {
   readonly info: ServiceInfo;
   /** Values to send with each heartbeat. */
   readonly metrics?: () => Record<string, number>;
+}
+
+export interface MembershipOptions {
+  readonly controlPlane: ControlPlane;
   readonly logger?: MembershipLogger;
   /** Default: a third of the lease. */
   readonly heartbeatIntervalMs?: number;
@@ -64,21 +69,22 @@ export interface Membership {
 }
 
 /**
- * Registers a service and keeps it registered until it leaves. Heartbeats and the watch run in the background. They
+ * Keeps a service registered from `join` until it leaves. Heartbeats and the watch run in the background. They
  * survive outages of the control plane, and the service registers again if the control plane no longer knows it.
+ * Before `join`, the service sees an empty cluster.
  */
-export function joinCluster({
+export function createMembership({
   controlPlane,
-  info,
-  metrics = () => ({}),
   logger,
   heartbeatIntervalMs,
-}: JoinClusterOptions): Membership {
+}: MembershipOptions): Membership & { join(member: Member): void } {
   const stop = new AbortController();
   const listeners = new Set<(state: ClusterState) => void>();
   const firstRegistration = Promise.withResolvers<void>();
   const firstState = Promise.withResolvers<void>();
-  let own: ServiceInfo = info;
+  let own = serviceInfo({});
+  let metrics: Member['metrics'];
+  let running: Promise<unknown> | undefined;
   let registration: Registration | undefined;
   let registered = false;
   let clockOffsetMs: number | undefined;
@@ -114,7 +120,7 @@ export function joinCluster({
       const { timeMs } = await controlPlane.heartbeat({
         serviceId: registration.serviceId,
         epoch: registration.epoch,
-        metrics: metrics(),
+        metrics: metrics?.() ?? {},
       });
       // The best estimate is that the control plane read its clock half-way through the call.
       if (timeMs !== undefined) clockOffsetMs = (sentMs + Date.now()) / 2 - timeMs;
@@ -179,11 +185,15 @@ export function joinCluster({
     }
   }
 
-  const running = Promise.all([keepRegistered(), keepWatching()]);
   let leaving: Promise<void> | undefined;
   const services = (role: string) => state.services.filter((service) => service.role === role && service.healthy);
 
   return {
+    join(member) {
+      own = member.info;
+      metrics = member.metrics;
+      running = Promise.all([keepRegistered(), keepWatching()]);
+    },
     get serviceId() {
       return own.serviceId;
     },

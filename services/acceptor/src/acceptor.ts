@@ -5,11 +5,10 @@ import {
   ClusterKey,
   type ControlPlane,
   createRequestMetrics,
-  joinAsService,
+  prepareService,
 } from '@signaldb/cluster';
 import type { InprocNetwork } from '@signaldb/flight';
 import type { Catalog } from '@signaldb/iceberg';
-import { isRecovered, type LogEnd } from '@signaldb/protocol';
 import {
   createShutdown,
   type Logger,
@@ -19,16 +18,15 @@ import {
   type TlsMaterial,
 } from '@signaldb/runtime';
 import { signalNames } from '@signaldb/tables';
-import type { FindPieces } from '@signaldb/wal';
-import { requestAdmission } from './admission.ts';
+import { createAdmission } from './admission.ts';
+import { logEnds } from './barrier.ts';
 import type { AcceptorConfig } from './config.ts';
-import { type AcceptorCopies, openLogCopies } from './copies/log-copies.ts';
+import { openLogCopies } from './copies/log-copies.ts';
 import { createWasDropped } from './dropped-tables.ts';
 import { createAcceptorFlight } from './flight/flight-service.ts';
 import { withRights } from './flight/service-rights.ts';
 import { createWriteStream } from './flight/writes.ts';
-import { type ClusterSide, forwardLog, openCoverage } from './forward/forward-log.ts';
-import type { Forwarder } from './forward/forwarder.ts';
+import { forwardLog, openCoverage } from './forward/forward-log.ts';
 import { createLiveBuffer } from './forward/live-buffer.ts';
 import { createProgress } from './forward/progress.ts';
 import { createIntake } from './intake.ts';
@@ -70,9 +68,6 @@ export interface Acceptor {
   close(): Promise<void>;
 }
 
-/** How long a barrier waits until the WAL has its first writer. Shorter than queriers wait for the barrier. */
-const barrierWaitMs = 1000;
-
 /** How long starting waits until writes are accepted. */
 const admissionWaitMs = 1000;
 
@@ -87,40 +82,34 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
   const metrics = acceptorMetrics(deps.metrics);
   if (config.durability === 'replicated' && (inproc || config.copies === 0)) throw noCopies();
   const opened = createShutdown({ logger });
-  let cluster: ClusterSide | undefined;
-  let forwarder: Forwarder | undefined;
-  let copies: AcceptorCopies | undefined;
-  const now = () => cluster?.membership.clock.now() ?? 0;
-  const onCommit = () => copies?.group.wake();
-  let lostRecords = 0;
-  const onLost = (records: number) => {
-    lostRecords += records;
-    metrics.lostRecords.inc(records);
-  };
+  const service = prepareService('acceptor', {
+    controlPlane,
+    logger,
+    metrics: deps.metrics,
+    readiness,
+    clusterKey: access.clusterKey,
+    tls,
+    inproc,
+    keepAliveMs: 10_000,
+  });
+  const { membership, clients } = service;
+  const now = () => membership.clock.now();
   try {
-    const findPieces: FindPieces = async function* (missing) {
-      if (copies) yield* copies.findPieces(missing);
-    };
-    const logOptions = { config, dataDir, logger, metrics, now, onCommit, onLost, fail, findPieces };
-    const log = opened.add('log', await openAcceptorLog(logOptions));
+    const wal = await openAcceptorLog({ config, dataDir, logger, metrics, now, fail });
+    const log = opened.add('log', wal.log);
+    const admission = createAdmission({ log, controlPlane, membership, logger });
+    const cluster = { membership, clients, admission };
     const limits = batchLimits(config);
     const live = createLiveBuffer(limits, log);
     const progress = createProgress(log.trimmedLsn);
     const forwarded = { log, live, progress, config, controlPlane, logger };
-    const coverage = inproc
-      ? undefined
-      : opened.add(
-          'coverage',
-          openCoverage(
-            forwarded,
-            () => cluster,
-            () => copies?.group.copiedLsn ?? Number.POSITIVE_INFINITY,
-          ),
-        );
-    if (coverage && config.copies > 0) {
-      const onCopied = () => coverage.copied();
-      copies = await openLogCopies({ ...forwarded, dataDir, limits, cluster: () => cluster, metrics, onCopied });
-    }
+    const hasCopies = !inproc && config.copies > 0;
+    const copies = hasCopies ? await openLogCopies({ ...forwarded, dataDir, limits, cluster, metrics }) : undefined;
+    const copiedLsn = () => copies?.group.copiedLsn ?? Number.POSITIVE_INFINITY;
+    const coverage = inproc ? undefined : opened.add('coverage', openCoverage(forwarded, cluster, copiedLsn));
+    if (copies) wal.useCopies(copies);
+    copies?.onCopied(() => coverage?.copied());
+    const sender = forwardLog(forwarded, cluster, { coverage, limits, metrics });
     const intake = createIntake({
       log,
       live,
@@ -148,6 +137,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       waitMsMax,
     });
     const { catalog } = deps;
+    const barrier = () => logEnds({ log, live, intake, sender, membership, copies });
     const flight = withRights(createAcceptorFlight({ write, tables, catalog, barrier, copies: copies?.kept }));
     const requests = createRequestMetrics('acceptor', deps.metrics, logger);
     const listeners = await openListeners({
@@ -165,21 +155,13 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     const { ports } = listeners;
     if (inproc) opened.add('inproc', inproc.serve('acceptor', flight));
 
-    const joined = joinAsService({
-      controlPlane,
-      logger,
-      metrics: deps.metrics,
-      readiness,
-      clusterKey: access.clusterKey,
-      tls,
-      inproc,
-      keepAliveMs: 10_000,
+    service.register({
       load: reportedLoad({
         log,
         progress,
         refusals,
         copies,
-        lostRecords: () => lostRecords,
+        lostRecords: wal.lostRecords,
         acknowledgedLsn: () => intake.acknowledgedLsn,
         oldestAgeSeconds: oldestAge,
       }),
@@ -196,22 +178,13 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
         },
       },
     });
-    opened.add('cluster', joined);
-    const { membership, clients } = joined;
+    opened.add('cluster', service);
     const mend = async (signal: AbortSignal) => {
       if (await mendLog({ log, logger, signal })) coverage?.found(log.durableLsn);
     };
     const mayHaveCopies = copies !== undefined && log.nextLsn > 1;
-    const admitted = requestAdmission({
-      log,
-      controlPlane,
-      membership,
-      mend: mayHaveCopies ? mend : undefined,
-      logger,
-    });
-    const admission = opened.add('admission', admitted);
-    cluster = { membership, clients, admission };
-    copies?.join(cluster);
+    opened.add('admission', admission).request(mayHaveCopies ? mend : undefined);
+    copies?.start();
     if (copies) opened.add('copies', copies);
     let isAdmitted = false;
     const opening = Promise.all([admission.admitted, membership.clock.known]).then(() => {
@@ -219,24 +192,10 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       intake.open();
       const records = missingRecords(log);
       if (records === 0) return;
-      onLost(records);
+      wal.countLost(records);
       logger.error({ records }, 'the log lacks records that may have been acknowledged, and no copy has them');
     });
     opening.catch(() => {});
-    const sender = forwardLog(forwarded, cluster, { coverage, limits, metrics });
-    forwarder = sender;
-
-    async function* barrier(): AsyncGenerator<LogEnd> {
-      yield* copies?.recoveredEnds ?? [];
-      // Another acceptor recovers this WAL, because this acceptor was away for a while. Readers ask the other one.
-      const own = membership.state.logs.find(({ logId }) => logId === log.id);
-      if (own && isRecovered(own) && own.acceptorId !== membership.serviceId) return;
-      const lsn = Math.max(log.durableLsn, intake.acknowledgedInMemory);
-      live.flush();
-      const { epoch = 0, writerId = '' } = (await forwarder?.assigned(barrierWaitMs)) ?? {};
-      const revision = membership.registered ? membership.state.revision : undefined;
-      yield { logId: log.id, epoch, lsn, writerId, revision };
-    }
 
     readiness.add('acceptor.log', () => refusals.logProblem());
     // Once admitted, an acceptor accepts writes even while the control plane is away.
@@ -288,6 +247,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     };
   } catch (error) {
     await opened.run();
+    await service.close();
     throw error;
   }
 }

@@ -5,7 +5,7 @@ import { expect, it } from '@jest/globals';
 import { emptyClusterState } from '@signaldb/protocol';
 import { createLogger } from '@signaldb/runtime';
 import { openLog } from '@signaldb/wal';
-import { requestAdmission } from './admission.ts';
+import { createAdmission } from './admission.ts';
 
 it('an acceptor says how far its log is without what may have been in an unfinished write', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'admission-'));
@@ -18,7 +18,7 @@ it('an acceptor says how far its log is without what may have been in an unfinis
   const log = await openLog({ dir, fsync: false });
   expect(log.nextLsn).toBeGreaterThan(4);
   const told: number[] = [];
-  const admission = requestAdmission({
+  const admission = createAdmission({
     log,
     controlPlane: {
       async openLog({ nextLsn }) {
@@ -30,6 +30,7 @@ it('an acceptor says how far its log is without what may have been in an unfinis
     membership: { registered: true, serviceId: 'acceptor', state: emptyClusterState },
     logger: createLogger({ level: 'silent' }),
   });
+  admission.request();
   await admission.admitted;
   expect([told, log.nextLsn]).toEqual([[4], 1000]);
   admission.close();
@@ -39,7 +40,7 @@ it('an acceptor says how far its log is without what may have been in an unfinis
 
 it('an acceptor doesn’t open a log at the control plane before it was compared with its copies', async () => {
   const done: string[] = [];
-  const admission = requestAdmission({
+  const admission = createAdmission({
     log: {
       ...{ id: 'l', nextLsn: 5, durableLsn: 4, trimmedLsn: 0, skipped: [] },
       recovery: { segments: 1, records: 4, tornBytes: 0, broken: [], missing: [] },
@@ -53,11 +54,11 @@ it('an acceptor doesn’t open a log at the control plane before it was compared
       currentState: async () => emptyClusterState,
     },
     membership: { registered: true, serviceId: 'acceptor', state: { ...emptyClusterState, revision: 1 } },
-    async mend() {
-      done.push('compared');
-      if (done.length < 3) throw new Error('the disk is full');
-    },
     logger: createLogger({ level: 'silent' }),
+  });
+  admission.request(async () => {
+    done.push('compared');
+    if (done.length < 3) throw new Error('the disk is full');
   });
   await admission.admitted;
   expect(done).toEqual(['compared', 'compared', 'compared', 'opened']);

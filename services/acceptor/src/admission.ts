@@ -6,17 +6,22 @@ import type { Log } from '@signaldb/wal';
 
 type LogGaps = Pick<Log, 'skipped' | 'recovery' | 'trimmedLsn'>;
 
+type Mend = (signal: AbortSignal) => Promise<void>;
+
 export interface AdmissionOptions {
   readonly log: Pick<Log, 'id' | 'nextLsn' | 'durableLsn' | 'skipTo'> & LogGaps;
   readonly controlPlane: Pick<ControlPlane, 'openLog' | 'currentState'>;
   readonly membership: Pick<Membership, 'registered' | 'serviceId' | 'state'>;
-  /** Called before the WAL is used, to get what it lacks from copies. Called again if it fails. */
-  readonly mend?: ((signal: AbortSignal) => Promise<void>) | undefined;
   readonly logger: Logger;
 }
 
 /** An acceptor may accept writes once the control plane knows its WAL, because from then on queries ask for it. */
 export interface Admission {
+  /**
+   * Begins to ask the control plane, until it answers.
+   * @param mend called before the WAL is used, to get what it lacks from copies. Called again if it fails
+   */
+  request(mend?: Mend): void;
   /** Resolves when the control plane knows the WAL. Rejects if the acceptor closes first. */
   readonly admitted: Promise<void>;
   /** LSNs that may have been used before, but whose records this WAL doesn't have. */
@@ -35,7 +40,7 @@ const checkMs = 60_000;
  * have used. Otherwise a folder that was restored from an older backup would use some of them again, and the writer
  * would skip the rows as already committed.
  */
-export function requestAdmission({ log, controlPlane, membership, mend, logger }: AdmissionOptions): Admission {
+export function createAdmission({ log, controlPlane, membership, logger }: AdmissionOptions): Admission {
   const stop = new AbortController();
   let lastLsn = 0;
   let lostLsns: Admission['lostLsns'] = [];
@@ -52,7 +57,7 @@ export function requestAdmission({ log, controlPlane, membership, mend, logger }
     return opened;
   }
 
-  async function admit(): Promise<void> {
+  async function admit(mend: Mend | undefined): Promise<void> {
     const backoff = createBackoff({ firstMs: 5, maxMs: 500 });
     let isTold = false;
     let isWhole = mend === undefined;
@@ -79,7 +84,7 @@ export function requestAdmission({ log, controlPlane, membership, mend, logger }
     }
   }
 
-  const admitted = admit();
+  const { promise: admitted, resolve } = Promise.withResolvers<void>();
   admitted.catch(() => {});
   const timer = setInterval(() => {
     if (lastLsn > 0 && lastLsn - log.nextLsn < lsnsLeftMin)
@@ -88,6 +93,7 @@ export function requestAdmission({ log, controlPlane, membership, mend, logger }
   timer.unref();
 
   return {
+    request: (mend) => resolve(admit(mend)),
     admitted,
     get lostLsns() {
       return lostLsns;

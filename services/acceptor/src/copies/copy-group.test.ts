@@ -38,26 +38,28 @@ describe('the holders of copies', () => {
       logId: 'l',
       durableLsn: () => durableLsn,
       committedLsn: () => 0,
-      membership: () => ({
+      membership: {
         serviceId: 'own',
         services,
-        state: {
-          revision: 1,
-          services: services(),
-          logs: [
-            {
-              logId: 'l',
-              acceptorId: 'own',
-              writerId: '',
-              epoch: 1,
-              drained: false,
-              behind: null,
-              writerHasRows: true,
-              copies: record,
-            },
-          ],
+        get state() {
+          return {
+            revision: 1,
+            services: services(),
+            logs: [
+              {
+                logId: 'l',
+                acceptorId: 'own',
+                writerId: '',
+                epoch: 1,
+                drained: false,
+                behind: null,
+                writerHasRows: true,
+                copies: record,
+              },
+            ],
+          };
         },
-      }),
+      },
       controlPlane: {
         async copyLog(request) {
           await answer(request);

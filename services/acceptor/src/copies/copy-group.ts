@@ -12,7 +12,7 @@ export interface CopyGroupOptions {
   readonly durableLsn: () => number;
   readonly committedLsn: () => number;
   /** Undefined until this acceptor has joined the cluster. */
-  readonly membership: () => Pick<Membership, 'state' | 'serviceId' | 'services'> | undefined;
+  readonly membership: Pick<Membership, 'state' | 'serviceId' | 'services'>;
   readonly controlPlane: Pick<ControlPlane, 'copyLog'>;
   readonly startSender: (o: Pick<CopySenderOptions, 'holderId' | 'copiesEpoch' | 'onChange'>) => CopySender;
   /** How many acceptors should hold copies. */
@@ -69,6 +69,7 @@ const recordLateMsMax = 1000;
 const retryMs = 500;
 
 export function createCopyGroup(o: CopyGroupOptions): CopyGroup {
+  const { membership } = o;
   const { logId, controlPlane, logger, waitMsMax } = o;
   const now = () => performance.now();
   const senders = new Map<string, CopySender>();
@@ -137,15 +138,15 @@ export function createCopyGroup(o: CopyGroupOptions): CopyGroup {
   }
 
   /** Rises with every start of an acceptor. */
-  const runOf = (id: string) => o.membership()?.state.services.find(({ serviceId }) => serviceId === id)?.epoch;
+  const runOf = (id: string) => membership.state.services.find(({ serviceId }) => serviceId === id)?.epoch;
 
   /** The acceptors that can hold copies now. */
   function candidates(): string[] {
-    const membership = o.membership();
     for (const [id, { run, untilMs }] of avoided) if (untilMs < now() || run !== runOf(id)) avoided.delete(id);
-    return (membership?.services('acceptor') ?? [])
+    return membership
+      .services('acceptor')
       .map(({ serviceId }) => serviceId)
-      .filter((id) => id !== membership!.serviceId && !avoided.has(id));
+      .filter((id) => id !== membership.serviceId && !avoided.has(id));
   }
 
   /** Holders stay as long as possible. Other acceptors take free places. */
@@ -194,7 +195,7 @@ export function createCopyGroup(o: CopyGroupOptions): CopyGroup {
       return;
     }
     try {
-      const acceptorId = o.membership()!.serviceId;
+      const acceptorId = membership.serviceId;
       const answer = await controlPlane.copyLog({ logId, acceptorId, copiesEpoch, holders });
       recorded = { holders, epoch: answer.epoch };
       pending = [];
@@ -211,9 +212,8 @@ export function createCopyGroup(o: CopyGroupOptions): CopyGroup {
 
   /** Others change the record too: when the WAL was recovered, or when the control plane was restored from a backup. */
   function learn(): boolean {
-    const membership = o.membership();
-    const log = membership?.state.logs.find((entry) => entry.logId === logId);
-    if (!log || log.acceptorId !== membership!.serviceId) return false;
+    const log = membership.state.logs.find((entry) => entry.logId === logId);
+    if (!log || log.acceptorId !== membership.serviceId) return false;
     const { copies = { holders: [], epoch: 0 } } = log;
     if (!recorded || copies.epoch > recorded.epoch) {
       recorded = copies;
@@ -302,11 +302,10 @@ export function createCopyGroup(o: CopyGroupOptions): CopyGroup {
       return holdersNow().map((holderId) => ({ holderId, syncedLsn: syncedLsnOf(holderId) }));
     },
     get wanted() {
-      const membership = o.membership();
-      const others = membership?.state.services.filter(
+      const others = membership.state.services.filter(
         ({ role, serviceId }) => role === 'acceptor' && serviceId !== membership.serviceId,
       );
-      return Math.min(o.copies, others?.length ?? 0);
+      return Math.min(o.copies, others.length);
     },
     whenCopied(lsn, isRequired) {
       const outcome = outcomeOf({ lsn, isRequired }, copiedLsn());

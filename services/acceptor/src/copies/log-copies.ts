@@ -16,10 +16,8 @@ export interface LogCopiesOptions extends Omit<ForwardedLog, 'live'> {
   /** The copies are in the subfolder `copies/`. */
   readonly dataDir: string;
   readonly limits: BatchLimits;
-  readonly cluster: () => ClusterSide | undefined;
+  readonly cluster: Pick<ClusterSide, 'membership' | 'clients'>;
   readonly metrics: AcceptorMetrics;
-  /** Called when more of the WAL has been copied. */
-  readonly onCopied: () => void;
 }
 
 /** Copies of this acceptor's WAL on other acceptors, and copies of their WALs here. */
@@ -33,20 +31,24 @@ export interface AcceptorCopies {
   /** Finds what this acceptor's WAL lacks in the copies on other acceptors. */
   readonly findPieces: FindPieces;
   /** Call this when this acceptor has joined the cluster. */
-  join(cluster: ClusterSide): void;
+  start(): void;
+  /** Calls the listener whenever more of the WAL has been copied. */
+  onCopied(listener: () => void): void;
   /** Call this before the acceptor leaves the cluster. */
   close(): Promise<void>;
 }
 
 export async function openLogCopies(o: LogCopiesOptions): Promise<AcceptorCopies> {
-  const { log, progress, config, controlPlane, limits, cluster } = o;
+  const { log, progress, config, controlPlane, limits } = o;
+  const { membership, clients } = o.cluster;
+  const listeners: (() => void)[] = [];
   const logger = o.logger.child({ logId: log.id });
   const kept = await openKeptCopies({
     dir: join(o.dataDir, 'copies'),
     fsync: config.logFsync,
     bytesMax: config.copiesBytesMax,
     epochOnRecord(logId) {
-      const { revision = 0, logs = [] } = cluster()?.membership.state ?? {};
+      const { revision, logs } = membership.state;
       return revision === 0 ? undefined : (logs.find((entry) => entry.logId === logId)?.copies?.epoch ?? 0);
     },
   });
@@ -55,11 +57,13 @@ export async function openLogCopies(o: LogCopiesOptions): Promise<AcceptorCopies
     logId: log.id,
     durableLsn: () => log.durableLsn,
     committedLsn: () => progress.reached('iceberg_committed'),
-    membership: () => cluster()?.membership,
+    membership,
     controlPlane,
     copies: config.copies,
     waitMsMax: config.copyWaitMsMax,
-    onChange: o.onCopied,
+    onChange() {
+      for (const listener of listeners) listener();
+    },
     logger,
     startSender: (sender) =>
       startCopySender({
@@ -67,9 +71,8 @@ export async function openLogCopies(o: LogCopiesOptions): Promise<AcceptorCopies
         log,
         pieces,
         logger,
-        acceptorId: cluster()!.membership.serviceId,
+        acceptorId: membership.serviceId,
         client() {
-          const { membership, clients } = cluster()!;
           const holder = membership.services('acceptor').find(({ serviceId }) => serviceId === sender.holderId);
           if (!holder) throw new Error(`acceptor ${sender.holderId} is not there`);
           return clients.get(holder.location);
@@ -91,11 +94,11 @@ export async function openLogCopies(o: LogCopiesOptions): Promise<AcceptorCopies
       return lostOwners?.lostRecords ?? new Map();
     },
     async *findPieces(missing) {
-      const side = cluster();
-      if (!side) throw new Error('the acceptor has not joined its cluster yet');
-      yield* findPieces({ ...side, log, holders: holders.ids, logger }, missing);
+      if (!lostOwners) throw new Error('the acceptor has not joined its cluster yet');
+      yield* findPieces({ membership, clients, log, holders: holders.ids, logger }, missing);
     },
-    join({ membership, clients }) {
+    onCopied: (listener) => void listeners.push(listener),
+    start() {
       noteHolders(membership.state);
       membership.onChange(noteHolders);
       const { recoverAfterMs, rebalanceDelayMs } = config;

@@ -22,7 +22,7 @@ export interface ForwardedLog {
   readonly logger: Logger;
 }
 
-/** The acceptor's membership in the cluster. Known once it has joined. */
+/** The acceptor's membership in the cluster. */
 export interface ClusterSide extends Pick<JoinedService, 'membership' | 'clients'> {
   readonly admission: Admission;
 }
@@ -30,7 +30,7 @@ export interface ClusterSide extends Pick<JoinedService, 'membership' | 'clients
 /** What the acceptor reports about its WAL to the control plane. */
 export function openCoverage(
   o: ForwardedLog,
-  cluster: () => ClusterSide | undefined,
+  { membership, admission }: ClusterSide,
   copiedLsn: () => number,
 ): Coverage {
   const { log, live, progress, config, controlPlane, logger } = o;
@@ -39,10 +39,10 @@ export function openCoverage(
   return createCoverage({
     logId: log.id,
     controlPlane,
-    readEpoch: () => cluster()!.admission.readEpoch(),
+    readEpoch: () => admission.readEpoch(),
     lastRecord() {
-      const { state, serviceId } = cluster()?.membership ?? {};
-      if (!state?.revision) return undefined;
+      const { state, serviceId } = membership;
+      if (!state.revision) return undefined;
       // If another acceptor recovers the WAL, this one has to open it again.
       return state.logs.find(({ logId, acceptorId }) => logId === log.id && acceptorId === serviceId) ?? null;
     },

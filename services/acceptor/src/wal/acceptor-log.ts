@@ -13,21 +13,37 @@ export interface AcceptorLogOptions {
   readonly metrics: AcceptorMetrics;
   /** The cluster's time, which is stored with each record. 0 until it is known. */
   readonly now: () => number;
-  /** Called when more records are on disk. */
-  readonly onCommit: () => void;
-  /** Called when acknowledged records have become unreadable and no copy has them. */
-  readonly onLost: (records: number) => void;
   /** Called when the WAL can't be written any more. */
   readonly fail: (error: unknown) => void;
+}
+
+/** The copies of a WAL, which are opened after it. */
+interface Copies {
   readonly findPieces: FindPieces;
+  readonly group: { wake(): void };
+}
+
+export interface AcceptorLog {
+  readonly log: Log;
+  /** How many acknowledged records have become unreadable and are in no copy. */
+  lostRecords(): number;
+  countLost(records: number): void;
+  /** From now on, new records are copied, and damaged ones are looked for in the copies. */
+  useCopies(copies: Copies): void;
 }
 
 /** The id under which the WAL's own acceptor registers. */
 export const acceptorIdOf = (logId: string): string => `acceptor-${logId}`;
 
 /** Recovers the acceptor's write-ahead log, and reports what is damaged or missing. */
-export async function openAcceptorLog(options: AcceptorLogOptions): Promise<Log> {
-  const { config, dataDir, logger, metrics, now, fail, findPieces } = options;
+export async function openAcceptorLog(options: AcceptorLogOptions): Promise<AcceptorLog> {
+  const { config, dataDir, logger, metrics, now, fail } = options;
+  let copies: Copies | undefined;
+  let lostRecords = 0;
+  const countLost = (records: number) => {
+    lostRecords += records;
+    metrics.lostRecords.inc(records);
+  };
   const started = performance.now();
   const log = await openLog({
     dir: join(dataDir, 'wal'),
@@ -39,16 +55,18 @@ export async function openAcceptorLog(options: AcceptorLogOptions): Promise<Log>
     idempotencyKeysMax: config.idempotencyKeysMax,
     separateKeys: { kinds: otlpRecordKinds, keysMax: config.repeatsMax, ageMsMax: config.repeatMsMax },
     fsync: config.logFsync,
-    findPieces,
+    async *findPieces(missing) {
+      if (copies) yield* copies.findPieces(missing);
+    },
     now,
     onCommit: ({ bytes, syncSeconds }) => {
       metrics.commitBytes.inc(bytes);
       metrics.fsyncSeconds.observe(syncSeconds);
-      options.onCommit();
+      copies?.group.wake();
     },
     onBroken: (part) => {
       metrics.brokenParts.inc();
-      options.onLost(part.missing?.records ?? 0);
+      countLost(part.missing?.records ?? 0);
       logger.error({ ...part }, 'a part of the log is damaged, and no copy has it');
     },
     onFailed: (err) => {
@@ -68,5 +86,12 @@ export async function openAcceptorLog(options: AcceptorLogOptions): Promise<Log>
     { logId: log.id, firstLsn: log.firstLsn, nextLsn: log.nextLsn, records, segments, tornBytes, ms },
     'log recovered',
   );
-  return log;
+  return {
+    log,
+    lostRecords: () => lostRecords,
+    countLost,
+    useCopies(opened) {
+      copies = opened;
+    },
+  };
 }

@@ -54,7 +54,7 @@ async function commitShares(commit: Commit): Promise<boolean> {
     if (!(await table.commits.during(shares, () => appendOrDiscard(commit, cold)))) return false;
     acknowledge(commit, 'iceberg_committed');
     for (const share of shares) table.commits.settle(share);
-    table.patience.commit.succeeded();
+    table.handle.patience.commit.succeeded();
     report(context, table, shares, cold, (performance.now() - startedAt) / 1000);
     return true;
   } catch (error) {
@@ -99,7 +99,7 @@ async function release({ table, shares, isUncertain }: Commit, error: Error): Pr
   // Another writer has committed these rows, or has given a column another type. When the rows arrive again, they are
   // converted to it.
   const mayFit = isUnstorable(error) || error instanceof MarkMovedError;
-  if (mayFit && !table.patience.commit.isOverAfter(error)) {
+  if (mayFit && !table.handle.patience.commit.isOverAfter(error)) {
     const moved = error instanceof MarkMovedError ? shares.filter(({ part }) => hasMoved(table, part, error)) : shares;
     return endAll(moved, error.message);
   }
@@ -107,7 +107,7 @@ async function release({ table, shares, isUncertain }: Commit, error: Error): Pr
 }
 
 const hasMoved = (table: TableWriter, part: LogTable, { marks }: MarkMovedError): boolean =>
-  !sameMark(marks[part.log.logId], table.markOf(part));
+  !sameMark(marks[part.log.logId], table.logs.markOf(part));
 
 /** How long a commit may wait for the catalog. */
 const catalogMsMax = 120_000;
@@ -122,7 +122,7 @@ const retryOptions = ({ context: { logger, stopping, metrics }, table, slot }: C
     error instanceof MarkMovedError ||
     error instanceof OutdatedFilesError ||
     (await table.drops.isDropped()) ||
-    table.patience.commit.isOverAfter(error),
+    table.handle.patience.commit.isOverAfter(error),
   pause: (wait: () => Promise<void>) => slot.pause(wait),
 });
 
@@ -197,7 +197,7 @@ async function append({ context, table, shares }: Commit, cold: readonly ColdFil
   const marks = Object.fromEntries(
     shares.map(({ part: { log }, cuts }) => [log.logId, { epoch: log.epoch, lsn: cuts.at(-1)!.lastLsn }]),
   );
-  const expectedMarks = Object.fromEntries(shares.map(({ part }) => [part.log.logId, table.markOf(part)]));
+  const expectedMarks = Object.fromEntries(shares.map(({ part }) => [part.log.logId, table.logs.markOf(part)]));
   const files = cold.map(({ dataFile }) => dataFile);
   const deletes = context.keys.deletesOf(state.metadata, files);
   const target = { catalog, store, ns, table: name, base: state.base, reader, now };
@@ -210,7 +210,7 @@ async function append({ context, table, shares }: Commit, cold: readonly ColdFil
     if (!Object.entries(marks).every(([log, mark]) => sameMark(error.marks[log], mark))) throw error;
     await state.refresh();
   }
-  for (const { part } of shares) table.setMark(part, marks[part.log.logId]!);
+  for (const { part } of shares) table.logs.setMark(part, marks[part.log.logId]!);
   return true;
 }
 

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Patience } from '../pacing/patience.ts';
 import { type Cut, notesBytes } from '../rows/cut.ts';
 import type { LogTable, TimeRange } from '../rows/log-table.ts';
 import type { ReceivedRows } from '../rows/runs.ts';
@@ -7,7 +6,8 @@ import type { WriterContext } from '../writer-context.ts';
 import type { CommitQueue } from './commit-queue.ts';
 import type { DropHandling } from './drop-handling.ts';
 import { makeHotFiles, type TargetTable } from './make-hot-files.ts';
-import type { Refusals } from './refusals.ts';
+import type { TableHandle } from './table-handle.ts';
+import type { TableParts } from './table-parts.ts';
 import { TableGoneError } from './table-state.ts';
 
 /** Cuts with fewer rows than this are joined before they are stored. */
@@ -22,12 +22,10 @@ interface CutOptions {
   readonly spareOf?: Cut['spareOf'];
 }
 
-interface CutTable extends TargetTable {
-  readonly parts: readonly LogTable[];
-  readonly refusals: Refusals;
+interface CutterParts extends TargetTable {
+  readonly logs: TableParts;
   readonly commits: CommitQueue;
   readonly drops: Pick<DropHandling, 'checkGone' | 'discardForCut'>;
-  readonly patience: { readonly open: Patience; readonly cut: Patience };
 }
 
 /**
@@ -36,14 +34,18 @@ interface CutTable extends TargetTable {
  */
 export class Cutter {
   readonly #context: WriterContext;
-  readonly #table: CutTable;
+  readonly #table: TableHandle;
+  readonly #logs: TableParts;
+  readonly #parts: CutterParts;
   #lastCutAt = Number.NEGATIVE_INFINITY;
   #requested: Promise<void> | undefined;
   #isCuttingAged = false;
 
-  constructor(context: WriterContext, table: CutTable) {
+  constructor(context: WriterContext, parts: CutterParts) {
     this.#context = context;
-    this.#table = table;
+    this.#table = parts.table;
+    this.#logs = parts.logs;
+    this.#parts = parts;
   }
 
   cutIfLarge(part: LogTable): void {
@@ -59,7 +61,7 @@ export class Cutter {
   cutAged(now: number): void {
     const isAged = (part: LogTable) =>
       part.waitingRows > 0 && now - part.waitingSince >= this.#context.config.cutIntervalMs;
-    const aged = this.#table.parts.filter(isAged);
+    const aged = this.#logs.all.filter(isAged);
     if (aged.length === 0 || this.#isCuttingAged) return;
     this.#isCuttingAged = true;
     this.#discardDropped()
@@ -75,8 +77,8 @@ export class Cutter {
    * whole files, not rows.
    */
   async #discardDropped(): Promise<void> {
-    await this.#table.drops.discardForCut();
-    await Promise.all(this.#table.parts.map((part) => part.opened));
+    await this.#parts.drops.discardForCut();
+    await Promise.all(this.#logs.all.map((part) => part.opened));
   }
 
   /**
@@ -84,18 +86,18 @@ export class Cutter {
    * a cut.
    */
   async flush(range: TimeRange = {}): Promise<void> {
-    const waiting = () => this.#table.parts.filter((part) => part.waitingRows > 0 && part.mayHold(range));
+    const waiting = () => this.#logs.all.filter((part) => part.waitingRows > 0 && part.mayHold(range));
     await Promise.all(waiting().map((part) => part.opened));
     if (waiting().length > 0) {
       this.#requested ??= this.#cutAllWhenDue();
       await this.#requested;
     }
-    await Promise.all(this.#table.parts.flatMap((part) => part.cuts.map((cut) => cut.ready)));
+    await Promise.all(this.#logs.all.flatMap((part) => part.cuts.map((cut) => cut.ready)));
   }
 
   /** Makes hot files of all received rows at once. Resolves when the files exist. */
   async cutNow(): Promise<void> {
-    const { parts } = this.#table;
+    const parts = this.#logs.all;
     await Promise.all(parts.map((part) => part.opened));
     for (const part of parts) this.cut(part);
     await Promise.all(parts.flatMap((part) => part.cuts.map((cut) => cut.ready)));
@@ -106,7 +108,7 @@ export class Cutter {
    * that can't be read in memory: rows of users' tables, and rows that their table can't take, which are set aside.
    */
   async makeReadable(range: TimeRange): Promise<void> {
-    const { parts } = this.#table;
+    const parts = this.#logs.all;
     await Promise.all(parts.map((part) => (part.state === 'opening' && part.mayHold(range) ? part.opened : undefined)));
     if (!parts.every((part) => this.isReadable(part, range))) await this.flush(range);
   }
@@ -132,7 +134,7 @@ export class Cutter {
     } finally {
       this.#requested = undefined; // After a failure, the next caller tries again.
     }
-    for (const part of this.#table.parts) this.cut(part);
+    for (const part of this.#logs.all) this.cut(part);
   }
 
   /** Makes hot files of the waiting rows. If the table can't take them, `reason` says why, and they are set aside. */
@@ -181,7 +183,7 @@ export class Cutter {
 
   async #make(cut: Cut, rows: readonly ReceivedRows[], bytes: number): Promise<void> {
     const { mergeMemory, hotFiles, metrics } = this.#context;
-    const { files, batches } = await makeHotFiles(this.#context, this.#table, cut, rows);
+    const { files, batches } = await makeHotFiles(this.#context, this.#parts, cut, rows);
     if (!cut.log.isLive || cut.state !== 'encoding') return hotFiles.retire(files, false);
     cut.files = files;
     cut.state = 'hot';
@@ -194,7 +196,7 @@ export class Cutter {
 
   /** Rows without a table. If the table was dropped, they are discarded, and otherwise set aside. */
   async #giveUp(part: LogTable, cut: Cut, rows: readonly ReceivedRows[], reason: Error): Promise<void> {
-    const { refusals, commits } = this.#table;
+    const { refusals, commits } = this.#parts;
     if (reason instanceof TableGoneError) refusals.tell(cut.log, cut, reason.message);
     else await refusals.setAside(cut.log, rows, reason);
     commits.forget(part, [cut]);

@@ -1,4 +1,4 @@
-import { type Turns, within } from '@signaldb/async';
+import { within } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { lastDropMs } from '@signaldb/tables';
 import type { LogTable } from '../rows/log-table.ts';
@@ -6,21 +6,21 @@ import type { Run } from '../rows/runs.ts';
 import type { WriterContext } from '../writer-context.ts';
 import type { CommitQueue } from './commit-queue.ts';
 import type { Refusals } from './refusals.ts';
-import { catalogMsMax, TableGoneError, type TableState } from './table-state.ts';
+import type { TableHandle } from './table-handle.ts';
+import type { TableParts } from './table-parts.ts';
+import { catalogMsMax, TableGoneError } from './table-state.ts';
 
 const cutMsMax = 500;
 
-/** The parts of a table that this file needs. */
-interface DroppableTable {
-  readonly tenant: string;
-  readonly state: TableState;
-  readonly catalogTurn: Turns;
-  readonly parts: readonly LogTable[];
+interface DropHandlingParts {
+  readonly table: TableHandle;
+  readonly logs: TableParts;
   readonly commits: CommitQueue;
   readonly refusals: Refusals;
-  setMark(part: LogTable, mark: undefined): void;
-  letGo(part: LogTable): void;
-  reopen(part: LogTable): void;
+  /** Called for each WAL when a user table is gone. */
+  readonly onDiscarded: (part: LogTable) => void;
+  /** Called for each WAL whose later rows go to the new table of a signal. */
+  readonly onReplaced: (part: LogTable) => void;
 }
 
 /**
@@ -30,12 +30,14 @@ interface DroppableTable {
  */
 export class DropHandling {
   readonly #context: WriterContext;
-  readonly #table: DroppableTable;
+  readonly #table: TableHandle;
+  readonly #parts: DropHandlingParts;
   #isGone = false;
 
-  constructor(context: WriterContext, table: DroppableTable) {
+  constructor(context: WriterContext, parts: DropHandlingParts) {
     this.#context = context;
-    this.#table = table;
+    this.#table = parts.table;
+    this.#parts = parts;
   }
 
   /** Whether this user table is known to be dropped. Its rows are then discarded. */
@@ -89,12 +91,13 @@ export class DropHandling {
   /** For a user table that was dropped. */
   discardAll(): void {
     this.#isGone = true;
-    const { parts, refusals, tenant, state } = this.#table;
+    const { tenant, state } = this.#table;
+    const { logs, refusals, onDiscarded } = this.#parts;
     if (state.uuid !== undefined) this.#context.keys.forget(state.uuid);
-    for (const part of parts) {
+    for (const part of logs.all) {
       const rows = part.waitingRows + part.cuts.reduce((sum, cut) => sum + cut.rows, 0);
       const { log, firstUncommittedLsn: firstLsn, lastLsn } = part;
-      this.#table.letGo(part);
+      onDiscarded(part);
       if (firstLsn !== undefined) refusals.tell(log, { firstLsn, lastLsn }, this.reason);
       const about = { tenant, table: state.name, rows, logId: log.logId };
       this.#context.logger.info(about, 'discarded uncommitted rows of a dropped table');
@@ -104,10 +107,12 @@ export class DropHandling {
 
   /** For a signal's table that was dropped. Later rows will be in a new one. */
   async #startAnew(): Promise<void> {
-    const { parts, tenant, state, commits } = this.#table;
+    const { tenant, state } = this.#table;
+    const { logs, commits, onReplaced } = this.#parts;
+    const parts = logs.all;
     const droppedMs = await lastDropMs(this.#context.store, tenant, state.name);
     const isOld = ({ acceptedMs }: Run) => acceptedMs > 0 && acceptedMs <= droppedMs;
-    for (const part of parts) this.#table.setMark(part, undefined);
+    for (const part of parts) logs.setMark(part, undefined);
     for (const part of parts) {
       commits.discard(
         part,
@@ -116,7 +121,7 @@ export class DropHandling {
       );
       // A file may have both old and new rows. The acceptor sends them again, and then they can be separated.
       if (part.cuts.length > 0) part.log.end(new GrpcError(Status.ABORTED, this.reason));
-      else this.#table.reopen(part);
+      else onReplaced(part);
     }
   }
 }

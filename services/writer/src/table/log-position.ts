@@ -1,22 +1,16 @@
 // Finds out which rows of a WAL a table already has. This must be known before any of the others are committed.
-import { type Turns, within } from '@signaldb/async';
+
+import { within } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { appendFiles, type Mark } from '@signaldb/iceberg';
 import { isUnstorable } from '../columns/table-layout.ts';
-import type { Patience } from '../pacing/patience.ts';
 import { keepTrying } from '../pacing/retry.ts';
 import type { LogTable } from '../rows/log-table.ts';
 import type { ReceivedRows } from '../rows/runs.ts';
 import { type ResumedTable, resumeSetAside, setAsideBefore } from '../set-aside/resume-set-aside.ts';
 import type { WriterContext } from '../writer-context.ts';
-import { catalogMsMax, TableGoneError, type TableState } from './table-state.ts';
-
-interface OpenedTable {
-  readonly tenant: string;
-  readonly state: TableState;
-  readonly catalogTurn: Turns;
-  readonly patience: { readonly open: Patience; readonly commit: Patience };
-}
+import type { TableHandle } from './table-handle.ts';
+import { catalogMsMax, TableGoneError } from './table-state.ts';
 
 export interface LogPosition {
   /** The table's watermark of the WAL. */
@@ -31,7 +25,7 @@ export interface LogPosition {
  */
 export async function findLogPosition(
   context: WriterContext,
-  table: OpenedTable,
+  table: TableHandle,
   part: LogTable,
   first: ReceivedRows,
 ): Promise<LogPosition> {
@@ -45,7 +39,7 @@ export async function findLogPosition(
 }
 
 /** Whether an earlier stream of the WAL has set rows aside. Waits until that is known. */
-function hasSetAside(table: OpenedTable, part: LogTable): Promise<boolean> {
+function hasSetAside(table: TableHandle, part: LogTable): Promise<boolean> {
   return setAsideBefore(resumed(table, part)).then(
     (files) => files.length > 0,
     () => false, // The stream has ended.
@@ -58,7 +52,7 @@ function hasSetAside(table: OpenedTable, part: LogTable): Promise<boolean> {
  */
 export async function setAsideThrough(
   context: WriterContext,
-  table: OpenedTable,
+  table: TableHandle,
   part: LogTable,
   committedLsn: number,
 ): Promise<number> {
@@ -71,7 +65,7 @@ export async function setAsideThrough(
   return part.asideThrough;
 }
 
-const resumed = ({ tenant, state }: OpenedTable, { log }: LogTable): Omit<ResumedTable, 'afterLsn'> => ({
+const resumed = ({ tenant, state }: TableHandle, { log }: LogTable): Omit<ResumedTable, 'afterLsn'> => ({
   log,
   tenant,
   name: state.name,
@@ -85,7 +79,7 @@ const resumed = ({ tenant, state }: OpenedTable, { log }: LogTable): Omit<Resume
  */
 function load(
   { logger, epochOf, catalog, store, reader, stopping }: WriterContext,
-  { tenant, state, catalogTurn, patience }: OpenedTable,
+  { tenant, state, catalogTurn, patience }: TableHandle,
   { log }: LogTable,
   first: ReceivedRows,
   { endsCommits = false } = {},

@@ -1,28 +1,23 @@
 // Writes received rows to hot files, after fitting them to the table's columns. Rows that the table can't store are set
 // aside.
-import { type Turns, within } from '@signaldb/async';
+
+import { within } from '@signaldb/async';
 import type { RecordBatch } from 'apache-arrow';
 import { areNewer } from '../columns/current-columns.ts';
 import { type EncodedPart, isUnstorable, type TableLayout } from '../columns/table-layout.ts';
 import type { HotFile } from '../files/hot-files.ts';
-import type { Patience } from '../pacing/patience.ts';
 import { keepTrying } from '../pacing/retry.ts';
 import type { Cut } from '../rows/cut.ts';
 import { newestAcceptedMs, type ReceivedRows } from '../rows/runs.ts';
 import type { WriterContext } from '../writer-context.ts';
 import type { DropHandling } from './drop-handling.ts';
 import type { Refusals } from './refusals.ts';
+import type { TableHandle } from './table-handle.ts';
 import { catalogMsMax, type TableState } from './table-state.ts';
 
-/** The table that the rows belong to. */
+/** The table that the rows belong to, and who handles rows that it can't take. */
 export interface TargetTable {
-  readonly tenant: string;
-  /** Its current name. */
-  readonly name: string;
-  readonly uuid: string | undefined;
-  readonly state: TableState;
-  readonly catalogTurn: Turns;
-  readonly patience: { readonly cut: Patience };
+  readonly table: TableHandle;
   readonly drops: Pick<DropHandling, 'checkGone'>;
   readonly refusals: Refusals;
 }
@@ -39,27 +34,28 @@ export interface MadeFiles {
  */
 export async function makeHotFiles(
   context: WriterContext,
-  table: TargetTable,
+  target: TargetTable,
   cut: Cut,
   rows: readonly ReceivedRows[],
 ): Promise<MadeFiles> {
+  const { table, drops, refusals } = target;
   const nothing = { files: [], batches: [] };
-  if (!(await learnColumns(context, table, cut, rows))) return nothing;
+  if (!(await learnColumns(context, target, cut, rows))) return nothing;
   const { storable, unfit, layout } = fitAll(table.state, rows);
-  for (const { received, error } of unfit) await table.refusals.setAside(cut.log, [received], error);
+  for (const { received, error } of unfit) await refusals.setAside(cut.log, [received], error);
   if (storable.length === 0) return nothing;
   const batches = storable.map(({ batch }) => batch);
   try {
-    const files = await encodeAndWrite(context, { table, layout }, cut, batches);
+    const files = await encodeAndWrite(context, { table, drops, layout }, cut, batches);
     table.patience.cut.succeeded();
     return { files, batches };
   } catch (error) {
     cut.log.ended.throwIfAborted();
-    if (await table.drops.checkGone()) return nothing;
+    if (await drops.checkGone()) return nothing;
     // If some rows are already in other set-aside files, the remaining ones are stored one by one, because each file
     // has to contain all rows of its LSN range.
     const groups = storable.length === rows.length ? [storable] : storable.map((received) => [received]);
-    for (const group of groups) await table.refusals.setAside(cut.log, group, error);
+    for (const group of groups) await refusals.setAside(cut.log, group, error);
     return nothing;
   }
 }
@@ -67,7 +63,7 @@ export async function makeHotFiles(
 /** Loads the table again if rows have columns that were added to it since. Returns whether the table still exists. */
 async function learnColumns(
   { logger, metrics }: WriterContext,
-  { state, catalogTurn, tenant, name, drops, patience }: TargetTable,
+  { table: { state, catalogTurn, tenant, name, patience }, drops }: TargetTable,
   { log }: Cut,
   rows: readonly ReceivedRows[],
 ): Promise<boolean> {
@@ -101,7 +97,7 @@ function fitAll({ planned, layout }: TableState, rows: readonly ReceivedRows[]) 
 
 async function encodeAndWrite(
   context: WriterContext,
-  { table, layout }: { readonly table: TargetTable; readonly layout: TableLayout },
+  { table, drops, layout }: Omit<TargetTable, 'refusals'> & { readonly layout: TableLayout },
   cut: Cut,
   batches: readonly RecordBatch[],
 ): Promise<HotFile[]> {
@@ -110,7 +106,7 @@ async function encodeAndWrite(
     logger,
     signal: cut.log.ended,
     isFinal: async (error: unknown) =>
-      isUnstorable(error) || table.patience.cut.isOverAfter(error) || (await table.drops.checkGone()),
+      isUnstorable(error) || table.patience.cut.isOverAfter(error) || (await drops.checkGone()),
     onFailure: () => metrics.failed('cut'),
   };
   const encoded = await keepTrying(async () => layout.encode(encoder, batches), {
@@ -123,7 +119,7 @@ async function encodeAndWrite(
 
 async function write(
   { hotFiles }: WriterContext,
-  table: TargetTable,
+  table: TableHandle,
   cut: Cut,
   parts: readonly EncodedPart[],
 ): Promise<HotFile[]> {

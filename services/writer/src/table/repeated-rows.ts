@@ -1,5 +1,4 @@
 import { GrpcError, Status } from '@signaldb/grpc';
-import type { Mark } from '@signaldb/iceberg';
 import type { Cut } from '../rows/cut.ts';
 import type { LogTable } from '../rows/log-table.ts';
 import { rangeWith } from '../rows/lsn-range.ts';
@@ -7,19 +6,13 @@ import type { FirstBrought } from '../rows/repeat-window.ts';
 import type { Run } from '../rows/runs.ts';
 import type { WriterContext } from '../writer-context.ts';
 import type { CommitQueue } from './commit-queue.ts';
+import type { TableHandle } from './table-handle.ts';
+import type { TableParts } from './table-parts.ts';
 
-/** The table that the rows belong to. */
-export interface RepeatedRowsTable {
-  readonly key: string;
-  readonly parts: readonly LogTable[];
+interface RepeatedRowsParts {
+  readonly table: TableHandle;
+  readonly logs: TableParts;
   readonly commits: CommitQueue;
-  markOf(part: LogTable): Mark | undefined;
-  knownMarkOf(logId: string): Mark | undefined;
-  /**
-   * Rows that were accepted up to this time (milliseconds since 1970) were removed when a table of this name was
-   * dropped.
-   */
-  readonly acceptedAfterMs: number;
 }
 
 /** `stored`: the table has the rows. Otherwise, the WAL that has sent the rows and will commit them. */
@@ -37,23 +30,27 @@ export type Place = 'new' | 'stored' | LogTable;
  */
 export class RepeatedRows {
   readonly #context: WriterContext;
-  readonly #table: RepeatedRowsTable;
+  readonly #table: TableHandle;
+  readonly #logs: TableParts;
+  readonly #commits: CommitQueue;
 
-  constructor(context: WriterContext, table: RepeatedRowsTable) {
+  constructor(context: WriterContext, { table, logs, commits }: RepeatedRowsParts) {
     this.#context = context;
     this.#table = table;
+    this.#logs = logs;
+    this.#commits = commits;
   }
 
   placeOf({ log: { logId }, restored }: LogTable, { lsn, acceptedMs, repeatKeys }: Run): Place {
     if (rangeWith(restored, lsn)) return 'stored';
     const { repeats } = this.#context;
-    const { key, parts, commits } = this.#table;
+    const { key } = this.#table;
     for (const first of this.#firstsOf(repeatKeys)) {
       if ((first.logId === logId && !first.isOnlyInTable) || !this.#isRepeated(first, acceptedMs)) continue;
-      const other = parts.find(({ log }) => log.logId === first.logId);
+      const other = this.#logs.all.find(({ log }) => log.logId === first.logId);
       if (other?.holds(first.lsn) && other.lastLsn >= first.lsn) return other;
       // The stream that brought them may have ended in the meantime.
-      const committing = commits.partBeingCommitted(first.logId, first.lsn);
+      const committing = this.#commits.partBeingCommitted(first.logId, first.lsn);
       if (committing) return committing;
       if ((this.#table.knownMarkOf(first.logId)?.lsn ?? 0) >= first.lsn) return 'stored';
     }
@@ -98,20 +95,20 @@ export class RepeatedRows {
     const firsts = runs.flatMap(({ repeatKeys }) => this.#firstsOf(repeatKeys));
     const lsn = Math.max(...firsts.filter(({ logId }) => logId === part.log.logId).map((first) => first.lsn));
     return {
-      isHeld: () => part.holds(lsn) || this.#table.commits.partBeingCommitted(part.log.logId, lsn) !== undefined,
-      isCommitted: () => (this.#table.markOf(part)?.lsn ?? 0) >= lsn,
+      isHeld: () => part.holds(lsn) || this.#commits.partBeingCommitted(part.log.logId, lsn) !== undefined,
+      isCommitted: () => (this.#logs.markOf(part)?.lsn ?? 0) >= lsn,
     };
   }
 
   /** Updates the spare cuts after rows were committed or discarded. */
   review(): void {
-    const spares = this.#table.parts.flatMap((part) =>
+    const spares = this.#logs.all.flatMap((part) =>
       part.cuts.flatMap((cut) => (cut.spareOf && !cut.spareOf.isHeld() ? [{ part, cut }] : [])),
     );
     // The spare cut that came first takes the place, so that two WALs never wait for each other.
     for (const { part, cut } of spares.sort((a, b) => a.cut.madeAt - b.cut.madeAt)) {
       if (!cut.spareOf || !part.cuts.includes(cut)) continue;
-      if (cut.spareOf.isCommitted()) this.#table.commits.release(part, cut);
+      if (cut.spareOf.isCommitted()) this.#commits.release(part, cut);
       else this.#replace(part, cut);
     }
   }
@@ -123,7 +120,7 @@ export class RepeatedRows {
     if (places.size > 1) {
       const reason = `some rows of the write-ahead log ${part.log.logId} are also in several other logs; send them again, so that each row is checked by itself`;
       part.log.end(new GrpcError(Status.ABORTED, reason));
-    } else if (place === 'stored') this.#table.commits.release(part, cut);
+    } else if (place === 'stored') this.#commits.release(part, cut);
     else cut.spareOf = place === 'new' ? undefined : this.spareOf(place!, cut.runs);
   }
 }

@@ -1,9 +1,8 @@
-import { Turns, within } from '@signaldb/async';
+import { within } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Mark, sameMark } from '@signaldb/iceberg';
 import type { RecordBatch } from 'apache-arrow';
 import { isUnstorable } from '../columns/table-layout.ts';
-import { Patience } from '../pacing/patience.ts';
 import type { LogStream } from '../rows/log-stream.ts';
 import { LogTable } from '../rows/log-table.ts';
 import { type ReceivedRows, rowsByPlace } from '../rows/runs.ts';
@@ -12,66 +11,80 @@ import { CommitQueue } from './commit-queue.ts';
 import { Cutter } from './cutter.ts';
 import { DropHandling } from './drop-handling.ts';
 import { findLogPosition, setAsideThrough } from './log-position.ts';
-import type { TargetTable } from './make-hot-files.ts';
 import { Refusals } from './refusals.ts';
 import { RepeatedRows } from './repeated-rows.ts';
 import { restoredRows } from './restored-rows.ts';
-import { tableKey } from './table-key.ts';
-import { catalogMsMax, TableGoneError, TableState } from './table-state.ts';
+import { TableHandle } from './table-handle.ts';
+import { TableParts } from './table-parts.ts';
+import { catalogMsMax, TableGoneError } from './table-state.ts';
 
 /**
  * Writes one table of a tenant. It receives rows from all WALs. Its cutter writes them to hot files, and its queue
  * keeps those until they are committed. A problem with the table must affect only its own rows, because the streams of
  * the WALs also have rows of other tables.
+ *
+ * Each collaborator gets only those that were built before it. What concerns the others is reported back to this class.
  */
-export class TableWriter implements TargetTable {
-  readonly tenant: string;
-  /** Only for user tables: distinguishes the table from earlier and later ones with the same name. */
-  readonly uuid: string | undefined;
-  readonly state: TableState;
-  /** Held during calls to the catalog. */
-  readonly catalogTurn = new Turns();
-  readonly patience: { readonly open: Patience; readonly cut: Patience; readonly commit: Patience };
-  readonly cutter: Cutter;
+export class TableWriter {
+  readonly handle: TableHandle;
+  readonly logs = new TableParts();
+  readonly refusals: Refusals;
   /** The cuts that can be committed, and what happened to earlier ones. */
   readonly commits: CommitQueue;
   readonly drops: DropHandling;
-  readonly refusals: Refusals;
+  readonly cutter: Cutter;
   readonly #context: WriterContext;
   readonly #repeated: RepeatedRows;
-  readonly #parts = new Map<LogStream, LogTable>();
-  readonly #marks = new Map<LogTable, Mark | undefined>();
 
   constructor(context: WriterContext, tenant: string, name: string, uuid?: string) {
+    const table = new TableHandle(context, tenant, name, uuid);
+    const { logs } = this;
+    const refusals = new Refusals(context, table);
+    const commits = new CommitQueue(context, refusals, () => this.#repeated.review());
+    const drops = new DropHandling(context, {
+      table,
+      logs,
+      refusals,
+      commits,
+      onDiscarded: (part) => this.#letGo(part),
+      onReplaced: (part) => this.#reopen(part),
+    });
     this.#context = context;
-    this.tenant = tenant;
-    this.uuid = uuid;
-    this.state = new TableState(context, tenant, name, uuid);
-    this.refusals = new Refusals(context, this);
-    this.commits = new CommitQueue(context, this.refusals, () => this.#repeated.review());
-    this.#repeated = new RepeatedRows(context, this);
-    this.cutter = new Cutter(context, this);
-    this.drops = new DropHandling(context, this);
-    const { successes } = context;
-    this.patience = {
-      open: new Patience(successes, 'open'),
-      cut: new Patience(successes, 'cut'),
-      commit: new Patience(successes, 'commit'),
-    };
+    this.handle = table;
+    this.refusals = refusals;
+    this.commits = commits;
+    this.drops = drops;
+    this.#repeated = new RepeatedRows(context, { table, logs, commits });
+    this.cutter = new Cutter(context, { table, logs, refusals, commits, drops });
   }
 
-  /** The current name of the table. */
-  get name(): string {
-    return this.state.name;
+  get tenant(): TableHandle['tenant'] {
+    return this.handle.tenant;
   }
 
-  get key(): string {
-    return tableKey(this.tenant, this.name, this.uuid);
+  get name(): TableHandle['name'] {
+    return this.handle.name;
+  }
+
+  get uuid(): TableHandle['uuid'] {
+    return this.handle.uuid;
+  }
+
+  get key(): TableHandle['key'] {
+    return this.handle.key;
+  }
+
+  get state(): TableHandle['state'] {
+    return this.handle.state;
+  }
+
+  get catalogTurn(): TableHandle['catalogTurn'] {
+    return this.handle.catalogTurn;
   }
 
   /** The WALs with open streams that have sent rows for this table. */
   get parts(): readonly LogTable[] {
-    return [...this.#parts.values()];
+    return this.logs.all;
   }
 
   get isIdle(): boolean {
@@ -83,28 +96,6 @@ export class TableWriter implements TargetTable {
     return Math.min(...this.parts.flatMap((part) => (part.cuts[0] ? [part.cuts[0].since] : [])));
   }
 
-  /** The expected mark of a WAL in the table. */
-  markOf(part: LogTable): Mark | undefined {
-    return this.#marks.get(part);
-  }
-
-  setMark(part: LogTable, mark: Mark | undefined): void {
-    this.#marks.set(part, mark);
-  }
-
-  /** The mark of a WAL that this writer last read from the table. */
-  knownMarkOf(logId: string): Mark | undefined {
-    try {
-      return this.state.isOpen ? this.state.markOf(logId) : undefined;
-    } catch {
-      return undefined; // the mark is damaged
-    }
-  }
-
-  get acceptedAfterMs(): number {
-    return this.state.isOpen ? this.state.acceptedAfterMs : 0;
-  }
-
   /**
    * Finds out whether another writer has committed rows that this one has received from a WAL. If so, the WAL's stream
    * ends, and its acceptor sends the uncommitted rows again. Without this check, the next commit would notice it.
@@ -114,7 +105,7 @@ export class TableWriter implements TargetTable {
     await this.catalogTurn.run(async () => {
       if (this.uuid === undefined) await within(catalogMsMax, 'reading watermarks', () => this.state.refresh());
       for (const part of this.parts) {
-        if (part.state !== 'open' || sameMark(this.state.markOf(part.log.logId), this.markOf(part))) continue;
+        if (part.state !== 'open' || sameMark(this.state.markOf(part.log.logId), this.logs.markOf(part))) continue;
         part.log.end(new GrpcError(Status.ABORTED, `another writer has committed rows of log ${part.log.logId}`));
       }
     });
@@ -129,7 +120,7 @@ export class TableWriter implements TargetTable {
       this.refusals.tell(log, received, this.drops.reason);
       return;
     }
-    const part = this.#parts.get(log) ?? this.#attach(log);
+    const part = this.logs.of(log) ?? this.#attach(log);
     const rows = part.unseen(received);
     this.#context.metrics.skipped(received.batch.numRows - (rows?.batch.numRows ?? 0));
     if (!rows) return;
@@ -145,7 +136,7 @@ export class TableWriter implements TargetTable {
    * them.
    */
   awaitStored(log: LogStream, lsn: number): boolean {
-    const part = this.#parts.get(log);
+    const part = this.logs.of(log);
     if (part) part.awaitedLsn = Math.max(part.awaitedLsn, lsn);
     return part !== undefined;
   }
@@ -158,15 +149,14 @@ export class TableWriter implements TargetTable {
   #attach(log: LogStream): LogTable {
     const part = new LogTable(log, this.state.signal?.timeColumn);
     part.onDrop = () => this.#detach(part);
-    this.#parts.set(log, part);
+    this.logs.add(part);
     log.tables.set(this.key, part);
     return part;
   }
 
   /** Called when the WAL's stream has ended or the table is gone. */
   #detach(part: LogTable): void {
-    this.#parts.delete(part.log);
-    this.#marks.delete(part);
+    this.logs.remove(part);
     this.#letGoOf(part);
     this.commits.drop(part);
     if (!this.drops.isGone) this.#repeated.review();
@@ -180,7 +170,7 @@ export class TableWriter implements TargetTable {
     this.#context.memory.give(waiting.bytes);
   }
 
-  letGo(part: LogTable): void {
+  #letGo(part: LogTable): void {
     this.#detach(part);
     part.log.tables.delete(this.key);
   }
@@ -206,7 +196,7 @@ export class TableWriter implements TargetTable {
     }
   }
 
-  reopen(part: LogTable): void {
+  #reopen(part: LogTable): void {
     part.opened = this.#open(part);
   }
 
@@ -220,14 +210,14 @@ export class TableWriter implements TargetTable {
     part.refusal = undefined;
     for (let first = part.firstWaiting; first && log.isLive && !this.drops.isGone; first = part.firstWaiting) {
       try {
-        const { mark, lsn } = await findLogPosition(this.#context, this, part, first);
+        const { mark, lsn } = await findLogPosition(this.#context, this.handle, part, first);
         this.#begin(part, mark, lsn);
         return log.progress();
       } catch (error) {
         if (!log.isLive || this.drops.isGone) return;
         if (error instanceof GrpcError) return log.end(error);
         if (error instanceof TableGoneError && this.uuid !== undefined) return this.drops.discardAll();
-        const lsn = await setAsideThrough(this.#context, this, part, 0);
+        const lsn = await setAsideThrough(this.#context, this.handle, part, 0);
         this.#context.memory.give(part.skip({ lsn, acceptedMs: 0 }));
         if (!(error instanceof TableGoneError) && !isUnstorable(error)) return this.#refuse(part, error as Error);
         // Only these rows are affected. Later ones may have been accepted after the drop, or have columns that the
@@ -243,13 +233,13 @@ export class TableWriter implements TargetTable {
     part.restored = restoredRows(this.state.metadata, part.log.logId);
     this.#context.memory.give(part.skip({ lsn, acceptedMs: this.state.acceptedAfterMs }));
     part.state = 'open';
-    this.#marks.set(part, mark);
+    this.logs.setMark(part, mark);
     this.#repeated.settleLostWrites(part, mark?.lsn ?? 0);
     const waiting = part.take();
     this.#context.memory.give(waiting?.bytes ?? 0);
     for (const rows of waiting?.rows ?? []) this.#sort(part, rows);
     this.#repeated.review();
-    this.patience.open.succeeded();
+    this.handle.patience.open.succeeded();
     this.cutter.cutIfLarge(part);
   }
 

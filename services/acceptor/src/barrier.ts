@@ -1,0 +1,39 @@
+import type { Membership } from '@signaldb/cluster';
+import { isRecovered, type LogEnd } from '@signaldb/protocol';
+import type { Log } from '@signaldb/wal';
+import type { AcceptorCopies } from './copies/log-copies.ts';
+import type { Forwarder } from './forward/forwarder.ts';
+import type { LiveBuffer } from './forward/live-buffer.ts';
+import type { Intake } from './intake.ts';
+
+export interface BarrierParts {
+  readonly log: Log;
+  readonly live: LiveBuffer;
+  readonly intake: Intake;
+  readonly sender: Forwarder;
+  readonly membership: Membership;
+  readonly copies: AcceptorCopies | undefined;
+}
+
+/** How long a barrier waits until the WAL has its first writer. Shorter than queriers wait for the barrier. */
+const barrierWaitMs = 1000;
+
+/** Answers a query's read barrier: how far each WAL of this acceptor has been acknowledged, and who has its rows. */
+export async function* logEnds({
+  log,
+  live,
+  intake,
+  sender,
+  membership,
+  copies,
+}: BarrierParts): AsyncGenerator<LogEnd> {
+  yield* copies?.recoveredEnds ?? [];
+  // Another acceptor recovers this WAL, because this acceptor was away for a while. Readers ask the other one.
+  const own = membership.state.logs.find(({ logId }) => logId === log.id);
+  if (own && isRecovered(own) && own.acceptorId !== membership.serviceId) return;
+  const lsn = Math.max(log.durableLsn, intake.acknowledgedInMemory);
+  live.flush();
+  const { epoch = 0, writerId = '' } = (await sender.assigned(barrierWaitMs)) ?? {};
+  const revision = membership.registered ? membership.state.revision : undefined;
+  yield { logId: log.id, epoch, lsn, writerId, revision };
+}
