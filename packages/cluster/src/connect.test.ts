@@ -1,4 +1,3 @@
-import { joinCluster } from './testing/join-cluster.ts';
 import { type AddressInfo, createConnection, createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { createGrpcServer, GrpcError, type GrpcServer, type ServiceImplementation, Status } from '@signaldb/grpc';
@@ -13,6 +12,7 @@ import {
   exampleInfo,
   type FakeControlPlane,
 } from './testing/fake-control-plane.ts';
+import { joinCluster } from './testing/join-cluster.ts';
 import { until } from './testing/until.ts';
 
 const open: { close(): Promise<unknown> }[] = [];

@@ -12,7 +12,7 @@ export {
   joinAsService,
   prepareService,
 } from './join-as-service.ts';
-export { type Membership, type MembershipLogger } from './membership.ts';
+export type { Membership, MembershipLogger } from './membership.ts';
 export { type OwnCertificate, ownCertificate } from './own-certificate.ts';
 export { refusesConnections } from './refuses-connections.ts';
 export { rendezvous } from './rendezvous.ts';

@@ -1,7 +1,7 @@
-import { joinCluster } from './testing/join-cluster.ts';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { type Membership } from './membership.ts';
+import type { Membership } from './membership.ts';
 import { createFakeControlPlane, exampleEntry, exampleInfo } from './testing/fake-control-plane.ts';
+import { joinCluster } from './testing/join-cluster.ts';
 import { until } from './testing/until.ts';
 
 let joined: Membership | undefined;
