@@ -16,7 +16,7 @@ WORKDIR /build/src
 COPY --from=sources /manifests ./
 # The npm packages that the services import, and the compiler outside of them.
 RUN npx --yes "$(node -p 'require("./package.json").packageManager')" \
-      install --prod --frozen-lockfile --config.node-linker=hoisted --filter '@signaldb/signaldb...' \
+      install --prod --frozen-lockfile --ignore-scripts --config.node-linker=hoisted --filter '@signaldb/signaldb...' \
  && npm install --prefix /build --no-save "esbuild@$(node -p 'require("./package.json").devDependencies.esbuild')" \
  && mkdir /packages && cp -r node_modules /packages/ && rm -rf /packages/node_modules/@signaldb /packages/node_modules/.??* \
  && find /packages -name '*.map' -delete -o -name '*.ts' -delete -o -name '*.mts' -delete -o -name '*.cts' -delete
