@@ -32,9 +32,18 @@ importers:
       koffi:
         specifier: 3.3.4
         version: 3.3.4
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
       minio:
         specifier: 8.0.7
         version: 8.0.7
+      p-limit:
+        specifier: 7.3.3
+        version: 7.3.3
+      p-map:
+        specifier: 7.1.1
+        version: 7.1.1
       pino:
         specifier: 10.4.0
         version: 10.4.0
