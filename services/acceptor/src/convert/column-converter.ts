@@ -1,7 +1,11 @@
 // Converts columns from one Arrow type to another, whole buffers at a time. Each value is converted exactly or refused.
+import { concatColumns } from '@signaldb/flight';
 import { Data, DataType, type Field, type FixedSizeList, Type } from 'apache-arrow';
+import type { ByteBudget } from './byte-budget.ts';
 import { decodeDictionary, plainForm } from './dictionary-column.ts';
-import { type Convert, exactConversion } from './exact-conversions.ts';
+import type { Convert } from './convert.ts';
+import { exactConversion } from './exact-conversions.ts';
+import { MisfitError } from './misfit-error.ts';
 import { plainLayout } from './plain-layout.ts';
 import { storingConversion } from './storing-conversions.ts';
 
@@ -66,18 +70,41 @@ function listConverter(from: DataType, to: DataType, options: ConverterOptions):
   if (!DataType.isList(from) && !DataType.isLargeList(from) && !DataType.isFixedSizeList(from)) return undefined;
   const size = to.typeId === Type.FixedSizeList ? (to as FixedSizeList).listSize : undefined;
   const given = from.typeId === Type.FixedSizeList ? (from as FixedSizeList).listSize : undefined;
-  if (size !== undefined && size !== given) return undefined;
+  if (size !== undefined && given !== undefined && size !== given) return undefined;
   const element = converterOf(from.children[0]!, to.children[0]!, options);
   if (element === undefined) return undefined;
   if (element === asIs && from.typeId === to.typeId && from.children[0]!.name === to.children[0]!.name) return asIs;
   return (data, budget) => {
     const children = [element(data.children[0]!, budget)];
+    if (size !== undefined && given === undefined)
+      return nested(data, to, undefined, [fixedElements(data, children[0]!, size, options.column, budget)]);
     if (size !== undefined) return nested(data, to, undefined, children);
     const offsets =
       given === undefined ? offsetsOf(data) : Int32Array.from({ length: data.length + 1 }, (_, i) => i * given);
     return nested(data, to, offsets, children);
   };
 }
+
+/** The elements of lists that all have `size` of them, as a fixed-size list has them: a null takes that many too. */
+function fixedElements(lists: Data, elements: Data, size: number, column: string, budget: ByteBudget): Data {
+  const offsets = offsetsOf(lists);
+  const runs: Data[] = [];
+  for (let row = 0; row < lists.length; ) {
+    const [first, isValid] = [row, lists.getValid(row)];
+    for (; row < lists.length && lists.getValid(row) === isValid; row++) {
+      const length = offsets[row + 1]! - offsets[row]!;
+      if (isValid && length !== size)
+        throw new MisfitError(`column "${column}": the list in row ${row} has ${length} elements, not ${size}`);
+    }
+    const count = (row - first) * size;
+    budget.spend(runBytes);
+    runs.push(isValid ? elements.slice(offsets[first]!, count) : budget.nulls(elements.type, count));
+  }
+  return runs.length > 1 ? concatColumns(runs) : (runs[0] ?? elements);
+}
+
+/** The memory of the object for a run of elements. */
+const runBytes = 512;
 
 function mapConverter(from: DataType, to: DataType, options: ConverterOptions): Convert | undefined {
   if (from.typeId !== Type.Map) return undefined;

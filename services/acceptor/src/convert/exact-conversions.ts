@@ -1,34 +1,29 @@
-// Exact conversions of columns without children. If a type can lose information, there is no conversion. If a single
-// value would, MisfitError is thrown.
+// Exact conversions of columns without children. If the types have different meanings, there is no conversion. If a
+// single value would change, MisfitError is thrown.
 
 import { isUuidField } from '@signaldb/iceberg';
 import {
+  Binary,
   type Data,
   type DataType,
   type Date_,
   DateUnit,
-  type Decimal,
+  DurationNanosecond,
   type Field,
   type FixedSizeBinary,
-  type Float,
-  type Int,
   type IntervalUnit,
-  Precision,
   type Timestamp,
+  TimestampMillisecond,
   TimeUnit,
   Type,
-  util,
+  Utf8,
 } from 'apache-arrow';
-import type { ByteBudget } from './byte-budget.ts';
+import type { Convert } from './convert.ts';
 import { MisfitError } from './misfit-error.ts';
+import { numberConversion } from './number-conversions.ts';
+import { plainLayout } from './plain-layout.ts';
 import { uuidBytes } from './uuid-column.ts';
 import { withValues } from './with-values.ts';
-
-/**
- * Converts a column to another type, with the same number of rows and the same nulls. Conversions whose result can be
- * much larger than their input count its bytes.
- */
-export type Convert = (data: Data, budget: ByteBudget) => Data;
 
 type Values = ArrayLike<number | bigint>;
 
@@ -37,28 +32,25 @@ export function exactConversion(from: Field, to: Field, column: string): Convert
   const [source, target] = [from.type, to.type];
   switch (target.typeId) {
     case Type.Int:
-      return source.typeId === Type.Int ? intToInt(source as Int, target as Int) : undefined;
     case Type.Float:
-      return toFloat(source, target as Float);
     case Type.Decimal:
-      return toDecimal(source, target as Decimal);
+      return numberConversion(source, target, column);
     case Type.Date:
+      if (isLocalTime(source)) return toDays(perSecond[unitOf(source)] * secondsPerDay, target, column);
       return source.typeId === Type.Date ? dateToDate(source as Date_, target as Date_, column) : undefined;
     case Type.Time:
       return source.typeId === Type.Time ? rescaled(unitOf(source), target, column) : undefined;
-    case Type.Timestamp: {
+    case Type.Timestamp:
+      if (source.typeId === Type.Date && isLocalTime(target)) return dateToTimestamp(source as Date_, target, column);
       if (source.typeId !== Type.Timestamp) return undefined;
-      const isInstant = (type: DataType) => Boolean((type as Timestamp).timezone);
-      return isInstant(source) === isInstant(target) ? rescaled(unitOf(source), target, column) : undefined;
-    }
+      return isLocalTime(source) === isLocalTime(target) ? rescaled(unitOf(source), target, column) : undefined;
     case Type.Duration:
+      if (source.typeId === Type.Interval) return intervalToDuration(source, target, column);
       return source.typeId === Type.Duration ? rescaled(unitOf(source), target, column) : undefined;
     case Type.Interval:
       return toInterval(source, target, column);
     case Type.FixedSizeBinary:
-      if (isUuidField(to) && source.typeId === Type.Utf8) return (data) => uuidBytes(data, target, column);
-      if (source.typeId === Type.Binary) return (data) => fixedBytes(data, target as FixedSizeBinary, column);
-      return undefined;
+      return toFixedBytes(source, to, column);
     default:
       return undefined;
   }
@@ -71,13 +63,6 @@ function typed(type: DataType, length: number): { [i: number]: number | bigint }
   return new (type.ArrayType as new (length: number) => Int32Array)(length) as never;
 }
 
-/** Converts integers if the new type has all values of the old one. */
-function intToInt(from: Int, to: Int): Convert | undefined {
-  const bits = (type: Int) => type.bitWidth - (type.isSigned ? 1 : 0);
-  if (bits(from) > bits(to) || (from.isSigned && !to.isSigned)) return undefined;
-  return (data) => mapped(data, to, to.bitWidth === 64 ? BigInt : Number);
-}
-
 /** Creates a column by converting each value. The values of null rows don't matter. */
 function mapped(data: Data, type: DataType, convert: (value: number | bigint) => number | bigint): Data {
   const from = valuesOf(data);
@@ -86,63 +71,35 @@ function mapped(data: Data, type: DataType, convert: (value: number | bigint) =>
   return withValues(data, type, values);
 }
 
-const digitsOfFloat: Readonly<Record<Precision, number>> = {
-  [Precision.HALF]: 11,
-  [Precision.SINGLE]: 24,
-  [Precision.DOUBLE]: 53,
-};
+const secondsPerDay = 86_400n;
+const msPerDay = secondsPerDay * 1000n;
 
-function toFloat(from: DataType, to: Float): Convert | undefined {
-  if (to.precision === Precision.HALF) return undefined;
-  if (from.typeId === Type.Float) {
-    const { precision } = from as Float;
-    if (precision > to.precision) return undefined;
-    return (data) =>
-      mapped(data, to, precision === Precision.HALF ? (bits) => util.uint16ToFloat64(Number(bits)) : Number);
-  }
-  if (from.typeId !== Type.Int) return undefined;
-  const { bitWidth, isSigned } = from as Int;
-  return bitWidth - (isSigned ? 1 : 0) <= digitsOfFloat[to.precision] ? (data) => mapped(data, to, Number) : undefined;
-}
-
-const digitsOfInt = (type: Int): number => Math.ceil((type.bitWidth - (type.isSigned ? 1 : 0)) * Math.log10(2));
-
-/** Converts integers and decimals if the new type has enough digits on both sides of the decimal point. */
-function toDecimal(from: DataType, to: Decimal): Convert | undefined {
-  const isInt = from.typeId === Type.Int;
-  if (!isInt && from.typeId !== Type.Decimal) return undefined;
-  const scale = isInt ? 0 : (from as Decimal).scale;
-  const digits = isInt ? digitsOfInt(from as Int) : (from as Decimal).precision;
-  if (scale > to.scale || digits - scale > to.precision - to.scale) return undefined;
-  const factor = 10n ** BigInt(to.scale - scale);
-  const read = isInt ? (data: Data, i: number) => BigInt(valuesOf(data)[i]!) : decimalAt;
-  return (data) => {
-    const words = new BigUint64Array(data.length * 2);
-    for (let i = 0; i < data.length; i++) {
-      const value = read(data, i) * factor;
-      words[2 * i] = BigInt.asUintN(64, value);
-      words[2 * i + 1] = BigInt.asUintN(64, value >> 64n);
-    }
-    return withValues(data, to, new Uint32Array(words.buffer));
-  };
-}
-
-function decimalAt({ values, stride }: Data, i: number): bigint {
-  let value = 0n;
-  for (let word = stride - 1; word >= 0; word--) value = (value << 32n) | BigInt(values[i * stride + word]!);
-  return BigInt.asIntN(stride * 32, value);
-}
-
-const msPerDay = 86_400_000n;
+/** A timestamp without a zone. */
+const isLocalTime = (type: DataType): boolean => type.typeId === Type.Timestamp && !(type as Timestamp).timezone;
 
 function dateToDate(from: Date_, to: Date_, column: string): Convert {
   if (from.unit === DateUnit.DAY) return (data) => mapped(data, to, (days) => BigInt(days) * msPerDay);
+  return toDays(msPerDay, to, column);
+}
+
+/** Converts times at midnight, as which pandas has dates. */
+function toDays(perDay: bigint, to: DataType, column: string): Convert {
   return (data) =>
-    divided(data, to, msPerDay, column, 'is no whole day', (days) => {
+    divided(data, to, perDay, column, 'is no whole day', (days) => {
       if (BigInt.asIntN(32, days) !== days)
         throw new MisfitError(`column "${column}": ${days} days since 1970 are out of range for a date`);
       return Number(days);
     });
+}
+
+function dateToTimestamp({ unit }: Date_, to: DataType, column: string): Convert {
+  const factor = unit === DateUnit.DAY ? msPerDay : 1n;
+  const rescale = rescaled(TimeUnit.MILLISECOND, to, column);
+  return (data, budget) =>
+    rescale(
+      mapped(data, new TimestampMillisecond(), (value) => BigInt(value) * factor),
+      budget,
+    );
 }
 
 const unitOf = (type: DataType): TimeUnit => (type as Timestamp).unit;
@@ -191,11 +148,18 @@ function divided(
   let row = -1;
   return mapped(data, to, (given) => {
     row++;
-    const value = BigInt(given);
-    if (value % divisor !== 0n && data.getValid(row))
-      throw new MisfitError(`column "${column}": the value ${value} in row ${row} ${why}`);
+    const value = data.getValid(row) ? BigInt(given) : 0n;
+    if (value % divisor !== 0n) throw new MisfitError(`column "${column}": the value ${value} in row ${row} ${why}`);
     return convert(value / divisor);
   });
+}
+
+/** Converts bytes in any layout, and the text of UUIDs. */
+function toFixedBytes(from: DataType, to: Field, column: string): Convert | undefined {
+  const asText = isUuidField(to) && plainLayout(from, new Utf8());
+  if (asText) return (data, budget) => uuidBytes(asText(data, budget), to.type, column);
+  const asBytes = plainLayout(from, new Binary());
+  return asBytes && ((data, budget) => fixedBytes(asBytes(data, budget), to.type, column));
 }
 
 /** Converts bytes that all have the required length. */
@@ -230,6 +194,26 @@ function toInterval(from: DataType, to: DataType, column: string): Convert | und
   };
 }
 
+/** SQL has durations as intervals. A day counts as 24 hours, but a month has no fixed length. */
+function intervalToDuration(from: DataType, to: DataType, column: string): Convert {
+  const parts = intervalParts(from, column)!;
+  const rescale = rescaled(TimeUnit.NANOSECOND, to, column);
+  return (data, budget) => {
+    const values = new BigInt64Array(data.length);
+    for (let row = 0; row < data.length; row++) {
+      if (!data.getValid(row)) continue;
+      const [months, days, rest] = parts(data, row);
+      const ns = BigInt(days) * secondsPerDay * perSecond[TimeUnit.NANOSECOND] + rest;
+      if (months !== 0 || BigInt.asIntN(64, ns) !== ns)
+        throw new MisfitError(
+          `column "${column}" has durations, and the interval in row ${row} has months or exceeds 292 years: give it in days or hours`,
+        );
+      values[row] = ns;
+    }
+    return rescale(withValues(data, new DurationNanosecond(), values), budget);
+  };
+}
+
 const yearMonth: IntervalUnit = 0;
 const dayTime: IntervalUnit = 1;
 
@@ -250,5 +234,9 @@ function intervalParts(
   const { unit } = from as unknown as { unit: IntervalUnit };
   if (unit === yearMonth) return ({ values }, i) => [values[i]!, 0, 0n];
   if (unit === dayTime) return ({ values }, i) => [0, values[2 * i]!, BigInt(values[2 * i + 1]!) * 1_000_000n];
-  return undefined;
+  return ({ values }, i) => [
+    values[4 * i]!,
+    values[4 * i + 1]!,
+    (BigInt(values[4 * i + 3]!) << 32n) | BigInt(values[4 * i + 2]! >>> 0),
+  ];
 }

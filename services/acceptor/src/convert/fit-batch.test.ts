@@ -103,10 +103,6 @@ describe('fitBatch', () => {
   });
 
   it.each<[string, DataType, unknown[], DataType]>([
-    ['a narrower integer', new Int64(), [1n], new Int32()],
-    ['signed for unsigned', new Int32(), [1], new Uint32()],
-    ['a float for an integer', new Float64(), [1], new Int64()],
-    ['64-bit integers for doubles', new Int64(), [1n], new Float64()],
     ['text for a number', new Utf8(), ['1'], new Int64()],
     ['a zone where there is none', new TimestampMillisecond('UTC'), [1], new TimestampMicrosecond()],
     ['a list for a value', list(new Int32()), [[1]], new Int32()],

@@ -3,7 +3,7 @@ import type { UserColumns } from '@signaldb/iceberg';
 import type { Data, Field, RecordBatch } from 'apache-arrow';
 import { ByteBudget } from './byte-budget.ts';
 import { converterOf } from './column-converter.ts';
-import type { Convert } from './exact-conversions.ts';
+import type { Convert } from './convert.ts';
 import { MisfitError } from './misfit-error.ts';
 import { changeColumn, readChanges, withDeleted } from './row-changes.ts';
 import { assertStorable } from './storable-values.ts';

@@ -2,7 +2,7 @@
 // offsets.
 import { Data, type DataType, Type } from 'apache-arrow';
 import type { ByteBudget } from './byte-budget.ts';
-import type { Convert } from './exact-conversions.ts';
+import type { Convert } from './convert.ts';
 import { MisfitError } from './misfit-error.ts';
 
 const isText = ({ typeId }: DataType) => typeId === Type.Utf8 || typeId === Type.LargeUtf8 || typeId === Type.Utf8View;

@@ -1,7 +1,7 @@
 // Converts SQL types that Iceberg lacks to the form in which a table's files store them. See `storeColumns` of
 // @signaldb/iceberg.
 import { Data, type DataType, Type } from 'apache-arrow';
-import type { Convert } from './exact-conversions.ts';
+import type { Convert } from './convert.ts';
 import { MisfitError } from './misfit-error.ts';
 import { withValues } from './with-values.ts';
 
