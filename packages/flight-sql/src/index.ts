@@ -1,3 +1,4 @@
+export { concatBatches } from '@signaldb/flight';
 export type {
   FlightSqlClient,
   IngestTarget,

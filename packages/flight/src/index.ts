@@ -69,6 +69,7 @@ export type {
 } from './service.ts';
 export { FlightDataDecoder } from './stream/decode.ts';
 export { type EncodedMessage, type EncodeOptions, FlightDataEncoder } from './stream/encode.ts';
+export { fittingBatches } from './stream/fitting-batches.ts';
 export { textAt } from './text-at.ts';
 export {
   type CallWrapper,

@@ -6,6 +6,7 @@ import { parentPort } from 'node:worker_threads';
 import { borrowConnection, type Parameter } from '@signaldb/duckdb';
 import { type EncodedMessage, FlightDataEncoder, recordBatchOf } from '@signaldb/flight/codec';
 import { withDigits } from './column-digits.ts';
+import { enumTexts, withEnumTexts } from './enum-texts.ts';
 import { type ErrorParts, errorParts, queryTypes, rowsFd } from './process-messages.ts';
 import { RowGate } from './row-gate.ts';
 import { layout, slotOffset, slotsPerLane } from './row-slots.ts';
@@ -29,8 +30,11 @@ export type RowNews =
   | { readonly type: 'batch'; readonly slot: number; readonly lengths: readonly number[] }
   | { readonly type: 'over'; readonly error?: ErrorParts };
 
-/** Several batches are copied at the same time, so smaller ones save memory. */
-const batchBytesMax = 4 << 20;
+/**
+ * Several batches are copied at the same time, so smaller ones save memory. A batch ends with the chunk that reaches
+ * this size. Most then fit into a message of 4 MiB, and are forwarded without being divided.
+ */
+const batchBytesMax = 3 << 20;
 
 const post = (news: RowNews): void => parentPort?.postMessage(news);
 
@@ -57,13 +61,14 @@ async function run({ connection: address, sql, sqlBytesMax, params, gate: shared
     statementTypes: queryTypes,
   });
   const encoder = new FlightDataEncoder();
-  const schema = withDigits(result.schema);
+  const schema = withDigits(withEnumTexts(result.schema));
   const [message = []] = encoder.encode({ schema });
   post({ type: 'schema', statementType: result.statementType, schema: Buffer.concat(message) });
   let slot = 0;
   for await (const batch of result) {
     if (!gate.enter()) break;
-    const messages = encoder.encode({ batch: recordBatchOf(schema, batch.data.children, batch.numRows) });
+    const columns = batch.data.children.map((data, i) => enumTexts(data, schema.fields[i]!.type));
+    const messages = encoder.encode({ batch: recordBatchOf(schema, columns, batch.numRows) });
     post({ type: 'batch', slot, lengths: write(messages, slotOffset(lane, slot)) });
     slot = (slot + 1) % slotsPerLane;
   }

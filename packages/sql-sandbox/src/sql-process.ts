@@ -5,6 +5,7 @@ import { type Connection, type Database, DuckDbError, openDatabase } from '@sign
 import { encodeSchemaBytes } from '@signaldb/flight/codec';
 import { DataType, type Schema } from 'apache-arrow';
 import { withDigits } from './column-digits.ts';
+import { withEnumTexts } from './enum-texts.ts';
 import {
   type DescriptionParts,
   type ErrorParts,
@@ -217,7 +218,11 @@ async function describeOne(connection: Connection, sql: string): Promise<Descrip
   const { statementType, schema, parameters } = await connection.describe(sql);
   const unresolved = parameters.fields.some((field) => DataType.isNull(field.type));
   const known = unresolved ? await schemaWithTexts(connection, sql, parameters, schema) : schema;
-  return { statementType, schema: encodeSchemaBytes(withDigits(known)), parameters: encodeSchemaBytes(parameters) };
+  return {
+    statementType,
+    schema: encodeSchemaBytes(withDigits(withEnumTexts(known))),
+    parameters: encodeSchemaBytes(withEnumTexts(parameters)),
+  };
 }
 
 /**

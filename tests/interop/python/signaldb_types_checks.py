@@ -42,7 +42,7 @@ expressions = {
     "INTERVAL '1 year 2 months 3 days 04:05:06.789'": (pa.month_day_nano_interval(), pa.MonthDayNano([14, 3, 14_706_789_000_000])),
     "INTERVAL '-1 month'": (pa.month_day_nano_interval(), pa.MonthDayNano([-1, 0, 0])),
     "uuid '00000000-0000-0000-0000-000000000001'": (pa.string(), "00000000-0000-0000-0000-000000000001"),
-    "'b'::ENUM('a','b')": (pa.dictionary(pa.uint8(), pa.string()), "b"),
+    "'b'::ENUM('a','b')": (pa.string(), "b"),
     "[1,NULL,3]": (pa.list_(item), [1, None, 3]),
     "[]::INTEGER[]": (pa.list_(item), []),
     "[[1],[],NULL,[2,3]]": (pa.list_(pa.list_(item)), [[1], [], None, [2, 3]]),

@@ -5,6 +5,7 @@ import {
   type FlightInfo,
   type FlightMessage,
   type FlightService,
+  fittingBatches,
   flightActions,
   type PollInfo,
 } from '@signaldb/flight';
@@ -159,8 +160,10 @@ class SqlCalls implements ActionContext, PutContext {
   }
 
   async *rows(command: Command, context: CallContext): AsyncGenerator<FlightMessage> {
-    if (metadataSchema(command)) yield { batch: await metadataRows(command, this.handlers, this.#info, context) };
-    else if (command.name === 'TicketStatementQuery') yield* this.statements.rows(this.#ticket(command), context);
+    if (metadataSchema(command)) {
+      const rows = await metadataRows(command, this.handlers, this.#info, context);
+      for (const batch of fittingBatches(rows)) yield { batch };
+    } else if (command.name === 'TicketStatementQuery') yield* this.statements.rows(this.#ticket(command), context);
     else throw new GrpcError(Status.INVALID_ARGUMENT, `${command.name} is not allowed in a ticket`);
   }
 

@@ -59,7 +59,7 @@ func types(_ adbc.Database, connection adbc.Connection) {
 		"TIMESTAMP '2026-01-02 03:04:05.123456'":      {"timestamp[us]", "2026-01-02T03:04:05.123456"},
 		"TIMESTAMPTZ '2026-01-02 03:04:05.123456+02'": {"timestamp[us, tz=UTC]", "2026-01-02T01:04:05.123456Z"},
 		"INTERVAL '14 months 3 days'":                 {"month_day_nano_interval", `{"months":14,"days":3,"nanoseconds":0}`},
-		"'b'::ENUM('a','b')":                          {"dictionary<values=utf8, indices=uint8, ordered=false>", "b"},
+		"'b'::ENUM('a','b')":                          {"utf8", "b"},
 		"[1, NULL, 3]":                                {"list<", "[1,null,3]"},
 		"array_value(1, 2)":                           {"fixed_size_list<", "[1,2]"},
 		"{'a': 1, 'b': NULL::VARCHAR}":                {"struct<", `{"a":1,"b":null}`},

@@ -2,7 +2,7 @@ import { quoteLiteral } from '@signaldb/duckdb';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { SchemaError, storeColumns } from '@signaldb/iceberg';
 import type { Sandbox, SandboxResult } from '@signaldb/sql-sandbox';
-import { DataType, Field, FixedSizeBinary, Schema } from 'apache-arrow';
+import { Field, FixedSizeBinary, Schema } from 'apache-arrow';
 import { isWord, tokensOf } from '../syntax/sql-tokens.ts';
 import type { AlterStatement } from './alter-statement.ts';
 import type { CreateStatement, CreateViewStatement } from './write-statement.ts';
@@ -121,18 +121,16 @@ const uuid = new Map([
 
 function columnField({ name, type }: Field, created: CreatedColumn): Field {
   if (created.type === 'UUID') return new Field(name, new FixedSizeBinary(16), created.isNullable, uuid);
-  if ([...tokensOf(created.type)].some((token) => isWord(token, 'UUID')))
+  const tokens = [...tokensOf(created.type)];
+  if (tokens.some((token) => isWord(token, 'UUID')))
     throw refused(
       `column "${name}" is of type ${created.type}: UUIDs in lists, structs and maps aren’t supported; use VARCHAR or BLOB`,
     );
-  if (holdsDictionary(type))
+  if (tokens.some((token, i) => isWord(token, 'ENUM') && tokens[i + 1]?.text === '('))
     throw refused(
       `column "${name}" is of type ${created.type}: ENUM isn’t supported; use VARCHAR, which is stored as compactly`,
     );
   return new Field(name, type, created.isNullable);
 }
-
-const holdsDictionary = (type: DataType): boolean =>
-  DataType.isDictionary(type) || (type.children ?? []).some((child) => holdsDictionary(child.type));
 
 const refused = (message: string): GrpcError => new GrpcError(Status.INVALID_ARGUMENT, message);
