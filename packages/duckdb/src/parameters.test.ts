@@ -21,6 +21,7 @@ describe('parameters', () => {
     [1e300, '1e+300 DOUBLE'],
     [2n ** 63n - 1n, '9223372036854775807 BIGINT'],
     [2n ** 64n - 1n, '18446744073709551615 UBIGINT'],
+    [[1n, 2n ** 64n - 1n], '[1, 18446744073709551615] HUGEINT[]'],
     [-(2n ** 100n), '-1267650600228229401496703205376 HUGEINT'],
     ["it's 'quoted' 🦆", "it's 'quoted' 🦆 VARCHAR"],
     ['', ' VARCHAR'],

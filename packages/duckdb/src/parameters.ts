@@ -262,7 +262,7 @@ function createTime(parameter: TimeParameter, name: string): Pointer {
 }
 
 /** DuckDB's ids (`duckdb_type`) of the types that a list may contain. */
-const listTypes = { boolean: 1, integer: 5, double: 11, string: 17, blob: 18 } as const;
+const listTypes = { boolean: 1, integer: 5, hugeint: 16, double: 11, string: 17, blob: 18 } as const;
 
 function createList(items: readonly Parameter[], name: string): Pointer {
   if (items.some((item) => typeof item === 'object' && item !== null && !(item instanceof Uint8Array)))
@@ -285,6 +285,7 @@ function createList(items: readonly Parameter[], name: string): Pointer {
 function listKind(items: readonly Parameter[], name: string): keyof typeof listTypes {
   const kinds = new Set(items.filter((item) => item !== null).map((item) => itemKind(item, name)));
   if (kinds.size === 2 && kinds.has('integer') && kinds.has('double')) return 'double';
+  if (kinds.size === 2 && kinds.has('integer') && kinds.has('hugeint')) return 'hugeint';
   if (kinds.size > 1) throw new DuckDbError('Parameter', `parameter ${name} is a list of mixed types`);
   const [kind = 'string'] = kinds;
   return kind;
@@ -292,7 +293,7 @@ function listKind(items: readonly Parameter[], name: string): keyof typeof listT
 
 function itemKind(item: Parameter, name: string): keyof typeof listTypes {
   if (typeof item === 'string' || typeof item === 'boolean') return typeof item as 'string' | 'boolean';
-  if (typeof item === 'bigint' && item >= int64Min && item <= int64Max) return 'integer';
+  if (typeof item === 'bigint') return item >= int64Min && item <= int64Max ? 'integer' : 'hugeint';
   if (typeof item === 'number') return Number.isSafeInteger(item) ? 'integer' : 'double';
   if (item instanceof Uint8Array) return 'blob';
   throw new DuckDbError('Parameter', `parameter ${name} is a list of values that can't be bound`);

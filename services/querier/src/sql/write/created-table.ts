@@ -2,7 +2,7 @@ import { quoteLiteral } from '@signaldb/duckdb';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { SchemaError, storeColumns } from '@signaldb/iceberg';
 import type { Sandbox, SandboxResult } from '@signaldb/sql-sandbox';
-import { Field, FixedSizeBinary, Schema } from 'apache-arrow';
+import { DataType, Field, FixedSizeBinary, Schema } from 'apache-arrow';
 import { isWord, tokensOf } from '../syntax/sql-tokens.ts';
 import type { AlterStatement } from './alter-statement.ts';
 import type { CreateStatement, CreateViewStatement } from './write-statement.ts';
@@ -119,18 +119,27 @@ const uuid = new Map([
   ['ARROW:extension:metadata', ''],
 ]);
 
-function columnField({ name, type }: Field, created: CreatedColumn): Field {
-  if (created.type === 'UUID') return new Field(name, new FixedSizeBinary(16), created.isNullable, uuid);
+function columnField(field: Field, created: CreatedColumn): Field {
   const tokens = [...tokensOf(created.type)];
-  if (tokens.some((token) => isWord(token, 'UUID')))
-    throw refused(
-      `column "${name}" is of type ${created.type}: UUIDs in lists, structs and maps aren’t supported; use VARCHAR or BLOB`,
-    );
   if (tokens.some((token, i) => isWord(token, 'ENUM') && tokens[i + 1]?.text === '('))
     throw refused(
-      `column "${name}" is of type ${created.type}: ENUM isn’t supported; use VARCHAR, which is stored as compactly`,
+      `column "${field.name}" is of type ${created.type}: ENUM isn’t supported; use VARCHAR, which is stored as compactly`,
     );
-  return new Field(name, type, created.isNullable);
+  // A name of a struct's field may be such a word too, but a type follows it.
+  const texts = tokens.filter(
+    (token, i) => isWord(token, 'VARCHAR', 'JSON', 'UUID') && [undefined, ',', ')', '['].includes(tokens[i + 1]?.text),
+  );
+  const areUuids = texts.map((token) => isWord(token, 'UUID'));
+  return withUuids(new Field(field.name, field.type, created.isNullable), areUuids);
+}
+
+/** DuckDB returns UUIDs as text. `areUuids` says for each text in the field whether it is one, and is used up. */
+function withUuids(field: Field, areUuids: boolean[]): Field {
+  const { name, type, nullable } = field;
+  if (DataType.isUtf8(type)) return areUuids.shift() ? new Field(name, new FixedSizeBinary(16), nullable, uuid) : field;
+  if (!type.children?.length) return field;
+  const children = type.children.map((child: Field) => withUuids(child, areUuids));
+  return field.clone({ type: Object.assign(Object.create(Object.getPrototypeOf(type)), type, { children }) });
 }
 
 const refused = (message: string): GrpcError => new GrpcError(Status.INVALID_ARGUMENT, message);

@@ -91,6 +91,14 @@ function parametersOf(...rows: (readonly [number | null, string | null])[]): str
 }
 
 describe('CREATE TABLE', () => {
+  it('has UUIDs within other types', async () => {
+    const { columns } = await write('CREATE TABLE t (a UUID[], b STRUCT(uuid TEXT, id UUID, "UUID[]" JSON))');
+    expect(columns).toEqual([
+      'a List<FixedSizeBinary[16]>',
+      'b Struct<{uuid:Utf8, id:FixedSizeBinary[16], UUID[]:Utf8}>',
+    ]);
+  });
+
   it('has the columns that DuckDB makes of it', async () => {
     const { plan, columns, rows } = await write(`CREATE TABLE t (
       a UTINYINT, b DECIMAL(12, 3) NOT NULL, "c d" TIMESTAMP_NS, e STRUCT(x INTERVAL, y UBIGINT[2])[], f UUID, g TEXT PRIMARY KEY
@@ -380,7 +388,6 @@ describe('a write is described', () => {
     ['CREATE TABLE t (a INT UNIQUE)', Status.INVALID_ARGUMENT, /^the constraint UNIQUE\(a\)/],
     ['CREATE TABLE t (a BIT)', Status.INVALID_ARGUMENT, /column "a": BIT values have no Arrow type; cast them/],
     ["CREATE TABLE t (a ENUM('x'))", Status.INVALID_ARGUMENT, /ENUM isn’t supported; use VARCHAR/],
-    ['CREATE TABLE t (a UUID[])', Status.INVALID_ARGUMENT, /column "a" is of type UUID\[\]/],
     ['CREATE TABLE t (a UNION(x INT, y TEXT))', Status.INVALID_ARGUMENT, /column "a" has the type Union/],
     ['CREATE TABLE traces (a INT)', Status.INVALID_ARGUMENT, /traces is the table of a signal/],
     ['CREATE TABLE other.t (a INT)', Status.PERMISSION_DENIED, /you can’t write to the schema other; yours is default/],
