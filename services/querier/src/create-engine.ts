@@ -17,6 +17,7 @@ import type { Peers } from './peers.ts';
 import { RowGroups } from './row-groups/row-groups.ts';
 import { ArrowTypes } from './sql/metadata/arrow-types.ts';
 import { TableList } from './sql/metadata/table-list.ts';
+import { OverflowNumbers } from './sql/schemas/overflow-numbers.ts';
 import { SqlService } from './sql/sql-service.ts';
 import { StoredViews } from './sql/views/stored-views.ts';
 import { createTableReader } from './tables/create-table-reader.ts';
@@ -84,7 +85,16 @@ export function createEngine(
   const answers = traceAnswers({ config, reader, spans });
   const views = new StoredViews(catalog);
   const tables = new TableList({ catalog, reader, views, types: new ArrowTypes(duck) });
-  const sql = new SqlService({ config, catalog, tables, views, reader, sandboxes, duck });
+  const sql = new SqlService({
+    config,
+    catalog,
+    tables,
+    views,
+    reader,
+    sandboxes,
+    duck,
+    numbers: new OverflowNumbers(store),
+  });
   const probes = createQuerierProbes({ reader, store, dataDir });
   const forClients = hideFolders([dataDir, ...localFolders(store)], (reason) =>
     logger.warn({ reason }, 'a query could not read everything'),

@@ -45,15 +45,16 @@ export function createFlightService(options: FlightServiceOptions): Partial<Flig
     ...actionService([
       actionHandler(describeStatement, async ({ tenant, sql: text }, { signal }) => {
         const found = await timed(options, 'describe', signal, () => sql.describe(tenant, text, signal));
-        const { statementType, schema, parameters } = found;
+        const { statementType, schema, parameters, announcement } = found;
         return {
+          announcement,
           statementType,
           schema: schema ? schemaText(schema) : null,
           parameters: parameters ? schemaText(parameters) : null,
         };
       }),
       actionHandler(listTenantTables, async function* ({ tenant }, { signal }) {
-        yield* await timed(options, 'tables', signal, () => sql.tables(tenant));
+        yield* await timed(options, 'tables', signal, () => sql.tables(tenant, signal));
       }),
       actionHandler(planStatement, (request, { signal }) =>
         timed(options, 'plan', signal, () => sql.plan(request, signal)),

@@ -6,6 +6,7 @@ import { differenceOf, narrow } from '../finding.ts';
 import { expectedRows, type SignalTable, signalTables } from '../input.ts';
 import type { PlainObject } from './arrow-values.ts';
 import { type CheckContext, orError, queryRows } from './context.ts';
+import { withShownNumbers } from './shown-numbers.ts';
 import { storedRow } from './stored-row.ts';
 
 const through = 'SQL over Flight SQL';
@@ -17,10 +18,13 @@ export async function checkSignalTables(context: CheckContext): Promise<void> {
     let rows: PlainObject[] = [];
     const difference = await orError(async () => {
       rows = await queryRows(context.sql, question);
-      const expected = expectedRows(context.input, table as SignalTable).map(spellRow);
+      const shown = withShownNumbers(rows);
+      const expected = expectedRows(context.input, table as SignalTable)
+        .map(shown)
+        .map(spellRow);
       return differenceOf(
         expected,
-        rows.map((row) => spellRow(storedRow(row))),
+        rows.map((row) => spellRow(shown(storedRow(row)))),
       );
     });
     if (difference !== undefined) context.report({ through, question, difference });

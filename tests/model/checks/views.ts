@@ -33,7 +33,7 @@ const views: Readonly<Record<string, (input: Input) => object[]>> = {
   'SELECT span_id, severity FROM log_lines': ({ logs }) =>
     logs.map(({ record }) => ({
       span_id: hexId(record.spanId, 8),
-      severity: record.severityText || severityOf(record.severityNumber),
+      severity: severityOf(record.severityNumber) ?? (record.severityText || null),
     })),
 };
 

@@ -22,9 +22,20 @@ export type HeldStatement = StatementText & {
   readonly id?: string;
   /** The token with which `poll` continues. */
   readonly pollToken?: Uint8Array;
+  /** In a ticket: see `StatementDescription`. */
+  readonly announcement?: string;
 };
 
-const tags = { sql: 10, parameters: 18, id: 26, transaction: 34, pollToken: 42, plan: 50, planVersion: 58 } as const;
+const tags = {
+  sql: 10,
+  parameters: 18,
+  id: 26,
+  transaction: 34,
+  pollToken: 42,
+  plan: 50,
+  planVersion: 58,
+  announcement: 66,
+} as const;
 
 export function encodeHandle(held: HeldStatement, seal: TicketSeal): Uint8Array {
   const writer = new BinaryWriter();
@@ -40,6 +51,7 @@ export function encodeHandle(held: HeldStatement, seal: TicketSeal): Uint8Array 
   if (held.id !== undefined) writer.uint32(tags.id).string(held.id);
   if (held.transaction) writer.uint32(tags.transaction).bytes(held.transaction);
   if (held.pollToken) writer.uint32(tags.pollToken).bytes(held.pollToken);
+  if (held.announcement) writer.uint32(tags.announcement).string(held.announcement);
   return seal.seal(writer.finish());
 }
 
@@ -62,6 +74,7 @@ export function decodeHandle(bytes: Uint8Array, seal: TicketSeal): HeldStatement
   if (sql === false && !plan) {
     throw new GrpcError(Status.INVALID_ARGUMENT, 'the statement handle was not created by this service');
   }
+  const announcement = text(tags.announcement);
   const stream = fields.get(tags.parameters);
   const transaction = fields.get(tags.transaction);
   const pollToken = fields.get(tags.pollToken);
@@ -71,5 +84,6 @@ export function decodeHandle(bytes: Uint8Array, seal: TicketSeal): HeldStatement
     ...(id !== false && { id }),
     ...(transaction && { transaction }),
     ...(pollToken && { pollToken }),
+    ...(announcement && { announcement }),
   };
 }

@@ -5,6 +5,7 @@ import {
   type FlightDescriptor,
   type FlightInfo,
   type FlightMessage,
+  fittingBatches,
   type PollInfo,
   recordBatchOf,
 } from '@signaldb/flight';
@@ -53,10 +54,11 @@ export class Statements {
       if (planned) return infoOf(planned, descriptor);
     }
     // The schema is needed even for a prepared statement, because JDBC takes the types of columns from the info.
-    const { schema } = await this.prepare(query, context);
+    const { schema, announcement } = await this.prepare(query, context);
     if (!schema) return { ...noRows, descriptor, totalRecords: await this.update(held, context) };
     const expirationTime = this.#seal.expirationTime?.();
-    const endpoint = { ticket: this.#sealed(query), locations: [], ...(expirationTime && { expirationTime }) };
+    const ticket = this.#sealed({ ...query, ...(announcement && { announcement }) });
+    const endpoint = { ticket, locations: [], ...(expirationTime && { expirationTime }) };
     // Parameters may change the types of the rows. If there are any, only the rows themselves have the final schema.
     return { ...noRows, ...(!held.parameters && { schema }), descriptor, endpoints: [endpoint] };
   }
@@ -112,7 +114,7 @@ export class Statements {
         else if (String(schema) !== String(announced)) throw otherTypes(announced, schema, i);
         announced ??= schema;
         for (let step = await next; !step.done; step = await next) {
-          yield { batch: step.value };
+          for (const batch of fittingBatches(step.value)) yield { batch };
           next = iterator.next();
         }
         ended = true;
@@ -178,8 +180,12 @@ function infoOf(plan: QueryPlan, descriptor: FlightDescriptor): FlightInfo {
 }
 
 /** A single run without parameters, or one run for each row of parameters. */
-function runsOf({ parameters, transaction, id }: HeldStatement): StatementRun[] {
-  const run = { ...(transaction && { transaction }), ...(id !== undefined && { id }) };
+function runsOf({ parameters, transaction, id, announcement }: HeldStatement): StatementRun[] {
+  const run = {
+    ...(transaction && { transaction }),
+    ...(id !== undefined && { id }),
+    ...(announcement && { announcement }),
+  };
   if (!parameters) return [run];
   return parameters.flatMap((batch) =>
     Array.from({ length: batch.numRows }, (_, row) => ({ ...run, parameters: rowOf(batch, row) })),

@@ -10,6 +10,11 @@ export interface StatementDescription {
    * Clients see milliseconds for times and text for type Null: see `announcedParameters`.
    */
   readonly parameters?: Schema;
+  /**
+   * What `query` needs in order to return rows of this schema, even if tables change between GetFlightInfo and DoGet.
+   * The ticket carries it, so the client can read it.
+   */
+  readonly announcement?: string;
 }
 
 /** What a statement runs with, independent of its language. */
@@ -26,6 +31,8 @@ export interface StatementRun {
   readonly transaction?: Uint8Array;
   /** Identifies a query from GetFlightInfo to the end of DoGet on all servers. `cancel` uses it. */
   readonly id?: string;
+  /** From the description that GetFlightInfo has given for this run. */
+  readonly announcement?: string;
 }
 
 /** A statement to run. */

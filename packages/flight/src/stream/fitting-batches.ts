@@ -1,6 +1,6 @@
 import type { RecordBatch } from 'apache-arrow';
-import { padding } from '../ipc/write/body.ts';
 import { recordBatchOf } from '../ipc/record-batch.ts';
+import { padding } from '../ipc/write/body.ts';
 import { collectBuffers } from '../ipc/write/write-columns.ts';
 
 /** gRPC clients refuse messages of more than 4 MiB by default. The rest is for the frame around a batch. */

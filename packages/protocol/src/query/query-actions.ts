@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Action } from '../action.ts';
 import { answerMessage, type Content, emptyRequest, fields, requestMessage } from '../message.ts';
 import { count, tenantName, text } from '../values.ts';
-import { shareTicket, statement } from './sql/sql-tickets.ts';
+import { announcement, shareTicket, statement } from './sql/sql-tickets.ts';
 
 const describeRequest = requestMessage('describe request', fields({ tenant: tenantName, sql: z.string() }));
 const description = answerMessage(
@@ -14,6 +14,7 @@ const description = answerMessage(
     /** See `schemaText`. null if the statement returns no rows. */
     schema: z.string().nullable(),
     parameters: z.string().nullable(),
+    announcement,
   }),
 );
 export type StatementDescription = Content<typeof description>;
@@ -39,6 +40,8 @@ const table = answerMessage(
     bytes: z.number().default(-1),
     primaryKey: z.array(z.string()).default([]),
     comment: z.string().nullable().default(null),
+    /** For a query of all columns. */
+    announcement,
   }),
 );
 export type TableDescription = Content<typeof table>;

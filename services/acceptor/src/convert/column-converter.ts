@@ -2,8 +2,8 @@
 import { concatColumns } from '@signaldb/flight';
 import { Data, DataType, type Field, type FixedSizeList, Type } from 'apache-arrow';
 import type { ByteBudget } from './byte-budget.ts';
-import { decodeDictionary, plainForm } from './dictionary-column.ts';
 import type { Convert } from './convert.ts';
+import { decodeDictionary, plainForm } from './dictionary-column.ts';
 import { exactConversion } from './exact-conversions.ts';
 import { MisfitError } from './misfit-error.ts';
 import { plainLayout } from './plain-layout.ts';

@@ -20,10 +20,11 @@ export function shownColumns(table: string, stored: readonly TableColumn[]): Sho
   if (signalTableOf(table) === undefined) return stored.map(shownColumn);
   return stored
     .filter(({ name }) => name !== hourColumn)
+    .map(shownColumn)
     .flatMap((column) => (table === 'traces' && column.name === 'start_time' ? [column, endOf(column)] : [column]));
 }
 
-/** A column of a user's table, with the type that it was created with. */
+/** A column that may be shown otherwise than it is stored, for example with the type that a user created it with. */
 function shownColumn(column: TableColumn): ShownColumn {
   const { name, shown } = column;
   if (shown === undefined) return column;

@@ -1,9 +1,9 @@
 import type { Parameter } from '@signaldb/duckdb';
-import type { FlightMessage } from '@signaldb/flight';
+import { type FlightMessage, fittingBatches } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
 import type { PlanRequest, StatementPlan, TableDescription, TicketOf } from '@signaldb/protocol';
-import type { Sandbox, SandboxDescription, Sandboxes, SandboxResult } from '@signaldb/sql-sandbox';
+import type { Sandbox, Sandboxes, SandboxResult } from '@signaldb/sql-sandbox';
 import type { Schema } from 'apache-arrow';
 import type { QuerierConfig } from '../config.ts';
 import type { DuckPool } from '../duck-pool.ts';
@@ -15,12 +15,18 @@ import { allTime } from '../time-range.ts';
 import { type StatementAtHand, sqlError } from './errors/sql-errors.ts';
 import type { TableList } from './metadata/table-list.ts';
 import { decodeParameters } from './parameter-values.ts';
-import { columnViews, describesOnly, sessionSql, wantedFiles } from './session.ts';
+import { type Announcement, announcementOf, announcementText } from './schemas/announcement.ts';
+import type { OverflowNumbers } from './schemas/overflow-numbers.ts';
+import { describesOnly, sessionSql, wantedFiles } from './session.ts';
 import { planOf, shareView, sizeOf } from './split/share-plan.ts';
 import { isUnfiltered, splitTableOf } from './split/split-table.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
+import { hasParameters } from './statement/checked-view.ts';
 import { StatementReader } from './statement-reader.ts';
 import { StatementTables } from './statement-tables.ts';
+import { TableListing } from './table-listing.ts';
+import type { TableView } from './table-view.ts';
+import { withUtcParameters } from './times/offset-times.ts';
 import type { StoredViews } from './views/stored-views.ts';
 import { WriteService } from './write/write-service.ts';
 
@@ -32,6 +38,7 @@ export interface SqlServiceOptions {
   readonly reader: TableReader;
   readonly sandboxes: Sandboxes;
   readonly duck: DuckPool;
+  readonly numbers: OverflowNumbers;
 }
 
 /** The description of a statement for clients, without running it. */
@@ -40,6 +47,8 @@ export interface Description {
   /** Absent for a statement that writes. */
   readonly schema: Schema | undefined;
   readonly parameters: Schema | undefined;
+  /** With this in its ticket, a query has the described columns, even if its tables and views change. */
+  readonly announcement?: string;
 }
 
 const attemptsMax = 3;
@@ -50,16 +59,21 @@ export class SqlService {
   readonly #statements: StatementReader;
   readonly #tables: StatementTables;
   readonly #writes: WriteService;
+  readonly #listing: TableListing;
 
   constructor(options: SqlServiceOptions) {
     this.#options = options;
-    this.#statements = new StatementReader(options);
     this.#tables = new StatementTables(options);
+    this.#statements = new StatementReader({
+      ...options,
+      openSession: (tenant, query) => this.#tables.openSession(tenant, query, undefined),
+    });
+    this.#listing = new TableListing({ list: options.tables, statements: this.#statements, tables: this.#tables });
     this.#writes = new WriteService({
       catalog: options.catalog,
       tableNames: (tenant) => options.tables.names(tenant),
       viewNames: (tenant) => options.views.names(tenant),
-      check: (sandbox, tenant, sql, view) => this.#statements.readQuery(sandbox, tenant, sql, view),
+      check: (sandbox, tenant, sql, view) => this.#statements.readQuery(sandbox, tenant, sql, { view }),
       open: (tenant, query, rows) => this.#tables.openSession(tenant, query, rows),
     });
   }
@@ -70,8 +84,9 @@ export class SqlService {
 
   /** Runs a query. The first message has the schema, and says if rows may be missing. */
   async *query(ticket: TicketOf<'sql'>, outcome: Outcome, signal: AbortSignal): AsyncGenerator<FlightMessage> {
-    yield* this.#streamed(ticket, outcome, signal, async (sandbox, statement, params, at, stop) =>
-      this.#start(sandbox, ticket.tenant, statement, params, outcome, stop, at),
+    const announcement = ticket.announcement === undefined ? undefined : announcementOf(ticket.announcement);
+    yield* this.#streamed({ ...ticket, announcement }, outcome, signal, (sandbox, statement, params, at, stop) =>
+      this.#start({ sandbox, tenant: ticket.tenant, statement, params, announcement, outcome, signal: stop, at }),
     );
   }
 
@@ -119,14 +134,14 @@ export class SqlService {
       }
       const statement = await this.#statements.readQuery(sandbox, tenant, sql);
       at.statement = statement;
-      const { statementType, schema, parameters } = await this.#describe(sandbox, tenant, statement, at, signal);
-      return { statementType, schema, parameters: parameters.fields.length === 0 ? undefined : parameters };
+      return this.#describe(sandbox, tenant, statement, at, signal);
     });
   }
 
   /** The tables of a tenant. */
-  tables(tenant: string): Promise<TableDescription[]> {
-    return this.#options.tables.describe(tenant);
+  async tables(tenant: string, signal: AbortSignal): Promise<TableDescription[]> {
+    const listed = await this.#listing.of(tenant, (work) => this.#lent(tenant, { sql: '' }, signal, work), signal);
+    return this.#options.tables.describe(tenant, listed);
   }
 
   /**
@@ -142,7 +157,7 @@ export class SqlService {
       at.statement = statement;
       const table = splitTableOf(statement, await this.#tables.functionFacts());
       if (table === undefined) return undefined;
-      const params = parameters === undefined ? [] : decodeParameters(parameters);
+      const params = parametersOf(statement, parameters);
       const bounds = await this.#tables.boundsOf(sandbox, statement, params, signal);
       const outcome = new Outcome();
       const open = await this.#tables.open(tenant, statement, bounds, outcome, signal);
@@ -158,7 +173,8 @@ export class SqlService {
         const { rows, bytes } = sizeOf(files);
         if (files.length < 2 || files.length > splitFilesMax || (rows < splitRowsMin && bytes < splitBytesMin))
           return undefined;
-        const columns = allColumns(snapshot.columns, await open.files.local(snapshot.uncommitted));
+        const stored = allColumns(snapshot.columns, await open.files.local(snapshot.uncommitted));
+        const columns = await this.#tables.columnsFor(open, statement, { name: table, columns: stored, files });
         const view = { name: table, columns, files: [], times: allTime };
         const session = sessionSql(statement, [view], { tenant, tables: [] });
         const [described] = await sandbox.describe(session, [statement.sql]);
@@ -171,7 +187,12 @@ export class SqlService {
   }
 
   async *#streamed(
-    ticket: { readonly tenant: string; readonly sql: string; readonly parameters?: string | undefined },
+    ticket: {
+      readonly tenant: string;
+      readonly sql: string;
+      readonly parameters?: string | undefined;
+      readonly announcement?: Announcement | undefined;
+    },
     outcome: Outcome,
     signal: AbortSignal,
     start: (
@@ -182,7 +203,6 @@ export class SqlService {
       stop: AbortSignal,
     ) => Promise<Started>,
   ): AsyncGenerator<FlightMessage> {
-    const params = ticket.parameters === undefined ? [] : decodeParameters(ticket.parameters);
     const { sandbox, release } = await this.#options.sandboxes.lend(ticket.tenant, signal);
     const left = new AbortController();
     const leaveToOthers = (reason: GrpcError) => {
@@ -192,18 +212,21 @@ export class SqlService {
     let open: Pick<OpenTables, 'close'> | undefined;
     const at: StatementAtHand = { sql: ticket.sql };
     try {
-      const statement = await this.#statements.readQuery(sandbox, ticket.tenant, ticket.sql);
+      const statement = await this.#statements.readQuery(sandbox, ticket.tenant, ticket.sql, ticket);
       at.statement = statement;
+      const params = parametersOf(statement, ticket.parameters);
       const started = await start(sandbox, statement, params, at, AbortSignal.any([signal, left.signal]));
       open = started.open;
       const { schema, batches } = started.result;
       yield outcome.reasons.length === 0 ? { schema } : { schema, appMetadata: outcome.toBytes() };
-      for await (const batch of batches) {
-        const readsAgain = this.#options.sandboxes.unread(ticket.tenant, leaveToOthers);
-        try {
-          yield { batch };
-        } finally {
-          readsAgain();
+      for await (const whole of batches) {
+        for (const batch of fittingBatches(whole)) {
+          const readsAgain = this.#options.sandboxes.unread(ticket.tenant, leaveToOthers);
+          try {
+            yield { batch };
+          } finally {
+            readsAgain();
+          }
         }
       }
       yield { appMetadata: outcome.toBytes() };
@@ -247,36 +270,37 @@ export class SqlService {
     statement: CheckedStatement,
     at: StatementAtHand,
     signal: AbortSignal,
-  ): Promise<SandboxDescription> {
-    const open = await this.#tables.open(tenant, statement, new Map(), new Outcome(), signal);
-    try {
-      const session = await this.#tables.sessionSql(tenant, statement, await columnViews(open), at);
-      const [found] = await sandbox.describe(session, [statement.sql]);
-      return found!;
-    } finally {
-      open.close();
-    }
+  ): Promise<Description> {
+    const areRowsKnown = !hasParameters(statement) && !describesOnly(statement);
+    const boundsOf = areRowsKnown ? () => this.#tables.boundsOf(sandbox, statement, [], signal) : undefined;
+    const { views, announcement } = await this.#tables.described(tenant, statement, signal, boundsOf);
+    const session = await this.#tables.sessionSql(tenant, statement, views, at);
+    const { statementType, schema, parameters } = (await sandbox.describe(session, [statement.sql]))[0]!;
+    return {
+      statementType,
+      schema,
+      parameters: parameters.fields.length === 0 ? undefined : parameters,
+      announcement: announcementText(announcement),
+    };
   }
 
   /** Opens the tables and starts the query. Tries again if a file was replaced meanwhile. */
-  async #start(
-    sandbox: Sandbox,
-    tenant: string,
-    statement: CheckedStatement,
-    params: readonly Parameter[],
-    outcome: Outcome,
-    signal: AbortSignal,
-    at: StatementAtHand,
-  ): Promise<Started> {
+  async #start(query: QueryToStart): Promise<Started> {
+    const { sandbox, tenant, statement, params, outcome, signal, at } = query;
+    const listed = statement.schemaViews.includes('columns')
+      ? await this.#listing.of(tenant, (work) => work(sandbox), signal)
+      : undefined;
+    const run = async (views: readonly TableView[]) =>
+      sandbox.query(await this.#tables.sessionSql(tenant, statement, views, at, listed), statement.sql, params, signal);
+    if (describesOnly(statement))
+      return { result: await run((await this.#tables.described(tenant, statement, signal)).views) };
     const bounds = await this.#tables.boundsOf(sandbox, statement, params, signal);
+    // The types of a query with parameters aren't announced, because they may depend on the values.
+    const rowQuery = { ...query, areTypesKnown: params.length === 0 };
     for (let attempt = 1; ; attempt++) {
       const open = await this.#tables.open(tenant, statement, bounds, outcome, signal);
       try {
-        const views = describesOnly(statement)
-          ? await columnViews(open)
-          : await this.#tables.rowViews(open, bounds, { sandbox, signal, outcome });
-        const session = await this.#tables.sessionSql(tenant, statement, views, at);
-        return { open, result: await sandbox.query(session, statement.sql, params, signal) };
+        return { open, result: await run(await this.#tables.rowViews(open, statement, bounds, rowQuery)) };
       } catch (error) {
         open.close();
         if (!isFileGone(error) || attempt === attemptsMax) throw error;
@@ -290,8 +314,22 @@ export class SqlService {
   }
 }
 
+const parametersOf = (statement: CheckedStatement, parameters: string | undefined): readonly Parameter[] =>
+  parameters === undefined ? [] : withUtcParameters(statement, decodeParameters(parameters));
+
+interface QueryToStart {
+  readonly sandbox: Sandbox;
+  readonly tenant: string;
+  readonly statement: CheckedStatement;
+  readonly params: readonly Parameter[];
+  readonly announcement: Announcement | undefined;
+  readonly outcome: Outcome;
+  readonly signal: AbortSignal;
+  readonly at: StatementAtHand;
+}
+
 /** A query that runs, and the files that it uses. */
 interface Started {
-  readonly open: Pick<OpenTables, 'close'>;
+  readonly open?: Pick<OpenTables, 'close'>;
   readonly result: SandboxResult;
 }

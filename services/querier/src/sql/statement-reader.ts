@@ -1,18 +1,33 @@
+import { DuckDbError } from '@signaldb/duckdb';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { QuerierConfig } from '../config.ts';
+import { timestampAgo } from './builtins/scalar-functions.ts';
 import { invalidAt } from './errors/sql-errors.ts';
 import type { TableList } from './metadata/table-list.ts';
+import type { Announcement } from './schemas/announcement.ts';
 import { checkStatement } from './statement/check-statement.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { withoutDefaultSchema } from './statement/default-schema.ts';
 import { withoutComments } from './syntax/sql-tokens.ts';
+import { agoEdits } from './times/ago-calls.ts';
+import { offsetEdits } from './times/offset-times.ts';
 import type { StoredViews } from './views/stored-views.ts';
+import type { Session } from './write/write-service.ts';
 import { parseWrite, type WriteStatement } from './write/write-statement.ts';
 
 export interface StatementReaderOptions {
   readonly config: QuerierConfig;
   readonly tables: TableList;
   readonly views: StoredViews;
+  /** Opens a session with the columns of the tables that a query reads. */
+  readonly openSession: (tenant: string, query: CheckedStatement) => Promise<Session>;
+}
+
+interface QueryPlace {
+  /** The view that the statement is the query of. It can't read itself. */
+  readonly view?: string | undefined;
+  /** Its views have the queries that they had then. */
+  readonly announcement?: Announcement | undefined;
 }
 
 /** Reads the SQL text of users. Its errors name the place in the text. */
@@ -31,9 +46,13 @@ export class StatementReader {
 
   /**
    * Checks that a statement only reads the tenant's tables. `sandbox` parses it.
-   * @param view the view that the statement is the query of. It can't read itself
    */
-  async readQuery(sandbox: Sandbox, tenant: string, sql: string, view?: string): Promise<CheckedStatement> {
+  async readQuery(
+    sandbox: Sandbox,
+    tenant: string,
+    sql: string,
+    { view, announcement }: QueryPlace = {},
+  ): Promise<CheckedStatement> {
     this.#checkText(sql);
     const { tables, views, config } = this.#options;
     return checkStatement(withoutDefaultSchema(sql, tenant), {
@@ -42,13 +61,44 @@ export class StatementReader {
       tables: () => tables.names(tenant),
       viewNames: () => views.names(tenant),
       viewQuery: async (name) => {
-        const view = await views.load(tenant, name);
+        const view =
+          announcement?.views.find((announced) => announced.name === name) ?? (await views.load(tenant, name));
         this.#checkText(view.sql);
         return withoutDefaultSchema(view.sql, tenant);
       },
+      editsOf: async (query) => [
+        ...offsetEdits(query),
+        ...(await agoEdits(query, (texts) => this.#firstValid(sandbox, tenant, query, texts))),
+      ],
       parse: (text) => sandbox.parse(text),
       ...(view !== undefined && { within: [view] }),
     });
+  }
+
+  /** The first of several texts for a query that DuckDB can plan. */
+  async #firstValid(
+    sandbox: Sandbox,
+    tenant: string,
+    query: CheckedStatement,
+    texts: readonly string[],
+  ): Promise<number | undefined> {
+    const session = await this.#options.openSession(tenant, {
+      ...query,
+      functions: [...query.functions, timestampAgo],
+    });
+    try {
+      for (const [i, text] of texts.entries()) {
+        try {
+          await sandbox.describe(session.setup, [text]);
+          return i;
+        } catch (error) {
+          if (!(error instanceof DuckDbError)) throw error;
+        }
+      }
+      return undefined;
+    } finally {
+      session.close();
+    }
   }
 
   #checkText(sql: string): void {

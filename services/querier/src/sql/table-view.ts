@@ -10,8 +10,12 @@ import { timeCondition } from '../traces/conditions.ts';
 /** A table as a session sees it. */
 export interface TableView {
   readonly name: string;
+  /** The UUID of a user's table, where a replaced table has to be told from an altered one. */
+  readonly uuid?: string | undefined;
   /** The columns of the schema, and those that only newer files have. */
   readonly columns: readonly TableColumn[];
+  /** How SQL shows the table, if not with exactly these columns. */
+  readonly shown?: readonly ShownColumn[];
   readonly files: readonly LocalFile[];
   /** How to find the current rows, if some rows of the files were deleted or replaced. */
   readonly rows?: Omit<TableRows, 'files'>;
@@ -20,7 +24,8 @@ export interface TableView {
 }
 
 /** The columns of a view as SQL shows them. */
-export const shownOf = ({ name, columns }: TableView): ShownColumn[] => shownColumns(name, columns);
+export const shownOf = ({ name, columns, shown }: TableView): readonly ShownColumn[] =>
+  shown ?? shownColumns(name, columns);
 
 /**
  * SQL for a session in which the table is only described. DESCRIBE tells which columns can't be null, and which are the

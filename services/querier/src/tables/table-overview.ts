@@ -6,6 +6,8 @@ import { baseColumns, columnsOf, type TableColumn } from '../columns/table-colum
 /** What is known about a table without opening its files. */
 export interface TableOverview {
   readonly name: string;
+  /** Undefined if the catalog doesn't have the table yet. */
+  readonly uuid?: string | undefined;
   /** Changes when the names of the columns change. */
   readonly version: string;
   readonly columns: readonly TableColumn[];
@@ -36,6 +38,7 @@ export function tableOverview(
   };
   return {
     name,
+    uuid: metadata?.['table-uuid'],
     version: metadata === undefined ? '' : `${metadata['table-uuid']}/${metadata['current-schema-id']}`,
     columns: metadata === undefined ? baseColumns(signal!) : columnsOf(metadata, signal),
     primaryKey: signal?.primaryKey ?? identifierColumns(metadata!),

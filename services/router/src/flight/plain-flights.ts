@@ -1,6 +1,13 @@
 // Arrow Flight without Flight SQL: a path names a table, a text command is a query, and a ticket is one of a querier.
 import { isUtf8 } from 'node:buffer';
-import type { CallContext, FlightDescriptor, FlightEndpoint, FlightInfo, FlightService } from '@signaldb/flight';
+import {
+  type CallContext,
+  type FlightDescriptor,
+  type FlightEndpoint,
+  type FlightInfo,
+  type FlightService,
+  fittingBatches,
+} from '@signaldb/flight';
 import type { QueryPlan, TicketSeal } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { Field, Schema } from 'apache-arrow';
@@ -30,8 +37,8 @@ type PlainFlights = Required<
 export function plainFlights(options: PlainFlightsOptions): PlainFlights {
   const { tenant, source, seal, plan, queryId } = options;
 
-  const wholeTable = (name: string): FlightEndpoint => {
-    const ticket = sqlTicket(tenant, { sql: tableQuery(name), id: queryId() });
+  const wholeTable = (name: string, announcement: string | undefined): FlightEndpoint => {
+    const ticket = sqlTicket(tenant, { sql: tableQuery(name), id: queryId(), ...(announcement && { announcement }) });
     return sealedEndpoint(ticket, seal());
   };
   /** The metadata of a table. Undefined if it doesn't exist. */
@@ -44,8 +51,8 @@ export function plainFlights(options: PlainFlightsOptions): PlainFlights {
     const name = descriptor.path ? tableInPath(descriptor.path) : wholeTableOf(sql);
     const whole = async (): Promise<QueryPlan> => {
       // The columns come from a description of the query, because rows that arrived a moment ago may have added some.
-      const schema = await schemaOf(sql, context);
-      return { schema, endpoints: [sealedEndpoint(sqlTicket(tenant, { sql, id }), seal())] };
+      const { schema, ...described } = await queryOf(sql, context);
+      return { schema, endpoints: [sealedEndpoint(sqlTicket(tenant, { sql, id, ...described }), seal())] };
     };
     const [table, found] = await Promise.all([
       name === undefined ? undefined : tableOf(name, context),
@@ -53,14 +60,14 @@ export function plainFlights(options: PlainFlightsOptions): PlainFlights {
     ]);
     return { ...(table && { totalRecords: table.rows, totalBytes: table.bytes }), ...found };
   };
-  const schemaOf = async (sql: string, context: CallContext) => {
-    const { schema } = await describe(source, tenant, sql, context.signal);
+  const queryOf = async (sql: string, context: CallContext) => {
+    const { schema, announcement } = await describe(source, tenant, sql, context.signal);
     if (!schema)
       throw new GrpcError(
         Status.INVALID_ARGUMENT,
         'the statement returns no rows; to change data, send it with Flight SQL',
       );
-    return schema;
+    return { schema, ...(announcement && { announcement }) };
   };
   const getFlightInfo = async (descriptor: FlightDescriptor, context: CallContext): Promise<FlightInfo> => ({
     totalRecords: -1,
@@ -72,15 +79,15 @@ export function plainFlights(options: PlainFlightsOptions): PlainFlights {
   return {
     getFlightInfo,
     pollFlightInfo: async (descriptor, context) => ({ info: await getFlightInfo(descriptor, context), progress: 1 }),
-    getSchema: async (descriptor, context) => schemaOf(statementOf(descriptor), context),
+    getSchema: async (descriptor, context) => (await queryOf(statementOf(descriptor), context)).schema,
     async *listFlights(criteria, context) {
       const wanted = tableFilter(criteria);
-      for (const { name, columns, rows, bytes } of await tables(source, tenant, context.signal)) {
+      for (const { name, columns, rows, bytes, announcement } of await tables(source, tenant, context.signal)) {
         if (!wanted(name)) continue;
         yield {
           schema: rowSchema(columns),
           descriptor: { path: [name] },
-          endpoints: [wholeTable(name)],
+          endpoints: [wholeTable(name, announcement)],
           totalRecords: rows,
           totalBytes: bytes,
           ordered: true,
@@ -92,7 +99,7 @@ export function plainFlights(options: PlainFlightsOptions): PlainFlights {
       checkTicketTenant(context, ticket.tenant);
       const { schema, batches } = await rowsOf(source, ticket, fetchOptions(context));
       yield { schema };
-      for await (const batch of batches) yield { batch };
+      for await (const whole of batches) for (const batch of fittingBatches(whole)) yield { batch };
     },
   };
 }

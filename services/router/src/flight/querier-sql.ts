@@ -19,7 +19,8 @@ import {
 import type { RecordBatch, Schema } from 'apache-arrow';
 import { type QuerierSource, runAction, runTicket } from '../querier-pool.ts';
 
-export interface QuerierTable extends Pick<TableDescription, 'name' | 'type' | 'rows' | 'bytes' | 'primaryKey'> {
+export interface QuerierTable
+  extends Pick<TableDescription, 'name' | 'type' | 'rows' | 'bytes' | 'primaryKey' | 'announcement'> {
   /** Comments and similar facts are in the metadata of the fields. */
   readonly columns: Schema;
 }
@@ -36,6 +37,7 @@ export async function describe(
   return {
     ...(found.schema && { schema: schemaOfText(found.schema) }),
     ...(found.parameters && { parameters: schemaOfText(found.parameters) }),
+    ...(found.announcement && { announcement: found.announcement }),
   };
 }
 
@@ -100,6 +102,7 @@ export function sqlTicket(tenant: string, statement: SqlStatement): Ticket {
     tenant,
     sql: statement.sql,
     queryId: statement.id,
+    announcement: statement.announcement,
     parameters: statement.parameters && rowsText(statement.parameters),
   };
 }

@@ -13,6 +13,9 @@ export const statement = {
   queryId: text.max(200).optional(),
 };
 
+/** What the tables and views of a query were like when its schema was announced. Only queriers read this text. */
+export const announcement = z.string().optional();
+
 const share = fields({
   ...statement,
   ...times,
@@ -46,7 +49,7 @@ export const shareTicket = variants({ share });
 /** The tickets of SQL, by their kinds. */
 export const sqlTickets = {
   /** The rows of a query. */
-  sql: fields(statement),
+  sql: fields({ ...statement, announcement }),
   /** The rows that a query finds in some files of its table. */
   share,
   /** The rows that a statement would write, after a message that says where: see `write-plan.ts`. It may have several rows of parameters. */

@@ -121,7 +121,10 @@ async function evaluate(conditions: readonly RowCondition[], options: Evaluation
 function asText(condition: RowCondition): (sql: string) => string {
   if (condition.kind === 'trace') return (sql) => `CAST((${sql}) AS VARCHAR)`;
   if (condition.as === 'ns') return (sql) => `CAST(TRY_CAST((${sql}) AS HUGEINT) AS VARCHAR)`;
-  return (sql) => `CAST(epoch_ns(CAST((${sql}) AS TIMESTAMP)) AS VARCHAR)`;
+  // The offset of a text counts or not, depending on the types of the other operands. The bound allows for both.
+  const wider = condition.kind === 'min' ? 'least' : 'greatest';
+  const us = (sql: string, type: string): string => `epoch_us(TRY_CAST((${sql}) AS ${type}))`;
+  return (sql) => `CAST(${wider}(${us(sql, 'TIMESTAMP')}, ${us(sql, 'TIMESTAMPTZ')})::HUGEINT * 1000 AS VARCHAR)`;
 }
 
 async function calculate(

@@ -76,7 +76,8 @@ function isKnown(node: TreeNode, { meanings, references }: CheckedStatement): bo
 const joins = new Set(['INNER', 'LEFT', 'RIGHT', 'OUTER', 'FULL']);
 const joinKinds = new Set(['REGULAR', 'CROSS', 'NATURAL']);
 
-function namesIn(from: TreeNode | undefined): TreeNode[] {
+/** The tables and views that a FROM clause names plainly, alone or in joins. */
+export function namesIn(from: TreeNode | undefined): TreeNode[] {
   if (from?.type === 'BASE_TABLE') {
     const isPlain = !isNode(from.sample) && !isNode(from.at_clause) && (from.column_name_alias ?? []).length === 0;
     return isPlain ? [from] : [];

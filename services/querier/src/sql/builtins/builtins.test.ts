@@ -16,6 +16,27 @@ const span = (id: string, parent: string | undefined, from: number, to: number, 
   durationNs: (to - from) * ms,
   ...more,
 }); // biome-ignore format: one value
+const entry = (key: string, value: object) => ({ key, value });
+const otherLogs = [
+  { severityNumber: 17, severityText: 'ERROR', body: { stringValue: 'Zahlung ÜBER 5 €\nabgelehnt' } },
+  {
+    severityNumber: 14,
+    severityText: '400',
+    body: {
+      kvlistValue: {
+        values: [
+          entry('msg', { stringValue: 'disk "sda" at C:\\data is full' }),
+          entry('used', { arrayValue: { values: [{ intValue: '97' }, { doubleValue: 0.5 }, { boolValue: true }] } }),
+        ],
+      },
+    },
+  },
+  { severityText: 'Warning', body: { bytesValue: Buffer.from('raw line').toString('base64') } },
+  { severityText: 'CRITICAL', body: { bytesValue: '/w==' } },
+  { severityText: 'ERROR2' },
+  { severityText: 'audit' },
+  {},
+].map((record, i) => ({ ...record, timeUnixNano: String(epochNs + BigInt(i) * 1000n) }));
 beforeAll(async () => {
   world = await TestWorld.open();
   querier = new TestQuerier(world);
@@ -45,6 +66,7 @@ beforeAll(async () => {
   });
   const logRecords = [body('Payment declined', 2), body('started', 1)];
   await world.write('logs', { resourceLogs: [{ scopeLogs: [{ logRecords }] }] });
+  await world.write('logs', { resourceLogs: [{ scopeLogs: [{ logRecords: otherLogs }] }] }, 'other');
 });
 afterAll(async () => {
   await querier.close();
@@ -114,6 +136,26 @@ describe('logs', () => {
     expect(await rows("SELECT body FROM search_logs('%')")).toEqual([]);
     expect(await rows('SELECT severity FROM log_lines')).toEqual([['warn'], ['warn']]);
   });
+
+  const other = async (sql: string) => (await querier.sql(sql, { tenant: 'other' })).rows.flatMap(Object.values);
+
+  it('have their severities by number, or else by the meaning of the text', async () => {
+    const severities = ['error', 'warn', 'warn', 'fatal', 'error', 'audit', null];
+    expect(await other('SELECT severity FROM log_lines ORDER BY time')).toEqual(severities);
+    const errors = "SELECT severity_text FROM log_lines WHERE severity = 'ERROR' ORDER BY time";
+    expect(await other(errors)).toEqual(['ERROR', 'ERROR2']);
+  });
+
+  it.each([
+    [' abgelehnt  über ', [0n]],
+    ['full "sda" c:\\data MSG', [1n]],
+    ['97 0.5 true', [1n]],
+    ['line raw', [2n]],
+    ['value', []],
+    ['abgelehnt disk', []],
+  ])('are found by the words %j of their content', async (words, records) => {
+    expect(await other(`SELECT time % 10000 // 1000 FROM search_logs('${words}')`)).toEqual(records);
+  });
 });
 
 describe('moments', () => {
@@ -130,7 +172,26 @@ describe('moments', () => {
     [`time_bucket(INTERVAL 1 day, ${epochNs + 1n})::VARCHAR`, '2026-01-01 00:00:00'],
     ["time_bucket('1 hour', TIMESTAMP '2026-01-01 10:59:59')::VARCHAR", '2026-01-01 10:00:00'],
     ["time_bucket('1 hour', '2026-01-01 10:59:59')::VARCHAR", '2026-01-01 10:00:00'],
-    ["time_bucket('1 month', DATE '2026-01-31')::VARCHAR", '2026-01-01 00:00:00'],
+    ["time_bucket('1 month', DATE '2026-01-31')::VARCHAR", '2026-01-01'],
+    ["to_ns('2026-01-01T02:00:00+02:00')", epochNs],
+    ["to_ns('2025-12-31 18:30:00.0000001-0530')", epochNs + 100n],
+    ["to_ns('2026-01-01 01:00:00.123456789 Europe/Berlin')", epochNs + 123_456_789n],
+    ["to_ns(TIMESTAMP_S '2026-01-01')", epochNs],
+    [
+      "[to_ns('infinity'), to_ns(DATE '9999-12-31'), -to_ns('0001-01-01')]::VARCHAR",
+      `[${Array(3)
+        .fill(2n ** 63n - 1n)
+        .join(', ')}]`,
+    ],
+    [`from_ns(${epochNs}::DOUBLE)::VARCHAR`, '2026-01-01 00:00:00'],
+    ["time_bucket('1 hour', '2026-01-01T12:30:00+02:00')::VARCHAR", '2026-01-01 10:00:00'],
+    [`time_bucket('1 day', ${epochNs}, 'America/New_York')::VARCHAR`, '2025-12-31 05:00:00+00'],
+    [`time_bucket('1 day', ${epochNs}, INTERVAL 6 hours)::VARCHAR`, '2025-12-31 06:00:00'],
+    [`time_bucket('7 days', ${epochNs}, to_ns('2025-12-28'))::VARCHAR`, '2025-12-28 00:00:00'],
+    ['now() - ago(INTERVAL 1 hour) = INTERVAL 1 hour', true],
+    ["ago('1 hour') < now() AND ago('1 hour') < to_ns(now())", true],
+    ["ago('1 day')::DATE = current_date - 1", true],
+    [`from_ns(${epochNs}) = '2026-01-01T02:00:00+02:00'`, true],
     ["abs(to_ns(now()) - ago('1 hour')) = 3600 * 1000000000::BIGINT", true],
     ['ago(INTERVAL 1 hour) < to_ns(now())', true],
     ['from_ns(NULL) IS NULL', true],
@@ -141,6 +202,19 @@ describe('moments', () => {
   ])('%s', async (sql, answer) => {
     expect(await rows(`SELECT ${sql} AS a`)).toEqual([[answer]]);
   });
+});
+
+it('time_bucket has every form of DuckDB’s own, with the same result', async () => {
+  const forms = ['DATE', 'TIMESTAMP', 'TIMESTAMP_NS', 'TIMESTAMPTZ'].flatMap((type) => {
+    const moment = `${type} '2026-03-29 12:00:00'`;
+    const zones = type === 'TIMESTAMPTZ' ? [", 'Europe/Berlin'"] : [];
+    return ['', ', INTERVAL 1 day', `, ${type} '2026-01-02'`, ...zones].map(
+      (rest) => `(INTERVAL 3 days, ${moment}${rest})`,
+    );
+  });
+  const results = (name: string) =>
+    rows(`SELECT ${forms.map((form, i) => `typeof(${name}${form}) || ${name}${form} AS c${i}`).join(', ')}`);
+  expect(await results('time_bucket')).toEqual(await results('system.main.time_bucket'));
 });
 
 it('a table of the tenant’s own comes before a view of ours', async () => {
@@ -154,4 +228,14 @@ it('a table of the tenant’s own comes before a view of ours', async () => {
     code: Status.INVALID_ARGUMENT,
     details: expect.stringMatching(/^line 1, column 15: .*trace_tree\(trace VARCHAR\)/s),
   });
+});
+
+it('an ENUM arrives as text, and large rows in batches that clients take by default', async () => {
+  const enums = await querier.sql(
+    "SELECT e, [e, NULL] AS list, {'e': e} AS struct FROM (SELECT 'b'::ENUM('a', 'b') AS e)",
+  );
+  expect(enums.schema!.fields.map(({ type }) => String(type))).toEqual(['Utf8', 'List<Utf8>', 'Struct<{e:Utf8}>']);
+  expect(JSON.stringify(enums.rows)).toBe('[{"e":"b","list":["b",null],"struct":{"e":"b"}}]');
+  const { batches } = await querier.sql("SELECT repeat('x', 1500000) AS text FROM range(4)");
+  expect(batches.map(({ numRows }) => numRows)).toEqual([2, 2]);
 });

@@ -9,43 +9,58 @@ export interface ScalarFunction {
   readonly isOfNow?: boolean;
 }
 
-const bucketOf = (time: string): string => `system.main.time_bucket(CAST(width AS INTERVAL), ${time})`;
-const momentTypes = ['BIGINT', 'TIMESTAMP', 'TIMESTAMP WITH TIME ZONE', 'TIMESTAMP_NS', 'DATE', 'VARCHAR'] as const;
 const fromNs = (ns: string): string => `make_timestamp(${ns} // 1000)`;
+/** Unlike a cast to TIMESTAMP, this respects the offset or zone of a text. */
+const zoned = (moment: string): string => `CAST(${moment} AS TIMESTAMPTZ)`;
 
-/** Converts a time of any supported type to a TIMESTAMP. */
-const timestampOf: Readonly<Record<(typeof momentTypes)[number], string>> = {
-  BIGINT: fromNs('moment'),
-  TIMESTAMP: 'moment',
-  'TIMESTAMP WITH TIME ZONE': 'moment',
-  TIMESTAMP_NS: 'CAST(moment AS TIMESTAMP)',
-  DATE: 'CAST(moment AS TIMESTAMP)',
-  VARCHAR: 'CAST(moment AS TIMESTAMP)',
-};
+/** The digits of a text that a TIMESTAMPTZ can't hold. */
+const textNanos = String.raw`CAST(rpad(regexp_extract(CAST(moment AS VARCHAR), '\.\d{6}(\d{1,3})', 1), 3, '0') AS BIGINT)`;
+
+/**
+ * One overload serves all types, because DuckDB can't choose among several for a parameter. It removes the other
+ * branches when it plans. Times beyond the range of BIGINT become its ends, so that they work as limits.
+ */
+const toNs = `CASE
+  WHEN typeof(moment) SIMILAR TO '.*INT|U?INTEGER|DOUBLE|DECIMAL.*' THEN CAST(moment AS BIGINT)
+  WHEN typeof(moment) = 'TIMESTAMP_NS' THEN epoch_ns(CAST(moment AS TIMESTAMP_NS))
+  WHEN ${zoned('moment')} >= TIMESTAMPTZ '2262-04-11 23:47:16.854775+00' THEN 9223372036854775807
+  WHEN ${zoned('moment')} <= TIMESTAMPTZ '1677-09-21 00:12:43.145224+00' THEN -9223372036854775807
+  ELSE epoch_us(${zoned('moment')}) * 1000 + CASE WHEN typeof(moment) = 'VARCHAR' THEN ${textNanos} ELSE 0 END END`;
+
+const bucket = (...others: string[]): string =>
+  `system.main.time_bucket(CAST(width AS INTERVAL), ${others.join(', ')})`;
+
+/** The types that only SignalDB's `time_bucket` takes, each with its conversion to a TIMESTAMP. */
+const ownMoments: readonly (readonly [type: string, timestamp: string])[] = [
+  ['BIGINT', fromNs('moment')],
+  ['VARCHAR', `CAST(${zoned('moment')} AS TIMESTAMP)`],
+];
+
+/** A macro hides all forms of DuckDB's function, so the overloads without types pass their arguments on to it. */
+const bucketOverloads = [
+  `(width, moment) AS ${bucket('moment')}`,
+  `(width, moment, origin) AS ${bucket('moment', 'origin')}`,
+  ...ownMoments.flatMap(([type, timestamp]) => [
+    `(width, moment ${type}) AS ${bucket(timestamp)}`,
+    `(width, moment ${type}, origin) AS ${bucket(timestamp, 'origin')}`,
+    `(width, moment ${type}, origin BIGINT) AS ${bucket(timestamp, fromNs('origin'))}`,
+    `(width, moment ${type}, origin VARCHAR) AS ${bucket(zoned(timestamp), 'origin')}`,
+  ]),
+];
+
+/** The name that calls of `ago` get if they mean DuckDB's function: see `times/ago-calls.ts`. */
+export const timestampAgo = 'ag_';
+const beforeNow = 'now() - CAST(width AS INTERVAL)';
 
 /** Converts the value of an attribute from OTLP's JSON to plain text. */
 const plainText = `coalesce(json ->> '$.stringValue', json ->> '$.intValue', json ->> '$.doubleValue', json ->> '$.boolValue', json)`;
 
 export const scalarFunctions: readonly ScalarFunction[] = [
-  {
-    name: 'to_ns',
-    overloads: momentTypes.map((type) => {
-      if (type === 'BIGINT') return '(moment BIGINT) AS moment';
-      return `(moment ${type}) AS epoch_ns(${type === 'TIMESTAMP_NS' ? 'moment' : timestampOf[type]})`;
-    }),
-  },
-  { name: 'from_ns', overloads: [`(ns BIGINT) AS ${fromNs('ns')}`] },
-  {
-    name: 'ago',
-    overloads: ['INTERVAL', 'VARCHAR'].map((type) => `(width ${type}) AS epoch_ns(now() - CAST(width AS INTERVAL))`),
-    isOfNow: true,
-  },
-  {
-    name: 'time_bucket',
-    overloads: ['INTERVAL', 'VARCHAR'].flatMap((width) =>
-      momentTypes.map((type) => `(width ${width}, moment ${type}) AS ${bucketOf(timestampOf[type])}`),
-    ),
-  },
+  { name: 'to_ns', overloads: [`(moment) AS ${toNs}`] },
+  { name: 'from_ns', overloads: [`(ns) AS ${fromNs('CAST(ns AS BIGINT)')}`] },
+  { name: 'ago', overloads: [`(width) AS to_ns(${beforeNow})`], calls: ['to_ns'], isOfNow: true },
+  { name: timestampAgo, overloads: [`(width) AS ${beforeNow}`], isOfNow: true },
+  { name: 'time_bucket', overloads: bucketOverloads },
   { name: 'attribute_text', overloads: [`(json VARCHAR) AS ${plainText}`] },
   {
     name: 'attribute',

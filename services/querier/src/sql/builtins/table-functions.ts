@@ -1,3 +1,5 @@
+import { content } from './log-content.ts';
+
 /** What an argument says about the rows that are needed, so that other files aren't read. */
 export interface ArgumentMeaning {
   readonly position: number;
@@ -30,6 +32,9 @@ const traceArgument: ArgumentMeaning = { position: 0, name: 'trace', meaning: 't
 /** Spans that are requests to a service: those of kind server or consumer, and roots. */
 const isRequest = '(kind IN (2, 5) OR parent_span_id IS NULL)';
 const latencies = `approx_quantile(duration_ns, [0.5, 0.9, 0.95, 0.99])`;
+
+/** Whether `content` contains each of the words. */
+const hasWords = String.raw`list_bool_and(list_transform(regexp_split_to_array(lower(words), '[\s\p{Z}]+'), lambda word: contains(content, word)))`;
 
 /** Times are calculated as HUGEINT, because the spans of a trace may be further apart than BIGINT allows. */
 const traceTree = `WITH RECURSIVE
@@ -89,7 +94,8 @@ export const tableFunctions: readonly TableFunction[] = [
     arguments: rangeArguments(1),
     definition: `(words VARCHAR, ${rangeParameters}) AS TABLE
       SELECT make_timestamp(time // 1000) AS moment, service_name, severity_text, severity_number, coalesce(body, body_value) AS body, trace_id, span_id, time
-      FROM temp.main.logs WHERE contains(lower(coalesce(body, body_value)), lower(words)) AND ${range('time')} ORDER BY time DESC`,
+      FROM (SELECT service_name, severity_text, severity_number, body, body_value, trace_id, span_id, time, lower(${content}) AS content FROM temp.main.logs)
+      WHERE ${hasWords} AND ${range('time')} ORDER BY time DESC`,
   },
   {
     name: 'latency_by_service',
@@ -119,7 +125,7 @@ export const tableFunctions: readonly TableFunction[] = [
     reads: 'traces',
     calls: ['time_bucket'],
     arguments: rangeArguments(1),
-    definition: `(width INTERVAL, ${rangeParameters}) AS TABLE
+    definition: `(width, ${rangeParameters}) AS TABLE
       SELECT time_bucket(width, start_time) AS bucket, service_name, count(*) AS requests,
         count(*) FILTER (status_code = 2) AS errors, count(*) FILTER (status_code = 2) / count(*) AS error_rate
       FROM temp.main.traces WHERE ${isRequest} AND ${range('start_time')} GROUP BY ALL ORDER BY bucket, service_name`,

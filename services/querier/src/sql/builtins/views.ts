@@ -1,5 +1,6 @@
 import { quoteIdentifier } from '@signaldb/duckdb';
 import type { ShownColumn } from '../../columns/shown-columns.ts';
+import { severity } from './log-content.ts';
 
 /** A view that exists in every session, unless the tenant has a table of the same name. */
 export interface BuiltinView {
@@ -55,8 +56,6 @@ const textOf = `coalesce(a.value ->> '$.stringValue', a.value ->> '$.intValue', 
 const kinds =
   "CASE kind WHEN 1 THEN 'internal' WHEN 2 THEN 'server' WHEN 3 THEN 'client' WHEN 4 THEN 'producer' WHEN 5 THEN 'consumer' ELSE 'unspecified' END";
 const statuses = "CASE status_code WHEN 1 THEN 'ok' WHEN 2 THEN 'error' ELSE 'unset' END";
-const severities =
-  "coalesce(severity_text, CASE WHEN severity_number BETWEEN 1 AND 24 THEN ['trace', 'debug', 'info', 'warn', 'error', 'fatal'][(severity_number + 3) // 4] END)";
 
 export const builtinViews: readonly BuiltinView[] = [
   {
@@ -102,11 +101,11 @@ export const builtinViews: readonly BuiltinView[] = [
       column(
         'severity',
         'VARCHAR',
-        severities,
-        'Severity as the source names it, else trace, debug, info, warn, error or fatal',
+        severity,
+        'trace, debug, info, warn, error or fatal, by the number or else by the text; comparisons ignore case',
       ),
       column('body', 'VARCHAR', 'coalesce(body, body_value)', 'The message'),
-      ...asStored(stored, ['event_name', 'trace_id', 'span_id', 'scope_name']),
+      ...asStored(stored, ['event_name', 'trace_id', 'span_id', 'scope_name', 'severity_text', 'severity_number']),
       ...attributesOf(stored),
     ],
   },

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
@@ -134,13 +134,15 @@ describe('the tables of a tenant', () => {
     expect(shown.map((field) => `${field.name} ${field.type}`)).toEqual(['deep Null', 'plain Int32']);
   });
 
-  it('are told without opening a file of them', async () => {
+  it('are told without fetching a committed file', async () => {
     const dir = join(world.dir, 'fresh');
     const fresh = new TestQuerier(world, {}, dir);
     const before = world.cluster.asked.length;
     expect(await fresh.call(listTenantTables, {})).toHaveLength(8 + builtinViews.length);
-    expect(world.cluster.asked.slice(before).map(({ type }) => type)).toEqual(['barrier', 'hot_files']);
-    expect(existsSync(join(dir, 'cache', 'default')) ? readdirSync(join(dir, 'cache', 'default')) : []).toEqual([]);
+    // The one uncommitted file of traces is fetched, because it may have new attributes.
+    const asked = world.cluster.asked.slice(before).map(({ type }) => type);
+    expect(asked).toEqual(['barrier', 'hot_files', 'barrier', 'hot_files']);
+    expect(readdirSync(join(dir, 'cache', 'default'))).toHaveLength(1);
     await fresh.close();
   });
 

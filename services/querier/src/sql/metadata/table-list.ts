@@ -8,8 +8,11 @@ import { type ShownColumn, shownColumns } from '../../columns/shown-columns.ts';
 import { Lru } from '../../files/lru.ts';
 import type { TableOverview } from '../../tables/table-overview.ts';
 import { readError, type TableReader } from '../../tables/table-reader.ts';
+import { builtinViewOf } from '../builtins/builtins.ts';
 import { catalogName } from '../builtins/catalog-name.ts';
 import { type BuiltinView, builtinViews } from '../builtins/views.ts';
+import { announcedTable, announcementText } from '../schemas/announcement.ts';
+import { allUsed } from '../schemas/used-columns.ts';
 import type { StoredView, StoredViews } from '../views/stored-views.ts';
 import type { ArrowTypes } from './arrow-types.ts';
 
@@ -21,6 +24,8 @@ export interface ListedTable extends TableOverview {
   readonly isWritable: boolean;
   /** The query, if it is a view of the catalog. */
   readonly definition?: string;
+  /** See `announcementText`. Only for a view of the catalog; for the others it follows from their columns. */
+  readonly announcement?: string;
 }
 
 export interface TableListOptions {
@@ -35,7 +40,7 @@ const schemasCharsMax = 32 << 20;
 /** Lists the existing tables without opening their files. */
 export class TableList {
   readonly #options: TableListOptions;
-  /** A cache of encoded schemas, because clients often ask for all tables. */
+  /** A cache of encoded schemas and announcements, because clients often ask for all tables. */
   readonly #schemas = new Lru<string>(schemasCharsMax, (schema) => schema.length);
 
   constructor(options: TableListOptions) {
@@ -65,9 +70,8 @@ export class TableList {
     return [...tables, ...views, ...stored.map(listedStoredView)].sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
-  /** Describes all tables for clients. */
-  async describe(tenant: string): Promise<TableDescription[]> {
-    const tables = await this.list(tenant);
+  /** Describes the tables of a tenant for clients. */
+  async describe(tenant: string, tables: readonly ListedTable[]): Promise<TableDescription[]> {
     return pMap(
       tables,
       async (table) => ({
@@ -78,8 +82,17 @@ export class TableList {
         bytes: table.bytes,
         primaryKey: table.primaryKey,
         comment: table.comment ?? null,
+        announcement: await this.#announcementOf(tenant, table, tables),
       }),
       { concurrency: 1 },
+    );
+  }
+
+  async #announcementOf(tenant: string, table: ListedTable, all: readonly ListedTable[]): Promise<string | undefined> {
+    if (table.definition !== undefined) return table.announcement;
+    const read = table.type === 'TABLE' ? table : all.find(({ name }) => name === builtinViewOf(table.name)!.reads)!;
+    return this.#schemas.get(JSON.stringify([tenant, read.name, 'announcement', read.version]), async () =>
+      announcementText({ tables: [announcedTable(read, allUsed)], views: [] }),
     );
   }
 

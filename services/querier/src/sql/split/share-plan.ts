@@ -1,11 +1,10 @@
-import { quoteIdentifier } from '@signaldb/duckdb';
-import type { IcebergType } from '@signaldb/iceberg';
 import { type PlanRequest, type StatementPlan, schemaText, type TicketOf } from '@signaldb/protocol';
 import type { Schema } from 'apache-arrow';
 import type { TableColumn } from '../../columns/table-columns.ts';
 import type { OpenFiles } from '../../files/file-access.ts';
 import { storedSource, type TableFile } from '../../files/table-file.ts';
 import { allTime, type TimeRange } from '../../time-range.ts';
+import { fromTicketColumn, toTicketColumn } from '../schemas/ticket-columns.ts';
 import type { TableView } from '../table-view.ts';
 import { shareOut } from './shares.ts';
 
@@ -44,7 +43,7 @@ export function planOf(
       parameters,
       queryId,
       table: table.name,
-      columns: table.columns.map(columnOfTicket),
+      columns: table.columns.map(toTicketColumn),
       files: files.map((file) => ({ source: storedSource(file), rows: file.rows, bytes: file.bytes })),
       start: table.times.min,
       end: table.times.max,
@@ -54,29 +53,12 @@ export function planOf(
   };
 }
 
-/** A column in the form that a ticket has. */
-function columnOfTicket({ name, fieldId, type, nested, shown }: TableColumn): TicketOf<'share'>['columns'][number] {
-  return {
-    name,
-    type,
-    fieldId,
-    nested,
-    ...(shown && { shown: { type: shown.type, expression: shown.expression(quoteIdentifier(name)) } }),
-  };
-}
-
 /** The table of a share, with the files of that share. */
 export async function shareView(files: OpenFiles, ticket: TicketOf<'share'>): Promise<TableView> {
   const named = ticket.files.map((file) => ({ ...file, times: allTime, hasTraceFilter: false }));
   return {
     name: ticket.table,
-    columns: ticket.columns.map(({ name, fieldId, type, nested, shown }) => ({
-      name,
-      fieldId,
-      type,
-      ...(nested !== undefined && { nested: nested as IcebergType }),
-      ...(shown && { shown: { type: shown.type, expression: () => shown.expression } }),
-    })),
+    columns: ticket.columns.map(fromTicketColumn),
     files: await files.local(named),
     times: { min: ticket.start, max: ticket.end },
   };

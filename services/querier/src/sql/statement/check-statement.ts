@@ -37,14 +37,21 @@ export async function checkStatement(given: string, rules: StatementRules): Prom
   if (shown !== undefined) return checkStatement(shown, rules);
 
   const { edits, ...first } = await checkReferences(query, tree, references, rules);
-  const checked = edits.length === 0 ? first : await checkEdited(new ByteText(query).edited(edits), rules);
+  const unqualified = await withEdits(first, edits, rules);
+  const checked = await withEdits(unqualified, (await rules.editsOf?.(unqualified)) ?? [], rules);
   if (explain === undefined) return checked;
   const { text, start, end } = explain;
   return { ...checked, isExplain: true, sql: before.slice(0, start) + text + checked.sql.slice(end) };
 }
 
 /** Checks a text again after it was changed, so that the text that runs was checked itself. */
-async function checkEdited(sql: string, rules: StatementRules): Promise<CheckedStatement> {
+async function withEdits(
+  query: CheckedStatement,
+  changes: readonly TextEdit[],
+  rules: StatementRules,
+): Promise<CheckedStatement> {
+  if (changes.length === 0) return query;
+  const sql = new ByteText(query.sql).edited(changes);
   const tree = await parseSelect(sql, rules);
   const { edits, ...checked } = await checkReferences(sql, tree, referencesOf(tree), rules);
   const [edit] = edits;

@@ -2,6 +2,7 @@ import type { SyntaxTree } from '@signaldb/duckdb';
 import type { BuiltinView } from '../builtins/views.ts';
 import type { References } from '../syntax/references.ts';
 import type { TreeNode } from '../syntax/syntax-tree.ts';
+import type { TextEdit } from '../syntax/text-edits.ts';
 
 /** A user's statement that was checked: it only reads tables of the tenant. */
 export interface CheckedStatement {
@@ -49,6 +50,8 @@ export interface StatementRules {
   readonly tablesMax: number;
   /** Parses SELECT statements. */
   readonly parse: (sql: string) => Promise<SyntaxTree>;
+  /** Edits that a checked query needs in order to mean what its author means. */
+  readonly editsOf?: (query: CheckedStatement) => Promise<readonly TextEdit[]>;
   /** The views that contain this query, outermost first. */
   readonly within?: readonly string[];
   readonly known?: KnownViews;

@@ -32,15 +32,18 @@ export function isPlainConstant({ class: kind, value }: TreeNode): boolean {
   return kind === 'CONSTANT' && (value as { type?: TreeNode } | undefined)?.type?.type_info === null;
 }
 
-/** All nodes of a tree, and objects in it that aren't nodes. Each comes before its children. */
-export function* nodesOf(tree: unknown): Generator<TreeNode> {
+/**
+ * All nodes of a tree, and objects in it that aren't nodes. Each comes before its children.
+ * @param isEntered whether the children of a node are wanted
+ */
+export function* nodesOf(tree: unknown, isEntered?: (node: TreeNode) => boolean): Generator<TreeNode> {
   // Uses its own stack, because statements may be nested deeper than calls can be.
   const waiting: unknown[] = [tree];
   while (waiting.length > 0) {
     const next = waiting.pop();
     if (typeof next !== 'object' || next === null) continue;
     if (!Array.isArray(next)) yield next as TreeNode;
-    if (isPlainConstant(next as TreeNode)) continue;
+    if (isPlainConstant(next as TreeNode) || isEntered?.(next as TreeNode) === false) continue;
     const inside = Object.values(next);
     for (let i = inside.length - 1; i >= 0; i--) waiting.push(inside[i]);
   }

@@ -1,0 +1,98 @@
+import { type Column, ColumnCache, openRowGroups, pathOf, type RowGroup, type Values } from '@signaldb/columns';
+import type { ObjectStore } from '@signaldb/object-store';
+import type { ByteReader } from '@signaldb/parquet';
+import pMap from 'p-map';
+import type { OpenFiles } from '../../files/file-access.ts';
+import { Lru } from '../../files/lru.ts';
+import { fileId, type TableFile } from '../../files/table-file.ts';
+
+/** Bits for the kinds of numbers that an attribute has. An array of `doubles` may contain integers too. */
+export const NumberKind = { integer: 1, double: 2, integers: 4, doubles: 8 } as const;
+
+/** The bits of {@link NumberKind} for each attribute, by the name of its column, such as `span.total`. */
+export type NumberKinds = ReadonlyMap<string, number>;
+
+const cacheBytesMax = 32 << 20;
+const readsAtOnce = 8;
+const overflowKey = /^(\w+)_overflow\0key$/;
+
+/**
+ * Finds the numbers in the overflow columns of a signal's files. Only these columns of a file are fetched, and only
+ * once, because files never change.
+ */
+export class OverflowNumbers {
+  readonly #store: ObjectStore;
+  readonly #known = new Lru<NumberKinds>(cacheBytesMax, (kinds) => 256 + 128 * kinds.size);
+
+  constructor(store: ObjectStore) {
+    this.#store = store;
+  }
+
+  /** The numbers of all the files together. @throws ObjectStoreError, ParquetError */
+  async of(open: OpenFiles, files: readonly TableFile[], signal?: AbortSignal): Promise<NumberKinds> {
+    const found = await pMap(
+      files,
+      (file) => this.#known.getShared(fileId(file.source), () => this.#read(open, file), signal),
+      { concurrency: readsAtOnce },
+    );
+    const all = new Map<string, number>();
+    for (const kinds of found) for (const [name, bits] of kinds) all.set(name, (all.get(name) ?? 0) | bits);
+    return all;
+  }
+
+  #read(open: OpenFiles, file: TableFile): Promise<NumberKinds> {
+    if (file.source.kind !== 'object') return open.read(file, numbersOfFile);
+    const key = this.#store.keyOf(file.source.uri);
+    const read = (start: number, end: number) =>
+      this.#store.get(key, { range: { offset: start, length: end - start } });
+    return numbersOfFile({ size: file.bytes, read });
+  }
+}
+
+async function numbersOfFile(file: ByteReader): Promise<NumberKinds> {
+  const kinds = new Map<string, number>();
+  for (const group of await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 0 }), key: '' })) {
+    for (const path of group.leaves.keys()) {
+      const scope = overflowKey.exec(path)?.[1];
+      if (scope !== undefined) await addScope(kinds, group, scope);
+    }
+  }
+  return kinds;
+}
+
+async function addScope(kinds: Map<string, number>, group: RowGroup, scope: string): Promise<void> {
+  const paths = ['key', 'value'].map((field) => pathOf(`${scope}_overflow`, field));
+  const columns = await group.read(paths);
+  const [keys, values] = paths.map((path) => columns.get(path));
+  if (keys?.values.kind !== 'text' || values?.values.kind !== 'text') return;
+  const texts = keys.values;
+  for (const [code, bits] of kindsByKey(keys, values, values.values).entries()) {
+    if (bits === 0) continue;
+    const name = `${scope}.${texts.bytes.toString('utf8', texts.starts[code], texts.ends[code])}`;
+    kinds.set(name, (kinds.get(name) ?? 0) | bits);
+  }
+}
+
+type Texts = Extract<Values, { kind: 'text' }>;
+
+/** The kinds of numbers for each code of the keys. */
+function kindsByKey(keys: Column, values: Column, texts: Texts): Uint8Array {
+  const ofValue = Uint8Array.from({ length: texts.count + 1 }, (_, code) => (code === 0 ? 0 : kindOf(texts, code)));
+  if (!ofValue.some((bits) => bits !== 0)) return new Uint8Array(0);
+  const ofKey = new Uint8Array(keys.values.count + 1);
+  const [keyCodes, valueCodes] = [keys.codes, values.codes];
+  for (let i = 0; i < keyCodes.length; i++) ofKey[keyCodes[i]!]! |= ofValue[valueCodes[i]!]!;
+  return ofKey;
+}
+
+/** The kind of a value in OTLP's JSON. Its third character tells the type: `{"intValue":"5"}`. 0 if it is no number. */
+function kindOf({ bytes, starts, ends }: Texts, code: number): number {
+  const letter = String.fromCharCode(bytes[starts[code]! + 2] ?? 0);
+  if (letter === 'i') return NumberKind.integer;
+  if (letter === 'd') return NumberKind.double;
+  if (letter !== 'a') return 0;
+  const elements = bytes.toString('latin1', starts[code]! + '{"arrayValue"'.length, ends[code]);
+  if (/"(?:string|bool|bytes|array|kvlist)Value"|\{\}/.test(elements)) return 0;
+  if (elements.includes('"doubleValue"')) return NumberKind.doubles;
+  return elements.includes('"intValue"') ? NumberKind.integers : 0;
+}

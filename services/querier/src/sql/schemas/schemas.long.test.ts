@@ -1,0 +1,153 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { describeStatement, listTenantTables, planStatement, schemaOfText } from '@signaldb/protocol';
+import type { Schema } from 'apache-arrow';
+import { epochNs, type TestSpan, tracesOf } from '../../testing/spans.ts';
+import { type Answer, TestQuerier } from '../../testing/test-querier.ts';
+import { TestWorld } from '../../testing/test-world.ts';
+
+let world: TestWorld;
+let querier: TestQuerier;
+beforeAll(async () => {
+  world = await TestWorld.open();
+  querier = new TestQuerier(world, { splitRowsMin: 1 });
+});
+afterAll(async () => {
+  await querier.close();
+  await world.close();
+});
+
+let spans = 0;
+/** Writes one file, with a span for each set of attributes. */
+const write = (tenant: string, ...attributes: TestSpan['attributes'][]) =>
+  world.write(
+    'traces',
+    tracesOf(attributes.map((own = {}) => ({ trace: 'a', id: `${++spans}`, at: spans, attributes: own }))),
+    tenant,
+  );
+const valuesOf = ({ rows }: Answer): unknown =>
+  JSON.parse(JSON.stringify(rows.map(Object.values), (_, value) => (typeof value === 'bigint' ? `${value}n` : value)));
+const columnsOf = (schema: Schema | undefined) => schema!.fields.map(({ name, type }) => `${name}: ${type}`);
+
+/** Describes a query as GetFlightInfo does. Returns its columns, and a function that fetches its rows. */
+async function announced(tenant: string, sql: string) {
+  const [{ schema, announcement } = {}] = await querier.call(describeStatement, { tenant, sql });
+  return { columns: columnsOf(schemaOfText(schema!)), fetch: () => querier.sql(sql, { tenant, announcement }) };
+}
+
+describe('an attribute that is sent as integer and as double', () => {
+  const tenant = 'numbers';
+  beforeAll(async () => {
+    await write(tenant, { total: 10, ratio: 0.5, code: 200, sizes: [1, 2] }, { total: 0.25, ratio: 2, code: 'none' });
+    await world.commit();
+    await write(
+      tenant,
+      { total: 19.5, ratio: 1, code: 2n ** 60n + 1n, sizes: [1, 2.5] },
+      { total: 'x', sizes: [1, 'a'] },
+    );
+  });
+
+  it('has all its numbers in its column, within a file and across files', async () => {
+    const sql = 'SELECT "span.total", "span.ratio", "span.code", "span.sizes" FROM spans ORDER BY start_time, span_id';
+    const expected = [
+      [10, 0.5, '200n', [1, 2]],
+      [0.25, 2, null, null],
+      [19.5, 1, `${2n ** 60n + 1n}n`, [1, 2.5]],
+      [null, null, null, null],
+    ];
+    expect(valuesOf(await (await announced(tenant, sql)).fetch())).toEqual(expected);
+    expect(valuesOf(await querier.sql(sql, { tenant }))).toEqual(expected);
+  });
+
+  it('has them in all parts of a split result', async () => {
+    const sql = 'SELECT "span.total" FROM traces WHERE "span.total" > 0';
+    const [plan] = await querier.call(planStatement, { tenant, sql, sharesMax: 2 });
+    const parts = await Promise.all(plan!.shares.map((share) => querier.get(share)));
+    expect(parts.map(({ schema }) => columnsOf(schema))).toEqual(Array(2).fill(['span.total: Float64']));
+    expect(parts.flatMap(valuesOf).flat().sort()).toEqual([0.25, 10, 19.5]);
+  });
+
+  it('has them in logs and metrics, also for the resource', async () => {
+    const time = { timeUnixNano: String(epochNs) };
+    for (const value of [{ intValue: '10' }, { doubleValue: 19.5 }]) {
+      const attributes = [{ key: 'n', value }];
+      const scopeLogs = [{ logRecords: [{ ...time, attributes }] }];
+      await world.write('logs', { resourceLogs: [{ resource: { attributes }, scopeLogs }] }, tenant);
+      const metrics = [{ name: 'm', gauge: { dataPoints: [{ ...time, asInt: '1', attributes }] } }];
+      await world.write('metrics', { resourceMetrics: [{ scopeMetrics: [{ metrics }] }] }, tenant);
+    }
+    const sql = 'SELECT sum("log.n"), sum("resource.n"), (SELECT sum("metric.n") FROM metrics_gauge) FROM log_lines';
+    expect(valuesOf(await querier.sql(sql, { tenant }))).toEqual([[29.5, 29.5, 29.5]]);
+  });
+});
+
+describe('what was announced is what arrives', () => {
+  const viewOf = (sql: string) =>
+    ({
+      'version-id': 1,
+      'timestamp-ms': 1,
+      'schema-id': 0,
+      summary: {},
+      representations: [{ type: 'sql' as const, sql, dialect: 'duckdb' }],
+      'default-namespace': [],
+    }) as const;
+  const field = (id: number, name: string, type: string) => ({ id, name, type, required: false });
+  const structOf = (...fields: ReturnType<typeof field>[]) => ({ type: 'struct', 'schema-id': 0, fields }) as const;
+  const createView = (tenant: string, sql: string) =>
+    world.catalog.createView(tenant, {
+      name: 'v',
+      schema: structOf(field(1, 'n', 'string')),
+      'view-version': viewOf(sql),
+    });
+
+  it('after attributes were added and a view was replaced', async () => {
+    const tenant = 'attributes';
+    await write(tenant, { n: 1 });
+    await world.commit();
+    await createView(tenant, 'SELECT * FROM spans');
+    const texts = ['FROM traces', 'SELECT t FROM traces t', 'FROM v', 'SELECT "span.n" FROM spans'];
+    const queries = await Promise.all(texts.map((sql) => announced(tenant, sql)));
+    await write(tenant, { n: 1.5, added: true });
+    await world.catalog.dropView(tenant, 'v');
+    await createView(tenant, 'SELECT 1');
+    for (const { columns, fetch } of queries) {
+      const { schema, rows } = await fetch();
+      expect([columnsOf(schema), rows.length]).toEqual([columns, 2]);
+    }
+  });
+
+  it('in the list of tables and views, before attributes are committed', async () => {
+    const tenant = 'listed';
+    await write(tenant, { n: 1 });
+    await world.commit();
+    await createView(tenant, 'SELECT * FROM spans');
+    await write(tenant, { n: 1.5, fresh: 'x' });
+    const listed = await querier.call(listTenantTables, { tenant });
+    await write(tenant, { later: 'x' });
+    for (const { name, schema, announcement } of listed.filter(({ name }) => ['traces', 'spans', 'v'].includes(name))) {
+      const columns = columnsOf(schemaOfText(schema));
+      expect(columns.slice(-2)).toEqual(['span.n: Float64', 'span.fresh: Utf8']);
+      expect(columnsOf((await querier.sql(`FROM ${name}`, { tenant, announcement })).schema)).toEqual(columns);
+    }
+    const sql = "SELECT data_type FROM information_schema.columns WHERE column_name = 'span.n'";
+    expect(valuesOf(await querier.sql(sql, { tenant }))).toEqual(Array(3).fill(['DOUBLE']));
+  });
+
+  it('after columns were renamed, widened, dropped and added; a replaced table is an error', async () => {
+    const tenant = 'altered';
+    await world.catalog.createNamespace(tenant);
+    const schema = structOf(field(1, 'a', 'int'), field(2, 'b', 'string'), field(3, 'c', 'double'));
+    await world.catalog.createTable(tenant, { name: 't', schema });
+    const { columns, fetch } = await announced(tenant, 'FROM t');
+    const altered = structOf(field(4, 'd', 'date'), field(1, 'b', 'long'), field(2, 'a', 'string'));
+    const updates = [
+      { action: 'add-schema', schema: altered },
+      { action: 'set-current-schema', 'schema-id': -1 },
+    ] as const;
+    await world.catalog.commitTable(tenant, 't', { requirements: [], updates });
+    expect(columns).toEqual(['a: Int32', 'b: Utf8', 'c: Float64']);
+    expect(columnsOf((await fetch()).schema)).toEqual(columns);
+    await world.catalog.dropTable(tenant, 't');
+    await world.catalog.createTable(tenant, { name: 't', schema: structOf(field(1, 'z', 'int')) });
+    await expect(fetch()).rejects.toThrow('the column "a" of t was replaced or dropped');
+  });
+});
