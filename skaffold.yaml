@@ -1,6 +1,7 @@
 # Builds the images, installs the Helm chart into the current cluster, and does both again after each change:
 #   skaffold dev -p dev             one pod with everything
-#   skaffold dev -p minio           the five services, with an object store in the cluster
+#   skaffold dev -p seaweedfs       the five services, with an object store in the cluster
+#   skaffold dev -p minio           the same with MinIO, whose image is archived
 #   skaffold dev -p distributed     the five services, with yours: set STORE_URL=s3://bucket/prefix and create the Secret `signaldb-store`
 apiVersion: skaffold/v4beta11
 kind: Config
@@ -27,6 +28,22 @@ profiles:
             createNamespace: true
             valuesFiles: [helm/signaldb/values-small.yaml]
             setValueTemplates: { image.overrides.signaldb: "{{.IMAGE_FULLY_QUALIFIED_signaldb_signaldb}}" }
+  - name: seaweedfs
+    deploy:
+      helm:
+        releases:
+          - name: signaldb
+            chartPath: helm/signaldb
+            namespace: signaldb
+            createNamespace: true
+            setValues: { seaweedfs.enabled: true }
+            setValueTemplates: &images
+              image.overrides.signaldb: "{{.IMAGE_FULLY_QUALIFIED_signaldb_signaldb}}"
+              image.overrides.acceptor: "{{.IMAGE_FULLY_QUALIFIED_signaldb_acceptor}}"
+              image.overrides.writer: "{{.IMAGE_FULLY_QUALIFIED_signaldb_writer}}"
+              image.overrides.querier: "{{.IMAGE_FULLY_QUALIFIED_signaldb_querier}}"
+              image.overrides.router: "{{.IMAGE_FULLY_QUALIFIED_signaldb_router}}"
+              image.overrides.flowctl: "{{.IMAGE_FULLY_QUALIFIED_signaldb_flowctl}}"
   - name: minio
     deploy:
       helm:
@@ -36,13 +53,7 @@ profiles:
             namespace: signaldb
             createNamespace: true
             setValues: { minio.enabled: true }
-            setValueTemplates: &images
-              image.overrides.signaldb: "{{.IMAGE_FULLY_QUALIFIED_signaldb_signaldb}}"
-              image.overrides.acceptor: "{{.IMAGE_FULLY_QUALIFIED_signaldb_acceptor}}"
-              image.overrides.writer: "{{.IMAGE_FULLY_QUALIFIED_signaldb_writer}}"
-              image.overrides.querier: "{{.IMAGE_FULLY_QUALIFIED_signaldb_querier}}"
-              image.overrides.router: "{{.IMAGE_FULLY_QUALIFIED_signaldb_router}}"
-              image.overrides.flowctl: "{{.IMAGE_FULLY_QUALIFIED_signaldb_flowctl}}"
+            setValueTemplates: *images
   - name: distributed
     deploy:
       helm:

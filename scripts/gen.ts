@@ -1,5 +1,5 @@
-// Generates proto/gen from the definitions beside it, and docs/configuration.md from the services' schemas. `--check`
-// fails if that changes anything.
+// Generates proto/gen from the definitions beside it, and docs/configuration.md and the Helm chart's checks from the
+// services' schemas. `--check` fails if that changes anything.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,8 @@ const before = generatedFiles();
 execFileSync(buf, ['generate'], { cwd: proto, stdio: 'inherit' });
 writeFileSync(join(proto, 'gen', 'descriptors.ts'), descriptorsModule());
 // Imported late, because the services' schemas import the code that was just generated.
-execFileSync(process.execPath, [join(root, 'scripts', 'configuration-docs.ts')], { stdio: 'inherit' });
+for (const script of ['configuration-docs.ts', 'chart-settings.ts'])
+  execFileSync(process.execPath, [join(root, 'scripts', script)], { stdio: 'inherit' });
 
 if (process.argv.includes('--check')) {
   const after = generatedFiles();
@@ -31,7 +32,8 @@ function generatedFiles(): ReadonlyMap<string, string> {
   const code = readdirSync(join(proto, 'gen'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts'))
     .map((name) => join('proto', 'gen', name));
-  return new Map([...code, 'docs/configuration.md'].map((path) => [path, readFileSync(join(root, path), 'utf8')]));
+  const others = ['docs/configuration.md', 'helm/signaldb/values.schema.json', 'helm/signaldb/files/settings.yaml'];
+  return new Map([...code, ...others].map((path) => [path, readFileSync(join(root, path), 'utf8')]));
 }
 
 /** The definitions for server reflection. They are a module, so that they are always included with the code. */

@@ -1,5 +1,7 @@
 # The five services for about 100,000 spans a second, which is an estimate: see docs/operations/size.md. Set store.url, and a class of fast volumes.
 mode: distributed
+# Nothing expires until you set this, for example to 30d.
+# retention: 30d
 tls: { enabled: true }
 acceptor:
   replicas: 3
@@ -11,7 +13,7 @@ writer:
   resources: { requests: { cpu: "1", memory: 2Gi }, limits: { memory: 3Gi } }
 querier:
   replicas: 3
-  persistence: { size: 100Gi }
+  persistence: { enabled: true, size: 100Gi }
   resources: { requests: { cpu: "2", memory: 6Gi }, limits: { memory: 8Gi } }
   autoscaling: { enabled: true, minReplicas: 3, maxReplicas: 12 }
 router:

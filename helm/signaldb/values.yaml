@@ -16,7 +16,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Where tables are stored. `distributed` needs a store that all pods reach: S3, or minio.enabled for a trial. By default, `single` stores them on its volume.
+# Where tables are stored. `distributed` needs a store that all pods reach: S3, or seaweedfs.enabled for a trial. By default, `single` stores them on its volume.
 store:
   url: "" # s3://bucket/prefix
   endpoint: "" # for S3 services other than AWS
@@ -24,7 +24,18 @@ store:
   # Secret with the keys `access-key` and `secret-key`. Without it, credentials come from the pod's identity (see serviceAccount).
   existingSecret: ""
 
+# How long traces, logs and metrics are kept. Empty: nothing ever expires, and the store keeps growing.
+# An age or a size for each table, such as 30d or 30d+500GB, or rules as in docs/retention.md: "*=30d, */logs=14d, acme/*=90d".
+retention: ""
+
 # An object store inside the cluster, for trials: one pod, one volume, no backups.
+seaweedfs:
+  enabled: false
+  image: docker.io/chrislusf/seaweedfs:4.18
+  persistence: { enabled: true, size: 20Gi, storageClass: "" }
+  resources: { requests: { cpu: 100m, memory: 256Mi }, limits: { memory: 1Gi } }
+
+# The same with MinIO, for trials that have their tables there. Its image is archived and gets no fixes.
 minio:
   enabled: false
   image: quay.io/minio/minio:RELEASE.2025-04-22T22-12-26Z
@@ -48,8 +59,13 @@ tls:
     issuerRef: {} # { name: my-issuer, kind: ClusterIssuer }
   extraNames: [] # further DNS names of the certificate, such as otlp.example.com
 
-# Settings of all services as in docs/configuration.md, by section, for example { writer: { commitIntervalMs: 10000 } }. No secrets.
+# Settings of all services as in docs/configuration.md, by section, for example { writer: { commitIntervalMs: 10s } }. No secrets.
+# Unknown names and wrong values are refused. A change replaces only the pods that read the section.
+# Limits for files that aren't set here are lowered until they fit on the volumes. Memory follows each container's limit.
 config: {}
+
+# How long a new acceptor, writer or querier has to be ready before an upgrade replaces the next one. Default: 5, and 30 with tls.enabled.
+# minReadySeconds: 5
 
 serviceAccount:
   create: true
@@ -63,7 +79,7 @@ serviceAccount:
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
-podLabels: {} # also for the pods of MinIO and `helm test`
+podLabels: {} # also for the pods of the trial store and `helm test`
 
 # Receives data, and keeps it in a write-ahead log until it is committed.
 acceptor:
@@ -84,8 +100,9 @@ acceptor:
 # Writes the acceptors' data into the tables.
 writer:
   replicas: 2
-  # Recent files are made again from the acceptors' logs if they are lost, so space on the node's disk is enough. Default size: 20Gi.
-  persistence: { enabled: false, size: "", storageClass: "" }
+  # Recent files are made again from the acceptors' logs if they are lost, so 20Gi on the node's disk are enough.
+  # With a size, a class or `enabled: true`, each pod claims a volume. With `enabled: false`, the size limits the space on the node's disk.
+  persistence: { size: "", storageClass: "" }
   resources: { requests: { cpu: 500m, memory: 1Gi }, limits: { memory: 2Gi } }
   autoscaling: { enabled: false, minReplicas: 2, maxReplicas: 6, cpuPercent: 70 }
   podAnnotations: {}
@@ -97,9 +114,9 @@ writer:
 # Runs queries.
 querier:
   replicas: 2
-  # A cache of files from the object store, and the intermediate results of SQL queries. Without persistence, they are on the node's disk,
-  # and gone with the pod. Default size: 40Gi.
-  persistence: { enabled: false, size: "", storageClass: "" }
+  # A cache of files from the object store, and the intermediate results of SQL queries. By default, they have 40Gi on the node's disk.
+  # With a size, a class or `enabled: true`, each pod claims a volume. With `enabled: false`, the size limits the space on the node's disk.
+  persistence: { size: "", storageClass: "" }
   resources: { requests: { cpu: 500m, memory: 2Gi }, limits: { memory: 4Gi } }
   autoscaling: { enabled: false, minReplicas: 2, maxReplicas: 6, cpuPercent: 70 }
   podAnnotations: {}

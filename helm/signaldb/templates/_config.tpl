@@ -8,8 +8,14 @@
   "router" (dict "stopDelayMs" 5000 "connectionAgeMsMax" 300000 "directEndpoints" false) }}
 {{- if not $isSingle }}
 {{- $_ := set $config.acceptor "drainMsMax" 60000 }}
+{{- /* Queries wait for pods that are being replaced. */}}
+{{- $_ := set $config "querier" (dict "logMoveWaitMsMax" 30000) }}
 {{- end }}
-{{- $config = mergeOverwrite $config (deepCopy .Values.config) }}
+{{- $settings := include "signaldb.settings" . | fromYaml }}
+{{- range $component := splitList " " (include "signaldb.components" .) }}
+{{- $config = mergeOverwrite $config (include "signaldb.fileLimits" (dict "root" $ "component" $component "settings" $settings) | fromYaml) }}
+{{- end }}
+{{- $config = mergeOverwrite $config $settings }}
 {{- $_ := set $config "controlPlane" (dict
   "address" (printf "%s://%s:8080" (ternary "grpc+tls" "grpc" .Values.tls.enabled) $flowctl)
   "catalogUri" (printf "%s://%s:8181" (ternary "https" "http" .Values.tls.enabled) $flowctl)) }}
@@ -17,8 +23,8 @@
 {{- $_ := set $config "flowctl" (mergeOverwrite (dig "flowctl" dict $config) (dict "nodes" (include "signaldb.controlPlaneNodes" .))) }}
 {{- end }}
 {{- $store := dict }}
-{{- if .Values.minio.enabled }}
-{{- $store = dict "url" "s3://signaldb" "endpoint" (printf "http://%s:9000" (include "signaldb.serviceHost" (dict "root" . "component" "minio"))) }}
+{{- if include "signaldb.trialStore" . }}
+{{- $store = dict "url" "s3://signaldb" "endpoint" (printf "http://%s:9000" (include "signaldb.serviceHost" (dict "root" . "component" (include "signaldb.trialStore" .)))) }}
 {{- else }}
 {{- range $name := list "url" "endpoint" "region" }}
 {{- with index $.Values.store $name }}{{ $_ := set $store $name . }}{{ end }}
@@ -33,6 +39,16 @@
 {{- $_ := set $config "tls" (mergeOverwrite (dig "tls" dict $config) $files) }}
 {{- end }}
 {{- toYaml $config }}
+{{- end }}
+
+{{/* { config, component }: the sections of the file that a component reads. Its pods are replaced when these change. */}}
+{{- define "signaldb.configOf" -}}
+{{- $own := deepCopy .config }}
+{{- if ne .component "single" }}
+{{- range without (list "acceptor" "writer" "querier" "router" "flowctl") .component }}{{ $_ := unset $own . }}{{ end }}
+{{- if has .component (list "acceptor" "router") }}{{ $_ := unset $own "store" }}{{ end }}
+{{- end }}
+{{- toYaml $own }}
 {{- end }}
 
 {{/* The nodes of the control plane with their addresses. A pod's host name is its name among them. */}}
@@ -53,7 +69,7 @@
 - name: SIGNALDB_AUTH_CLUSTER_KEY_FILE
   value: /etc/signaldb/auth/cluster-key
 {{- end }}
-{{- with include "signaldb.storeSecret" .root }}
+{{- with and (not (has .component (list "acceptor" "router"))) (include "signaldb.storeSecret" .root) }}
 - name: SIGNALDB_STORE_ACCESS_KEY
   valueFrom: { secretKeyRef: { name: {{ . }}, key: access-key } }
 - name: SIGNALDB_STORE_SECRET_KEY

@@ -18,15 +18,23 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 app.kubernetes.io/component: {{ .component }}
 {{- end }}
 
-{{- define "signaldb.labels" -}}
-{{ include "signaldb.selector" . }}
-app.kubernetes.io/version: {{ .root.Chart.AppVersion | quote }}
-app.kubernetes.io/managed-by: {{ .root.Release.Service }}
-helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
+{{/* A text as the value of a label. Versions may have a +, as those from Flux do, and may be too long. */}}
+{{- define "signaldb.labelValue" -}}
+{{- regexReplaceAll "[^A-Za-z0-9._-]" . "_" | trunc 63 | trimAll "._-" | quote }}
 {{- end }}
 
+{{- define "signaldb.labels" -}}
+{{ include "signaldb.selector" . }}
+app.kubernetes.io/version: {{ include "signaldb.labelValue" .root.Chart.AppVersion }}
+app.kubernetes.io/managed-by: {{ .root.Release.Service }}
+helm.sh/chart: {{ include "signaldb.labelValue" (printf "%s-%s" .root.Chart.Name .root.Chart.Version) }}
+{{- end }}
+
+{{/* Without the chart's version, since a change of a pod's labels replaces the pod. */}}
 {{- define "signaldb.podLabels" -}}
-{{ include "signaldb.labels" . }}
+{{ include "signaldb.selector" . }}
+app.kubernetes.io/version: {{ include "signaldb.labelValue" .root.Chart.AppVersion }}
+app.kubernetes.io/managed-by: {{ .root.Release.Service }}
 {{- with .root.Values.podLabels }}
 {{ toYaml . }}
 {{- end }}
@@ -40,7 +48,7 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- define "signaldb.image" -}}
 {{- with .root.Values.image }}
 {{- with index .overrides $.image }}{{ . }}{{ else }}
-{{- with .registry }}{{ . }}/{{ end }}{{ .repository }}/{{ $.image }}:{{ .tag | default $.root.Chart.AppVersion }}
+{{- with .registry }}{{ . }}/{{ end }}{{ .repository }}/{{ $.image }}:{{ .tag | default ($.root.Chart.AppVersion | replace "+" "_") }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -68,7 +76,7 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- end }}
 
 {{- define "signaldb.storeSecret" -}}
-{{- if .Values.minio.enabled }}{{ include "signaldb.fullname" . }}-minio{{ else }}{{ .Values.store.existingSecret }}{{ end }}
+{{- with include "signaldb.trialStore" . }}{{ include "signaldb.fullname" $ }}-{{ . }}{{ else }}{{ .Values.store.existingSecret }}{{ end }}
 {{- end }}
 
 {{/* Host names inside the cluster: { root, component } */}}

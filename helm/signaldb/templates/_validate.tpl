@@ -1,8 +1,9 @@
 {{/* Combinations that the schema can't refuse. Each sentence says what to set. */}}
 {{- define "signaldb.validate" -}}
+{{- $trialStore := include "signaldb.trialStore" . }}
 {{- if eq .Values.mode "distributed" }}
-{{- if and (not .Values.store.url) (not .Values.minio.enabled) }}
-{{- fail "mode distributed needs an object store that all pods reach: set store.url to s3://BUCKET/PREFIX, or minio.enabled=true for a trial" }}
+{{- if and (not .Values.store.url) (not $trialStore) }}
+{{- fail "mode distributed needs an object store that all pods reach: set store.url to s3://BUCKET/PREFIX, or seaweedfs.enabled=true for a trial" }}
 {{- end }}
 {{- if and .Values.store.url (not (hasPrefix "s3://" .Values.store.url)) }}
 {{- fail (printf "store.url is %q, but in mode distributed it has to begin with s3://, since pods share no folder" .Values.store.url) }}
@@ -11,11 +12,14 @@
 {{- if and .Values.flowctl.restore (gt (int .Values.flowctl.replicas) 1) }}
 {{- fail "flowctl.restore restores one node: set flowctl.replicas=1 too, and raise it again when the state is restored" }}
 {{- end }}
-{{- if and .Values.minio.enabled .Values.store.url }}
-{{- fail "store.url and minio.enabled exclude each other: remove one of them" }}
+{{- if and (eq $trialStore "seaweedfs") .Values.minio.enabled }}
+{{- fail "seaweedfs.enabled and minio.enabled exclude each other: keep the one that has your tables" }}
 {{- end }}
-{{- if and .Values.minio.enabled .Values.store.existingSecret }}
-{{- fail "store.existingSecret has no effect with minio.enabled, which makes its own keys: remove one of them" }}
+{{- if and $trialStore .Values.store.url }}
+{{- fail (printf "store.url and %s.enabled exclude each other: remove one of them" $trialStore) }}
+{{- end }}
+{{- if and $trialStore .Values.store.existingSecret }}
+{{- fail (printf "store.existingSecret has no effect with %s.enabled, which makes its own keys: remove one of them" $trialStore) }}
 {{- end }}
 {{- if and .Values.tls.existingSecret .Values.tls.certManager.enabled }}
 {{- fail "tls.existingSecret and tls.certManager.enabled exclude each other: remove one of them" }}
@@ -26,17 +30,18 @@
 {{- if and (not .Values.tls.enabled) (or .Values.tls.existingSecret .Values.tls.certManager.enabled) }}
 {{- fail "a certificate is configured, but tls.enabled is false: set tls.enabled=true" }}
 {{- end }}
-{{- range $name := keys .Values.config | sortAlpha }}
+{{- range $name := keys (.Values.config | default dict) | sortAlpha }}
 {{- if contains "." $name }}
 {{- fail (printf "config has the name %q: write settings below their sections, for example { writer: { commitIntervalMs: 10000 } }" $name) }}
 {{- end }}
 {{- end }}
 {{- range $path := list "store.secretKey" "store.accessKey" "store.sessionToken" "auth.clusterKey" }}
 {{- $parts := splitList "." $path }}
-{{- if dig (first $parts) (last $parts) "" $.Values.config }}
+{{- if dig (first $parts) (last $parts) "" (include "signaldb.settings" $ | fromYaml) }}
 {{- fail (printf "config.%s would put a secret into a ConfigMap: use store.existingSecret or auth.existingSecret" $path) }}
 {{- end }}
 {{- end }}
+{{- include "signaldb.validateSettings" . }}
 {{- if and .Values.gateway.enabled (not .Values.gateway.parentRefs) }}
 {{- fail "gateway.enabled needs a gateway: set gateway.parentRefs, for example [{ name: my-gateway }]" }}
 {{- end }}

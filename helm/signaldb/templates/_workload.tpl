@@ -33,14 +33,27 @@ capabilities: { drop: [ALL] }
 {{- end }}
 {{- end }}
 
+{{/*
+The address of a component's readiness probe. A Service sends nothing to pods that aren't ready. So a pod with ports for clients stays
+ready if all pods lack the same thing: writes go on without the object store, and queries get an error that names it.
+*/}}
+{{- define "signaldb.readinessPath" -}}
+{{- $excluded := get (dict
+  "router" (list "router.queries")
+  "flowctl" (list "flowctl.store")
+  "single" (list "router.queries" "flowctl.store" "querier.store" "querier.tables" "querier.disk" "writer.store" "writer.disk")) . -}}
+/readyz{{ with $excluded }}?exclude={{ join "&exclude=" . }}{{ end }}
+{{- end }}
+
 {{/* { root, component, image }: the pod template of a workload. */}}
 {{- define "signaldb.pod" -}}
 {{- $root := .root }}
 {{- $values := index $root.Values .component }}
+{{- $config := include "signaldb.config" $root | fromYaml }}
 metadata:
   labels: {{- include "signaldb.podLabels" . | nindent 4 }}
   annotations:
-    checksum/config: {{ include "signaldb.config" $root | sha256sum }}
+    checksum/config: {{ include "signaldb.configOf" (dict "config" $config "component" .component) | sha256sum }}
     {{- with $values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   serviceAccountName: {{ include "signaldb.serviceAccountName" $root }}
@@ -53,7 +66,7 @@ spec:
   {{- with $values.priorityClassName }}
   priorityClassName: {{ . }}
   {{- end }}
-  {{- $acceptor := (include "signaldb.config" $root | fromYaml).acceptor }}
+  {{- $acceptor := $config.acceptor }}
   {{- $acceptorSeconds := div (add $acceptor.stopDelayMs ($acceptor.drainMsMax | default 60000)) 1000 | add 25 }}
   # An acceptor waits until its rows are committed.
   terminationGracePeriodSeconds: {{ has .component (list "acceptor" "single") | ternary $acceptorSeconds 30 }}
@@ -85,7 +98,7 @@ spec:
       # and a restart would only begin again.
       startupProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 300 }
       livenessProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-      readinessProbe: { httpGet: { path: /readyz, port: http-ops }, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2 }
+      readinessProbe: { httpGet: { path: {{ include "signaldb.readinessPath" .component | quote }}, port: http-ops }, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2 }
       {{- with $values.resources }}
       resources: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -105,9 +118,15 @@ spec:
       emptyDir: {}
     {{- with $root.Values.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
     {{- with $values.persistence }}
-    {{- if not .enabled }}
+    {{- $kind := include "signaldb.volumeKind" $ }}
+    {{- if eq $kind "node" }}
     - name: data
       emptyDir: { sizeLimit: {{ include "signaldb.volumeSize" $ }} }
+    {{- else if eq $kind "ephemeral" }}
+    - name: data
+      ephemeral:
+        volumeClaimTemplate:
+          spec: {{- include "signaldb.claim" (dict "persistence" . "size" (include "signaldb.volumeSize" $)) | nindent 12 }}
     {{- end }}
     {{- end }}
   topologySpreadConstraints:
@@ -125,66 +144,19 @@ spec:
   {{- end }}
 {{- end }}
 
-{{/*
-{ root, component, kind }: the number of pods. If an autoscaler decides on it, the number that the cluster has now is kept: an upgrade
-without any number would reduce it to one. `helm template` can't see the cluster, and leaves the number out.
-*/}}
-{{- define "signaldb.replicas" -}}
-{{- $values := index .root.Values .component }}
-{{- if dig "autoscaling" "enabled" false $values }}
-{{- $unknown := ternary $values.autoscaling.minReplicas -1 .root.Release.IsUpgrade }}
-{{- $now := lookup "apps/v1" .kind .root.Release.Namespace (include "signaldb.name" .) }}
-{{- $replicas := dig "spec" "replicas" $unknown $now | int }}
-{{- if ge $replicas 0 }}replicas: {{ $replicas }}{{ end }}
-{{- else }}replicas: {{ $values.replicas | default 1 }}
-{{- end }}
-{{- end }}
-
-{{/* The size of a component's volume if neither the values nor the cluster say another one. */}}
-{{- define "signaldb.defaultVolumeSize" -}}
-{{- get (dict "acceptor" "35Gi" "writer" "20Gi" "querier" "40Gi" "flowctl" "5Gi" "single" "50Gi") . }}
-{{- end }}
-
-{{/*
-{ root, component }: Kubernetes doesn't let Helm change the volumes of a StatefulSet. So if the values name no size, volumes keep the one that
-they have, also after a change of the default. `helm template` can't see them.
-*/}}
-{{- define "signaldb.volumeSize" -}}
-{{- $size := include "signaldb.defaultVolumeSize" .component }}
-{{- $now := lookup "apps/v1" "StatefulSet" .root.Release.Namespace (include "signaldb.name" .) }}
-{{- range dig "spec" "volumeClaimTemplates" list $now }}{{ $size = .spec.resources.requests.storage }}{{ end }}
-{{- (index .root.Values .component).persistence.size | default $size }}
-{{- end }}
-
 {{/* { root, component, image } */}}
 {{- define "signaldb.statefulSet" -}}
-{{- $values := index .root.Values .component }}
-apiVersion: apps/v1
-kind: StatefulSet
-metadata:
-  name: {{ include "signaldb.name" . }}
-  labels: {{- include "signaldb.labels" . | nindent 4 }}
-spec:
-  {{- include "signaldb.replicas" (merge (dict "kind" "StatefulSet") .) | nindent 2 }}
+{{- include "signaldb.workloadHead" (merge (dict "kind" "StatefulSet") .) }}
   serviceName: {{ include "signaldb.name" . }}-headless
   podManagementPolicy: Parallel
-  selector:
-    matchLabels: {{- include "signaldb.selector" . | nindent 6 }}
   template: {{- include "signaldb.pod" . | nindent 4 }}
-  {{- if $values.persistence.enabled }}
-  {{- with $values.persistence }}
+  {{- if eq (include "signaldb.volumeKind" .) "claim" }}
   persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
   volumeClaimTemplates:
     {{- /* Kubernetes adds the first two lines, and Argo CD would take that for a change. */}}
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata: { name: data }
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources: { requests: { storage: {{ include "signaldb.volumeSize" $ }} } }
-  {{- end }}
+      spec: {{- include "signaldb.claim" (dict "persistence" (index .root.Values .component).persistence "size" (include "signaldb.volumeSize" .)) | nindent 8 }}
   {{- end }}
 {{- end }}

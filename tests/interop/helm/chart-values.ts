@@ -10,7 +10,7 @@ export interface ChartValues {
 const choices: readonly Readonly<Record<string, readonly string[]>>[] = [
   {
     single: ['mode=single'],
-    minio: ['minio.enabled=true'],
+    seaweedfs: ['seaweedfs.enabled=true'],
     s3: ['store.url=s3://bucket/prefix', 'store.existingSecret=store'],
   },
   { auth: [], 'own-auth': ['auth.existingSecret=accounts'], 'no-auth': ['auth.enabled=false'] },
@@ -67,8 +67,20 @@ export const combinations: readonly ChartValues[] = choices.reduce<ChartValues[]
   [{ name: '', set: [] }],
 );
 
-/** The chart's own files with values, used as in the documentation. */
+/** The chart's own files with values, used as in the documentation, and values that the combinations lack. */
 export const valueFiles: readonly ChartValues[] = [
+  { name: 'minio', set: ['minio.enabled=true'] },
+  {
+    name: 'small-volumes',
+    set: [
+      'seaweedfs.enabled=true',
+      'acceptor.persistence.size=8Gi',
+      'writer.persistence.size=2Gi',
+      'querier.persistence.size=5Gi',
+      'config.acceptor.logBytesMax=5GiB',
+      'retention=30d+500GB',
+    ],
+  },
   { name: 'small', file: 'values-small.yaml', set: ['image.registry=registry.example.com'] },
   {
     name: 'production',
@@ -79,7 +91,7 @@ export const valueFiles: readonly ChartValues[] = [
 
 /** Values that the chart must refuse, each with a part of the expected error message. */
 export const refused: readonly (readonly [set: readonly string[], sentence: string])[] = [
-  [[], 'set store.url to s3://BUCKET/PREFIX, or minio.enabled=true'],
+  [[], 'set store.url to s3://BUCKET/PREFIX, or seaweedfs.enabled=true'],
   [['store.url=/data'], 'it has to begin with s3://'],
   [['minio.enabled=true', 'acceptor.replicsa=3'], "additional properties 'replicsa' not allowed"],
   [['minio.enabled=true', 'acceptor.replicas=many'], 'got string, want integer'],
@@ -90,6 +102,33 @@ export const refused: readonly (readonly [set: readonly string[], sentence: stri
   [['minio.enabled=true', 'tls.enabled=true', 'tls.certManager.enabled=true'], 'set tls.certManager.issuerRef.name'],
   [['minio.enabled=true', 'config.store.secretKey=x'], 'use store.existingSecret'],
   [['minio.enabled=true', 'config.store\\.secretKey=x'], 'write settings below their sections'],
+  [['minio.enabled=true', 'seaweedfs.enabled=true'], 'keep the one that has your tables'],
+  [['mode=single', 'config.writer.commitIntervalMS=1000'], "additional properties 'commitIntervalMS' not allowed"],
+  [['mode=single', 'config.writers.commitIntervalMs=1000'], "additional properties 'writers' not allowed"],
+  [['mode=single', 'config.writer.commitIntervalMs=soon'], 'expected a time such as 200ms'],
+  [['mode=single', 'config.writer.commitsAtOnce=0'], 'minimum: got 0, want 1'],
+  [['mode=single', 'config.writer.commitBytesMin=0MiB'], 'expected at least 1'],
+  [['mode=single', 'config.writer.commitBytesMin=512m'], 'expected a size such as 512MiB'],
+  [['mode=single', 'config.log.level=loud'], 'value must be one of'],
+  [['mode=single', 'config.ops.port=9000'], "the chart's Services and probes use port 9464"],
+  [['mode=single', 'config.acceptor.inflightBytesMax=1MiB'], 'less than twice acceptor.requestBytesMax'],
+  [['mode=single', 'retention=a month'], 'invalid retention rule'],
+  [['mode=single', 'config.writer.retention=30d'], 'expected TENANT/TABLE=LIMITS'],
+  [['mode=single', 'retention=30d', 'config.writer.retention=*=7d'], 'are the same setting'],
+  [['mode=single', 'config.acceptor.durability=replicated'], 'or use mode distributed'],
+  [['minio.enabled=true', 'config.acceptor.durability=replicated', 'acceptor.replicas=1'], 'acceptor.replicas to 2'],
+  [
+    [
+      'minio.enabled=true',
+      'config.acceptor.durability=replicated',
+      'acceptor.autoscaling.enabled=true',
+      'acceptor.autoscaling.minReplicas=1',
+    ],
+    'acceptor.autoscaling.minReplicas to 2',
+  ],
+  [['minio.enabled=true', 'config.acceptor.logBytesMax=50000000000'], 'raise acceptor.persistence.size'],
+  [['minio.enabled=true', 'config.querier.cacheBytesMax=1TB'], 'raise querier.persistence.size'],
+  [['mode=single', 'config.acceptor.logBytesMax=30Gi', 'config.writer.hotBytesMax=30Gi'], 'single.persistence.size'],
   [['minio.enabled=true', 'ingress.enabled=true'], 'set at least one of ingress.hosts'],
   [['minio.enabled=true', 'gateway.enabled=true'], 'set gateway.parentRefs'],
   [

@@ -41,6 +41,17 @@ const platforms: readonly Platform[] = [
     isSteady: true,
   },
   {
+    name: 'settings with units, and a retention',
+    set: ['mode=single', 'retention=30d', 'config.writer.commitIntervalMs=1m 1.5s', 'config.writer.hotBytesMax=1.5GiB'],
+    has: ['commitIntervalMs: 61500\n', 'hotBytesMax: 1610612736\n', "retention: '*=30d'\n"],
+  },
+  {
+    name: 'a querier with the size of a volume',
+    set: ['store.url=s3://bucket', 'querier.persistence.size=100Gi'],
+    has: ['storage: 100Gi'],
+    lacks: /sizeLimit: 100Gi/,
+  },
+  {
     name: 'ingress-nginx',
     set: ['minio.enabled=true', 'ingress.enabled=true', ...ingresses],
     has: [
@@ -72,7 +83,7 @@ const platforms: readonly Platform[] = [
       'minio.enabled=true',
       'router.nodeSelector.disk=fast',
       'router.tolerations[0].key=reserved',
-      'config.acceptor.drainMsMax=300000',
+      'config.acceptor.drainMsMax=5m',
     ],
     has: [
       'terminationGracePeriodSeconds: 330\n',

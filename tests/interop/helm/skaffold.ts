@@ -34,7 +34,7 @@ export async function skaffoldFaults(helm: Helm, root: string): Promise<string[]
     const text = await helm('template', 'signaldb', join(root, release.chartPath), ...helmFlags(release, images, root));
     const used = [...text.matchAll(/^ +image: (\S+)$/gm)].map(([, image]) => image!);
     return used
-      .filter((image) => !image.includes('minio') && !built.includes(image))
+      .filter((image) => !/minio|seaweedfs/.test(image) && !built.includes(image))
       .map((image) => `skaffold.yaml: profile ${name} doesn't build ${image}`);
   });
   return (await Promise.all(faults)).flat();

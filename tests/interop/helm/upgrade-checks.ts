@@ -3,20 +3,25 @@ import { serveKubernetesApi } from './kubernetes-api.ts';
 import type { Manifest } from './manifest.ts';
 import type { Render } from './platforms.ts';
 
+const parse = (text: string) => parseAllDocuments(text).map((document) => document.toJS() as Manifest | null);
+
 const claimOf = (storage: string) => [{ metadata: { name: 'data' }, spec: { resources: { requests: { storage } } } }];
 
 /** What a cluster has, by path and name: pods that autoscalers have chosen, and volumes with the defaults of an older chart. */
 const running = {
   'statefulsets/signaldb-acceptor': { replicas: 5, volumeClaimTemplates: claimOf('20Gi') },
-  'statefulsets/signaldb-querier': { replicas: 2, volumeClaimTemplates: claimOf('30Gi') },
+  'statefulsets/signaldb-querier': { replicas: 8, volumeClaimTemplates: claimOf('30Gi') },
   'statefulsets/signaldb-writer': { replicas: 2, volumeClaimTemplates: claimOf('20Gi') },
   'deployments/signaldb-router': { replicas: 4 },
 };
 
-/** The number of pods after an upgrade, and the size of their volumes. */
+/** The manifest of this workload has no number of pods. The others would shrink to one pod without theirs. */
+const leftToAutoscaler = 'statefulsets/signaldb-querier';
+
+/** The number of pods in the manifests of an upgrade, and the size of their volumes. */
 const wanted = {
   'signaldb-acceptor': [5, '20Gi'],
-  'signaldb-querier': [2, '30Gi'],
+  'signaldb-querier': ['no number', '30Gi'],
   'signaldb-writer': [3, '25Gi'],
   'signaldb-flowctl': [1, '5Gi'],
   'signaldb-router': [4, 'no volume'],
@@ -30,9 +35,11 @@ export async function upgradeFaults(render: Render): Promise<string[]> {
   // Helm leaves objects of others alone.
   const labels = { 'app.kubernetes.io/managed-by': 'Helm' };
   const annotations = { 'meta.helm.sh/release-name': 'signaldb', 'meta.helm.sh/release-namespace': 'signaldb' };
+  const annotationsOf = (path: string) =>
+    path === leftToAutoscaler ? { ...annotations, 'signaldb/replicas': 'autoscaler' } : annotations;
   const objects = Object.entries(running).map(([path, spec]) => [
     `/apis/apps/v1/namespaces/signaldb/${path}`,
-    { apiVersion: 'apps/v1', kind: 'Workload', metadata: { labels, annotations }, spec },
+    { apiVersion: 'apps/v1', kind: 'Workload', metadata: { labels, annotations: annotationsOf(path) }, spec },
   ]);
   const api = await serveKubernetesApi(Object.fromEntries(objects));
   try {
@@ -40,6 +47,7 @@ export async function upgradeFaults(render: Render): Promise<string[]> {
       [
         'minio.enabled=true',
         'acceptor.autoscaling.enabled=true',
+        'querier.autoscaling.enabled=true',
         'router.autoscaling.enabled=true',
         'writer.replicas=3',
         'writer.persistence.enabled=true',
@@ -48,14 +56,45 @@ export async function upgradeFaults(render: Render): Promise<string[]> {
       ],
       ...['--dry-run=server', '--disable-openapi-validation', '--kube-apiserver', api.url],
     );
-    const manifests = parseAllDocuments(text).map((document) => document.toJS() as Manifest | null);
+    const manifests = parse(text);
     return Object.entries(wanted).flatMap(([name, expected]) => {
       const spec = manifests.find((found) => found?.metadata.name === name && found.spec?.template)?.spec;
       const size = spec?.volumeClaimTemplates?.[0].spec.resources.requests.storage ?? 'no volume';
-      const now = [spec?.replicas, size].join(', ');
+      const now = [spec?.replicas ?? 'no number', size].join(', ');
       return now === expected.join(', ') ? [] : [`an upgrade sets ${name} to ${now} instead of ${expected.join(', ')}`];
     });
   } finally {
     api.close();
   }
+}
+
+/** Changes of values, and the components whose pods they replace. */
+const restarts: Readonly<Record<string, readonly string[]>> = {
+  'config.writer.commitIntervalMs=10s': ['writer'],
+  'retention=30d': ['writer'],
+  'config.querier.threads=4': ['querier'],
+  'config.router.tagsMax=5': ['router'],
+  'config.acceptor.drainMsMax=2m': ['acceptor'],
+  'store.region=eu-west-1': ['flowctl', 'querier', 'writer'],
+  'store.existingSecret=keys': ['flowctl', 'querier', 'writer'],
+  'flowctl.replicas=3': ['flowctl'],
+  'acceptor.replicas=4': [],
+  'config.log.level=debug': ['acceptor', 'flowctl', 'querier', 'router', 'writer'],
+};
+
+/** A change of values replaces only the pods that it concerns. Returns one line for each fault. */
+export async function restartFaults(render: Render): Promise<string[]> {
+  const podsWith = async (...set: readonly string[]) => {
+    const templates = parse(await render(['store.url=s3://bucket', ...set])).flatMap((found) => found?.spec?.template ?? []);
+    return new Map<string, string>(
+      templates.map((pod) => [pod.metadata.labels['app.kubernetes.io/component'], JSON.stringify(pod)]),
+    );
+  };
+  const before = await podsWith();
+  const faults = Object.entries(restarts).map(async ([set, expected]) => {
+    const changed = [...(await podsWith(set))].filter(([component, pod]) => before.get(component) !== pod);
+    const replaced = changed.map(([component]) => component).sort();
+    return replaced.join() === expected.join() ? [] : [`${set} replaces [${replaced}] instead of [${expected}]`];
+  });
+  return (await Promise.all(faults)).flat();
 }

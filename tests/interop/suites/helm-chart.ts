@@ -8,10 +8,11 @@ import { combinations, refused, valueFiles } from '../helm/chart-values.ts';
 import { type Helm, installHelm } from '../helm/helm.ts';
 import type { Manifest } from '../helm/manifest.ts';
 import { networkFaults } from '../helm/network-checks.ts';
+import { packagingFaults } from '../helm/packaging-checks.ts';
 import { platformFaults, type Render } from '../helm/platforms.ts';
 import { leakedSecrets, podFaults, referenceFaults, routeFaults } from '../helm/pod-checks.ts';
 import { skaffoldFaults } from '../helm/skaffold.ts';
-import { upgradeFaults } from '../helm/upgrade-checks.ts';
+import { restartFaults, upgradeFaults } from '../helm/upgrade-checks.ts';
 import { volumeFaults } from '../helm/volume-checks.ts';
 import { pythonVenv } from '../python-venv.ts';
 import type { SuiteContext } from '../suite.ts';
@@ -32,7 +33,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
   const python = await pythonVenv(cacheDir, ['kubernetes-validate==1.37.0'], log);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-chart-'));
   try {
-    await helm('lint', '--strict', chart, '--set', 'minio.enabled=true');
+    await helm('lint', '--strict', chart, '--set', 'seaweedfs.enabled=true');
     const rendered = await mapInSlices([...combinations, ...valueFiles], async ({ name: title, file: values, set }) => {
       const file = join(dir, `${title}.yaml`);
       await writeFile(file, await render(helm, set, ...(values ? ['--values', join(chart, values)] : [])));
@@ -65,9 +66,11 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
     fail([
       ...(await platformFaults(renderSet)),
       ...(await upgradeFaults(renderSet)),
+      ...(await restartFaults(renderSet)),
+      ...(await packagingFaults(helm, chart, dir)),
       ...(await skaffoldFaults(helm, root)),
     ]);
-    log('the chart fits its platforms, its autoscalers and skaffold.yaml');
+    log('the chart fits its platforms, its autoscalers, parent charts and skaffold.yaml');
     await mapInSlices(refused, ([set, sentence]) => expectRefusal(helm, set, sentence));
     log(`${refused.length} wrong values are refused with what to do`);
   } finally {
