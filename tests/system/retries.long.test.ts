@@ -1,7 +1,8 @@
-import { cpSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { rendezvous } from '@signaldb/cluster';
 import { connectFlight, type FlightMessage } from '@signaldb/flight';
 import { type RecordBatch, tableFromArrays } from 'apache-arrow';
 import { createSystemClient, type SystemClient } from './client.ts';
@@ -20,7 +21,13 @@ describe('a write that is repeated after an acceptor died', () => {
   let user: SystemClient;
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-retries-'));
-    cluster = await startCluster({ dir, ports: 'free', acceptors: 2 });
+    const flags = {
+      acceptor: ['--acceptor-rebalance-delay-ms', '200'],
+      writer: ['--writer-commit-interval-ms', '1000'],
+      // As the Helm chart sets it.
+      querier: ['--querier-log-move-wait-ms-max', '30000'],
+    };
+    cluster = await startCluster({ dir, ports: 'free', acceptors: 2, flags });
     await cluster.ready(60_000);
     user = createSystemClient({ ports: cluster.ports });
   }, 90_000);
@@ -40,10 +47,17 @@ describe('a write that is repeated after an acceptor died', () => {
     return Number(Object.values(rows[0]!)[0]);
   };
 
+  const listLogs = async () =>
+    JSON.parse(await signaldbCommand(cluster, 'logs', 'list', '--json')) as {
+      readonly logId: string;
+      readonly writerId: string;
+      readonly state: string;
+    }[];
+
   /** Waits until no rows are on an acceptor's disk alone, because queries would fail without that acceptor. */
   const allInSync = () =>
     until(
-      async () => JSON.parse(await signaldbCommand(cluster, 'logs', 'list', '--json')) as { state: string }[],
+      listLogs,
       (logs) => logs.every(({ state }) => state === 'in sync'),
       20_000,
     );
@@ -113,4 +127,66 @@ describe('a write that is repeated after an acceptor died', () => {
     await writeRows('acceptor-2', 'returns');
     expect(await count('SELECT count(*) FROM returns')).toBe(4);
   }, 120_000);
+
+  describe('with a writer for each acceptor', () => {
+    /** A WAL chooses its writer by a hash of their ids. The second writer gets an id that one of the two WALs chooses. */
+    beforeAll(async () => {
+      const logs = await allInSync();
+      const isChosenOnce = (id: string) =>
+        logs.filter(({ logId, writerId }) => rendezvous(logId, [writerId, id], (each) => each) === id).length === 1;
+      let number = 0;
+      while (!isChosenOnce(`writer-${number}`)) number++;
+      const added = cluster.process(await cluster.add('writer'));
+      await added.ready(60_000);
+      await added.kill('SIGTERM');
+      writeFileSync(join(cluster.dataDirOf('writer-2'), 'identity'), `writer-${number}\n`);
+      await added.restart();
+      await until(listLogs, (now) => new Set(now.map(({ writerId }) => writerId)).size === 2, 60_000);
+    }, 180_000);
+
+    const acceptors = ['acceptor', 'acceptor-2'] as const;
+
+    it('is stored once, also if both get it at the same time', async () => {
+      await user.sql('CREATE TABLE refunds (id BIGINT)');
+      const clients = acceptors.map((name) => createSystemClient({ ports: cluster.portsOf(name) }));
+      for (let round = 0; round < 20; round++) {
+        const { request } = shopTrace('twice');
+        await Promise.all(clients.map((client) => client.sendTracesGrpc(request)));
+        await clients[round % 2]!.sendTracesGrpc(shopTrace('twice').request);
+      }
+      await Promise.all(clients.map((client) => client.close()));
+      await Promise.all(acceptors.map((name) => writeRows(name, 'refunds')));
+      // Until both writers have committed, a query may see a write twice.
+      const spans = "FROM traces WHERE service_name = 'twice'";
+      const counts = () => Promise.all([`SELECT count(*) ${spans}`, 'SELECT count(*) FROM refunds'].map(count));
+      await until(counts, ([stored, refunds]) => stored === 120 && refunds === 4, 60_000);
+      expect(await count(`SELECT count(DISTINCT span_id) ${spans}`)).toBe(120);
+    }, 120_000);
+
+    it('needs no repeated query while the writers are replaced one after the other', async () => {
+      const clients = acceptors.map((name) => createSystemClient({ ports: cluster.portsOf(name) }));
+      let isReplacing = true;
+      const writeAndRead = async () => {
+        for (let sent = 1; isReplacing; sent++) {
+          const { traceId, request } = shopTrace('rolling');
+          await clients[sent % 2]!.sendTracesGrpc(request);
+          const [rows, trace] = await Promise.all([
+            user.sql("SELECT count(*) AS n FROM traces WHERE service_name = 'rolling'"),
+            fetch(`http://127.0.0.1:${cluster.ports.routerHttp}/api/traces/${traceId}`),
+          ]);
+          expect([Number(rows[0]!.n), trace.status, await trace.text()]).toEqual([3 * sent, 200, expect.any(String)]);
+        }
+      };
+      const replace = async () => {
+        for (const name of ['writer-2', 'writer'] as const) {
+          await cluster.process(name).kill('SIGTERM');
+          // A new pod has an empty folder.
+          rmSync(cluster.dataDirOf(name), { recursive: true });
+          await cluster.process(name).restart();
+        }
+      };
+      await Promise.all([writeAndRead(), replace().finally(() => (isReplacing = false))]);
+      await Promise.all(clients.map((client) => client.close()));
+    }, 180_000);
+  });
 });

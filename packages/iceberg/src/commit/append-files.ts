@@ -36,6 +36,11 @@ export interface AppendFilesOptions {
   readonly updates?: (base: TableMetadata) => Promise<CommitRequest['updates']>;
   /** Additional entries for the snapshot's summary. */
   readonly summary?: Readonly<Record<string, string>>;
+  /**
+   * Additional entries for the header of the snapshot's manifest list, which other engines ignore. Unlike the summary,
+   * they aren't written again with each version of the table's metadata.
+   */
+  readonly listMetadata?: Readonly<Record<string, string>>;
   /** The table as the last commit left it, which saves loading it. */
   readonly base?: LoadTableResult | undefined;
   /** Keeps manifests between commits. Without a reader, manifests that have to be merged are fetched each time. */
@@ -148,7 +153,7 @@ class Append {
   }
 
   private async writeSnapshot(base: TableMetadata, parent: Snapshot | undefined, written: string[]): Promise<Snapshot> {
-    const { marks = {}, files, summary, deletes } = this.options;
+    const { marks = {}, files, summary, listMetadata, deletes } = this.options;
     this.added ??= await this.writeAdded(base);
     const before = parent ? (await this.reader.list(parent, base)).filter(hasLiveFiles) : [];
     const rows = deletes && (await deletes(base));
@@ -159,7 +164,7 @@ class Append {
     const sequenceNumber = base['last-sequence-number'] + 1;
     const parentSnapshotId = parent?.['snapshot-id'];
     const manifests = [...kept, ...this.added];
-    const list = await this.writer.list(base, { parentSnapshotId, sequenceNumber, manifests });
+    const list = await this.writer.list(base, { parentSnapshotId, sequenceNumber, manifests, metadata: listMetadata });
     written.push(list['manifest-list']);
     return {
       'snapshot-id': this.snapshotId,

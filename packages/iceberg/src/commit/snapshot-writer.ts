@@ -31,6 +31,8 @@ interface ListOptions {
   readonly parentSnapshotId: Long | undefined;
   readonly sequenceNumber: number;
   readonly manifests: readonly ManifestFile[];
+  /** Additional entries for the file's header. */
+  readonly metadata?: Readonly<Record<string, string>> | undefined;
 }
 
 export function createSnapshotWriter(store: ObjectStore, snapshotId = randomSnapshotId()): SnapshotWriter {

@@ -58,12 +58,15 @@ export async function writeManifestList(options: {
   readonly manifests: readonly ManifestFile[];
   /** The table's format version. Default 2. */
   readonly version?: number;
+  /** Additional entries for the file's header. */
+  readonly metadata?: Readonly<Record<string, string>> | undefined;
   readonly sync?: Uint8Array;
 }): Promise<Uint8Array> {
   const { version = 2 } = options;
   return writeAvroFile({
     ...formats.get(version)!,
     metadata: {
+      ...options.metadata,
       'snapshot-id': String(options.snapshotId),
       'parent-snapshot-id': String(options.parentSnapshotId ?? 'null'),
       'sequence-number': String(options.sequenceNumber),

@@ -33,6 +33,8 @@ export interface EncodeOptions {
   readonly randomColumns?: readonly string[];
   /** Whether to build side files, with the encoder's function for them. Requires an `order` that groups rows. */
   readonly sideFiles?: boolean;
+  /** Whether to return `sourceRows` for each file. */
+  readonly sourceRows?: boolean;
 }
 
 export interface EncodedFile {
@@ -48,6 +50,8 @@ export interface EncodedFile {
   readonly maxTime?: bigint;
   /** The content of the side files, by name. */
   readonly sideFiles?: SideFiles;
+  /** For each row of the file, its number among the rows of all batches that were encoded, from 0. */
+  readonly sourceRows?: Int32Array;
 }
 
 export type SideFiles = Readonly<Record<string, Uint8Array>>;
@@ -99,6 +103,7 @@ export function encodePacked(
       ...(plan.hour !== undefined && { hour: plan.hour }),
       ...(plan.partition !== undefined && { partition: plan.partition }),
       ...(options.timeColumn !== undefined && timeRange(packed, options.timeColumn, plan.rowGroups)),
+      ...(options.sourceRows && { sourceRows: joinedRows(plan.rowGroups) }),
       ...(options.sideFiles &&
         groups &&
         buildSideFiles && { sideFiles: buildSideFiles({ packed, groups, rowGroups: plan.rowGroups }) }),
@@ -106,6 +111,16 @@ export function encodePacked(
   );
   if (groups) releaseDictionary(groups);
   return files;
+}
+
+function joinedRows(rowGroups: readonly Int32Array[]): Int32Array {
+  const rows = new Int32Array(rowGroups.reduce((sum, group) => sum + group.length, 0));
+  let at = 0;
+  for (const group of rowGroups) {
+    rows.set(group, at);
+    at += group.length;
+  }
+  return rows;
 }
 
 /** The rows of each file, in order. */

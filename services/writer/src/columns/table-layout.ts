@@ -33,20 +33,21 @@ export class TableLayout {
 
   /**
    * The types of columns may differ between batches if the table was widened in between. Throws ParquetError for values
-   * that can't be stored.
+   * that can't be stored. With `sourceRows`, each file says which rows of `batches` it has.
    */
-  async encode(encoder: Encoder, batches: readonly RecordBatch[]): Promise<EncodedRows> {
+  async encode(encoder: Encoder, batches: readonly RecordBatch[], { sourceRows = false } = {}): Promise<EncodedRows> {
     const parts: EncodedPart[] = [];
     const schemas: Schema[] = [];
     for (const { schema, batches: alike } of groupByTypes(batches)) {
       schemas.push(schema);
-      parts.push(...(await this.#encodeAlike(encoder, alike, schema)));
+      const own = await this.#encodeAlike(encoder, alike, { ...this.#options, schema, sourceRows });
+      if (sourceRows && alike.length < batches.length) renumber(own, alike, batches);
+      parts.push(...own);
     }
     return { schemas, parts };
   }
 
-  async #encodeAlike(encoder: Encoder, batches: readonly RecordBatch[], schema: Schema): Promise<EncodedPart[]> {
-    const options = { ...this.#options, schema };
+  async #encodeAlike(encoder: Encoder, batches: readonly RecordBatch[], options: EncodeOptions & { readonly schema: Schema }): Promise<EncodedPart[]> {
     const specId = this.#specId;
     switch (this.#partitioning.kind) {
       case 'none':
@@ -62,6 +63,18 @@ export class TableLayout {
       }
     }
   }
+}
+
+/** Changes the numbers in `sourceRows` from those among some batches to those among all. */
+function renumber(parts: readonly EncodedPart[], some: readonly RecordBatch[], all: readonly RecordBatch[]): void {
+  const encoded = new Set(some);
+  const numbers: number[] = [];
+  let first = 0;
+  for (const batch of all) {
+    if (encoded.has(batch)) for (let row = 0; row < batch.numRows; row++) numbers.push(first + row);
+    first += batch.numRows;
+  }
+  for (const { encoded: file } of parts) file.sourceRows!.set(file.sourceRows!.map((row) => numbers[row]!));
 }
 
 /** Whether an error means that rows can never be stored. */

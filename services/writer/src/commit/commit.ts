@@ -1,24 +1,28 @@
 import { within } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { appendFiles, isCatalogError, MarkMovedError, sameMark } from '@signaldb/iceberg';
+import { appendFiles, isCatalogError, MarkMovedError, sameMark, type TableMetadata } from '@signaldb/iceberg';
 import type { LogStreamLevel } from '@signaldb/protocol';
 import { unionFields } from '../columns/schema-groups.ts';
 import { isUnstorable } from '../columns/table-layout.ts';
 import type { Slot } from '../pacing/commit-slots.ts';
 import { keepTrying } from '../pacing/retry.ts';
+import type { Cut } from '../rows/cut.ts';
 import type { LogTable } from '../rows/log-table.ts';
+import type { Run } from '../rows/runs.ts';
+import type { LoggedRun } from '../table/committed-writes.ts';
 import type { Share } from '../table/commit-queue.ts';
 import { commitRetry, isMissing } from '../table/table-state.ts';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { type ColdFile, discardColdFiles, storeSources } from './cold-files.ts';
-import { sourcesOf } from './sources.ts';
+import { type Source, sourcesOf } from './sources.ts';
+import { sourcesWithout } from './without-repeats.ts';
 
 /**
  * Commits the oldest cuts of a table, from all WALs, in one snapshot that also moves the watermarks. If the object
  * store or the catalog is unavailable, it waits. Rows that only this table can't take are set aside. If a watermark
  * isn't where it should be, the WAL has another writer: its stream ends, and the acceptor sends the rows again. Returns
- * whether anything was committed.
+ * whether anything was committed. Writes that another writer has committed from another WAL are left out.
  */
 export async function commitTable(context: WriterContext, table: TableWriter): Promise<boolean> {
   const slot = await context.slots.take(() => table.waitingSince);
@@ -26,7 +30,7 @@ export async function commitTable(context: WriterContext, table: TableWriter): P
     const shares = table.commits.committable(table.parts, context.config.commitBytesMax);
     return (
       shares.length > 0 &&
-      (await commitShares({ context, table, shares, slot, isUncertain: false, isAcknowledged: false }))
+      (await commitShares({ context, table, shares, slot, repeated: new Set(), leftOut: new Set(), isUncertain: false, isAcknowledged: false }))
     );
   } finally {
     slot.release();
@@ -38,6 +42,10 @@ interface Commit {
   readonly table: TableWriter;
   readonly shares: readonly Share[];
   readonly slot: Slot;
+  /** The runs whose rows the table has from another WAL, as far as that is known. */
+  readonly repeated: Set<Run>;
+  /** Those of them that the files of this commit lack. */
+  readonly leftOut: Set<Run>;
   /** Whether an attempt may have succeeded although it failed. */
   isUncertain: boolean;
   /** Whether clients were told that the files are in the object store. */
@@ -49,13 +57,12 @@ async function commitShares(commit: Commit): Promise<boolean> {
   const startedAt = performance.now();
   try {
     await context.repeats.written(); // After a restart, it has to be known which rows these were.
-    const cold = await store(commit);
-    commit.isAcknowledged = acknowledge(commit, 'object_storage');
-    if (!(await table.commits.during(shares, () => appendOrDiscard(commit, cold)))) return false;
+    const cold = await storeAndAppend(commit);
+    if (!cold) return false;
     acknowledge(commit, 'iceberg_committed');
     for (const share of shares) table.commits.settle(share);
     table.handle.patience.commit.succeeded();
-    report(context, table, shares, cold, (performance.now() - startedAt) / 1000);
+    report(commit, cold, (performance.now() - startedAt) / 1000);
     return true;
   } catch (error) {
     context.stopping.throwIfAborted();
@@ -65,6 +72,60 @@ async function commitShares(commit: Commit): Promise<boolean> {
     });
     return false;
   }
+}
+
+/** Another writer has committed some of the writes since the files were stored. */
+class RepeatedWritesError extends Error {
+  override readonly name = 'RepeatedWritesError';
+}
+
+/** Returns the files that were committed, if any. Each further round leaves out more runs, so their number limits the rounds. */
+async function storeAndAppend(commit: Commit): Promise<ColdFile[] | undefined> {
+  const { table, shares } = commit;
+  for (;;) {
+    const cold = await store(commit);
+    commit.isAcknowledged ||= acknowledge(commit, 'object_storage');
+    try {
+      return (await table.commits.during(shares, () => appendOrDiscard(commit, cold))) ? cold : undefined;
+    } catch (error) {
+      if (!(error instanceof RepeatedWritesError)) throw error;
+    }
+  }
+}
+
+const runsOf = (shares: readonly Share[]): LoggedRun[] =>
+  shares.flatMap(({ part: { log }, cuts }) => cuts.flatMap(({ stored }) => stored.runs.map((run) => ({ logId: log.logId, run }))));
+
+/** Notes the runs that this version of the table has. Returns whether it has any that weren't known. */
+async function findRepeated({ table, shares, repeated }: Commit, metadata: TableMetadata): Promise<boolean> {
+  const before = repeated.size;
+  for (const run of await table.committedWrites.among(metadata, runsOf(shares))) repeated.add(run);
+  return repeated.size > before;
+}
+
+/** The files of the cuts, without the repeated runs. If these can't be taken out of a cut, they are stored twice. */
+async function sourcesOnce({ context, table, shares, repeated, leftOut }: Commit): Promise<Source[]> {
+  const { encoder, logger } = context;
+  const { state, tenant, name } = table;
+  const { version, layout, planned } = state;
+  const whole: Cut[] = [];
+  const sources: Source[] = [];
+  leftOut.clear();
+  for (const cut of shares.flatMap(({ cuts }) => cuts)) {
+    const runs = cut.stored.runs.filter((run) => repeated.has(run));
+    if (runs.length === 0) {
+      whole.push(cut);
+      continue;
+    }
+    try {
+      sources.push(...(await sourcesWithout(version, encoder, cut, repeated)));
+      for (const run of runs) leftOut.add(run);
+    } catch (err) {
+      logger.warn({ err, tenant, table: name }, 'repeated writes could not be left out, and are stored twice');
+      whole.push(cut);
+    }
+  }
+  return [...(await sourcesOf({ layout, planned }, encoder, whole)), ...sources];
 }
 
 /** Tells waiting clients that these rows have reached a level. Returns whether any client waits. */
@@ -121,6 +182,7 @@ const retryOptions = ({ context: { logger, stopping, metrics }, table, slot }: C
     isUnstorable(error) ||
     error instanceof MarkMovedError ||
     error instanceof OutdatedFilesError ||
+    error instanceof RepeatedWritesError ||
     (await table.drops.isDropped()) ||
     table.handle.patience.commit.isOverAfter(error),
   pause: (wait: () => Promise<void>) => slot.pause(wait),
@@ -129,7 +191,7 @@ const retryOptions = ({ context: { logger, stopping, metrics }, table, slot }: C
 /** Stores the rows of the cuts as files with the table's columns. */
 async function store(commit: Commit): Promise<ColdFile[]> {
   const { context, table, shares } = commit;
-  const { encoder, stopping } = context;
+  const { stopping } = context;
   const { state } = table;
   const options = retryOptions(commit);
   const cuts = shares.flatMap((share) => share.cuts);
@@ -140,8 +202,9 @@ async function store(commit: Commit): Promise<ColdFile[]> {
   await keepTrying(() => table.catalogTurn.run(() => within(catalogMsMax, options.what, evolve)), options);
   await keepTrying(() => context.keys.prepare(state.metadata), options);
   return keepTrying(async () => {
+    await within(catalogMsMax, options.what, () => findRepeated(commit, state.metadata));
     const { metadata } = state;
-    return storeSources(context, metadata, await sourcesOf(state, encoder, cuts), options.isFinal);
+    return storeSources(context, metadata, await sourcesOnce(commit), options.isFinal);
   }, options);
 }
 
@@ -184,13 +247,14 @@ async function appendOrDiscard(commit: Commit, cold: readonly ColdFile[]): Promi
 
 /** Whether an error means that nothing was committed. */
 const isClearNo = (error: unknown): boolean =>
-  error instanceof MarkMovedError || isMissing(error) || isCatalogError(error, 'TableDamagedException');
+  error instanceof MarkMovedError || error instanceof RepeatedWritesError || isMissing(error) || isCatalogError(error, 'TableDamagedException');
 
 /**
  * Returns whether the files are in the table. If it is false, the files must not be in the table: a stream has ended in
  * the meantime, or the table was dropped and its rows were discarded.
  */
-async function append({ context, table, shares }: Commit, cold: readonly ColdFile[]): Promise<boolean> {
+async function append(commit: Commit, cold: readonly ColdFile[]): Promise<boolean> {
+  const { context, table, shares, leftOut } = commit;
   if (shares.some(({ part, cuts }) => !part.log.isLive || cuts.some((cut) => cut.state !== 'hot'))) return false;
   const { catalog, store, reader, stopping, now } = context;
   const { state, tenant: ns, name } = table;
@@ -201,9 +265,16 @@ async function append({ context, table, shares }: Commit, cold: readonly ColdFil
   const files = cold.map(({ dataFile }) => dataFile);
   const deletes = context.keys.deletesOf(state.metadata, files);
   const target = { catalog, store, ns, table: name, base: state.base, reader, now };
-  const commit = { ...target, files, deletes, marks, expectedMarks };
+  const writes = table.committedWrites.recordOf(runsOf(shares).filter(({ run }) => !leftOut.has(run)));
+  const updates = async (base: TableMetadata) => {
+    if (await findRepeated(commit, base)) throw new RepeatedWritesError('the table has some of these writes already');
+    return [];
+  };
+  const change = { ...target, files, deletes, marks, expectedMarks, ...writes, updates };
   try {
-    state.update(await appendFiles({ ...commit, signal: stopping, retry: commitRetry }));
+    const result = await appendFiles({ ...change, signal: stopping, retry: commitRetry });
+    state.update(result);
+    if (writes) table.committedWrites.noteOwn(result.snapshotId, writes);
   } catch (error) {
     if (!(error instanceof MarkMovedError)) throw error;
     // An earlier attempt without a definite answer may have succeeded.
@@ -219,13 +290,13 @@ function endAll(shares: readonly Share[], reason: string): void {
 }
 
 function report(
-  { metrics, logger }: WriterContext,
-  { tenant, name }: TableWriter,
-  shares: readonly Share[],
+  { context: { metrics, logger }, table: { tenant, name }, shares, leftOut }: Commit,
   cold: readonly ColdFile[],
   seconds: number,
 ): void {
-  const rows = shares.flatMap(({ cuts }) => cuts).reduce((sum, cut) => sum + cut.rows, 0);
+  const skipped = [...leftOut].reduce((sum, run) => sum + run.rows, 0);
+  const rows = shares.flatMap(({ cuts }) => cuts).reduce((sum, cut) => sum + cut.rows, 0) - skipped;
+  metrics.skipped(skipped);
   const bytes = cold.reduce((sum, { dataFile }) => sum + dataFile['file-size-in-bytes'], 0);
   metrics.committed(name, rows, bytes, seconds);
   logger.debug({ tenant, table: name, rows, bytes, files: cold.length, seconds }, 'committed');

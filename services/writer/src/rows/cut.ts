@@ -30,6 +30,10 @@ export interface Cut {
   /** The rows, until they are in the files. Absent for rows that are set aside. */
   received: readonly ReceivedRows[] | undefined;
   files: readonly HotFile[];
+  /** Whether the files note where each row comes from, so that a commit can leave out a repeated write. */
+  readonly hasSourceRows: boolean;
+  /** The runs that the files have, without those that were set aside. For each file, the numbers of its rows among those of these runs. */
+  stored: { readonly runs: readonly Run[]; readonly sourceRows: readonly Int32Array[] };
   /** The columns of the files. */
   schemas: readonly Schema[];
   /**
@@ -44,6 +48,7 @@ export interface Cut {
 const runBytes = 256;
 
 /** The memory that a cut needs until it is committed. If requests are small, this may be more than their rows take on disk. */
-export const notesBytes = (cut: Cut): number => cut.runs.length * runBytes;
+export const notesBytes = (cut: Cut): number =>
+  cut.runs.length * runBytes + (cut.hasSourceRows ? cut.rows * Int32Array.BYTES_PER_ELEMENT : 0);
 
 export const cutBytes = (cut: Cut): number => cut.files.reduce((sum, file) => sum + file.bytes, 0);

@@ -145,12 +145,14 @@ export class Cutter {
     const taken = part.take(batchesMax);
     if (!taken) return;
     this.#lastCutAt = performance.now();
+    const runs = taken.rows.flatMap((rows) => rows.runs);
+    const hasKeys = this.#context.config.repeatsMax > 0 && runs.some(({ repeatKeys }) => repeatKeys.length > 0);
     const cut: Cut = {
       log: part.log,
       firstLsn: taken.rows[0]!.firstLsn,
       lastLsn: taken.rows.at(-1)!.lastLsn,
       rows: taken.rows.reduce((sum, { batch }) => sum + batch.numRows, 0),
-      runs: taken.rows.flatMap(({ runs }) => runs),
+      runs,
       since,
       spareOf,
       madeAt: this.#lastCutAt,
@@ -158,6 +160,8 @@ export class Cutter {
       state: 'encoding',
       received: reason ? undefined : taken.rows,
       files: [],
+      hasSourceRows: hasKeys && runs.length > 1,
+      stored: { runs: [], sourceRows: [] },
       schemas: [],
       batches: undefined,
       batchBytes: 0,

@@ -29,7 +29,7 @@ export interface MadeFiles {
 }
 
 /**
- * Writes the hot files of a cut and records their columns in it. Repeats this until it works, or until it is certain
+ * Writes the hot files of a cut and records their columns and runs in it. Repeats this until it works, or until it is certain
  * that it can't work for this table. Rejects when the WAL's stream ends.
  */
 export async function makeHotFiles(
@@ -46,7 +46,7 @@ export async function makeHotFiles(
   if (storable.length === 0) return nothing;
   const batches = storable.map(({ batch }) => batch);
   try {
-    const files = await encodeAndWrite(context, { table, drops, layout }, cut, batches);
+    const files = await encodeAndWrite(context, { table, drops, layout }, cut, storable);
     table.patience.cut.succeeded();
     return { files, batches };
   } catch (error) {
@@ -99,8 +99,9 @@ async function encodeAndWrite(
   context: WriterContext,
   { table, drops, layout }: Omit<TargetTable, 'refusals'> & { readonly layout: TableLayout },
   cut: Cut,
-  batches: readonly RecordBatch[],
+  rows: readonly ReceivedRows[],
 ): Promise<HotFile[]> {
+  const batches = rows.map(({ batch }) => batch);
   const { encoder, logger, metrics } = context;
   const options = {
     logger,
@@ -109,11 +110,13 @@ async function encodeAndWrite(
       isUnstorable(error) || table.patience.cut.isOverAfter(error) || (await drops.checkGone()),
     onFailure: () => metrics.failed('cut'),
   };
-  const encoded = await keepTrying(async () => layout.encode(encoder, batches), {
+  const encoded = await keepTrying(async () => layout.encode(encoder, batches, { sourceRows: cut.hasSourceRows }), {
     ...options,
     what: `encoding a hot file of ${table.tenant}.${table.name}`,
   });
   cut.schemas = encoded.schemas;
+  const sourceRows = encoded.parts.map((part) => part.encoded.sourceRows ?? new Int32Array());
+  cut.stored = { runs: rows.flatMap(({ runs }) => runs), sourceRows };
   return keepTrying(() => write(context, table, cut, encoded.parts), { ...options, what: 'writing a hot file' });
 }
 

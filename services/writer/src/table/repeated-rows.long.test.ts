@@ -310,3 +310,77 @@ function generator(seed: number): () => number {
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
   };
 }
+
+describe('rows that come from two logs to two writers', () => {
+  async function logAtNewWriter(logId: string, config = {}) {
+    const { client, writer } = await harness.start({ ...slow, cutIntervalMs: 100_000, ...config });
+    const log = openStream(client, { logId, epoch: 1 });
+    return {
+      send: (...rows: LogRows[]) => sendAll(log, rows, 'memory'),
+      async commit(lsn: number) {
+        await writer.flush();
+        await log.acknowledged(lsn);
+      },
+    };
+  }
+  const twoWriters = async () => [await logAtNewWriter('a'), await logAtNewWriter('b')] as const;
+
+  it('are left out of the later commit, which keeps the other rows of their files as they are', async () => {
+    const [a, b] = await twoWriters();
+    await a.send(writes([2, 4, 6]));
+    // Another hour makes another file, and another type of the attribute goes into the overflow column.
+    const other = { ...writes([5, 6, 7]), ...spansOf([5, 6, 7], { hour: 490_001, attribute: { intValue: 7 } }) };
+    await b.send(writes([1, 2, 3]), writes([4]), other);
+    await a.commit(6);
+    await b.commit(7);
+    expect(await stored()).toEqual(twoEach(1, 2, 3, 4, 5, 6, 7));
+    const rows = async () => duckdb.query(await harness.files('default', 'traces'), 'select * from FILES order by name');
+    const sorted = await rows();
+
+    await harness.close();
+    harness = await openHarness();
+    const [first, second] = await twoWriters();
+    await first.send(writes([2, 4, 6]));
+    await second.send(writes([1, 3]), spansOf([5, 7], { hour: 490_001, attribute: { intValue: 7 } }));
+    await first.commit(6);
+    await second.commit(7);
+    expect(sorted).toEqual(await rows());
+  });
+
+  it('are stored once if both writers commit at the same time', async () => {
+    const [a, b] = await twoWriters();
+    for (const n of [1, 4, 7, 10]) {
+      await Promise.all([a.send(writes([n, n + 1])), b.send(writes([n + 1, n + 2]))]);
+      await Promise.all([a.commit(n + 1), b.commit(n + 2)]);
+    }
+    expect(await stored()).toEqual(twoEach(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12));
+    const objects = await Array.fromAsync(harness.store.list(''));
+    const files = await harness.files('default', 'traces');
+    expect(objects.filter(({ key }) => key.endsWith('.parquet'))).toHaveLength(files.length);
+  });
+
+  it('are recognised by a writer that starts later, whose commit only moves the watermark', async () => {
+    const a = await logAtNewWriter('a');
+    for (const n of [1, 2, 3]) {
+      await a.send(writes([n]));
+      await a.commit(n);
+    }
+    const b = await logAtNewWriter('b');
+    await b.send(writes([1]));
+    await b.commit(1);
+    expect(await stored()).toEqual(twoEach(1, 2, 3));
+    expect((await harness.marks('default', 'traces')).b).toEqual({ epoch: 1, lsn: 1 });
+  });
+
+  it.each([
+    ['they were accepted further apart than repeatMsMax', {}, 600_000],
+    ['repeatsMax is 0', { repeatsMax: 0 }, 0],
+  ])('are both stored if %s', async (_, config, laterMs) => {
+    const [a, b] = [await logAtNewWriter('a'), await logAtNewWriter('b', config)];
+    await a.send(writes([1]));
+    await a.commit(1);
+    await b.send(writes([1], 1_700_000_000_000 + laterMs));
+    await b.commit(1);
+    expect(await stored()).toEqual([[1, '4']]);
+  });
+});

@@ -8,6 +8,7 @@ import { LogTable } from '../rows/log-table.ts';
 import { type ReceivedRows, rowsByPlace } from '../rows/runs.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { CommitQueue } from './commit-queue.ts';
+import { CommittedWrites } from './committed-writes.ts';
 import { Cutter } from './cutter.ts';
 import { DropHandling } from './drop-handling.ts';
 import { findLogPosition, setAsideThrough } from './log-position.ts';
@@ -31,6 +32,7 @@ export class TableWriter {
   readonly refusals: Refusals;
   /** The cuts that can be committed, and what happened to earlier ones. */
   readonly commits: CommitQueue;
+  readonly committedWrites: CommittedWrites;
   readonly drops: DropHandling;
   readonly cutter: Cutter;
   readonly #context: WriterContext;
@@ -52,6 +54,7 @@ export class TableWriter {
     this.#context = context;
     this.handle = table;
     this.refusals = refusals;
+    this.committedWrites = new CommittedWrites(context);
     this.commits = commits;
     this.drops = drops;
     this.#repeated = new RepeatedRows(context, { table, logs, commits });
