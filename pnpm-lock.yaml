@@ -1039,6 +1039,9 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
+      p-map:
+        specifier: 7.1.1
+        version: 7.1.1
     devDependencies:
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
@@ -1202,6 +1205,9 @@ importers:
       '@signaldb/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../../packages/cluster
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight

@@ -55,12 +55,7 @@ describe('a write that is repeated after an acceptor died', () => {
     }[];
 
   /** Waits until no rows are on an acceptor's disk alone, because queries would fail without that acceptor. */
-  const allInSync = () =>
-    until(
-      listLogs,
-      (logs) => logs.every(({ state }) => state === 'in sync'),
-      20_000,
-    );
+  const allInSync = () => until(listLogs, (logs) => logs.every(({ state }) => state === 'in sync'), 20_000);
 
   async function checkOnce(write: (acceptor: ProcessName) => Promise<unknown>, query: string, rows: number) {
     void write('acceptor-2').catch(() => {}); // the client never gets to see the answer

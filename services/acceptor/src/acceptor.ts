@@ -202,6 +202,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     readiness.add('acceptor.writes', () =>
       isAdmitted ? coverage?.problem() : 'the control plane does not know this acceptor yet',
     );
+    if (config.durability === 'replicated') readiness.add('acceptor.copies', () => void copies?.group.check());
     acceptorGauges(deps.metrics, {
       log,
       live,

@@ -55,7 +55,8 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
   const httpHandler = createOtlpHttpHandler({
     intake,
     access,
-    isReady: async () => (await readiness.report()).ready,
+    // In the single process, writes are accepted also while the other services can't work.
+    isReady: async () => (await readiness.report(['writer', 'querier', 'router', 'flowctl'])).ready,
     retryAfterMs,
     onRefused,
     onAnswered: requests.answered,

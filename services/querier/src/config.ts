@@ -54,7 +54,7 @@ export const querierConfig = defineConfig({
     'How long a writer may take to list its newest files, in milliseconds',
   ),
   logMoveWaitMsMax: milliseconds(5000).describe(
-    'If a writer fails, how long queries wait until another writer has its rows, in milliseconds',
+    'If a writer fails, how long queries wait until another writer has its rows, or for the control plane that says which one, in milliseconds',
   ),
   traceSpansMax: count(1_000_000).describe(
     'Number of spans of one trace that a search or metrics query examines together. Of a larger trace, searches describe the first spans and say so. Queries that need whole traces fail if they meet one',

@@ -85,7 +85,9 @@ const restarts: Readonly<Record<string, readonly string[]>> = {
 /** A change of values replaces only the pods that it concerns. Returns one line for each fault. */
 export async function restartFaults(render: Render): Promise<string[]> {
   const podsWith = async (...set: readonly string[]) => {
-    const templates = parse(await render(['store.url=s3://bucket', ...set])).flatMap((found) => found?.spec?.template ?? []);
+    const templates = parse(await render(['store.url=s3://bucket', ...set])).flatMap(
+      (found) => found?.spec?.template ?? [],
+    );
     return new Map<string, string>(
       templates.map((pod) => [pod.metadata.labels['app.kubernetes.io/component'], JSON.stringify(pod)]),
     );

@@ -69,6 +69,8 @@ async function respond(
     const excluded = new URLSearchParams(query).getAll('exclude');
     const report = await readiness.report(excluded);
     if (excluded.length === 0) noteReadiness(report);
+    // The excluded checks are logged too, but the answer doesn't wait for them.
+    else void readiness.report().then(noteReadiness);
     send(report.ready ? 200 : 503, 'application/json', `${JSON.stringify(report)}\n`);
   } else send(404, 'text/plain', 'Not found. This server has /metrics, /healthz and /readyz.\n');
 }

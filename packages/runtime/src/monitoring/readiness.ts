@@ -13,7 +13,7 @@ export interface ReadinessReport {
 export interface Readiness {
   /** Adds a check. Returns a function that removes it. */
   add(name: string, check: ReadinessCheck): () => void;
-  /** @param excluded names of checks that aren't run */
+  /** @param excluded checks that aren't run: their names, or the names of their services, such as `querier` for `querier.store` */
   report(excluded?: readonly string[]): Promise<ReadinessReport>;
 }
 
@@ -28,7 +28,9 @@ export function createReadiness({ timeoutMs = 2000 } = {}): Readiness {
       };
     },
     async report(excluded = []) {
-      const included = [...checks].filter(([name]) => !excluded.includes(name));
+      const included = [...checks].filter(
+        ([name]) => !excluded.includes(name) && !excluded.includes(name.split('.', 1)[0]!),
+      );
       const entries = await Promise.all(
         included.map(async ([name, check]) => [name, await outcome(check, timeoutMs)] as const),
       );

@@ -66,6 +66,9 @@ export interface AskOptions {
   readonly findSetAside: (tenant: string) => Promise<readonly SetAsideSummary[]>;
 }
 
+/** Among the ids of `movingLogs`: the wait for the control plane. */
+const controlPlaneKey = 'control plane';
+
 /**
  * The read barrier: asks the acceptor of each WAL for its last acknowledged row, and then the writer for the files up
  * to that row. An acceptor that doesn't answer isn't needed if its WAL is in sync, because the writer has received
@@ -83,8 +86,12 @@ export async function askLogs(options: AskOptions, request: TailRequest): Promis
     const asked = await new Round(options, request, known).ask();
     for (const logId of asked.answered) movingLogs.delete(logId);
     for (const logId of asked.moving) movingLogs.add(logId);
-    if (asked.moving.every((logId) => movingLogs.ageMs(logId) >= logMoveWaitMsMax))
-      return withSetAside(options, request, asked);
+    // A service that was replaced while the control plane restarts is found again when that is back.
+    const needsState = !known.isCurrent && asked.gaps.length > 0;
+    if (needsState) movingLogs.add(controlPlaneKey);
+    else if (known.isCurrent) movingLogs.delete(controlPlaneKey);
+    const awaited = needsState ? [...asked.moving, controlPlaneKey] : asked.moving;
+    if (awaited.every((key) => movingLogs.ageMs(key) >= logMoveWaitMsMax)) return withSetAside(options, request, asked);
     await backoff.wait();
   }
 }

@@ -47,7 +47,11 @@ export class TableLayout {
     return { schemas, parts };
   }
 
-  async #encodeAlike(encoder: Encoder, batches: readonly RecordBatch[], options: EncodeOptions & { readonly schema: Schema }): Promise<EncodedPart[]> {
+  async #encodeAlike(
+    encoder: Encoder,
+    batches: readonly RecordBatch[],
+    options: EncodeOptions & { readonly schema: Schema },
+  ): Promise<EncodedPart[]> {
     const specId = this.#specId;
     switch (this.#partitioning.kind) {
       case 'none':

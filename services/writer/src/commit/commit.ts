@@ -9,8 +9,8 @@ import { keepTrying } from '../pacing/retry.ts';
 import type { Cut } from '../rows/cut.ts';
 import type { LogTable } from '../rows/log-table.ts';
 import type { Run } from '../rows/runs.ts';
-import type { LoggedRun } from '../table/committed-writes.ts';
 import type { Share } from '../table/commit-queue.ts';
+import type { LoggedRun } from '../table/committed-writes.ts';
 import { commitRetry, isMissing } from '../table/table-state.ts';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
@@ -30,7 +30,16 @@ export async function commitTable(context: WriterContext, table: TableWriter): P
     const shares = table.commits.committable(table.parts, context.config.commitBytesMax);
     return (
       shares.length > 0 &&
-      (await commitShares({ context, table, shares, slot, repeated: new Set(), leftOut: new Set(), isUncertain: false, isAcknowledged: false }))
+      (await commitShares({
+        context,
+        table,
+        shares,
+        slot,
+        repeated: new Set(),
+        leftOut: new Set(),
+        isUncertain: false,
+        isAcknowledged: false,
+      }))
     );
   } finally {
     slot.release();
@@ -94,7 +103,9 @@ async function storeAndAppend(commit: Commit): Promise<ColdFile[] | undefined> {
 }
 
 const runsOf = (shares: readonly Share[]): LoggedRun[] =>
-  shares.flatMap(({ part: { log }, cuts }) => cuts.flatMap(({ stored }) => stored.runs.map((run) => ({ logId: log.logId, run }))));
+  shares.flatMap(({ part: { log }, cuts }) =>
+    cuts.flatMap(({ stored }) => stored.runs.map((run) => ({ logId: log.logId, run }))),
+  );
 
 /** Notes the runs that this version of the table has. Returns whether it has any that weren't known. */
 async function findRepeated({ table, shares, repeated }: Commit, metadata: TableMetadata): Promise<boolean> {
@@ -247,7 +258,10 @@ async function appendOrDiscard(commit: Commit, cold: readonly ColdFile[]): Promi
 
 /** Whether an error means that nothing was committed. */
 const isClearNo = (error: unknown): boolean =>
-  error instanceof MarkMovedError || error instanceof RepeatedWritesError || isMissing(error) || isCatalogError(error, 'TableDamagedException');
+  error instanceof MarkMovedError ||
+  error instanceof RepeatedWritesError ||
+  isMissing(error) ||
+  isCatalogError(error, 'TableDamagedException');
 
 /**
  * Returns whether the files are in the table. If it is false, the files must not be in the table: a stream has ended in

@@ -31,7 +31,9 @@ export async function sourcesWithout(
   for (const [i, { path }] of files.entries()) {
     const bits = Array.from(stored.sourceRows[i]!, (row) => isKept[row]).join('');
     const rows = rowsOfFiles([{ path, footer: await footerOf(path) }], schema, { withNumbers: true });
-    queries.push(`SELECT * EXCLUDE (${rowNumber}) FROM (${rows}) WHERE get_bit('${bits}'::BIT, ${rowNumber}::INTEGER) = 1`);
+    queries.push(
+      `SELECT * EXCLUDE (${rowNumber}) FROM (${rows}) WHERE get_bit('${bits}'::BIT, ${rowNumber}::INTEGER) = 1`,
+    );
   }
   const types = new Map(icebergToArrowSchema(schema, { fieldIds: false }).fields.map((field) => [field.name, field]));
   const batches = (await runQueries(queries)).map((batch) => withFixedWidths(batch, types));

@@ -128,7 +128,10 @@ export class CommittedWrites {
     } catch (err) {
       if (err instanceof ObjectStoreError && err.code !== 'NOT_FOUND') throw err;
       const file = snapshot['manifest-list'];
-      logger.warn({ err, file }, 'the writes of a snapshot cannot be read: if clients repeat them, they are stored twice');
+      logger.warn(
+        { err, file },
+        'the writes of a snapshot cannot be read: if clients repeat them, they are stored twice',
+      );
       return new Map();
     }
   }

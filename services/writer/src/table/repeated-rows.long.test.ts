@@ -334,7 +334,8 @@ describe('rows that come from two logs to two writers', () => {
     await a.commit(6);
     await b.commit(7);
     expect(await stored()).toEqual(twoEach(1, 2, 3, 4, 5, 6, 7));
-    const rows = async () => duckdb.query(await harness.files('default', 'traces'), 'select * from FILES order by name');
+    const rows = async () =>
+      duckdb.query(await harness.files('default', 'traces'), 'select * from FILES order by name');
     const sorted = await rows();
 
     await harness.close();
@@ -354,9 +355,10 @@ describe('rows that come from two logs to two writers', () => {
       await Promise.all([a.commit(n + 1), b.commit(n + 2)]);
     }
     expect(await stored()).toEqual(twoEach(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12));
-    const objects = await Array.fromAsync(harness.store.list(''));
+    const keys: string[] = [];
+    for await (const { key } of harness.store.list('')) keys.push(key);
     const files = await harness.files('default', 'traces');
-    expect(objects.filter(({ key }) => key.endsWith('.parquet'))).toHaveLength(files.length);
+    expect(keys.filter((key) => key.endsWith('.parquet'))).toHaveLength(files.length);
   });
 
   it('are recognised by a writer that starts later, whose commit only moves the watermark', async () => {
