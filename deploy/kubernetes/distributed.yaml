@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   podSelector:
     matchLabels:
@@ -37,7 +37,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   podSelector:
     matchLabels:
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: querier
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   podSelector:
     matchLabels:
@@ -89,7 +89,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   podSelector:
     matchLabels:
@@ -118,7 +118,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: writer
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   podSelector:
     matchLabels:
@@ -144,7 +144,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   maxUnavailable: 1
   # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
@@ -163,7 +163,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   maxUnavailable: 1
   # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
@@ -182,7 +182,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: querier
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   maxUnavailable: 1
   # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
@@ -201,7 +201,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   maxUnavailable: 1
   # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
@@ -220,7 +220,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: writer
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   maxUnavailable: 1
   # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
@@ -240,7 +240,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -251,7 +251,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 data:
   config.yaml: |
     acceptor:
@@ -265,6 +265,8 @@ data:
       catalogUri: http://signaldb-flowctl.signaldb.svc:8181
     log:
       format: json
+    querier:
+      logMoveWaitMsMax: 30000
     router:
       connectionAgeMsMax: 300000
       directEndpoints: false
@@ -281,7 +283,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -312,7 +314,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   type: ClusterIP
   selector:
@@ -340,7 +342,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -371,7 +373,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   type: ClusterIP
   selector:
@@ -398,7 +400,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: querier
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -424,7 +426,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -452,7 +454,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   type: ClusterIP
   selector:
@@ -478,7 +480,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: writer
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -503,24 +505,24 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   replicas: 2
-  strategy: { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } }
   selector:
     matchLabels:
       app.kubernetes.io/name: signaldb
       app.kubernetes.io/instance: signaldb
       app.kubernetes.io/component: router
+  strategy: { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } }
   template:
     metadata:
       labels:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: router
-        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/version: "0.2.0"
       annotations:
-        checksum/config: 6a788943edbba07b1217c4327302cccb182c943a761ec1454aeec2af66ad57d3
+        checksum/config: 66d0f23386ff84bb94889f18861aacf863697d2173107f221d213133f919915d
     spec:
       serviceAccountName: signaldb
       automountServiceAccountToken: false
@@ -537,7 +539,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: router
-          image: signaldb/router:0.1.0
+          image: signaldb/router:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -548,10 +550,6 @@ spec:
               value: /etc/signaldb/config/config.yaml
             - name: SIGNALDB_AUTH_CLUSTER_KEY_FILE
               value: /etc/signaldb/auth/cluster-key
-            - name: SIGNALDB_STORE_ACCESS_KEY
-              valueFrom: { secretKeyRef: { name: signaldb-store, key: access-key } }
-            - name: SIGNALDB_STORE_SECRET_KEY
-              valueFrom: { secretKeyRef: { name: signaldb-store, key: secret-key } }
           ports:
             - { name: grpc-sql, containerPort: 8082 }
             - { name: http-ops, containerPort: 9464 }
@@ -560,7 +558,11 @@ spec:
           # and a restart would only begin again.
           startupProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 300 }
           livenessProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /readyz, port: http-ops }, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2 }
+          readinessProbe:
+            httpGet: { path: "/readyz?exclude=router.queries", port: http-ops }
+            periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 2
           resources:
             limits:
               memory: 768Mi
@@ -604,25 +606,26 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   replicas: 2
-  serviceName: signaldb-acceptor-headless
-  podManagementPolicy: Parallel
+  minReadySeconds: 5
   selector:
     matchLabels:
       app.kubernetes.io/name: signaldb
       app.kubernetes.io/instance: signaldb
       app.kubernetes.io/component: acceptor
+  serviceName: signaldb-acceptor-headless
+  podManagementPolicy: Parallel
   template:
     metadata:
       labels:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: acceptor
-        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/version: "0.2.0"
       annotations:
-        checksum/config: 6a788943edbba07b1217c4327302cccb182c943a761ec1454aeec2af66ad57d3
+        checksum/config: 1048fc9242b8d7de8dd1cfef0b3409a37a1c54b0c3a1bdbf9d8e34e35f4048a6
     spec:
       serviceAccountName: signaldb
       automountServiceAccountToken: false
@@ -639,7 +642,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: acceptor
-          image: signaldb/acceptor:0.1.0
+          image: signaldb/acceptor:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -650,10 +653,6 @@ spec:
               value: /etc/signaldb/config/config.yaml
             - name: SIGNALDB_AUTH_CLUSTER_KEY_FILE
               value: /etc/signaldb/auth/cluster-key
-            - name: SIGNALDB_STORE_ACCESS_KEY
-              valueFrom: { secretKeyRef: { name: signaldb-store, key: access-key } }
-            - name: SIGNALDB_STORE_SECRET_KEY
-              valueFrom: { secretKeyRef: { name: signaldb-store, key: secret-key } }
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: POD_IP
@@ -669,7 +668,11 @@ spec:
           # and a restart would only begin again.
           startupProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 300 }
           livenessProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /readyz, port: http-ops }, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2 }
+          readinessProbe:
+            httpGet: { path: "/readyz", port: http-ops }
+            periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 2
           resources:
             limits:
               memory: 1536Mi
@@ -722,25 +725,25 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   replicas: 1
-  serviceName: signaldb-flowctl-headless
-  podManagementPolicy: Parallel
   selector:
     matchLabels:
       app.kubernetes.io/name: signaldb
       app.kubernetes.io/instance: signaldb
       app.kubernetes.io/component: flowctl
+  serviceName: signaldb-flowctl-headless
+  podManagementPolicy: Parallel
   template:
     metadata:
       labels:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: flowctl
-        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/version: "0.2.0"
       annotations:
-        checksum/config: 6a788943edbba07b1217c4327302cccb182c943a761ec1454aeec2af66ad57d3
+        checksum/config: ea1b944fa5c0f80c49c4b9f32c4c9094e31896a58611772fe2d1fd49005abfc6
     spec:
       serviceAccountName: signaldb
       automountServiceAccountToken: false
@@ -757,7 +760,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: flowctl
-          image: signaldb/flowctl:0.1.0
+          image: signaldb/flowctl:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -781,7 +784,11 @@ spec:
           # and a restart would only begin again.
           startupProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 300 }
           livenessProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /readyz, port: http-ops }, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2 }
+          readinessProbe:
+            httpGet: { path: "/readyz?exclude=flowctl.store", port: http-ops }
+            periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 2
           resources:
             limits:
               memory: 768Mi
@@ -834,25 +841,25 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: querier
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   replicas: 2
-  serviceName: signaldb-querier-headless
-  podManagementPolicy: Parallel
   selector:
     matchLabels:
       app.kubernetes.io/name: signaldb
       app.kubernetes.io/instance: signaldb
       app.kubernetes.io/component: querier
+  serviceName: signaldb-querier-headless
+  podManagementPolicy: Parallel
   template:
     metadata:
       labels:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: querier
-        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/version: "0.2.0"
       annotations:
-        checksum/config: 6a788943edbba07b1217c4327302cccb182c943a761ec1454aeec2af66ad57d3
+        checksum/config: 00742686dadc7ca211053b59d85c3dca236bc530bdafac6cdfd16c8a2993f77b
     spec:
       serviceAccountName: signaldb
       automountServiceAccountToken: false
@@ -869,7 +876,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: querier
-          image: signaldb/querier:0.1.0
+          image: signaldb/querier:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -897,7 +904,12 @@ spec:
           # and a restart would only begin again.
           startupProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 300 }
           livenessProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /readyz, port: http-ops }, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2 }
+          readinessProbe:
+            httpGet: { path: "/readyz", port: http-ops }
+            periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 2
+            initialDelaySeconds: 5
           resources:
             limits:
               memory: 4Gi
@@ -944,25 +956,25 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: writer
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   replicas: 2
-  serviceName: signaldb-writer-headless
-  podManagementPolicy: Parallel
   selector:
     matchLabels:
       app.kubernetes.io/name: signaldb
       app.kubernetes.io/instance: signaldb
       app.kubernetes.io/component: writer
+  serviceName: signaldb-writer-headless
+  podManagementPolicy: Parallel
   template:
     metadata:
       labels:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: writer
-        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/version: "0.2.0"
       annotations:
-        checksum/config: 6a788943edbba07b1217c4327302cccb182c943a761ec1454aeec2af66ad57d3
+        checksum/config: ea1b944fa5c0f80c49c4b9f32c4c9094e31896a58611772fe2d1fd49005abfc6
     spec:
       serviceAccountName: signaldb
       automountServiceAccountToken: false
@@ -979,7 +991,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: writer
-          image: signaldb/writer:0.1.0
+          image: signaldb/writer:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1007,7 +1019,12 @@ spec:
           # and a restart would only begin again.
           startupProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 300 }
           livenessProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /readyz, port: http-ops }, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2 }
+          readinessProbe:
+            httpGet: { path: "/readyz", port: http-ops }
+            periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 2
+            initialDelaySeconds: 5
           resources:
             limits:
               memory: 2Gi

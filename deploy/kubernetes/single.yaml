@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   podSelector:
     matchLabels:
@@ -39,7 +39,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   maxUnavailable: 1
   # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
@@ -59,7 +59,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -70,11 +70,12 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 data:
   config.yaml: |
     acceptor:
       connectionAgeMsMax: 300000
+      logBytesMax: 5033164800
       stopDelayMs: 5000
     auth:
       file: /etc/signaldb/auth/auth.yaml
@@ -83,10 +84,15 @@ data:
       catalogUri: http://signaldb-flowctl.signaldb.svc:8181
     log:
       format: json
+    querier:
+      cacheBytesMax: 10066329600
+      sqlSpillBytesMax: 5033164800
     router:
       connectionAgeMsMax: 300000
       directEndpoints: false
       stopDelayMs: 5000
+    writer:
+      hotBytesMax: 4026531840
 ---
 apiVersion: v1
 kind: Service
@@ -96,7 +102,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   type: ClusterIP
   selector:
@@ -124,7 +130,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   type: ClusterIP
   selector:
@@ -150,7 +156,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   type: ClusterIP
   selector:
@@ -175,7 +181,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -218,25 +224,25 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
 spec:
   replicas: 1
-  serviceName: signaldb-headless
-  podManagementPolicy: Parallel
   selector:
     matchLabels:
       app.kubernetes.io/name: signaldb
       app.kubernetes.io/instance: signaldb
       app.kubernetes.io/component: single
+  serviceName: signaldb-headless
+  podManagementPolicy: Parallel
   template:
     metadata:
       labels:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: single
-        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/version: "0.2.0"
       annotations:
-        checksum/config: cda1c2cffe7e0f82876384e51bf1e9ccb77a103ede6646ada6d3cfff2655abce
+        checksum/config: 0cd076593cfe2d87605685fe3f4bdb61b36224449392008783cc4367b89cf84b
     spec:
       serviceAccountName: signaldb
       automountServiceAccountToken: false
@@ -253,7 +259,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: single
-          image: signaldb/signaldb:0.1.0
+          image: signaldb/signaldb:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -277,7 +283,11 @@ spec:
           # and a restart would only begin again.
           startupProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 300 }
           livenessProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /readyz, port: http-ops }, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2 }
+          readinessProbe:
+            httpGet: { path: "/readyz?exclude=router.queries&exclude=flowctl.store&exclude=querier.store&exclude=querier.tables&exclude=querier.disk&exclude=writer.store&exclude=writer.disk", port: http-ops }
+            periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 2
           resources:
             limits:
               memory: 4Gi

@@ -64,8 +64,8 @@ tls:
 # Limits for files that aren't set here are lowered until they fit on the volumes. Memory follows each container's limit.
 config: {}
 
-# How long a new acceptor, writer or querier has to be ready before an upgrade replaces the next one. Default: 5, and 30 with tls.enabled.
-# minReadySeconds: 5
+# How long a new acceptor, writer or querier runs before an upgrade replaces the next one. Default: 5, and 30 with tls.enabled.
+# rolloutPauseSeconds: 5
 
 serviceAccount:
   create: true

@@ -7,9 +7,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { readArguments } from '../../scripts/arguments.ts';
-import { modes } from './acceptance/modes.ts';
+import { modes, type Trial, trials } from './acceptance/modes.ts';
 import { step } from './acceptance/report.ts';
-import { type Trial, trials } from './acceptance/try-mode.ts';
 import { buildImages } from './images/images.ts';
 import { olderVersion } from './images/versions.ts';
 import type { InsideOptions } from './inside.ts';
@@ -19,11 +18,11 @@ const cacheDir = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), '
 const usage = `npm run test:cluster -- [flags]
 
 Starts a Kubernetes cluster with two nodes in namespaces of this machine, builds the images, and tries each mode of the Helm
-chart: install, helm test, status, network policies; under load, pods deleted, nodes drained, the control plane away, an upgrade to the next version and
-back, and scaling; uninstall. Then it removes the cluster. Exit code 1 if anything isn't as it has to be. Programs and images
+chart: install, helm test, status, network policies; under load, pods deleted, nodes drained, the control plane or the store away, a changed
+setting, an upgrade to the next version and back, and scaling; uninstall. Then it removes the cluster. Exit code 1 if anything isn't as it has to be. Programs and images
 are kept in ${cacheDir}.
 
-  --mode NAME   only this mode: ${Object.keys(modes).join(', ')}
+  --mode NAME   only this mode: ${Object.keys(modes).join(', ')}; may be repeated
   --try NAME    under load, only this: ${trials.join(', ')}; may be repeated
   --from REV    install the version of this Git revision first, and upgrade it under load
   --no-build    use the images of the last run
@@ -31,15 +30,16 @@ are kept in ${cacheDir}.
   --help        this`;
 
 const options = {
-  mode: { type: 'string' },
+  mode: { type: 'string', multiple: true, default: Object.keys(modes) },
   try: { type: 'string', multiple: true, default: [...trials] as string[] },
   from: { type: 'string' },
   'no-build': { type: 'boolean', default: false },
   shell: { type: 'boolean', default: false },
 } as const;
 const flags = readArguments(usage, (args) => parseArgs({ args, options }).values);
-if (flags.mode !== undefined && !(flags.mode in modes)) {
-  console.error(`--mode is ${Object.keys(modes).join(' or ')}, not "${flags.mode}".`);
+const unknownMode = flags.mode.find((name) => !Object.hasOwn(modes, name));
+if (unknownMode !== undefined) {
+  console.error(`--mode is ${Object.keys(modes).join(', ')}, not "${unknownMode}".`);
   process.exit(2);
 }
 const unknownTrial = flags.try.find((name) => !trials.includes(name as Trial));
@@ -102,7 +102,7 @@ try {
     logDir,
     imageArchive,
     gatewayApi: gatewayApi(cacheDir),
-    modes: flags.mode === undefined ? Object.keys(modes) : [flags.mode],
+    modes: flags.mode,
     shell: flags.shell,
     trials: flags.try as Trial[],
     older,

@@ -11,6 +11,7 @@ const packages = {
     etcd: ['etcd'],
     coredns: ['coredns'],
     'minio-server': ['minio'],
+    'seaweedfs=4.18': ['weed'],
     traefik: ['traefik'],
   },
   Debian: {

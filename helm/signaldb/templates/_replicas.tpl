@@ -36,6 +36,14 @@ workload that has had a number keeps the one that it has now, until leaving it o
 {{- end }}
 {{- end }}
 
+{{/*
+Other services have to find a new pod before the next one stops. With TLS they look up its name, and DNS servers keep
+its former address for 30 seconds.
+*/}}
+{{- define "signaldb.rolloutPauseSeconds" -}}
+{{- kindIs "invalid" .Values.rolloutPauseSeconds | ternary (ternary 30 5 .Values.tls.enabled) .Values.rolloutPauseSeconds }}
+{{- end }}
+
 {{/* { root, component, kind }: the beginning of a workload, up to the first fields of its `spec`. */}}
 {{- define "signaldb.workloadHead" -}}
 {{- $replicas := include "signaldb.replicas" . -}}
@@ -51,10 +59,8 @@ spec:
   {{- with $replicas }}
   replicas: {{ . }}
   {{- end }}
-  {{- if has .component (list "acceptor" "writer" "querier") }}
-  {{- /* Other services have to find a new pod before the next one stops. With TLS they look up its name, and DNS servers keep the former address for 30 seconds. */}}
-  {{- $seconds := .root.Values.minReadySeconds }}
-  minReadySeconds: {{ kindIs "invalid" $seconds | ternary (ternary 30 5 .root.Values.tls.enabled) $seconds }}
+  {{- if eq .component "acceptor" }}
+  minReadySeconds: {{ include "signaldb.rolloutPauseSeconds" .root }}
   {{- end }}
   selector:
     matchLabels: {{- include "signaldb.selector" . | nindent 6 }}

@@ -98,7 +98,15 @@ spec:
       # and a restart would only begin again.
       startupProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 300 }
       livenessProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-      readinessProbe: { httpGet: { path: {{ include "signaldb.readinessPath" .component | quote }}, port: http-ops }, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2 }
+      readinessProbe:
+        httpGet: { path: {{ include "signaldb.readinessPath" .component | quote }}, port: http-ops }
+        periodSeconds: 3
+        timeoutSeconds: 3
+        failureThreshold: 2
+        {{- if has .component (list "writer" "querier") }}
+        {{- /* These pods are used before they are ready, so this only paces an upgrade. Not every version of Kubernetes applies minReadySeconds to StatefulSets whose pods start in parallel. */}}
+        initialDelaySeconds: {{ include "signaldb.rolloutPauseSeconds" $root }}
+        {{- end }}
       {{- with $values.resources }}
       resources: {{- toYaml . | nindent 8 }}
       {{- end }}

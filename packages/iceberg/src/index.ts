@@ -57,7 +57,6 @@ export { createSnapshotWriter } from './commit/snapshot-writer.ts';
 export { type Long, parseJson, stringifyJson } from './json.ts';
 export { deletedPathId, deletedPositionId, deletesNeededBy, unneededDeletes } from './manifests/delete-files.ts';
 export { isDeletionVector, readDeletionVector } from './manifests/deletion-vector.ts';
-export { readListMetadata } from './manifests/list-metadata.ts';
 export { readManifest, writeManifest } from './manifests/manifest.ts';
 export {
   createManifestReader,

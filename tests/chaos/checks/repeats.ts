@@ -10,7 +10,7 @@ export interface Repeats {
   mayBeStoredTwice(request: SentRequest): boolean;
 }
 
-/** @param writers the number of writers; if there are several, two acceptors may send to different ones */
+/** @param writers the number of writers; if there are several, queries see a repeated write twice until both have committed it */
 export function createRepeats(writers: number): Repeats {
   const losses: number[] = [];
   return {

@@ -1,16 +1,24 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { statusName } from '@signaldb/grpc';
 import { createRandom } from '../../../bench/shop/random.ts';
+import { makeTraceRequests } from '../../../bench/spans.ts';
 import { type Database, openDatabase } from '../../chaos/checks/database.ts';
 import { createLedger } from '../../chaos/checks/ledger.ts';
 import { describeOutages, startOutageMeter, tooLong } from '../../chaos/checks/outages.ts';
-import { createRepeats } from '../../chaos/checks/repeats.ts';
+import { noRepeats, type Repeats } from '../../chaos/checks/repeats.ts';
 import { findViolations } from '../../chaos/checks/violations.ts';
+import { createOtlpCaller } from '../../chaos/clients/otlp-call.ts';
 import { startSpanLoad } from '../../chaos/clients/span-load.ts';
 import { until } from '../../system/until.ts';
 import type { Mode } from './modes.ts';
 import type { Release } from './release.ts';
 
 const spansPerSecond = 200;
+
+const queryPauseMs = 200;
+
+/** Longer than the writers need to commit. Until then, a query may see a repeated write twice. */
+const committedMs = 12_000;
 
 /** How long an answer may take after everything is ready again. */
 const answerMsMax = 120_000;
@@ -25,14 +33,20 @@ const outageMsMax = 60_000;
 export interface ClusterLoad {
   /** Measures how long queries fail meanwhile. */
   during(fault: string, run: () => Promise<void>): Promise<void>;
+  /** Runs SQL and searches on a new connection meanwhile. Returns the messages of those that failed. */
+  failedQueries(run: () => Promise<unknown>): Promise<string[]>;
+  /** Fails unless a request on a new connection is acknowledged at the first attempt. */
+  writeAsNewClient(): Promise<void>;
+  /** Requests that were sent until now may be stored twice if they were repeated: older writers don't tell others of them. */
+  excuseRepeats(): void;
   /**
-   * Ends the load. Fails if an acknowledged span is missing, now or in an earlier answer, if one is stored twice although
-   * docs/durability.md doesn't allow it, or if queries failed for long. Returns a summary.
+   * Ends the load. Fails if an acknowledged span is missing, now or in an earlier answer, if one is stored twice, or if
+   * queries failed for long. Returns a summary.
    */
   verify(): Promise<string>;
 }
 
-export async function startLoad(release: Release, { writers, tls }: Mode): Promise<ClusterLoad> {
+export async function startLoad(release: Release, { tls }: Mode): Promise<ClusterLoad> {
   const host = (service: string) => `signaldb-${service}.${release.namespace}.svc.cluster.local`;
   // It has its own tenant, because `helm test` writes too.
   const headers = { authorization: `Bearer ${await release.token()}`, 'x-scope-orgid': 'load' };
@@ -51,7 +65,8 @@ export async function startLoad(release: Release, { writers, tls }: Mode): Promi
     onFailure: (status) => failures.set(statusName(status), (failures.get(statusName(status)) ?? 0) + 1),
   });
   const table = { name: 'traces', idColumn: 'span_id' };
-  const database = openDatabase({ host: host('router'), flightPort: 8082, httpPort: 3200, tls, headers });
+  const router = { host: host('router'), flightPort: 8082, httpPort: 3200, tls, headers };
+  const database = openDatabase(router);
   const incomplete: string[] = [];
   const count: Database['count'] = async (...args) => {
     const { acknowledged } = ledger;
@@ -60,7 +75,44 @@ export async function startLoad(release: Release, { writers, tls }: Mode): Promi
     return found;
   };
   const meter = startOutageMeter({ ...database, count }, table);
+  let excusedUntil = 0;
+  const repeats: Repeats = {
+    ...noRepeats,
+    mayBeStoredTwice: ({ attempts, sentAt }) => attempts > 1 && sentAt <= excusedUntil,
+  };
   return {
+    async failedQueries(run) {
+      const client = openDatabase(router);
+      const messages: string[] = [];
+      let isRunning = true;
+      const ask = async () => {
+        do {
+          const now = Math.floor(Date.now() / 1000);
+          const answers = await Promise.allSettled([client.countDistinct(table), client.search(now - 5, now)]);
+          for (const answer of answers) if (answer.status === 'rejected') messages.push(answer.reason.message);
+          await sleep(queryPauseMs);
+        } while (isRunning);
+      };
+      const asking = ask();
+      try {
+        await run();
+      } finally {
+        isRunning = false;
+        await asking;
+        await client.close();
+      }
+      return messages;
+    },
+    async writeAsNewClient() {
+      const origin = `${tls ? 'https' : 'http'}://${host('acceptor')}:4317`;
+      const caller = createOtlpCaller(origin, { ...headers, 'x-scope-orgid': 'new-client' });
+      const [body] = makeTraceRequests({ requests: 1, spansPerRequest: 10, spansPerSecond, seed });
+      const attempt = await caller.export(body!).finally(() => caller.close());
+      if (!attempt.isAcknowledged) throw new Error(`a new client's write failed with ${statusName(attempt.status)}`);
+    },
+    excuseRepeats() {
+      excusedUntil = Date.now();
+    },
     async during(fault, run) {
       const end = meter.begin(fault);
       await run();
@@ -69,11 +121,12 @@ export async function startLoad(release: Release, { writers, tls }: Mode): Promi
     async verify() {
       await load.stop();
       await meter.stop();
+      await sleep(committedMs);
       try {
         const ask = () => database.ids(table).catch((error: Error) => error);
         const stored = await until(ask, (answer) => !(answer instanceof Error), answerMsMax);
         const violations = [
-          ...findViolations(ledger, stored as Map<string, number>, createRepeats(writers)),
+          ...findViolations(ledger, stored as Map<string, number>, repeats),
           ...incomplete,
           ...tooLong(meter.outages),
         ];

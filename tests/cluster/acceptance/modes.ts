@@ -1,8 +1,21 @@
 import { images } from '../images/images.ts';
 import { gatewayName, routedHosts } from '../kubernetes/addresses.ts';
 
-/** A mode of the chart, with few replicas and small resource requests. */
+/** What is done to the pods under load. */
+export const trials = ['pods', 'nodes', 'volume', 'control-plane', 'store', 'setting', 'upgrade', 'scale', 'rollback'] as const;
+export type Trial = (typeof trials)[number];
+
+/** A way to install the chart, with small resource requests. */
 export interface Mode {
+  readonly trials: readonly Trial[];
+  /** Whether it has Ingresses and routes for a Gateway. */
+  readonly hasRoutes?: boolean;
+  /** Whether older charts take these values too, so that an upgrade from one can be tried. */
+  readonly fitsOlder?: boolean;
+  /** The object store inside the cluster. */
+  readonly store?: 'minio' | 'seaweedfs';
+  /** The most acceptors, if they have an autoscaler from the start. */
+  readonly acceptorsMax?: number;
   /** Command-line flags of Helm. */
   readonly values: readonly string[];
   readonly controlPlanePod: string;
@@ -16,7 +29,6 @@ export interface Mode {
   readonly lost?: { readonly pod: string; readonly claim: string };
   /** The control plane, if it has pods of its own. */
   readonly controlPlane?: { readonly workload: string; readonly replicas: number };
-  readonly writers: number;
   readonly tls: boolean;
 }
 
@@ -44,6 +56,11 @@ const routes = [
   ]),
 ];
 
+const seaweedfs = [
+  '--set',
+  `seaweedfs.enabled=true,seaweedfs.image=${images.seaweedfs},seaweedfs.resources.requests.cpu=10m`,
+];
+
 const pod = (component: string, workload = `statefulset/signaldb-${component}`) => ({
   pod: `app.kubernetes.io/component=${component}`,
   workload,
@@ -51,18 +68,34 @@ const pod = (component: string, workload = `statefulset/signaldb-${component}`) 
 
 export const modes: Readonly<Record<string, Mode>> = {
   single: {
+    trials: ['pods', 'nodes', 'upgrade'],
+    hasRoutes: true,
+    fitsOlder: true,
     values: ['--set', 'mode=single', ...smallRequests, ...routes],
     controlPlanePod: 'signaldb-0',
     services: { acceptor: 1, querier: 1, router: 1, writer: 1 },
     pods: [pod('single', 'statefulset/signaldb')],
     changes: [],
-    writers: 1,
     tls: false,
   },
+  'single-s3': {
+    trials: ['store'],
+    store: 'seaweedfs',
+    values: ['--set', 'mode=single', ...seaweedfs, ...smallRequests],
+    controlPlanePod: 'signaldb-0',
+    services: { acceptor: 1, querier: 1, router: 1, writer: 1 },
+    pods: [],
+    changes: [],
+    tls: false,
+  },
+  // The chart's default numbers of pods.
   distributed: {
+    trials: ['pods', 'nodes', 'volume', 'control-plane', 'store', 'setting', 'upgrade', 'scale'],
+    hasRoutes: true,
+    fitsOlder: true,
+    store: 'minio',
     values: [
       ...['--set', `minio.enabled=true,minio.image=${images.minio}`],
-      ...['--set', 'acceptor.replicas=2,writer.replicas=1,querier.replicas=1,router.replicas=2,flowctl.replicas=3'],
       ...['--set', `tls.enabled=true,tls.extraNames={${Object.values(routedHosts)}}`],
       // Traefik 3.7 connects to the Services of GRPCRoutes without TLS.
       ...['--set', 'gateway.grpcRoutes=false'],
@@ -70,7 +103,7 @@ export const modes: Readonly<Record<string, Mode>> = {
       ...routes,
     ],
     controlPlanePod: 'signaldb-flowctl-0',
-    services: { acceptor: 2, querier: 1, router: 2, writer: 1 },
+    services: { acceptor: 2, querier: 2, router: 2, writer: 2 },
     pods: [
       pod('acceptor'),
       pod('writer'),
@@ -89,8 +122,26 @@ export const modes: Readonly<Record<string, Mode>> = {
       },
     ],
     lost: { pod: 'signaldb-acceptor-1', claim: 'data-signaldb-acceptor-1' },
-    controlPlane: { workload: 'statefulset/signaldb-flowctl', replicas: 3 },
-    writers: 1,
+    controlPlane: { workload: 'statefulset/signaldb-flowctl', replicas: 1 },
+    tls: true,
+  },
+  // Three nodes of the control plane, and acceptors with an autoscaler.
+  replicated: {
+    trials: ['pods', 'rollback'],
+    store: 'seaweedfs',
+    acceptorsMax: 3,
+    values: [
+      ...['--set', 'flowctl.replicas=3,writer.replicas=1,querier.replicas=1,router.replicas=1,tls.enabled=true'],
+      ...['--set', 'acceptor.autoscaling.enabled=true,acceptor.autoscaling.maxReplicas=3'],
+      ...seaweedfs,
+      ...smallRequests,
+      // So that the load is no reason to add an acceptor.
+      ...['--set', 'acceptor.resources.requests.cpu=100m,acceptor.autoscaling.cpuPercent=1000'],
+    ],
+    controlPlanePod: 'signaldb-flowctl-0',
+    services: { acceptor: 2, querier: 1, router: 1, writer: 1 },
+    pods: [pod('flowctl')],
+    changes: [],
     tls: true,
   },
 };

@@ -9,8 +9,8 @@ export interface Release {
   readonly kubectl: typeof kubectl;
   /** Upgrades to a version and changes values, both as docs/operations/upgrade.md says. */
   upgrade(version: Version, set?: string): Promise<void>;
-  /** Goes back to the version and the values of the first revision. */
-  rollback(): Promise<void>;
+  /** Goes back to the version and the values of a revision. */
+  rollback(revision: number): Promise<void>;
   /** Runs `helm test`. */
   test(): Promise<void>;
   /** The output of `signaldb status --json` in the pod of the control plane. */
@@ -33,6 +33,9 @@ const chartOf = ({ sources }: Version): string => join(sources, 'helm', 'signald
 /** Pods are ready within seconds if the machine isn't busy. This limit allows for a busy one. */
 const readyWithin = '600s';
 
+/** The DNS server of this cluster has no cache to wait for. Older charts lack this value. */
+const shortPause = 'rolloutPauseSeconds=5';
+
 export interface InstallOptions {
   readonly namespace: string;
   readonly controlPlanePod: string;
@@ -45,11 +48,12 @@ export interface InstallOptions {
 export async function install({ namespace, controlPlanePod, values, version }: InstallOptions): Promise<Release> {
   const inNamespace = ['--namespace', namespace];
   const image = ['--set', `image.registry=docker.io,image.tag=${version.tag}`];
+  const pause = version.isOlder ? [] : ['--set', shortPause];
   const wait = ['--wait', '--timeout', readyWithin];
   await kubectl('create', 'namespace', namespace);
   // The API server refuses pods that don't meet the standard.
   await kubectl('label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=restricted');
-  await helm('install', 'signaldb', chartOf(version), ...inNamespace, ...image, ...values, ...wait);
+  await helm('install', 'signaldb', chartOf(version), ...inNamespace, ...image, ...pause, ...values, ...wait);
   const inRelease: typeof kubectl = (...args) => kubectl(...inNamespace, ...args);
   const secret = async (name: string, key: string) => {
     const value = await inRelease('get', 'secret', name, '--output', `jsonpath={.data.${key}}`);
@@ -59,7 +63,7 @@ export async function install({ namespace, controlPlanePod, values, version }: I
     namespace,
     kubectl: inRelease,
     async upgrade(newer, set) {
-      const changes = ['--set', [`image.tag=${newer.tag}`, set].filter(Boolean).join(',')];
+      const changes = ['--set', [`image.tag=${newer.tag}`, shortPause, set].filter(Boolean).join(',')];
       await helm(
         'upgrade',
         'signaldb',
@@ -70,8 +74,8 @@ export async function install({ namespace, controlPlanePod, values, version }: I
         ...wait,
       );
     },
-    async rollback() {
-      await helm('rollback', 'signaldb', '1', ...inNamespace, ...wait);
+    async rollback(revision) {
+      await helm('rollback', 'signaldb', String(revision), ...inNamespace, ...wait);
     },
     async test() {
       await helm('test', 'signaldb', ...inNamespace, '--timeout', readyWithin);

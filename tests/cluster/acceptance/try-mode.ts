@@ -6,10 +6,11 @@ import { nodes } from '../kubernetes/addresses.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
 import { checkGateway } from './gateway.ts';
 import { startLoad } from './load.ts';
-import type { Mode } from './modes.ts';
+import type { Mode, Trial } from './modes.ts';
 import { checkIngress, checkNetworkPolicies } from './network.ts';
 import { install, type Release } from './release.ts';
 import { step } from './report.ts';
+import { changeWriterSetting, rollBackAutoscaled, stopStore } from './steadiness.ts';
 
 /** How long the load runs before the first pod is deleted, and after each one. */
 const calmMs = 3_000;
@@ -23,10 +24,6 @@ const registeredMsMax = 120_000;
 /** How long the control plane is away. Queries have to go on, so this is longer than they may fail. */
 const awayMs = 90_000;
 
-/** What is done to the pods under load. */
-export const trials = ['pods', 'nodes', 'volume', 'control-plane', 'upgrade', 'scale'] as const;
-export type Trial = (typeof trials)[number];
-
 export interface TryOptions {
   readonly trials: readonly Trial[];
   /** Installed first and upgraded, before anything else is tried. */
@@ -34,7 +31,9 @@ export interface TryOptions {
 }
 
 /** Installs the chart, tests it, deletes, upgrades and scales its pods under load, and uninstalls it. Rejects at the first failure. */
-export async function tryMode(name: string, mode: Mode, { trials, older }: TryOptions): Promise<void> {
+export async function tryMode(name: string, mode: Mode, options: TryOptions): Promise<void> {
+  const trials = mode.trials.filter((trial) => options.trials.includes(trial));
+  const older = mode.fitsOlder ? options.older : undefined;
   console.log(`Mode ${name}:`);
   let version = older ?? thisVersion;
   let { services } = mode;
@@ -46,8 +45,10 @@ export async function tryMode(name: string, mode: Mode, { trials, older }: TryOp
   await step('helm test: a trace is written and read back', () => release.test());
   await showsStatus();
   await step("pods of other namespaces reach the clients' ports only", () => checkNetworkPolicies(release));
-  await step('signaldb check works through the Ingresses', () => checkIngress(release));
-  await step('clients reach everything through a Gateway', () => checkGateway(release, mode));
+  if (mode.hasRoutes) {
+    await step('signaldb check works through the Ingresses', () => checkIngress(release));
+    await step('clients reach everything through a Gateway', () => checkGateway(release, mode));
+  }
   const load = await startLoad(release, mode);
   await sleep(calmMs);
   const underLoad = (what: string, run: () => Promise<void>) =>
@@ -58,7 +59,12 @@ export async function tryMode(name: string, mode: Mode, { trials, older }: TryOp
     await underLoad(`helm upgrade to ${newer.number}, pod by pod`, () => release.upgrade(newer));
     await showsStatus();
   };
-  if (older) await upgradeTo(thisVersion);
+  if (older) {
+    await upgradeTo(thisVersion);
+    load.excuseRepeats();
+  }
+  if (trials.includes('setting'))
+    await underLoad('a setting of the writers changes', () => changeWriterSetting(release, version, load));
   if (trials.includes('pods'))
     for (const { pod, workload } of mode.pods) {
       await underLoad(`a pod is deleted and replaced: ${workload}`, () => replacePod(release, pod, workload));
@@ -79,7 +85,15 @@ export async function tryMode(name: string, mode: Mode, { trials, older }: TryOp
     await underLoad('the control plane has no pods for a while', () => stopWorkload(release, controlPlane));
     await showsStatus();
   }
-  if (trials.includes('upgrade')) await upgradeTo(nextVersion);
+  if (trials.includes('store')) {
+    await underLoad('the object store is away for a while', () => stopStore(release, mode, load));
+    await showsStatus();
+  }
+  const { acceptorsMax } = mode;
+  if (acceptorsMax && trials.includes('rollback'))
+    await underLoad('helm rollback leaves the autoscaler’s pods alone', () => rollBackAutoscaled(release, version, acceptorsMax));
+  // An upgrade from older code has replaced all pods already.
+  if (trials.includes('upgrade') && !older) await upgradeTo(nextVersion);
   if (trials.includes('scale'))
     for (const { what, set, services: changed } of mode.changes) {
       await underLoad(what, () => release.upgrade(version, set));
@@ -89,7 +103,7 @@ export async function tryMode(name: string, mode: Mode, { trials, older }: TryOp
   // The first revision may be too old to read what the newer ones have written.
   if (trials.includes('upgrade') && !older) {
     [version, services] = [thisVersion, mode.services];
-    await underLoad(`helm rollback to ${version.number}`, () => release.rollback());
+    await underLoad(`helm rollback to ${version.number}`, () => release.rollback(1));
     await showsStatus();
   }
   console.log(`  ${await step('everything acknowledged is there', () => load.verify())}`);

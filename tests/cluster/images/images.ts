@@ -14,6 +14,7 @@ const execute = promisify(execFile);
 export const images = {
   pause: 'docker.io/signaldb-test/pause:test',
   minio: 'docker.io/signaldb-test/minio:test',
+  seaweedfs: 'docker.io/signaldb-test/seaweedfs:test',
 } as const;
 
 const services = ['signaldb', 'acceptor', 'writer', 'querier', 'router', 'flowctl'];
@@ -37,7 +38,7 @@ export async function buildImages({ cacheDir, archive, log, older }: BuildOption
   for (const version of built) await buildSignaldb(version, cacheDir);
   await buildNextVersion(buildah);
   const minio = (await execute('which', ['minio'])).stdout.trim();
-  for (const target of ['pause', 'minio'] as const) {
+  for (const target of ['pause', 'minio', 'seaweedfs'] as const) {
     const file = join(import.meta.dirname, 'Dockerfile');
     await buildah(
       'build',
@@ -53,7 +54,7 @@ export async function buildImages({ cacheDir, archive, log, older }: BuildOption
     );
   }
   const names = [...built, nextVersion].flatMap(imagesOf);
-  await writeArchive([...names, images.pause, images.minio], archive);
+  await writeArchive([...names, ...Object.values(images)], archive);
 }
 
 async function buildNextVersion(buildah: Buildah): Promise<void> {

@@ -15,6 +15,8 @@ export interface Version {
   readonly tag: string;
   /** What its services register. */
   readonly number: string;
+  /** Whether its code is that of an earlier Git revision. */
+  readonly isOlder?: boolean;
 }
 
 export const thisVersion: Version = { sources: root, tag: 'test', number: manifest.version };
@@ -33,5 +35,5 @@ export async function olderVersion(revision: string, sources: string): Promise<V
   await execute('tar', ['-xf', archive, '-C', sources]);
   await rm(archive);
   const { version } = JSON.parse(await readFile(join(sources, 'package.json'), 'utf8')) as { version: string };
-  return { sources, tag: 'test-older', number: version };
+  return { sources, tag: 'test-older', number: version, isOlder: true };
 }

@@ -139,6 +139,24 @@ it('keeps the newest row of each key', async () => {
   log.finish();
 });
 
+it('leaves out a write that another writer has committed, and keeps the versions of the rows beside it', async () => {
+  const slow = { commitIntervalMs: 100_000, cutIntervalMs: 100_000 };
+  const keyed = (write: LogRows, key: string): LogRows => ({ ...write, repeatKeys: [[write.firstLsn, key]] });
+  const commit = async (name: string, ...writes: LogRows[]) => {
+    const { client, writer } = await harness.start(slow);
+    const log = openStream(client, { logId: `${name}-${table}`, epoch: 1 });
+    log.send(...writes);
+    log.through(writes.length);
+    await log.acknowledged(writes.length, 'memory');
+    await writer.flush();
+    await log.acknowledged(writes.length);
+    log.finish();
+  };
+  await commit('a', keyed(rows(1, 10, [[1, 'first']]), 'repeated'), rows(2, 20, [[1, 'second'], [2, 'gone'], [3, 'new']])); // biome-ignore format: a table
+  await commit('b', rows(1, 15, [[3, 'old']]), keyed(rows(2, 30, [[1, 'first']]), 'repeated'), rows(3, 40, [[2, null], [4, 'added']])); // biome-ignore format: a table
+  expect(await stored()).toEqual({ 1: 'second', 3: 'new', 4: 'added' });
+});
+
 it('orders rows of several logs by when they were accepted, whichever comes first', async () => {
   const { client } = await harness.start();
   const [a, b] = ['a', 'b'].map((name) => openStream(client, { logId: `${name}-${table}`, epoch: 1 }));

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { currentSnapshot, readListMetadata, type Snapshot, type TableMetadata } from '@signaldb/iceberg';
+import { currentSnapshot, type Snapshot, type TableMetadata } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
 import pMap from 'p-map';
 import type { Run } from '../rows/runs.ts';
@@ -45,12 +45,12 @@ interface SnapshotWrites {
  * snapshot has them.
  */
 export class CommittedWrites {
-  readonly #context: Pick<WriterContext, 'config' | 'store' | 'logger'>;
+  readonly #context: Pick<WriterContext, 'config' | 'reader' | 'logger'>;
   #tableUuid: string | undefined;
   /** By snapshot id. They are kept after their snapshots have expired. */
   readonly #snapshots = new Map<string, SnapshotWrites>();
 
-  constructor(context: Pick<WriterContext, 'config' | 'store' | 'logger'>) {
+  constructor(context: Pick<WriterContext, 'config' | 'reader' | 'logger'>) {
     this.#context = context;
   }
 
@@ -122,9 +122,9 @@ export class CommittedWrites {
 
   /** A file that is missing or damaged names no writes, so that it can't keep rows out of the table. */
   async #writesOf(snapshot: Snapshot, metadata: TableMetadata): Promise<SnapshotWrites['writes']> {
-    const { store, logger } = this.#context;
+    const { reader, logger } = this.#context;
     try {
-      return parseWrites((await readListMetadata(store, metadata, snapshot, headerName)) ?? '[]');
+      return parseWrites((await reader.listMetadata(snapshot, metadata, headerName)) ?? '[]');
     } catch (err) {
       if (err instanceof ObjectStoreError && err.code !== 'NOT_FOUND') throw err;
       const file = snapshot['manifest-list'];

@@ -335,7 +335,7 @@ describe('rows that come from two logs to two writers', () => {
     await b.commit(7);
     expect(await stored()).toEqual(twoEach(1, 2, 3, 4, 5, 6, 7));
     const rows = async () =>
-      duckdb.query(await harness.files('default', 'traces'), 'select * from FILES order by name');
+      duckdb.query(await harness.files('default', 'traces'), 'select t::varchar from FILES t order by name');
     const sorted = await rows();
 
     await harness.close();
@@ -358,7 +358,7 @@ describe('rows that come from two logs to two writers', () => {
     const keys: string[] = [];
     for await (const { key } of harness.store.list('')) keys.push(key);
     const files = await harness.files('default', 'traces');
-    expect(keys.filter((key) => key.endsWith('.parquet'))).toHaveLength(files.length);
+    expect(keys.filter((key) => /\/[\w-]+\.parquet$/.test(key))).toHaveLength(files.length);
   });
 
   it('are recognised by a writer that starts later, whose commit only moves the watermark', async () => {
