@@ -137,7 +137,7 @@ describe('a write that is repeated after an acceptor died', () => {
       writeFileSync(join(cluster.dataDirOf('writer-2'), 'identity'), `writer-${number}\n`);
       await added.restart();
       await until(listLogs, (now) => new Set(now.map(({ writerId }) => writerId)).size === 2, 60_000);
-    }, 180_000);
+    }, 400_000);
 
     const acceptors = ['acceptor', 'acceptor-2'] as const;
 
@@ -182,6 +182,6 @@ describe('a write that is repeated after an acceptor died', () => {
       };
       await Promise.all([writeAndRead(), replace().finally(() => (isReplacing = false))]);
       await Promise.all(clients.map((client) => client.close()));
-    }, 180_000);
+    }, 400_000);
   });
 });

@@ -1,6 +1,6 @@
 import type { ObjectStore } from '@signaldb/object-store';
 import { AvroError } from '../avro/avro-error.ts';
-import { type AvroLimits, readAvroFile } from '../avro/avro-file.ts';
+import type { AvroLimits } from '../avro/avro-file.ts';
 import { CatalogError } from '../catalog-error.ts';
 import type { Long } from '../json.ts';
 import type { DataFile, EntryStatus, ManifestEntry } from '../metadata/data-file.ts';
@@ -28,8 +28,6 @@ export interface ResolvedEntry {
 export interface ManifestReader {
   /** The manifests of a snapshot. */
   list(snapshot: Pick<Snapshot, 'manifest-list'>, metadata: TableMetadata): Promise<readonly ManifestFile[]>;
-  /** An entry of the header of a snapshot's manifest list, as `listMetadata` of `appendFiles` writes it. It isn't cached. */
-  listMetadata(snapshot: Pick<Snapshot, 'manifest-list'>, metadata: TableMetadata, name: string): Promise<string | undefined>;
   /** The files of a manifest. Entries for removed files outside the namespace are left out, since nothing uses them. */
   entries(manifest: ManifestFile, metadata: TableMetadata): Promise<readonly ResolvedEntry[]>;
   /** The number of files that were fetched from the store. */
@@ -108,12 +106,6 @@ export function createManifestReader(options: ManifestReaderOptions): ManifestRe
     async list({ 'manifest-list': path }, metadata) {
       checkSameNamespace(store, metadata.location, path);
       return load(path, (bytes) => readManifestList(bytes, limits));
-    },
-    async listMetadata({ 'manifest-list': path }, metadata, name) {
-      checkSameNamespace(store, metadata.location, path);
-      const file = await fetch(path, (bytes) => readAvroFile(bytes, limits), () => {});
-      const value = file.metadata.get(name);
-      return value && new TextDecoder().decode(value);
     },
     async entries(manifest, metadata) {
       const path = manifest['manifest-path'];

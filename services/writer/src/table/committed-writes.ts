@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { currentSnapshot, type Snapshot, type TableMetadata } from '@signaldb/iceberg';
+import { currentSnapshot, readAvroFile, type Snapshot, type TableMetadata } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
 import pMap from 'p-map';
 import type { Run } from '../rows/runs.ts';
@@ -45,12 +45,12 @@ interface SnapshotWrites {
  * snapshot has them.
  */
 export class CommittedWrites {
-  readonly #context: Pick<WriterContext, 'config' | 'reader' | 'logger'>;
+  readonly #context: Pick<WriterContext, 'config' | 'store' | 'logger'>;
   #tableUuid: string | undefined;
   /** By snapshot id. They are kept after their snapshots have expired. */
   readonly #snapshots = new Map<string, SnapshotWrites>();
 
-  constructor(context: Pick<WriterContext, 'config' | 'reader' | 'logger'>) {
+  constructor(context: Pick<WriterContext, 'config' | 'store' | 'logger'>) {
     this.#context = context;
   }
 
@@ -108,7 +108,7 @@ export class CommittedWrites {
     const { repeatsMax } = this.#context.config;
     let room = repeatsMax;
     const read = async (snapshot: Snapshot) => {
-      const writes = room > 0 ? await this.#writesOf(snapshot, metadata) : new Map();
+      const writes = room > 0 ? await this.#writesOf(snapshot) : new Map();
       room -= writes.size;
       this.#snapshots.set(String(snapshot['snapshot-id']), { newestMs: newestMsOf(snapshot), writes });
     };
@@ -121,13 +121,13 @@ export class CommittedWrites {
   }
 
   /** A file that is missing or damaged names no writes, so that it can't keep rows out of the table. */
-  async #writesOf(snapshot: Snapshot, metadata: TableMetadata): Promise<SnapshotWrites['writes']> {
-    const { reader, logger } = this.#context;
+  async #writesOf({ 'manifest-list': file }: Snapshot): Promise<SnapshotWrites['writes']> {
+    const { store, logger } = this.#context;
     try {
-      return parseWrites((await reader.listMetadata(snapshot, metadata, headerName)) ?? '[]');
+      const header = (await readAvroFile(await store.get(store.keyOf(file)))).metadata.get(headerName);
+      return header ? parseWrites(new TextDecoder().decode(header)) : new Map();
     } catch (err) {
       if (err instanceof ObjectStoreError && err.code !== 'NOT_FOUND') throw err;
-      const file = snapshot['manifest-list'];
       logger.warn(
         { err, file },
         'the writes of a snapshot cannot be read: if clients repeat them, they are stored twice',
