@@ -2,7 +2,17 @@ import { images } from '../images/images.ts';
 import { gatewayName, routedHosts } from '../kubernetes/addresses.ts';
 
 /** What is done to the pods under load. */
-export const trials = ['pods', 'nodes', 'volume', 'control-plane', 'store', 'setting', 'upgrade', 'scale', 'rollback'] as const;
+export const trials = [
+  'pods',
+  'nodes',
+  'volume',
+  'control-plane',
+  'store',
+  'setting',
+  'upgrade',
+  'scale',
+  'rollback',
+] as const;
 export type Trial = (typeof trials)[number];
 
 /** A way to install the chart, with small resource requests. */

@@ -24,7 +24,8 @@ async function replacesOnly(release: Release, expected: readonly string[], chang
   await change();
   const after = await podsOf(release);
   const stopped = [...before].flatMap(([uid, name]) => (after.has(uid) ? [] : [name])).sort();
-  if (stopped.join() !== expected.join()) throw new Error(`the pods [${stopped}] were stopped instead of [${expected}]`);
+  if (stopped.join() !== expected.join())
+    throw new Error(`the pods [${stopped}] were stopped instead of [${expected}]`);
 }
 
 /** Changes a setting of the writers. Only they are replaced, and no query fails. */
@@ -50,7 +51,7 @@ export async function stopStore(release: Release, { store }: Mode, load: Cluster
   const failures = await load.failedQueries(() => sleep(1000));
   await release.kubectl('scale', workload, '--replicas=1');
   await release.kubectl('rollout', 'status', workload, within);
-  const unclear = failures.filter((message) => !/object store/.test(message));
+  const unclear = failures.filter((message) => !/object store|s3:\/\//i.test(message));
   if (unclear.length > 0) throw new Error(`queries failed without naming the object store:\n${unclear.join('\n')}`);
 }
 

@@ -91,7 +91,9 @@ export async function tryMode(name: string, mode: Mode, options: TryOptions): Pr
   }
   const { acceptorsMax } = mode;
   if (acceptorsMax && trials.includes('rollback'))
-    await underLoad('helm rollback leaves the autoscaler’s pods alone', () => rollBackAutoscaled(release, version, acceptorsMax));
+    await underLoad('helm rollback leaves the autoscaler’s pods alone', () =>
+      rollBackAutoscaled(release, version, acceptorsMax),
+    );
   // An upgrade from older code has replaced all pods already.
   if (trials.includes('upgrade') && !older) await upgradeTo(nextVersion);
   if (trials.includes('scale'))

@@ -273,6 +273,26 @@ describe('askLogs', () => {
     expect(tail.gaps).toEqual(Array(gaps).fill({ reason: expect.stringContaining('the cluster has changed') }));
   });
 
+  it('waits for the control plane if an acceptor was replaced while that restarts', async () => {
+    const [before, after] = [scene({ barrier: refuse, behind: null }), scene()];
+    let rounds = 0;
+    const tail = await askLogs(
+      {
+        currentState: async () =>
+          ++rounds === 1 ? { ...(await before.currentState()), isCurrent: false } : after.currentState(),
+        clients: { get: (location) => (rounds === 1 ? before : after).get(location) },
+        barrierTimeoutMs: 60_000,
+        hotFilesTimeoutMs: 60_000,
+        logMoveWaitMsMax: 60_000,
+        silentAcceptors: new RecentFailures(60_000),
+        movingLogs: new RecentFailures(60_000),
+        findSetAside: async () => [],
+      },
+      request,
+    );
+    expect([rounds, tail.gaps, tail.files.length]).toEqual([2, [], 1]);
+  });
+
   it('without the control plane, its state may lack the acceptor that has taken over the WAL of another one', async () => {
     const cluster = scene({ barrier: () => [], behind: null });
     cluster.isReachable = false;

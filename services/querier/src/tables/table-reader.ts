@@ -175,7 +175,8 @@ export function readError(error: unknown): unknown {
   if (isCatalogError(error, 'TableDamagedException') || error instanceof MarkError)
     return new GrpcError(Status.DATA_LOSS, error.message);
   if (error instanceof ObjectStoreError || isCatalogError(error)) {
-    return new GrpcError(Status.UNAVAILABLE, `the tables can’t be read now: ${error.message}`);
+    const cause = error instanceof ObjectStoreError ? `the object store failed: ${error.message}` : error.message;
+    return new GrpcError(Status.UNAVAILABLE, `the tables can’t be read now: ${cause}`);
   }
   if (error instanceof TailMovedError) return new GrpcError(Status.UNAVAILABLE, `${error.message}; try again`);
   return error;
