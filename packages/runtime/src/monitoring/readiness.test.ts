@@ -4,7 +4,8 @@ import { createReadiness } from './readiness.ts';
 describe('createReadiness', () => {
   it('leaves out a check by its name, or all checks of a service', async () => {
     const readiness = createReadiness();
-    for (const name of ['querier.store', 'querier.disk', 'writer.store', 'writer.disk']) readiness.add(name, () => 'away');
+    for (const name of ['querier.store', 'querier.disk', 'writer.store', 'writer.disk'])
+      readiness.add(name, () => 'away');
     expect((await readiness.report(['querier', 'writer.store'])).checks).toEqual({ 'writer.disk': 'away' });
   });
 
