@@ -239,3 +239,21 @@ it('an ENUM arrives as text, and large rows in batches that clients take by defa
   const { batches } = await querier.sql("SELECT repeat('x', 1500000) AS text FROM range(4)");
   expect(batches.map(({ numRows }) => numRows)).toEqual([2, 2]);
 });
+
+// This test comes last, because it adds spans.
+it('trace_tree puts a server span between the client span with its id and the children, and keeps spans that differ', async () => {
+  const spans = [
+    span('1', undefined, 0, 9, { name: 'call', kind: 3 }),
+    span('1', undefined, 1, 8, { name: 'serve', kind: 2 }),
+    span('2', '1', 2, 3, { name: 'first' }),
+    span('2', '1', 4, 5, { name: 'second' }),
+  ];
+  await world.write('traces', tracesOf(spans.map((own) => ({ ...own, trace: 'f' }))));
+  const { rows } = await querier.sql("SELECT span, self_ms FROM trace_tree('f')");
+  expect(rows.map(({ span, self_ms }) => `${span} ${self_ms}`)).toEqual([
+    'call 2',
+    '  serve 5',
+    '    first 1',
+    '    second 1',
+  ]);
+});

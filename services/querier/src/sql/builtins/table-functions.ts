@@ -36,29 +36,38 @@ const latencies = `approx_quantile(duration_ns, [0.5, 0.9, 0.95, 0.99])`;
 /** Whether `content` contains each of the words. */
 const hasWords = String.raw`list_bool_and(list_transform(regexp_split_to_array(lower(words), '[\s\p{Z}]+'), lambda word: contains(content, word)))`;
 
-/** Times are calculated as HUGEINT, because the spans of a trace may be further apart than BIGINT allows. */
+/**
+ * Spans are joined by their number (`node`), because ids can repeat. A server span with the id of a client span, as Zipkin
+ * has them, comes between that span and its children. Times are calculated as HUGEINT, because the spans of a trace may be
+ * further apart than BIGINT allows.
+ */
 const traceTree = `WITH RECURSIVE
   spans_ AS MATERIALIZED (
-    SELECT span_id, parent_span_id, name, service_name, kind, status_code, status_message, start_time::HUGEINT AS start_time, duration_ns
-    FROM temp.main.traces WHERE trace_id = ${traceId}
-    QUALIFY row_number() OVER (PARTITION BY span_id ORDER BY start_time) = 1
+    SELECT *, row_number() OVER (ORDER BY start_time, span_id, kind, name, service_name, duration_ns) AS node
+    FROM (
+      SELECT DISTINCT span_id, parent_span_id, name, service_name, kind, status_code, status_message, start_time::HUGEINT AS start_time, duration_ns
+      FROM temp.main.traces WHERE trace_id = ${traceId}
+    )
+  ),
+  ids AS MATERIALIZED (
+    SELECT span_id, coalesce(min(node) FILTER (kind = 2), min(node)) AS head, min(node) FILTER (kind = 3) AS client
+    FROM spans_ GROUP BY span_id
   ),
   kin AS MATERIALIZED (
-    SELECT span_id, parent, row_number() OVER (PARTITION BY parent ORDER BY start_time, span_id) AS rank
+    SELECT node, parent, row_number() OVER (PARTITION BY parent ORDER BY node) AS rank
     FROM (
-      SELECT span_id, start_time,
-        CASE WHEN parent_span_id <> span_id AND parent_span_id IN (SELECT span_id FROM spans_) THEN parent_span_id END AS parent
-      FROM spans_
+      SELECT s.node, CASE WHEN s.kind = 2 AND own.client IS NOT NULL THEN own.client WHEN s.parent_span_id <> s.span_id THEN above.head END AS parent
+      FROM spans_ s JOIN ids own ON own.span_id = s.span_id LEFT JOIN ids above ON above.span_id = s.parent_span_id
     )
   ),
   tree AS (
-    SELECT span_id, 0 AS depth, [rank] AS path FROM kin WHERE parent IS NULL
+    SELECT node, 0 AS depth, [rank] AS path FROM kin WHERE parent IS NULL
     UNION ALL
-    SELECT k.span_id, t.depth + 1, list_append(t.path, k.rank) FROM tree t JOIN kin k ON k.parent = t.span_id
+    SELECT k.node, t.depth + 1, list_append(t.path, k.rank) FROM tree t JOIN kin k ON k.parent = t.node
   ),
   inside AS (
     SELECT k.parent, greatest(c.start_time, p.start_time) AS began, least(c.start_time + c.duration_ns, p.start_time + p.duration_ns) AS ended
-    FROM kin k JOIN spans_ c ON c.span_id = k.span_id JOIN spans_ p ON p.span_id = k.parent
+    FROM kin k JOIN spans_ c ON c.node = k.node JOIN spans_ p ON p.node = k.parent
   ),
   covered AS (
     SELECT parent, sum(greatest(0, ended - greatest(began, coalesce(before, began)))) AS ns
@@ -70,7 +79,7 @@ const traceTree = `WITH RECURSIVE
     (s.duration_ns - coalesce(c.ns, 0)) / 1e6 AS self_ms,
     CASE s.status_code WHEN 1 THEN 'ok' WHEN 2 THEN 'error' ELSE 'unset' END AS status, s.status_message,
     s.span_id, s.parent_span_id, s.start_time::BIGINT AS start_time
-  FROM tree t JOIN spans_ s USING (span_id) LEFT JOIN covered c ON c.parent = t.span_id
+  FROM tree t JOIN spans_ s USING (node) LEFT JOIN covered c ON c.parent = t.node
   ORDER BY t.path`;
 
 export const tableFunctions: readonly TableFunction[] = [
