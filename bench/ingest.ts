@@ -1,12 +1,27 @@
-// `npm run bench ingest [-- --spans 1000000 --concurrency 32]`: a second process sends OTLP over gRPC to the single
-// process. Measures the time until the Iceberg commit, with fsync.
-import { join } from 'node:path';
+// `npm run bench ingest [-- --spans 1000000 --concurrency 32 --tempo PATH]`: a second process sends OTLP over gRPC to the
+// single process, and then the same requests to each peer. Measures until the spans are in the long-term store.
 import { parseArgs } from 'node:util';
 import { type LoadReport, startLoad } from './load.ts';
+import type { LoadOptions } from './load-process.ts';
 import { type CpuUsage, cpuOf, peakMemoryOf } from './process-usage.ts';
-import { committed, folderBytes, pause, startSystem } from './system.ts';
+import { figure, hardware, printTable } from './report.ts';
+import { chosenPeers, peerFlags } from './subjects/peers.ts';
+import { startSignaldb } from './subjects/signaldb.ts';
+import type { StartSubject, Subject } from './subjects/subject.ts';
 
 const spansPerRequest = 500;
+
+type Load = Omit<LoadOptions, 'url'> & { readonly requests: number };
+
+interface Result {
+  readonly name: string;
+  readonly report: LoadReport;
+  /** From the first request until everything was stored. */
+  readonly seconds: number;
+  readonly cpu: CpuUsage;
+  readonly storedBytes: number;
+  readonly peakBytes: number;
+}
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
@@ -15,73 +30,78 @@ export async function main(args: string[]): Promise<void> {
       spans: { type: 'string', default: '1000000' },
       concurrency: { type: 'string', default: '32' },
       profile: { type: 'boolean', default: false },
+      ...peerFlags,
     },
   });
-  const requests = Math.ceil(Number(values.spans) / spansPerRequest);
-  const system = await startSystem({ nodeFlags: values.profile ? ['--cpu-prof', '--cpu-prof-dir=.'] : [] });
+  const load: Load = {
+    requests: Math.ceil(Number(values.spans) / spansPerRequest),
+    spansPerRequest,
+    concurrency: Number(values.concurrency),
+    seed: 1,
+    startTimeMs: Date.now() - 300_000,
+  };
+  const nodeFlags = values.profile ? ['--cpu-prof', '--cpu-prof-dir=.'] : [];
+  const results: Result[] = [];
+  for (const start of [() => startSignaldb({ nodeFlags }), ...chosenPeers(values)]) {
+    results.push(await measure(start, load));
+  }
+  print(results, load);
+}
+
+async function measure(start: StartSubject, load: Load): Promise<Result> {
+  const subject = await start();
   try {
-    const load = await startLoad({
-      url: system.otlpGrpcUrl,
-      requests,
-      spansPerRequest,
-      concurrency: Number(values.concurrency),
-      seed: 1,
-      startTimeMs: Date.now() - 600_000,
-    });
-    const before = cpuOf(system.pid);
+    const spans = load.requests * spansPerRequest;
+    const sender = await startLoad({ ...load, url: subject.otlpGrpcUrl });
+    console.error(`sending ${spans} spans to ${subject.name} …`);
+    const before = cpuOf(subject.pid);
     const began = performance.now();
-    console.log(`sending ${requests * spansPerRequest} spans in requests of ${spansPerRequest} …`);
-    const report = await load.run();
-    const acknowledged = report.acknowledged * spansPerRequest;
-    let last = { rows: 0, bytes: 0, files: 0 };
-    for (let tries = 0; last.rows < acknowledged; tries++) {
-      if (tries > 600)
-        throw new Error(`only ${last.rows} of ${acknowledged} acknowledged spans were committed after a minute`);
-      await pause(100);
-      last = await committed(system, 'traces');
-    }
+    const report = await sender.run();
+    if (report.refused > 0) throw new Error(`${subject.name} refused ${report.refused} requests: lower --concurrency`);
+    const storedBytes = await subject.stored(spans);
     const seconds = (performance.now() - began) / 1000;
-    print(report, acknowledged, seconds, difference(before, cpuOf(system.pid)), {
-      ...last,
-      peak: peakMemoryOf(system.pid),
-      stored: await folderBytes(join(system.dir, 'warehouse')),
-    });
+    const cpu = difference(before, cpuOf(subject.pid));
+    const peakBytes = peakMemoryOf(subject.pid);
+    await expectSpans(subject, spans);
+    return { name: subject.name, report, seconds, cpu, storedBytes, peakBytes };
   } finally {
-    await system.stop();
+    await subject.stop();
   }
 }
 
-function print(
-  report: LoadReport,
-  spans: number,
-  seconds: number,
-  cpu: CpuUsage,
-  stored: { rows: number; bytes: number; files: number; peak: number; stored: number },
-): void {
-  const line = (what: string, value: string) => console.log(`${what.padEnd(34)} ${value}`);
-  line(
-    'acknowledged',
-    `${spans} spans (${(report.bytes / spans).toFixed(0)} OTLP bytes each), ${report.refused} requests refused`,
+/** A system that drops spans would look faster than it is. */
+async function expectSpans({ name, tempoUrl }: Subject, spans: number): Promise<void> {
+  const now = Math.floor(Date.now() / 1000);
+  const query = new URLSearchParams({ q: '{} | count_over_time()', start: `${now - 3000}`, end: `${now + 600}` });
+  const response = await fetch(`${tempoUrl}/api/metrics/query?${query}`);
+  if (!response.ok) throw new Error(`${name} can't count its spans: ${await response.text()}`);
+  const { series = [] } = (await response.json()) as { series?: { value?: number }[] };
+  const counted = series[0]?.value ?? 0;
+  if (counted !== spans) throw new Error(`${name} has acknowledged ${spans} spans, but counts ${counted}`);
+}
+
+function print(results: readonly Result[], load: Load): void {
+  const spans = load.requests * spansPerRequest;
+  const own = results[0]!;
+  const row = (what: string, cell: (result: Result) => string) => [what, ...results.map(cell)];
+  console.log(
+    `\n${figure(spans)} spans of ${figure(own.report.bytes / spans)} OTLP bytes, ${load.concurrency} calls at once; ${hardware()}.`,
   );
-  line('acknowledged, spans a second', (spans / report.seconds).toFixed(0));
-  line('call latency', `p50 ${report.p50.toFixed(1)} ms, p99 ${report.p99.toFixed(1)} ms`);
-  line('through the commit, spans a second', (spans / seconds).toFixed(0));
-  line(
-    'spans per CPU-second, whole path',
-    `${(spans / cpu.total).toFixed(0)} (${((cpu.total / spans) * 1e6).toFixed(2)} µs a span)`,
-  );
-  for (const [name, used] of [...cpu.byThread].sort((a, b) => b[1] - a[1])) {
-    if (used >= 0.02)
-      line(
-        `  thread ${name}`,
-        `${((used / spans) * 1e6).toFixed(2)} µs a span (${((100 * used) / cpu.total).toFixed(0)} %)`,
-      );
-  }
-  line(
-    'stored',
-    `${(stored.stored / spans).toFixed(1)} bytes a span with indexes and metadata, ${(stored.bytes / spans).toFixed(1)} in ${stored.files} Parquet files`,
-  );
-  line('peak memory', `${(stored.peak / 2 ** 20).toFixed(0)} MiB`);
+  printTable([
+    row('what', ({ name }) => name),
+    row('spans per CPU-second, until they are stored', ({ cpu }) => figure(spans / cpu.total)),
+    row('spans acknowledged per second', ({ report }) => figure(spans / report.seconds)),
+    row('duration of a call, p50 and p99', ({ report }) => `${figure(report.p50)} ms, ${figure(report.p99)} ms`),
+    row('stored bytes per span, with indexes and metadata', ({ storedBytes }) => figure(storedBytes / spans)),
+    row('peak memory', ({ peakBytes }) => `${figure(peakBytes / 2 ** 20)} MiB`),
+  ]);
+  const perSpan = (seconds: number) => `${((seconds / spans) * 1e6).toFixed(2)} µs`;
+  const threads = [...own.cpu.byThread]
+    .filter(([, seconds]) => seconds >= 0.02)
+    .sort((a, b) => b[1] - a[1])
+    .map(([name, seconds]) => `${name} ${perSpan(seconds)}`);
+  console.log(`SignalDB commits ${figure(spans / own.seconds)} spans per second.`);
+  console.log(`A span costs it ${perSpan(own.cpu.total)} of CPU. By thread: ${threads.join(', ')}.`);
 }
 
 function difference(before: CpuUsage, after: CpuUsage): CpuUsage {

@@ -70,7 +70,7 @@ async function start(dir: string, options: SystemOptions): Promise<System> {
     stream.on('data', (text) => (output = (output + text).slice(-20_000)));
   const tempoUrl = `http://127.0.0.1:${http}`;
   for (let tries = 0; ; tries++) {
-    if (hasEnded(child) || tries > 300) {
+    if (hasEnded(child) || tries > 1800) {
       await ended(child);
       throw new Error(`SignalDB did not become ready:\n${output}`);
     }

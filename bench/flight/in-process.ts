@@ -2,7 +2,8 @@
 import { connectFlight, createInprocNetwork } from '@signaldb/flight';
 import { run } from './calls.ts';
 import { type BatchSize, benchService, rowsOf } from './service.ts';
-import { markdown, spreadOf, spreadText } from './spread.ts';
+import { markdown } from '../report.ts';
+import { spreadOf, spreadText } from './spread.ts';
 
 export interface InProcessOptions {
   readonly rounds: number;

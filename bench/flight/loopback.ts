@@ -5,7 +5,8 @@ import { cpuOf } from '../process-usage.ts';
 import type { CallName, Latency, Task } from './calls.ts';
 import { Peer } from './peers.ts';
 import { type BatchSize, rowsOf } from './service.ts';
-import { markdown, spreadOf, spreadText } from './spread.ts';
+import { markdown } from '../report.ts';
+import { spreadOf, spreadText } from './spread.ts';
 
 const makers = ['C++', 'SignalDB'] as const;
 type Maker = (typeof makers)[number];

@@ -17,10 +17,3 @@ export function spreadText({ median, min, max }: Spread, digits = 2): string {
   if (min === max) return median.toFixed(digits);
   return `${median.toFixed(digits)} (${min.toFixed(digits)}–${max.toFixed(digits)})`;
 }
-
-/** Rows of a Markdown table. The first one is its header. */
-export function markdown([head = [], ...rows]: readonly (readonly string[])[]): string {
-  return [head, head.map((_, i) => (i === 0 ? '---' : '---:')), ...rows]
-    .map((cells) => `| ${cells.join(' | ')} |`)
-    .join('\n');
-}

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { cpuOf, peakMemoryOf } from '../process-usage.ts';
 import { startSystem } from '../system.ts';
 import { Peer } from './peers.ts';
-import { markdown, spreadOf, spreadText } from './spread.ts';
+import { markdown } from '../report.ts';
+import { spreadOf, spreadText } from './spread.ts';
 
 export interface SqlRowsOptions {
   readonly python: string;

@@ -1,0 +1,23 @@
+// Results as Markdown, for docs/benchmarks.md.
+import { availableParallelism, cpus, totalmem } from 'node:os';
+
+/** Rows of a Markdown table. The first one is its header. */
+export function markdown([head = [], ...rows]: readonly (readonly string[])[]): string {
+  return [head, head.map((_, i) => (i === 0 ? '---' : '---:')), ...rows]
+    .map((cells) => `| ${cells.join(' | ')} |`)
+    .join('\n');
+}
+
+export function printTable(rows: readonly (readonly string[])[]): void {
+  console.log(`\n${markdown(rows)}\n`);
+}
+
+/** A number with three significant digits, or with one decimal below 10. */
+export function figure(value: number): string {
+  return value < 10 ? value.toFixed(1) : value.toLocaleString('en-US', { maximumSignificantDigits: 3 });
+}
+
+export function hardware(): string {
+  const memoryGiB = Math.round(totalmem() / 2 ** 30);
+  return `${availableParallelism()} cores (${cpus()[0]?.model.trim()}), ${memoryGiB} GiB, Node.js ${process.versions.node}`;
+}

@@ -1,0 +1,33 @@
+// The programs that `ingest` and `query` measure beside SignalDB. To add one, write its `Subject` and list it here.
+import { accessSync, constants } from 'node:fs';
+import { resolve } from 'node:path';
+import type { StartSubject, Subject } from './subject.ts';
+import { startTempo } from './tempo.ts';
+
+const peers = { tempo: startTempo } satisfies Record<string, (program: string) => Promise<Subject>>;
+
+type PeerName = keyof typeof peers;
+
+const names = Object.keys(peers) as PeerName[];
+
+/** For `parseArgs`: each peer has a flag that takes the path of its program. */
+export const peerFlags = Object.fromEntries(names.map((name) => [name, { type: 'string' }])) as Record<
+  PeerName,
+  { type: 'string' }
+>;
+
+/** The peers whose flags are set. @throws if a path isn't a program, so that no measurement is made in vain */
+export function chosenPeers(flags: Partial<Record<PeerName, string | undefined>>): StartSubject[] {
+  return names.flatMap((name) => {
+    const path = flags[name];
+    if (path === undefined) return [];
+    // npm runs scripts in the root folder, and names the user's folder in INIT_CWD.
+    const program = resolve(process.env.INIT_CWD ?? '.', path);
+    try {
+      accessSync(program, constants.X_OK);
+    } catch (cause) {
+      throw new Error(`--${name} needs the path of a program, but ${program} can't be run`, { cause });
+    }
+    return [() => peers[name](program)];
+  });
+}

@@ -1,0 +1,21 @@
+import { join } from 'node:path';
+import { committed, folderBytes, type System, type SystemOptions, startSystem } from '../system.ts';
+import type { Subject } from './subject.ts';
+import { waitFor } from './wait-for.ts';
+
+/** Starts the single process. Spans count as stored when they are committed. */
+export async function startSignaldb(options: SystemOptions = {}): Promise<Subject> {
+  return subjectOf(await startSystem(options));
+}
+
+function subjectOf(system: System): Subject {
+  return {
+    ...system,
+    name: 'SignalDB',
+    async stored(spans) {
+      await waitFor(`the commit of ${spans} spans`, async () => (await committed(system, 'traces')).rows >= spans);
+      return folderBytes(join(system.dir, 'warehouse'));
+    },
+    restart: async () => subjectOf(await system.restart()),
+  };
+}
