@@ -9,22 +9,31 @@ data:
     receivers:
       otlp:
         protocols:
-          grpc: { endpoint: ":4317" }
+          # As much as HTTP takes by default.
+          grpc: { endpoint: ":4317", max_recv_msg_size_mib: 20 }
           http: { endpoint: ":4318" }
     processors:
       memory_limiter: { check_interval: 1s, limit_percentage: 75, spike_limit_percentage: 20 }
-      batch: { send_batch_size: 2000, timeout: 200ms }
     exporters:
       otlp:
         endpoint: ${env:GATEWAY_ENDPOINT}
         balancer_name: round_robin
         tls: { insecure: true }
+        timeout: 30s
+        retry_on_failure: { enabled: true, max_elapsed_time: 0s }
+        sending_queue:
+          sizer: bytes
+          queue_size: 32000000
+          # Senders have to wait if the queue is full.
+          block_on_overflow: true
+          # A batch is at most min_size plus one request, which the gateway takes. README.md explains the limits.
+          batch: { sizer: bytes, min_size: 1000000, flush_timeout: 200ms }
     service:
       extensions: [health_check]
       pipelines:
-        traces: { receivers: [otlp], processors: [memory_limiter, batch], exporters: [otlp] }
-        logs: { receivers: [otlp], processors: [memory_limiter, batch], exporters: [otlp] }
-        metrics: { receivers: [otlp], processors: [memory_limiter, batch], exporters: [otlp] }
+        traces: { receivers: [otlp], processors: [memory_limiter], exporters: [otlp] }
+        logs: { receivers: [otlp], processors: [memory_limiter], exporters: [otlp] }
+        metrics: { receivers: [otlp], processors: [memory_limiter], exporters: [otlp] }
 ---
 apiVersion: v1
 kind: Service

@@ -11,7 +11,8 @@ data:
     receivers:
       otlp:
         protocols:
-          grpc: { endpoint: ":4317" }
+          # More than the largest batch of an agent. The agent would drop a batch that is refused for its size.
+          grpc: { endpoint: ":4317", max_recv_msg_size_mib: 32 }
           http: { endpoint: ":4318" }
     processors:
       memory_limiter: { check_interval: 1s, limit_percentage: 75, spike_limit_percentage: 20 }
@@ -21,6 +22,7 @@ data:
         headers: { authorization: "Bearer ${env:SIGNALDB_TOKEN}", x-scope-orgid: "${env:SIGNALDB_TENANT}" }
         # With TLS: { ca_file: /tls/ca.crt }, and a volume with the authority's certificate.
         tls: { insecure: true }
+        timeout: 30s
         retry_on_failure: { enabled: true, max_elapsed_time: 0s }
         sending_queue:
           storage: file_storage
@@ -29,7 +31,8 @@ data:
           queue_size: 2500000000
           # Senders have to wait if the queue is full.
           block_on_overflow: true
-          batch: { sizer: items, min_size: 2000, max_size: 10000, flush_timeout: 500ms }
+          # A batch is at most min_size plus one request, which SignalDB takes. README.md explains the limits.
+          batch: { sizer: bytes, min_size: 1000000, flush_timeout: 500ms }
     service:
       extensions: [health_check, file_storage]
       pipelines:

@@ -3,9 +3,11 @@ import { readFileSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
+import type { SystemClient } from '../../system/client.ts';
 import { freePorts } from '../../system/free-ports.ts';
 import { until } from '../../system/until.ts';
 import { runCollector } from './collector.ts';
+import { checkLargeLogs } from './large-logs.ts';
 
 const folder = join(import.meta.dirname, '..', '..', '..', 'deploy', 'collector');
 
@@ -14,13 +16,14 @@ export interface DeployedCollectorsOptions {
   readonly dir: string;
   readonly otlpGrpc: number;
   readonly tempo: number;
+  readonly signaldb: SystemClient;
 }
 
 /**
- * Sends a trace through the collectors of deploy/collector: from a node's agent to the gateway, and from there to
- * SignalDB.
+ * Sends a trace and large log records through the collectors of deploy/collector: from a node's agent over the gateway
+ * to SignalDB, and through the collector for a single machine.
  */
-export async function checkDeployedCollectors({ program, dir, ...ports }: DeployedCollectorsOptions): Promise<void> {
+export async function checkDeployedCollectors({ program, dir, signaldb, ...ports }: DeployedCollectorsOptions): Promise<void> {
   const [gatewayGrpc, gatewayHttp, gatewayHealth, agentGrpc, agentHttp, agentHealth] = await freePorts(6);
   const queue = join(dir, 'queue');
   await mkdir(queue);
@@ -48,11 +51,20 @@ export async function checkDeployedCollectors({ program, dir, ...ports }: Deploy
     });
     try {
       await sendAndFind(agentHttp!, ports.tempo);
+      await checkLargeLogs(agentHttp!, signaldb);
     } finally {
       await agent.stop();
     }
   } finally {
     await gateway.stop();
+  }
+  const { receivers, service } = listeners(agentGrpc!, agentHttp!, agentHealth!);
+  const addresses = { receivers, service, exporters: { otlp: { endpoint: `127.0.0.1:${ports.otlpGrpc}` } } };
+  const single = await runCollector(program, [join(folder, 'otel-collector.yaml'), `yaml:${JSON.stringify(addresses)}`]);
+  try {
+    await checkLargeLogs(agentHttp!, signaldb);
+  } finally {
+    await single.stop();
   }
 }
 

@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createSystemClient } from '../../system/client.ts';
 import { startCluster } from '../../system/cluster.ts';
 import { freePorts } from '../../system/free-ports.ts';
 import { buildCollector, startCollector } from '../opentelemetry/collector.ts';
@@ -45,7 +46,8 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
         };
         const checks = await venv.run(script, [JSON.stringify(ports)]);
         log(`as ${processes}: ${Object.entries(checks).flat().join(', ')}`);
-        await checkDeployedCollectors({ program, dir, otlpGrpc, tempo: routerHttp });
+        const signaldb = createSystemClient({ ports: cluster.ports });
+        await checkDeployedCollectors({ program, dir, otlpGrpc, tempo: routerHttp, signaldb }).finally(signaldb.close);
       } finally {
         await collector.stop();
       }
