@@ -410,6 +410,9 @@ importers:
 
   packages/object-store:
     dependencies:
+      '@aws-sdk/credential-provider-http':
+        specifier: 3.973.1
+        version: 3.973.1
       '@aws-sdk/credential-provider-node':
         specifier: 3.973.1
         version: 3.973.1

@@ -6,6 +6,7 @@ export {
   type ByteRange,
   type CallOptions,
   type GetOptions,
+  type ListOptions,
   type ObjectBody,
   type ObjectStat,
   type ObjectStore,

@@ -16,6 +16,14 @@ export function checkKey(key: string): string {
   return key;
 }
 
+export const isValidKey = (key: string): boolean => whatIsWrong(key) === undefined;
+
+/**
+ * Whether a name that another program gave an object in S3 stays below the store's prefix, however a server reads it. It
+ * needn't be a valid key: pyarrow, for example, marks folders with empty objects whose names end with a slash.
+ */
+export const staysInStore = (name: string): boolean => name !== '' && !/(^|[/\\])\.\.?($|[/\\])/.test(name);
+
 function whatIsWrong(key: string): string | undefined {
   if (key.length === 0) return 'empty';
   if (Buffer.byteLength(key) > keyBytesMax) return `longer than ${keyBytesMax} bytes`;
@@ -29,7 +37,7 @@ function whatIsWrong(key: string): string | undefined {
   return undefined;
 }
 
-function hasControlCharacter(key: string): boolean {
+export function hasControlCharacter(key: string): boolean {
   for (let i = 0; i < key.length; i++) {
     const code = key.charCodeAt(i);
     if (code < 0x20 || code === 0x7f) return true;

@@ -26,6 +26,14 @@ export interface GetOptions extends CallOptions {
   readonly range?: ByteRange | undefined;
 }
 
+export interface ListOptions extends CallOptions {
+  /**
+   * Also lists objects that other programs stored under names that aren't valid keys, such as folder markers
+   * (`table/data/`). Only `delete` takes these names. Set it to delete a whole folder.
+   */
+  readonly includeForeign?: boolean | undefined;
+}
+
 /**
  * Objects by key. An object always exists as a whole or not at all, and objects survive a crash once `put` has
  * succeeded. Keys are separated by `/`, see `checkKey`. Every call ends with its result, with an {@link
@@ -48,8 +56,11 @@ export interface ObjectStore {
   download(key: string, path: string, options?: CallOptions): Promise<void>;
   /** @throws NOT_FOUND if there is no such object */
   stat(key: string, options?: CallOptions): Promise<ObjectStat>;
-  /** All objects whose key begins with `prefix` (any string, not only whole folders), in the order of the keys' bytes. */
-  list(prefix: string, options?: CallOptions): AsyncIterable<ObjectStat>;
+  /**
+   * All objects whose key begins with `prefix` (any string, not only whole folders), in the order of the keys' bytes.
+   * SeaweedFS keeps this order only among the objects of one folder: it lists `a/1` before `a-b`.
+   */
+  list(prefix: string, options?: ListOptions): AsyncIterable<ObjectStat>;
   /** Deletes objects. Missing ones are ignored. */
   delete(keys: readonly string[], options?: CallOptions): Promise<void>;
   /**

@@ -32,7 +32,8 @@ export interface RequestSigner {
   signRead(request: S3Request, keyPrefix: string): Promise<SignedS3Request>;
   /**
    * Returns keys for the objects in a folder, to read or also to change them. Absent unless a role is configured for that. Throws
-   * ObjectStoreError ACCESS_DENIED if the folder's key doesn't begin with the prefix, or if the token service refuses.
+   * ObjectStoreError ACCESS_DENIED if the folder's key doesn't begin with the prefix, or if the token service refuses, and
+   * UNAVAILABLE or THROTTLED if that service is away or busy.
    */
   readonly issueKeys?: (uri: string, keyPrefix: string, rights: { readonly write: boolean }) => Promise<TemporaryKeys>;
 }

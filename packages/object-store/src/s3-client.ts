@@ -1,6 +1,10 @@
+import { createHash } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
 import { Client } from 'minio';
 import { ObjectStoreError } from './object-store.ts';
 import type { S3CredentialSource, S3Credentials, Signer } from './s3-credentials.ts';
+import { tokenServiceFailure } from './s3-errors.ts';
+import { awsHost, regionalEndpoint } from './s3-providers.ts';
 import type { S3Transport } from './s3-transport.ts';
 
 export interface S3ClientOptions {
@@ -36,7 +40,10 @@ export function parseEndpoint(text: string): URL {
  * ObjectStoreError INVALID_CONFIGURATION
  */
 export function createS3Client(options: S3ClientOptions): S3Client {
-  const { endpoint, region, pathStyle, partBytesMax, credentials, transport } = options;
+  const { region, partBytesMax, credentials, transport } = options;
+  const endpoint = regionalEndpoint(options.endpoint, region);
+  // AWS is phasing out buckets in the path. `minio` still uses it for names with dots, which certificates don't cover.
+  const pathStyle = options.pathStyle && options.endpoint.hostname !== awsHost;
   const useSSL = endpoint.protocol === 'https:';
   const isFixed = typeof credentials === 'object';
   let current = isFixed ? credentials : undefined;
@@ -89,17 +96,35 @@ function provider(load: () => Promise<S3Credentials>) {
   return { accessKey: '', secretKey: '', credentialsProvider: { getCredentials } as never };
 }
 
-/** If the credentials service refuses, the error is permanent. If it doesn't answer, the call may succeed later. */
-function credentialError(error: unknown): ObjectStoreError {
-  const { message, $metadata, tryNextLink } = error as Error & {
+/** If the credentials service refuses, the error is permanent. If it is away or throttles, the call may succeed later. */
+export function credentialError(error: unknown): ObjectStoreError {
+  if (error instanceof ObjectStoreError) return error;
+  const { name, message, $metadata, tryNextLink } = error as Error & {
     readonly $metadata?: { readonly httpStatusCode?: number };
     readonly tryNextLink?: boolean;
   };
-  const status = $metadata?.httpStatusCode ?? 0;
-  const isFinal = tryNextLink !== undefined || (status >= 400 && status < 500);
+  const status = $metadata?.httpStatusCode;
+  const code = status === undefined && tryNextLink !== undefined ? 'ACCESS_DENIED' : tokenServiceFailure(name, status);
+  const remedy = '. Set store.accessKey and store.secretKey, or give this service an IAM role';
   return new ObjectStoreError(
-    isFinal ? 'ACCESS_DENIED' : 'UNAVAILABLE',
-    `no credentials for the object store: ${message}. Set store.accessKey and store.secretKey, or give this service an IAM role`,
+    // A store that throttles counts as ready, which it isn't without credentials.
+    code === 'THROTTLED' ? 'UNAVAILABLE' : code,
+    `no credentials for the object store: ${message}${code === 'ACCESS_DENIED' ? remedy : ''}`,
     error,
   );
+}
+
+const hashedBytesMax = 2 ** 20;
+
+/**
+ * The header by which the store checks an upload. Buckets with Object Lock refuse uploads without one. MD5 is the only
+ * checksum that all stores know. Large bodies are hashed in pieces, so that other work can run in between.
+ */
+export async function checksumHeader(body: Buffer): Promise<{ readonly 'content-md5': string }> {
+  const hash = createHash('md5');
+  for (let offset = 0; offset < body.length; offset += hashedBytesMax) {
+    if (offset > 0) await setImmediate();
+    hash.update(body.subarray(offset, offset + hashedBytesMax));
+  }
+  return { 'content-md5': hash.digest('base64') };
 }

@@ -15,6 +15,8 @@ let signers: string[];
 /** Access keys that S3 refuses as expired. */
 let expired: Set<string>;
 let refusesRole: boolean;
+/** What the token service or the container's agent answers instead of credentials: HTTP status and error code. */
+let failure: [number, string] | undefined;
 let server: http.Server;
 let origin: string;
 let dir: string;
@@ -22,6 +24,7 @@ const environment = { ...process.env };
 
 beforeEach(async () => {
   [given, lifetimeMs, signers, expired, refusesRole] = [0, 3_600_000, [], new Set(), false];
+  failure = undefined;
   dir = mkdtempSync(join(tmpdir(), 'aws-'));
   server = http.createServer(answer);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -44,6 +47,10 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
   const body = await text(request);
   const { pathname } = new URL(request.url!, 'http://aws');
   if (pathname.startsWith('/bucket')) return s3(request, response);
+  if (failure) {
+    const error = `<ErrorResponse><Error><Code>${failure[1]}</Code><Message>why</Message></Error></ErrorResponse>`;
+    return void response.writeHead(failure[0], { 'content-type': 'text/xml' }).end(error);
+  }
   if (pathname === '/latest/api/token') return void response.end('imds-token');
   if (pathname === '/latest/meta-data/iam/security-credentials/') return void response.end('role-of-machine');
   const documents: Record<string, string | undefined> = {
@@ -172,4 +179,21 @@ it.each<[string, () => Record<string, string>, string, RegExp]>([
 ])('says so if %s', async (_when, environment, code, message) => {
   await expect(readWith(environment())).rejects.toMatchObject({ code, message: expect.stringMatching(message) });
   expect(signers).toEqual([]);
+});
+
+it.each<[string, number, [number, string], string]>([
+  ['the token service throttles', 0, [400, 'Throttling'], 'UNAVAILABLE'],
+  ['the token service cannot reach the identity provider', 0, [400, 'IDPCommunicationError'], 'UNAVAILABLE'],
+  ['the container’s agent is away', 1, [503, ''], 'UNAVAILABLE'],
+  ['the container’s agent throttles', 1, [429, ''], 'UNAVAILABLE'],
+  ['the container’s agent refuses', 1, [403, ''], 'ACCESS_DENIED'],
+])('tells whether to try again if %s, and works once that is over', async (_when, source, answer, code) => {
+  Object.assign(process.env, sources[source]![1](), { AWS_MAX_ATTEMPTS: '1' });
+  const store = openStore('s3://bucket', { endpoint: origin, retry: { attemptsMax: 1 } });
+  failure = answer;
+  await expect(store.ready()).rejects.toMatchObject({ code });
+  failure = undefined;
+  await store.get('key');
+  expect(signers).toEqual(['KEY1 session-1']);
+  await store.close();
 });

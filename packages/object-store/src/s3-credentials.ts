@@ -33,10 +33,28 @@ export function awsCredentials({ region, warn = () => {} }: AwsCredentialsOption
   return async ({ renew = false } = {}) => {
     loading ??= import('@aws-sdk/credential-provider-node').then(({ defaultProvider }) =>
       // Files are read anew with each renewal: another program may keep temporary credentials in them.
-      defaultProvider({ clientConfig: { region }, logger, ignoreCache: true }),
+      // The store repeats failed calls itself, within their time limit, so the SDK doesn't.
+      defaultProvider({ clientConfig: { region }, logger, ignoreCache: true, maxRetries: 0 }),
     );
     const provider = await loading;
-    const found = await provider({ forceRefresh: renew });
+    const found = await provider({ forceRefresh: renew }).catch((error) => askAgent(error, logger));
     return { accessKey: found.accessKeyId, secretKey: found.secretAccessKey, sessionToken: found.sessionToken };
   };
 }
+
+/**
+ * If the container's credentials agent fails, the SDK only says that no source had credentials, which sounds permanent.
+ * This asks the agent once more, and fails with the HTTP status of its answer, as the SDK does for STS.
+ */
+async function askAgent(error: Error, logger: Logger) {
+  const hasAgent = process.env.AWS_CONTAINER_CREDENTIALS_FULL_URI || process.env.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI;
+  if (!hasAgent || !error.message.includes('from any providers')) throw error;
+  const { fromHttp } = await import('@aws-sdk/credential-provider-http');
+  return fromHttp({ logger, maxRetries: 0 })().catch((cause: Error) => {
+    const status = /status: (\d+)$/.exec(cause.message)?.[1];
+    const failure = new Error(`the container's credentials agent gave none: ${cause.message}`, { cause });
+    throw Object.assign(failure, { $metadata: { httpStatusCode: status === undefined ? undefined : Number(status) } });
+  });
+}
+
+type Logger = Record<'trace' | 'debug' | 'info' | 'warn' | 'error', (message: string) => void>;

@@ -26,6 +26,10 @@ const byName: Record<string, ObjectStoreErrorCode> = {
   Throttling: 'THROTTLED',
   ThrottlingException: 'THROTTLED',
   TooManyRequests: 'THROTTLED',
+  // Another conditional write of the same key was in progress. This one had no effect, as if it was throttled.
+  ConditionalRequestConflict: 'THROTTLED',
+  // The body was damaged on its way.
+  BadDigest: 'UNAVAILABLE',
   InternalError: 'UNAVAILABLE',
   ServiceUnavailable: 'UNAVAILABLE',
   RequestTimeout: 'UNAVAILABLE',
@@ -63,6 +67,36 @@ export function s3Error(error: unknown, what: string, uri: string, answer: Answe
     `cannot ${what} ${uri}: ${detail.join(': ')}${status}`,
     error,
   );
+}
+
+/** Converts an error that DeleteObjects reports for one key. */
+export function errorOfKey(code: string | undefined, message: string | undefined, uri: string): ObjectStoreError {
+  const reason = [code, message].filter(Boolean).join(': ') || 'no reason was given';
+  return new ObjectStoreError(byName[code ?? 'InternalError'] ?? 'FAILED', `cannot delete ${uri}: ${reason}`);
+}
+
+/** The error for a request that was refused because the bucket is in another region; undefined for other failures. */
+export function wrongRegionError(
+  error: unknown,
+  answer: Answer | undefined,
+  { bucket, region }: { readonly bucket: string; readonly region: string },
+): ObjectStoreError | undefined {
+  if (answer?.status !== 301 && answer?.status !== 400) return undefined;
+  // `minio` copies the elements of the error document into its error, among them <Region>.
+  const actual = answer.bucketRegion ?? (error as { region?: string }).region;
+  if (actual === region || (!actual && answer.status === 400)) return undefined;
+  const message = actual
+    ? `the bucket ${bucket} is in the region ${actual}, not in ${region}. Set store.region to ${actual}`
+    : `the bucket ${bucket} isn't at this endpoint in the region ${region}. Check store.region and store.endpoint`;
+  return new ObjectStoreError('INVALID_CONFIGURATION', message, error);
+}
+
+/** How a failure of a service that issues credentials counts, by its error code and its HTTP status if it answered. */
+export function tokenServiceFailure(code: string | undefined, status: number | undefined): ObjectStoreErrorCode {
+  // STS throttles with the status 400.
+  if (status === 429 || byName[code ?? ''] === 'THROTTLED') return 'THROTTLED';
+  const isRefusal = status !== undefined && status < 500 && status !== 408 && !code?.startsWith('IDPCommunicationError');
+  return isRefusal ? 'ACCESS_DENIED' : 'UNAVAILABLE';
 }
 
 /** If there was no answer, or the beginning of a successful one, the connection has failed. */

@@ -117,6 +117,48 @@ describe('an S3 server that fails', () => {
     await store.close();
   });
 
+  it('is asked again whether a key is free if another conditional write was in its way', async () => {
+    const { store } = await storeOf([status(409, xml('ConditionalRequestConflict')), status(412)]);
+    expect(await store.putIfAbsent('key', Buffer.from('x'))).toBe(false);
+    await store.close();
+  });
+
+  const keyErrors = (...codes: string[]) => {
+    const errors = codes.map((code) => `<Error><Key>key-${code}</Key><Code>${code}</Code><Message>why</Message></Error>`);
+    return status(200, `<DeleteResult>${errors.join('')}</DeleteResult>`);
+  };
+
+  it.each([
+    [['AccessDenied'], 'ACCESS_DENIED', 'key-AccessDenied: AccessDenied: why', 1],
+    [['InternalError', 'AccessDenied'], 'ACCESS_DENIED', 'key-AccessDenied: AccessDenied: why', 1],
+    [['NoSuchKey', 'Odd'], 'FAILED', 'key-Odd: Odd: why', 1],
+    [['InternalError'], 'UNAVAILABLE', 'key-InternalError: InternalError: why', 3],
+  ])('names the key that it cannot delete because of %j', async (codes, code, reason, requests) => {
+    const { store, seen } = await storeOf([keyErrors(...codes)]);
+    await expect(store.delete(['a', 'b'])).rejects.toMatchObject({ code, message: `cannot delete s3://bucket/${reason}` });
+    expect(seen).toHaveLength(requests);
+    await store.close();
+  });
+
+  it('is asked again to delete keys that it throttled, but not those that are missing', async () => {
+    const { store, seen } = await storeOf([...Array(4).fill(keyErrors('SlowDown')), keyErrors('NoSuchKey')]);
+    await store.delete(['a', 'b']);
+    expect(seen).toHaveLength(5);
+    await store.close();
+  });
+
+  it.each([
+    ['a redirect', status(301, xml('PermanentRedirect'), { 'x-amz-bucket-region': 'mx-central-1' })],
+    ['a header', status(400, '', { 'x-amz-bucket-region': 'mx-central-1' })],
+    ['a document', status(400, '<Error><Code>AuthorizationHeaderMalformed</Code><Region>mx-central-1</Region></Error>')],
+  ])('names the region of the bucket, which it has from %s', async (_name, answer) => {
+    const { store } = await storeOf([answer]);
+    const message = 'the bucket bucket is in the region mx-central-1, not in us-east-1. Set store.region to mx-central-1';
+    await expect(store.ready()).rejects.toMatchObject({ code: 'INVALID_CONFIGURATION', message });
+    await expect(store.get('key')).rejects.toMatchObject({ code: 'INVALID_CONFIGURATION', message });
+    await store.close();
+  });
+
   it('is asked again with new credentials, also by calls that hear late that the old ones have expired', async () => {
     const expired = status(400, xml('ExpiredToken'));
     const late = Promise.withResolvers<void>();

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -34,6 +35,8 @@ beforeEach(async () => {
     if (what === 'POST uploads') {
       response.end('<InitiateMultipartUploadResult><UploadId>a+b/c=</UploadId></InitiateMultipartUploadResult>');
     } else if (query.get('uploadId') !== 'a+b/c=') response.writeHead(400).end();
+    // As a bucket with Object Lock does.
+    else if (part && request.headers['content-md5'] !== hash('md5', body, 'base64')) response.writeHead(400).end();
     else if (part) {
       parts.set(part, body);
       response.writeHead(200, { etag: `"etag-${part}"` }).end();

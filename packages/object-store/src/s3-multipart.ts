@@ -1,5 +1,6 @@
 import { open } from 'node:fs/promises';
 import type { Client } from 'minio';
+import { checksumHeader } from './s3-client.ts';
 
 export interface MultipartUpload {
   readonly client: Client;
@@ -65,7 +66,7 @@ async function putPart(
   bytes: Buffer,
 ): Promise<string> {
   const query = `partNumber=${part}&uploadId=${encodeURIComponent(uploadId)}`;
-  const request = { method: 'PUT', bucketName: bucket, objectName: name, query };
+  const request = { method: 'PUT', bucketName: bucket, objectName: name, query, headers: await checksumHeader(bytes) };
   const response = await client.makeRequestAsyncOmit(request, bytes as never);
   return (response.headers.etag ?? '').replaceAll('"', '');
 }

@@ -4,6 +4,7 @@ import { checkKey, checkPrefix } from './keys.ts';
 import { ObjectStoreError } from './object-store.ts';
 import type { RequestSigner } from './request-signer.ts';
 import type { S3Credentials } from './s3-credentials.ts';
+import { awsHost, regionalEndpoint } from './s3-providers.ts';
 import { createKeyIssuer, tokenServiceOf } from './temporary-keys.ts';
 
 export interface S3SignerOptions {
@@ -27,14 +28,13 @@ const listParameters =
 
 export function createS3Signer(options: S3SignerOptions): RequestSigner {
   const { region, pathStyle, bucket, prefix, credentials } = options;
-  const isAws = options.endpoint.hostname === 's3.amazonaws.com';
-  const domain = region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com';
-  const endpoint = isAws ? new URL(`https://s3.${region}.${domain}`) : options.endpoint;
+  const isAws = options.endpoint.hostname === awsHost;
+  const endpoint = regionalEndpoint(options.endpoint, region);
   const tokenService = options.tokenEndpoint ?? tokenServiceOf(endpoint, region);
   const issue =
     options.clientRole &&
     createKeyIssuer({ endpoint: new URL(tokenService), region, role: options.clientRole, bucket, credentials });
-  const hosts = isAws ? [endpoint.host, 's3.amazonaws.com'] : [endpoint.host];
+  const hosts = isAws ? [endpoint.host, awsHost] : [endpoint.host];
 
   /** The name of the object in the bucket; empty for the bucket itself. */
   function nameIn({ host, pathname }: URL): string {

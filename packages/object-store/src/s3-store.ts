@@ -2,7 +2,7 @@ import { createWriteStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { checkKey, checkPrefix } from './keys.ts';
+import { checkKey, checkPrefix, isValidKey, staysInStore } from './keys.ts';
 import {
   type CallOptions,
   type GetOptions,
@@ -12,10 +12,12 @@ import {
   ObjectStoreError,
 } from './object-store.ts';
 import { type RetryPolicy, withRetries } from './retry.ts';
-import { createS3Client, parseEndpoint } from './s3-client.ts';
+import { checksumHeader, createS3Client, credentialError, parseEndpoint } from './s3-client.ts';
 import type { S3CredentialSource } from './s3-credentials.ts';
-import { isOutdatedCredentials, isPreconditionFailed, s3Error } from './s3-errors.ts';
+import { deleteObjects } from './s3-delete.ts';
+import { isOutdatedCredentials, isPreconditionFailed, s3Error, wrongRegionError } from './s3-errors.ts';
 import { uploadInParts } from './s3-multipart.ts';
+import { ifAbsentHeaders, isGoogleEndpoint, signForGoogle } from './s3-providers.ts';
 import { createS3Signer } from './s3-signer.ts';
 import { type Attempt, createS3Transport } from './s3-transport.ts';
 import { writeThenRename } from './write-then-rename.ts';
@@ -60,8 +62,8 @@ const listPageMax = 1000;
 const cleanUpMsMax = 5000;
 
 /**
- * Stores objects in an S3 bucket. `putIfAbsent` needs a server that supports `If-None-Match: *`, such as AWS, MinIO, R2
- * or Ceph.
+ * Stores objects in an S3 bucket. `putIfAbsent` needs a server that supports `If-None-Match: *`, such as AWS, MinIO,
+ * SeaweedFS, R2 or Ceph, or Google Cloud Storage.
  */
 export function createS3Store(options: S3StoreOptions): ObjectStore {
   const endpoint = parseEndpoint(options.endpoint);
@@ -89,7 +91,9 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
     credentials: options.credentials ?? { accessKey, secretKey, sessionToken },
     transport,
   });
-  const { credentials = accessKey === '' ? undefined : async () => ({ accessKey, secretKey, sessionToken }) } = options;
+  const source = options.credentials ?? (accessKey && (async () => ({ accessKey, secretKey, sessionToken })));
+  const credentials = source ? () => source().catch((error) => Promise.reject(credentialError(error))) : undefined;
+  const isGoogle = () => isGoogleEndpoint(endpoint) || transport.hasMetGoogle();
   const cleanUps = new Set<Promise<void>>();
 
   const nameOf = (key: string) => prefix + checkKey(key);
@@ -113,7 +117,8 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
         send(attempt)
           .catch(sendRenewed)
           .catch((error) => {
-            throw s3Error(error, what, uriOf(name), attempt.answer);
+            const { answer } = attempt;
+            throw wrongRegionError(error, answer, { bucket, region }) ?? s3Error(error, what, uriOf(name), answer);
           }),
       );
     });
@@ -128,7 +133,7 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
   }
 
   async function putOnce(objectName: string, body: Buffer, conditions: Record<string, string>): Promise<void> {
-    const headers = { 'content-type': 'application/octet-stream', ...conditions };
+    const headers = { 'content-type': 'application/octet-stream', ...(await checksumHeader(body)), ...conditions };
     const response = await client.makeRequestAsync(
       { method: 'PUT', bucketName: bucket, objectName, headers },
       body as never,
@@ -175,9 +180,12 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
 
     putIfAbsent: (key, body, o) => {
       const name = nameOf(key);
-      const send = async ({ signal }: Attempt) => {
+      const send = async (attempt: Attempt) => {
+        const { signal } = attempt;
         const bytes = body instanceof Uint8Array ? asBuffer(body) : await readFile(body.path, { signal });
-        await putOnce(name, bytes, { 'if-none-match': '*' });
+        const googleKeys = isGoogle() ? await credentials?.() : undefined;
+        if (googleKeys) attempt.signAgain = (request) => signForGoogle(request, googleKeys, region);
+        await putOnce(name, bytes, ifAbsentHeaders);
         return true;
       };
       const sendOnce = (attempt: Attempt) =>
@@ -225,30 +233,25 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
 
     async *list(keyPrefix, o) {
       const listed = prefix + checkPrefix(keyPrefix);
+      const isListed = o?.includeForeign ? staysInStore : isValidKey;
       let token = '';
       do {
         const page = await call('list', listed, o, () =>
           client.listObjectsV2Query(bucket, listed, token, '', listPageMax, ''),
         );
         for (const item of page.objects as { name?: string; size: number; lastModified: Date }[]) {
-          if (item.name !== undefined) yield toStat(item.name, item);
+          if (item.name !== undefined && isListed(item.name.slice(prefix.length))) yield toStat(item.name, item);
         }
         token = page.isTruncated ? page.nextContinuationToken : '';
       } while (token !== '');
     },
 
     delete: async (keys, o) => {
-      const names = keys.map(nameOf);
-      for (let i = 0; i < names.length; i += listPageMax) {
-        const some = names.slice(i, i + listPageMax);
-        await call('delete', some[0]!, o, async () => {
-          const failed = (await client.removeObjects(bucket, some)).filter((result) => result !== null);
-          const first = failed[0] as { Error?: { Code?: string; Message?: string; Key?: string } } | undefined;
-          if (!first) return;
-          const { Code = 'InternalError', Message = JSON.stringify(first), Key = some[0] } = first.Error ?? {};
-          throw s3Error({ code: Code, message: Message }, 'delete', uriOf(String(Key)), undefined);
-        });
-      }
+      const names = keys.map((key) => (staysInStore(key) ? prefix + key : nameOf(key)));
+      await deleteObjects(
+        { client, bucket, hasBatches: !isGoogle(), call: (name, send) => call('delete', name, o, send) },
+        names,
+      );
     },
 
     deleteAbandonedUploads: async (before, o) => {

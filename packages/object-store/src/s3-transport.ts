@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import http from 'node:http';
 import https from 'node:https';
 import type { Signer } from './s3-credentials.ts';
+import { isGoogleAnswer } from './s3-providers.ts';
 
 /** Why S3 refused a request: its error code and a sentence. */
 export interface Refusal {
@@ -14,6 +15,8 @@ export interface Answer {
   readonly status: number;
   /** Set for statuses whose body `minio` doesn't read. */
   readonly refusal?: Refusal | undefined;
+  /** The region of the bucket, if the answer names it. */
+  readonly bucketRegion?: string | undefined;
 }
 
 /** The state of one attempt of a call while `minio` sends its requests. */
@@ -21,12 +24,16 @@ export interface Attempt {
   readonly signal: AbortSignal;
   /** The credentials that signed the last request. */
   signer?: Signer | undefined;
+  /** Replaces the headers of a request that `minio` has signed. */
+  signAgain?: ((request: http.RequestOptions) => http.OutgoingHttpHeaders) | undefined;
   /** The last answer, if one came. */
   answer?: Answer | undefined;
 }
 
 export interface S3Transport {
   readonly agent: http.Agent;
+  /** Whether any answer came from Google Cloud Storage. */
+  hasMetGoogle(): boolean;
   request(options: http.RequestOptions, answered: (response: http.IncomingMessage) => void): http.ClientRequest;
   /** Runs `send` and assigns all of its requests to this attempt. */
   during<T>(attempt: Attempt, send: () => Promise<T>): Promise<T>;
@@ -51,14 +58,18 @@ export function createS3Transport(options: S3TransportOptions): S3Transport {
   const current = new AsyncLocalStorage<Attempt>();
   const { request, Agent } = options.secure ? https : http;
   const agent = new Agent({ keepAlive: true, maxSockets: options.connectionsMax, scheduling: 'lifo' });
+  let hasMetGoogle = false;
   return {
     agent,
+    hasMetGoogle: () => hasMetGoogle,
     request(requestOptions, answered) {
       const attempt = current.getStore();
       if (attempt) attempt.signer = signerOf(requestOptions.headers as http.OutgoingHttpHeaders);
-      const outgoing = request({ ...requestOptions, agent, signal: attempt?.signal }, (response) => {
+      const headers = attempt?.signAgain?.(requestOptions) ?? requestOptions.headers;
+      const outgoing = request({ ...requestOptions, headers, agent, signal: attempt?.signal }, (response) => {
         const status = response.statusCode ?? 0;
-        if (attempt) attempt.answer = { status };
+        hasMetGoogle ||= isGoogleAnswer(response.headers);
+        if (attempt) attempt.answer = { status, bucketRegion: response.headers['x-amz-bucket-region'] as string };
         if (!unreadByMinio.has(status)) return answered(response);
         readRefusal(response).then((refusal) => {
           if (attempt) attempt.answer = { status, refusal };

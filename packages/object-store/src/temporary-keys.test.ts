@@ -10,12 +10,14 @@ const own = { accessKey: 'OWN', secretKey: 'secret', sessionToken: 'own session'
 const lifetimeMs = 3_600_000;
 let nowMs: number;
 /** The policies of the keys that the token service has given out. */
-let policies: { Statement: { Action: string | string[]; Resource: string }[] }[];
+let policies: { Statement: { Action: string | string[]; Resource: string; Condition?: object }[] }[];
+/** The next answers of the token service, before it gives keys again: HTTP status and error code. */
+let failures: [number, string][];
 let server: http.Server;
 let endpoint: URL;
 
 beforeEach(async () => {
-  [nowMs, policies] = [Date.now(), []];
+  [nowMs, policies, failures] = [Date.now(), [], []];
   server = http.createServer(answer);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   endpoint = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
@@ -35,6 +37,8 @@ async function answer(request: http.IncomingMessage, response: http.ServerRespon
     const error = '<Error><Code>AccessDenied</Code><Message>not authorized</Message></Error>';
     return void response.writeHead(403).end(`<ErrorResponse>${error}</ErrorResponse>`);
   }
+  const [status, code] = failures.shift() ?? [];
+  if (status) return void response.writeHead(status).end(`<ErrorResponse><Error><Code>${code}</Code></Error></ErrorResponse>`);
   policies.push(JSON.parse(form.get('Policy')!));
   const expiration = new Date(nowMs + Number(form.get('DurationSeconds')) * 1000).toISOString();
   const keys = `<AccessKeyId>KEY${policies.length}</AccessKeyId><SecretAccessKey>s/+=</SecretAccessKey><SessionToken>t</SessionToken>`;
@@ -65,7 +69,8 @@ it.each([
   ['any:iam::1:role/clients', 'arn:aws:s3:::b'],
 ])('keys for the role %s name the bucket %s', async (role, bucket) => {
   await issuer(role)('acme/t/', { write: false });
-  expect(policies[0]!.Statement.map(({ Resource }) => Resource)).toEqual([`${bucket}/acme/t/*`, bucket]);
+  const kmsKeys = role.startsWith('arn:') ? ['*'] : [];
+  expect(policies[0]!.Statement.map(({ Resource }) => Resource)).toEqual([`${bucket}/acme/t/*`, bucket, ...kmsKeys]);
 });
 
 it('says why there are no keys', async () => {
@@ -92,4 +97,22 @@ it.each([
   ['http://minio:9000', 'eu-central-1', 'http://minio:9000'],
 ])('the keys for %s in %s come from %s', (s3, region, service) => {
   expect(tokenServiceOf(new URL(s3), region)).toBe(service);
+});
+
+it('lets S3 use the key of an encrypted bucket for a client', async () => {
+  const issue = issuer();
+  for (const write of [false, true]) await issue('acme/t/', { write });
+  const Condition = { StringLike: { 'kms:ViaService': 's3.r.*' } };
+  expect(policies.map(({ Statement }) => Statement.at(-1))).toMatchObject([
+    { Action: ['kms:Decrypt'], Condition },
+    { Action: ['kms:Decrypt', 'kms:GenerateDataKey'], Condition },
+  ]);
+});
+
+it('asks again if the token service throttles or is away, and does not call that a refusal', async () => {
+  failures = [[400, 'Throttling']];
+  expect(await issuer()('a/', { write: false })).toMatchObject({ accessKey: 'KEY1' });
+  expect(JSON.stringify(policies)).toContain('kms:Decrypt');
+  failures = Array(3).fill([503, 'ServiceUnavailable']);
+  await expect(issuer()('a/', { write: false })).rejects.toMatchObject({ code: 'UNAVAILABLE' });
 });

@@ -106,7 +106,7 @@ async function sizeOf(store: ObjectStore, key: string, signal: AbortSignal): Pro
 /** Deletes a table's folder as far as possible. */
 export async function deleteFolder(store: ObjectStore, folder: string): Promise<void> {
   try {
-    for await (const { key } of store.list(`${folder}/`)) await store.delete([key]);
+    for await (const { key } of store.list(`${folder}/`, { includeForeign: true })) await store.delete([key]);
   } catch {
     // The caller reports the error because of which the folder is deleted.
   }
