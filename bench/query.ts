@@ -74,7 +74,9 @@ export async function main(args: string[]): Promise<void> {
   console.log(`\n${figure(load.requests * spansPerRequest)} spans; ${hardware()}. Times are in milliseconds.`);
   print(questions, columns);
   if (mismatches.length > 0) {
-    console.log(`These answers differ from SignalDB's, so their times aren't comparable:\n- ${mismatches.join('\n- ')}`);
+    console.log(
+      `These answers differ from SignalDB's, so their times aren't comparable:\n- ${mismatches.join('\n- ')}`,
+    );
     process.exitCode = 1;
   } else if (peers.length > 0) console.log(`All ${questions.length} questions got matching answers.`);
 }
@@ -89,7 +91,9 @@ function planData(requests: number, idsWanted: number): { load: TraceRequestsOpt
   for (const body of makeTraceRequests(load)) {
     const missing = Math.floor((++count * idsWanted) / requests) - traceIds.length;
     if (missing <= 0) continue;
-    const spans = ExportTraceServiceRequest.decode(body).resourceSpans.flatMap(({ scopeSpans }) => scopeSpans[0]!.spans);
+    const spans = ExportTraceServiceRequest.decode(body).resourceSpans.flatMap(
+      ({ scopeSpans }) => scopeSpans[0]!.spans,
+    );
     traceIds.push(...[...new Set(spans.map(({ traceId }) => Buffer.from(traceId).toString('hex')))].slice(0, missing));
   }
   return { load, data: { start: first - stepSeconds, end: first + (steps + 1) * stepSeconds, traceIds } };

@@ -1,8 +1,8 @@
 // The same calls within one process, over the in-process transport.
 import { connectFlight, createInprocNetwork } from '@signaldb/flight';
+import { markdown } from '../report.ts';
 import { run } from './calls.ts';
 import { type BatchSize, benchService, rowsOf } from './service.ts';
-import { markdown } from '../report.ts';
 import { spreadOf, spreadText } from './spread.ts';
 
 export interface InProcessOptions {

@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { serverFlags } from '../../scripts/server-flags.ts';
 import { cpuOf } from '../process-usage.ts';
+import { markdown } from '../report.ts';
 import type { CallName, Latency, Task } from './calls.ts';
 import { Peer } from './peers.ts';
 import { type BatchSize, rowsOf } from './service.ts';
-import { markdown } from '../report.ts';
 import { spreadOf, spreadText } from './spread.ts';
 
 const makers = ['C++', 'SignalDB'] as const;

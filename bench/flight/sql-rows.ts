@@ -3,9 +3,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cpuOf, peakMemoryOf } from '../process-usage.ts';
+import { markdown } from '../report.ts';
 import { startSystem } from '../system.ts';
 import { Peer } from './peers.ts';
-import { markdown } from '../report.ts';
 import { spreadOf, spreadText } from './spread.ts';
 
 export interface SqlRowsOptions {

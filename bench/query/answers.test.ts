@@ -2,7 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { differences, foundTraces } from './answers.ts';
 import { questionsOf, variantOf } from './questions.ts';
 
-const found = (...ids: string[]) => foundTraces(Buffer.from(JSON.stringify({ traces: ids.map((traceID) => ({ traceID })) })));
+const found = (...ids: string[]) =>
+  foundTraces(Buffer.from(JSON.stringify({ traces: ids.map((traceID) => ({ traceID })) })));
 
 describe('answers of two systems', () => {
   it('match if ids differ only in leading zeros and order', () => {
@@ -18,7 +19,9 @@ describe('answers of two systems', () => {
 
 describe('first-time requests', () => {
   it('have a new condition in each pair of braces', () => {
-    expect(variantOf('{} >> { .a = 1 || .b = 2 }', 7)).toBe('{ duration > 7ns } >> { (.a = 1 || .b = 2) && duration > 7ns }');
+    expect(variantOf('{} >> { .a = 1 || .b = 2 }', 7)).toBe(
+      '{ duration > 7ns } >> { (.a = 1 || .b = 2) && duration > 7ns }',
+    );
   });
 
   it('are never asked twice', () => {

@@ -19,7 +19,11 @@ export function signAws(
     headers,
   }: { readonly method: string; readonly url: URL; readonly headers: Readonly<Record<string, string>> },
   { accessKey, secretKey, sessionToken }: S3Credentials,
-  { region, nowMs, service }: { readonly region: string; readonly nowMs: number; readonly service: 's3' | 'sts' | 'storage' },
+  {
+    region,
+    nowMs,
+    service,
+  }: { readonly region: string; readonly nowMs: number; readonly service: 's3' | 'sts' | 'storage' },
 ): Record<string, string> {
   const [version, own] = service === 'storage' ? ['GOOG4', 'x-goog'] : ['AWS4', 'x-amz'];
   const algorithm = `${version}-HMAC-SHA256`;
@@ -43,9 +47,7 @@ export function signAws(
     all[`${own}-content-sha256`],
   ].join('\n');
   const scope = [time.slice(0, 8), region, service, `${version.toLowerCase()}_request`];
-  const text = [algorithm, time, scope.join('/'), createHash('sha256').update(request).digest('hex')].join(
-    '\n',
-  );
+  const text = [algorithm, time, scope.join('/'), createHash('sha256').update(request).digest('hex')].join('\n');
   const hmac = (key: Buffer, part: string) => createHmac('sha256', key).update(part).digest();
   const signature = hmac(scope.reduce(hmac, Buffer.from(version + secretKey)), text).toString('hex');
   const credential = `${accessKey}/${scope.join('/')}`;

@@ -26,6 +26,12 @@ const endpointOf = (server: string) => running.get(server)!.endpoint;
 const s3 = (options = {}, server = 'MinIO') =>
   createS3Store({ endpoint: endpointOf(server), bucket: 'test', ...s3ServerKeys, createBucket: true, ...options });
 
+async function keysIn(store: ObjectStore, prefix: string, options?: ListOptions): Promise<string[]> {
+  const found: string[] = [];
+  for await (const { key } of store.list(prefix, options)) found.push(key);
+  return found;
+}
+
 const stores: [string, () => ObjectStore][] = [
   ['a local folder', () => createLocalStore({ dir: join(dir, 'local') })],
   ...servers.flatMap(({ name }): [string, () => ObjectStore][] => [
@@ -43,11 +49,7 @@ describe.each(stores)('an object store: %s', (name, create) => {
   });
   afterAll(() => store.close());
   const text = async (key: string) => Buffer.from(await store.get(key)).toString();
-  const keys = async (prefix: string) => {
-    const found: string[] = [];
-    for await (const { key } of store.list(prefix)) found.push(key);
-    return found;
-  };
+  const keys = (prefix: string) => keysIn(store, prefix);
 
   it('gives back what was put, and the newest of it', async () => {
     await store.put('a/b/c.txt', Buffer.from('one'));
@@ -106,7 +108,9 @@ describe.each(stores)('an object store: %s', (name, create) => {
 
   it('lets one of many be first', async () => {
     // SeaweedFS lets one conditional write of a key through each second.
-    const writers = Array.from({ length: isSeaweedFs ? 4 : 20 }, (_, i) => store.putIfAbsent('claims/x', Buffer.from(`${i}`)));
+    const writers = Array.from({ length: isSeaweedFs ? 4 : 20 }, (_, i) =>
+      store.putIfAbsent('claims/x', Buffer.from(`${i}`)),
+    );
     const won = (await Promise.all(writers)).flatMap((first, i) => (first ? [i] : []));
     expect(won).toHaveLength(1);
     expect(await text('claims/x')).toBe(String(won[0]));
@@ -179,59 +183,64 @@ describe.each(stores)('an object store: %s', (name, create) => {
   });
 });
 
-(servers.length > 0 ? describe : describe.skip).each(servers.length > 0 ? servers : [{ name: 'S3' }])('$name alone', ({ name }) => {
-  const otherClient = () =>
-    new Client({ endPoint: '127.0.0.1', port: Number(new URL(endpointOf(name)).port), useSSL: false, ...s3ServerKeys });
+for (const { name } of servers) describe(`${name} alone`, () => {
+const otherClient = () =>
+      new Client({
+        endPoint: '127.0.0.1',
+        port: Number(new URL(endpointOf(name)).port),
+        useSSL: false,
+        ...s3ServerKeys,
+      });
 
-  it('hides the folder markers of other programs, and deletes them with their folder', async () => {
-    const store = s3({ prefix: 'marked' }, name);
-    await store.ready();
-    for (const marker of ['', 't/', 't/data/', 't/empty/']) await otherClient().putObject('test', `marked/${marker}`, '');
-    await store.put('t/data/a', Buffer.from('a'));
-    await store.put('t2/b', Buffer.from('b'));
-    const keys = async (prefix: string, options?: ListOptions) =>
-      (await Array.fromAsync(store.list(prefix, options))).map(({ key }) => key);
-    expect(await keys('')).toEqual(['t/data/a', 't2/b']);
-    const all = await keys('t/', { includeForeign: true });
-    expect(all).toEqual(expect.arrayContaining(['t/data/a', 't/empty/']));
-    await store.delete(all);
-    expect(await keys('', { includeForeign: true })).toEqual(['t2/b']);
-    await expect(store.delete(['t/../../outside'])).rejects.toMatchObject({ code: 'INVALID_KEY' });
-    await store.close();
-  });
+    it('hides the folder markers of other programs, and deletes them with their folder', async () => {
+      const store = s3({ prefix: 'marked' }, name);
+      await store.ready();
+      for (const marker of ['', 't/', 't/data/', 't/empty/'])
+        await otherClient().putObject('test', `marked/${marker}`, '');
+      await store.put('t/data/a', Buffer.from('a'));
+      await store.put('t2/b', Buffer.from('b'));
+      const keys = (prefix: string, options?: ListOptions) => keysIn(store, prefix, options);
+      expect(await keys('')).toEqual(['t/data/a', 't2/b']);
+      const all = await keys('t/', { includeForeign: true });
+      expect(all).toEqual(expect.arrayContaining(['t/data/a', 't/empty/']));
+      await store.delete(all);
+      expect(await keys('', { includeForeign: true })).toEqual(['t2/b']);
+      await expect(store.delete(['t/../../outside'])).rejects.toMatchObject({ code: 'INVALID_KEY' });
+      await store.close();
+    });
 
-  it('stores files in a bucket with Object Lock', async () => {
-    await otherClient().makeBucket('locked', 'us-east-1', { ObjectLocking: true });
-    await otherClient().setObjectLockConfig('locked', { mode: 'GOVERNANCE', unit: 'Days', validity: 1 });
-    const store = s3({ bucket: 'locked', partBytesMax: 5 * 2 ** 20 }, name);
-    await writeFile(join(dir, 'locked'), Buffer.alloc(6 * 2 ** 20));
-    await store.put('large', { path: join(dir, 'locked') });
-    expect(await store.putIfAbsent('small', Buffer.from('x'))).toBe(true);
-    await store.delete(['large']);
-    expect(await Array.fromAsync(store.list(''))).toMatchObject([{ key: 'small' }]);
-    await store.close();
-  });
+    it('stores files in a bucket with Object Lock', async () => {
+      await otherClient().makeBucket('locked', 'us-east-1', { ObjectLocking: true });
+      await otherClient().setObjectLockConfig('locked', { mode: 'GOVERNANCE', unit: 'Days', validity: 1 });
+      const store = s3({ bucket: 'locked', partBytesMax: 5 * 2 ** 20 }, name);
+      await writeFile(join(dir, 'locked'), Buffer.alloc(6 * 2 ** 20));
+      await store.put('large', { path: join(dir, 'locked') });
+      expect(await store.putIfAbsent('small', Buffer.from('x'))).toBe(true);
+      await store.delete(['large']);
+      expect(await keysIn(store, '')).toEqual(['small']);
+      await store.close();
+    });
 
-  it('sends a file in parts', async () => {
-    const store = s3({ partBytesMax: 5 * 2 ** 20 }, name);
-    await store.ready();
-    const bytes = Buffer.alloc(12 * 2 ** 20, 'parts');
-    await writeFile(join(dir, 'large'), bytes);
-    await store.put('large', { path: join(dir, 'large') });
-    expect(Buffer.from(await store.get('large')).equals(bytes)).toBe(true);
-    await store.close();
-  });
+    it('sends a file in parts', async () => {
+      const store = s3({ partBytesMax: 5 * 2 ** 20 }, name);
+      await store.ready();
+      const bytes = Buffer.alloc(12 * 2 ** 20, 'parts');
+      await writeFile(join(dir, 'large'), bytes);
+      await store.put('large', { path: join(dir, 'large') });
+      expect(Buffer.from(await store.get('large')).equals(bytes)).toBe(true);
+      await store.close();
+    });
 
-  it.each([
-    [{ secretKey: 'wrong' }, 'ACCESS_DENIED'],
-    [{ accessKey: 'nobody' }, 'ACCESS_DENIED'],
-    [{ bucket: 'missing', createBucket: false }, 'NOT_FOUND'],
-  ])('is not ready with %o', async (options, code) => {
-    const store = s3(options, name);
-    await expect(store.ready()).rejects.toMatchObject({ code });
-    await store.close();
+    it.each([
+      [{ secretKey: 'wrong' }, 'ACCESS_DENIED'],
+      [{ accessKey: 'nobody' }, 'ACCESS_DENIED'],
+      [{ bucket: 'missing', createBucket: false }, 'NOT_FOUND'],
+    ])('is not ready with %o', async (options, code) => {
+      const store = s3(options, name);
+      await expect(store.ready()).rejects.toMatchObject({ code });
+      await store.close();
+    });
   });
-});
 
 describe('a local folder alone', () => {
   it('leaves no temporary files, and shows none', async () => {
@@ -317,24 +326,27 @@ it.each(['plain', 'c#', 'what?', 'a b%20c'])(
 });
 
 const roles = ['any', 'arn:aws:iam::123456789012:role/any'];
-(hasMinio ? it : it.skip).each(roles)('gives clients keys of the role %s that reach one folder, to read or to write', async (clientRole) => {
-  const store = s3({ prefix: 'keys', clientRole });
-  await store.ready();
-  for (const key of ['a/t/x', 'a/t2/x', 'b/t/x']) await store.put(key, Buffer.from(key));
-  const storeFor = async (write: boolean) => {
-    const { accessKey, secretKey, sessionToken } = await store.signer!.issueKeys!(store.uri('a/t'), 'a/', { write });
-    return s3({ prefix: 'keys', createBucket: false, accessKey, secretKey, sessionToken });
-  };
-  const [reader, writer] = [await storeFor(false), await storeFor(true)];
-  const denied = { code: 'ACCESS_DENIED' };
-  expect(Buffer.from(await reader.get('a/t/x')).toString()).toBe('a/t/x');
-  for await (const { key } of reader.list('a/t/')) expect(key).toBe('a/t/x');
-  await expect(reader.put('a/t/y', Buffer.from('y'))).rejects.toMatchObject(denied);
-  await writer.put('a/t/y', Buffer.from('y'));
-  await writer.delete(['a/t/y']);
-  for (const key of ['a/t2/x', 'b/t/x']) {
-    await expect(reader.get(key)).rejects.toMatchObject(denied);
-    await expect(writer.put(key, Buffer.from('new'))).rejects.toMatchObject(denied);
-  }
-  for (const each of [reader, writer, store]) await each.close();
-});
+(hasMinio ? it : it.skip).each(roles)(
+  'gives clients keys of the role %s that reach one folder, to read or to write',
+  async (clientRole) => {
+    const store = s3({ prefix: 'keys', clientRole });
+    await store.ready();
+    for (const key of ['a/t/x', 'a/t2/x', 'b/t/x']) await store.put(key, Buffer.from(key));
+    const storeFor = async (write: boolean) => {
+      const { accessKey, secretKey, sessionToken } = await store.signer!.issueKeys!(store.uri('a/t'), 'a/', { write });
+      return s3({ prefix: 'keys', createBucket: false, accessKey, secretKey, sessionToken });
+    };
+    const [reader, writer] = [await storeFor(false), await storeFor(true)];
+    const denied = { code: 'ACCESS_DENIED' };
+    expect(Buffer.from(await reader.get('a/t/x')).toString()).toBe('a/t/x');
+    for await (const { key } of reader.list('a/t/')) expect(key).toBe('a/t/x');
+    await expect(reader.put('a/t/y', Buffer.from('y'))).rejects.toMatchObject(denied);
+    await writer.put('a/t/y', Buffer.from('y'));
+    await writer.delete(['a/t/y']);
+    for (const key of ['a/t2/x', 'b/t/x']) {
+      await expect(reader.get(key)).rejects.toMatchObject(denied);
+      await expect(writer.put(key, Buffer.from('new'))).rejects.toMatchObject(denied);
+    }
+    for (const each of [reader, writer, store]) await each.close();
+  },
+);

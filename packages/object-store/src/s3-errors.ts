@@ -95,7 +95,8 @@ export function wrongRegionError(
 export function tokenServiceFailure(code: string | undefined, status: number | undefined): ObjectStoreErrorCode {
   // STS throttles with the status 400.
   if (status === 429 || byName[code ?? ''] === 'THROTTLED') return 'THROTTLED';
-  const isRefusal = status !== undefined && status < 500 && status !== 408 && !code?.startsWith('IDPCommunicationError');
+  const isRefusal =
+    status !== undefined && status < 500 && status !== 408 && !code?.startsWith('IDPCommunicationError');
   return isRefusal ? 'ACCESS_DENIED' : 'UNAVAILABLE';
 }
 

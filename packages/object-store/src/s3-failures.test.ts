@@ -124,7 +124,9 @@ describe('an S3 server that fails', () => {
   });
 
   const keyErrors = (...codes: string[]) => {
-    const errors = codes.map((code) => `<Error><Key>key-${code}</Key><Code>${code}</Code><Message>why</Message></Error>`);
+    const errors = codes.map(
+      (code) => `<Error><Key>key-${code}</Key><Code>${code}</Code><Message>why</Message></Error>`,
+    );
     return status(200, `<DeleteResult>${errors.join('')}</DeleteResult>`);
   };
 
@@ -135,7 +137,10 @@ describe('an S3 server that fails', () => {
     [['InternalError'], 'UNAVAILABLE', 'key-InternalError: InternalError: why', 3],
   ])('names the key that it cannot delete because of %j', async (codes, code, reason, requests) => {
     const { store, seen } = await storeOf([keyErrors(...codes)]);
-    await expect(store.delete(['a', 'b'])).rejects.toMatchObject({ code, message: `cannot delete s3://bucket/${reason}` });
+    await expect(store.delete(['a', 'b'])).rejects.toMatchObject({
+      code,
+      message: `cannot delete s3://bucket/${reason}`,
+    });
     expect(seen).toHaveLength(requests);
     await store.close();
   });
@@ -150,10 +155,14 @@ describe('an S3 server that fails', () => {
   it.each([
     ['a redirect', status(301, xml('PermanentRedirect'), { 'x-amz-bucket-region': 'mx-central-1' })],
     ['a header', status(400, '', { 'x-amz-bucket-region': 'mx-central-1' })],
-    ['a document', status(400, '<Error><Code>AuthorizationHeaderMalformed</Code><Region>mx-central-1</Region></Error>')],
+    [
+      'a document',
+      status(400, '<Error><Code>AuthorizationHeaderMalformed</Code><Region>mx-central-1</Region></Error>'),
+    ],
   ])('names the region of the bucket, which it has from %s', async (_name, answer) => {
     const { store } = await storeOf([answer]);
-    const message = 'the bucket bucket is in the region mx-central-1, not in us-east-1. Set store.region to mx-central-1';
+    const message =
+      'the bucket bucket is in the region mx-central-1, not in us-east-1. Set store.region to mx-central-1';
     await expect(store.ready()).rejects.toMatchObject({ code: 'INVALID_CONFIGURATION', message });
     await expect(store.get('key')).rejects.toMatchObject({ code: 'INVALID_CONFIGURATION', message });
     await store.close();

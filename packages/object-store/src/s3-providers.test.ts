@@ -59,7 +59,8 @@ describe('Google Cloud Storage', () => {
 
   /** https://cloud.google.com/storage/docs/authentication/canonical-requests */
   function hasGoogleSignature({ method, url, headers }: http.IncomingMessage): boolean {
-    const form = /^GOOG4-HMAC-SHA256 Credential=KEY\/(\d{8}\/[\w-]+\/storage\/goog4_request),SignedHeaders=(.+),Signature=(\w+)$/;
+    const form =
+      /^GOOG4-HMAC-SHA256 Credential=KEY\/(\d{8}\/[\w-]+\/storage\/goog4_request),SignedHeaders=(.+),Signature=(\w+)$/;
     const [, scope = '', names = '', signature] = form.exec(headers.authorization!) ?? [];
     const lines = names.split(';').map((name) => `${name}:${headers[name]}\n`);
     const canonical = `${method}\n${url}\n\n${lines.join('')}\n${names}\n${headers['x-goog-content-sha256']}`;
@@ -70,7 +71,11 @@ describe('Google Cloud Storage', () => {
   }
 
   const open = () =>
-    createS3Store({ endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, bucket: 'bucket', ...keys });
+    createS3Store({
+      endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+      bucket: 'bucket',
+      ...keys,
+    });
 
   it('keeps the object of the first writer, and deletes objects one by one', async () => {
     const store = open();

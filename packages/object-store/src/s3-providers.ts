@@ -37,7 +37,11 @@ export const ifAbsentHeaders = { 'if-none-match': '*', 'x-goog-if-generation-mat
  * Signs a request again, in Google's variant of Signature Version 4. Google refuses requests that have both `x-goog-` and
  * `x-amz-` headers, and the signature of AWS needs the latter.
  */
-export function signForGoogle(request: RequestOptions, credentials: S3Credentials, region: string): OutgoingHttpHeaders {
+export function signForGoogle(
+  request: RequestOptions,
+  credentials: S3Credentials,
+  region: string,
+): OutgoingHttpHeaders {
   const { host, authorization: _, ...given } = request.headers as Record<string, string>;
   const headers = Object.fromEntries(
     Object.entries(given).filter(([name]) => !name.startsWith('x-amz-') && name !== 'if-none-match'),

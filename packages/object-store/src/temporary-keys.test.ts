@@ -38,7 +38,8 @@ async function answer(request: http.IncomingMessage, response: http.ServerRespon
     return void response.writeHead(403).end(`<ErrorResponse>${error}</ErrorResponse>`);
   }
   const [status, code] = failures.shift() ?? [];
-  if (status) return void response.writeHead(status).end(`<ErrorResponse><Error><Code>${code}</Code></Error></ErrorResponse>`);
+  if (status)
+    return void response.writeHead(status).end(`<ErrorResponse><Error><Code>${code}</Code></Error></ErrorResponse>`);
   policies.push(JSON.parse(form.get('Policy')!));
   const expiration = new Date(nowMs + Number(form.get('DurationSeconds')) * 1000).toISOString();
   const keys = `<AccessKeyId>KEY${policies.length}</AccessKeyId><SecretAccessKey>s/+=</SecretAccessKey><SessionToken>t</SessionToken>`;

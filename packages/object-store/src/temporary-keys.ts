@@ -135,7 +135,9 @@ async function assumeRole(
   const [accessKey, secretKey, sessionToken] = ['AccessKeyId', 'SecretAccessKey', 'SessionToken'].map(textOf);
   if (accessKey && secretKey && sessionToken)
     return { accessKey, secretKey, sessionToken, expiresAtMs: Date.parse(textOf('Expiration') ?? '') || nowMs };
-  const reason = [textOf('Code'), textOf('Message')].filter(Boolean).join(': ') || `an answer without keys (HTTP ${response.status})`;
+  const reason =
+    [textOf('Code'), textOf('Message')].filter(Boolean).join(': ') ||
+    `an answer without keys (HTTP ${response.status})`;
   const code = tokenServiceFailure(textOf('Code'), response.status);
   const Failure = code === 'ACCESS_DENIED' && response.status === 400 ? InvalidRequest : ObjectStoreError;
   throw new Failure(

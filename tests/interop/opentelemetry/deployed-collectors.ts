@@ -23,7 +23,12 @@ export interface DeployedCollectorsOptions {
  * Sends a trace and large log records through the collectors of deploy/collector: from a node's agent over the gateway
  * to SignalDB, and through the collector for a single machine.
  */
-export async function checkDeployedCollectors({ program, dir, signaldb, ...ports }: DeployedCollectorsOptions): Promise<void> {
+export async function checkDeployedCollectors({
+  program,
+  dir,
+  signaldb,
+  ...ports
+}: DeployedCollectorsOptions): Promise<void> {
   const [gatewayGrpc, gatewayHttp, gatewayHealth, agentGrpc, agentHttp, agentHealth] = await freePorts(6);
   const queue = join(dir, 'queue');
   await mkdir(queue);
@@ -60,7 +65,10 @@ export async function checkDeployedCollectors({ program, dir, signaldb, ...ports
   }
   const { receivers, service } = listeners(agentGrpc!, agentHttp!, agentHealth!);
   const addresses = { receivers, service, exporters: { otlp: { endpoint: `127.0.0.1:${ports.otlpGrpc}` } } };
-  const single = await runCollector(program, [join(folder, 'otel-collector.yaml'), `yaml:${JSON.stringify(addresses)}`]);
+  const single = await runCollector(program, [
+    join(folder, 'otel-collector.yaml'),
+    `yaml:${JSON.stringify(addresses)}`,
+  ]);
   try {
     await checkLargeLogs(agentHttp!, signaldb);
   } finally {

@@ -1,6 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import { until } from '../../system/until.ts';
 import type { SystemClient } from '../../system/client.ts';
+import { until } from '../../system/until.ts';
 
 /**
  * Each request has so many records of so many bytes. The first four exceed gRPC's default limit of 4 MiB together, and
