@@ -183,8 +183,9 @@ describe.each(stores)('an object store: %s', (name, create) => {
   });
 });
 
-for (const { name } of servers) describe(`${name} alone`, () => {
-const otherClient = () =>
+for (const { name } of servers)
+  describe(`${name} alone`, () => {
+    const otherClient = () =>
       new Client({
         endPoint: '127.0.0.1',
         port: Number(new URL(endpointOf(name)).port),
