@@ -8,6 +8,9 @@ importers:
 
   .:
     dependencies:
+      '@aws-sdk/credential-provider-http':
+        specifier: 3.973.1
+        version: 3.973.1
       '@aws-sdk/credential-provider-node':
         specifier: 3.973.1
         version: 3.973.1
