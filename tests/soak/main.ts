@@ -9,6 +9,7 @@ import { until } from '../system/until.ts';
 import { runHostile } from './hostile/run.ts';
 import { startSoakLoad } from './load.ts';
 import type { Sample } from './measures.ts';
+import { runWithinMemory } from './memory/run.ts';
 import { parseOptions, usage } from './options.ts';
 import { startQueries } from './queries.ts';
 import { headerLines, judge, sampleLine } from './report.ts';
@@ -29,9 +30,8 @@ const firstCommitMsMax = 60_000;
 /** On a busy machine, a query may sometimes take too long, and reports that. */
 const failedShareMax = 0.01;
 
-const dir = options.dir
-  ? resolve(process.env.SIGNALDB_CALLER_DIR ?? process.cwd(), options.dir)
-  : mkdtempSync(join(tmpdir(), 'signaldb-soak-'));
+const fromCaller = (path: string) => resolve(process.env.SIGNALDB_CALLER_DIR ?? process.cwd(), path);
+const dir = options.dir ? fromCaller(options.dir) : mkdtempSync(join(tmpdir(), 'signaldb-soak-'));
 mkdirSync(dir, { recursive: true });
 
 /** Regular tasks run dozens of times during the test, and data that is kept for a while soon reaches its full size. */
@@ -48,10 +48,17 @@ function retentionFlags(): string[] {
 
 const log = createWriteStream(join(dir, 'signaldb.log'));
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(130));
+const onLine = (line: string) => log.write(`${line}\n`);
+if (options.memoryBytes !== undefined) {
+  const { memoryBytes: limitBytes, processes } = options;
+  const stored = options.stored && fromCaller(options.stored);
+  console.log(`Full load within ${limitBytes / 2 ** 20} MiB for ${minutes} minutes. Data: ${dir}`);
+  const problems = await runWithinMemory({ dir: join(dir, 'data'), minutes, limitBytes, processes, stored, onLine });
+  end(problems, 'SignalDB stayed within its memory.');
+}
 if (options.hostile) {
   const { only, open } = options;
   console.log(`Honest and hostile clients for ${minutes} minutes. Data: ${dir}`);
-  const onLine = (line: string) => log.write(`${line}\n`);
   end(await runHostile({ dir: join(dir, 'data'), minutes, open, only, onLine }), 'Honest clients were served.');
 }
 

@@ -12,6 +12,11 @@ export interface SoakOptions {
   readonly open: boolean;
   /** Only attacks whose name contains this text. */
   readonly only: string | undefined;
+  /** Runs ingest at full speed and heavy queries within this limit, instead of the constant load. */
+  readonly memoryBytes: number | undefined;
+  readonly processes: 'one' | 'five';
+  /** A folder that keeps the spans which are stored before such a run. */
+  readonly stored: string | undefined;
 }
 
 const measureLines = measureNames
@@ -36,6 +41,13 @@ uploads, slow readers, resets, floods of connections, large headers, gzip bombs,
 not much longer times, and the memory has to come back. Default 30 minutes; 3 are enough for a first look. With --open there is no
 authentication, so that the attacks get further.
 
+npm run soak -- --memory MIB [--minutes N] [--five] [--stored FOLDER]
+
+Stores 3 million spans. Then it runs ingest at full speed, compare() and heavy SQL within a memory limit: that of a control group, as in
+a container, if one can be created, otherwise memory.bytesMax. No process may be killed, refused requests must be accepted later, and
+a query that fails must name a setting. Default 10 minutes. With --five, each service is a process with that limit. --stored keeps the 3
+million spans in a folder for further runs.
+
 What is sampled:
 ${measureLines}`;
 
@@ -50,15 +62,21 @@ export function parseOptions(args: readonly string[]): SoakOptions {
       hostile: { type: 'boolean', default: false },
       open: { type: 'boolean', default: false },
       only: { type: 'string' },
+      memory: { type: 'string' },
+      five: { type: 'boolean', default: false },
+      stored: { type: 'string' },
     },
   });
   return {
-    minutes: positive('minutes', values.minutes ?? (values.hostile ? '30' : '60')),
+    minutes: positive('minutes', values.minutes ?? (values.hostile ? '30' : values.memory ? '10' : '60')),
     spansPerSecond: positive('rate', values.rate),
     dir: values.dir,
     hostile: values.hostile,
     open: values.open,
     only: values.only,
+    memoryBytes: values.memory === undefined ? undefined : Math.round(positive('memory', values.memory)) * 2 ** 20,
+    processes: values.five ? 'five' : 'one',
+    stored: values.stored,
   };
 }
 

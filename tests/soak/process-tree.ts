@@ -20,6 +20,13 @@ export function usageOf(pid: number): TreeUsage {
   };
 }
 
+/** The memory of a process and its children without mapped files, such as the programs, which Linux can take back. */
+export function privateBytesOf(pid: number | undefined): number {
+  if (pid === undefined) return 0;
+  const kibibytesOf = (each: number) => /RssAnon:\s+(\d+) kB/.exec(readText(`/proc/${each}/status`) ?? '')?.[1];
+  return [pid, ...childrenOf(pid)].reduce((sum, each) => sum + 1024 * Number(kibibytesOf(each) ?? 0), 0);
+}
+
 function childrenOf(pid: number): number[] {
   const tasks = read(`/proc/${pid}/task`, list) ?? [];
   const children = tasks.flatMap((task) => (readText(`/proc/${pid}/task/${task}/children`) ?? '').split(' '));
