@@ -529,6 +529,9 @@ importers:
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../grpc
+      koffi:
+        specifier: 3.3.4
+        version: 3.3.4
       pino:
         specifier: 10.4.0
         version: 10.4.0

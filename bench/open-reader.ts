@@ -55,10 +55,10 @@ export async function openReader(flags: readonly string[] = []): Promise<OpenRea
   await cluster.membership.ready;
   const origins = { store, clients: peers };
   const localFiles = new LocalFiles({ dir: join(dir, 'cache'), origins, bytesMax: config.querier.cacheBytesMax });
-  const access = new FileAccess({ origins, localFiles, traceFilterBytesMax: config.querier.traceFilterBytesMax });
+  const access = new FileAccess({ origins, localFiles, traceFilterBytesMax: 128 << 20, infoBytesMax: 128 << 20 });
   return {
     dir,
-    reader: createTableReader({ config: config.querier, catalog, store, access, peers }),
+    reader: createTableReader({ config: config.querier, catalog, store, access, peers, manifestBytesMax: 64 << 20 }),
     writer,
     otlpGrpcUrl: `http://127.0.0.1:${acceptor.otlpGrpcPort}`,
     otlpHttpUrl: `http://127.0.0.1:${acceptor.otlpHttpPort}`,

@@ -12,7 +12,7 @@ export function configurationPage(): string {
   const controlPlane = describeConfig(defineConfig({ controlPlane: controlPlaneConfig }));
   const own = services.map((service) =>
     describeConfig(signaldbConfig, {
-      except: ['', 'log', 'ops', 'store', 'auth', 'tls', ...services.filter((name) => name !== service)],
+      except: ['', 'log', 'memory', 'ops', 'store', 'auth', 'tls', ...services.filter((name) => name !== service)],
     }),
   );
   return `# Configuration
@@ -43,7 +43,7 @@ acceptor:
 Which sections apply depends on the program:
 
 - The single process (\`npm start\`) has all sections below except \`controlPlane\`.
-- A separate service has \`log\`, \`ops\`, \`auth\`, \`tls\` and its own section; \`store\`, if it uses the object store (writer, querier, flowctl); \`controlPlane\` (all except flowctl); and \`dataDir\`,
+- A separate service has \`log\`, \`memory\`, \`ops\`, \`auth\`, \`tls\` and its own section; \`store\`, if it uses the object store (writer, querier, flowctl); \`controlPlane\` (all except flowctl); and \`dataDir\`,
   by default \`./data/<service>\` (all except the router).
 
 All services can share one file and the same environment variables, because each ignores the sections that it doesn't have. But every service needs its own data folder: on one machine, don't set a

@@ -42,6 +42,13 @@ it('signaldb check finds its own trace, and signaldb status shows the cluster af
     'writer',
   ]);
   for (const service of status.services) expect(service).toMatchObject({ version: manifest.version, healthy: true });
+  expect(status.memory).toHaveLength(4);
+  for (const { usedBytes, budgetBytes } of status.memory) expect(usedBytes).toBeLessThan(budgetBytes);
+  expect(status.memory.flatMap(({ parts }: { parts: unknown[] }) => parts)).toContainEqual({
+    part: 'querier.sql',
+    usedBytes: expect.any(Number),
+    limitBytes: expect.any(Number),
+  });
   expect(status.writeAheadLogs).toHaveLength(1);
   expect(status.storage).toContainEqual(
     expect.objectContaining({ tenant: 'default', table: 'traces', rows: 1, files: 1 }),

@@ -115,8 +115,8 @@ here, so that other templates can compute with them. values.schema.json has chec
 {{- fail (printf "%s: remove the setting, or set config.acceptor.copies to 1 or more" $problem) }}
 {{- end }}
 {{- end }}
-{{- $request := dig "requestBytesMax" (get $numbers "acceptor.requestBytesMax").default $acceptor | int64 }}
-{{- with dig "inflightBytesMax" (get $numbers "acceptor.inflightBytesMax").default $acceptor | int64 }}
+{{- $request := dig "requestBytesMax" (mul 64 1048576) $acceptor | int64 }}
+{{- with dig "inflightBytesMax" (mul 128 1048576) $acceptor | int64 }}
 {{- if lt . (mul 2 $request) }}
 {{- fail (printf "config.acceptor.inflightBytesMax is %d, less than twice acceptor.requestBytesMax: set it to %d or more" . (mul 2 $request)) }}
 {{- end }}

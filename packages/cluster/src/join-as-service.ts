@@ -1,6 +1,6 @@
 import type { InprocNetwork } from '@signaldb/flight';
 import { type ServiceInfo, serviceInfo, versionMetadata } from '@signaldb/protocol';
-import { type Metrics, programVersion, type Readiness } from '@signaldb/runtime';
+import { type MemoryBudget, type Metrics, programVersion, type Readiness } from '@signaldb/runtime';
 import { advertisedAddress, type ListeningAddress } from './advertised-address.ts';
 import type { ClusterKey } from './cluster-key.ts';
 import type { ControlPlane } from './control-plane.ts';
@@ -36,6 +36,8 @@ export interface ServiceOptions {
    * to stop at its first pod. Afterwards, it stays ready without the control plane.
    */
   readonly readiness?: Readiness;
+  /** Its use is sent with each heartbeat, for `signaldb status`. */
+  readonly memory?: Pick<MemoryBudget, 'figuresOf'>;
   /** Interval of pings on idle connections to other services, in milliseconds. */
   readonly keepAliveMs?: number;
 }
@@ -85,7 +87,8 @@ export function prepareService(role: string, options: ServiceOptions): PreparedS
     register({ info, flight, load }) {
       const location = flight ? locationOf(role, flight, options) : '';
       const metadata = { ...info.metadata, [versionMetadata]: programVersion };
-      membership.join({ info: serviceInfo({ ...info, location, metadata }), ...(load && { metrics: load }) });
+      const metrics = () => ({ ...load?.(), ...options.memory?.figuresOf(role) });
+      membership.join({ info: serviceInfo({ ...info, location, metadata }), metrics });
       return location;
     },
     async close() {

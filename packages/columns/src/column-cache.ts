@@ -99,9 +99,20 @@ export class ColumnCache {
     }).value;
   }
 
+  /** Removes entries of about this size together. Returns their size. */
+  shrink(bytes: number): number {
+    const before = this.#bytes;
+    this.#keepWithin(before - bytes);
+    return before - this.#bytes;
+  }
+
   #grow(bytes: number): void {
     this.#bytes += bytes;
-    while (this.#bytes > this.#bytesMax && this.#list.length > 0) {
+    this.#keepWithin(this.#bytesMax);
+  }
+
+  #keepWithin(bytesMax: number): void {
+    while (this.#bytes > bytesMax && this.#list.length > 0) {
       const [a, b] = [this.#anyEntry(), this.#anyEntry()];
       this.#remove(a.used < b.used ? a : b);
     }

@@ -67,6 +67,8 @@ export interface UnixAddress {
 
 /** A gRPC server. Services can be added before and after it listens. It can listen only once. */
 export interface GrpcServer {
+  /** The memory of the requests that are arriving or being handled, in bytes. */
+  readonly requestBytes: number;
   /** Adds a service. Methods without an implementation return UNIMPLEMENTED. Throws if a path already has a handler. */
   addService<D extends ServiceDefinition>(
     definition: D,
@@ -155,6 +157,10 @@ class Http2GrpcServer implements GrpcServer {
   ): this {
     this.#methods.add(definition, implementation, options);
     return this;
+  }
+
+  get requestBytes(): number {
+    return this.#context.memory.bytes;
   }
 
   addHealth(): Health {

@@ -1,4 +1,3 @@
-export { availableMemory } from './available-memory.ts';
 export { browserGuardOf } from './browser-guard.ts';
 export { type Command, type CommandDefinition, defineCommand, programCall } from './commands.ts';
 export {
@@ -13,6 +12,7 @@ export { advertisedHost, type ConfigSchema, defineConfig, host, path, port, secr
 export { type DescribeConfigOptions, describeConfig, describeFlags } from './config/describe.ts';
 export { type ConfigLeaf, configLeaves } from './config/leaves.ts';
 export { callerDir, type LoadConfigOptions, loadConfig } from './config/load.ts';
+export { fromBudget, type WithMemory } from './config/memory.ts';
 export { nearest } from './config/nearest.ts';
 export { parseBoolean, parseList } from './config/source.ts';
 export { stopDelay } from './config/stop-delay.ts';
@@ -25,6 +25,8 @@ export { readTextFile } from './input/text-file.ts';
 export { parseYaml, type YamlNode } from './input/yaml-tree.ts';
 export { hideFolders } from './logging/hide-folders.ts';
 export { createLogger, type Logger, type LoggerOptions } from './logging/logger.ts';
+export { MemoryBudget, type MemoryConsumer } from './memory/budget.ts';
+export type { MemoryGuard } from './memory/guard.ts';
 export { createMetrics, type Metrics, type MetricsOptions } from './monitoring/metrics.ts';
 export { createOpsServer, type OpsServer, type OpsServerOptions } from './monitoring/ops-server.ts';
 export { createProbe, type Probe, type ProbeCheck, type ProbeOptions } from './monitoring/probe.ts';

@@ -7,6 +7,8 @@ import { configLeaves } from './config/leaves.ts';
 import { loadConfig } from './config/load.ts';
 import { credentialNames } from './config/other-services.ts';
 import { createLogger, type Logger, type LoggerOptions } from './logging/logger.ts';
+import type { MemoryBudget } from './memory/budget.ts';
+import { watchMemory } from './memory/watch-memory.ts';
 import { addDataFolderMetrics } from './monitoring/data-folder-metrics.ts';
 import { createMetrics, type Metrics } from './monitoring/metrics.ts';
 import { createOpsServer } from './monitoring/ops-server.ts';
@@ -22,6 +24,7 @@ export interface ServiceContext<Config> {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly readiness: Readiness;
+  readonly memory: MemoryBudget;
   /** Add each resource as soon as it is open, so that a start that fails half-way closes it again. */
   readonly shutdown: Shutdown;
   /** The port of metrics and health checks. */
@@ -47,9 +50,12 @@ export interface ServiceDefinition<S extends ConfigSchema> {
 interface CommonSettings {
   readonly log: Required<Pick<LoggerOptions, 'level' | 'format'>>;
   readonly auth?: AuthConfig;
+  readonly memory: { readonly bytesMax?: number };
   readonly ops: { readonly host: string; readonly port: number };
 }
 
+/** A process runs the services whose sections its configuration has. */
+const serviceNames = ['acceptor', 'writer', 'querier', 'router', 'flowctl'];
 /** Kubernetes waits 30 s. People wait less. */
 const defaultShutdownMs = 9000;
 /**
@@ -71,7 +77,7 @@ export async function runService<S extends ConfigSchema>(definition: ServiceDefi
   let shutdown: Shutdown | undefined;
   try {
     config = loadConfig(definition.config, { env: process.env, argv });
-    const { log, ops, auth } = config as z.output<S> & CommonSettings;
+    const { log, ops, auth, memory: budget } = config as z.output<S> & CommonSettings;
     const logger = createLogger({ ...log, name: definition.name });
     const timeoutMs = definition.shutdownMs?.(config) ?? defaultShutdownMs;
     shutdown = createShutdown({ logger, timeoutMs });
@@ -87,6 +93,8 @@ export async function runService<S extends ConfigSchema>(definition: ServiceDefi
     if (credential && !auth?.file)
       logger.warn(`${credential} is only what commands send to a server. Authentication is off until auth.file is set`);
     const metrics = createMetrics({ processMetrics: true });
+    const services = serviceNames.filter((name) => name in definition.config.shape);
+    const memory = watchMemory({ ...budget, services, logger, metrics });
     const readiness = createReadiness();
     addReadinessMetric(metrics, readiness);
     const { dataDir } = config as { readonly dataDir?: string };
@@ -97,7 +105,7 @@ export async function runService<S extends ConfigSchema>(definition: ServiceDefi
       await createOpsServer({ ...ops, browserGuard: browserGuardOf(auth), metrics, readiness, logger }),
     );
     const fail = (error: unknown) => end(1, { err: error });
-    await definition.start({ config, logger, metrics, readiness, shutdown, opsPort: opsServer.port, fail });
+    await definition.start({ config, logger, metrics, readiness, memory, shutdown, opsPort: opsServer.port, fail });
     started();
     shutdown.add('readiness', { close: () => readiness.add('shutdown', () => 'shutting down') });
   } catch (error) {

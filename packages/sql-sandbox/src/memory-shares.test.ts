@@ -1,18 +1,20 @@
 import { describe, expect, it } from '@jest/globals';
-import { memoryShares, processToEnd } from './memory-shares.ts';
+import { fitSqlSettings, memoryShares, processToEnd } from './memory-shares.ts';
 
 const MiB = 2 ** 20;
-const settings = { sqlMemoryBytesMax: 1024 * MiB, sqlTotalMemoryBytesMax: 3072 * MiB };
 
 describe('the memory of SQL processes', () => {
   it.each([
-    ['a large machine', 64_000, { total: 3072, process: 1536, duckdb: 1024 }],
-    ['a container of 4 GiB', 4096, { total: 2048, process: 1536, duckdb: 1024 }],
-    ['a container of 2 GiB', 2048, { total: 1024, process: 1024, duckdb: 614.4 }],
-    ['a container of 512 MiB', 512, { total: 256, process: 256, duckdb: 64 }],
-  ])('on %s', (_, available, expected) => {
-    const shares = memoryShares(settings, available * MiB);
-    expect(Object.fromEntries(Object.entries(shares).map(([name, bytes]) => [name, bytes / MiB]))).toEqual(expected);
+    ['a large budget', {}, 6400, [9600, 1536, 1024, 2, 16]],
+    ['a very large one', {}, 16_384, [24_576, 2816, 2048, 2, 16]],
+    ['a budget of 3 GiB', {}, 1216, [1824, 1216, 768, 2, 16]],
+    ['a budget of 1 GiB', {}, 336, [504, 496, 192, 1, 5]],
+    ['a setting for a tenant above the part', { sqlMemoryBytesMax: 256 * MiB }, 336, [576, 576, 256, 2, 9]],
+    ['a total above the budget', { sqlTotalMemoryBytesMax: 3072 * MiB, threads: 4 }, 320, [720, 720, 432, 4, 11]],
+  ])('with %s', (_, settings, part, expected) => {
+    const fitted = fitSqlSettings(settings, part * MiB, 3 * part * MiB);
+    const { total, process, duckdb } = memoryShares(fitted);
+    expect([total / MiB, process / MiB, duckdb / MiB, fitted.threads, fitted.sqlConcurrentMax]).toEqual(expected);
   });
 
   it.each([

@@ -1,5 +1,6 @@
-import { availableMemory } from '@signaldb/runtime';
 import type { SandboxConfig } from './config.ts';
+
+const MiB = 2 ** 20;
 
 /** Memory limits of the SQL processes, in bytes. */
 export interface MemoryShares {
@@ -11,23 +12,55 @@ export interface MemoryShares {
   readonly duckdb: number;
 }
 
-/** The memory that Node, DuckDB and results need outside of DuckDB's limit. */
-const besideBytes = 256 << 20;
 /** DuckDB doesn't count everything that it allocates. */
 const excess = 1.25;
-const duckdbBytesMin = 64 << 20;
+const duckdbBytesMin = 64 * MiB;
+/** DuckDB's advice for aggregations. */
+const threadBytes = 128 * MiB;
+/** Each running query has a thread with a JavaScript heap of its own, and buffers in DuckDB. */
+const queryBytes = 64 * MiB;
+
+/** The memory that Node, results and the states of some aggregates may take outside of DuckDB's limit. */
+const besideBytes = 256 * MiB;
+/** What an idle process takes. */
+const idleBytes = 96 * MiB;
+
+/** The limit of DuckDB in a process that should stay within `bytes`. A small one runs fewer queries at once. */
+function duckdbWithin(bytes: number): number {
+  const beside = Math.min(besideBytes, Math.max(idleBytes, bytes / 4));
+  return Math.max(duckdbBytesMin, Math.floor((bytes - beside) / excess));
+}
+
+type MemorySettings = Pick<SandboxConfig, 'sqlMemoryBytesMax' | 'sqlTotalMemoryBytesMax'>;
+
+/** The limits that follow from the settings. */
+export function memoryShares({ sqlMemoryBytesMax, sqlTotalMemoryBytesMax: total }: MemorySettings): MemoryShares {
+  const duckdb = Math.max(duckdbBytesMin, Math.min(sqlMemoryBytesMax, duckdbWithin(total)));
+  return { total, process: Math.min(total, besideBytes + excess * duckdb), duckdb };
+}
+
+type FittedSettings = Pick<SandboxConfig, keyof MemorySettings | 'threads' | 'sqlConcurrentMax'>;
 
 /**
- * The limits according to the settings and the available memory. SQL gets at most half of the memory of the container
- * or machine, because ingest may run there too, and a container that runs out of memory is ended as a whole.
+ * Completes the settings that depend on memory. DuckDB plans with the part. For what DuckDB doesn't count, the processes
+ * may borrow free memory, up to half of the budget; the guard takes it back when others need it.
+ * @param partBytes the part of the budget for all SQL processes
+ * @param budgetBytes the whole budget. Whatever is set, SQL leaves a quarter of it to the querier itself.
  */
-export function memoryShares(
-  { sqlMemoryBytesMax, sqlTotalMemoryBytesMax }: Pick<SandboxConfig, 'sqlMemoryBytesMax' | 'sqlTotalMemoryBytesMax'>,
-  availableBytes = availableMemory(),
-): MemoryShares {
-  const total = Math.min(sqlTotalMemoryBytesMax, availableBytes / 2);
-  const duckdb = Math.max(duckdbBytesMin, Math.min(sqlMemoryBytesMax, (total - besideBytes) / excess));
-  return { total, process: Math.min(total, besideBytes + excess * duckdb), duckdb };
+export function fitSqlSettings(
+  settings: { readonly [Name in keyof FittedSettings]?: number | undefined },
+  partBytes: number,
+  budgetBytes: number,
+): FittedSettings {
+  const { sqlMemoryBytesMax: ofTenant, sqlTotalMemoryBytesMax: ofAll } = settings;
+  const forTenant = ofTenant === undefined ? 0 : besideBytes + excess * ofTenant;
+  const planned = Math.floor(Math.min(ofAll ?? Math.max(partBytes, forTenant), 0.75 * budgetBytes));
+  return {
+    sqlTotalMemoryBytesMax: ofAll === undefined ? Math.max(planned, Math.floor(budgetBytes / 2)) : planned,
+    sqlMemoryBytesMax: Math.min(ofTenant ?? Math.max(1024 * MiB, Math.floor(planned / 8)), duckdbWithin(planned)),
+    threads: settings.threads ?? (planned < 3 * threadBytes ? 1 : 2),
+    sqlConcurrentMax: settings.sqlConcurrentMax ?? Math.max(2, Math.min(16, Math.floor(planned / queryBytes))),
+  };
 }
 
 /** What decides which process is ended. */

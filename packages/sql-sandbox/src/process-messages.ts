@@ -24,6 +24,7 @@ export interface FirstRuns {
 /** The messages to the process that runs a tenant's SQL. All except the first and last belong to a call. */
 export type ToProcess =
   | { readonly type: 'open'; readonly settings: DatabaseSettings; readonly residentBytesMax: number }
+  | { readonly type: 'limit'; readonly residentBytesMax: number }
   | { readonly type: 'parse'; readonly id: number; readonly sql: string }
   | {
       readonly type: 'query';

@@ -11,22 +11,23 @@ export interface SandboxEnd {
   readonly text: string;
 }
 
-const memoryLimits = {
-  tenant: 'the tenant’s SQL queries used more memory than allowed (setting querier.sqlMemoryBytesMax)',
+/** What errors say if a process has exceeded its own limit, the one for all processes together, or the budget. */
+export const memoryLimits = {
+  tenant:
+    'the tenant’s SQL queries used more memory than allowed (setting querier.sqlMemoryBytesMax), which by default is a part of memory.bytesMax',
   total:
     'the SQL queries of all tenants used more memory than allowed (setting querier.sqlTotalMemoryBytesMax), and this tenant’s used the most',
+  budget: 'the tenant’s SQL queries needed more memory than was left of the budget (setting memory.bytesMax)',
 } as const;
-
-/** The limit that a process has exceeded: its own, or the one for all processes together. */
-export type MemoryLimit = keyof typeof memoryLimits;
 
 /**
  * The error of the calls that were running when the process ended.
+ * @param exceeded says which limit of memory it has exceeded, if any
  * @param isAlone whether there was only one, which then is the cause
  */
-export function endError(exceeded: MemoryLimit | undefined, isAlone: boolean): GrpcError {
+export function endError(exceeded: string | undefined, isAlone: boolean): GrpcError {
   if (exceeded === undefined) return new GrpcError(Status.UNAVAILABLE, 'the tenant’s SQL process has ended; try again');
-  if (isAlone) return new GrpcError(Status.RESOURCE_EXHAUSTED, memoryLimits[exceeded]);
+  if (isAlone) return new GrpcError(Status.RESOURCE_EXHAUSTED, exceeded);
   const advice = 'all of them were ended, and this statement may not be the cause: run it again';
-  return new GrpcError(Status.UNAVAILABLE, `${memoryLimits[exceeded]}; ${advice}`);
+  return new GrpcError(Status.UNAVAILABLE, `${exceeded}; ${advice}`);
 }

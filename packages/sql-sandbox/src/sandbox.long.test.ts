@@ -125,6 +125,16 @@ describe('Sandbox', () => {
     await expect(sandbox.parse('SELECT 1')).rejects.toMatchObject({ code: Status.RESOURCE_EXHAUSTED });
   });
 
+  it('ends itself when it takes more than is left of the budget', async () => {
+    const sandbox = start();
+    while (sandbox.residentBytes === 0) await sandbox.parse('SELECT 1');
+    sandbox.limitGrowth(100 << 20);
+    await expect(run(sandbox, 'SELECT len(range(300000000))')).rejects.toMatchObject({
+      code: Status.RESOURCE_EXHAUSTED,
+      details: expect.stringContaining('left of the budget (setting memory.bytesMax)'),
+    });
+  });
+
   it('tells all that ran that they may not be the cause', async () => {
     const sandbox = start();
     const retryable = { code: Status.UNAVAILABLE, details: expect.stringContaining('run it again') };

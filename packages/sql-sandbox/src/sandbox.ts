@@ -6,7 +6,7 @@ import type { RecordBatch, Schema } from 'apache-arrow';
 import { errorOf, Inbox, unexpected } from './inbox.ts';
 import type { FirstRuns, FromProcess, ToProcess } from './process-messages.ts';
 import { RowFile } from './row-file.ts';
-import { endError, type MemoryLimit, type SandboxEnd } from './sandbox-end.ts';
+import { endError, memoryLimits, type SandboxEnd } from './sandbox-end.ts';
 
 /** The result of a query in another process. */
 export interface SandboxResult {
@@ -53,6 +53,7 @@ interface Call {
 const cancelGraceMsDefault = 2000;
 /** A process that uses no CPU time either is ended after this multiple of the grace time. */
 const stuckFactor = 15;
+const limitStepBytes = 8 << 20;
 const textMax = 4000;
 
 /**
@@ -69,8 +70,11 @@ export class Sandbox {
   readonly #ended: Promise<void>;
   #nextId = 1;
   #end: GrpcError | undefined;
-  #outOfMemory: MemoryLimit | undefined;
+  #outOfMemory: string | undefined;
   #residentBytes = 0;
+  readonly #residentBytesMax: number;
+  /** The limit that the process watches at the moment. */
+  #watchedBytesMax: number;
   /** The number of cancelled calls that are still running. */
   #cancelling = 0;
   #isStopping = false;
@@ -79,6 +83,7 @@ export class Sandbox {
   constructor({ settings, residentBytesMax, cancelGraceMs = cancelGraceMsDefault, onMemory, onEnd }: SandboxOptions) {
     this.#onMemory = onMemory ?? (() => {});
     this.#cancelGraceMs = cancelGraceMs;
+    this.#residentBytesMax = this.#watchedBytesMax = residentBytesMax;
     const file = import.meta.url.endsWith('.ts') ? './sql-process.ts' : './sql-process.js';
     this.#rows = new RowFile(settings.tempDirectory, residentBytesMax);
     this.#child = fork(new URL(file, import.meta.url), {
@@ -255,14 +260,25 @@ export class Sandbox {
     this.#send({ type: 'cancel', id, graceMs: this.#cancelGraceMs });
   }
 
+  /** Lets the process end itself if it grows by more than this, even if it is below its own limit. */
+  limitGrowth(bytes: number): void {
+    // Until its first report, the process takes memory that isn't known here.
+    if (this.#residentBytes === 0) return;
+    const residentBytesMax = Math.min(this.#residentBytesMax, this.#residentBytes + Math.max(limitStepBytes, bytes));
+    const isSimilar = Math.abs(residentBytesMax - this.#watchedBytesMax) < limitStepBytes;
+    if (residentBytesMax === this.#watchedBytesMax || (isSimilar && residentBytesMax < this.#residentBytesMax)) return;
+    this.#watchedBytesMax = residentBytesMax;
+    this.#send({ type: 'limit', residentBytesMax });
+  }
+
   /** Kills the process. Its calls fail. */
   kill(): void {
     this.#child.kill('SIGKILL');
   }
 
-  /** Kills the process because all processes together use too much memory. The errors of its calls say so. */
-  endForOthers(): void {
-    this.#outOfMemory = 'total';
+  /** Kills the process because others need its memory. The errors of its calls give the reason. */
+  endForOthers(reason: string = memoryLimits.total): void {
+    this.#outOfMemory = reason;
     this.kill();
   }
 
@@ -314,7 +330,8 @@ export class Sandbox {
   }
 
   #receive(message: FromProcess): void {
-    if (message.type === 'memory') this.#outOfMemory ??= 'tenant';
+    if (message.type === 'memory')
+      this.#outOfMemory ??= this.#watchedBytesMax < this.#residentBytesMax ? memoryLimits.budget : memoryLimits.tenant;
     else if (message.type === 'resident') {
       this.#residentBytes = message.bytes;
       this.#onMemory();

@@ -49,9 +49,10 @@ it('the tenant that takes the most memory is ended when all of them take too muc
   expect(await run('idle', 'SELECT 1')).toEqual([1]);
   // A query whose rows are read slowly.
   const small = await sandboxes.lend('small');
-  const { batches } = await small.sandbox.query([], 'FROM range(3000000)', [], new AbortController().signal);
-  // DuckDB alone would let one tenant take this much.
-  await expect(run('greedy', 'SELECT len(list(i)) FROM range(60000000) t(i)')).rejects.toMatchObject({
+  const sorted = 'SELECT i, i + 1, i + 2, i + 3 FROM range(3000000) t(i) ORDER BY i DESC';
+  const { batches } = await small.sandbox.query([], sorted, [], new AbortController().signal);
+  // DuckDB doesn't count this list. Both processes reach the total before this one reaches its own limit.
+  await expect(run('greedy', 'SELECT len(range(300000000))')).rejects.toMatchObject({
     code: Status.RESOURCE_EXHAUSTED,
     details: expect.stringContaining('querier.sqlTotalMemoryBytesMax'),
   });

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GrpcError } from '@signaldb/grpc';
-import type { Logger } from '@signaldb/runtime';
+import type { Logger, MemoryGuard } from '@signaldb/runtime';
 import type { SandboxConfig } from './config.ts';
 import { type MemoryShares, memoryShares, processToEnd } from './memory-shares.ts';
 import { QueryQueue } from './query-queue.ts';
@@ -14,6 +14,8 @@ export interface SandboxesOptions {
   /** The folder with the tenant's files, which contains nothing else. */
   readonly folderOf: (tenant: string) => string;
   readonly spillDir: string;
+  /** May end a process that is in use, if the memory of the querier and its processes is used up. */
+  readonly guard?: Pick<MemoryGuard, 'mayEnd'>;
   /** Called with the reason when a process has ended that was still needed. */
   readonly onEnd?: (reason: SandboxEndReason) => void;
 }
@@ -61,6 +63,24 @@ export class Sandboxes {
     return [...this.#open.values()].reduce((sum, { sandbox }) => sum + sandbox.residentBytes, 0);
   }
 
+  /** Divides what is left of the memory budget among the processes in use. */
+  limitGrowth(bytes: number): void {
+    const busy = [...this.#open.values()].filter(({ inUse }) => inUse > 0).length;
+    for (const { sandbox } of this.#open.values()) sandbox.limitGrowth(bytes / Math.max(1, busy));
+  }
+
+  /** Ends idle processes, the least recently used first, until they have freed `bytes`. Returns how much they have. */
+  endIdle(bytes: number): number {
+    let freed = 0;
+    for (const [tenant, { sandbox, inUse }] of this.#open) {
+      if (inUse > 0 || freed >= bytes) continue;
+      freed += sandbox.residentBytes;
+      this.#open.delete(tenant);
+      sandbox.close().catch(() => {});
+    }
+    return freed;
+  }
+
   /**
    * Waits for the query's turn and returns the tenant's sandbox. Call `release` afterwards.
    * @throws GrpcError RESOURCE_EXHAUSTED if too many queries are running; the signal's reason if it aborts
@@ -85,6 +105,10 @@ export class Sandboxes {
   #lent(tenant: string, leave: () => void): LentSandbox {
     const entry = this.#entryOf(tenant);
     entry.inUse++;
+    const keep = this.#options.guard?.mayEnd({
+      bytes: () => entry.sandbox.residentBytes,
+      end: (reason) => entry.sandbox.endForOthers(`${reason}, and this tenant’s SQL queries used the most`),
+    });
     let released = false;
     return {
       sandbox: entry.sandbox,
@@ -92,6 +116,7 @@ export class Sandboxes {
         if (released) return;
         released = true;
         entry.inUse--;
+        keep?.();
         leave();
       },
     };

@@ -1,8 +1,10 @@
 // The process that runs the SQL of one tenant. If a query uses too much memory, hangs or crashes, only this process is
 // affected. `sandbox.ts` starts it.
+
 import { writeFileSync } from 'node:fs';
 import { type Connection, type Database, DuckDbError, openDatabase } from '@signaldb/duckdb';
 import { encodeSchemaBytes } from '@signaldb/flight/codec';
+import { privateBytes } from '@signaldb/runtime/private-bytes';
 import { DataType, type Schema } from 'apache-arrow';
 import { withDigits } from './column-digits.ts';
 import { withEnumTexts } from './enum-texts.ts';
@@ -39,6 +41,7 @@ const interruptIntervalMs = 10;
 
 let database: Database | undefined;
 let reportedBytes = 0;
+let residentBytesMax = Number.POSITIVE_INFINITY;
 const running = new Map<number, Running>();
 const threads = new RowThreads();
 
@@ -52,6 +55,8 @@ process.on('message', (message: ToProcess) => {
   switch (message.type) {
     case 'open':
       return open(message);
+    case 'limit':
+      return limit(message);
     case 'parse':
       return answer(message.id, () => parse(message));
     case 'query':
@@ -78,19 +83,25 @@ function send(message: FromProcess): void {
   process.send?.(message);
 }
 
-function open({ settings, residentBytesMax }: Of<'open'>): void {
+function limit(message: Of<'open' | 'limit'>): void {
+  residentBytesMax = message.residentBytesMax;
+}
+
+function open(message: Of<'open'>): void {
+  const { settings } = message;
+  limit(message);
   database = openDatabase({ ...settings, sqlBytesMax, concurrentCallsMax: callsAtOnce });
   threads.warm();
   send({ type: 'opened' });
-  setInterval(() => watchMemory(residentBytesMax), watchIntervalMs);
+  setInterval(watchMemory, watchIntervalMs);
 }
 
 /**
  * DuckDB's limit doesn't include strings and lists that a function is building, and such a function can't be
  * interrupted.
  */
-function watchMemory(residentBytesMax: number): void {
-  const bytes = process.memoryUsage.rss();
+function watchMemory(): void {
+  const bytes = privateBytes();
   if (Math.abs(bytes - reportedBytes) > reportStepBytes) {
     reportedBytes = bytes;
     send({ type: 'resident', bytes });

@@ -18,7 +18,8 @@ export const clusterConfig = { ...commonConfig, controlPlane: controlPlaneConfig
 type ClusterConfig = { readonly [K in 'controlPlane' | 'auth' | 'tls']: z.output<(typeof clusterConfig)[K]> };
 
 /** The dependencies that every service of a cluster needs. */
-export interface ClusterEntry extends Pick<ServiceContext<unknown>, 'logger' | 'metrics' | 'readiness' | 'fail'> {
+export interface ClusterEntry
+  extends Pick<ServiceContext<unknown>, 'logger' | 'metrics' | 'readiness' | 'memory' | 'fail'> {
   /** The certificate of the service's listeners. The service also presents it when it connects to others. */
   readonly tls: TlsMaterial | undefined;
   readonly access: Access;
@@ -28,7 +29,7 @@ export interface ClusterEntry extends Pick<ServiceContext<unknown>, 'logger' | '
 
 /** Reads certificates and accounts, and connects to the control plane in the background. @throws StartupError */
 export function enterCluster(context: ServiceContext<ClusterConfig>): ClusterEntry {
-  const { config, logger, metrics, readiness, shutdown, fail } = context;
+  const { config, logger, metrics, readiness, memory, shutdown, fail } = context;
   const { auth, controlPlane: plane } = config;
   requireClusterKey(auth);
   const { tls } = shutdown.add('certificates', watchTls({ files: config.tls, logger, metrics }));
@@ -37,5 +38,5 @@ export function enterCluster(context: ServiceContext<ClusterConfig>): ClusterEnt
   const access = shutdown.add('access', createAccess({ config: auth, clusterKey, logger }));
   const controlPlane = shutdown.add('control plane', connectControlPlane(plane.address, { clusterKey, ...own }));
   const catalog = createRestCatalogClient({ uri: plane.catalogUri, fetch: clusterFetch(clusterKey, own.tls) });
-  return { logger, metrics, readiness, fail, tls, access, controlPlane, catalog };
+  return { logger, metrics, readiness, memory, fail, tls, access, controlPlane, catalog };
 }

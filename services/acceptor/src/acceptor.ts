@@ -12,6 +12,7 @@ import type { Catalog } from '@signaldb/iceberg';
 import {
   createShutdown,
   type Logger,
+  MemoryBudget,
   type Metrics,
   type Readiness,
   StartupError,
@@ -20,7 +21,7 @@ import {
 import { signalNames } from '@signaldb/tables';
 import { createAdmission } from './admission.ts';
 import { logEnds } from './barrier.ts';
-import type { AcceptorConfig } from './config.ts';
+import { type AcceptorConfig, type AcceptorSettings, withMemory } from './config.ts';
 import { openLogCopies } from './copies/log-copies.ts';
 import { createWasDropped } from './dropped-tables.ts';
 import { createAcceptorFlight } from './flight/flight-service.ts';
@@ -39,12 +40,14 @@ import { acceptorIdOf, openAcceptorLog } from './wal/acceptor-log.ts';
 import { mendLog, missingRecords } from './wal/mend-log.ts';
 
 export interface AcceptorDeps {
-  readonly config: AcceptorConfig;
+  readonly config: AcceptorSettings;
   /** This acceptor's own data folder. Nothing else may use it. */
   readonly dataDir: string;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly readiness: Readiness;
+  /** Default: a budget for this service alone, which nothing guards. */
+  readonly memory?: MemoryBudget;
   readonly controlPlane: ControlPlane;
   readonly catalog: Catalog;
   /** In the single process: serves `inproc://acceptor`, and finds the writer in the same process. */
@@ -76,7 +79,9 @@ const admissionWaitMs = 1000;
  * operator can act on.
  */
 export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
-  const { config, dataDir, readiness, controlPlane, inproc, tls, fail = () => {} } = deps;
+  const { memory = new MemoryBudget({ services: ['acceptor'] }) } = deps;
+  const config = withMemory(deps.config, memory);
+  const { dataDir, readiness, controlPlane, inproc, tls, fail = () => {} } = deps;
   const { access = openAccess(new ClusterKey()) } = deps;
   const logger = deps.logger.child({ component: 'acceptor' });
   const metrics = acceptorMetrics(deps.metrics);
@@ -91,6 +96,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     tls,
     inproc,
     keepAliveMs: 10_000,
+    memory,
   });
   const { membership, clients } = service;
   const now = () => membership.clock.now();
@@ -118,6 +124,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       wasDropped: createWasDropped(deps.catalog, progress),
       coverage,
       copies: copies?.group,
+      memory: memory.guard,
       metrics,
     });
 
@@ -153,6 +160,10 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       opened,
     });
     const { ports } = listeners;
+    // A request is held until it is on disk, so those that wait for the disk would count twice.
+    memory.track('acceptor.requests', { bytes: () => Math.max(0, listeners.requestBytes() - log.waitingBytes) });
+    memory.track('acceptor.wal-queue', { bytes: () => log.waitingBytes });
+    memory.track('acceptor.forwarding', { bytes: () => live.waitingBytes });
     if (inproc) opened.add('inproc', inproc.serve('acceptor', flight));
 
     service.register({

@@ -1,4 +1,15 @@
-import { advertisedHost, connectionAge, defineConfig, host, port, stopDelay, z } from '@signaldb/runtime';
+import {
+  advertisedHost,
+  connectionAge,
+  defineConfig,
+  fromBudget,
+  host,
+  type MemoryBudget,
+  port,
+  stopDelay,
+  type WithMemory,
+  z,
+} from '@signaldb/runtime';
 
 const MiB = 2 ** 20;
 const bytes = (value: number) => z.number().int().positive().default(value);
@@ -18,12 +29,14 @@ const settings = defineConfig({
     .describe(
       'When OTLP requests are acknowledged: as soon as the data is in memory (a crash loses it), when it is on disk, or when it is also on the disks of a majority of the acceptors that hold copies. Default: replicated as long as there are several acceptors, otherwise disk. If it is set to replicated, requests are refused while there are no copies',
     ),
-  requestBytesMax: bytes(64 * MiB).describe('Largest OTLP request, uncompressed, in bytes'),
-  flightMessageBytesMax: bytes(256 * MiB).describe(
-    'Largest message of a Flight stream, in bytes. Each record batch is one message',
+  requestBytesMax: fromBudget().describe(
+    'Largest OTLP request, uncompressed, in bytes. Default: half of inflightBytesMax, up to 64MiB',
   ),
-  inflightBytesMax: bytes(128 * MiB).describe(
-    'Memory for requests on each port, in bytes. Beyond it, requests are refused. No single connection or tenant can use all of it. At least twice requestBytesMax, because a compressed request is there in both forms',
+  flightMessageBytesMax: fromBudget().describe(
+    'Largest message of a Flight stream, in bytes. Each record batch is one message. Default: an eighth of memory.bytesMax, up to 256MiB',
+  ),
+  inflightBytesMax: fromBudget().describe(
+    'Memory for requests on each port, in bytes. Beyond it, requests are refused. No single connection or tenant can use all of it. At least twice requestBytesMax, because a compressed request is there in both forms. Default: a part of memory.bytesMax, up to 128MiB',
   ),
   requestStallMsMax: z
     .number()
@@ -54,12 +67,14 @@ const settings = defineConfig({
     .positive()
     .default(65_536)
     .describe('A batch is sent to the writer when it has this many rows'),
-  batchBytesMax: bytes(64 * MiB).describe('A batch is sent to the writer when it has this many bytes'),
+  batchBytesMax: fromBudget().describe(
+    'A batch is sent to the writer when it has this many bytes. Default: half of forwardBytesMax, up to 64MiB',
+  ),
   batchAgeMsMax: milliseconds(200).describe(
     'A batch is sent to the writer at the latest after this time, in milliseconds',
   ),
-  forwardBytesMax: bytes(128 * MiB).describe(
-    'Memory for rows that the writer hasn’t confirmed, in bytes. Beyond it, rows are dropped from memory and read from the write-ahead log later',
+  forwardBytesMax: fromBudget().describe(
+    'Memory for rows that the writer hasn’t confirmed, in bytes. Beyond it, rows are dropped from memory and read from the write-ahead log later. Default: a part of memory.bytesMax, up to 128MiB',
   ),
   rebalanceDelayMs: milliseconds(10_000).describe(
     'When writers join or leave, a write-ahead log moves to its new writer after this time, in milliseconds',
@@ -93,8 +108,8 @@ const settings = defineConfig({
     'Disk space for the write-ahead log, in bytes. Beyond it, writes are refused',
   ),
   logSegmentBytesMax: bytes(64 * MiB).describe('Size of each file of the write-ahead log, in bytes'),
-  logQueueBytesMax: bytes(64 * MiB).describe(
-    'Memory for requests that wait for the disk, in bytes. Beyond it, requests are refused',
+  logQueueBytesMax: fromBudget().describe(
+    'Memory for requests that wait for the disk, in bytes. Beyond it, requests are refused. Default: a part of memory.bytesMax, up to 64MiB',
   ),
   logRetainMs: milliseconds(0).describe(
     'How long committed data stays in the write-ahead log, in milliseconds, if there is space',
@@ -126,7 +141,7 @@ const settings = defineConfig({
 
 /** The acceptor's own settings. */
 export const acceptorConfig = settings
-  .superRefine(({ requestBytesMax, inflightBytesMax }, context) => {
+  .superRefine(({ requestBytesMax = 64 * MiB, inflightBytesMax = 128 * MiB }, context) => {
     // Such a request would be refused for lack of memory each time that its client repeats it.
     if (inflightBytesMax >= 2 * requestBytesMax) return;
     const message = `${requestBytesMax} is more than half of acceptor.inflightBytesMax (${inflightBytesMax}), so there would never be enough memory for the largest requests; raise acceptor.inflightBytesMax to ${2 * requestBytesMax} or lower this`;
@@ -134,4 +149,30 @@ export const acceptorConfig = settings
   })
   .describe('The acceptor.');
 
-export type AcceptorConfig = z.output<typeof acceptorConfig>;
+export type AcceptorSettings = z.output<typeof acceptorConfig>;
+
+export type AcceptorConfig = WithMemory<
+  AcceptorSettings,
+  | 'requestBytesMax'
+  | 'flightMessageBytesMax'
+  | 'inflightBytesMax'
+  | 'batchBytesMax'
+  | 'forwardBytesMax'
+  | 'logQueueBytesMax'
+>;
+
+/** Takes the memory settings that aren't set from the budget. */
+export function withMemory(settings: AcceptorSettings, memory: MemoryBudget): AcceptorConfig {
+  const forRequests = Math.max(memory.part('acceptor.requests'), 2 * (settings.requestBytesMax ?? 0));
+  const inflightBytesMax = memory.part('acceptor.requests', settings.inflightBytesMax ?? forRequests);
+  const forBatches = Math.max(memory.part('acceptor.forwarding'), settings.forwardBytesMax ?? 0);
+  return {
+    ...settings,
+    inflightBytesMax,
+    requestBytesMax: settings.requestBytesMax ?? Math.min(64 * MiB, Math.floor(inflightBytesMax / 2)),
+    flightMessageBytesMax: settings.flightMessageBytesMax ?? Math.min(256 * MiB, Math.floor(memory.bytesMax / 8)),
+    forwardBytesMax: memory.part('acceptor.forwarding', settings.forwardBytesMax),
+    batchBytesMax: settings.batchBytesMax ?? Math.min(64 * MiB, Math.floor(forBatches / 2)),
+    logQueueBytesMax: memory.part('acceptor.wal-queue', settings.logQueueBytesMax),
+  };
+}

@@ -1,6 +1,7 @@
 import { type ReadRequest, readRequest } from '@signaldb/otlp';
 import type { AppendResult } from '@signaldb/otlp-rows';
 import type { DurabilityLevel, LogTable } from '@signaldb/protocol';
+import type { MemoryGuard } from '@signaldb/runtime';
 import { type SignalName, signals } from '@signaldb/tables';
 import type { Append, Appended, KnownWrite, Log } from '@signaldb/wal';
 import type { RecordBatch } from 'apache-arrow';
@@ -29,6 +30,8 @@ export interface IntakeOptions {
   readonly coverage?: Coverage | undefined;
   /** Absent if there are no other acceptors. */
   readonly copies?: Pick<CopyGroup, 'whenCopied' | 'check'> | undefined;
+  /** Default: there is always enough memory. */
+  readonly memory?: Pick<MemoryGuard, 'hasRoomFor' | 'shortage'>;
   readonly metrics: AcceptorMetrics;
 }
 
@@ -86,6 +89,9 @@ export interface Intake {
 /** In the single process, queries wait while requests are decoded. A large request takes several turns of the event loop. */
 const decodingMsMax = 1;
 
+/** On their way into a file, rows are copied this often: to columns, to a batch, and for the encoder. */
+const copiesOfRows = 3;
+
 type RecordName = Omit<Append, 'payload'>;
 
 /** An OTLP request as the client sent it. */
@@ -102,12 +108,17 @@ export interface OtlpRequest {
 }
 
 export function createIntake(options: IntakeOptions): Intake {
-  const { log, live, durability, recognisesRepeats, wasDropped, coverage, copies, metrics } = options;
+  const { log, live, durability, recognisesRepeats, wasDropped, coverage, copies, memory, metrics } = options;
   let isOpen = false;
   let isClosed = false;
   let acknowledgedInMemory = 0;
   let acknowledgedLsn = 0;
   const decoding = coverage ? undefined : new TurnBudget(decodingMsMax);
+
+  function checkMemory(bytes: number): void {
+    if (memory && !memory.hasRoomFor(copiesOfRows * bytes))
+      throw new Refusal('no_memory', `${memory.shortage}; try again later`);
+  }
 
   function append(record: Append, written: () => WrittenRows): Appended {
     if (isClosed) throw new Refusal('closing', 'the acceptor is stopping');
@@ -192,6 +203,7 @@ export function createIntake(options: IntakeOptions): Intake {
     const started = performance.now();
     let read: ReadRequest | undefined;
     try {
+      checkMemory(encoding === 'json' ? 2 * body.length : body.length); // JSON is parsed into objects first
       if (durability === 'replicated') copies?.check();
       read = readRequest(signals[signal].service.request, body, encoding);
       const { protobuf: payload } = read;
@@ -243,6 +255,7 @@ export function createIntake(options: IntakeOptions): Intake {
         return { lsn: known.lsn, durable: orRefusal(safe(known, () => [table])) };
       }
       try {
+        checkMemory(batch.data.byteLength);
         const payload = encodeArrowPayload(table, batch);
         const bytes = payload.reduce((sum, part) => sum + part.length, 0);
         const isAwaited = durability !== 'memory';

@@ -30,6 +30,8 @@ const actionBytesMax = 2 ** 20;
 /** The acceptor's ports. */
 export interface Listeners {
   readonly ports: { readonly otlpGrpcPort: number; readonly otlpHttpPort: number; readonly flightPort: number };
+  /** The memory of the requests on all ports. */
+  requestBytes(): number;
   /** Accepts no more calls, and waits a moment for running ones. */
   close(): Promise<void>;
 }
@@ -104,6 +106,7 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
   };
   return {
     ports,
+    requestBytes: () => otlpGrpc.requestBytes + otlpHttp.requestBytes + flight.requestBytes,
     async close() {
       await Promise.all([otlpGrpc, otlpHttp, flight].map((server) => server.close({ graceMs })));
     },

@@ -13,6 +13,7 @@ export type RefusalReason =
   | 'queue_full'
   | 'log_full'
   | 'no_space'
+  | 'no_memory'
   | 'busy'
   | 'stalled'
   | 'log_failed'
@@ -41,6 +42,7 @@ const answers: Record<RefusalReason, Answer> = {
   queue_full: { grpc: Status.RESOURCE_EXHAUSTED, http: 429, again: true },
   log_full: { grpc: Status.RESOURCE_EXHAUSTED, http: 429, again: true },
   no_space: { grpc: Status.RESOURCE_EXHAUSTED, http: 429, again: true },
+  no_memory: { grpc: Status.RESOURCE_EXHAUSTED, http: 429, again: true },
   busy: { grpc: Status.RESOURCE_EXHAUSTED, http: 429, again: true },
   // Not 408, because OTLP clients would drop the request.
   stalled: { grpc: Status.DEADLINE_EXCEEDED, http: 503, again: true },

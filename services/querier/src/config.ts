@@ -1,4 +1,14 @@
-import { advertisedHost, defineConfig, host, port, z } from '@signaldb/runtime';
+import {
+  advertisedHost,
+  defineConfig,
+  fromBudget,
+  host,
+  MemoryBudget,
+  port,
+  type WithMemory,
+  z,
+} from '@signaldb/runtime';
+import { fitSqlSettings } from '@signaldb/sql-sandbox';
 
 const MiB = 2 ** 20;
 const bytes = (value: number) => z.number().int().positive().default(value);
@@ -10,16 +20,16 @@ export const querierConfig = defineConfig({
   host: host().describe('Address that the querier listens on'),
   flightPort: port().default(8817).describe('Arrow Flight, for routers. The single process does not open it'),
   advertisedHost: advertisedHost(),
-  threads: count(2).describe('Threads of one SQL query'),
-  memoryBytesMax: bytes(1024 * MiB).describe(
-    'Memory for decoded columns of spans, which make later queries of traces faster, in bytes; at most an eighth of the memory of the container or machine',
+  threads: fromBudget().describe('Threads of one SQL query. Default: 2, or 1 if SQL has less than 384MiB'),
+  memoryBytesMax: fromBudget().describe(
+    'Memory for decoded columns of spans, which make later queries of traces faster, in bytes. Default: a part of memory.bytesMax',
   ),
   queryTimeoutMs: milliseconds(60_000).describe('How long a look-up or search may take, in milliseconds'),
-  sqlMemoryBytesMax: bytes(1024 * MiB).describe(
-    'Memory for all SQL queries of one tenant, in bytes. They run in a process of their own, which is ended when it uses a quarter more',
+  sqlMemoryBytesMax: fromBudget().describe(
+    'Memory for all SQL queries of one tenant, in bytes. They run in a process of their own, which is ended when it uses a quarter more. Default: as much as fits into the part of memory.bytesMax for SQL, up to 1GiB or an eighth of that part, whichever is more',
   ),
-  sqlTotalMemoryBytesMax: bytes(3072 * MiB).describe(
-    'Memory for the SQL processes of all tenants, in bytes; at most half of the memory of the container or machine. Beyond it, idle processes are ended first, then the largest',
+  sqlTotalMemoryBytesMax: fromBudget().describe(
+    'Memory for the SQL processes of all tenants, in bytes; at most three quarters of memory.bytesMax. Beyond it, idle processes are ended first, then the largest. Default: a part of memory.bytesMax, and up to half of it while that is free',
   ),
   sqlSpillBytesMax: bytes(10_240 * MiB).describe(
     'Disk space for intermediate results of one tenant’s SQL queries, in bytes',
@@ -35,8 +45,8 @@ export const querierConfig = defineConfig({
   sqlTextBytesMax: bytes(64 * 1024).describe('Largest SQL statement, in bytes'),
   sqlTablesMax: count(48).describe('Number of tables that one SQL query may use'),
   sqlTenantsMax: count(8).describe('Number of tenants whose SQL process is kept for the next query'),
-  sqlConcurrentMax: count(16).describe(
-    'Number of SQL queries that run at the same time. One tenant gets at most half of them. Further queries wait',
+  sqlConcurrentMax: fromBudget().describe(
+    'Number of SQL queries that run at the same time. One tenant gets at most half of them. Further queries wait. Default: one for each 64MiB of the memory for SQL, up to 16',
   ),
   sqlWaitingMax: count(256).describe('Number of SQL queries that wait for others to end. Further queries are refused'),
   sqlUnreadMsMax: milliseconds(5000).describe(
@@ -44,8 +54,8 @@ export const querierConfig = defineConfig({
   ),
   sqlWaitMs: milliseconds(15_000).describe('How long an SQL query waits for others to end, in milliseconds'),
   cacheBytesMax: bytes(20_480 * MiB).describe('Disk space for copies of files from the object store, in bytes'),
-  traceFilterBytesMax: bytes(128 * MiB).describe(
-    'Memory for trace-id filters, in bytes, and as much again for notes on where traces are. All tenants share it',
+  traceFilterBytesMax: fromBudget().describe(
+    'Memory for trace-id filters, in bytes, and as much again for notes on where traces are. All tenants share it. Default: two parts of memory.bytesMax, each up to 128MiB',
   ),
   barrierTimeoutMs: milliseconds(2000).describe(
     'How long an acceptor may take to say up to where it has acknowledged rows, in milliseconds',
@@ -59,12 +69,33 @@ export const querierConfig = defineConfig({
   traceSpansMax: count(1_000_000).describe(
     'Number of spans of one trace that a search or metrics query examines together. Of a larger trace, searches describe the first spans and say so. Queries that need whole traces fail if they meet one',
   ),
-  traceMemoryBytesMax: bytes(512 * MiB).describe(
-    'Memory for the spans that a search or metrics query examines together because their traces are in several files, in bytes. Larger traces are treated like those with more spans than traceSpansMax',
+  traceMemoryBytesMax: fromBudget().describe(
+    'Memory for the spans that a search or metrics query examines together because their traces are in several files, in bytes. Larger traces are treated like those with more spans than traceSpansMax. Default: a part of memory.bytesMax, up to 512MiB',
   ),
   traceLookAroundMs: milliseconds(3_600_000).describe(
     'How far beyond a query’s times the rest of a trace is looked for, in milliseconds. Searches of a tenant with at most 300 files of spans look into all of them, unless these have more traces than the setting traceFilterBytesMax allows',
   ),
 }).describe('The querier.');
 
-export type QuerierConfig = z.output<typeof querierConfig>;
+export type QuerierSettings = z.output<typeof querierConfig>;
+
+export type QuerierConfig = WithMemory<
+  QuerierSettings,
+  keyof ReturnType<typeof fitSqlSettings> | 'memoryBytesMax' | 'traceFilterBytesMax' | 'traceMemoryBytesMax'
+>;
+
+/** Takes the memory settings that aren't set from the budget. */
+export function withMemory(
+  settings: QuerierSettings,
+  memory = new MemoryBudget({ services: ['querier'] }),
+): QuerierConfig {
+  const sql = fitSqlSettings(settings, memory.part('querier.sql'), memory.bytesMax);
+  if (settings.sqlTotalMemoryBytesMax !== undefined) memory.part('querier.sql', sql.sqlTotalMemoryBytesMax);
+  return {
+    ...settings,
+    ...sql,
+    memoryBytesMax: memory.part('querier.columns', settings.memoryBytesMax),
+    traceFilterBytesMax: memory.part('querier.trace-filters', settings.traceFilterBytesMax),
+    traceMemoryBytesMax: memory.part('querier.queries', settings.traceMemoryBytesMax),
+  };
+}

@@ -4,9 +4,9 @@ import { openDatabase } from '@signaldb/duckdb';
 import type { FlightService } from '@signaldb/flight';
 import type { Catalog } from '@signaldb/iceberg';
 import { localFolders, type ObjectStore } from '@signaldb/object-store';
-import { availableMemory, hideFolders, type Logger, type Metrics } from '@signaldb/runtime';
+import { hideFolders, type Logger, type MemoryBudget, type Metrics } from '@signaldb/runtime';
 import { Sandboxes } from '@signaldb/sql-sandbox';
-import type { QuerierConfig } from './config.ts';
+import { type QuerierSettings, withMemory } from './config.ts';
 import { DuckPool } from './duck-pool.ts';
 import { FileAccess } from './files/file-access.ts';
 import { LocalFiles } from './files/local-files.ts';
@@ -26,7 +26,8 @@ import { traceAnswers } from './traces/trace-answers.ts';
 
 /** What a querier needs to answer queries. */
 export interface EngineDeps {
-  readonly config: QuerierConfig;
+  readonly config: QuerierSettings;
+  readonly memory: MemoryBudget;
   readonly dataDir: string;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -46,12 +47,21 @@ export interface Engine {
  * doesn't.
  */
 export function createEngine(
-  { config, dataDir, logger, metrics, catalog, store }: EngineDeps,
+  { config: settings, memory, dataDir, logger, metrics, catalog, store }: EngineDeps,
   peers: Pick<Peers, 'currentState' | 'get'>,
 ): Engine {
+  const config = withMemory(settings, memory);
+  const { guard } = memory;
+  // 640 MiB are enough for 20,000 to 30,000 files with a hundred columns.
+  const footerBytes = memory.part('querier.footers');
   const origins = { store, clients: peers };
   const localFiles = new LocalFiles({ dir: join(dataDir, 'cache'), origins, bytesMax: config.cacheBytesMax });
-  const access = new FileAccess({ origins, localFiles, traceFilterBytesMax: config.traceFilterBytesMax });
+  const access = new FileAccess({
+    origins,
+    localFiles,
+    traceFilterBytesMax: config.traceFilterBytesMax,
+    infoBytesMax: footerBytes / 5,
+  });
   const spillDir = join(dataDir, 'spill');
   rmSync(spillDir, { recursive: true, force: true });
   const sandboxes = new Sandboxes({
@@ -59,11 +69,20 @@ export function createEngine(
     logger,
     folderOf: (tenant) => localFiles.folderOf(tenant),
     spillDir,
+    guard,
     onEnd: countSqlProcessEnds(metrics),
   });
   const counted = createQuerierMetrics(metrics, { localFiles, access, sandboxes });
 
-  const reader = createTableReader({ config, catalog, store, access, peers, onBarrier: counted.barrier });
+  const reader = createTableReader({
+    config,
+    catalog,
+    store,
+    access,
+    peers,
+    manifestBytesMax: Math.min(64 << 20, memory.bytesMax / 64),
+    onBarrier: counted.barrier,
+  });
   const duck = new DuckPool(
     openDatabase({
       locked: true,
@@ -71,17 +90,30 @@ export function createEngine(
       memoryLimit: '256MB',
       threads: 1,
       sqlBytesMax: ownSqlBytesMax,
-      settings: { parquet_metadata_cache: true },
+      settings: { parquet_metadata_cache: true, enable_external_file_cache: false },
     }),
   );
   const rowGroups = new RowGroups({
     access,
     origins,
     duck,
-    cacheBytesMax: Math.min(config.memoryBytesMax, availableMemory() / 8),
-    footerBytesMax: Math.min(footerBytesMax, availableMemory() / 12),
+    cacheBytesMax: config.memoryBytesMax,
+    footerBytesMax: (footerBytes * 4) / 5,
   });
-  const spans = new SpanGroups({ access, rowGroups, placesBytesMax: config.traceFilterBytesMax });
+  const placesBytesMax = memory.part('querier.trace-places', settings.traceFilterBytesMax);
+  const spans = new SpanGroups({ access, rowGroups, placesBytesMax });
+  memory.track('querier.columns', {
+    bytes: () => rowGroups.cache.bytes,
+    shrink: (bytes) => rowGroups.cache.shrink(bytes),
+  });
+  memory.track('querier.footers', { bytes: () => rowGroups.footerBytes + access.infoBytes });
+  memory.track('querier.trace-filters', { bytes: () => access.traceFilterBytes });
+  memory.track('querier.sql', {
+    bytes: () => sandboxes.residentBytes,
+    shrink: (bytes) => sandboxes.endIdle(bytes),
+    limitChildren: (bytes) => sandboxes.limitGrowth(bytes),
+  });
+  memory.track('querier.trace-places', spans.placesMemory);
   const answers = traceAnswers({ config, reader, spans });
   const views = new StoredViews(catalog);
   const tables = new TableList({ catalog, reader, views, types: new ArrowTypes(duck) });
@@ -94,6 +126,7 @@ export function createEngine(
     sandboxes,
     duck,
     numbers: new OverflowNumbers(store),
+    keyBytesMax: memory.part('querier.keys'),
   });
   const probes = createQuerierProbes({ reader, store, dataDir });
   const forClients = hideFolders([dataDir, ...localFolders(store)], (reason) =>
@@ -101,16 +134,13 @@ export function createEngine(
   );
   return {
     probes,
-    service: createFlightService({ config, answers, sql, metrics: counted, logger, probes, forClients }),
+    service: createFlightService({ config, guard, answers, sql, metrics: counted, logger, probes, forClients }),
     async close() {
       await sql.close();
       await duck.close();
     },
   };
 }
-
-/** Enough for the footers of 30,000 files with a hundred columns. */
-const footerBytesMax = 512 << 20;
 
 /** SignalDB's own queries name many files, so their texts are long. */
 const ownSqlBytesMax = 64 << 20;

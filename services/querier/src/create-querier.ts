@@ -8,24 +8,27 @@ import type { ObjectStore } from '@signaldb/object-store';
 import {
   createShutdown,
   type Logger,
+  MemoryBudget,
   type Metrics,
   type Readiness,
   type TlsMaterial,
   toStartupError,
 } from '@signaldb/runtime';
-import type { QuerierConfig } from './config.ts';
+import type { QuerierSettings } from './config.ts';
 import { createEngine } from './create-engine.ts';
 import { Peers } from './peers.ts';
 import { sealedService } from './sealed-service.ts';
 import { createReachableCatalog } from './tables/reachable-catalog.ts';
 
 export interface QuerierDeps {
-  readonly config: QuerierConfig;
+  readonly config: QuerierSettings;
   /** The querier's own folder, for copies of files and for intermediate results of queries. */
   readonly dataDir: string;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly readiness: Readiness;
+  /** Default: a budget for this service alone, which nothing guards. */
+  readonly memory?: MemoryBudget;
   readonly controlPlane: ControlPlane;
   readonly catalog: Catalog;
   readonly store: ObjectStore;
@@ -50,6 +53,7 @@ const graceMs = 3000;
 /** Starts a querier. Rejects with a StartupError if it can't open the port or the data folder. */
 export async function createQuerier(deps: QuerierDeps): Promise<Querier> {
   const { config, logger, metrics, readiness, controlPlane, store, inproc, tls, access } = deps;
+  const { memory = new MemoryBudget({ services: ['querier'] }) } = deps;
   // In the single process, the control plane is there as long as the querier is.
   const catalog = inproc
     ? deps.catalog
@@ -57,7 +61,7 @@ export async function createQuerier(deps: QuerierDeps): Promise<Querier> {
   const opened = createShutdown({ logger });
   try {
     const peers = new Peers();
-    const engine = opened.add('engine', createEngine({ ...deps, catalog }, peers));
+    const engine = opened.add('engine', createEngine({ ...deps, catalog, memory }, peers));
     const { clusterKey } = access;
     const flightPort = await serve(sealedService(engine.service, clusterKey));
 
@@ -66,6 +70,7 @@ export async function createQuerier(deps: QuerierDeps): Promise<Querier> {
       logger,
       metrics,
       readiness,
+      memory,
       clusterKey,
       tls,
       inproc,

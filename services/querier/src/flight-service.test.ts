@@ -1,13 +1,17 @@
+import { once } from 'node:events';
 import { expect, it } from '@jest/globals';
 import type { CallContext } from '@signaldb/flight';
+import { Status } from '@signaldb/grpc';
 import { ticketMessage } from '@signaldb/protocol';
+import { MemoryBudget } from '@signaldb/runtime';
 import { querierConfig } from './config.ts';
 import { createFlightService, type FlightServiceOptions } from './flight-service.ts';
 
 it('counts a query as ended when its caller stops reading', async () => {
   const ends: string[] = [];
   const service = createFlightService({
-    context: { config: querierConfig.parse({}) },
+    config: querierConfig.parse({}),
+    guard: new MemoryBudget({ services: ['querier'] }).guard,
     metrics: { started: () => (end: string) => ends.push(end) },
     sql: {
       async *query() {
@@ -19,4 +23,31 @@ it('counts a query as ended when its caller stops reading', async () => {
   const { signal } = new AbortController();
   for await (const _ of service.doGet!(ticket, { signal } as CallContext)) break;
   expect(ends).toEqual(['refused']);
+});
+
+it('tells the client of a query that is ended for its memory which setting helps', async () => {
+  let usedBytes = 0;
+  const process = { bytes: () => usedBytes, heapShare: () => 0, collectGarbage() {}, releaseFreed() {} };
+  const { guard } = new MemoryBudget({ services: ['querier'], bytesMax: 2 ** 30, process });
+  const service = createFlightService({
+    config: querierConfig.parse({}),
+    guard,
+    metrics: { started: () => () => {} },
+    forClients: (text: string) => text,
+    answers: {
+      async trace(_ticket: unknown, { signal }: { signal: AbortSignal }) {
+        usedBytes = 2 ** 30;
+        setImmediate(() => guard.check());
+        await once(signal, 'abort');
+        throw new Error('aborted');
+      },
+    },
+  } as unknown as FlightServiceOptions);
+  const ticket = ticketMessage.encode({ kind: 'trace', tenant: 'default', traceId: '1'.repeat(32) });
+  const { signal } = new AbortController();
+  const messages = service.doGet!(ticket, { signal } as CallContext);
+  await expect(messages[Symbol.asyncIterator]().next()).rejects.toMatchObject({
+    code: Status.RESOURCE_EXHAUSTED,
+    details: expect.stringContaining('(setting memory.bytesMax), and this query used the most'),
+  });
 });

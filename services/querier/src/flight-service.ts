@@ -18,6 +18,7 @@ import type { QuerierConfig } from './config.ts';
 import { problemsOf, type QuerierProbes } from './health.ts';
 import type { QuerierMetrics, QueryEnd } from './metrics.ts';
 import { Outcome } from './outcome.ts';
+import { type QueryGuard, QueryMemory } from './query-memory.ts';
 import { RunningQueries } from './running-queries.ts';
 import type { SqlService } from './sql/sql-service.ts';
 
@@ -26,6 +27,7 @@ export interface FlightServiceOptions {
   /** Answers the tickets of all query languages but SQL. */
   readonly answers: Answers;
   readonly sql: SqlService;
+  readonly guard: QueryGuard;
   readonly metrics: QuerierMetrics;
   readonly logger: Logger;
   readonly probes: QuerierProbes;
@@ -81,26 +83,37 @@ async function* answer(
       ? { ms: sqlTimeoutMs, setting: 'querier.sqlTimeoutMs' }
       : { ms: queryTimeoutMs, setting: 'querier.queryTimeoutMs' };
   const timeout = AbortSignal.timeout(limit.ms);
-  const run = { outcome: new Outcome(options.forClients), signal: AbortSignal.any([callSignal, timeout]) };
+  const memory = new QueryMemory(options.guard);
+  const run = {
+    outcome: new Outcome(options.forClients),
+    signal: AbortSignal.any([callSignal, timeout, memory.signal]),
+  };
   const ended = metrics.started(ticket.kind);
   let end: QueryEnd = 'refused'; // This remains if the caller stops reading.
   try {
+    await memory.admit(run.signal);
     if (ticket.kind === 'sql') yield* sql.query(ticket, run.outcome, run.signal);
     else if (ticket.kind === 'share') yield* sql.share(ticket, run.outcome, run.signal);
     else if (ticket.kind === 'write') yield* sql.write(ticket, run.outcome, run.signal);
     else {
+      memory.allowEnding();
       const batches = await answerTicket(answers, ticket, run);
+      memory.close();
       for (const batch of batches) yield { schema: batch.schema, batch };
       yield { appMetadata: run.outcome.toBytes() };
     }
     end = run.outcome.reasons.length === 0 ? 'complete' : 'partial';
   } catch (error) {
-    const told = timeout.aborted && !callSignal.aborted ? tooLong(limit) : toldError(options, error, callSignal);
+    const told =
+      timeout.aborted && !callSignal.aborted
+        ? tooLong(limit)
+        : toldError(options, memory.signal.reason ?? error, callSignal);
     end = told instanceof GrpcError && told.code !== Status.INTERNAL ? 'refused' : 'failed';
     if (!(told instanceof GrpcError))
       logger.error({ err: error, kind: ticket.kind, tenant: ticket.tenant }, 'a query failed');
     throw told instanceof GrpcError ? told : new GrpcError(Status.INTERNAL, failed);
   } finally {
+    memory.close();
     ended(end);
   }
 }

@@ -1,19 +1,39 @@
 import type { ClusterKey, JoinedService } from '@signaldb/cluster';
+import type { MemoryGuard } from '@signaldb/runtime';
 import type { AcceptorFor } from './flight/writes.ts';
-import type { QuerierSource } from './querier-pool.ts';
+import type { Querier, QuerierSource } from './querier-pool.ts';
 import { sealedQuerier } from './sealed-querier.ts';
 
 /** The queriers take turns. If one fails, the next ones are tried. */
-export function queriersOf({ membership, clients }: JoinedService, clusterKey: ClusterKey): QuerierSource {
+export function queriersOf(
+  { membership, clients }: JoinedService,
+  clusterKey: ClusterKey,
+  memory?: MemoryGuard,
+): QuerierSource {
   let turn = 0;
   return {
     queriers() {
       const found = membership.services('querier');
       const first = turn++ % Math.max(1, found.length);
-      return [...found.slice(first), ...found.slice(0, first)].map(({ location }) => ({
-        location,
-        ...sealedQuerier(clients.get(location), clusterKey),
-      }));
+      return [...found.slice(first), ...found.slice(0, first)].map(({ location }) => {
+        const querier = { location, ...sealedQuerier(clients.get(location), clusterKey) };
+        return memory ? waitingForMemory(querier, memory) : querier;
+      });
+    },
+  };
+}
+
+/** The router collects and converts answers, so it asks for none while its memory is short. */
+function waitingForMemory(querier: Querier, memory: MemoryGuard): Querier {
+  return {
+    ...querier,
+    async *doGet(ticket, options) {
+      const leave = await memory.admitQuery(options?.signal ?? new AbortController().signal);
+      try {
+        yield* querier.doGet(ticket, options);
+      } finally {
+        leave();
+      }
     },
   };
 }

@@ -8,6 +8,7 @@ import {
   createProbe,
   keepAliveOf,
   type Logger,
+  MemoryBudget,
   type Metrics,
   programVersion,
   type Readiness,
@@ -27,6 +28,8 @@ export interface RouterDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly readiness: Readiness;
+  /** Default: a budget for this service alone, which nothing guards. */
+  readonly memory?: MemoryBudget;
   readonly controlPlane: ControlPlane;
   /** Connects to the other services if they run in this process. */
   readonly inproc?: InprocNetwork;
@@ -45,24 +48,28 @@ export interface Router {
 
 /** The size limit of a request to Tempo's gRPC service, which contains little more than TraceQL. */
 const searchBytesMax = 2 ** 20;
-/** How many Flight messages of the greatest size may arrive at the same time. */
-const largestMessages = 4;
 
 /** Opens the Tempo API and the Flight endpoint for clients. Rejects with a StartupError if a port can't be opened. */
 export async function createRouter(deps: RouterDeps): Promise<Router> {
   const { config, logger, metrics, readiness, controlPlane, inproc, tls, access } = deps;
   const { clusterKey } = access;
+  const { memory = new MemoryBudget({ services: ['router'] }) } = deps;
+  // How many Flight messages of the greatest size may arrive at the same time.
+  const largestMessages = Math.max(2, Math.floor(memory.part('router.requests') / 2 ** 26));
+  memory.part('router.requests', largestMessages * config.flightMessageBytesMax);
   const cluster = joinAsService({
     controlPlane,
     logger,
     metrics,
     readiness,
+    memory,
     clusterKey,
     tls,
     inproc,
     info: { type: 'processor', role: 'router' },
   });
-  const source = queriersOf(cluster, clusterKey);
+  // In the single process, the querier lets queries wait for the same memory.
+  const source = queriersOf(cluster, clusterKey, inproc ? undefined : memory.guard);
   const queries = createProbe(() => queryProblem(source), { intervalMs: 2000, timeoutMs: 10_000 });
   const removeCheck = readiness.add('router.queries', () => queries.check());
 
@@ -108,6 +115,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
       },
     },
   });
+  memory.track('router.requests', { bytes: () => httpServer.requestBytes + flightServer.requestBytes });
   const acceptorFor = acceptorsOf(cluster);
   addFlightService(flightServer, createPublicFlight({ source, acceptorFor, access, config, version: programVersion }));
   for (const server of [httpServer, flightServer]) {

@@ -49,12 +49,19 @@ export async function* runTicket(
       }
       return;
     } catch (error) {
+      if (isOwnDeadline(error, options.timeoutMs)) throw tooLong(options.timeoutMs);
       if (started) throw error;
       tried.failed(querier, error);
     }
   }
   throw tried.error;
 }
+
+const isOwnDeadline = (error: unknown, timeoutMs: number | undefined): boolean =>
+  error instanceof GrpcError && error.code === Status.DEADLINE_EXCEEDED && error.details.endsWith(` ${timeoutMs} ms`);
+
+const tooLong = (timeoutMs: number | undefined): GrpcError =>
+  new GrpcError(Status.DEADLINE_EXCEEDED, `the query took longer than ${timeoutMs} ms (setting router.queryTimeoutMs)`);
 
 /** Runs an action on a querier that can be reached, and returns its results. Throws the errors of `runTicket`. */
 export async function runAction<Request, Result>(

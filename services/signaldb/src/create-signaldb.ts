@@ -12,6 +12,7 @@ import {
   createShutdown,
   hideFolders,
   type Logger,
+  type MemoryBudget,
   type Metrics,
   openDataFolder,
   type Readiness,
@@ -26,6 +27,8 @@ export interface SignaldbDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly readiness: Readiness;
+  /** Default: each service has a budget of its own, which nothing guards. */
+  readonly memory?: MemoryBudget;
   /** Called when a service can't continue, so that the process has to end. */
   readonly fail: (error: unknown) => void;
 }

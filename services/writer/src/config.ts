@@ -1,4 +1,13 @@
-import { advertisedHost, defineConfig, host, port, z } from '@signaldb/runtime';
+import {
+  advertisedHost,
+  defineConfig,
+  fromBudget,
+  host,
+  MemoryBudget,
+  port,
+  type WithMemory,
+  z,
+} from '@signaldb/runtime';
 import { parseRetentionRules } from './retention-rules.ts';
 
 const bytes = () => z.number().int().positive();
@@ -18,11 +27,9 @@ export const writerConfig = defineConfig({
     .max(64)
     .default(1)
     .describe('Threads that encode Parquet. 0 uses the main thread'),
-  memoryBytesMax: bytes()
-    .default(256 * 2 ** 20)
-    .describe(
-      'Memory for received rows that aren’t in a hot file yet, and for what has to be known of each uncommitted request, in bytes. Beyond it, the writer accepts no more rows until some are written or committed',
-    ),
+  memoryBytesMax: fromBudget().describe(
+    'Memory for received rows that aren’t in a hot file yet, and for what has to be known of each uncommitted request, in bytes. Beyond it, the writer accepts no more rows until some are written or committed. Default: a part of memory.bytesMax, up to 256MiB',
+  ),
   repeatMsMax: milliseconds()
     .default(600_000)
     .describe('If a client sends the same write to two acceptors within this time, in milliseconds, it is stored once'),
@@ -45,9 +52,9 @@ export const writerConfig = defineConfig({
     .positive()
     .default(65_536)
     .describe('A hot file is written when a table has this many waiting rows from one write-ahead log'),
-  cutBytesMin: bytes()
-    .default(64 * 2 ** 20)
-    .describe('A hot file is written when a table has this many waiting bytes from one write-ahead log'),
+  cutBytesMin: fromBudget().describe(
+    'A hot file is written when a table has this many waiting bytes from one write-ahead log. Default: a quarter of memoryBytesMax, up to 64MiB',
+  ),
   cutIntervalMs: milliseconds()
     .default(1000)
     .describe('Rows are written to a hot file at the latest after this time, in milliseconds'),
@@ -90,19 +97,15 @@ export const writerConfig = defineConfig({
   coldFileBytesMax: bytes()
     .default(256 * 2 ** 20)
     .describe('Largest size of a file in the object store, in bytes'),
-  mergeBytesMax: bytes()
-    .default(64 * 2 ** 20)
-    .describe(
-      'Memory in which the rows of small hot files are kept until they are sorted together and stored, in bytes',
-    ),
-  recentBytesMax: bytes()
-    .default(64 * 2 ** 20)
-    .describe('Memory in which rows are kept after they are in a hot file, for queries that use them, in bytes'),
-  keyIndexBytesMax: bytes()
-    .default(256 * 2 ** 20)
-    .describe(
-      'Memory for the keys of primary-key tables, in bytes. Keys beyond it are kept in files in the data folder',
-    ),
+  mergeBytesMax: fromBudget().describe(
+    'Memory in which the rows of small hot files are kept until they are sorted together and stored, in bytes. Default: a part of memory.bytesMax, up to 64MiB',
+  ),
+  recentBytesMax: fromBudget().describe(
+    'Memory in which rows are kept after they are in a hot file, for queries that use them, in bytes. Default: a part of memory.bytesMax, up to 64MiB',
+  ),
+  keyIndexBytesMax: fromBudget().describe(
+    'Memory for the keys of primary-key tables, in bytes. Keys beyond it are kept in files in the data folder. Default: a part of memory.bytesMax, from 128MiB to 256MiB',
+  ),
   hotFileGraceMs: milliseconds()
     .default(60_000)
     .describe('How long hot files are kept after their commit, for queries that already use them, in milliseconds'),
@@ -175,4 +178,33 @@ export const writerConfig = defineConfig({
     .describe('Files below this size count as small'),
 }).describe('The writer. A hot file is a Parquet file on its disk, with rows that aren’t committed yet.');
 
-export type WriterConfig = z.output<typeof writerConfig>;
+export type WriterSettings = z.output<typeof writerConfig>;
+
+export type WriterConfig = WithMemory<
+  WriterSettings,
+  'memoryBytesMax' | 'cutBytesMin' | 'mergeBytesMax' | 'recentBytesMax' | 'keyIndexBytesMax'
+> & {
+  /** How many bytes of rows maintenance encodes at a time. */
+  readonly rewriteBytesMax: number;
+};
+
+/** With less, DuckDB can't join the keys of a large commit. Only primary-key tables use it. */
+const keyIndexBytesMin = 128 * 2 ** 20;
+
+/** Takes the memory settings that aren't set from the budget. */
+export function withMemory(
+  settings: WriterSettings,
+  memory = new MemoryBudget({ services: ['writer'] }),
+): WriterConfig {
+  const forCuts = Math.max(memory.part('writer.rows'), settings.memoryBytesMax ?? 0);
+  const forKeys = Math.max(memory.part('writer.keys'), keyIndexBytesMin);
+  return {
+    ...settings,
+    memoryBytesMax: memory.part('writer.rows', settings.memoryBytesMax),
+    cutBytesMin: settings.cutBytesMin ?? Math.min(64 * 2 ** 20, Math.floor(forCuts / 4)),
+    mergeBytesMax: memory.part('writer.merging', settings.mergeBytesMax),
+    recentBytesMax: memory.part('writer.recent-rows', settings.recentBytesMax),
+    keyIndexBytesMax: memory.part('writer.keys', settings.keyIndexBytesMax ?? forKeys),
+    rewriteBytesMax: memory.part('writer.compaction'),
+  };
+}

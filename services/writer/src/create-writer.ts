@@ -19,6 +19,7 @@ import {
   createShutdown,
   diskProblem,
   type Logger,
+  MemoryBudget,
   type Metrics,
   type Readiness,
   type TlsMaterial,
@@ -28,7 +29,7 @@ import { signalNames } from '@signaldb/tables';
 import { traceSideFiles } from '@signaldb/trace-index';
 import { writerFlightService } from './api/flight-service.ts';
 import { startSchedule } from './commit/schedule.ts';
-import type { WriterConfig } from './config.ts';
+import { type WriterSettings, withMemory } from './config.ts';
 import { openHotFiles } from './files/hot-files.ts';
 import { writerIdentity } from './identity.ts';
 import { KeyIndexes } from './keys/key-indexes.ts';
@@ -45,12 +46,14 @@ import { TableSet } from './table/table-set.ts';
 import type { WriterContext } from './writer-context.ts';
 
 export interface WriterDeps {
-  readonly config: WriterConfig;
+  readonly config: WriterSettings;
   /** The writer's own folder. It has the subfolder `hot` for hot files, which is emptied at each start. */
   readonly dataDir: string;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly readiness: Readiness;
+  /** Default: a budget for this service alone, which nothing guards. */
+  readonly memory?: MemoryBudget;
   readonly controlPlane: ControlPlane;
   readonly catalog: Catalog;
   readonly store: ObjectStore;
@@ -85,7 +88,9 @@ const closeFlushMsMax = 5000;
 
 /** Starts a writer with its Flight service, hot files, commits and maintenance. */
 export async function createWriter(deps: WriterDeps): Promise<Writer> {
-  const { config, dataDir, metrics, readiness, controlPlane, catalog, store, inproc, tls, fail = () => {} } = deps;
+  const { memory = new MemoryBudget({ services: ['writer'] }) } = deps;
+  const config = withMemory(deps.config, memory);
+  const { dataDir, metrics, readiness, controlPlane, catalog, store, inproc, tls, fail = () => {} } = deps;
   const logger = deps.logger.child({ component: 'writer' });
   const opened = createShutdown({ logger });
   const stop = new AbortController();
@@ -99,7 +104,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
   let membership: Membership | undefined;
   try {
     const encoder = opened.add('encoder', createEncoder({ workers: config.encoderThreads, sideFiles: traceSideFiles }));
-    const reader = createManifestReader({ store, cacheBytesMax: manifestCacheBytes });
+    const reader = createManifestReader({ store, cacheBytesMax: Math.min(manifestCacheBytes, memory.bytesMax / 128) });
     const keys = opened.add(
       'key indexes',
       new KeyIndexes({
@@ -122,6 +127,8 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
       recentBatches: new RecentBatches(config.recentBytesMax),
       setAsideFiles: new SetAsideFiles(store),
       memory: new ByteBudget(config.memoryBytesMax),
+      guard: memory.guard,
+      hasAcceptor: inproc !== undefined,
       mergeMemory: new ByteBudget(config.mergeBytesMax),
       disk,
       keys,
@@ -141,6 +148,9 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
       stopping: stop.signal,
       now: deps.now ?? Date.now,
     };
+    memory.track('writer.rows', { bytes: () => context.memory.used });
+    memory.track('writer.merging', { bytes: () => context.mergeMemory.used });
+    memory.track('writer.recent-rows', { bytes: () => context.recentBatches.releasedBytes });
     const logs = new LogRegistry();
     const tables = new TableSet(context);
     watchBudgets(metrics, { ...context, streams: () => logs.size });
@@ -175,6 +185,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
       logger,
       metrics,
       readiness,
+      memory,
       clusterKey: deps.access?.clusterKey,
       tls,
       inproc,

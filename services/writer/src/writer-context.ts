@@ -1,7 +1,7 @@
 import type { Catalog, ManifestReader } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import type { Encoder } from '@signaldb/parquet';
-import type { Logger, Probe } from '@signaldb/runtime';
+import type { Logger, MemoryGuard, Probe } from '@signaldb/runtime';
 import type { SetAsideFiles } from '@signaldb/set-aside';
 import type { WriterConfig } from './config.ts';
 import type { HotFiles } from './files/hot-files.ts';
@@ -36,6 +36,10 @@ export interface WriterContext {
   readonly setAsideFiles: SetAsideFiles;
   /** Memory for received rows that aren't in a hot file yet, and for what is known of the uncommitted ones. */
   readonly memory: ByteBudget;
+  /** Says when the memory of the whole process is short. */
+  readonly guard: Pick<MemoryGuard, 'room'>;
+  /** Whether the acceptor is in this process. It then slows ingest when memory is short. */
+  readonly hasAcceptor: boolean;
   /** Memory for rows of small cuts, which are kept to be merged. */
   readonly mergeMemory: ByteBudget;
   /** Hot files that aren't committed yet. */

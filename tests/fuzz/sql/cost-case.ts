@@ -3,7 +3,7 @@ import { DuckDbError } from '@signaldb/duckdb';
 import { GrpcError } from '@signaldb/grpc';
 import { parseMetricsQuery, parseSearch, parseUnfinished, queryLengthMax, TraceQLError } from '@signaldb/traceql';
 import type { Random } from '../../../packages/flight/src/testing/mutate.ts';
-import { querierConfig } from '../../../services/querier/src/config.ts';
+import { querierConfig, withMemory } from '../../../services/querier/src/config.ts';
 import { nearestName } from '../../../services/querier/src/sql/errors/nearest-name.ts';
 import { sqlError } from '../../../services/querier/src/sql/errors/sql-errors.ts';
 import { checkStatement } from '../../../services/querier/src/sql/statement/check-statement.ts';
@@ -22,7 +22,7 @@ interface Reader {
   readonly read: (text: string) => unknown;
 }
 
-const config = querierConfig.parse({});
+const config = withMemory(querierConfig.parse({}));
 const sqlLength = config.sqlTextBytesMax;
 /** Node.js limits the length of headers. A gRPC message may be longer. */
 const urlLength = 16_384;

@@ -25,7 +25,8 @@ export interface HeavyQueries {
 
 type Query = (signal: AbortSignal) => Promise<unknown>;
 
-const pauseMs = 1000;
+/** `compare()` runs in the thread of ingest, which reaches its full speed only between two of them. */
+const pauseMs = 4000;
 
 /** Each user reads the stored spans, and then all spans, of which there are ever more. */
 export function startHeavyQueries(ports: ClusterPorts, stored: StoredTimes): HeavyQueries {
@@ -42,7 +43,7 @@ export function startHeavyQueries(ports: ClusterPorts, stored: StoredTimes): Hea
     (text: string): Query =>
     (signal) =>
       firstValue(ports, text, signal);
-  const isStored = `start_time < to_timestamp(${stored.to})`;
+  const isStored = `start_time < ${stored.to}000000000`;
   const users: Record<string, Query>[] = [
     {
       'compare, stored spans': compare(() => stored.to),
@@ -50,7 +51,7 @@ export function startHeavyQueries(ports: ClusterPorts, stored: StoredTimes): Hea
     },
     {
       'SQL, group stored spans': sql(
-        `SELECT trace_id, span_id, count(*), max(name) FROM traces WHERE ${isStored} GROUP BY ALL ORDER BY 3 DESC, 1 LIMIT 10`,
+        `SELECT trace_id, span_id, count(*), max(start_time) FROM traces WHERE ${isStored} GROUP BY ALL ORDER BY 3 DESC, 1 LIMIT 10`,
       ),
       'SQL, join stored spans': sql(
         `WITH spans AS (SELECT trace_id, span_id, parent_span_id, service_name FROM traces WHERE ${isStored})
@@ -58,7 +59,9 @@ export function startHeavyQueries(ports: ClusterPorts, stored: StoredTimes): Hea
          JOIN spans b ON a.trace_id = b.trace_id AND a.span_id = b.parent_span_id GROUP BY ALL`,
       ),
       // DuckDB can't move lists to disk, so this takes all the memory that it gets.
-      'SQL, lists of all spans': sql('SELECT max(len(l)) FROM (SELECT list(traces) AS l FROM traces GROUP BY trace_id)'),
+      'SQL, lists of all spans': sql(
+        'SELECT max(len(l)) FROM (SELECT list(traces) AS l FROM traces GROUP BY trace_id)',
+      ),
     },
   ];
   const results = new Map<string, QueryResults>(

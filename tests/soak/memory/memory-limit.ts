@@ -10,7 +10,7 @@ export interface MemoryLimit {
   usedBytes(): number;
   /** How many processes the kernel has killed for lack of memory. */
   kills(): number;
-  /** Removes the group. Its processes must have ended. */
+  /** Removes the group. Blocks for up to 10 s, until its processes have ended. */
   remove(): void;
 }
 
@@ -42,7 +42,15 @@ export function createMemoryLimit(name: string, bytes: number): MemoryLimit | un
   const version = versions.find(({ own }) => own.test(groups));
   if (version === undefined) return undefined;
   const dir = join(version.root, version.own.exec(groups)![1]!, `signaldb-soak-${process.pid}-${name}`);
-  const remove = () => existsSync(dir) && rmdirSync(dir);
+  const remove = () => {
+    for (let tries = 0; tries < 100 && existsSync(dir); tries++) {
+      try {
+        rmdirSync(dir);
+      } catch {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+      }
+    }
+  };
   try {
     mkdirSync(dir);
     writeFileSync(join(dir, version.limit), String(bytes), { flag: 'r+' });

@@ -47,23 +47,13 @@ export async function runWithinMemory(options: MemoryRunOptions): Promise<string
   });
   process.once('exit', () => {
     for (const name of names) cluster.process(name).signal('SIGKILL');
+    for (const limit of limits.values()) limit?.remove();
   });
   try {
     await cluster.ready(120_000);
     return await runMix(cluster, limits, stored, options);
   } finally {
     await cluster.stop();
-    for (const limit of limits.values()) await until(async () => tryRemove(limit), Boolean);
-  }
-}
-
-/** A group can't be removed before the last SQL process has ended. */
-function tryRemove(limit: MemoryLimit | undefined): boolean {
-  try {
-    limit?.remove();
-    return true;
-  } catch {
-    return false;
   }
 }
 
@@ -148,7 +138,8 @@ function judgeQueries({ results }: HeavyQueries): string[] {
     console.log(`${name}: ${answered.length} answered${time}`);
     for (const [message, count] of failures) {
       console.log(`  ${count} failed: ${message}`);
-      if (!/\b(memory|querier|writer)\.\w+/.test(message)) problems.push(`an error names no setting: ${message}`);
+      if (!/\b(memory|querier|router|writer)\.\w+/.test(message))
+        problems.push(`an error names no setting: ${message}`);
     }
   }
   for (const user of ['compare', 'SQL']) {

@@ -72,6 +72,11 @@ export class RequestMemory {
     this.#checkIntervalMs = Math.min(checkIntervalMsMax, stallMsMax / 4);
   }
 
+  /** The memory that all requests use. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   /** Starts a request. @param connection any object that identifies its connection */
   open(connection: object, events: RequestEvents): HeldRequest {
     const request = new HeldRequest(this, this.#join(connection), events);

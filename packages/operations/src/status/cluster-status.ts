@@ -35,6 +35,20 @@ export interface LostRecordCount {
   readonly records: number;
 }
 
+/** The memory of a process and its SQL processes. */
+export interface ProcessMemory {
+  /** The id of its service, or `all` for the single process. */
+  readonly serviceId: string;
+  readonly budgetBytes: number;
+  readonly usedBytes: number;
+  /** `other` is what no part counts. It has no limit, and includes the parts whose `usedBytes` is `null`. */
+  readonly parts: readonly {
+    readonly part: string;
+    readonly usedBytes: number | null;
+    readonly limitBytes: number | null;
+  }[];
+}
+
 /** The output of `signaldb status`. */
 export interface ClusterStatus {
   readonly services: readonly ServiceSummary[];
@@ -42,6 +56,8 @@ export interface ClusterStatus {
   readonly refusedWrites: readonly RefusalCount[];
   /** Of acceptors whose write-ahead logs were recovered by one that still runs. */
   readonly lostRecords: readonly LostRecordCount[];
+  /** As of the last heartbeats. */
+  readonly memory: readonly ProcessMemory[];
   readonly storage: readonly StoredTableSummary[];
 }
 
@@ -82,6 +98,24 @@ export async function clusterStatus(plane: ControlPlane, catalog: Catalog): Prom
     lostRecords: statuses.flatMap(({ metrics }) =>
       figuresOf(metrics, 'lost_records.').map(([acceptorId, records]) => ({ acceptorId, records })),
     ),
+    memory: statuses.flatMap(({ serviceId, metrics }) => memoryOf(serviceId, metrics) ?? []),
     storage,
+  };
+}
+
+function memoryOf(serviceId: string, metrics: Readonly<Record<string, number>>): ProcessMemory | undefined {
+  const { memory_budget: budgetBytes, memory_services: services } = metrics;
+  if (budgetBytes === undefined) return undefined;
+  const used = new Map(figuresOf(metrics, 'memory_used.'));
+  const limits = new Map(figuresOf(metrics, 'memory_limit.'));
+  return {
+    serviceId: services === 1 ? serviceId : 'all',
+    budgetBytes,
+    usedBytes: [...used.values()].reduce((sum, bytes) => sum + bytes, 0),
+    parts: [...[...limits.keys()].sort(), 'other'].map((part) => ({
+      part,
+      usedBytes: used.get(part) ?? null,
+      limitBytes: limits.get(part) ?? null,
+    })),
   };
 }

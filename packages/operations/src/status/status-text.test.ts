@@ -44,11 +44,20 @@ it('shows what needs an operator', () => {
     ],
     refusedWrites: [{ acceptorId: 'acceptor-l', reason: 'log_full', requests: 3 }],
     lostRecords: [{ acceptorId: 'acceptor-x', records: 12 }],
+    memory: [
+      {
+        serviceId: 'all',
+        budgetBytes: 2 ** 30,
+        usedBytes: 3 * 2 ** 20,
+        parts: [{ part: 'writer.keys', usedBytes: null, limitBytes: 2048 }],
+      },
+    ],
     storage: [],
   });
   expect(text).toMatch(/writer-1 +writer +- +UNHEALTHY/);
   expect(text).toMatch(/behind +2 KiB +61 s .*2, one lacks 40 records +up to 7 rows \(700 bytes\) of default\.traces/);
   expect(text).toMatch(/acceptor-l +log_full +3/);
   expect(text).toMatch(/acceptor-x +up to 12/);
+  expect(text).toMatch(/all +total +3 MiB +1 GiB\nall +writer\.keys +- +2 KiB/);
   expect(text).toContain('Storage\nnone\n');
 });

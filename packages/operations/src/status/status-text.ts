@@ -4,7 +4,7 @@ import type { ClusterStatus } from './cluster-status.ts';
 
 /** Formats the status as tables for a terminal. */
 export function statusText(status: ClusterStatus): string {
-  const { services, writeAheadLogs, refusedWrites, lostRecords, storage } = status;
+  const { services, writeAheadLogs, refusedWrites, lostRecords, memory, storage } = status;
   return [
     section(
       'Services',
@@ -41,6 +41,18 @@ export function statusText(status: ClusterStatus): string {
       'Records lost with the disks of acceptors',
       ['ACCEPTOR', 'RECORDS'],
       lostRecords.map(({ acceptorId, records }) => [acceptorId, `up to ${records}`]),
+    ),
+    section(
+      'Memory',
+      ['SERVICE', 'PART', 'USED', 'LIMIT'],
+      memory.flatMap(({ serviceId, budgetBytes, usedBytes, parts }) =>
+        [{ part: 'total', usedBytes, limitBytes: budgetBytes }, ...parts].map((row) => [
+          serviceId,
+          row.part,
+          row.usedBytes === null ? '-' : bytesText(row.usedBytes),
+          row.limitBytes === null ? '-' : bytesText(row.limitBytes),
+        ]),
+      ),
     ),
     section(
       'Storage',

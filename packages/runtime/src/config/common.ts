@@ -1,4 +1,5 @@
 import { defineConfig, host, hostName, path, port, z } from './define.ts';
+import { memoryConfig } from './memory.ts';
 
 /**
  * Sections that several services have. They have the same names everywhere, so that services can share a configuration
@@ -92,5 +93,6 @@ export const commonConfig = {
       'Address that all ports listen on, except those of sections with a host of their own. Default: with auth.file all addresses (0.0.0.0), otherwise only this machine (127.0.0.1)',
     ),
   log: logConfig,
+  memory: memoryConfig,
   ops: opsConfig,
 };

@@ -58,6 +58,7 @@ describe('loadConfig', () => {
   it('gives the defaults where nothing is set', () => {
     expect(load({})).toEqual({
       log: { level: 'auto', format: 'auto' },
+      memory: {},
       ops: { host: '127.0.0.1', port: 9464 },
       dataDir: '/caller/data',
       acceptor: { otlpGrpcPort: 4317, flushIntervalMs: 200, tls: false, peers: [], labels: {} },

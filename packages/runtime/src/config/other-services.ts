@@ -6,6 +6,7 @@ import { type ConfigLeaf, environmentName } from './leaves.ts';
  */
 export const topLevelNames: readonly string[] = [
   'listenHost',
+  'memory',
   'dataDir',
   'store',
   'auth',

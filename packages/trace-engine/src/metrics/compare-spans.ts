@@ -62,7 +62,7 @@ interface CountedRows {
 export interface CompareOptions {
   readonly steps: TimeSteps;
   /** The memory for the values of all attributes together. If they take more, rare ones are forgotten. */
-  readonly valueBytesMax?: number;
+  readonly valueBytesMax?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 

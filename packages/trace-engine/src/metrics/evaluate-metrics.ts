@@ -137,7 +137,8 @@ interface FoundSeries {
 
 async function seriesOf(node: Metrics | Compare, options: SeriesOptions): Promise<FoundSeries> {
   if (node.node === 'compare') {
-    const comparer = new SpanComparer(node, options);
+    const valueBytesMax = options.tenants[0]?.traceLimit?.sideBytesMax;
+    const comparer = new SpanComparer(node, { ...options, valueBytesMax });
     await collect(node, comparer, options);
     return comparer.finish();
   }

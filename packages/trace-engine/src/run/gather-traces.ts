@@ -22,8 +22,6 @@ interface Place {
 
 /** The greatest number of groups that are read at the same time. */
 const groupsAtOnce = 16;
-/** The same in bytes, but for the last of them. */
-const bytesAtOnce = 128 << 20;
 
 /**
  * Collects the spans of some traces from all groups. If the traces exceed the limit together, some follow in further
@@ -50,7 +48,7 @@ async function gatherFirst(
 ): Promise<{ readonly spans: Spans; readonly count: number }> {
   const collected = new CollectedTraces(traces, numbers, limit);
   const slice = new TimeSlice(signal);
-  for (const some of readTogether(placesOf(traces, numbers, places))) {
+  for (const some of readTogether(placesOf(traces, numbers, places), limit.sideBytesMax)) {
     if (collected.releaseGroups()) await slice.pause();
     const needed = some
       .map(({ group, wanted }) => ({ group, paths: paths(group), wanted: wanted.filter(collected.needs) }))
@@ -61,8 +59,8 @@ async function gatherFirst(
   return collected.finish();
 }
 
-/** Divides places into those that are read at the same time. */
-function* readTogether(places: readonly Place[]): Generator<readonly Place[]> {
+/** Divides places into those that are read at the same time: up to `bytesAtOnce`, but for the last of them. */
+function* readTogether(places: readonly Place[], bytesAtOnce: number): Generator<readonly Place[]> {
   for (let from = 0, to = 0; from < places.length; from = to) {
     for (let bytes = 0; to < places.length && to - from < groupsAtOnce && bytes < bytesAtOnce; to++)
       bytes += places[to]!.group.bytes;

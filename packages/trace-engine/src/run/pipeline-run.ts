@@ -87,7 +87,13 @@ export class PipelineRun {
     const { paths, signal } = this.#options;
     const selectsSome = ({ rows }: SpanGroup): boolean => !selectsNothing(rows, this.#foundKey);
     const willRead = (group: SpanGroup): boolean => selectsSome(group) && isNeeded?.(group) !== false;
-    const readAfter = readAhead({ groups, paths, isNeeded: willRead, signal });
+    const readAfter = readAhead({
+      groups,
+      paths,
+      isNeeded: willRead,
+      bytesMax: this.#options.limit?.sideBytesMax,
+      signal,
+    });
     for (const [i, group] of groups.entries()) {
       const next = begin?.(group) ?? 'read';
       if (next === 'stop') return;

@@ -28,6 +28,13 @@ export class PlacesOfTenants {
     return places;
   }
 
+  /** Forgets what no query uses at the moment. Returns how many bytes that frees. */
+  clear(): number {
+    const before = this.bytes;
+    for (const places of this.#byTenant.values()) places.clear();
+    return before - this.bytes;
+  }
+
   /** Forgets the places of other tenants until a tenant's places can take `bytes`. Returns whether they can. */
   #makeRoom(tenant: string, bytes: number): boolean {
     let total = this.bytes - (this.#byTenant.get(tenant)?.bytes ?? 0) + bytes;

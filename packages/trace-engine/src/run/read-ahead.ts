@@ -2,8 +2,6 @@ import type { SpanGroup } from './span-group.ts';
 
 /** The greatest number of groups that are read ahead. */
 const aheadMax = 8;
-/** The same in bytes, but for the last of them. Groups of spans with long texts can have some hundred megabytes each. */
-const aheadBytesMax = 128 << 20;
 
 export interface ReadAheadOptions {
   /** In the order in which they are needed. */
@@ -12,6 +10,8 @@ export interface ReadAheadOptions {
   readonly paths: (group: SpanGroup) => readonly string[];
   /** Whether a group will be read, as far as is known. */
   readonly isNeeded: (group: SpanGroup) => boolean;
+  /** Their greatest size, but for the last of them. Groups with long texts can have hundreds of MB. Default 128 MiB. */
+  readonly bytesMax?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -20,13 +20,19 @@ export interface ReadAheadOptions {
  * that requests to the object store overlap. Many searches find enough in the first group, so the number of groups that
  * are read ahead grows from 0.
  */
-export function readAhead({ groups, paths, isNeeded, signal }: ReadAheadOptions): (current: number) => void {
+export function readAhead({
+  groups,
+  paths,
+  isNeeded,
+  bytesMax = 128 << 20,
+  signal,
+}: ReadAheadOptions): (current: number) => void {
   let next = 0;
   return (current) => {
     next = Math.max(next, current + 1);
     const end = Math.min(groups.length, current + 1 + Math.min(aheadMax, current));
     let ahead = groups.slice(current + 1, next).reduce((sum, { bytes }) => sum + bytes, 0);
-    for (; next < end && ahead < aheadBytesMax; next++) {
+    for (; next < end && ahead < bytesMax; next++) {
       const group = groups[next]!;
       if (!isNeeded(group)) continue;
       ahead += group.bytes;

@@ -19,4 +19,9 @@ export class TraceLimit {
     this.spansMax = spansMax;
     this.bytesMax = bytesMax;
   }
+
+  /** The memory for each of the other things that a query holds: row groups that it reads at once, values that it counts. */
+  get sideBytesMax(): number {
+    return Math.min(128 << 20, Math.max(8 << 20, this.bytesMax / 4));
+  }
 }

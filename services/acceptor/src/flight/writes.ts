@@ -72,7 +72,7 @@ const needsCluster =
 export function createWriteStream(options: WritesOptions): WriteStream {
   const { intake, tables, progress, copies, flush, waitMsMax, retryAfterMs, onRefused } = options;
 
-  /** While the WAL is full, this waits, and so nothing more is read from the stream. */
+  /** While the WAL or the memory is full, this waits, and so nothing more is read from the stream. */
   async function admit(attempt: () => AdmittedBatch, signal: AbortSignal): Promise<AdmittedBatch> {
     const until = performance.now() + waitMsMax;
     for (;;) {
@@ -81,7 +81,7 @@ export function createWriteStream(options: WritesOptions): WriteStream {
         return attempt();
       } catch (error) {
         if (!(error instanceof Refusal)) throw error;
-        const mayPass = error.reason === 'queue_full' || error.reason === 'log_full';
+        const mayPass = ['queue_full', 'log_full', 'no_memory'].includes(error.reason);
         if (!mayPass || performance.now() > until) {
           onRefused(error.reason);
           throw error;

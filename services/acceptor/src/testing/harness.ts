@@ -15,6 +15,7 @@ import {
   createMetrics,
   createReadiness,
   loadConfig,
+  type MemoryBudget,
   type Metrics,
   type Readiness,
 } from '@signaldb/runtime';
@@ -46,7 +47,7 @@ export interface RunningAcceptor extends Acceptor {
 }
 
 /** An acceptor's environment, connected by one transport. */
-export async function createHarness(transport: Transport): Promise<Harness> {
+export async function createHarness(transport: Transport, memory?: MemoryBudget): Promise<Harness> {
   const dir = await mkdtemp(join(tmpdir(), 'acceptor-'));
   const controlPlane = createFakeControlPlane();
   const store = createLocalStore({ dir: join(dir, 'warehouse'), fsync: false });
@@ -74,6 +75,7 @@ export async function createHarness(transport: Transport): Promise<Harness> {
         catalog,
         inproc,
         ...(access && { access }),
+        ...(memory && { memory }),
         fail: (error) => failures.push(error),
       });
       const otlp = createOtlpClient(acceptor);

@@ -27,10 +27,10 @@ export interface FileAccessOptions {
   readonly origins: FileOrigins;
   readonly localFiles: LocalFiles;
   readonly traceFilterBytesMax: number;
+  /** Memory for what SQL needs from footers, in bytes. */
+  readonly infoBytesMax: number;
 }
 
-/** Enough for 20,000 files with a hundred columns. */
-const infoBytesMax = 128 << 20;
 const infoBytesOf = ({ columns }: FileInfo): number => 256 + 64 * columns.size;
 const filterEntryBytes = 18;
 
@@ -38,10 +38,11 @@ const filterEntryBytes = 18;
 export class FileAccess {
   readonly #origins: FileOrigins;
   readonly #localFiles: LocalFiles;
-  readonly #infos = new Lru<FileInfo>(infoBytesMax, infoBytesOf);
+  readonly #infos: Lru<FileInfo>;
   readonly #filters: Lru<TraceFilter | undefined>;
 
-  constructor({ origins, localFiles, traceFilterBytesMax }: FileAccessOptions) {
+  constructor({ origins, localFiles, traceFilterBytesMax, infoBytesMax }: FileAccessOptions) {
+    this.#infos = new Lru(infoBytesMax, infoBytesOf);
     this.#origins = origins;
     this.#localFiles = localFiles;
     this.#filters = new Lru(traceFilterBytesMax, (filter) => 256 + (filter?.entries ?? 0) * filterEntryBytes);
@@ -50,6 +51,10 @@ export class FileAccess {
   /** Clients of the writers. */
   get clients(): FileOrigins['clients'] {
     return this.#origins.clients;
+  }
+
+  get infoBytes(): number {
+    return this.#infos.weight;
   }
 
   /** Memory for the trace-id filters, in bytes. */

@@ -32,15 +32,19 @@ const footerBytesOf = ({ leaves }: Pick<RowGroup, 'leaves'>): number => 1024 + 1
 /** Opens files and recent batches as row groups, and keeps their footers and decoded columns. */
 export class RowGroups {
   readonly #options: RowGroupsOptions;
-  readonly #cache: ColumnCache;
+  readonly cache: ColumnCache;
   readonly #files: Lru<StoredRows>;
 
   constructor(options: RowGroupsOptions) {
     this.#options = options;
-    this.#cache = new ColumnCache({ bytesMax: options.cacheBytesMax });
+    this.cache = new ColumnCache({ bytesMax: options.cacheBytesMax });
     this.#files = new Lru<StoredRows>(options.footerBytesMax, ({ groups, bytes }) =>
       groups.reduce((sum, group) => sum + footerBytesOf(group), bytes),
     );
+  }
+
+  get footerBytes(): number {
+    return this.#files.weight;
   }
 
   /** Opens a hot or cold file. Returns the same object for as long as the file is cached. */
@@ -51,7 +55,7 @@ export class RowGroups {
     return this.#files.get(key, async () => {
       const reader = await fileReader(this.#options.origins, file, source);
       const all = await openRowGroups(reader, {
-        cache: this.#cache,
+        cache: this.cache,
         key: fileId(source),
         gapBytesMax: gapOf(source),
         nameOf: columnNames(columns),
@@ -63,7 +67,7 @@ export class RowGroups {
 
   /** Opens a recent batch. Queries that want other columns of it use the same place in the cache. */
   ofBatch(file: TableFile, batch: RecordBatch): RowGroup {
-    return rowGroupOfBatch(batch, { cache: this.#cache, key: fileId(file.source) });
+    return rowGroupOfBatch(batch, { cache: this.cache, key: fileId(file.source) });
   }
 }
 

@@ -39,6 +39,8 @@ export interface SqlServiceOptions {
   readonly sandboxes: Sandboxes;
   readonly duck: DuckPool;
   readonly numbers: OverflowNumbers;
+  /** Memory for the keys and current rows of primary-key tables, in bytes. */
+  readonly keyBytesMax: number;
 }
 
 /** The description of a statement for clients, without running it. */

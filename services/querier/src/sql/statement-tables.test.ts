@@ -11,7 +11,7 @@ it('reads the facts about functions again if DuckDB was out of memory', async ()
     if (isFull) throw new GrpcError(Status.RESOURCE_EXHAUSTED, 'no memory');
     return duck.rows(...query);
   };
-  const tables = new StatementTables({ duck: { rows } } as unknown as StatementTablesOptions);
+  const tables = new StatementTables({ duck: { rows }, keyBytesMax: 3 << 20 } as unknown as StatementTablesOptions);
   try {
     await expect(tables.functionFacts()).rejects.toThrow('no memory');
     isFull = false;

@@ -7,6 +7,7 @@ import type { DuckPool } from '../duck-pool.ts';
 import type { TableFile } from '../files/table-file.ts';
 import { Outcome } from '../outcome.ts';
 import { rowsOf } from '../rows.ts';
+import { KeyIndexes } from '../tables/key-indexes.ts';
 import { type MarkingQuery, RowMarker } from '../tables/row-marker.ts';
 import type { OpenTables, TableReader } from '../tables/table-reader.ts';
 import { loadTable } from '../tables/table-snapshot.ts';
@@ -31,6 +32,8 @@ export interface StatementTablesOptions {
   readonly reader: TableReader;
   readonly duck: DuckPool;
   readonly numbers: OverflowNumbers;
+  /** Memory for the keys and current rows of primary-key tables, in bytes. */
+  readonly keyBytesMax: number;
 }
 
 /** A query that reads rows. */
@@ -48,13 +51,15 @@ export interface DescribedTables {
 /** Opens the tables that a statement reads, and makes the SQL by which a session sees them. */
 export class StatementTables {
   readonly #options: StatementTablesOptions;
-  readonly #marker = new RowMarker();
   readonly #views: TableViews;
+  readonly #marker: RowMarker;
   #facts: Promise<FunctionFacts> | undefined;
 
   constructor(options: StatementTablesOptions) {
     this.#options = options;
     this.#views = new TableViews(options.numbers);
+    const third = options.keyBytesMax / 3;
+    this.#marker = new RowMarker(new KeyIndexes(2 * third), third);
   }
 
   functionFacts(): Promise<FunctionFacts> {

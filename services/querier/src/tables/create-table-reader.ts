@@ -18,6 +18,8 @@ export interface TableReaderDeps {
   readonly access: FileAccess;
   /** The acceptors and writers. */
   readonly peers: Pick<Peers, 'currentState' | 'get'>;
+  /** Memory for Iceberg manifests, in bytes. */
+  readonly manifestBytesMax: number;
   /** Called after each barrier with its duration and the number of WALs and services that didn't answer. */
   readonly onBarrier?: (seconds: number, gaps: number) => void;
 }
@@ -67,7 +69,7 @@ export function createTableReader(deps: TableReaderDeps): TableReader {
   return new TableReader({
     catalog,
     store,
-    reader: createManifestReader({ store }),
+    reader: createManifestReader({ store, cacheBytesMax: deps.manifestBytesMax }),
     access,
     logMoveWaitMsMax,
     barrier: new SharedBarrier(ask),

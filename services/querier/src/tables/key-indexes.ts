@@ -16,7 +16,6 @@ export interface NewerRows {
   readonly key: readonly TableColumn[];
 }
 
-const bytesMax = 128 << 20;
 /** Looking for more keys would keep other queries waiting. */
 const lookupsMax = 100_000;
 const widthMax = 4;
@@ -29,13 +28,19 @@ const filesAtOnce = 8;
  * write only the new file is read.
  */
 export class KeyIndexes {
-  readonly #indexes = new Lru<KeyIndex | undefined>(bytesMax, (index) => index?.bytes ?? KeyIndex.bytesFor(0, 0));
+  readonly #bytesMax: number;
+  readonly #indexes: Lru<KeyIndex | undefined>;
+
+  constructor(bytesMax = 128 << 20) {
+    this.#bytesMax = bytesMax;
+    this.#indexes = new Lru(bytesMax, (index) => index?.bytes ?? KeyIndex.bytesFor(0, 0));
+  }
 
   /** Whether that takes little time, and leaves memory for other tables. */
   isWorthwhile(committed: readonly LocalFile[], { hot, key }: NewerRows): boolean {
     const lookups = rowsIn(hot) * committed.length;
     const bytes = KeyIndex.bytesFor(rowsIn(committed), widthMax * key.length);
-    return lookups > 0 && lookups <= lookupsMax && bytes <= bytesMax / 2;
+    return lookups > 0 && lookups <= lookupsMax && bytes <= this.#bytesMax / 2;
   }
 
   /**

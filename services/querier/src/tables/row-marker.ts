@@ -28,7 +28,6 @@ interface Search {
 const rowsMin = 100_000;
 /** The marks of more rows would take too much memory. */
 const rowsMax = 2 ** 27;
-const keptBytesMax = 64 << 20;
 const filesAtOnce = 8;
 const tablesMax = 10_000;
 
@@ -49,12 +48,16 @@ interface EarlierReads {
  * can't be indexes, queries use joins until several of them read the same rows.
  */
 export class RowMarker {
-  readonly #kept = new Lru<KeptOfFiles | undefined>(keptBytesMax, bytesOfKept);
+  readonly #kept: Lru<KeptOfFiles | undefined>;
   readonly #indexes: Pick<KeyIndexes, 'isWorthwhile' | 'withoutReplaced'>;
   /** By the table's UUID. The table that wasn't read for the longest time is first. */
   readonly #earlierReads = new Map<string, EarlierReads>();
 
-  constructor(indexes: Pick<KeyIndexes, 'isWorthwhile' | 'withoutReplaced'> = new KeyIndexes()) {
+  constructor(
+    indexes: Pick<KeyIndexes, 'isWorthwhile' | 'withoutReplaced'> = new KeyIndexes(),
+    keptBytesMax = 64 << 20,
+  ) {
+    this.#kept = new Lru(keptBytesMax, bytesOfKept);
     this.#indexes = indexes;
   }
 

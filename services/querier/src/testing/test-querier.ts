@@ -10,7 +10,7 @@ import {
   type TicketOf,
   ticketMessage,
 } from '@signaldb/protocol';
-import { createLogger, createMetrics } from '@signaldb/runtime';
+import { createLogger, createMetrics, MemoryBudget } from '@signaldb/runtime';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import { type QuerierConfig, querierConfig } from '../config.ts';
 import { createEngine, type Engine } from '../create-engine.ts';
@@ -42,6 +42,7 @@ export class TestQuerier {
     this.engine = createEngine(
       {
         config: { ...querierConfig.parse({}), ...config },
+        memory: new MemoryBudget({ services: ['querier'] }),
         dataDir,
         logger: createLogger({ name: 'test', level: 'silent' }),
         metrics: createMetrics(),

@@ -1,4 +1,5 @@
 import { RemainingRows, type RowRange, rowGroupOfBatch } from '@signaldb/columns';
+import type { MemoryConsumer } from '@signaldb/runtime';
 import { PlacesOfTenants, type SpanGroup, spanGroup, type TracePlaces } from '@signaldb/trace-engine';
 import type { TraceFilter, TraceMatch } from '@signaldb/trace-index';
 import type { RecordBatch } from 'apache-arrow';
@@ -42,6 +43,11 @@ export class SpanGroups {
   constructor(options: SpanGroupsOptions) {
     this.#options = options;
     this.#places = new PlacesOfTenants({ bytesMax: options.placesBytesMax });
+  }
+
+  /** The memory of the notes on where traces are. */
+  get placesMemory(): MemoryConsumer {
+    return { bytes: () => this.#places.bytes, shrink: () => this.#places.clear() };
   }
 
   /** Whether a tenant has so many files that a query shouldn't open all of them. */

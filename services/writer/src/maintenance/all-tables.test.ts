@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { createManifestReader } from '@signaldb/iceberg';
 import { createLogger } from '@signaldb/runtime';
-import { writerConfig } from '../config.ts';
+import { withMemory, writerConfig } from '../config.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
 import { allTables } from './all-tables.ts';
 
@@ -22,7 +22,7 @@ it('lists the tables of the other tenants when one is deleted at the same time',
     catalog,
     store,
     reader: createManifestReader({ store }),
-    config: writerConfig.parse({}),
+    config: withMemory(writerConfig.parse({})),
     logger: createLogger({ level: 'silent' }),
     stopping: new AbortController().signal,
   };

@@ -58,7 +58,7 @@ async function runSteps(options: MaintainOptions, { context, deletions, database
       return { count: small.length, bytes: small.reduce((sum, file) => sum + file['file-size-in-bytes'], 0) };
     },
     async snapshots(table) {
-      const count = countExpiring(table.state.metadata, config, context.now());
+      const count = countExpiring(table.state.metadata, context.config, context.now());
       if (!isDryRun && count > 0) await expireOldSnapshots(context, table, deletions);
       return { count };
     },

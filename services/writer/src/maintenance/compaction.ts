@@ -21,8 +21,11 @@ import { rewriteFiles } from './rewrite-files.ts';
 import { deletionsKeptMs } from './rewrite-keyed-files.ts';
 import { findFilesWithDeletes, findRenamedFiles, findSmallFiles, type SmallFiles } from './small-files.ts';
 
-/** The settings of the database that reads the rows of files to sort them together. */
-export const compactionMemory = { memoryLimit: '256MB', threads: 1 };
+/**
+ * The settings of the database that reads the rows of files to sort them together. It reads each file once, so a cache
+ * would only fill its memory.
+ */
+export const compactionMemory = { memoryLimit: '256MB', threads: 1, settings: { enable_external_file_cache: false } };
 
 /** What is remembered about a table between two compactions. */
 export interface CompactionNotes {

@@ -19,7 +19,11 @@ it('encodes few rows at once if they are large', async () => {
     return { parts: [], schemas: [] };
   };
   const version = { metadata: metadata as unknown as TableMetadata, layout: { encode } as unknown as TableLayout };
-  const context = { encoder: undefined as unknown as Encoder, hotFiles: { scratchPath: () => '' } };
+  const context = {
+    config: { rewriteBytesMax: 128 << 20 },
+    encoder: undefined as unknown as Encoder,
+    hotFiles: { scratchPath: () => '' },
+  };
   async function* rows() {
     for (let i = 0; i < 20; i++) yield batch;
   }

@@ -6,16 +6,19 @@ import { withFixedWidths } from '../rows/hot-rows.ts';
 import type { TableVersion } from '../table/table-state.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 
-/** How many rows are encoded at the same time, and their size, because all of them are in memory. */
+/** How many rows are encoded at the same time, because all of them are in memory. */
 const rowsAtOnce = 120_000;
-const bytesAtOnce = 128 << 20;
 
 /**
  * Encodes rows that DuckDB has read as files of a table, on this machine's disk. Adds their paths to `paths`. The
  * caller deletes them.
  */
 export async function encodeRows(
-  { encoder, hotFiles }: Pick<MaintenanceContext, 'encoder' | 'hotFiles'>,
+  {
+    config,
+    encoder,
+    hotFiles,
+  }: Pick<MaintenanceContext, 'encoder' | 'hotFiles'> & { readonly config: { readonly rewriteBytesMax: number } },
   { layout, metadata }: TableVersion,
   rows: AsyncIterable<RecordBatch>,
   paths: string[],
@@ -40,7 +43,7 @@ export async function encodeRows(
     waiting.push(withFixedWidths(batch, types));
     count += batch.numRows;
     bytes += batch.data.byteLength;
-    if (count >= rowsAtOnce || bytes >= bytesAtOnce) await encode();
+    if (count >= rowsAtOnce || bytes >= config.rewriteBytesMax) await encode();
   }
   if (count > 0) await encode();
   return sources;

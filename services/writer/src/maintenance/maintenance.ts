@@ -148,6 +148,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
         return;
       }
       if (isPaused || (!isForced && !isDue(table, known))) return;
+      await context.guard.room(stopping);
       await maintainTable(own, table, known, tools);
       failing.delete(uuid);
     } catch (error) {

@@ -9,7 +9,7 @@ import { createEncoder } from '@signaldb/parquet';
 import { createMetrics, type Logger } from '@signaldb/runtime';
 import { SetAsideFiles } from '@signaldb/set-aside';
 import { traceSideFiles } from '@signaldb/trace-index';
-import type { WriterConfig } from '../config.ts';
+import { type WriterSettings, withMemory } from '../config.ts';
 import { KeyIndexes } from '../keys/key-indexes.ts';
 import { createWriterMetrics } from '../metrics.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
@@ -18,7 +18,7 @@ import { Deletions } from './deletions.ts';
 
 /** The catalog and the store that maintenance by command works on. */
 export interface StoredData {
-  readonly config: WriterConfig;
+  readonly config: WriterSettings;
   readonly catalog: Catalog;
   readonly store: ObjectStore;
   readonly logger: Logger;
@@ -35,7 +35,8 @@ export interface Tools {
 
 /** Opens what maintenance needs in addition to the catalog and the store, and closes it afterwards. */
 export async function withTools<T>(data: StoredData, use: (tools: Tools) => Promise<T>): Promise<T> {
-  const { config, catalog, store, logger, signal, now } = data;
+  const { catalog, store, logger, signal, now } = data;
+  const config = withMemory(data.config);
   const folder = await mkdtemp(join(tmpdir(), 'signaldb-maintain-'));
   const encoder = createEncoder({ workers: config.encoderThreads, sideFiles: traceSideFiles });
   const reader = createManifestReader({ store });

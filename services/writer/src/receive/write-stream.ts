@@ -107,11 +107,12 @@ async function receive(
   input: AsyncIterator<FlightMessage>,
   signal: AbortSignal,
 ): Promise<void> {
-  const { memory, disk } = streams.context;
+  const { memory, disk, guard, hasAcceptor } = streams.context;
   for (;;) {
     // Messages wait until there is room for their rows. This slows the acceptor down.
     await memory.room(signal);
     await disk.room(signal);
+    if (!hasAcceptor) await guard.room(signal);
     const next = await input.next();
     if (next.done) return;
     signal.throwIfAborted();

@@ -79,7 +79,7 @@ function tooLarge(message: string, { sqlMemoryBytesMax, sqlSpillBytesMax }: Quer
   const limit = /max_temp_directory_size|offload/.test(message)
     ? `the queries of this tenant need more than ${disk} and ${memory}`
     : `the queries of this tenant need more than ${memory}, and this part of the query can’t use the ${disk}`;
-  return `${limit}; read fewer rows, raise the limit, or try again when the tenant’s other queries have ended`;
+  return `${limit}; read fewer rows, raise the limit or memory.bytesMax, or try again when the tenant’s other queries have ended`;
 }
 
 const firstLine = (text: string): string => text.split('\n', 1)[0]!;

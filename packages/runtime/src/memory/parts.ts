@@ -1,0 +1,56 @@
+// How a process divides its memory budget. docs/design/memory.md has the reasons.
+
+const MiB = 2 ** 20;
+
+interface PartRule {
+  /** Its size relative to the other parts of the services in the same process. */
+  readonly weight: number;
+  /** More than this wouldn't help. The rest goes to the other parts. */
+  readonly bytesMax?: number;
+}
+
+/** All consumers of memory, as `service.name`. A new line takes its part from the others. */
+const rules = {
+  'acceptor.requests': { weight: 9, bytesMax: 128 * MiB },
+  'acceptor.wal-queue': { weight: 2, bytesMax: 64 * MiB },
+  'acceptor.forwarding': { weight: 4, bytesMax: 128 * MiB },
+  'writer.rows': { weight: 6, bytesMax: 256 * MiB },
+  'writer.merging': { weight: 2, bytesMax: 64 * MiB },
+  'writer.recent-rows': { weight: 2, bytesMax: 64 * MiB },
+  'writer.compaction': { weight: 2, bytesMax: 128 * MiB },
+  'writer.keys': { weight: 2, bytesMax: 256 * MiB },
+  'querier.columns': { weight: 10 },
+  'querier.footers': { weight: 2, bytesMax: 640 * MiB },
+  'querier.trace-filters': { weight: 3, bytesMax: 128 * MiB },
+  // Not only a cache: a query fails if the traces of its time range don't fit.
+  'querier.trace-places': { weight: 10, bytesMax: 128 * MiB },
+  'querier.keys': { weight: 1, bytesMax: 192 * MiB },
+  'querier.queries': { weight: 7, bytesMax: 512 * MiB },
+  'querier.sql': { weight: 44 },
+  'router.requests': { weight: 1, bytesMax: 256 * MiB },
+} satisfies Record<string, PartRule>;
+
+export type MemoryPart = keyof typeof rules;
+
+/** What a process takes before it does any work: its code, V8's heaps and its threads. */
+const processBytes = (services: number): number => (96 + 32 * services) * MiB;
+/** The rest is for garbage, and for what Linux keeps for the process. */
+const dividedShare = 0.88;
+
+/** Divides a budget among the parts of some services. Sizes are whole MiB, and at least 1 MiB. */
+export function divideBudget(bytesMax: number, services: readonly string[]): Map<MemoryPart, number> {
+  const all = Object.entries(rules) as [MemoryPart, PartRule][];
+  const own = all.filter(([name]) => services.includes(name.split('.', 1)[0]!));
+  const sizes = new Map(own.map(([name]) => [name, 0]));
+  let bytesLeft = Math.max(bytesMax / 4, bytesMax * dividedShare - processBytes(services.length));
+  let weightLeft = own.reduce((sum, [, { weight }]) => sum + weight, 0);
+  // Parts that reach their maximum come first, so that the later ones share what they leave.
+  const fullAt = ({ weight, bytesMax = Number.MAX_SAFE_INTEGER }: PartRule) => bytesMax / weight;
+  for (const [name, rule] of own.toSorted(([, a], [, b]) => fullAt(a) - fullAt(b))) {
+    const bytes = rule.weight * Math.min(fullAt(rule), bytesLeft / weightLeft);
+    sizes.set(name, Math.max(1, Math.round(bytes / MiB)) * MiB);
+    bytesLeft -= bytes;
+    weightLeft -= rule.weight;
+  }
+  return sizes;
+}
