@@ -88,6 +88,8 @@ querier.traceFilterBytesMax: { unit: bytes, isInteger: true, minimum: 1 }
 querier.barrierTimeoutMs: { unit: milliseconds, default: 2000, isInteger: true, minimum: 1 }
 querier.hotFilesTimeoutMs: { unit: milliseconds, default: 5000, isInteger: true, minimum: 1 }
 querier.logMoveWaitMsMax: { unit: milliseconds, default: 5000, isInteger: true, minimum: 1 }
+querier.searchLimitMax: { default: 10000, isInteger: true, minimum: 1 }
+querier.tagsLimitMax: { default: 100000, isInteger: true, minimum: 1 }
 querier.traceSpansMax: { default: 1000000, isInteger: true, minimum: 1 }
 querier.traceMemoryBytesMax: { unit: bytes, isInteger: true, minimum: 1 }
 querier.traceLookAroundMs: { unit: milliseconds, default: 3600000, isInteger: true, minimum: 1 }

@@ -66,6 +66,12 @@ export const querierConfig = defineConfig({
   logMoveWaitMsMax: milliseconds(5000).describe(
     'If a writer fails, how long queries wait until another writer has its rows, or for the control plane that says which one, in milliseconds',
   ),
+  searchLimitMax: count(10_000).describe(
+    'Largest number of traces that the querier returns for a search, whatever its limit is',
+  ),
+  tagsLimitMax: count(100_000).describe(
+    'Largest number of tag names of each scope, or of tag values, that the querier returns',
+  ),
   traceSpansMax: count(1_000_000).describe(
     'Number of spans of one trace that a search or metrics query examines together. Of a larger trace, searches describe the first spans and say so. Queries that need whole traces fail if they meet one',
   ),

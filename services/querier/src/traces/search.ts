@@ -16,7 +16,7 @@ export async function searchTraces(
   const query = searchOf(ticket);
   const times = { min: ticket.start, max: ticket.end };
   return useSpans(context, { ticket, times, columns: columnsOfSearch(query) }, run, async (inUse) => {
-    const { limit, spss: spansMax } = ticket;
+    const [limit, spansMax] = [Math.min(ticket.limit, context.config.searchLimitMax), ticket.spss];
     const { signal, outcome } = run;
     const inStage = <T>(stage: string, work: () => Promise<T>) => outcome.stages.run(stage, work);
     const options = { ...inUse, query, times, limit, spansMax, signal, inStage };

@@ -27,3 +27,13 @@ it('answers queries of a short time, however many traces the tenant has', async 
   }
   await expect(querier.get({ kind: 'search', q: '{}' })).rejects.toThrow('querier.traceFilterBytesMax');
 });
+
+it('applies the querier’s own limits, whatever the ticket asks for', async () => {
+  const limited = new TestQuerier(world, { searchLimitMax: 2, tagsLimitMax: 3 });
+  try {
+    expect((await limited.get({ kind: 'search', q: '{}', limit: 10 })).rows).toHaveLength(2);
+    expect((await limited.get({ kind: 'tag_values', tag: 'span:id', limit: 10 })).rows).toHaveLength(3);
+  } finally {
+    await limited.close();
+  }
+});

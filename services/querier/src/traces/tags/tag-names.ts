@@ -22,7 +22,7 @@ export async function tagNames(context: QueryContext, ticket: TicketOf<'tags'>, 
       [...names].flatMap(([scope, found]) =>
         [...found]
           .sort()
-          .slice(0, ticket.limit)
+          .slice(0, Math.min(ticket.limit, context.config.tagsLimitMax))
           .map((name) => ({ scope, name })),
       ),
     );

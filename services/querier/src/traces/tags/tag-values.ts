@@ -21,7 +21,7 @@ export async function tagValues(
   const condition = ticket.q === undefined ? undefined : parseUnfinished(ticket.q);
   const times = { min: ticket.start, max: ticket.end };
   return useSpans(context, { ticket, times }, run, async (inUse) => {
-    const { limit } = ticket;
+    const limit = Math.min(ticket.limit, context.config.tagsLimitMax);
     const found = await fieldValues(field, { ...inUse, condition, times, limit, signal: run.signal });
     run.outcome.addGroups(found.inspected);
     return tagValueRows.encode(found.values.map(({ type, text }) => ({ type, value: text })));
