@@ -165,7 +165,7 @@ describe('the commands for stored data', () => {
     await expect(command('tenant', 'delete', 'default')).rejects.toMatchObject({
       stderr: expect.stringContaining('Nothing was changed. Add --yes to confirm.'),
     });
-    await expect(command('tenant', 'delete', 'dropped', '--yes')).rejects.toMatchObject({
+    await expect(command('tenant', 'delete', '..', '--yes')).rejects.toMatchObject({
       stderr: expect.stringContaining('Invalid namespace name'),
     });
     const said = await command('tenant', 'delete', 'default', '--yes', '--quiet-ms', '1000');

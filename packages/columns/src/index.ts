@@ -1,6 +1,7 @@
 export { rowGroupOfBatch } from './arrow-row-group.ts';
 export { bytesOf, type Codes, type Column, type Columns, pathOf, type RowGroup, type Values } from './column.ts';
 export { ColumnCache } from './column-cache.ts';
+export { type Constant, withConstants } from './constant-columns.ts';
 export { sliceColumn } from './decoded-column.ts';
 export { bytesOfColumn, columnOf, gatherColumn } from './gather.ts';
 export { type OpenOptions, openRowGroups } from './parquet-row-groups.ts';

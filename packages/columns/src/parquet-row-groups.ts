@@ -7,7 +7,6 @@ import {
   parseOffsetIndex,
   readFooter,
   type SchemaElement,
-  withColumnNames,
 } from '@signaldb/parquet/scan';
 import { ChunkColumn, type SharedDictionary } from './chunk-column.ts';
 import type { Column, Columns, RowGroup, Values } from './column.ts';
@@ -27,8 +26,8 @@ export interface OpenOptions {
    * files.
    */
   readonly gapBytesMax?: number;
-  /** The name of a top-level column, if it isn't the one in the file. */
-  readonly nameOf?: (column: SchemaElement) => string;
+  /** Gives the elements of the file's schema the names by which its columns are read. */
+  readonly rename?: (schema: readonly SchemaElement[]) => readonly SchemaElement[];
 }
 
 /** The memory of a page's position. */
@@ -40,8 +39,7 @@ const rowsMax = 2 ** 31 - 1;
 /** Opens the row groups of a Parquet file. Only the footer is read. Throws ParquetError if the file is damaged. */
 export async function openRowGroups(file: ByteReader, options: OpenOptions): Promise<readonly RowGroup[]> {
   const { schema, row_groups: groups } = await readFooter(file);
-  const { nameOf } = options;
-  const layout = layoutOf(nameOf ? withColumnNames(schema, nameOf) : schema);
+  const layout = layoutOf(options.rename?.(schema) ?? schema);
   return groups.map((group, ordinal) => {
     if (group.columns?.length !== layout.leaves.length)
       throw new ParquetError(

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { Catalog, Snapshot, TableIdentifier, TableMetadata, TableUpdate } from '@signaldb/iceberg';
-import { AvroError, CatalogError, readAvroFile, requireSpecs } from '@signaldb/iceberg';
+import { AvroError, CatalogError, isKeyOf, readAvroFile, requireSpecs } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { isClaimed } from './claimed-folders.ts';
 import { folderNotes } from './folder-notes.ts';
@@ -68,7 +68,7 @@ export async function registeredMetadata(
 /** Whether a URI belongs to a file in the namespace's folder. */
 function isIn(store: ObjectStore, namespace: string, uri: unknown): uri is string {
   try {
-    return typeof uri === 'string' && store.keyOf(uri).startsWith(`${namespace}/`);
+    return typeof uri === 'string' && isKeyOf(namespace, store.keyOf(uri));
   } catch {
     return false;
   }

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { getHeapStatistics } from 'node:v8';
 import type { TableMetadata } from '@signaldb/iceberg';
-import { CatalogError, createTurns, parseTableMetadata, serializeTableMetadata } from '@signaldb/iceberg';
+import { CatalogError, createTurns, metadataText, parseTableMetadata, serializeTableMetadata } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 
 /** Reads and writes the metadata files of tables or views. */
@@ -73,10 +73,10 @@ export function createFilesOf<T extends { readonly location: string }>(
     }
   };
   const load = async (location: string): Promise<T> => {
-    const known = cache.get(location); // Another call may have read it while this one waited.
-    const bytes = known ? undefined : await readBytes(store, location);
-    const metadata = known?.metadata ?? parse(format, location, Buffer.from(bytes!).toString('utf8'));
-    remember(location, metadata, known?.bytes ?? bytes!.length);
+    // Another call may have read it while this one waited.
+    const { metadata, bytes } =
+      cache.get(location) ?? parse(format, location, await readBytes(store, location), metadataBytesMax);
+    remember(location, metadata, bytes);
     return metadata;
   };
   return {
@@ -106,9 +106,11 @@ export function createFilesOf<T extends { readonly location: string }>(
   };
 }
 
-function parse<T>(format: MetadataFormat<T>, location: string, text: string): T {
+/** Returns the metadata and the size of their text. */
+function parse<T>(format: MetadataFormat<T>, location: string, file: Uint8Array, bytesMax: number) {
   try {
-    return format.parse(text);
+    const text = metadataText(file, bytesMax);
+    return { metadata: format.parse(text), bytes: text.length };
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new CatalogError('BadRequestException', `The metadata file ${location} is unreadable: ${reason}`, { cause });

@@ -26,11 +26,13 @@ import {
 } from '@signaldb/iceberg';
 import { CatalogNames, keepsChanging, swapAttemptsMax } from './catalog-names.ts';
 import { writeFolderNote } from './folder-notes.ts';
+import { withImportedNames } from './imported-names.ts';
 import { createMetadataFiles, type MetadataFiles } from './metadata-files.ts';
 import { namespaceCalls } from './namespaces.ts';
 import type { PointerChange } from './pointers.ts';
 import { type PurgeOptions, Purges } from './purges.ts';
 import { viewCalls } from './server-views.ts';
+import { TableUuids } from './table-uuids.ts';
 
 export interface CatalogOptions extends PurgeOptions {
   /** Sent to clients with each table. It tells them how to reach the store (`s3.endpoint`, …). */
@@ -87,6 +89,7 @@ class ServerCatalog {
   private readonly folders: TableFolders;
   private readonly files: MetadataFiles;
   private readonly purges: Purges;
+  private readonly uuids: TableUuids;
   private readonly now: () => number;
 
   constructor(options: CatalogOptions, folders: TableFolders, files: MetadataFiles) {
@@ -95,6 +98,7 @@ class ServerCatalog {
     this.folders = folders;
     this.files = files;
     this.purges = new Purges(options);
+    this.uuids = new TableUuids(options, files);
     this.now = options.now ?? Date.now;
   }
 
@@ -149,7 +153,7 @@ class ServerCatalog {
     checkName(request.name, 'table');
     await this.names.expectNamespace(namespace);
     await this.names.expectFree('table', namespace, request.name);
-    const uuid = randomUUID();
+    const uuid = request['stage-create'] ? this.uuids.stage() : randomUUID();
     const location = this.folders.locationOf(namespace, request.name, uuid, request.location);
     if (request.location) await this.names.expectOwnFolder(namespace, request.name, { uuid, location });
     const metadata = newTableMetadata(request, { uuid, location, nowMs: this.now() });
@@ -219,8 +223,13 @@ class ServerCatalog {
     const { 'metadata-location': expected, metadata: base } = await this.loadTable(namespace, name);
     checkRequirements(base, request.requirements);
     checkReferences(base, request);
-    const changed = applyUpdates(base, request.updates, this.now());
+    const changed = await withImportedNames(this.options.store, base, applyUpdates(base, request.updates, this.now()));
     if (changed === base) return { ...pointer, expected: expected!, next: expected!, metadata: base, outdated: [] };
+    if (changed['table-uuid'] !== base['table-uuid'])
+      throw new CatalogError(
+        'BadRequestException',
+        `The UUID of ${namespace}.${name} can't be changed: only a new table can be assigned one`,
+      );
     this.checkUris(namespace, changed, urisOf(base));
     if (changed.location !== base.location) {
       await this.names.expectOwnFolder(namespace, name, folderOf(changed));
@@ -251,6 +260,7 @@ class ServerCatalog {
     if (metadata.schemas.length === 0 || metadata['default-spec-id'] < 0 || metadata['default-sort-order-id'] < 0) {
       throw new CatalogError('BadRequestException', 'A new table needs a schema, a partition spec and a sort order');
     }
+    if (metadata['table-uuid'] !== uuid) await this.uuids.expectUnused(namespace, metadata['table-uuid']);
     return metadata;
   }
 
@@ -260,6 +270,7 @@ class ServerCatalog {
       const metadata = await this.files.read(location).catch(() => undefined);
       if (purge && metadata) await this.expectPurgeable(namespace, table, metadata);
       await this.announceDrop({ namespace, table, ...(metadata && { properties: metadata.properties }) });
+      if (metadata) await this.uuids.retire(namespace, metadata['table-uuid']);
       if (!purge && metadata && this.folders.holds(namespace, metadata.location))
         await this.purges.keepFiles({ namespace, name: table }, metadata);
       const drop = () => this.names.swap([{ namespace, table, expected: location, next: null }]);

@@ -81,7 +81,7 @@ export function createStoredCatalog(store: ObjectStore): StoredCatalog {
 
 async function* metadataFiles(store: ObjectStore, folder: string): AsyncIterable<ObjectStat> {
   for await (const file of reaching(store.list(`${folder}/`)))
-    if (file.key.endsWith('.metadata.json') || isViewFile(file.key)) yield file;
+    if (/\.metadata\.json(\.gz)?$/.test(file.key) || isViewFile(file.key)) yield file;
 }
 
 /** What a folder has metadata of. Undefined if it has none, because the table or view was dropped. */

@@ -40,7 +40,7 @@ export { createRestCatalogClient, type RestCatalogClientOptions } from './catalo
 export { errorBody, parseBody } from './catalog/rest-json.ts';
 export { CatalogError, type CatalogErrorCode, catalogErrorStatus, isCatalogError } from './catalog-error.ts';
 export { type AppendFilesOptions, type AppendFilesResult, addToMain, appendFiles } from './commit/append-files.ts';
-export { changeTable } from './commit/change-table.ts';
+export { changeKeyProperty, changeTable } from './commit/change-table.ts';
 export { commitWithRetry, type RetryOptions } from './commit/commit-loop.ts';
 export type { RowDeletes } from './commit/delete-manifests.ts';
 export { changeSchema, type EvolveTableOptions, evolveTable, sameColumns } from './commit/evolve-table.ts';
@@ -86,6 +86,7 @@ export type {
   NewDataFile,
   NewDeleteFile,
 } from './metadata/data-file.ts';
+export { droppedColumns, FileProjection, hasDefault, isOwnDataFile } from './metadata/file-projection.ts';
 export {
   copiedMarks,
   type Mark,
@@ -98,9 +99,11 @@ export {
   marksOf,
   sameMark,
 } from './metadata/marks.ts';
+export { metadataText } from './metadata/metadata-text.ts';
 export { applyUpdates, type TableUpdate } from './metadata/metadata-updates.ts';
 export { checkSchema } from './metadata/metadata-validation.ts';
 export {
+  changedNameMapping,
   fieldIdNamed,
   type MappedField,
   nameMapping,
@@ -149,6 +152,7 @@ export type { ColumnRange } from './scan/pruning.ts';
 export { createScanPlanner, type ScanPlanner, type ScanRequest } from './scan/scan-planner.ts';
 export { initialValue, projectNested, type SqlWords, type StoredField } from './schema/column-projection.ts';
 export {
+  childFields,
   columnByName,
   type FieldAt,
   fieldById,
@@ -168,6 +172,7 @@ export {
 } from './schema/schema.ts';
 export { SchemaError } from './schema/schema-error.ts';
 export { compareValues, deserializeValue, serializeValue, type Value } from './schema/single-value.ts';
+export { valueFromJson } from './schema/single-value-json.ts';
 export { applyTransform, type Transform, takesType } from './schema/transforms.ts';
 export {
   NotRelocatableError,
@@ -186,5 +191,12 @@ export {
   storeRecordKey,
 } from './store/store-record.ts';
 export { findStoredTables, type StoredTable, type StoredTables, type StoredView } from './store/stored-tables.ts';
-export { checkName, createTableFolders, folderPrefix, type TableFolders } from './store/table-folders.ts';
+export {
+  checkName,
+  createTableFolders,
+  folderPrefix,
+  hasOwnFolder,
+  isKeyOf,
+  type TableFolders,
+} from './store/table-folders.ts';
 export { createTurns } from './turns.ts';

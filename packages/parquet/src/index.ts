@@ -1,13 +1,18 @@
 export { columnsOfArrow } from './encode/arrow-columns.ts';
 export type { EncodedFile, EncodeOptions, SideFiles } from './encode/encode.ts';
 export { createEncoder, type Encoder, type EncoderOptions, type SideFileBuilder } from './encode/encoder.ts';
-export { columnsOfIceberg, type IcebergFieldJson, type IcebergTypeJson } from './encode/iceberg-columns.ts';
+export {
+  columnsOfIceberg,
+  fileNameOf,
+  type IcebergFieldJson,
+  type IcebergTypeJson,
+  withFileNames,
+} from './encode/iceberg-columns.ts';
 export type { RowOrder } from './encode/sort.ts';
 export { addBitColumns, bitColumnValues, isBitColumn, type PlacedBytes } from './files/bit-columns.ts';
 export { type ConcatenatedFile, type ConcatPart, concatFiles, readConcatPart } from './files/concat.ts';
 export { type DataFileMetrics, dataFileMetrics } from './files/file-metrics.ts';
 export { selectColumns } from './files/select-columns.ts';
-export { withColumnNames } from './format/column-names.ts';
 export { type ColumnNode, type LeafColumn, type LeafType, leafColumns } from './format/column-tree.ts';
 export { isUpperBoundDoubtful } from './format/doubtful-bounds.ts';
 export { type FileField, fileFields } from './format/file-fields.ts';

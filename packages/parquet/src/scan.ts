@@ -21,7 +21,6 @@ export { createShredder, type LeafValues } from './encode/shred.ts';
 export { putPlain, Scratch } from './encode/values.ts';
 export { chunkStart } from './files/concat.ts';
 export { getBit } from './format/bits.ts';
-export { withColumnNames } from './format/column-names.ts';
 export { type LeafType as StoredLeafType, leafColumns, schemaElements } from './format/column-tree.ts';
 export { type ByteReader, ParquetError, readFooter } from './format/footer.ts';
 export {

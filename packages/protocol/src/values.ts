@@ -3,11 +3,8 @@ import { z } from 'zod';
 /** The HTTP header and gRPC metadata key that names the tenant. */
 export const tenantHeader = 'x-scope-orgid';
 
-/**
- * The pattern of a tenant's name. Each tenant is a folder in the object store and in caches, beside the folders
- * `set-aside` and `dropped`, in which SignalDB keeps its own files. Keys of the object store don't begin with a dot.
- */
-export const tenantPattern = /^(?!(?:set-aside|dropped)$)[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63}$/;
+/** The pattern of a tenant's name. Each tenant is a folder in caches and in the object store, whose keys don't begin with a dot. */
+export const tenantPattern = /^[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63}$/;
 
 /** The name of a tenant, in the header `X-Scope-OrgID` and in every message that concerns one tenant. */
 export const tenantName = z

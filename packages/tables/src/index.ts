@@ -9,7 +9,14 @@ export {
   retentionColumnProperty,
   retentionProperty,
 } from './retention-limits.ts';
-export { isVersionColumn, versionColumns, versionFields, withoutVersion } from './row-version.ts';
+export {
+  formerVersionIds,
+  isVersionColumn,
+  versionColumns,
+  versionFields,
+  withoutVersion,
+  withVersionId,
+} from './row-version.ts';
 export type { Signal } from './signal.ts';
 export type { RowOrder, SignalTable } from './signal-table.ts';
 export { type SignalName, signalNames, signals, signalTableOf, signalTables } from './signals.ts';

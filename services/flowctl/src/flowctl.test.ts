@@ -1,6 +1,9 @@
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type ControlPlane, connectControlPlane } from '@signaldb/cluster';
 import { createRestCatalogClient } from '@signaldb/iceberg';
@@ -395,6 +398,15 @@ describe('flowctl', () => {
       status,
       type,
     ]);
+  });
+
+  it('answers a client that reads only after it has sent a body that is too large', async () => {
+    const socket = connect(flowctl.httpPort, '127.0.0.1');
+    const body = Buffer.alloc(17 << 20);
+    socket.write(`POST /v1/namespaces HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-length: ${body.length}\r\n\r\n`);
+    socket.write(body);
+    await once(socket, 'drain');
+    expect(await text(socket)).toMatch(/^HTTP\/1.1 413 .*catalogRequestBytesMax/s);
   });
 
   it('serves gRPC health', async () => {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Catalog, checkName, isCatalogError } from '@signaldb/iceberg';
+import { type Catalog, checkName, isCatalogError, isKeyOf } from '@signaldb/iceberg';
 import { type ObjectStore, openConfiguredStore } from '@signaldb/object-store';
 import { checkClusterStore, clusterCommandConfig, flag, isConfirmed, withCluster } from '@signaldb/operations';
 import { defineCommand, defineConfig, z } from '@signaldb/runtime';
@@ -99,6 +99,7 @@ async function deleteFolder(
     keys.length = 0;
   };
   for await (const { key, size } of store.list(`${tenant}/`)) {
+    if (!isKeyOf(tenant, key)) continue;
     keys.push(key);
     total.bytes += size;
     if (keys.length === deletedAtOnce) await flush();

@@ -1,5 +1,5 @@
 // Rows that are on their way while their table's columns and partitions change.
-import { readFile } from 'node:fs/promises';
+
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { openDatabase } from '@signaldb/duckdb';
 import { recordBatchOf } from '@signaldb/flight';
@@ -15,9 +15,8 @@ import {
   userColumns,
   walkFields,
 } from '@signaldb/iceberg';
-import { readFooter } from '@signaldb/parquet';
 import { type Data, type Field, Int32, Utf8, vectorFromArray } from 'apache-arrow';
-import { rowsOfFiles } from './files/foreign-files.ts';
+import { openDataFile, rowsOfFiles } from './files/foreign-files.ts';
 import { askHotFiles, type LogRows, openStream, type ScriptedStream } from './testing/acceptor.ts';
 import { deleteRows } from './testing/delete-rows.ts';
 import { type DuckDbReader, openDuckDbReader } from './testing/duckdb.ts';
@@ -93,8 +92,7 @@ async function rows(shown = (column: string) => column): Promise<unknown[][]> {
   const table = await metadata();
   const { files } = await planFiles({ metadata: table, store: harness.store });
   const schema = currentSchema(table);
-  const paths = files.map(({ file }) => file['file-path'].replace('file://', ''));
-  const footers = paths.map(async (path) => ({ path, footer: await readFooter(await readFile(path)) }));
+  const footers = files.map(({ file }) => openDataFile(file['file-path'].replace('file://', ''), table, file));
   const sql = rowsOfFiles(await Promise.all(footers), schema);
   const names = schema.fields.map(({ name }) => shown(`"${name}"`)).join(', ');
   return duckdb.query([], `SELECT ${names} FROM (${sql}) ORDER BY ALL`);

@@ -1,5 +1,5 @@
 import type { Catalog, LoadTableResult, Properties, StorageCredential } from '@signaldb/iceberg';
-import { CatalogError } from '@signaldb/iceberg';
+import { CatalogError, hasOwnFolder } from '@signaldb/iceberg';
 import { ObjectStoreError, type RequestSigner } from '@signaldb/object-store';
 import type { Route } from './rest-route.ts';
 
@@ -23,6 +23,7 @@ export const credentialRoutes = (keys: TableKeys): Readonly<Record<string, Route
 /** A catalog whose answers contain keys for the table's files. */
 export function withKeys(catalog: Catalog, keys: TableKeys): Catalog {
   const keyed = async (namespace: string, table: string, result: LoadTableResult): Promise<LoadTableResult> => {
+    if (!hasOwnFolder(namespace)) return result;
     const credential = await credentialFor(keys, namespace, table, result.metadata.location);
     return { ...result, config: { ...result.config, ...credential.config }, 'storage-credentials': [credential] };
   };
@@ -42,7 +43,7 @@ async function credentialFor(
   table: string,
   location: string,
 ): Promise<StorageCredential> {
-  const keys = await issueKeys(location, `${namespace}/`, { write: canWrite }).catch((error) => {
+  const keys = await issueKeys(location, delegatedPrefix(namespace), { write: canWrite }).catch((error) => {
     throw asSignerError(error);
   });
   const path = `v1/namespaces/${encodeURIComponent(namespace)}/tables/${encodeURIComponent(table)}/credentials`;
@@ -55,6 +56,15 @@ async function credentialFor(
     'client.refresh-credentials-endpoint': path,
   };
   return { prefix: location, config };
+}
+
+/** The beginning of the keys that clients of a namespace may reach. Throws ForbiddenException if there is none. */
+export function delegatedPrefix(namespace: string): string {
+  if (hasOwnFolder(namespace)) return `${namespace}/`;
+  throw new CatalogError(
+    'ForbiddenException',
+    `The folder of the namespace ${namespace} also has files of other tenants, so the catalog gives no access to it: use keys of the object store`,
+  );
 }
 
 /** Where clients reach the object store. */

@@ -1,7 +1,7 @@
 import type { Catalog, LoadTableResult } from '@signaldb/iceberg';
-import { CatalogError } from '@signaldb/iceberg';
+import { CatalogError, hasOwnFolder } from '@signaldb/iceberg';
 import type { RequestSigner } from '@signaldb/object-store';
-import { asSignerError, placeConfig } from './rest-credential-routes.ts';
+import { asSignerError, delegatedPrefix, placeConfig } from './rest-credential-routes.ts';
 import { expectArray, expectObject, expectText } from './rest-requests.ts';
 import type { Route } from './rest-route.ts';
 
@@ -16,7 +16,7 @@ export const signRoutes = (signer: RequestSigner): Readonly<Record<string, Route
     );
     const request = { method: expectText(method), uri: expectText(uri), headers: Object.fromEntries(given) };
     try {
-      return { json: await signer.signRead(request, `${namespace}/`) };
+      return { json: await signer.signRead(request, delegatedPrefix(namespace)) };
     } catch (error) {
       throw asSignerError(error);
     }
@@ -26,6 +26,7 @@ export const signRoutes = (signer: RequestSigner): Readonly<Record<string, Route
 /** A catalog whose answers tell clients to have their requests to the object store signed. */
 export function withSigning(catalog: Catalog, signer: RequestSigner): Catalog {
   const signed = (namespace: string, table: string, result: LoadTableResult): LoadTableResult => {
+    if (!hasOwnFolder(namespace)) return result;
     const path = `v1/namespaces/${encodeURIComponent(namespace)}/tables/${encodeURIComponent(table)}/sign`;
     const config = {
       's3.remote-signing-enabled': 'true',

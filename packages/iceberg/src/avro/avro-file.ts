@@ -1,9 +1,8 @@
 import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
-import { promisify } from 'node:util';
-import { deflateRaw, deflateRawSync, inflateRaw, inflateRawSync, zstdCompress, zstdDecompress } from 'node:zlib';
 import avro from 'avsc';
 import { toLong } from '../json.ts';
+import { decompressor, deflate } from './avro-codecs.ts';
 import { AvroCursor } from './avro-cursor.ts';
 import { AvroError } from './avro-error.ts';
 import { type AvroReader, compileAvroReader } from './avro-reader.ts';
@@ -76,14 +75,6 @@ function withWideLongs(schema: unknown): unknown {
  */
 const blockRecordsMax = 100;
 
-/** Smaller blocks are compressed synchronously, because another thread would cost more than it saves. */
-const asyncBytesMin = 32 * 1024;
-
-const deflateAsync = promisify(deflateRaw) as (bytes: Uint8Array) => Promise<Buffer>;
-const inflateAsync = promisify(inflateRaw) as (bytes: Uint8Array, options: object) => Promise<Buffer>;
-const zstdCompressAsync = promisify(zstdCompress) as (bytes: Uint8Array) => Promise<Buffer>;
-const zstdAsync = promisify(zstdDecompress) as (bytes: Uint8Array, options: object) => Promise<Buffer>;
-
 /** Writes an object container file. */
 export async function writeAvroFile(options: {
   readonly schema: AvroSchema;
@@ -107,15 +98,13 @@ export async function writeAvroFile(options: {
   return Buffer.concat(parts);
 }
 
-const deflate = async (plain: Buffer) => (plain.length < asyncBytesMin ? deflateRawSync(plain) : deflateAsync(plain));
-
 /** The limits of `readAvroFile`. */
 export interface AvroLimits {
   /** The total size of all decompressed blocks. Default: only the limit of a single block applies. */
   readonly plainBytesMax?: number;
 }
 
-/** Reads a complete object container file (codecs null, deflate, zstandard). Throws AvroError. */
+/** Reads a complete object container file. Throws AvroError. */
 export async function readAvroFile(bytes: Uint8Array, limits: AvroLimits = {}): Promise<AvroFile> {
   try {
     return await read(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength), limits);
@@ -146,9 +135,6 @@ async function read(bytes: Buffer, { plainBytesMax = Infinity }: AvroLimits): Pr
 interface Container {
   readonly schema: unknown;
   readonly metadata: ReadonlyMap<string, Uint8Array>;
-  readonly codec: string;
-  /** The bytes before the first block. */
-  readonly header: Uint8Array;
   readonly sync: Uint8Array;
   readonly blocks: Iterable<{ readonly count: number; read(): Buffer | Promise<Buffer> }>;
 }
@@ -162,7 +148,6 @@ function openContainer(bytes: Buffer, plainBytesMax = blockBytesMax): Container 
   const codec = text(metadata.get('avro.codec')) || 'null';
   const decompress = decompressor(codec, plainBytesMax);
   const sync = cursor.take(syncLength);
-  const header = bytes.subarray(0, cursor.position);
   function* blocks() {
     while (cursor.remaining > 0) {
       const count = cursor.size();
@@ -171,12 +156,12 @@ function openContainer(bytes: Buffer, plainBytesMax = blockBytesMax): Container 
       yield { count, read: () => decompress(block) };
     }
   }
-  return { schema, metadata, codec, header, sync, blocks: blocks() };
+  return { schema, metadata, sync, blocks: blocks() };
 }
 
 /**
- * Changes the encoded records of an object container file. Everything else, including unknown metadata, stays as its
- * writer wrote it. Throws AvroError.
+ * Changes the encoded records of an object container file, and compresses them with deflate. Everything else, including
+ * unknown metadata, stays as its writer wrote it. Throws AvroError.
  * @param edit returns the new bytes for the records of a block
  * @returns undefined if no block has changed
  */
@@ -184,24 +169,21 @@ export async function editAvroFile(
   bytes: Uint8Array,
   edit: (block: Buffer, count: number, schema: unknown) => Buffer,
 ): Promise<Uint8Array | undefined> {
-  const { schema, codec, header, sync, blocks } = openContainer(
+  const { schema, metadata, sync, blocks } = openContainer(
     Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength),
   );
-  const parts = [header];
+  const header = { ...Object.fromEntries(metadata), 'avro.codec': 'deflate' };
+  const entries = Object.entries(header).map(([key, value]) => [key, Buffer.from(value)]);
+  const parts = [magic, headerMetadata.toBuffer(Object.fromEntries(entries)), sync];
   let isChanged = false;
   for (const { count, read: readBytes } of blocks) {
     const plain = await readBytes();
     const edited = edit(plain, count, schema);
     isChanged ||= edited !== plain;
-    const block = await compress(edited, codec);
+    const block = await deflate(edited);
     parts.push(encodeLong(count), encodeLong(block.length), block, sync);
   }
   return isChanged ? Buffer.concat(parts) : undefined;
-}
-
-function compress(plain: Buffer, codec: string): Buffer | Promise<Buffer> {
-  if (codec === 'deflate') return deflate(plain);
-  return codec === 'zstandard' ? zstdCompressAsync(plain) : plain;
 }
 
 function readBlock(block: Buffer, count: number, readRecord: AvroReader, into: unknown[]): void {
@@ -211,16 +193,6 @@ function readBlock(block: Buffer, count: number, readRecord: AvroReader, into: u
   const cursor = new AvroCursor(block);
   for (let i = 0; i < count; i++) into.push(readRecord(cursor));
   if (cursor.remaining > 0) throw new AvroError('an Avro block has additional bytes after its last record');
-}
-
-function decompressor(codec: string, maxOutputLength: number): (block: Buffer) => Buffer | Promise<Buffer> {
-  const limits = { maxOutputLength };
-  if (codec === 'null') return (block) => block;
-  if (codec === 'deflate') {
-    return (block) => (block.length < asyncBytesMin / 8 ? inflateRawSync(block, limits) : inflateAsync(block, limits));
-  }
-  if (codec === 'zstandard') return (block) => zstdAsync(block, limits);
-  throw new AvroError(`Avro codec ${codec} isn't supported`);
 }
 
 const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toString('utf8');

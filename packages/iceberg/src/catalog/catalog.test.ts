@@ -52,6 +52,9 @@ const request: CreateTableRequest = {
 /** What belongs to tables: beside that, the store has the times at which tables were dropped. */
 const tableObjects = (store: MemoryStore) => [...store.objects.keys()].filter((key) => !key.startsWith('dropped/'));
 
+/** All that is left of a purged table. */
+const uuidNote = expect.stringMatching(/^dropped\/default\/uuid-/);
+
 const failsWith = (code: keyof typeof catalogErrorStatus) => ({
   name: 'CatalogError',
   code,
@@ -616,7 +619,7 @@ describe('a purge that was interrupted', () => {
     await expect(create()).rejects.toMatchObject(failsWith('ValidationException'));
     expect(tableObjects(store)).toHaveLength(1);
     await continuePurges(createCatalog(options), options);
-    expect([...store.objects.keys()]).toEqual([]);
+    expect([...store.objects.keys()]).toEqual([uuidNote]);
     await create();
   });
 
@@ -628,7 +631,7 @@ describe('a purge that was interrupted', () => {
     await continuePurges(createCatalog(options), options);
     expect(tableObjects(options.store)).toHaveLength(1);
     await catalog.dropTable('default', 't', { purge: true });
-    expect([...options.store.objects.keys()]).toEqual([]);
+    expect([...options.store.objects.keys()]).toEqual([uuidNote]);
   });
 
   it('deletes nothing if the table was dropped without its files later', async () => {

@@ -3,7 +3,7 @@ import type { TableMetadata } from '../metadata/table-metadata.ts';
 import { commitWithRetry } from './commit-loop.ts';
 
 /** Identifies the last change of a table's columns, partitions or properties, so that it is made once. */
-const changeKeyProperty = 'signaldb.change-key';
+export const changeKeyProperty = 'signaldb.change-key';
 
 /**
  * Changes a table in one commit. `change` is called for each version of the table for which the commit is prepared, so it

@@ -5,7 +5,7 @@ import { listedFiles, pathHash } from '../manifests/listed-files.ts';
 import { createManifestReader, type ManifestReader } from '../manifests/manifest-cache.ts';
 import type { ManifestFile } from '../manifests/manifest-list.ts';
 import { mainBranch, type Snapshot, type SnapshotRef } from '../metadata/snapshot.ts';
-import { ancestors, mayDeleteFiles, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
+import { ancestors, mayDeleteFiles, schemaFor, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
 import { type CommitAttempt, commitWithRetry, type RetryOptions } from './commit-loop.ts';
 
 /** Which snapshots of a table are kept. */
@@ -164,7 +164,10 @@ async function unusedSpecs(
 }
 
 function unusedSchemas(metadata: TableMetadata, left: readonly Snapshot[]): number[] {
-  const used = new Set([metadata['current-schema-id']]);
+  // Only older schemas have the types of dropped columns, which partitions and equality deletes may still use.
+  if (left.some(({ summary }) => Number(summary?.['total-equality-deletes']) > 0)) return [];
+  const ofSpecs = metadata['partition-specs'].map((spec) => schemaFor(metadata, spec)['schema-id']);
+  const used = new Set([metadata['current-schema-id'], ...ofSpecs]);
   for (const snapshot of left) {
     // If a snapshot doesn't name its schema, it may need any of them.
     if (snapshot['schema-id'] === undefined) return [];

@@ -7,7 +7,7 @@ import { numberManifests } from '../manifests/row-ids.ts';
 import type { ManifestEntry } from '../metadata/data-file.ts';
 import { partitionColumns } from '../metadata/partition-spec.ts';
 import type { Snapshot } from '../metadata/snapshot.ts';
-import { currentSchema, specById, type TableMetadata } from '../metadata/table-metadata.ts';
+import { schemaFor, specById, type TableMetadata } from '../metadata/table-metadata.ts';
 
 /** Writes the manifests and manifest lists of one snapshot, and remembers them so that they can be deleted. */
 export interface SnapshotWriter {
@@ -46,8 +46,8 @@ export function createSnapshotWriter(store: ObjectStore, snapshotId = randomSnap
   return {
     snapshotId,
     async manifest(metadata, specId, entries, content = 'data') {
-      const schema = currentSchema(metadata);
       const spec = specById(metadata, specId);
+      const schema = schemaFor(metadata, spec);
       const bytes = await writeManifest({ schema, spec, content, entries, version: metadata['format-version'] });
       const path = await put(`${metadata.location}/metadata/${commitId}-m${manifests++}.avro`, bytes);
       const partition = partitionColumns(spec, schema);

@@ -5,8 +5,7 @@ import { CatalogError } from '../catalog-error.ts';
 import type { Long } from '../json.ts';
 import type { DataFile, EntryStatus, ManifestEntry } from '../metadata/data-file.ts';
 import type { Snapshot } from '../metadata/snapshot.ts';
-import { schemaById, specById, type TableMetadata } from '../metadata/table-metadata.ts';
-import { fieldById, type IcebergSchema } from '../schema/schema.ts';
+import { schemaFor, specById, type TableMetadata } from '../metadata/table-metadata.ts';
 import { readManifest } from './manifest.ts';
 import { type ManifestFile, readManifestList } from './manifest-list.ts';
 import { checkSameNamespace, isSameNamespace } from './namespace-files.ts';
@@ -134,17 +133,6 @@ const unreadable = (path: string, reason: string): CatalogError =>
     'BadRequestException',
     `The catalog can't read the manifest ${path}: ${reason}. Rewrite the table's manifests, or plan this scan in the client`,
   );
-
-/** A schema that contains the spec's source columns. This is the current one, unless a column was dropped. */
-function schemaFor(
-  metadata: TableMetadata,
-  spec: { readonly fields: readonly { readonly 'source-id': number }[] },
-): IcebergSchema {
-  const current = schemaById(metadata, metadata['current-schema-id']);
-  const hasAll = (schema: IcebergSchema) =>
-    spec.fields.every((field) => fieldById(schema, field['source-id']) !== undefined);
-  return hasAll(current) ? current : (metadata.schemas.findLast(hasAll) ?? current);
-}
 
 /** https://iceberg.apache.org/spec/#sequence-number-inheritance */
 function resolve(entry: ManifestEntry, manifest: ManifestFile): ResolvedEntry {

@@ -109,7 +109,23 @@ describe('the catalog', () => {
     expect(test.store.objects.has(victim)).toBe(true);
   });
 
-  it.each(['set-aside', 'dropped', '.hidden', '..'])('has no namespace %s', async (name) => {
+  it.each([
+    ['dropped', 'dropped/shop/namespace.json'],
+    ['set-aside', 'set-aside/shop/orders/log-1-2.arrow'],
+  ])('has a namespace %s, which does not reach %s', async (namespace, key) => {
+    const { catalog, store } = await createTestTable();
+    const { schemas } = (await catalog.loadTable('default', 'traces')).metadata;
+    await store.put(key, Buffer.from('{}'));
+    await catalog.createNamespace(namespace);
+    await expect(catalog.registerTable(namespace, 't', store.uri(key))).rejects.toMatchObject({
+      code: 'ForbiddenException',
+    });
+    await catalog.createTable(namespace, { name: 't', schema: schemas[0]!, location: store.uri(`${namespace}/shop`) });
+    await catalog.dropTable(namespace, 't', { purge: true });
+    expect([...store.objects.keys()].filter((one) => one.startsWith(`${namespace}/shop/`))).toEqual([key]);
+  });
+
+  it.each(['.hidden', '..'])('has no namespace %s', async (name) => {
     const { catalog } = await createTestTable();
     await expect(catalog.createNamespace(name)).rejects.toMatchObject({ code: 'BadRequestException' });
   });

@@ -1,4 +1,4 @@
-import { childFields, type IcebergSchema, type IcebergType, type NestedField } from '../schema/schema.ts';
+import { childFields, fieldById, type IcebergSchema, type IcebergType, type NestedField } from '../schema/schema.ts';
 import { currentSchema, type TableMetadata } from './table-metadata.ts';
 
 /**
@@ -14,52 +14,104 @@ export interface MappedField {
 export const nameMappingProperty = 'schema.name-mapping.default';
 
 /** The mapping in which each field has only its own name. */
-export function nameMapping(type: IcebergType): MappedField[] {
-  return childFields(type).map((field) => mapped(field, undefined));
+export const nameMapping = (type: IcebergType): MappedField[] => updateNameMapping([], type);
+
+export interface MappingUpdate {
+  /** Whether a field was added or renamed. The others get no name that their entry lacks. Default: all were. */
+  readonly isNamedAnew?: (field: NestedField) => boolean;
+  /** Whether the name of a field stays with the other entry that has it. Default: no name does. */
+  readonly isKept?: (field: NestedField, holder: MappedField) => boolean;
 }
 
 /**
  * Updates a mapping for a changed schema. New fields are added, and names that older files may use are kept. If a name
  * now belongs to another field of the same level, it is removed from the old one.
  */
-export function updateNameMapping(mapping: readonly MappedField[], type: IcebergType): MappedField[] {
+export function updateNameMapping(
+  mapping: readonly MappedField[],
+  type: IcebergType,
+  update: MappingUpdate = {},
+): MappedField[] {
+  const { isNamedAnew = () => true, isKept = () => false } = update;
   const fields = childFields(type);
-  const owner = new Map(fields.map((field) => [field.name, field.id]));
-  const updated = fields.map((field) =>
-    mapped(
-      field,
-      mapping.find((old) => old['field-id'] === field.id),
-      owner,
-    ),
-  );
-  const present = new Set(fields.map((field) => field.id));
-  const dropped = mapping.filter((old) => old['field-id'] === undefined || !present.has(old['field-id']));
-  const free = dropped.map((old) => ({ ...old, names: old.names.filter((name) => !owner.has(name)) }));
-  return [...updated, ...free.filter((old) => old.names.length > 0)];
+  const entries = new Map(mapping.map((entry) => [entry['field-id'], entry]));
+  const holders = entriesByName(mapping);
+  const getsName = (field: NestedField): boolean => {
+    const holder = holders.get(field.name);
+    if (holder) return holder['field-id'] === field.id || !isKept(field, holder);
+    return !entries.has(field.id) || isNamedAnew(field);
+  };
+  const taken = new Set(fields.filter(getsName).map(({ name }) => name));
+  const namesLeft = (entry: MappedField | undefined) => entry?.names.filter((name) => !taken.has(name)) ?? [];
+  const updated = fields.map(({ id, name, type: inner }) => {
+    const entry = entries.get(id);
+    const children = updateNameMapping(entry?.fields ?? [], inner, update);
+    const names = taken.has(name) ? [name, ...namesLeft(entry)] : namesLeft(entry);
+    return { 'field-id': id, names, ...(children.length > 0 && { fields: children }) };
+  });
+  const present = new Set<number | undefined>(fields.map(({ id }) => id));
+  const dropped = mapping.filter((entry) => !present.has(entry['field-id']));
+  const remaining = dropped.map((entry) => ({ ...entry, names: namesLeft(entry) }));
+  return [...updated, ...remaining.filter(({ names }) => names.length > 0)];
 }
 
-/** The name mapping of a table that gets another schema. If the existing one is unreadable, a new one is created. */
-export function changedNameMapping(base: TableMetadata, schema: IcebergSchema): MappedField[] {
-  const own = nameMapping(currentSchema(base));
-  const mapping = base.properties[nameMappingProperty];
+const namedEntries = new WeakMap<readonly MappedField[], ReadonlyMap<string, MappedField>>();
+
+/** The entries of one level of a mapping, by each of their names. */
+export function entriesByName(mapping: readonly MappedField[]): ReadonlyMap<string, MappedField> {
+  const entries =
+    namedEntries.get(mapping) ?? new Map(mapping.flatMap((entry) => entry.names.map((name) => [name, entry] as const)));
+  namedEntries.set(mapping, entries);
+  return entries;
+}
+
+/** The mapping in a table's properties. Undefined if there is none, or if it is invalid. */
+export function storedNameMapping({ properties }: TableMetadata): MappedField[] | undefined {
   try {
-    return updateNameMapping(mapping === undefined ? own : JSON.parse(mapping), schema);
+    return parseEntries(JSON.parse(properties[nameMappingProperty] ?? ''));
   } catch {
-    return updateNameMapping(own, schema);
+    return undefined;
   }
+}
+
+function parseEntries(json: unknown): MappedField[] {
+  return (json as readonly MappedField[]).map(({ 'field-id': id, names, fields }) => ({
+    ...(typeof id === 'number' && { 'field-id': id }),
+    names: (names ?? []).map(String),
+    ...(fields?.length && { fields: parseEntries(fields) }),
+  }));
+}
+
+/** A table's name mapping. Without a valid one, each field has the names that it had in the table's schemas. */
+export function tableNameMapping(metadata: TableMetadata): MappedField[] {
+  return (
+    storedNameMapping(metadata) ??
+    [...metadata.schemas, currentSchema(metadata)].reduce<MappedField[]>(
+      (mapping, schema) => updateNameMapping(mapping, schema),
+      [],
+    )
+  );
+}
+
+/**
+ * The name mapping of a table that gets another schema. By default, only fields that were added or renamed take a name
+ * from another entry.
+ */
+export function changedNameMapping(
+  base: TableMetadata,
+  schema: IcebergSchema,
+  isKept?: MappingUpdate['isKept'],
+): MappedField[] {
+  const before = currentSchema(base);
+  const isNamedAnew = ({ id, name }: NestedField) => fieldById(before, id)?.path.at(-1) !== name;
+  return updateNameMapping(tableNameMapping(base), schema, {
+    isNamedAnew,
+    isKept: isKept ?? ((field) => !isNamedAnew(field)),
+  });
 }
 
 /** The id of the column that has this name, or had it before it was renamed or dropped. */
 export function fieldIdNamed(metadata: TableMetadata, name: string): number | undefined {
-  const schema = currentSchema(metadata);
-  const found = schema.fields.find((field) => field.name === name);
-  if (found) return found.id;
-  return changedNameMapping(metadata, schema).find(({ names }) => names.includes(name))?.['field-id'];
-}
-
-function mapped(field: NestedField, old: MappedField | undefined, owner?: ReadonlyMap<string, number>): MappedField {
-  const kept = (old?.names ?? []).filter((name) => name !== field.name && (owner?.get(name) ?? field.id) === field.id);
-  const children = updateNameMapping(old?.fields ?? [], field.type);
-  const names = [field.name, ...kept];
-  return { 'field-id': field.id, names, ...(children.length > 0 ? { fields: children } : {}) };
+  const found = currentSchema(metadata).fields.find((field) => field.name === name);
+  return found?.id ?? entriesByName(tableNameMapping(metadata)).get(name)?.['field-id'];
 }

@@ -1,7 +1,9 @@
 import { CatalogError } from '../catalog-error.ts';
 import type { Long } from '../json.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
+import { fieldById } from '../schema/schema.ts';
 import type { PartitionSpec } from './partition-spec.ts';
+import { type PartitionColumn, partitionColumns } from './partition-spec.ts';
 import type { Snapshot, SnapshotRef } from './snapshot.ts';
 import type { SortOrder } from './sort-order.ts';
 
@@ -114,3 +116,17 @@ export const takesRows = (metadata: Pick<TableMetadata, 'format-version'>): bool
  */
 export const mayDeleteFiles = ({ properties }: Pick<TableMetadata, 'properties'>): boolean =>
   (properties['gc.enabled'] ?? 'true').toLowerCase() === 'true';
+
+/** A schema that contains the spec's source columns. This is the current one, unless a column was dropped. */
+export function schemaFor(metadata: TableMetadata, spec: PartitionSpec): IcebergSchema {
+  const current = currentSchema(metadata);
+  const hasAll = (schema: IcebergSchema) =>
+    spec.fields.every((field) => fieldById(schema, field['source-id']) !== undefined);
+  return hasAll(current) ? current : (metadata.schemas.findLast(hasAll) ?? current);
+}
+
+/** The columns of the partition tuples of a spec. */
+export function partitionColumnsOf(metadata: TableMetadata, specId: number): PartitionColumn[] {
+  const spec = specById(metadata, specId);
+  return partitionColumns(spec, schemaFor(metadata, spec));
+}

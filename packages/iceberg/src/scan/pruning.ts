@@ -1,7 +1,6 @@
 import type { ManifestFile } from '../manifests/manifest-list.ts';
 import type { DataFile } from '../metadata/data-file.ts';
-import { partitionColumns } from '../metadata/partition-spec.ts';
-import { currentSchema, specById, type TableMetadata } from '../metadata/table-metadata.ts';
+import { currentSchema, partitionColumnsOf, specById, type TableMetadata } from '../metadata/table-metadata.ts';
 import { columnByName } from '../schema/schema.ts';
 import { compareValues, deserializeValue, type Value } from '../schema/single-value.ts';
 import { applyTransform, preservesOrder } from '../schema/transforms.ts';
@@ -55,7 +54,7 @@ export function mayMatchManifest(
 /** Whether a manifest may list a file, according to the file's partition. */
 export function mayListFile(manifest: ManifestFile, file: DataFile, metadata: TableMetadata): boolean {
   if (manifest['partition-spec-id'] !== file['spec-id']) return false;
-  const columns = partitionColumns(specById(metadata, file['spec-id']), currentSchema(metadata));
+  const columns = partitionColumnsOf(metadata, file['spec-id']);
   return columns.every(({ type }, i) => {
     const summary = manifest.partitions?.[i];
     const value = file.partition[i];
@@ -99,7 +98,7 @@ interface PartitionRange {
 /** Converts the ranges to ranges over a spec's partition fields. */
 function partitionRanges(metadata: TableMetadata, specId: number, ranges: readonly BoundRange[]): PartitionRange[] {
   const spec = specById(metadata, specId);
-  const columns = partitionColumns(spec, currentSchema(metadata));
+  const columns = partitionColumnsOf(metadata, specId);
   return spec.fields.flatMap((field, index) => {
     if (!preservesOrder(field.transform)) return [];
     const transform = (type: string, value: Value | undefined) =>

@@ -1,4 +1,5 @@
 // Scan planning for clients that don't read manifests themselves. Nothing is remembered between two requests.
+
 import { randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ObjectStore } from '@signaldb/object-store';
@@ -8,12 +9,12 @@ import { type DeleteFile, deletesFor, indexDeletes } from '../manifests/delete-f
 import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
 import type { DataFile } from '../metadata/data-file.ts';
-import { partitionColumns } from '../metadata/partition-spec.ts';
 import type { Snapshot } from '../metadata/snapshot.ts';
 import {
   ancestors,
   currentSchema,
   currentSnapshot,
+  partitionColumnsOf,
   schemaById,
   snapshotById,
   specById,
@@ -283,7 +284,7 @@ async function filesOf(
 
 /** Without statistics of columns: the Java library and the specification write bounds in different ways. */
 function fileJson(file: DataFile, metadata: TableMetadata): object {
-  const types = partitionColumns(specById(metadata, file['spec-id']), currentSchema(metadata));
+  const types = partitionColumnsOf(metadata, file['spec-id']);
   return {
     'spec-id': file['spec-id'],
     content: file.content,

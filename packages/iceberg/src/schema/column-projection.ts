@@ -8,6 +8,10 @@ export interface StoredField {
   readonly id: number | undefined;
   /** The fields of a struct, the element of a list, or the key and the value of a map. */
   readonly children: readonly StoredField[];
+  /** Absent for structs and primitive values. */
+  readonly kind?: 'list' | 'map' | undefined;
+  /** Whether it is a struct for which DuckDB returns the value of its only field. */
+  readonly isUnwrapped?: boolean;
 }
 
 export interface SqlWords {
@@ -18,7 +22,7 @@ export interface SqlWords {
 }
 
 /**
- * SQL of a field's value in rows from before the field was added to the table: null, unless format version 3 says otherwise.
+ * SQL of a field's value in rows from before the field was added to the table: its default value, or null.
  * https://iceberg.apache.org/spec/#default-values
  */
 export const initialValue = (field: Pick<NestedField, 'type' | 'initial-default'>, words: SqlWords): string =>
@@ -60,7 +64,7 @@ export function projectNested(
 function isSame(field: StoredField, type: IcebergType): boolean {
   if (isList(type)) return field.children.every((element) => isSame(element, type.element));
   if (isMap(type)) return field.children.every((part, i) => isSame(part, i === 0 ? type.key : type.value));
-  return !isStruct(type) || hasSameFields(field, type);
+  return !isStruct(type) || (!field.isUnwrapped && hasSameFields(field, type));
 }
 
 function hasSameFields({ children }: StoredField, { fields }: StructType): boolean {
@@ -69,7 +73,8 @@ function hasSameFields({ children }: StoredField, { fields }: StructType): boole
   return (
     hasCommon &&
     fields.every(({ id, name, type, 'initial-default': initial }) => {
-      const named = children.find((child) => child.name === name);
+      // Casts ignore the case of names.
+      const named = children.find((child) => child.name.toLowerCase() === name.toLowerCase());
       if (named) return (named.id ?? id) === id && isSame(named, type);
       return initial == null && !children.some((child) => child.id === id);
     })
@@ -86,11 +91,16 @@ function project(value: string, field: StoredField, type: IcebergType, words: Sq
       const { id, name } = wanted;
       const stored = field.children.find((child) => (child.id === undefined ? child.name === name : child.id === id));
       const part = stored
-        ? within(`struct_extract(${value}, ${quoteLiteral(stored.name)})`, stored, wanted.type)
+        ? within(
+            field.isUnwrapped ? value : `struct_extract(${value}, ${quoteLiteral(stored.name)})`,
+            stored,
+            wanted.type,
+          )
         : initialValue(wanted, words);
       return `${quoteIdentifier(name)} := ${part}`;
     });
-    return `CASE WHEN ${value} IS NULL THEN NULL ELSE struct_pack(${fields.join(', ')}) END`;
+    const packed = `struct_pack(${fields.join(', ')})`;
+    return field.isUnwrapped ? packed : `CASE WHEN ${value} IS NULL THEN NULL ELSE ${packed} END`;
   }
   if (isList(type))
     return `list_transform(${value}, lambda ${item}: ${within(item, field.children[0]!, type.element)})`;

@@ -5,6 +5,7 @@ import { deletedPathId } from '../manifests/delete-files.ts';
 import { type AvroFields, editAvroFields } from '../manifests/edit-avro-fields.ts';
 import { readManifestList } from '../manifests/manifest-list.ts';
 import type { Bounds } from '../metadata/data-file.ts';
+import { metadataBytes, metadataText } from '../metadata/metadata-text.ts';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
 import { parseTableMetadata, serializeTableMetadata } from '../metadata/table-metadata-json.ts';
 import { parseViewMetadata, viewFormat } from '../metadata/view-metadata.ts';
@@ -45,7 +46,7 @@ const filesAtOnce = 8;
  */
 export async function relocateTable(options: RelocateTableOptions): Promise<void> {
   const { store, metadataKey, relocate } = options;
-  const metadata = parseTableMetadata(Buffer.from(await store.get(metadataKey)).toString('utf8'));
+  const metadata = parseTableMetadata(metadataText(await store.get(metadataKey)));
   const lists = metadata.snapshots.map((snapshot) => store.keyOf(relocate(snapshot['manifest-list'])));
   const manifests = new Map<string, { readonly isDelete: boolean }>();
   await eachOnce(lists, async (key) => {
@@ -88,7 +89,7 @@ export async function relocateTable(options: RelocateTableOptions): Promise<void
     });
     if (after) await store.put(key, after);
   });
-  await store.put(metadataKey, Buffer.from(serializeTableMetadata(relocated(metadata, relocate))));
+  await store.put(metadataKey, metadataBytes(metadataKey, serializeTableMetadata(relocated(metadata, relocate))));
 }
 
 const pathFields = ['data_file.file_path', 'data_file.referenced_data_file'];
@@ -109,9 +110,9 @@ export async function relocateView({
   metadataKey,
   relocate,
 }: Pick<RelocateTableOptions, 'store' | 'metadataKey' | 'relocate'>): Promise<void> {
-  const view = parseViewMetadata(Buffer.from(await store.get(metadataKey)).toString('utf8'));
+  const view = parseViewMetadata(metadataText(await store.get(metadataKey)));
   const moved = viewFormat.serialize({ ...view, location: relocate(view.location) });
-  await store.put(metadataKey, Buffer.from(moved));
+  await store.put(metadataKey, metadataBytes(metadataKey, moved));
 }
 
 /** The metadata with new URIs. Properties may also contain folders, such as `write.data.path`. */

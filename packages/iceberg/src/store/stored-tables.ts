@@ -1,5 +1,6 @@
 import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
 import { readManifestList } from '../manifests/manifest-list.ts';
+import { metadataText } from '../metadata/metadata-text.ts';
 import { currentSnapshot, type TableMetadata } from '../metadata/table-metadata.ts';
 import { parseTableMetadata } from '../metadata/table-metadata-json.ts';
 import { isViewFile } from '../metadata/view-metadata.ts';
@@ -59,7 +60,7 @@ export async function findStoredTables(store: ObjectStore): Promise<StoredTables
       const metadataFolder = key.slice(0, key.lastIndexOf('/'));
       views.set(metadataFolder, { namespace: key.split('/')[0]!, metadataFolder, metadataKey: key });
     }
-    const [, folder, name] = /^([^/]+\/.+)\/([^/]+\.metadata\.json)$/.exec(key) ?? [];
+    const [, folder, name] = /^([^/]+\/.+)\/([^/]+\.metadata\.json(?:\.gz)?)$/.exec(key) ?? [];
     if (folder === undefined || name === undefined) continue;
     const files = folders.get(folder) ?? [];
     folders.set(folder, files);
@@ -82,7 +83,7 @@ async function newestReadable(store: ObjectStore, folder: string, files: readonl
   const byAge = files.toSorted((a, b) => b.modifiedMs - a.modifiedMs).slice(0, triedMax);
   for (const { key } of new Set([...byVersion, ...byAge])) {
     try {
-      const metadata = parseTableMetadata(Buffer.from(await store.get(key)).toString('utf8'));
+      const metadata = parseTableMetadata(metadataText(await store.get(key)));
       read.push({ metadataKey: key, metadata });
     } catch (error) {
       skipped.push(`${key}: ${reasonOf(error)}`);

@@ -19,8 +19,6 @@ export interface TableFolders {
 }
 
 const nameBytesMax = 255;
-/** Folders beside those of namespaces. `packages/set-aside` and `noteDrops` of `packages/tables` keep files there. */
-const ownFolders = ['set-aside', 'dropped'];
 const purgeBatch = 500;
 /** Clients resolve these in URLs: to drop the table `..`, they would ask to drop its namespace. */
 const pathNames = ['.', '..'];
@@ -45,12 +43,21 @@ export function checkName(name: unknown, what: 'namespace' | 'table'): asserts n
       `Invalid namespace name: ${name} (1 to 64 of the characters A-Z a-z 0-9 _ . -, not beginning with a dot, with a single level)`,
     );
   }
-  if (ownFolders.includes(name))
-    throw new CatalogError(
-      'BadRequestException',
-      `Invalid namespace name: ${name} (SignalDB keeps its own files there)`,
-    );
 }
+
+/**
+ * The keys of files that the cluster keeps about any tenant: notes about dropped tables and their folders, and rows that
+ * were set aside. Their folders are also those of the namespaces `dropped` and `set-aside`, which must not reach them.
+ */
+const clusterKey =
+  /^(dropped\/[^/]+\/(namespace|(table|folder|uuid)-[0-9a-f]*)\.json|set-aside\/[^/]+\/[^/]+\/[^/]+-\d+-\d+\.arrow)(\/|$)/;
+
+/** Whether a key of the object store belongs to a namespace. */
+export const isKeyOf = (namespace: string, key: string): boolean =>
+  key.startsWith(`${namespace}/`) && !clusterKey.test(key);
+
+/** Whether all keys in the folder of a namespace belong to it. */
+export const hasOwnFolder = (namespace: string): boolean => namespace !== 'dropped' && namespace !== 'set-aside';
 
 /** The keys of a table's files begin with this, unless the table was renamed or its client chose another folder. */
 export function folderPrefix(namespace: string, table: string): string {
@@ -63,7 +70,7 @@ export function createTableFolders(store: ObjectStore): TableFolders {
   const findKey = (namespace: string, location: string): string | undefined => {
     try {
       const key = store.keyOf(location);
-      return key.startsWith(folderOf(namespace)) ? key : undefined;
+      return isKeyOf(namespace, key) ? key : undefined;
     } catch {
       return undefined;
     }
@@ -91,7 +98,7 @@ export function createTableFolders(store: ObjectStore): TableFolders {
     async purge(namespace, location, mayDelete) {
       const keys: string[] = [];
       for await (const { key } of store.list(`${keyIn(namespace, location)}/`)) {
-        keys.push(key);
+        if (isKeyOf(namespace, key)) keys.push(key);
         if (keys.length < purgeBatch) continue;
         if (!(await mayDelete())) return false;
         await store.delete(keys.splice(0));

@@ -35,6 +35,25 @@ export function columnsOfIceberg(fields: readonly IcebergFieldJson[]): ColumnNod
   return fields.map(nodeOf);
 }
 
+/**
+ * The columns with the names that Iceberg's own writers give them in files: `span.name` becomes `span_x2Ename`. PyIceberg
+ * can't filter by a column that has a dot in the file. Fields keep their names if they would get the same one.
+ */
+export function withFileNames(columns: readonly ColumnNode[]): ColumnNode[] {
+  const alike = Map.groupBy(columns, ({ name }) => fileNameOf(name).toLowerCase());
+  return columns.map((column) => {
+    const name = fileNameOf(column.name);
+    const isUnique = alike.get(name.toLowerCase())!.length === 1;
+    return { ...column, name: isUnique ? name : column.name, children: withFileNames(column.children) };
+  });
+}
+
+/** A name that is valid in Avro. Other characters become `_x` and their hexadecimal code, and a first digit gets a `_`. */
+export const fileNameOf = (name: string): string =>
+  name
+    .replace(/[^\p{L}\p{Nd}_]/gu, (character) => `_x${character.codePointAt(0)!.toString(16).toUpperCase()}`)
+    .replace(/^\p{Nd}/u, '_$&');
+
 function nodeOf({ id, name, type }: IcebergFieldJson): ColumnNode {
   if (typeof type === 'string') return { name, kind: 'leaf', children: [], leaf: leafOf(type), fieldId: id };
   switch (type.type) {

@@ -53,12 +53,19 @@ interface PartLeaf {
  * encoded again: a part has an additional column, a column with another type or nesting than in the other parts, or
  * lacks a nested field. If the table has widened a type (int to long, float to double), the stored type is kept,
  * provided that all parts have the same.
+ * @param rename gives the columns the names that they get in the new file
  */
-export function concatFiles(parts: readonly ConcatPart[], columns: readonly ColumnNode[]): ConcatenatedFile {
+export function concatFiles(
+  parts: readonly ConcatPart[],
+  columns: readonly ColumnNode[],
+  rename = (same: readonly ColumnNode[]) => same,
+): ConcatenatedFile {
   const known = parts.map(({ footer }) => leavesOf(footer));
   const stored = asStored(columns, known);
   const leaves = leafColumns(stored);
   checkNothingLost(known, leaves, columns);
+  const renamed = rename(stored);
+  const newLeaves = leafColumns(renamed);
   let offset = fileHeader.length;
   const pieces: Piece[] = [{ made: [fileHeader] }];
   const rowGroups: IndexedRowGroup[] = [];
@@ -68,13 +75,13 @@ export function concatFiles(parts: readonly ConcatPart[], columns: readonly Colu
     const places = leaves.map((leaf) => known[part]!.get(keyOf(leaf.path)));
     footer.row_groups.forEach((group, ordinal) => {
       const start = offset;
-      const chunks = leaves.map((leaf, i) => {
+      const chunks = newLeaves.map((leaf, i) => {
         const place = places[i];
         if (!place) return addMade(leaf, group.num_rows);
         const chunk = group.columns[place.index]!;
         const own = pages?.[ordinal]?.[place.index];
         const moved = offset - chunkStart(chunk.meta_data);
-        return { ...addCopied(part, place.element, chunk), ...(own && { pages: movedPages(own, moved) }) };
+        return { ...addCopied(part, place.element, chunk, leaf), ...(own && { pages: movedPages(own, moved) }) };
       });
       rowGroups.push({
         columns: chunks,
@@ -95,7 +102,12 @@ export function concatFiles(parts: readonly ConcatPart[], columns: readonly Colu
     return { file_offset: 0, meta_data: { ...metaData, data_page_offset: at + metaData.data_page_offset } };
   }
 
-  function addCopied(part: number, element: SchemaElement, { meta_data: m }: ColumnChunk): ColumnChunk {
+  function addCopied(
+    part: number,
+    element: SchemaElement,
+    { meta_data: m }: ColumnChunk,
+    leaf: LeafColumn,
+  ): ColumnChunk {
     const start = chunkStart(m);
     const moved = offset - start;
     pieces.push({ part, start, end: start + m.total_compressed_size });
@@ -108,6 +120,7 @@ export function concatFiles(parts: readonly ConcatPart[], columns: readonly Colu
       file_offset: 0,
       meta_data: {
         ...kept,
+        path_in_schema: leaf.path,
         ...(statistics && { statistics: isDoubtful ? withoutUpperBound(statistics) : statistics }),
         data_page_offset: m.data_page_offset + moved,
         ...(hasDictionary(m) && { dictionary_page_offset: m.dictionary_page_offset! + moved }),
@@ -119,7 +132,7 @@ export function concatFiles(parts: readonly ConcatPart[], columns: readonly Colu
   pieces.push({ made: indexes.parts });
   const footer: FileMetaData = {
     version: 2,
-    schema: schemaElements(stored),
+    schema: schemaElements(renamed),
     num_rows: rowGroups.reduce((sum, group) => sum + group.num_rows, 0),
     row_groups: indexes.rowGroups,
     created_by: createdBy,

@@ -1,4 +1,5 @@
-import { ConvertedType, type SchemaElement } from './format.ts';
+import { ParquetError } from './footer.ts';
+import { ConvertedType, Repetition, type SchemaElement } from './format.ts';
 
 /** A column of a file, or a part of one. */
 export interface FileField {
@@ -7,30 +8,54 @@ export interface FileField {
   readonly id: number | undefined;
   /** The fields of a struct, the element of a list, or the key and the value of a map. */
   readonly children: readonly FileField[];
+  /** Absent for structs and primitive values. */
+  readonly kind?: 'list' | 'map' | undefined;
+  /** Whether it is a repeated struct with one field, as old writers store lists of them. DuckDB returns the field alone. */
+  readonly isUnwrapped?: boolean;
+  /** Its entry in the footer. */
+  readonly element: SchemaElement;
 }
 
-const repeated = 2;
-
-/** The top-level columns of a file with all that is in them. */
+/** The top-level columns of a file with all that is in them. Throws ParquetError. */
 export function fileFields(schema: readonly SchemaElement[]): FileField[] {
   let next = 0;
-  const read = (): FileField & { readonly element: SchemaElement } => {
-    const element = schema[next++]!;
-    const parts = Array.from({ length: element.num_children ?? 0 }, read);
-    const { name, field_id: id } = element;
-    return { element, name, id: id !== undefined && id >= 0 ? id : undefined, children: partsOf(element, parts) };
+  const read = (): SchemaNode => {
+    const element = schema[next++];
+    if (!element) throw new ParquetError('the schema is incomplete');
+    return { element, parts: Array.from({ length: element.num_children ?? 0 }, read) };
   };
-  return read().children.slice();
+  return read().parts.map(fieldOf);
 }
 
-/** Lists and maps have a repeated group between themselves and what they hold. Old writers of lists leave it out. */
-function partsOf(
-  { logicalType, converted_type: converted }: SchemaElement,
-  parts: readonly (FileField & { readonly element: SchemaElement })[],
-): readonly FileField[] {
-  const isMap = logicalType?.MAP || converted === ConvertedType.MAP || converted === ConvertedType.MAP_KEY_VALUE;
-  const isList = logicalType?.LIST || converted === ConvertedType.LIST;
+interface SchemaNode {
+  readonly element: SchemaElement;
+  readonly parts: readonly SchemaNode[];
+}
+
+const isRepeated = ({ repetition_type: repetition }: SchemaElement): boolean => repetition === Repetition.REPEATED;
+
+/** A repeated field that no list encloses is a list itself. */
+function fieldOf(node: SchemaNode): FileField {
+  const field = singleOf(node);
+  return isRepeated(node.element) ? { ...field, kind: 'list', children: [field] } : field;
+}
+
+/**
+ * Lists and maps have a repeated group between themselves and what they hold. Old writers of lists leave it out.
+ * https://github.com/apache/parquet-format/blob/master/LogicalTypes.md#backward-compatibility-rules
+ */
+function singleOf({ element, parts }: SchemaNode): FileField {
+  const { name, field_id: id, logicalType, converted_type: converted } = element;
+  const field = { element, name, id: id !== undefined && id >= 0 ? id : undefined };
   const [group] = parts;
-  if (isMap) return group?.children ?? [];
-  return isList && group?.element.repetition_type === repeated && group.children.length === 1 ? group.children : parts;
+  if (group && (logicalType?.MAP || converted === ConvertedType.MAP || converted === ConvertedType.MAP_KEY_VALUE))
+    return { ...field, kind: 'map', children: group.parts.map(fieldOf) };
+  if (!group || !(logicalType?.LIST || converted === ConvertedType.LIST))
+    return {
+      ...field,
+      children: parts.map(fieldOf),
+      ...(isRepeated(element) && parts.length === 1 && { isUnwrapped: true }),
+    };
+  const isElement = group.parts.length !== 1 || ['array', `${name}_tuple`].includes(group.element.name);
+  return { ...field, kind: 'list', children: [isElement ? singleOf(group) : fieldOf(group.parts[0]!)] };
 }

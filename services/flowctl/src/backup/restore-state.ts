@@ -5,6 +5,7 @@ import {
   findStoredTables,
   type Marks,
   marksOf,
+  metadataText,
   parseViewMetadata,
   readStoreRecord,
   relocateTable,
@@ -75,7 +76,7 @@ export async function restoreState(options: RestoreOptions): Promise<void> {
   }
   for (const { namespace, found } of plan.views) {
     const { metadataKey } = found;
-    const { location } = parseViewMetadata(Buffer.from(await store.get(metadataKey)).toString('utf8'));
+    const { location } = parseViewMetadata(metadataText(await store.get(metadataKey)));
     await moveHere(store, { namespace, metadataKey, location, move: relocateView });
   }
   const hadNodes = isOfNode(dir);

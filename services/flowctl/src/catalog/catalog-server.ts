@@ -1,3 +1,4 @@
+import { finished } from 'node:stream';
 import { type Access, type Account, admitRequest, challenge, theCluster } from '@signaldb/access';
 import type { RequestMetrics } from '@signaldb/cluster';
 import { createGrpcServer, GrpcError, RequestMemory, readBody, Status, youngGarbageCollector } from '@signaldb/grpc';
@@ -52,7 +53,8 @@ export async function createCatalogServer(options: CatalogServerOptions): Promis
     const code = error.statusCode ?? 500;
     if (code >= 500) logger.error({ err: error }, 'catalog request failed');
     const type = code < 500 ? 'BadRequestException' : 'InternalServerError';
-    return reply.code(code).send({ error: { message: forClients(error.message), type, code } });
+    const body = { error: { message: forClients(error.message), type, code } };
+    return code === 413 ? answerEarly(reply, code, body) : reply.code(code).send(body);
   };
   const server: FastifyInstance = fastify({ exposeHeadRoutes: false, frameworkErrors: answerError });
   const accounts = new WeakMap<FastifyRequest, Account>();
@@ -121,6 +123,26 @@ const bodyStatus: Readonly<Record<number, number>> = {
   [Status.DEADLINE_EXCEEDED]: 408,
   [Status.RESOURCE_EXHAUSTED]: 503,
 };
+
+/** How long a client may continue to send a request that was refused. */
+const lingerMs = 5000;
+
+/**
+ * Answers a request whose body is still arriving. If the connection were closed at once, it would be reset, and a client
+ * that is still sending would lose the answer.
+ */
+function answerEarly(reply: FastifyReply, code: number, json: object): void {
+  const { raw: request } = reply.request;
+  const { raw: response } = reply.hijack();
+  const body = Buffer.from(JSON.stringify(json));
+  response.writeHead(code, { 'content-type': 'application/json', 'content-length': body.length, connection: 'close' });
+  response.write(body);
+  const timer = setTimeout(() => response.end(), lingerMs).unref();
+  finished(request.resume(), () => {
+    clearTimeout(timer);
+    response.end();
+  });
+}
 
 function refuseBody(error: unknown): never {
   if (!(error instanceof GrpcError)) throw error;

@@ -22,9 +22,10 @@ it('deletes the files of a dropped table once the object store allows it', async
     };
     await expect(catalog.dropTable('shop', 't', { purge: true })).rejects.toThrow('access denied');
     while (refused < 3) await pause(1);
-    expect(store.objects.size).toBeGreaterThan(0);
+    const left = () => [...store.objects.keys()].filter((key) => !key.startsWith('dropped/shop/uuid-'));
+    expect(left()).not.toEqual([]);
     store.delete = deleteNow;
-    while (store.objects.size > 0) await pause(1);
+    while (left().length > 0) await pause(1);
   } finally {
     purging.close();
   }

@@ -1,4 +1,4 @@
-import { folderOfFile, parseTableMetadata } from '@signaldb/iceberg';
+import { folderOfFile, metadataText, parseTableMetadata } from '@signaldb/iceberg';
 import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
 import { type Logger, StartupError } from '@signaldb/runtime';
 import type { FlowState } from '../state/state.ts';
@@ -79,7 +79,7 @@ async function hasCommitted(prefix: string, version: number, options: StalePoint
 /** Uses the clock of the control plane that wrote the file, because the object's own time changes when it is copied. */
 async function committedAtMs(store: ObjectStore, key: string): Promise<number> {
   try {
-    return parseTableMetadata(Buffer.from(await store.get(key)).toString('utf8'))['last-updated-ms'];
+    return parseTableMetadata(metadataText(await store.get(key)))['last-updated-ms'];
   } catch (error) {
     if (error instanceof ObjectStoreError && error.code !== 'NOT_FOUND') throw error;
     return 0; // The file is unreadable, or was deleted in the meantime.

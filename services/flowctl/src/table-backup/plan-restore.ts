@@ -5,6 +5,7 @@ import {
   currentSchema,
   currentVersion,
   isCatalogError,
+  metadataText,
   parseTableMetadata,
   type TableMetadata,
   type ViewMetadata,
@@ -61,7 +62,7 @@ async function hasTable(
   try {
     const { metadata } = await catalog.loadTable(into, name);
     if (progress.isRestored(name, metadata['table-uuid'])) return true;
-    return hasSameRows(metadata, parseTableMetadata(Buffer.from(await backup.get(metadataKey)).toString('utf8')));
+    return hasSameRows(metadata, parseTableMetadata(metadataText(await backup.get(metadataKey))));
   } catch (error) {
     if (isCatalogError(error, 'TableDamagedException') || isCatalogError(error, 'NoSuchTableException')) return false;
     throw error;

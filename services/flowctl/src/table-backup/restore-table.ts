@@ -3,6 +3,7 @@ import {
   type Catalog,
   copiedMarks,
   isCatalogError,
+  metadataText,
   parseTableMetadata,
   relocateTable,
   serializeTableMetadata,
@@ -120,7 +121,7 @@ async function copyTable(
   { index: { root }, table: { name, metadataKey }, target, uuid }: TableToRestore,
 ): Promise<CopiedTable> {
   const from = withRoot(backup, root);
-  const metadata = parseTableMetadata(Buffer.from(await from.get(metadataKey)).toString('utf8'));
+  const metadata = parseTableMetadata(metadataText(await from.get(metadataKey)));
   const formerFolder = from.keyOf(metadata.location);
   const folder = `${target.tenant}/${name.replace(/[^A-Za-z0-9_-]/g, '_').slice(0, 64)}-${uuid.slice(0, 8)}`;
   /**
@@ -158,7 +159,7 @@ async function copyTable(
   const restored = { ...kept, properties: { ...properties, ...accepted }, 'table-uuid': uuid };
   await store.put(draft, Buffer.from(serializeTableMetadata(restored)));
   await relocateTable({ store, metadataKey: draft, relocate, relocateDeletes });
-  const relocated = parseTableMetadata(Buffer.from(await store.get(draft)).toString('utf8'));
+  const relocated = parseTableMetadata(metadataText(await store.get(draft)));
   await store.delete([draft]);
   return { metadata: relocated, files, bytes };
 }

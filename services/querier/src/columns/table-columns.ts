@@ -1,16 +1,16 @@
 import {
   arrowToIcebergSchema,
   currentSchema,
+  droppedColumns,
   formerNames,
   type IcebergSchema,
-  type IcebergType,
-  initialValue,
+  type NestedField,
   type SqlTypes,
   sqlTypesOf,
   type TableMetadata,
 } from '@signaldb/iceberg';
 import type { SignalTable } from '@signaldb/tables';
-import { duckTypeOfIceberg, isUnreadable, sqlWords } from './iceberg-type.ts';
+import { duckTypeOfIceberg, isUnreadable } from './iceberg-type.ts';
 import { type ShownType, shownType } from './shown-type.ts';
 
 /** A column according to the catalog, or to the signal's definition. */
@@ -20,16 +20,14 @@ export interface TableColumn {
   readonly fieldId: number | undefined;
   /** DuckDB's name for its type. */
   readonly type: string;
-  /** Its Iceberg type, if it has nested fields. Files identify those by their ids. */
-  readonly nested?: IcebergType;
+  /** Its definition in the table's schema. Absent if the catalog doesn't have it. */
+  readonly field?: NestedField;
   /** Whether it has no nulls. */
   readonly isRequired?: boolean;
   /** Whether it is part of the primary key. */
   readonly isKey?: boolean;
   /** Its meaning and unit. */
   readonly comment?: string;
-  /** SQL for its value in files that were written before the column was added to the table. Absent if that is null. */
-  readonly initial?: string;
   /** Why its values can't be read. */
   readonly unreadable?: string;
   /** How SQL shows it, if that differs from how it is stored. */
@@ -45,10 +43,7 @@ const known = new WeakMap<TableMetadata, { readonly signal: unknown; readonly co
 export function columnsOf(metadata: TableMetadata, signal: SignalTable | undefined): readonly TableColumn[] {
   let found = known.get(metadata);
   if (found === undefined || found.signal !== signal) {
-    const columns = findColumns(metadata, signal);
-    // Format version 2 has no default values, although PyIceberg adds them. A column that a file lacks is null there.
-    const hasDefaults = metadata['format-version'] > 2;
-    found = { signal, columns: hasDefaults ? columns : columns.map(({ initial: _, ...column }) => column) };
+    found = { signal, columns: findColumns(metadata, signal) };
     known.set(metadata, found);
   }
   return found.columns;
@@ -64,10 +59,14 @@ function findColumns(metadata: TableMetadata, signal: SignalTable | undefined): 
   return columnsOfSchema({ ...schema, fields }, signal, sqlTypes);
 }
 
+/** The columns that were dropped from a table. */
+export const formerColumns = (metadata: TableMetadata): TableColumn[] =>
+  columnsOfSchema({ type: 'struct', 'schema-id': 0, fields: droppedColumns(metadata) }, undefined, {});
+
 /** The columns that a signal's table will have when it is created. */
 export function baseColumns(signal: SignalTable): TableColumn[] {
   const columns = columnsOfSchema(arrowToIcebergSchema(signal.baseSchema), signal, {});
-  return columns.map(({ nested: _, ...column }) => ({ ...column, fieldId: undefined }));
+  return columns.map(({ field: _, ...column }) => ({ ...column, fieldId: undefined }));
 }
 
 function columnsOfSchema(
@@ -76,15 +75,14 @@ function columnsOfSchema(
   sqlTypes: SqlTypes,
 ): TableColumn[] {
   return fields.map((field) => {
-    const { id, name, type, required, doc, 'initial-default': initial } = field;
+    const { id, name, type, required, doc } = field;
     const comment = doc ?? (signal && commentOf(signal, name));
     const { type: shown, expression } = shownType(id, type, sqlTypes);
     return {
       name,
       fieldId: id,
       type: duckTypeOfIceberg(type),
-      ...(typeof type !== 'string' && { nested: type }),
-      ...(initial != null && { initial: initialValue(field, sqlWords) }),
+      field,
       ...(isUnreadable(type) && {
         unreadable: `column "${name}" has the type ${type}, which can't be read here: leave it out of the query`,
       }),

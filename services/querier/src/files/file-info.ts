@@ -6,9 +6,9 @@ import {
   fileFields,
   isUpperBoundDoubtful,
 } from '@signaldb/parquet';
-import { versionColumns } from '@signaldb/tables';
+import { versionColumns, withVersionId } from '@signaldb/tables';
 import { readFileFooter } from './file-footer.ts';
-import { duckTypeOf, schemaTree } from './parquet-type.ts';
+import { duckTypeOf } from './parquet-type.ts';
 import { isMarkColumn } from './row-marks.ts';
 
 /** A top-level column of a file. */
@@ -52,14 +52,15 @@ export async function readFileInfo(path: string): Promise<FileInfo> {
 function infoOf(footer: FileMetaData): FileInfo {
   const empty = emptyColumns(footer);
   const doubtful = doubtfulColumns(footer);
-  const fields = fileFields(footer.schema);
-  const columns = schemaTree(footer.schema).children.flatMap((node, i) => {
-    const { name, field_id: fieldId } = node.element;
-    if (isMarkColumn(node.element)) return [];
-    const about = { name, fieldId, type: duckTypeOf(node), field: fields[i]! };
-    const column = { ...about, isEmpty: empty.has(name), isDoubtful: doubtful.has(name) };
-    return [[name, sharedColumns(JSON.stringify(column), () => column)] as const];
-  });
+  const columns = fileFields(footer.schema)
+    .map(withVersionId)
+    .flatMap((field) => {
+      if (isMarkColumn(field.element)) return [];
+      const { name } = field;
+      const about = { name, fieldId: field.id, type: duckTypeOf(field), field };
+      const column = { ...about, isEmpty: empty.has(name), isDoubtful: doubtful.has(name) };
+      return [[name, sharedColumns(JSON.stringify(column), () => column)] as const];
+    });
   return { rows: footer.num_rows, columns: new Map(columns), versionTimes: versionTimesOf(footer) };
 }
 

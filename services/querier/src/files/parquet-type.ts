@@ -1,26 +1,7 @@
-import type { SchemaElement } from '@signaldb/parquet';
-
-/** A node of a Parquet schema with its children. */
-export interface SchemaNode {
-  readonly element: SchemaElement;
-  readonly children: readonly SchemaNode[];
-}
-
-/** Builds the tree of a schema from the footer's list, which is in depth-first order. */
-export function schemaTree(elements: readonly SchemaElement[]): SchemaNode {
-  let next = 0;
-  const read = (): SchemaNode => {
-    const element = elements[next++]!;
-    return { element, children: Array.from({ length: element.num_children ?? 0 }, read) };
-  };
-  return read();
-}
+import type { FileField, SchemaElement } from '@signaldb/parquet';
 
 const convertedType = {
   utf8: 0,
-  map: 1,
-  mapKeyValue: 2,
-  list: 3,
   decimal: 5,
   date: 6,
   timeMillis: 7,
@@ -29,30 +10,15 @@ const convertedType = {
   timestampMicros: 10,
 } as const;
 const physical = ['BOOLEAN', 'INTEGER', 'BIGINT', 'TIMESTAMP_NS', 'FLOAT', 'DOUBLE', 'BLOB', 'BLOB'];
-const repeated = 2;
 
 /** DuckDB's name for the type as which it reads a column. */
-export function duckTypeOf(node: SchemaNode): string {
-  const { element, children } = node;
+export function duckTypeOf({ element, kind, children, isUnwrapped }: FileField): string {
+  const types = children.map(duckTypeOf);
+  if (kind === 'list') return `${types[0]}[]`;
+  if (kind === 'map') return `MAP(${types[0]}, ${types[1] ?? 'BOOLEAN'})`;
+  if (isUnwrapped) return types[0]!;
   if (children.length === 0) return leafType(element);
-  if (element.logicalType?.LIST || element.converted_type === convertedType.list)
-    return `${listElement(children[0]!)}[]`;
-  if (
-    element.logicalType?.MAP ||
-    element.converted_type === convertedType.map ||
-    element.converted_type === convertedType.mapKeyValue
-  ) {
-    const [key, value] = children[0]!.children;
-    return `MAP(${duckTypeOf(key!)}, ${value === undefined ? 'BOOLEAN' : duckTypeOf(value)})`;
-  }
-  const fields = children.map((child) => `"${child.element.name.replaceAll('"', '""')}" ${duckTypeOf(child)}`);
-  return `STRUCT(${fields.join(', ')})`;
-}
-
-/** A list has a repeated group between itself and its elements. Old writers leave the group out. */
-function listElement(child: SchemaNode): string {
-  const isGroup = child.element.repetition_type === repeated && child.children.length === 1;
-  return duckTypeOf(isGroup ? child.children[0]! : child);
+  return `STRUCT(${children.map(({ name }, i) => `"${name.replaceAll('"', '""')}" ${types[i]}`).join(', ')})`;
 }
 
 function leafType(element: SchemaElement): string {

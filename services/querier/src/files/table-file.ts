@@ -1,3 +1,4 @@
+import type { FileProjection } from '@signaldb/iceberg';
 import { sideFileOf } from '@signaldb/tables';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { TimeRange } from '../time-range.ts';
@@ -48,6 +49,8 @@ export interface TableFile {
   /** The time range of the rows. An end that isn't known is undefined. */
   readonly times: TimeRange;
   readonly hasTraceFilter: boolean;
+  /** How a committed file is read. The columns of other files are found by their ids or, without ids, by their names. */
+  readonly projection?: FileProjection;
   /** The delete files that apply to this file. */
   readonly deletes?: readonly DeletedRows[];
   /** Whether the file belongs to a primary-key table, so that its rows may be replaced at any time. */

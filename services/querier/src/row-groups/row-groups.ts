@@ -1,7 +1,17 @@
 // The files of any table as row groups, for engines that scan columns. All of them share one cache of columns.
-import { ColumnCache, openRowGroups, RemainingRows, type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
+
+import {
+  ColumnCache,
+  type Constant,
+  openRowGroups,
+  RemainingRows,
+  type RowGroup,
+  rowGroupOfBatch,
+  withConstants,
+} from '@signaldb/columns';
+import type { SchemaElement } from '@signaldb/parquet';
 import type { RecordBatch } from 'apache-arrow';
-import { columnNames } from '../columns/column-names.ts';
+import { projectFile } from '../columns/project-file.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { FileOrigins } from '../files/fetch-file.ts';
 import { Lru } from '../files/lru.ts';
@@ -51,15 +61,19 @@ export class RowGroups {
   ofFile(tenant: string, file: TableFile, columns: readonly TableColumn[]): Promise<StoredRows> {
     const source = storedSource(file);
     const deletes = (file.deletes ?? []).map(({ uri }) => uri).sort();
-    const key = [fileId(source), ...deletes].join(' without ');
+    // Decoded columns are cached by name, and a name may mean another column after the table was changed.
+    const id = fileId(source) + (file.projection?.revision ?? '');
+    const key = [id, ...deletes].join(' without ');
     return this.#files.get(key, async () => {
       const reader = await fileReader(this.#options.origins, file, source);
-      const all = await openRowGroups(reader, {
-        cache: this.cache,
-        key: fileId(source),
-        gapBytesMax: gapOf(source),
-        nameOf: columnNames(columns),
-      });
+      let constants: ReadonlyMap<string, Constant> = new Map();
+      const rename = (stored: readonly SchemaElement[]) => {
+        const projected = projectFile(stored, columns, file.projection);
+        constants = projected.constants;
+        return projected.schema;
+      };
+      const own = await openRowGroups(reader, { cache: this.cache, key: id, gapBytesMax: gapOf(source), rename });
+      const all = own.map((group) => withConstants(group, constants));
       const deleted = await deletedRows(this.#options, tenant, file);
       return { key, groups: withoutRows(all, deleted, key), bytes: deleted.byteLength + (reader.bytesInMemory ?? 0) };
     });

@@ -18,7 +18,7 @@ import { decodeParameters } from './parameter-values.ts';
 import { type Announcement, announcementOf, announcementText } from './schemas/announcement.ts';
 import type { OverflowNumbers } from './schemas/overflow-numbers.ts';
 import { describesOnly, sessionSql, wantedFiles } from './session.ts';
-import { planOf, shareView, sizeOf } from './split/share-plan.ts';
+import { canBeShared, planOf, shareView, sizeOf } from './split/share-plan.ts';
 import { isUnfiltered, splitTableOf } from './split/split-table.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { hasParameters } from './statement/checked-view.ts';
@@ -166,8 +166,7 @@ export class SqlService {
       try {
         const snapshot = open.tables.get(table);
         if (snapshot === undefined || outcome.reasons.length > 0) return undefined;
-        // Tickets of shares don't have what columns of format version 3 need.
-        if (snapshot.columns.some(({ initial, unreadable }) => (initial ?? unreadable) !== undefined)) return undefined;
+        if (!canBeShared(snapshot)) return undefined;
         // Other files decide which of these rows still exist.
         if (snapshot.keys !== undefined || snapshot.files.some((file) => file.deletes !== undefined)) return undefined;
         const { files, times } = await wantedFiles(open, snapshot, bounds.get(table) ?? { times: allTime });

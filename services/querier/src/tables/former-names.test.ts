@@ -10,6 +10,7 @@ let querier: TestQuerier;
 /** A table as version 0.1.0 made it: the column `span.tags.element` beside the list `span.tags`. */
 beforeAll(async () => {
   world = await TestWorld.open();
+  world.hasFormerNames = true;
   await world.write(
     'traces',
     tracesOf([{ trace: 'a', id: '1', attributes: { tags: ['x', 'y'], tags_element: 'one' } }]),

@@ -1,6 +1,6 @@
 import { ColumnCache, openRowGroups, pathOf } from '@signaldb/columns';
-import { ParquetError, type SchemaElement } from '@signaldb/parquet';
-import { columnNames } from '../columns/column-names.ts';
+import { fileFields, ParquetError, type SchemaElement } from '@signaldb/parquet';
+import { projectFile } from '../columns/project-file.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile, OpenFiles } from '../files/file-access.ts';
 import { fileId } from '../files/table-file.ts';
@@ -17,16 +17,15 @@ export async function readKeyIndex(
   key: readonly TableColumn[],
 ): Promise<KeyIndex | undefined> {
   const types = new Map<string, string>();
-  const tableName = columnNames(key);
-  const nameOf = (element: SchemaElement): string => {
-    const name = tableName(element);
-    types.set(name, typeOf(element));
-    return name;
+  const rename = (stored: readonly SchemaElement[]) => {
+    const { schema } = projectFile(stored, key, file.projection);
+    for (const { name, element } of fileFields(schema)) types.set(name, typeOf(element));
+    return schema;
   };
   try {
     return await open.read(file, async (copy) => {
       let index: KeyIndex | undefined;
-      for (const group of await openRowGroups(copy, { cache, key: fileId(file.source), nameOf })) {
+      for (const group of await openRowGroups(copy, { cache, key: fileId(file.source), rename })) {
         const read = await group.read(key.map(({ name }) => pathOf(name)));
         const columns = key.flatMap(({ name }): KeyColumn | [] => {
           const column = read.get(pathOf(name));

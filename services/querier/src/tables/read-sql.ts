@@ -1,5 +1,5 @@
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
-import { projectNested } from '@signaldb/iceberg';
+import { initialValue, projectNested } from '@signaldb/iceberg';
 import { isVersionColumn } from '@signaldb/tables';
 import { sqlWords } from '../columns/iceberg-type.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
@@ -11,6 +11,8 @@ export interface FileGroup {
   readonly files: readonly LocalFile[];
   /** For each column of the table, the column of these files. Absent if they don't have it, or only nulls in it. */
   readonly columns: ReadonlyMap<string, FoundColumn>;
+  /** For columns that the files lack but that aren't null: SQL for the value in each of the files. */
+  readonly constants: ReadonlyMap<string, readonly string[]>;
 }
 
 interface FoundColumn extends FileColumn {
@@ -24,7 +26,8 @@ interface FoundColumn extends FileColumn {
  */
 export function allColumns(columns: readonly TableColumn[], files: readonly LocalFile[]): TableColumn[] {
   const known = new Map(columns.map((column) => [column.name, column]));
-  for (const { info } of files) {
+  for (const { file, info } of files) {
+    if (file.source.kind === 'object') continue;
     for (const { name, type, fieldId } of info.columns.values()) {
       // A column with an id is in the schema, perhaps under another name, or it was dropped from the table.
       if (fieldId === undefined && !known.has(name) && !isVersionColumn(name))
@@ -36,32 +39,46 @@ export function allColumns(columns: readonly TableColumn[], files: readonly Loca
 
 /** Groups files that have the same columns. The groups are in the order of their first files. */
 function groupFiles(files: readonly LocalFile[], columns: readonly TableColumn[]): FileGroup[] {
-  const groups = new Map<string, { files: LocalFile[]; columns: Map<string, FoundColumn> }>();
-  for (const file of files) {
-    const found = columnsIn(file, columns);
-    const key = JSON.stringify(
+  const read = files.map((file) => ({ file, ...columnsIn(file, columns) }));
+  const groups = Map.groupBy(read, ({ file, found, constants }) =>
+    JSON.stringify([
       [...found].map(([name, { name: own, type, isDoubtful, projected }]) => [name, own, type, isDoubtful, projected]),
-    );
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, { files: [file], columns: found });
-    else group.files.push(file);
-  }
-  return [...groups.values()];
+      // Files of all partitions are read together if the scan can tell which file a row is from.
+      constants.size > 0 && hidesOwnColumns(file) ? [...constants] : [...constants.keys()],
+    ]),
+  );
+  return [...groups.values()].map((group) => ({
+    files: group.map(({ file }) => file),
+    columns: group[0]!.found,
+    constants: new Map(
+      [...group[0]!.constants.keys()].map((name) => [name, group.map(({ constants }) => constants.get(name)!)]),
+    ),
+  }));
 }
 
-function columnsIn({ info }: LocalFile, columns: readonly TableColumn[]): Map<string, FoundColumn> {
-  const byId = new Map([...info.columns.values()].map((column) => [column.fieldId, column]));
+/** The columns of the table that a file has, and SQL for the values of those that it lacks, unless they are null. */
+function columnsIn({ file: { projection }, info }: LocalFile, columns: readonly TableColumn[]) {
+  const stored = [...info.columns.values()].map(({ field }) => field);
+  const byId = new Map((projection?.withFieldIds(stored) ?? stored).map((field) => [field.id, field]));
   const found = new Map<string, FoundColumn>();
-  for (const { name, fieldId, nested, initial } of columns) {
-    const column = (fieldId === undefined ? undefined : byId.get(fieldId)) ?? nameOnly(info.columns.get(name));
-    if (column === undefined || (column.isEmpty && initial === undefined)) continue;
-    const projected = nested && projectNested(quoteIdentifier(column.name), column.field, nested, sqlWords);
-    found.set(name, projected ? { ...column, projected } : column);
+  const constants = new Map<string, string>();
+  for (const { name, fieldId, field: defined } of columns) {
+    const own =
+      (fieldId === undefined ? undefined : byId.get(fieldId)) ??
+      (projection ? undefined : nameOnly(info.columns.get(name))?.field);
+    const column = own && info.columns.get(own.name)!;
+    if (column?.isEmpty) continue;
+    const field = defined && (projection?.withPartitionValues(defined) ?? defined);
+    if (own && column) {
+      const projected =
+        field && own.children.length > 0 && projectNested(quoteIdentifier(own.name), own, field.type, sqlWords);
+      found.set(name, projected ? { ...column, projected } : column);
+    } else if (field?.['initial-default'] != null) constants.set(name, initialValue(field, sqlWords));
   }
-  return found;
+  return { found, constants };
 }
 
-/** Files without field ids are matched by column name. */
+/** Uncommitted files and delete files without field ids are matched by column name. */
 function nameOnly(column: FileColumn | undefined): FileColumn | undefined {
   return column?.fieldId === undefined ? column : undefined;
 }
@@ -72,17 +89,22 @@ function scanOf({ files }: FileGroup, options = ''): string {
 }
 
 /**
- * SQL for a column of a group. If the files don't have it, this is its default or NULL. If they have it with another
+ * SQL for a column of a group. If the files don't have it, this is the value of their partition, its default or NULL. If they have it with another
  * type, it is cast. The cast succeeds for all values of committed files, because types can only be widened. A value of
  * a hot file for which it fails will be stored in another place when it is committed.
  */
-export function columnOf(group: FileGroup, { name, type, initial, unreadable }: TableColumn): string {
+export function columnOf(group: FileGroup, { name, type, unreadable }: TableColumn): string {
   const column = group.columns.get(name);
-  if (column === undefined) return initial ?? `NULL::${type}`;
+  if (column === undefined) return `(${constantOf(group.constants.get(name)) ?? 'NULL'})::${type}`;
   if (unreadable !== undefined) return `error(${quoteLiteral(unreadable)})::${type}`;
   if (column.projected) return column.projected;
   const quoted = column.isDoubtful ? unpruned(column) : quoteIdentifier(column.name);
   return column.type === type ? quoted : `TRY_CAST(${quoted} AS ${type})`;
+}
+
+/** SQL for the value that belongs to a row's file. */
+function constantOf(values: readonly string[] = []): string | undefined {
+  return new Set(values).size > 1 ? `[${values.join(', ')}][file_index::BIGINT + 1]` : values[0];
 }
 
 /** SQL for a column's values that prevents DuckDB from skipping rows, because the file's statistics may be wrong. */
@@ -130,11 +152,12 @@ export function readSql(
 /** Columns that DuckDB adds to each scan. If a file has a column with the same name, it hides them. */
 const ownColumns = ['file_index', 'file_row_number'];
 
+const hidesOwnColumns = ({ info }: LocalFile): boolean =>
+  [...info.columns.keys()].some((name) => ownColumns.includes(name.toLowerCase()));
+
 /** SQL for the place columns of a group, and options for its scan. `first` is the number of the group's first file. */
 function placesIn({ files }: FileGroup, first: number): { readonly places: string; readonly options: string } {
-  const isHidden = files.some(({ info }) =>
-    [...info.columns.keys()].some((name) => ownColumns.includes(name.toLowerCase())),
-  );
+  const isHidden = files.some(hidesOwnColumns);
   const row = `file_row_number AS ${placeColumns.row}`;
   if (!isHidden) return { places: `, (${first} + file_index)::INTEGER AS ${placeColumns.file}, ${row}`, options: '' };
   // This takes longer. DuckDB refuses the option for files that have a column called file_row_number.

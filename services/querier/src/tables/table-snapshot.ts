@@ -7,6 +7,7 @@ import {
   type DataFile,
   deserializeValue,
   type FilePlan,
+  FileProjection,
   identifierFields,
   isCatalogError,
   isDeletionVector,
@@ -23,7 +24,7 @@ import { hourColumn, isKeyedTable, type SignalTable, signalTableOf } from '@sign
 import type { Tail } from '../barrier/ask-logs.ts';
 import type { Gap } from '../barrier/gap.ts';
 import type { HotFile, RecentBatch } from '../barrier/hot-file.ts';
-import { baseColumns, columnsOf, type TableColumn } from '../columns/table-columns.ts';
+import { baseColumns, columnsOf, formerColumns, type TableColumn } from '../columns/table-columns.ts';
 import type { DeletedRows, TableFile } from '../files/table-file.ts';
 import { overlaps, type TimeRange } from '../time-range.ts';
 import type { TableKeys } from './current-rows.ts';
@@ -142,11 +143,12 @@ async function plan(
   }
   const timeField = signal && currentSchema(metadata).fields.find(({ name }) => name === signal.timeColumn)?.id;
   const hasTraceFilter = signal?.sideFiles.traceFilter !== undefined;
-  const deletedRows = deletedRowsOf(columnsOf(metadata, signal));
+  const deletedRows = deletedRowsOf(metadata, columnsOf(metadata, signal));
   const cold = planned.files.map(({ file, deletes: all }) => {
     const deletes = all.filter((deletion) => deletion['record-count'] > 0);
     return {
       ...coldTableFile(file, timeField, { hasTraceFilter, hasKeys: hasKeys(metadata, signal) }),
+      projection: new FileProjection(metadata, file),
       ...(deletes.length > 0 && { deletes: deletes.map(deletedRows) }),
     };
   });
@@ -154,18 +156,21 @@ async function plan(
 }
 
 /** Converts delete files for the reader. Each file becomes one object, even if it applies to several data files. */
-function deletedRowsOf(columns: readonly TableColumn[]): (file: DataFile) => DeletedRows {
+function deletedRowsOf(metadata: TableMetadata, columns: readonly TableColumn[]): (file: DataFile) => DeletedRows {
   const known = new Map<string, DeletedRows>();
   return (file) => {
     const { 'file-path': uri, 'file-size-in-bytes': bytes, 'equality-ids': ids = [] } = file;
     if (isDeletionVector(file)) return deletionVectorOf(file);
     const found = known.get(uri);
     if (found) return found;
-    const equalColumns = ids.flatMap((id) => columns.find(({ fieldId }) => fieldId === id) ?? []);
+    const equalColumns = ids.flatMap((id) => {
+      const isIt = ({ fieldId }: TableColumn) => fieldId === id;
+      return columns.find(isIt) ?? formerColumns(metadata).find(isIt) ?? [];
+    });
     if (equalColumns.length < ids.length || (file.content === 'equality-deletes' && ids.length === 0))
       throw new GrpcError(
         Status.UNIMPLEMENTED,
-        `the table has an equality delete file with columns that the table no longer has, or that are parts of others (${uri}). Compact the table with the engine that wrote the file`,
+        `the table has an equality delete file with columns that no schema of the table has, or that are parts of others (${uri}). Compact the table with the engine that wrote the file`,
       );
     const deleted = { uri, bytes, ...(file.content === 'equality-deletes' && { equalColumns }) };
     known.set(uri, deleted);

@@ -25,6 +25,7 @@ import {
   dataFileMetrics,
   type EncodedFile,
   readFooter,
+  withFileNames,
 } from '@signaldb/parquet';
 import type { HotFilesAnswer } from '@signaldb/protocol';
 import {
@@ -63,6 +64,8 @@ export class TestWorld {
   readonly cluster = new ScriptedCluster();
   /** The cluster's time. */
   nowMs = Date.now();
+  /** Whether committed files have the table's names for their columns, as those of version 0.1 do. */
+  hasFormerNames = false;
   readonly #encoder = createEncoder({ workers: 0, sideFiles: traceSideFiles });
   #lsn = 0;
   #serial = 0;
@@ -219,6 +222,7 @@ export class TestWorld {
         const file = concatFiles(
           [{ reader: bytesReader(encoded.bytes), footer: await readFooter(encoded.bytes) }],
           columns,
+          this.hasFormerNames ? undefined : withFileNames,
         );
         const chunks: Uint8Array[] = [];
         for await (const chunk of file.bytes()) chunks.push(chunk.slice());

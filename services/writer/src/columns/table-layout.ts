@@ -1,4 +1,4 @@
-import { SchemaError, type TableMetadata } from '@signaldb/iceberg';
+import { currentSchema, hasDefault, SchemaError, type TableMetadata } from '@signaldb/iceberg';
 import { ConformError } from '@signaldb/otlp-rows';
 import { type EncodedFile, type EncodeOptions, type Encoder, ParquetError } from '@signaldb/parquet';
 import { encodeOptionsOf, hourColumn, type SignalTable } from '@signaldb/tables';
@@ -24,9 +24,14 @@ export class TableLayout {
   readonly #options: EncodeOptions;
   readonly #partitioning: Partitioning;
   readonly #specId: number;
+  /** The names of columns with default values. Rows that lack them get files of their own, which lack them too. */
+  readonly #defaults: readonly string[];
 
   constructor(signal: SignalTable | undefined, metadata: TableMetadata) {
     this.#specId = metadata['default-spec-id'];
+    this.#defaults = currentSchema(metadata)
+      .fields.filter(hasDefault)
+      .map(({ name }) => name);
     this.#partitioning = partitioningOf(metadata);
     this.#options = signal ? encodeOptionsOf(signal) : {};
   }
@@ -38,7 +43,10 @@ export class TableLayout {
   async encode(encoder: Encoder, batches: readonly RecordBatch[], { sourceRows = false } = {}): Promise<EncodedRows> {
     const parts: EncodedPart[] = [];
     const schemas: Schema[] = [];
-    for (const { schema, batches: alike } of groupByTypes(batches)) {
+    const byDefaults = Map.groupBy(batches, ({ schema }) =>
+      this.#defaults.map((name) => schema.names.includes(name)).join(),
+    );
+    for (const { schema, batches: alike } of [...byDefaults.values()].flatMap(groupByTypes)) {
       schemas.push(schema);
       const own = await this.#encodeAlike(encoder, alike, { ...this.#options, schema, sourceRows });
       if (sourceRows && alike.length < batches.length) renumber(own, alike, batches);

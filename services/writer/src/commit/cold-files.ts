@@ -1,8 +1,9 @@
 // Converts hot files to files of the table and uploads them. Row groups are joined; the rows of small files are sorted
 // together first.
+
 import { randomUUID } from 'node:crypto';
 import { open, readFile, rm, writeFile } from 'node:fs/promises';
-import { currentSchema, type NewDataFile, SchemaError, type TableMetadata } from '@signaldb/iceberg';
+import { currentSchema, hasDefault, type NewDataFile, SchemaError, type TableMetadata } from '@signaldb/iceberg';
 import {
   bytesReader,
   type ColumnNode,
@@ -15,6 +16,7 @@ import {
   ParquetError,
   readConcatPart,
   type SideFiles,
+  withFileNames,
 } from '@signaldb/parquet';
 import { sideFileNames, sideFileOf, versionFields } from '@signaldb/tables';
 import { mergeSideFiles, type SideFilesPart } from '@signaldb/trace-index';
@@ -97,7 +99,7 @@ async function storeFile(
   try {
     for (const source of sources) opened.push(await openSource(source));
     const parts = opened.map(({ part }) => withCurrentColumns(part, metadata));
-    const file = concatFiles(parts, columnsPresent(metadata, parts));
+    const file = concatFiles(parts, columnsPresent(metadata, parts), withFileNames);
     const { specId, partition } = sources[0]!;
     const spec = metadata['partition-specs'].find((one) => one['spec-id'] === specId);
     if (!spec) throw new SchemaError('INCOMPATIBLE_CHANGE', `the table has no partition spec ${specId} any more`);
@@ -134,11 +136,17 @@ async function openSource({ path, encoded }: Source): Promise<OpenedSource> {
   }
 }
 
-/** The columns of the table that at least one part has. A file doesn't need the others, but it needs at least one. */
+/**
+ * The columns of the table that at least one part has. A file doesn't need the others, but it needs at least one.
+ * Throws ParquetError if only some parts have a column with a default value, because the others would get nulls.
+ */
 function columnsPresent(metadata: TableMetadata, parts: readonly ConcatPart[]): ColumnNode[] {
   const present = new Set(parts.flatMap(({ footer }) => columnNames(footer)));
   const { fields } = currentSchema(metadata);
   const found = [...fields, ...versionFields].filter(({ name }) => present.has(name));
+  for (const { name } of fields.filter((field) => present.has(field.name) && hasDefault(field)))
+    if (!parts.every(({ footer }) => columnNames(footer).includes(name)))
+      throw new ParquetError(`a file lacks the column ${name}, which has a default value`);
   return columnsOfIceberg(found.length > 0 ? found : fields.slice(0, 1));
 }
 

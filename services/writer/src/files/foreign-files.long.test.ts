@@ -6,7 +6,7 @@ import { type Database, openDatabase } from '@signaldb/duckdb';
 import { appendFiles, currentSchema, planFiles } from '@signaldb/iceberg';
 import { dataFileMetrics, readFooter } from '@signaldb/parquet';
 import { openStream, spansOf, timeOfSpans } from '../testing/acceptor.ts';
-import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
+import { type DuckDbReader, openDuckDbReader, rowsSql } from '../testing/duckdb.ts';
 import { type Harness, openHarness, type StartedWriter } from '../testing/harness.ts';
 
 let duckdb: DuckDbReader;
@@ -48,7 +48,7 @@ async function appendForeign(select: string, options: string): Promise<void> {
   const path = join(dirname(source), `${randomUUID()}.parquet`);
   const connection = database.connect();
   const { id } = currentSchema(metadata).fields.find(({ name }) => name === 'span.k')!;
-  const copy = `COPY (${select.replace('FILE', `'${source}'`)}) TO '${path}' (${options.replace('ID_OF_K', String(id))})`;
+  const copy = `COPY (${select.replace('FILE', await rowsSql([source]))}) TO '${path}' (${options.replace('ID_OF_K', String(id))})`;
   await (await connection.query(copy)).close();
   await connection.close();
   const file = {
@@ -76,7 +76,6 @@ describe('compaction puts files of other engines together with its own', () => {
     ['another order of columns', `SELECT name, * EXCLUDE (name) REPLACE ('other' AS service_name) FROM FILE`, ''],
     ['narrower types', `SELECT ${rename.replace(')', ', duration_ns::INTEGER AS duration_ns)')} FROM FILE`, ''],
     ['fewer columns', `SELECT * EXCLUDE (kind, trace_state, events, "span.k") FROM FILE`, ''],
-    ['a column that the table lacks', `SELECT ${rename}, 5 AS surplus FROM FILE`, ''],
   ])('%s', async (_name, select, options) => {
     const started = await harness.start(still);
     await commitEach(started, [1, 2], 1);
@@ -105,6 +104,7 @@ describe('compaction puts files of other engines together with its own', () => {
 describe('files that can not be put together', () => {
   it.each([
     ['a column of text where numbers are', `SELECT * REPLACE ('x' AS duration_ns) FROM FILE`],
+    ['a column that the table lacks', `SELECT ${rename}, 5 AS surplus FROM FILE`],
     ['rows of another hour', `SELECT * REPLACE (hour + INTERVAL 1 HOUR AS hour) FROM FILE`],
   ])('are left alone, and the others go on: %s', async (_name, select) => {
     const started = await harness.start(still);

@@ -1,51 +1,99 @@
 // Reads data files of other engines. Their columns may be in another order, have other physical types, or have no field
 // ids.
+
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import {
+  currentSchema,
+  droppedColumns,
+  FileProjection,
   type IcebergSchema,
   type IcebergType,
+  initialValue,
   isDecimal,
   isList,
   isMap,
   isStruct,
   type NestedField,
+  type NewDataFile,
   projectNested,
+  type SqlWords,
+  type TableMetadata,
 } from '@signaldb/iceberg';
-import { type FileField, type FileMetaData, fileFields, ParquetError } from '@signaldb/parquet';
+import { type FileField, type FileMetaData, fileFields, fileNameOf, ParquetError } from '@signaldb/parquet';
+import { withVersionId } from '@signaldb/tables';
+import { footerOf } from './file-reader.ts';
 
-/** SQL that converts a file's column to the table's type. */
-function storedValue(column: FileField, type: IcebergType): string {
-  const name = quoteIdentifier(column.name);
-  const cast = (value: string, to: IcebergType): string => `${value}::${sqlType(to)}`;
-  return projectNested(name, column, type, { quoteIdentifier, quoteLiteral, cast }) ?? cast(name, type);
-}
+const sqlWords: SqlWords = { quoteIdentifier, quoteLiteral, cast: (value, to) => `${value}::${sqlType(to)}` };
 
 /** A column that files may have: one of their table, or another one with a fixed id. */
-export type StoredColumn = Pick<NestedField, 'id' | 'name' | 'type'>;
+export type StoredColumn = Pick<NestedField, 'id' | 'name' | 'type' | 'initial-default'>;
 
-/** Finds the column in a file. Files without field ids are matched by name. */
-export const storedColumn = (columns: readonly FileField[], { id, name }: StoredColumn): FileField | undefined =>
-  columns.find((one) => one.id === id) ?? columns.find((one) => one.id === undefined && one.name === name);
+export interface FileToRead {
+  readonly path: string;
+  readonly footer: FileMetaData;
+  /** Absent for delete files. Their columns without field ids are matched by name. */
+  readonly projection?: FileProjection | undefined;
+}
 
-/** SQL for columns of a file in the table's types. Columns that the file lacks are NULL. */
-export function expressionsOf(footer: FileMetaData, wanted: readonly StoredColumn[]): string[] {
-  const columns = fileFields(footer.schema);
-  return wanted.map((one) => {
-    const column = storedColumn(columns, one);
-    return column ? storedValue(column, one.type) : `NULL::${sqlType(one.type)}`;
+/** Reads the footer of a local copy of a data file. */
+export const openDataFile = async (path: string, metadata: TableMetadata, file: NewDataFile): Promise<FileToRead> => ({
+  path,
+  footer: await footerOf(path),
+  projection: new FileProjection(metadata, file),
+});
+
+/** A file has values that a new file with its rows might lack. */
+export class NotRewritableError extends ParquetError {
+  readonly uri: string;
+
+  constructor(uri: string, reason: string) {
+    super(`the file ${uri} can't be rewritten: ${reason}`);
+    this.uri = uri;
+  }
+}
+
+/** Call this before a file is replaced by the rows that are read from it. Throws NotRewritableError. */
+export function expectRewritable({ footer, projection }: FileToRead): void {
+  const reason = projection?.whyNotRewritable(fileFields(footer.schema).map(withVersionId));
+  if (reason !== undefined) throw new NotRewritableError(projection!.uri, reason);
+}
+
+/** The columns that an equality delete file compares, as far as the table has or had them. */
+export const comparedColumns = (metadata: TableMetadata, ids: readonly number[]): StoredColumn[] =>
+  [...currentSchema(metadata).fields, ...droppedColumns(metadata)].filter(({ id }) => ids.includes(id));
+
+/** For each of the wanted columns, the column of the file that has its values. */
+export function storedColumns(
+  { footer, projection }: Omit<FileToRead, 'path'>,
+  wanted: readonly StoredColumn[],
+): (FileField | undefined)[] {
+  const stored = fileFields(footer.schema).map(withVersionId);
+  const columns = new Map((projection?.withFieldIds(stored) ?? stored).map((one) => [one.id ?? one.name, one]));
+  return wanted.map(({ id, name }) => columns.get(id) ?? columns.get(name));
+}
+
+/** SQL for columns of a file in the table's types. Undefined for those that it lacks, if they are null then. */
+function valuesOf(file: FileToRead, wanted: readonly StoredColumn[]): (string | undefined)[] {
+  return storedColumns(file, wanted).map((column, i) => {
+    const field = file.projection?.withPartitionValues(wanted[i]!) ?? wanted[i]!;
+    if (column === undefined) return field['initial-default'] == null ? undefined : initialValue(field, sqlWords);
+    const name = quoteIdentifier(column.name);
+    return projectNested(name, column, field.type, sqlWords) ?? sqlWords.cast(name, field.type);
   });
 }
 
+/** SQL for columns of a file in the table's types, whether it has them or not. */
+export const expressionsOf = (file: FileToRead, wanted: readonly StoredColumn[]): string[] =>
+  valuesOf(file, wanted).map((sql, i) => sql ?? sqlWords.cast('NULL', wanted[i]!.type));
+
 /**
- * SQL for the rows of a file for which a condition is true. The condition can use all columns of the table. Those that
- * the file lacks are null.
+ * SQL for the rows of a file for which a condition is true. The condition can use all columns of the table.
  * @param rows SQL for the file's rows, see `rowsOfFiles`
  */
-export function rowsWhere(rows: string, condition: string, footer: FileMetaData, { fields }: IcebergSchema): string {
-  const columns = fileFields(footer.schema);
-  const lacking = fields.filter(
-    ({ id, name }) => !columns.some((one) => (one.id === undefined ? one.name === name : one.id === id)),
-  );
+export function rowsWhere(rows: string, condition: string, file: FileToRead, { fields }: IcebergSchema): string {
+  const values = valuesOf(file, fields);
+  // See `rowsOfFiles` for the first column.
+  const lacking = fields.filter((_, i) => values[i] === undefined).slice(values.some(Boolean) ? 0 : 1);
   const nulls = lacking.map(({ name, type }) => `, NULL::${sqlType(type)} AS ${quoteIdentifier(name)}`).join('');
   const names = lacking.map(({ name }) => quoteIdentifier(name)).join(', ');
   // The line break ends a comment at the end of the condition.
@@ -55,47 +103,32 @@ export function rowsWhere(rows: string, condition: string, footer: FileMetaData,
 /** The column with a row's number in its file, from 0. It exists only if it is requested. */
 export const rowNumber = '"signaldb row"';
 
-interface FileToRead {
-  readonly path: string;
-  readonly footer: FileMetaData;
-}
-
 /**
- * SQL for the rows of several files, with the columns that the table has and in its types. Field ids say which column is
- * which, because PyIceberg replaces dots in names and columns may have been renamed. Files without them go by names.
- * With `withNumbers`, the last column is {@link rowNumber}.
+ * SQL for the rows of several files, with the table's names and types. Columns are left out if all files lack them and
+ * they are null then. With `withNumbers`, the last column is {@link rowNumber}.
  */
 export function rowsOfFiles(
   files: readonly FileToRead[],
   { fields }: IcebergSchema,
   { withNumbers = false } = {},
 ): string {
-  const ids = new Map(fields.map((field) => [field.id, field]));
-  const names = new Map(fields.map((field) => [field.name, field]));
-  const opened = files.map(({ path, footer }) => ({
-    path,
-    columns: fileFields(footer.schema).map((column) => {
-      const field = column.id === undefined ? names.get(column.name) : ids.get(column.id);
-      return { name: column.name, field, sql: field && storedValue(column, field.type) };
-    }),
-  }));
-  // Files in which the same names mean the same columns are read together.
-  const groups = Map.groupBy(opened, ({ columns }) =>
-    JSON.stringify(
-      columns
-        .flatMap(({ name, field, sql }) =>
-          field?.name === name && sql === `${quoteIdentifier(name)}::${sqlType(field.type)}`
-            ? []
-            : [[name, field?.id, sql]],
-        )
-        .sort(),
-    ),
-  );
+  const usual = fields.map(({ name }) => fileNameOf(name));
+  const opened = files.map((file) => ({ ...file, values: valuesOf(file, fields) }));
+  // One scan reads our own files, as long as the same names mean the same columns in them.
+  const groups = Map.groupBy(opened, ({ path, footer, values }) => {
+    if (!isOwnFile(footer)) return path;
+    const isUsual = (sql: string, i: number) => sql === sqlWords.cast(quoteIdentifier(usual[i]!), fields[i]!.type);
+    const read = new Set(storedColumns({ footer }, fields).map((column) => column?.name));
+    return JSON.stringify([
+      values.flatMap((sql, i) => (sql === undefined || isUsual(sql, i) ? [] : [[i, sql]])),
+      fileFields(footer.schema).flatMap(({ name }) => (read.has(name) ? [] : [name])),
+    ]);
+  });
   const rowsOf = (group: typeof opened): string => {
-    const present = new Map(group.flatMap(({ columns }) => columns.map((column) => [column.name, column])));
-    const columns = [...present.values()].flatMap(({ field, sql }) =>
-      field ? [`${sql} AS ${quoteIdentifier(field.name)}`] : [],
-    );
+    const columns = fields.flatMap(({ name }, i) => {
+      const sql = group.find(({ values }) => values[i] !== undefined)?.values[i];
+      return sql === undefined ? [] : [`${sql} AS ${quoteIdentifier(name)}`];
+    });
     // Even if all columns of these files were dropped, their rows still exist.
     if (columns.length === 0) columns.push(`NULL::${sqlType(fields[0]!.type)} AS ${quoteIdentifier(fields[0]!.name)}`);
     if (withNumbers) columns.push(`file_row_number AS ${rowNumber}`);
@@ -105,6 +138,10 @@ export function rowsOfFiles(
   };
   return [...groups.values()].map(rowsOf).join(' UNION ALL BY NAME ');
 }
+
+/** Whether SignalDB has written a file of a table. */
+export const isOwnFile = ({ created_by: createdBy, schema }: FileMetaData): boolean =>
+  (createdBy?.startsWith('signaldb ') ?? false) && schema[1]?.field_id !== undefined;
 
 const sqlTypes: Readonly<Record<string, string>> = {
   boolean: 'BOOLEAN',

@@ -1,10 +1,11 @@
 import { createWriteStream } from 'node:fs';
 import { truncate, writeFile } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
+import type { FileProjection } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { fileFields, readFooter } from '@signaldb/parquet';
+import { readFooter } from '@signaldb/parquet';
 import { chunkStart } from '@signaldb/parquet/scan';
-import { type StoredColumn, storedColumn } from '../files/foreign-files.ts';
+import { type StoredColumn, storedColumns } from '../files/foreign-files.ts';
 
 /** Smaller files are downloaded as a whole, because each request takes some time. */
 const wholeBytesMax = 1 << 20;
@@ -23,6 +24,7 @@ export async function fetchColumns(
   path: string,
   columns: readonly StoredColumn[],
   signal: AbortSignal,
+  projection?: FileProjection,
 ): Promise<void> {
   const key = store.keyOf(uri);
   const { size } = await store.stat(key, { signal });
@@ -39,8 +41,7 @@ export async function fetchColumns(
     for (let at = start; at < end; at += partBytesMax) await read(at, Math.min(at + partBytesMax, end));
   };
   const footer = await readFooter({ size, read });
-  const known = fileFields(footer.schema);
-  const names = new Set(columns.map((column) => storedColumn(known, column)?.name));
+  const names = new Set(storedColumns({ footer, projection }, columns).map((column) => column?.name));
   const chunks = footer.row_groups
     .flatMap((group) => group.columns.filter(({ meta_data }) => names.has(meta_data.path_in_schema[0])))
     .map(({ meta_data }) => ({ start: chunkStart(meta_data), bytes: meta_data.total_compressed_size }))

@@ -1,4 +1,5 @@
 // Keeps the keys of a table's files, and which of their rows were deleted, in tables of a DuckDB database.
+
 import { rm } from 'node:fs/promises';
 import { type Connection, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import {
@@ -6,6 +7,7 @@ import {
   deletedPathId,
   deletedPositionId,
   deletesNeededBy,
+  FileProjection,
   identifierFields,
   type LiveFiles,
   listFiles,
@@ -18,7 +20,7 @@ import type { ObjectStore } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
 import { versionFields } from '@signaldb/tables';
 import { footerOf } from '../files/file-reader.ts';
-import { expressionsOf, type StoredColumn, sqlType } from '../files/foreign-files.ts';
+import { comparedColumns, expressionsOf, type FileToRead, type StoredColumn, sqlType } from '../files/foreign-files.ts';
 import type { HotFiles } from '../files/hot-files.ts';
 import { fetchColumns } from './fetch-columns.ts';
 
@@ -52,10 +54,15 @@ interface EqualityDeletes {
   readonly values: string;
 }
 
+interface FollowedTable {
+  readonly metadata: TableMetadata;
+  readonly live: LiveFiles;
+}
+
 /** SQL for columns of a local file, as c0, c1 … */
-async function valuesSql(path: string, columns: readonly StoredColumn[], more = ''): Promise<string> {
-  const values = expressionsOf(await footerOf(path), columns).map((sql, i) => `${sql} AS c${i}`);
-  return `SELECT ${values.join(', ')}${more} FROM read_parquet(${quoteLiteral(path)}, file_row_number = true)`;
+function valuesSql(file: FileToRead, columns: readonly StoredColumn[], more = ''): string {
+  const values = expressionsOf(file, columns).map((sql, i) => `${sql} AS c${i}`);
+  return `SELECT ${values.join(', ')}${more} FROM read_parquet(${quoteLiteral(file.path)}, file_row_number = true)`;
 }
 
 const uriOf = ({ 'file-path': uri }: NewDataFile): string => uri;
@@ -74,10 +81,10 @@ export class IndexedFiles {
   readonly #connection: Connection;
   readonly #files = new Map<string, IndexedFile>();
   readonly #deletes = new Map<string, number>();
-  /** Delete files that aren't Parquet, or that compare columns which the table no longer has, or fields within columns. */
+  /** Delete files that aren't Parquet, or that compare columns which no schema of the table has, or fields within columns. */
   readonly #unreadable = new Set<string>();
   /** The version of the table that was followed last. */
-  #current: { readonly live: LiveFiles; readonly fields: readonly StoredColumn[] } | undefined;
+  #current: FollowedTable | undefined;
   /** The key columns for which the tables were created. */
   #keys: readonly StoredColumn[] = [];
   #last = 0;
@@ -123,7 +130,7 @@ export class IndexedFiles {
     await this.#forgetOthers(this.#files, files.map(uriOf), ({ number }) =>
       ['rows', 'dead', 'files'].map((table) => `DELETE FROM ${this.schema}.${table} WHERE file = ${number}`),
     );
-    for (const file of files) if (!this.#files.has(uriOf(file))) await this.#readKeys(file);
+    for (const file of files) if (!this.#files.has(uriOf(file))) await this.#readKeys(file, metadata);
     // A file may be added after the deletes of its rows, for example when a table is rolled back, or when another
     // engine has compacted it.
     const again = deletesNeededBy(fresh, live.deletes);
@@ -132,10 +139,9 @@ export class IndexedFiles {
       `DELETE FROM ${this.schema}.dead WHERE source = ${number}`,
     ]);
     for (const uri of this.#unreadable) if (!this.#deletes.has(uri)) this.#unreadable.delete(uri);
-    const { fields } = currentSchema(metadata);
-    this.#current = { live, fields };
+    this.#current = { metadata, live };
     for (const entry of live.deletes)
-      if (!this.#deletes.has(uriOf(entry.file)) && this.#isByKey(entry)) await this.#readDeletes(entry, live, fields);
+      if (!this.#deletes.has(uriOf(entry.file)) && this.#isByKey(entry)) await this.#readDeletes(entry, this.#current);
     return live;
   }
 
@@ -144,9 +150,9 @@ export class IndexedFiles {
    * to which it applies. Returns false if there is none.
    */
   async applyNext(): Promise<boolean> {
-    const { live, fields } = this.#current!;
+    const { live } = this.#current!;
     const entry = live.deletes.find(({ file }) => !this.#deletes.has(uriOf(file)));
-    if (entry) await this.#readDeletes(entry, live, fields);
+    if (entry) await this.#readDeletes(entry, this.#current!);
     return entry !== undefined;
   }
 
@@ -194,32 +200,32 @@ export class IndexedFiles {
     }
   }
 
-  async #readKeys(file: NewDataFile): Promise<void> {
+  async #readKeys(file: NewDataFile, metadata: TableMetadata): Promise<void> {
     const number = ++this.#last;
     const columns = [...this.#keys, ...versionFields];
-    await this.#useCopy(file, columns, async (path) => {
-      const expressions = expressionsOf(await footerOf(path), columns);
+    await this.#useCopy({ file, metadata }, columns, async (copy) => {
+      const expressions = expressionsOf(copy, columns);
       const versions = expressions
         .splice(this.#keys.length)
         .map((sql, i) => `coalesce(${sql}, ${i < 3 ? '0' : 'false'})`);
       await this.#change(() =>
         this.#connection.run(`
           INSERT INTO ${this.schema}.rows SELECT ${[number, 'file_row_number', ...expressions, ...versions].join(', ')}
-            FROM read_parquet(${quoteLiteral(path)}, file_row_number = true);
+            FROM read_parquet(${quoteLiteral(copy.path)}, file_row_number = true);
           INSERT INTO ${this.schema}.files VALUES (${number}, ${quoteLiteral(uriOf(file))})`),
       );
     });
     this.#files.set(uriOf(file), { number, file });
   }
 
-  async #readDeletes(entry: ResolvedEntry, { data }: LiveFiles, fields: readonly StoredColumn[]): Promise<void> {
+  async #readDeletes(entry: ResolvedEntry, { metadata, live: { data } }: FollowedTable): Promise<void> {
     const { file } = entry;
     const number = ++this.#last;
     const ids = file['equality-ids'] ?? [];
-    const columns = fields.filter(({ id }) => ids.includes(id));
+    const columns = comparedColumns(metadata, ids);
     if (formatOf(file) !== 'PARQUET') this.#unreadable.add(uriOf(file));
     else if (file.content === 'position-deletes')
-      await this.#useCopy(file, positionColumns, (path) =>
+      await this.#useCopy({ file }, positionColumns, ({ path }) =>
         this.#change(() =>
           this.#connection.run(`INSERT INTO ${this.schema}.dead SELECT ${number}, f.file, d.pos
             FROM read_parquet(${quoteLiteral(path)}) d JOIN ${this.schema}.files f ON f.uri = d.file_path WHERE d.pos IS NOT NULL`),
@@ -228,9 +234,9 @@ export class IndexedFiles {
     else if (columns.length === 0 || columns.length < ids.length) this.#unreadable.add(uriOf(file));
     else {
       const concerned = data.filter((other) => deletesNeededBy([other], [entry]).size > 0).map((other) => other.file);
-      await this.#useCopy(file, columns, async (path) => {
-        const deletes = { number, columns, values: await valuesSql(path, columns) };
-        await this.#change(() => this.#findEqual(deletes, concerned));
+      await this.#useCopy({ file }, columns, async (copy) => {
+        const deletes = { number, columns, values: valuesSql(copy, columns) };
+        await this.#change(() => this.#findEqual(deletes, concerned, metadata));
       });
     }
     this.#deletes.set(uriOf(file), number);
@@ -240,7 +246,11 @@ export class IndexedFiles {
    * Finds the rows of some files that equality deletes apply to. The files are read only if the deletes compare columns
    * outside of the key.
    */
-  async #findEqual({ number, columns, values }: EqualityDeletes, files: readonly NewDataFile[]): Promise<void> {
+  async #findEqual(
+    { number, columns, values }: EqualityDeletes,
+    files: readonly NewDataFile[],
+    metadata: TableMetadata,
+  ): Promise<void> {
     const keys = columns.map(({ id }) => this.#keys.findIndex((key) => key.id === id));
     const note = (rows: string, names: readonly string[]) => {
       const areEqual = names.map((name, i) => `gone.c${i} IS NOT DISTINCT FROM live.${name}`).join(' AND ');
@@ -257,8 +267,8 @@ export class IndexedFiles {
       return;
     }
     for (const file of files)
-      await this.#useCopy(file, columns, async (path) => {
-        const rows = await valuesSql(path, columns, `, ${this.numbersOf([file])} AS file, file_row_number AS pos`);
+      await this.#useCopy({ file, metadata }, columns, async (copy) => {
+        const rows = valuesSql(copy, columns, `, ${this.numbersOf([file])} AS file, file_row_number AS pos`);
         await note(
           rows,
           columns.map((_, i) => `c${i}`),
@@ -266,11 +276,11 @@ export class IndexedFiles {
       });
   }
 
-  /** Downloads only the parts of a file that some of its columns need. */
+  /** Downloads only the parts of a file that some of its columns need. Data files come with their table's `metadata`. */
   async #useCopy(
-    file: NewDataFile,
+    { file, metadata }: { readonly file: NewDataFile; readonly metadata?: TableMetadata },
     columns: readonly StoredColumn[],
-    use: (path: string) => Promise<unknown>,
+    use: (copy: FileToRead) => Promise<unknown>,
   ): Promise<void> {
     const { store, hotFiles, stopping } = this.#deps;
     if (formatOf(file) !== 'PARQUET')
@@ -279,8 +289,9 @@ export class IndexedFiles {
       );
     const path = hotFiles.scratchPath();
     try {
-      await fetchColumns(store, uriOf(file), path, columns, stopping);
-      await use(path);
+      const projection = metadata && new FileProjection(metadata, file);
+      await fetchColumns(store, uriOf(file), path, columns, stopping, projection);
+      await use({ path, footer: await footerOf(path), projection });
     } finally {
       await rm(path, { force: true });
     }

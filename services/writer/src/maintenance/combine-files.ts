@@ -1,4 +1,5 @@
 // Combines files of a partition. Their rows are sorted together, or, if the row groups are large enough, copied as they are.
+
 import type { Database } from '@signaldb/duckdb';
 import {
   currentSchema,
@@ -9,15 +10,14 @@ import {
   type TableMetadata,
 } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
-import { type FileMetaData, ParquetError } from '@signaldb/parquet';
+import { ParquetError } from '@signaldb/parquet';
 import { sideFileNames, sideFileOf } from '@signaldb/tables';
 import { hasRenamedColumns } from '../columns/current-columns.ts';
 import { isOfFormerSpec, tupleKey } from '../columns/partitioning.ts';
 import type { EncodedPart } from '../columns/table-layout.ts';
 import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
 import { encodedSource, type Source } from '../commit/sources.ts';
-import { footerOf } from '../files/file-reader.ts';
-import { rowsOfFiles } from '../files/foreign-files.ts';
+import { expectRewritable, type FileToRead, isOwnFile, openDataFile, rowsOfFiles } from '../files/foreign-files.ts';
 import { withFixedWidths } from '../rows/hot-rows.ts';
 import { smallCutRowsMax } from '../table/cutter.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
@@ -26,11 +26,9 @@ import type { MaintenanceContext } from '../writer-context.ts';
 import { sortedRowsMax } from './choose-files.ts';
 
 /** A data file that was downloaded. */
-export interface LocalFile {
-  readonly path: string;
+export interface LocalFile extends FileToRead {
   readonly file: DataFile;
   readonly hasSideFiles: boolean;
-  readonly footer: FileMetaData;
   /** Whether SignalDB has written it. */
   readonly isOwn: boolean;
 }
@@ -50,7 +48,8 @@ export async function combineFiles(
   const { store, reader, catalog, stopping, now } = context;
   const { version } = table.state;
   const { metadata } = version;
-  for (const file of group) local.push(await download(context, file));
+  for (const file of group) local.push(await download(context, metadata, file));
+  local.forEach(expectRewritable);
   // Files from before and after a renaming may have the same column under two names, so their row groups are copied.
   const isSorted = canBeSorted(group, metadata) && !hasRenamedColumns(metadata);
   if (!isSorted && local.some(({ isOwn }) => !isOwn))
@@ -92,7 +91,11 @@ const canBeSorted = (group: readonly DataFile[], metadata: TableMetadata): boole
       isOfFormerSpec(file, metadata) || file['record-count'] < smallCutRowsMax * (file['split-offsets']?.length ?? 1),
   ) && group.reduce((sum, file) => sum + file['record-count'], 0) <= sortedRowsMax;
 
-async function download({ store, hotFiles, stopping }: MaintenanceContext, file: DataFile): Promise<LocalFile> {
+async function download(
+  { store, hotFiles, stopping }: MaintenanceContext,
+  metadata: TableMetadata,
+  file: DataFile,
+): Promise<LocalFile> {
   const key = store.keyOf(file['file-path']);
   const path = hotFiles.scratchPath();
   await store.download(key, path, { signal: stopping });
@@ -105,8 +108,8 @@ async function download({ store, hotFiles, stopping }: MaintenanceContext, file:
       hasSideFiles = false; // another engine has written the file
     }
   }
-  const footer = await footerOf(path);
-  return { path, file, hasSideFiles, footer, isOwn: footer.created_by?.startsWith('signaldb ') ?? false };
+  const opened = await openDataFile(path, metadata, file);
+  return { ...opened, file, hasSideFiles, isOwn: isOwnFile(opened.footer) };
 }
 
 const localSource = ({ path, file, hasSideFiles }: LocalFile): Source => ({

@@ -1,6 +1,8 @@
 // Compacts primary-key tables: rewrites files with many replaced rows, and groups of small files, without the replaced
 // rows.
+
 import { type DataFile, type PlannedFile, planFiles, type TableMetadata } from '@signaldb/iceberg';
+import { formerVersionIds } from '@signaldb/tables';
 import { isOfFormerSpec, partitionKey } from '../columns/partitioning.ts';
 import type { IndexedTable } from '../keys/key-index.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
@@ -20,18 +22,20 @@ interface TableRows extends Pick<IndexedTable, 'files' | 'replaced'> {
   readonly deletedByValue: ReadonlySet<string>;
 }
 
-/**
- * Compacts one group of files. Returns false if there is none.
- * @param isAtRest whether nobody writes to the table at the moment, so that rows which are left out now aren't soon
- * followed by others
- */
+interface CompactKeysOptions {
+  /** Whether nobody writes to the table at the moment, so that rows which are left out now aren't soon followed by others. */
+  readonly isAtRest: boolean;
+  readonly isLeftAlone: (file: DataFile) => boolean;
+}
+
+/** Compacts one group of files. Returns false if there is none. */
 export async function compactKeys(
   context: MaintenanceContext,
   table: MaintainedTable,
-  isAtRest: boolean,
+  given: CompactKeysOptions,
 ): Promise<boolean> {
   const { metadata } = table.state;
-  const options = { metadata, isAtRest };
+  const options = { ...given, metadata };
   // All keys of the table are needed to find the replaced rows, so they are read only if there may be a group.
   const estimated = await estimateRows(context, metadata);
   if (!chooseGroup(context, estimated, options)) return false;
@@ -58,14 +62,15 @@ async function estimateRows({ store, reader }: MaintenanceContext, metadata: Tab
 /**
  * Chooses files of one partition: those with equality deletes, which not every engine can read, several small files of
  * similar size, or files with many replaced rows. If nobody writes to the table, fewer replaced rows are enough,
- * because they slow down queries. Small files with a former partition spec are rewritten even if they are alone.
+ * because they slow down queries. Small files with a former partition spec are rewritten even if they are alone. Last
+ * come files whose version columns have their former ids, which ClickHouse refuses.
  */
 function chooseGroup(
   { config }: MaintenanceContext,
   { files, replaced, deletedByValue }: TableRows,
-  { metadata, isAtRest }: { readonly metadata: TableMetadata; readonly isAtRest: boolean },
+  { metadata, isAtRest, isLeftAlone }: CompactKeysOptions & { readonly metadata: TableMetadata },
 ): DataFile[] | undefined {
-  const own = files.filter((file) => file['file-format'] === 'PARQUET');
+  const own = files.filter((file) => file['file-format'] === 'PARQUET' && !isLeftAlone(file));
   const isSmall = (file: DataFile) => file['file-size-in-bytes'] < config.compactFileBytesMax;
   const isWasteful = (file: DataFile) => {
     const shareMin = !isAtRest ? deletedShareMin : isSmall(file) ? 0 : restingShareMin;
@@ -81,5 +86,7 @@ function chooseGroup(
     // Otherwise, a small file whose rows are replaced repeatedly would be rewritten in each round.
     if (wasteful.some((file) => isAtRest || !isSmall(file))) return atOnce(wasteful, (file) => file);
   }
-  return undefined;
+  const outdated = own.filter((file) => formerVersionIds.some((id) => file['value-counts']?.has(id)));
+  const [first] = Map.groupBy(outdated, partitionKey).values();
+  return first && atOnce(first, (file) => file);
 }

@@ -1,15 +1,18 @@
 // Compaction: small files of a partition are combined, and files with deleted rows or former column names are rewritten.
+
 import { rm } from 'node:fs/promises';
 import type { Database } from '@signaldb/duckdb';
 import {
   currentSnapshot,
   type DataFile,
   FilesChangedError,
+  nameMappingProperty,
   type PlannedFile,
   type TableMetadata,
   takesRows,
 } from '@signaldb/iceberg';
 import { withSideFiles } from '@signaldb/tables';
+import { NotRewritableError } from '../files/foreign-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
 import { mayPass } from '../pacing/patience.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
@@ -31,6 +34,8 @@ export const compactionMemory = { memoryLimit: '256MB', threads: 1, settings: { 
 export interface CompactionNotes {
   /** The paths of data files that can't be compacted. They stay as they are. */
   readonly leftAlone: Set<string>;
+  /** The table's name mapping. With another one, these files are tried again. */
+  mapping: string | undefined;
   readonly smallFiles: SmallFiles;
   /** For a primary-key table that had nothing to compact: its metadata file, whether it was at rest, and the day. */
   keysDone: string | undefined;
@@ -40,6 +45,7 @@ export interface CompactionNotes {
 
 export const newCompactionNotes = (): CompactionNotes => ({
   leftAlone: new Set(),
+  mapping: undefined,
   smallFiles: new Map(),
   keysDone: undefined,
   awaitsRest: false,
@@ -57,6 +63,9 @@ export async function compactTable(
 ): Promise<boolean> {
   const { metadata } = table.state;
   if (!takesRows(metadata)) return false;
+  const leftAlone = new FilesLeftAlone(context, table, notes.leftAlone);
+  if (notes.mapping !== metadata.properties[nameMappingProperty]) notes.leftAlone.clear();
+  notes.mapping = metadata.properties[nameMappingProperty];
   if (hasUniqueKeys(metadata)) {
     const isAtRest = isResting(context, metadata);
     notes.awaitsRest = !isAtRest && currentSnapshot(metadata)?.summary['total-position-deletes'] !== '0';
@@ -64,14 +73,13 @@ export async function compactTable(
     const day = Math.floor(context.now() / deletionsKeptMs);
     const version = `${table.state.base['metadata-location']} ${isAtRest} ${day}`;
     if (notes.keysDone === version) return false;
-    const isCompacted = await compactKeys(context, table, isAtRest);
+    const isCompacted = await compactKeyed(context, table, isAtRest, leftAlone);
     notes.keysDone = isCompacted ? undefined : version;
     return isCompacted;
   }
   const small = await findSmallFiles(context, table, notes.smallFiles);
   const renamed = await findRenamedFiles(context, table);
   const withDeletes = await findFilesWithDeletes(context, table);
-  const leftAlone = new FilesLeftAlone(context, table, notes.leftAlone);
   leftAlone.keepOnly([...small, ...[...renamed, ...withDeletes].map(({ file }) => file)]);
   return (
     (await applyDeletes(context, table, database, withDeletes, leftAlone)) ||
@@ -105,10 +113,27 @@ class FilesLeftAlone {
   add(error: unknown, some: readonly DataFile[]): void {
     const { stopping, logger } = this.#context;
     if (stopping.aborted || error instanceof FilesChangedError || mayPass(error)) throw error;
-    const files = some.map((file) => file['file-path']);
+    const files = error instanceof NotRewritableError ? [error.uri] : some.map((file) => file['file-path']);
     for (const path of files) this.#paths.add(path);
     const { tenant, name } = this.#table;
     logger.warn({ err: error, tenant, table: name, files }, 'files cannot be compacted and are left as they are');
+  }
+}
+
+/** Compacts one group of files of a primary-key table. Returns false if there is none. */
+async function compactKeyed(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  isAtRest: boolean,
+  leftAlone: FilesLeftAlone,
+): Promise<boolean> {
+  for (;;) {
+    try {
+      return await compactKeys(context, table, { isAtRest, isLeftAlone: (file) => leftAlone.has(file) });
+    } catch (error) {
+      if (!(error instanceof NotRewritableError)) throw error;
+      leftAlone.add(error, []);
+    }
   }
 }
 

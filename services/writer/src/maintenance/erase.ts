@@ -1,4 +1,5 @@
 // Removes rows by a condition from all files of a table, for personal data that has to go.
+
 import { rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@signaldb/duckdb';
@@ -11,8 +12,7 @@ import {
   planFiles,
   takesRows,
 } from '@signaldb/iceberg';
-import { footerOf } from '../files/file-reader.ts';
-import { rowsOfFiles, rowsWhere } from '../files/foreign-files.ts';
+import { NotRewritableError, openDataFile, rowsOfFiles, rowsWhere } from '../files/foreign-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
 import { type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
@@ -130,6 +130,7 @@ async function eraseRows(
   if (plan.unsupported.length > 0)
     throw new Error(`rows of ${table.tenant}.${table.name} can't be erased: ${plan.unsupported.join(', ')}`);
   const erased = { rows: 0, files: 0 };
+  const refused: NotRewritableError[] = [];
   for (const planned of plan.files) {
     stopping.throwIfAborted();
     const rows = await countRowsOf(context, table, connection, { planned, where });
@@ -139,11 +140,17 @@ async function eraseRows(
       else await rewriteFiles(context, table, connection, [planned], where);
     } catch (error) {
       if (error instanceof FilesChangedError) continue; // It was compacted, for example.
-      throw error;
+      if (!(error instanceof NotRewritableError)) throw error;
+      refused.push(error);
+      continue;
     }
     erased.rows += rows;
     erased.files++;
   }
+  if (refused.length > 0)
+    throw new Error(
+      `${refused.length} files of ${table.tenant}.${table.name} still have rows to erase, because ${refused[0]!.message}. Then erase the rows again`,
+    );
   return erased;
 }
 
@@ -157,9 +164,9 @@ async function countRowsOf(
   const paths: string[] = [];
   try {
     const path = await localCopy(context, planned.file, paths);
-    const footer = await footerOf(path);
+    const file = await openDataFile(path, state.metadata, planned.file);
     const schema = currentSchema(state.metadata);
-    const found = rowsWhere(rowsOfFiles([{ path, footer }], schema), where, footer, schema);
+    const found = rowsWhere(rowsOfFiles([file], schema), where, file, schema);
     const counted = await connection.query(`SELECT count(*) FROM (${found})`, { signal: context.stopping });
     const [count = 0] = (await counted.batches()).flatMap((batch) => [...batch].map((row) => Number(row.toArray()[0])));
     return count;

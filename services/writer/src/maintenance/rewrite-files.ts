@@ -1,28 +1,38 @@
 // Rewrites files without the rows that delete files name, and without those to erase.
+
 import { rm } from 'node:fs/promises';
 import { type Connection, quoteLiteral } from '@signaldb/duckdb';
 import {
   currentSchema,
   type DataFile,
   FilesChangedError,
-  type IcebergSchema,
   overwriteFiles,
   type PlannedFile,
   replaceFiles,
+  type TableMetadata,
 } from '@signaldb/iceberg';
-import { type FileMetaData, ParquetError } from '@signaldb/parquet';
+import { ParquetError } from '@signaldb/parquet';
 import { withSideFiles } from '@signaldb/tables';
 import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
 import type { Source } from '../commit/sources.ts';
 import { footerOf } from '../files/file-reader.ts';
-import { expressionsOf, rowNumber, rowsOfFiles, rowsWhere } from '../files/foreign-files.ts';
+import {
+  comparedColumns,
+  expectRewritable,
+  expressionsOf,
+  type FileToRead,
+  openDataFile,
+  rowNumber,
+  rowsOfFiles,
+  rowsWhere,
+} from '../files/foreign-files.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { encodeRows } from './encode-rows.ts';
 
 /**
  * Rewrites files of a table without a primary key. Throws FilesChangedError if others have replaced one of them or
- * deleted rows of it.
+ * deleted rows of it, NotRewritableError.
  * @param erased an SQL condition for further rows to leave out
  */
 export async function rewriteFiles(
@@ -41,10 +51,10 @@ export async function rewriteFiles(
     const sources: Source[] = [];
     for (const planned of files) {
       const path = await localCopy(context, planned.file, paths);
-      const file = { path, footer: await footerOf(path) };
-      const remaining = await remainingRowsSql(context, schema, planned, file, paths);
-      const sql =
-        erased === undefined ? remaining : rowsWhere(remaining, `(${erased}\n) IS NOT TRUE`, file.footer, schema);
+      const file = await openDataFile(path, version.metadata, planned.file);
+      expectRewritable(file);
+      const remaining = await remainingRowsSql(context, version.metadata, planned, file, paths);
+      const sql = erased === undefined ? remaining : rowsWhere(remaining, `(${erased}\n) IS NOT TRUE`, file, schema);
       sources.push(...(await encodeRows(context, version, await connection.query(sql, { signal }), paths)));
     }
     const cold = sources.length > 0 ? await storeSources(context, version.metadata, sources, () => true) : [];
@@ -75,12 +85,12 @@ export async function rewriteFiles(
  */
 async function remainingRowsSql(
   context: MaintenanceContext,
-  schema: IcebergSchema,
+  metadata: TableMetadata,
   { file, deletes }: PlannedFile,
-  { path, footer }: { readonly path: string; readonly footer: FileMetaData },
+  local: FileToRead,
   paths: string[],
 ): Promise<string> {
-  const rows = rowsOfFiles([{ path, footer }], schema, { withNumbers: deletes.length > 0 });
+  const rows = rowsOfFiles([local], currentSchema(metadata), { withNumbers: deletes.length > 0 });
   if (deletes.length === 0) return rows;
   const deleted: string[] = [];
   for (const deletion of deletes) {
@@ -92,16 +102,16 @@ async function remainingRowsSql(
       continue;
     }
     const ids = deletion['equality-ids'] ?? [];
-    const fields = schema.fields.filter(({ id }) => ids.includes(id));
+    const fields = comparedColumns(metadata, ids);
     if (fields.length === 0 || fields.length < ids.length)
       throw new ParquetError(`${deletion['file-path']} deletes rows by columns that the table doesn't have`);
     const list = (expressions: readonly string[]) => expressions.map((sql, i) => `${sql} AS v${i}`).join(', ');
     const areEqual = fields.map((_, i) => `gone.v${i} IS NOT DISTINCT FROM live.v${i}`).join(' AND ');
     deleted.push(`
       SELECT live.pos FROM (
-        SELECT file_row_number AS pos, ${list(expressionsOf(footer, fields))} FROM read_parquet(${quoteLiteral(path)}, file_row_number = true)
+        SELECT file_row_number AS pos, ${list(expressionsOf(local, fields))} FROM read_parquet(${quoteLiteral(local.path)}, file_row_number = true)
       ) live SEMI JOIN (
-        SELECT ${list(expressionsOf(await footerOf(copy), fields))} FROM read_parquet(${quoteLiteral(copy)})
+        SELECT ${list(expressionsOf({ path: copy, footer: await footerOf(copy) }, fields))} FROM read_parquet(${quoteLiteral(copy)})
       ) gone ON ${areEqual}`);
   }
   return `

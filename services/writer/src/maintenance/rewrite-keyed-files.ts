@@ -1,4 +1,5 @@
 // Rewrites files of primary-key tables without rows that were replaced, deleted or erased.
+
 import { rm } from 'node:fs/promises';
 import { type Connection, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import {
@@ -14,8 +15,14 @@ import {
 import { versionColumns, versionFields } from '@signaldb/tables';
 import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
 import type { Source } from '../commit/sources.ts';
-import { footerOf } from '../files/file-reader.ts';
-import { expressionsOf, rowNumber } from '../files/foreign-files.ts';
+import {
+  expectRewritable,
+  expressionsOf,
+  type FileToRead,
+  openDataFile,
+  rowNumber,
+  type StoredColumn,
+} from '../files/foreign-files.ts';
 import type { Replacement } from '../keys/key-index.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { TableVersion } from '../table/table-state.ts';
@@ -50,7 +57,8 @@ export async function deletionsKeptSince(
 }
 
 /**
- * Rewrites files of one partition, sorted by their keys. Throws FilesChangedError if others have replaced one of them.
+ * Rewrites files of one partition, sorted by their keys. Throws FilesChangedError if others have replaced one of them,
+ * NotRewritableError.
  * @param erased an SQL condition for rows that are left out too
  */
 export async function rewriteKeyedFiles(
@@ -110,10 +118,11 @@ async function rowsAnew(
     keptSince === undefined ? 'false' : `(${versionColumns.deleted} AND ${versionColumns.time} > ${keptSince})`;
   const scans: string[] = [];
   for (const file of replacement.files) {
-    const path = await localCopy(context, file, paths);
+    const copy = await openDataFile(await localCopy(context, file, paths), metadata, file);
+    expectRewritable(copy);
     // The line break ends a comment at the end of the condition.
     scans.push(`
-      SELECT * EXCLUDE (${rowNumber}) FROM (${await storedRowsSql(path, schema.fields)})
+      SELECT * EXCLUDE (${rowNumber}) FROM (${storedRowsSql(copy, schema.fields)})
       WHERE (${rowNumber} NOT IN (${replacement.leftOutOf(file)}) OR ${isKept})
       ${erased === undefined ? '' : `AND (${erased}\n) IS NOT TRUE`}`);
   }
@@ -125,9 +134,9 @@ async function rowsAnew(
 }
 
 /** SQL for all rows of a local file, with the columns of a primary-key table and the number of each row. */
-async function storedRowsSql(path: string, columns: ReturnType<typeof currentSchema>['fields']): Promise<string> {
+function storedRowsSql(file: FileToRead, columns: readonly StoredColumn[]): string {
   const fields = [...columns, ...versionFields];
-  const expressions = expressionsOf(await footerOf(path), fields);
+  const expressions = expressionsOf(file, fields);
   const list = fields.map(({ name }, i) => `${expressions[i]} AS ${quoteIdentifier(name)}`).join(', ');
-  return `SELECT ${list}, file_row_number AS ${rowNumber} FROM read_parquet(${quoteLiteral(path)}, file_row_number = true)`;
+  return `SELECT ${list}, file_row_number AS ${rowNumber} FROM read_parquet(${quoteLiteral(file.path)}, file_row_number = true)`;
 }

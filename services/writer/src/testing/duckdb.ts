@@ -1,4 +1,6 @@
-import { openDatabase } from '@signaldb/duckdb';
+import { openDatabase, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
+import { fileFields } from '@signaldb/parquet';
+import { footerOf } from '../files/file-reader.ts';
 
 /** Reads files as another engine does. */
 export interface DuckDbReader {
@@ -13,8 +15,7 @@ export async function openDuckDbReader(): Promise<DuckDbReader> {
     async query(files, sql) {
       const connection = database.connect();
       try {
-        const list = files.map((file) => `'${file.replaceAll("'", "''")}'`).join(', ');
-        const result = await connection.query(sql.replaceAll('FILES', `read_parquet([${list}], union_by_name = true)`));
+        const result = await connection.query(sql.replaceAll('FILES', await rowsSql(files)));
         const rows: unknown[][] = [];
         for await (const batch of result) {
           for (const row of batch) rows.push(batch.schema.fields.map(({ name }) => plain(row[name])));
@@ -26,6 +27,17 @@ export async function openDuckDbReader(): Promise<DuckDbReader> {
     },
     close: async () => database.close(),
   };
+}
+
+/** SQL for the rows of files. Columns have the table's names, and not those that Iceberg's writers give them in files. */
+export async function rowsSql(files: readonly string[]): Promise<string> {
+  const scans = files.map(async (path) => {
+    const columns = fileFields((await footerOf(path)).schema).map(
+      ({ name }) => `${quoteIdentifier(name)} AS ${quoteIdentifier(name.replaceAll('_x2E', '.'))}`,
+    );
+    return `SELECT ${columns.join(', ')} FROM read_parquet(${quoteLiteral(path)})`;
+  });
+  return `(${(await Promise.all(scans)).join(' UNION ALL BY NAME ')})`;
 }
 
 /** int64 values become text, so that rows can be compared with literals. */

@@ -58,8 +58,7 @@ export function widened(column: TableColumn, { overflow, uncommitted }: FoundNum
 
 /** The column with another type, to which the values in files are cast. */
 export function withType(column: TableColumn, type: string): TableColumn {
-  const { nested: _, ...plain } = column;
-  return type === column.type ? column : { ...plain, type };
+  return type === column.type ? column : { ...column, type };
 }
 
 /**

@@ -6,12 +6,12 @@ import type { TableColumn } from '../../columns/table-columns.ts';
 /** A column in the form that a ticket has. */
 export type TicketColumn = TicketOf<'share'>['columns'][number];
 
-export function toTicketColumn({ name, fieldId, type, nested, shown }: TableColumn): TicketColumn {
+export function toTicketColumn({ name, fieldId, type, field, shown }: TableColumn): TicketColumn {
   return {
     name,
     type,
     fieldId,
-    nested,
+    nested: typeof field?.type === 'object' ? field.type : undefined,
     ...(shown && { shown: { type: shown.type, expression: shown.expression(quoteIdentifier(name)) } }),
   };
 }
@@ -22,7 +22,7 @@ export function fromTicketColumn({ name, fieldId, type, nested, shown }: TicketC
     name,
     fieldId,
     type,
-    ...(nested !== undefined && { nested: nested as IcebergType }),
+    ...(nested !== undefined && { field: { id: fieldId ?? -1, name, required: false, type: nested as IcebergType } }),
     ...(shown && { shown: { type: shown.type, expression: () => shown.expression } }),
   };
 }

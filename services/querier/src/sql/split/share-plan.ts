@@ -1,3 +1,4 @@
+import { hasDefault } from '@signaldb/iceberg';
 import { type PlanRequest, type StatementPlan, schemaText, type TicketOf } from '@signaldb/protocol';
 import type { Schema } from 'apache-arrow';
 import type { TableColumn } from '../../columns/table-columns.ts';
@@ -15,6 +16,11 @@ export interface SharedTable {
   readonly files: readonly TableFile[];
   readonly times: TimeRange;
 }
+
+/** Whether tickets can describe a table. They have no default values, name mapping, partitions or unreadable types. */
+export const canBeShared = ({ columns, files }: Pick<SharedTable, 'columns' | 'files'>): boolean =>
+  columns.every(({ field, unreadable }) => unreadable === undefined && !(field && hasDefault(field))) &&
+  files.every(({ projection }) => projection?.isPlain ?? true);
 
 /** The number of rows and bytes of several files. */
 export function sizeOf(files: readonly TableFile[]): { readonly rows: number; readonly bytes: number } {
