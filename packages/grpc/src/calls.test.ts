@@ -333,7 +333,7 @@ describe('services', () => {
 });
 
 describe('interceptors', () => {
-  const refuse: Interceptor = (call) => {
+  const refuse = (call: Parameters<Interceptor>[0]): void => {
     if (call.metadata.get('authorization') !== 'yes') throw new GrpcError(Status.UNAUTHENTICATED, 'who are you?');
   };
   const later: Interceptor = async (call) => {

@@ -71,7 +71,7 @@ export function createS3Transport(options: S3TransportOptions): S3Transport {
         hasMetGoogle ||= isGoogleAnswer(response.headers);
         if (attempt) attempt.answer = { status, bucketRegion: response.headers['x-amz-bucket-region'] as string };
         if (!unreadByMinio.has(status)) return answered(response);
-        readRefusal(response).then((refusal) => {
+        void readRefusal(response).then((refusal) => {
           if (attempt) attempt.answer = { status, refusal };
           answered(response);
         });

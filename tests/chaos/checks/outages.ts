@@ -56,7 +56,7 @@ export function startOutageMeter(database: Database, table: CheckedTable): Outag
   };
   const run = async () => {
     while (!isStopped) {
-      if (waiting < questionsMax) ask();
+      if (waiting < questionsMax) void ask();
       await sleep(intervalMs);
     }
     while (waiting > 0) await sleep(20);

@@ -47,8 +47,8 @@ export async function idsInFiles(cluster: Cluster, table: CheckedTable): Promise
     }
     return counts;
   } finally {
-    connection.close();
-    database.close();
+    await connection.close();
+    await database.close();
     await store.close();
   }
 }

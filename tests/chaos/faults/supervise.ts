@@ -37,7 +37,7 @@ export function superviseProcesses(cluster: Cluster, onCrash: (process: ProcessN
       supervisor.watch(name);
     },
     watch(name) {
-      restartAfterEnd(name); // Nobody may wait for this: it takes as long as the process runs.
+      void restartAfterEnd(name); // Nobody may wait for this: it takes as long as the process runs.
     },
     expectEnd(name, isExpected) {
       if (isExpected) expected.add(name);

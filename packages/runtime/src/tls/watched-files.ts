@@ -40,7 +40,7 @@ export function watchFiles({ paths, intervalMs = 1000, read, onError }: WatchFil
   const timer = setInterval(() => {
     if (isLooking) return;
     isLooking = true;
-    look().finally(() => {
+    void look().finally(() => {
       isLooking = false;
     });
   }, intervalMs);
