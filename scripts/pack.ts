@@ -1,46 +1,53 @@
-// Creates npm packages as tarballs: npm run pack -- --help
+// Creates npm packages of the libraries as tarballs: npm run pack -- --help
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { readArguments } from './arguments.ts';
+import { writeSharedEntries } from './shared-entries.ts';
 
 const root = join(import.meta.dirname, '..');
 const usage = `npm run pack [-- FOLDER]
 
-Creates npm packages as tarballs in the folder; default dist/packages. Sources are compiled to JavaScript with declarations, and
-dependencies within the workspace get versions.`;
+Creates npm packages of the libraries as tarballs in the folder; default dist/packages. Sources are compiled to JavaScript with
+declarations. Each tarball contains the SignalDB packages that it needs, so it installs alone.
+"npm pack" creates the package of the server.`;
 
 const { positionals } = readArguments(usage, (args) => parseArgs({ args, options: {}, allowPositionals: true }));
 const target = resolve(process.env.SIGNALDB_CALLER_DIR ?? root, positionals[0] ?? join(root, 'dist', 'packages'));
-/** The folders of the packages, each with the folder of its sources. */
-const packages = {
-  proto: 'gen',
-  'packages/grpc': 'src',
-  'packages/flight': 'src',
-  'packages/flight-sql': 'src',
-  'packages/protocol': 'src',
-  'packages/client': 'src',
-} as const;
+const libraries = ['proto', 'grpc', 'flight', 'flight-sql', 'protocol', 'client', 'raft'].map(
+  (name) => `@signaldb/${name}`,
+);
 
 interface Manifest {
   readonly name: string;
   readonly version: string;
   readonly exports: Record<string, string>;
   readonly dependencies?: Record<string, string>;
+  readonly devDependencies?: Record<string, string>;
+  readonly engines?: Record<string, string>;
 }
 
-function manifestOf(folder: string): Manifest {
-  return JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
+const isGenerated = (name: string): boolean => name === '@signaldb/proto';
+const folderOf = (name: string): string => (isGenerated(name) ? 'proto' : name.replace('@signaldb', 'packages'));
+const sourcesOf = (name: string): string => (isGenerated(name) ? 'gen' : 'src');
+const manifestOf = (name: string): Manifest =>
+  JSON.parse(readFileSync(join(root, folderOf(name), 'package.json'), 'utf8'));
+const isOwn = (name: string): boolean => name.startsWith('@signaldb/');
+
+/** The packages of this repository that a package needs, directly or through others. */
+function ownDependencies(name: string): string[] {
+  const direct = Object.keys(manifestOf(name).dependencies ?? {}).filter(isOwn);
+  return [...new Set([...direct, ...direct.flatMap(ownDependencies)])];
 }
 
 function run(command: string, args: string[], cwd: string): void {
-  const { status } = spawnSync(command, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'] });
-  if (status !== 0) throw new Error(`${command} ${args.join(' ')} failed`);
+  const { status, stdout } = spawnSync(command, args, { cwd, stdio: ['ignore', 'pipe', 'inherit'] });
+  if (status !== 0) throw new Error(`${command} ${args.join(' ')} failed\n${stdout}`);
 }
 
-function compile(into: string): void {
+function compile(names: readonly string[], into: string): void {
   const options = {
     extends: join(root, 'tsconfig.base.json'),
     compilerOptions: {
@@ -50,7 +57,7 @@ function compile(into: string): void {
       outDir: into,
       typeRoots: [join(root, 'node_modules/@types')],
     },
-    include: Object.entries(packages).map(([folder, sources]) => join(root, folder, sources, '**/*.ts')),
+    include: names.map((name) => join(root, folderOf(name), sourcesOf(name), '**/*.ts')),
     exclude: ['**/*.test.ts', '**/testing/**', '**/test-server.ts'].map((pattern) => join(root, 'p*', pattern)),
   };
   const config = join(into, 'tsconfig.json');
@@ -58,50 +65,60 @@ function compile(into: string): void {
   run(join(root, 'node_modules', '.bin', 'tsc'), ['-p', config], root);
 }
 
-/**
- * The published manifest. Its entries refer to JavaScript and declarations, and other packages of the workspace are
- * named by version.
- */
-function published(manifest: Manifest, sources: string): object {
-  const compiled = (file: string, extension: string) =>
-    file.replace(`./${sources}/`, './dist/').replace(/\.ts$/, extension);
-  const exports = Object.entries(manifest.exports).map(([entry, file]) => [
+/** Puts the compiled package into a folder, with a manifest that has no dependencies. */
+async function stage(name: string, compiled: string, folder: string): Promise<void> {
+  const { dependencies: _, devDependencies: __, exports, ...manifest } = manifestOf(name);
+  const source = join(root, folderOf(name));
+  cpSync(join(compiled, folderOf(name), sourcesOf(name)), join(folder, 'dist'), { recursive: true });
+  if (existsSync(join(source, 'README.md'))) cpSync(join(source, 'README.md'), join(folder, 'README.md'));
+  cpSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
+
+  const stemOf = (file: string) => file.replace(`./${sourcesOf(name)}/`, '').replace(/\.ts$/, '');
+  // The generated code has no classes and no state, so its copies needn't be shared.
+  const script = isGenerated(name) ? '.js' : '.shared.js';
+  if (!isGenerated(name))
+    await writeSharedEntries({ name, source, dist: join(folder, 'dist'), stems: Object.values(exports).map(stemOf) });
+  const entries = Object.entries(exports).map(([entry, file]) => [
     entry,
-    { types: compiled(file, '.d.ts'), default: compiled(file, '.js') },
+    { types: `./dist/${stemOf(file)}.d.ts`, default: `./dist/${stemOf(file)}${script}` },
   ]);
-  const named = Object.entries(manifest.dependencies ?? {}).map(([name, version]) => [
-    name,
-    `^${version === 'workspace:*' ? manifest.version : version}`,
-  ]);
-  // Its classes are part of the packages' interfaces, so all of them must use the same installation.
-  const peer = ([name]: string[]) => name === 'apache-arrow';
-  const { devDependencies: _, ...rest } = manifest as Manifest & { devDependencies?: object };
+  const staged = { ...manifest, exports: Object.fromEntries(entries), files: ['dist'] };
+  writeFileSync(join(folder, 'package.json'), JSON.stringify(staged, undefined, 2));
+}
+
+/**
+ * The dependencies of a tarball. SignalDB's own packages are inside it, because their names belong to another project
+ * on npm. It lists what they need from npm as its own dependencies.
+ */
+function dependenciesOf(name: string): object {
+  const bundled = ownDependencies(name).map(manifestOf);
+  const all = [manifestOf(name), ...bundled];
+  const fromNpm = all.flatMap(({ dependencies = {} }) => Object.entries(dependencies)).filter(([used]) => !isOwn(used));
+  const { 'apache-arrow': arrow, ...others } = Object.fromEntries(fromNpm.map(([used, at]) => [used, `^${at}`]));
   return {
-    ...rest,
-    exports: Object.fromEntries(exports),
-    dependencies: Object.fromEntries(named.filter((entry) => !peer(entry))),
-    ...(named.some(peer) && { peerDependencies: Object.fromEntries(named.filter(peer)) }),
-    files: ['dist'],
-    publishConfig: { access: 'public' },
+    dependencies: { ...others, ...Object.fromEntries(bundled.map((own) => [own.name, own.version])) },
+    bundleDependencies: bundled.map((own) => own.name),
+    // Its classes are part of the packages' interfaces, so all of them must use the same installation.
+    ...(arrow && { peerDependencies: { 'apache-arrow': arrow } }),
+    engines: all.find(({ engines }) => engines)?.engines,
   };
 }
 
 const work = mkdtempSync(join(tmpdir(), 'pack-'));
 try {
-  const compiled = join(work, 'compiled');
-  mkdirSync(compiled);
-  compile(compiled);
+  const names = [...new Set([...libraries, ...libraries.flatMap(ownDependencies)])];
+  compile(names, work);
+  for (const name of names) await stage(name, work, join(work, 'staged', name));
   mkdirSync(target, { recursive: true });
-  for (const [folder, sources] of Object.entries(packages)) {
-    const manifest = manifestOf(folder);
-    const stage = join(work, folder.replace('/', '-'));
-    cpSync(join(compiled, folder, sources), join(stage, 'dist'), { recursive: true });
-    const readme = join(root, folder, 'README.md');
-    if (existsSync(readme)) cpSync(readme, join(stage, 'README.md'));
-    cpSync(join(root, 'LICENSE'), join(stage, 'LICENSE'));
-    writeFileSync(join(stage, 'package.json'), JSON.stringify(published(manifest, sources), undefined, 2));
-    run('npm', ['pack', '--pack-destination', target, '--loglevel', 'error'], stage);
-    console.log(`${manifest.name} ${manifest.version}`);
+  for (const name of libraries) {
+    const folder = join(work, 'packed', name);
+    cpSync(join(work, 'staged', name), folder, { recursive: true });
+    for (const own of ownDependencies(name))
+      cpSync(join(work, 'staged', own), join(folder, 'node_modules', own), { recursive: true });
+    const manifest: Manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+    writeFileSync(join(folder, 'package.json'), JSON.stringify({ ...manifest, ...dependenciesOf(name) }, undefined, 2));
+    run('npm', ['pack', '--pack-destination', target, '--loglevel', 'error'], folder);
+    console.log(`${name} ${manifest.version}`);
   }
 } finally {
   rmSync(work, { recursive: true, force: true });

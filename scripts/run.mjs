@@ -2,7 +2,7 @@
 // Plain JavaScript, because it has to start on whatever Node the machine has (18 or newer).
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { superviseChild, watchCaller } from './caller.mjs';
@@ -94,6 +94,8 @@ function runTask() {
   const isCallerAlive = watchCaller();
   install();
   if (!isCallerAlive()) process.exit(1);
+  // The files of an earlier build have other names, and would be packed too.
+  if (name === 'prepare') rmSync(inRoot('dist', 'signaldb'), { recursive: true, force: true });
 
   const node = inRoot('node_modules', 'node', 'bin', 'node');
   // npm changes to the package's folder and says where it was called.

@@ -6,7 +6,7 @@ import { cacheDir } from './iceberg-venv.ts';
 import type { Suite } from './suite.ts';
 
 /** Suites that take minutes, most of them to download or compile their clients. `npm run test:release` runs them. */
-const slowSuites = ['adbc-go', 'grpc', 'iceberg-kit', 'ipc-go', 'spark', 'trino'];
+const slowSuites = ['adbc-go', 'grpc', 'iceberg-kit', 'install-git', 'ipc-go', 'spark', 'trino'];
 
 async function loadSuites(): Promise<Suite[]> {
   const folder = join(import.meta.dirname, 'suites');
