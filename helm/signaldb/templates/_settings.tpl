@@ -115,11 +115,11 @@ here, so that other templates can compute with them. values.schema.json has chec
 {{- fail (printf "%s: remove the setting, or set config.acceptor.copies to 1 or more" $problem) }}
 {{- end }}
 {{- end }}
-{{- $request := dig "requestBytesMax" (mul 64 1048576) $acceptor | int64 }}
-{{- with dig "inflightBytesMax" (mul 128 1048576) $acceptor | int64 }}
-{{- if lt . (mul 2 $request) }}
-{{- fail (printf "config.acceptor.inflightBytesMax is %d, less than twice acceptor.requestBytesMax: set it to %d or more" . (mul 2 $request)) }}
-{{- end }}
+{{- /* If one of the two isn't set, the acceptor compares the other with the largest value that the memory budget gives. */}}
+{{- $request := dig "requestBytesMax" 67108864 $acceptor | int64 }}
+{{- $inflight := dig "inflightBytesMax" 134217728 $acceptor | int64 }}
+{{- if lt $inflight (mul 2 $request) }}
+{{- fail (printf "config.acceptor.inflightBytesMax is %d, less than twice acceptor.requestBytesMax: set it to %d or more" $inflight (mul 2 $request)) }}
 {{- end }}
 {{- range $key := list "ops.port" "acceptor.otlpGrpcPort" "acceptor.otlpHttpPort" "router.httpPort" "router.flightPort" "flowctl.grpcPort" "flowctl.httpPort" }}
 {{- $port := (get $numbers $key).default | int }}
