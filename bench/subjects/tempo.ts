@@ -101,5 +101,5 @@ async function hasFlushed(tempoUrl: string, blocksDir: string): Promise<boolean>
     // A file that is being written is counted the next time.
     traces += Number(/"totalObjects":\s*(\d+),/.exec(await readFile(join(blocksDir, file), 'utf8'))?.[1] ?? 0);
   }
-  return metric('live_traces') === 0 && traces >= metric('traces_created_total');
+  return traces > 0 && metric('live_traces') === 0 && traces >= metric('traces_created_total');
 }

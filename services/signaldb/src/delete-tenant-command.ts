@@ -95,10 +95,11 @@ async function deleteFolder(
   const keys: string[] = [];
   const flush = async () => {
     await store.delete(keys);
-    total.files += keys.length;
+    // Folder markers are no files. A store may list them for a while after they were deleted.
+    total.files += keys.filter((key) => !key.endsWith('/')).length;
     keys.length = 0;
   };
-  for await (const { key, size } of store.list(`${tenant}/`)) {
+  for await (const { key, size } of store.list(`${tenant}/`, { includeForeign: true })) {
     if (!isKeyOf(tenant, key)) continue;
     keys.push(key);
     total.bytes += size;

@@ -97,7 +97,7 @@ export function createTableFolders(store: ObjectStore): TableFolders {
     holds: (namespace, location) => findKey(namespace, location) !== undefined,
     async purge(namespace, location, mayDelete) {
       const keys: string[] = [];
-      for await (const { key } of store.list(`${keyIn(namespace, location)}/`)) {
+      for await (const { key } of store.list(`${keyIn(namespace, location)}/`, { includeForeign: true })) {
         if (isKeyOf(namespace, key)) keys.push(key);
         if (keys.length < purgeBatch) continue;
         if (!(await mayDelete())) return false;
