@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -173,6 +175,13 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
       for await (const _ of client.doPut(messages(), asToken(secrets.leaving))) onOpen();
     })();
     await Promise.race([isOpen, written]);
+    // The server answers 100 when it has the headers. The body never ends.
+    const upload = request(`http://127.0.0.1:${cluster.ports.otlpHttp}/v1/traces`, {
+      method: 'POST',
+      headers: { authorization: bearer(secrets.leaving), 'content-type': 'application/json', expect: '100-continue' },
+    });
+    await once(upload, 'continue');
+    const uploadFailed = once(upload, 'error');
     const file = join(dir, 'auth.json');
     writeFileSync(
       `${file}.new`,
@@ -183,6 +192,7 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
       code: Status.UNAUTHENTICATED,
       details: expect.stringContaining('was removed'),
     });
+    expect(await uploadFailed).toMatchObject([{ code: 'ECONNRESET' }]);
     ended.resolve();
   }, 60_000);
 

@@ -41,7 +41,7 @@ export interface Credentials {
 /** The credentials of an account, if any are given, or else the cluster's key. */
 export function credentialsOf(config: ClientConfig): Credentials {
   const { token, user, password } = config;
-  if (token !== undefined && user !== undefined) throw new Error('Give either --token or --user, not both.');
+  if (token && user) throw new Error('Give either --token or --user, not both.');
   if (token) {
     if (!/^[\x20-\x7e]+$/.test(token)) throw new Error('The token has a line break or a character that is not ASCII.');
     return { key: new AccountHeader(`Bearer ${token.replace(/^Bearer /i, '')}`), source: 'the token' };

@@ -22,7 +22,7 @@ export function splitArguments(args: readonly string[], leaves: readonly ConfigL
   const takes = (name: string, next: string) =>
     leafOf(name, leaves)?.type === 'boolean'
       ? parseBoolean(next) !== undefined
-      : isKnown(name) && !isKnown(nameOf(next));
+      : isKnown(name) && next !== '--help' && !isKnown(nameOf(next));
   for (let i = 0; i < args.length; i++) {
     const arg = args[i]!;
     const name = nameOf(arg);
