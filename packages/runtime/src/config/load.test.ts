@@ -241,6 +241,7 @@ describe('loadConfig refuses', () => {
     ['a variable in a path', { env: { SIGNALDB_DATA_DIR: '$HOME/data' } }, /only a shell expands/],
     ['a variable in the file', { yaml: `\nacceptor.password: \${SECRET}` }, /yaml:2: environment variables/],
     ['a tag', { yaml: 'acceptor.password: !Secret 123' }, /yaml:1: .* as a tag/],
+    ['a fence of Markdown', { yaml: '```yaml\nlog: {}\n```' }, /yaml:1: .*Markdown/],
     ['a tab', { yaml: 'log:\n\tlevel: warn' }, /yaml:2: .* with a tab/],
     ['a no-break space', { yaml: 'log:\n\u00a0\u00a0level: warn' }, /yaml:2: .*no-break space/],
     ['a second document', { yaml: 'cluster: a\n---\ncluster: b' }, /yaml:2: a second document/],

@@ -71,7 +71,7 @@ export function typedValue(value: unknown, leaf: ConfigLeaf, cwd: string): unkno
 export function readSecretFile(file: string, from: string, cwd: string): string {
   try {
     const secret = readTextFile(resolve(cwd, typedPath(file, cwd))).trim();
-    if (secret === '') throw new InputError('is empty');
+    if (secret === '') throw new InputError('the file is empty');
     return secret;
   } catch (error) {
     if (!(error instanceof InputError)) throw error;

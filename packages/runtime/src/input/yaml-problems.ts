@@ -25,6 +25,7 @@ const causes: Partial<Record<ErrorCode, string>> = {
 /** Explains an error of the parser without quoting the file. */
 export function syntaxProblem({ code }: YAMLError, line: string): string {
   if (/[\u00a0\u200b\u202f\ufeff]/.test(line)) return invisible;
+  if (line.startsWith('```')) return 'remove the lines with ```, which belong to Markdown';
   if (/(^|\s)\/[/*]/.test(line)) return slashes;
   if (/^\s*[\w.]+\s*=/.test(line)) return 'write "key: value", not "key=value"';
   return causes[code] ?? `unexpected characters, or wrong indentation. ${quoteAdvice}`;
