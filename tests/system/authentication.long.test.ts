@@ -108,6 +108,8 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
     // The single process opens the first one only.
     for (const [port, type] of processes === 'one' ? ownPorts.slice(0, 1) : ownPorts) {
       const client = connect(port);
+      const listed = client.listActions()[Symbol.asyncIterator]().next();
+      await expect(listed).rejects.toMatchObject({ code: Status.UNAUTHENTICATED });
       for (const options of [{}, asToken(secrets.collector)]) {
         const asked = client.doAction({ type, body }, options)[Symbol.asyncIterator]().next();
         await expect(asked).rejects.toMatchObject({

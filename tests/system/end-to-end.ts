@@ -1,6 +1,9 @@
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createRestCatalogClient } from '@signaldb/iceberg';
 import { createSystemClient, type SystemClient } from './client.ts';
@@ -39,6 +42,19 @@ export function describeSystem(processes: 'one' | 'five'): void {
       );
       return user.tempo(`/api/search?q=${query}&start=${nowSeconds - 600}&end=${nowSeconds + 600}`);
     };
+
+    it('refuses foreign web pages on every HTTP port', async () => {
+      const { otlpHttp, routerHttp, ops } = cluster.ports;
+      for (const port of [otlpHttp, routerHttp, ops.acceptor]) {
+        const ask = async (method: string, headers: Record<string, string>) => {
+          const [response] = await once(request({ host: '127.0.0.1', port, method, headers }).end(), 'response');
+          return `${response.statusCode} ${await text(response)}`;
+        };
+        expect(await ask('POST', { origin: 'https://other.test' })).toMatch(/^403 Web pages of the origin/);
+        expect(await ask('GET', { host: 'other.test' })).toMatch(/^403 .*auth\.allowedHosts/);
+        expect(await ask('GET', { host: `host.docker.internal:${port}` })).not.toMatch(/^403/);
+      }
+    });
 
     it.each<[string, (trace: ShopTrace) => Promise<void>]>([
       ['OTLP/gRPC', ({ request }) => user.sendTracesGrpc(request)],

@@ -15,6 +15,10 @@ it('refuses origins that no browser sends', () => {
   const load = (origins: string) => loadConfig(acceptorConfig, { argv: ['--cors-origins', origins] }).corsOrigins;
   const known = ['*', 'https://app.example.com', 'http://localhost:3000', 'chrome-extension://abc', 'null', 'file://'];
   expect(load(known.join(','))).toEqual(known);
+  expect(load('https://*.shop.test:443,http://bücher.test:80')).toEqual([
+    'https://*.shop.test',
+    'http://xn--bcher-kva.test',
+  ]);
   for (const origin of ['app.example.com', 'https://app.example.com/', 'https://App.example.com'])
     expect(() => load(origin)).toThrow(
       `corsOrigins.0: expected * or an origin such as https://app.example.com, not "${origin}" (set by --cors-origins).`,

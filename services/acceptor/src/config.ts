@@ -52,13 +52,21 @@ const settings = defineConfig({
     .describe('Attributes of a batch that get a column. Further attributes are stored in the overflow column'),
   corsOrigins: z
     .array(
-      z.string().regex(/^(\*|null|file:\/\/|[a-z][a-z0-9+.-]*:\/\/[^/A-Z]+)$/, {
-        error: ({ input }) => `expected * or an origin such as https://app.example.com, not ${JSON.stringify(input)}`,
-      }),
+      z
+        .string()
+        .regex(/^(\*|null|file:\/\/|[a-z][a-z0-9+.-]*:\/\/[^/A-Z]+)$/, {
+          error: ({ input }) => `expected * or an origin such as https://app.example.com, not ${JSON.stringify(input)}`,
+        })
+        // Browsers leave out the default port, and write international names in Punycode.
+        .overwrite((origin) =>
+          /^https?:\/\/[^*]+$/.test(origin) && URL.canParse(origin)
+            ? new URL(origin).origin
+            : origin.replace(/^(https:.*):443$|^(http:.*):80$/, '$1$2'),
+        ),
     )
     .default([])
     .describe(
-      'Origins whose web pages may send OTLP over HTTP; * for any. Exporters that use navigator.sendBeacon need the origin itself',
+      'Origins whose web pages may send OTLP over HTTP, such as https://app.example.com or https://*.example.com; * for any. Exporters that use navigator.sendBeacon need more than * alone',
     ),
   retryAfterMs: milliseconds(1000).describe('After how long refused clients are told to retry, in milliseconds'),
   batchRowsMax: z

@@ -69,7 +69,9 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
     onError: (err) => logger.error({ err }, 'an OTLP/HTTP request failed'),
   });
   const otlpGrpc = createGrpcServer({ ...common, limits });
-  const otlpHttp = createGrpcServer({ ...common, limits, http1: httpHandler });
+  const origins = { allowed: config.corsOrigins, setting: 'acceptor.corsOrigins' };
+  const browserGuard = { ...access.browserGuard, origins };
+  const otlpHttp = createGrpcServer({ ...common, limits, http1: httpHandler, browserGuard });
   const flight = createGrpcServer({
     ...common,
     limits: {

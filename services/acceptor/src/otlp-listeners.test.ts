@@ -18,7 +18,7 @@ beforeAll(async () => {
   await harness.startWriter(writer);
   acceptor = await harness.start({
     requestBytesMax: 1_000_000,
-    corsOrigins: ['https://app.example'],
+    corsOrigins: ['https://app.example', 'https://*.shop.test'],
     retryAfterMs: 2500,
   });
 });
@@ -214,7 +214,9 @@ describe('OTLP over HTTP', () => {
       ...json,
       origin: 'https://evil.example',
     });
-    expect(other.headers.get('access-control-allow-origin')).toBeNull();
+    expect([other.status, other.headers.get('access-control-allow-origin')]).toEqual([403, null]);
+    const below = await acceptor.otlp.http('/v1/traces', Buffer.from('{}'), { ...json, origin: 'https://a.shop.test' });
+    expect([below.status, below.headers.get('access-control-allow-origin')]).toEqual([200, 'https://a.shop.test']);
   });
 
   it('speaks HTTP/2 without TLS, too', async () => {
@@ -230,7 +232,7 @@ describe('OTLP over HTTP', () => {
   it('lives on after clients that go away or send garbage', async () => {
     for (const bytes of [
       '\x00\x01\x02\x03garbage',
-      'POST /v1/traces HTTP/1.1\r\nhost: x\r\ncontent-length: 100\r\n\r\nhalf',
+      'POST /v1/traces HTTP/1.1\r\nhost: localhost\r\ncontent-length: 100\r\n\r\nhalf',
     ]) {
       const socket = connect(acceptor.otlpHttpPort, '127.0.0.1');
       await new Promise<void>((resolve) => socket.write(bytes, () => resolve()));

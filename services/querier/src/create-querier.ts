@@ -63,7 +63,7 @@ export async function createQuerier(deps: QuerierDeps): Promise<Querier> {
     const peers = new Peers();
     const engine = opened.add('engine', createEngine({ ...deps, catalog, memory }, peers));
     const { clusterKey } = access;
-    const flightPort = await serve(sealedService(engine.service, clusterKey));
+    const flightPort = await serve(sealedService(engine.service, access));
 
     const cluster = joinAsService({
       controlPlane,

@@ -1,3 +1,4 @@
+import type { Access } from '@signaldb/access';
 import type { ClusterKey } from '@signaldb/cluster';
 import { type CallContext, type FlightMessage, type FlightService, openHandshake } from '@signaldb/flight';
 import { createHmacSeal } from '@signaldb/flight-sql';
@@ -7,16 +8,19 @@ import { rowsForClients } from './rows-for-clients.ts';
 /**
  * Accepts only tickets and actions that were sealed with the cluster's key. So the port can be open to clients: they
  * can fetch the rows for which a router gave them a ticket, and nothing else. The handshake succeeds for everyone,
- * because drivers that have a password send it wherever they connect. Only the ticket counts.
+ * because drivers that have a password send it wherever they connect. Only the ticket counts. Listing the
+ * actions takes no ticket, so it needs credentials.
  */
-export function sealedService(service: Partial<FlightService>, clusterKey: ClusterKey): Partial<FlightService> {
+export function sealedService(service: Partial<FlightService>, access: Access): Partial<FlightService> {
+  const { clusterKey } = access;
   const open = (sealed: Uint8Array, { trust }: CallContext) => {
     const seal = createHmacSeal({ key: clusterKey.derive(ticketKeyPurpose), lifetimeMs: 0, nowMs: clusterKey.now });
     const opened = seal.open(sealed);
     trust?.();
     return opened;
   };
-  const { doGet, doAction, listActions } = service;
+  const { doGet, doAction } = service;
+  const { listActions } = access.flight(service);
   return {
     handshake: openHandshake(),
     ...(doGet && {
@@ -30,7 +34,7 @@ export function sealedService(service: Partial<FlightService>, clusterKey: Clust
         yield* doAction.call(service, { type, body: open(body, context) }, context);
       },
     }),
-    ...(listActions && { listActions: (context) => listActions.call(service, context) }),
+    ...(listActions && { listActions }),
   };
 }
 

@@ -101,6 +101,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   const httpServer = createGrpcServer({
     ...common,
     limits: { receiveMessageBytesMax: searchBytesMax, requestBytesMax: 64 * searchBytesMax },
+    browserGuard: access.browserGuard,
     http1: (request, response) => api.routing(request, response),
   });
   addStreamingQuerier(httpServer, { config, source, access });
