@@ -44,8 +44,8 @@ export function describeSystem(processes: 'one' | 'five'): void {
     };
 
     it('refuses foreign web pages on every HTTP port', async () => {
-      const { otlpHttp, routerHttp, ops } = cluster.ports;
-      for (const port of [otlpHttp, routerHttp, ops.acceptor]) {
+      const { otlpHttp, routerHttp, flowctlHttp, ops } = cluster.ports;
+      for (const port of [otlpHttp, routerHttp, flowctlHttp, ops.acceptor]) {
         const ask = async (method: string, headers: Record<string, string>) => {
           const [response] = await once(request({ host: '127.0.0.1', port, method, headers }).end(), 'response');
           return `${response.statusCode} ${await text(response)}`;

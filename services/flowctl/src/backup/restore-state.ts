@@ -69,6 +69,8 @@ export async function restoreState(options: RestoreOptions): Promise<void> {
   print(`Looking for tables in ${store.uri('x').slice(0, -2)} …`);
   const plan = planTables(known.namespaces, known.atMs, await findStoredTables(store));
   printPlan(plan, state, store, print);
+  if (!record && plan.tables.length === 0)
+    print('No SignalDB has left tables here. If you expected some, give the server’s --store-url or --data-dir.');
   if (!apply) return print('\nNothing was changed. Run the command again with --apply to write this state.');
   for (const { namespace, found } of plan.tables) {
     const { metadata, metadataKey } = found;

@@ -99,6 +99,7 @@ export async function createCatalogServer(options: CatalogServerOptions): Promis
   // Like all listeners, this one limits the number of connections and ends those that stall.
   const listener = createGrpcServer({
     logger,
+    browserGuard: access.browserGuard,
     http1: (request, response) => server.routing(request, response),
     collectGarbage: youngGarbageCollector(),
     ...(tls && { tls }),
