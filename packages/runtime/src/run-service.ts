@@ -127,7 +127,7 @@ function endOnce(logger: Logger, shutdown: Shutdown): (exitCode: number, why: ob
     endingSince = performance.now();
     if (exitCode === 0) logger.info(why, 'shutting down');
     else logger.fatal(why, 'failed, shutting down');
-    shutdown.run().then(() => process.exit(exitCode));
+    void shutdown.run().then(() => process.exit(exitCode));
   };
 }
 
