@@ -2,6 +2,7 @@
 // reads. DuckDB returns results in chunks of 2048 rows. Reading them synchronously on a separate thread is twice as
 // fast.
 import { writevSync } from 'node:fs';
+import { flushCompileCache } from 'node:module';
 import { parentPort } from 'node:worker_threads';
 import { borrowConnection, type Parameter } from '@signaldb/duckdb';
 import { type EncodedMessage, FlightDataEncoder, recordBatchOf } from '@signaldb/flight/codec';
@@ -98,3 +99,5 @@ function after(parts: readonly Uint8Array[], bytes: number): readonly Uint8Array
   for (; i < parts.length && bytes >= parts[i]!.length; i++) bytes -= parts[i]!.length;
   return i === parts.length ? [] : [parts[i]!.subarray(bytes), ...parts.slice(i + 1)];
 }
+
+flushCompileCache(); // As in sql-process.ts.

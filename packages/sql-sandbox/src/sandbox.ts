@@ -90,8 +90,8 @@ export class Sandbox {
       serialization: 'advanced',
       cwd: settings.allowedDirectories?.[0],
       execArgv: [],
-      // The environment is empty, because SQL must not be able to read it.
-      env: { UV_THREADPOOL_SIZE: '8', NODE_NO_WARNINGS: '1' },
+      // The environment has only settings of Node, because SQL must not be able to read it.
+      env: { UV_THREADPOOL_SIZE: '8', NODE_NO_WARNINGS: '1', NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE },
       stdio: ['ignore', 'ignore', 'pipe', 'ipc', this.#rows.fd],
     });
     this.#child.stderr?.on('data', (data: Buffer) => {

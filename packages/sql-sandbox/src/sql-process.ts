@@ -2,6 +2,7 @@
 // affected. `sandbox.ts` starts it.
 
 import { writeFileSync } from 'node:fs';
+import { flushCompileCache } from 'node:module';
 import { type Connection, type Database, DuckDbError, openDatabase } from '@signaldb/duckdb';
 import { encodeSchemaBytes } from '@signaldb/flight/codec';
 import { privateBytes } from '@signaldb/runtime/private-bytes';
@@ -46,6 +47,7 @@ const running = new Map<number, Running>();
 const threads = new RowThreads();
 
 endFirst();
+flushCompileCache(); // Node would do it at an orderly exit, but this process is killed.
 // A terminal sends SIGINT to all of its processes, and service managers do the same with SIGTERM. The querier ends this
 // process when its queries are finished.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => {});
