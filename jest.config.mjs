@@ -23,6 +23,7 @@ export default {
   moduleFileExtensions: ['ts', 'mjs', 'js', 'cjs', 'json', 'node'],
   transform: {},
   testRunner: '<rootDir>/scripts/jest/run-test-file.mjs',
+  testSequencer: '<rootDir>/scripts/jest/sequencer.mjs',
   // Clusters of processes need both cores for themselves.
   maxWorkers: isLong ? 1 : '100%',
   // Only ends a test that hangs. A busy machine may take twenty times as long as an idle one.

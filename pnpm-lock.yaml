@@ -81,6 +81,9 @@ importers:
       '@jest/globals':
         specifier: 30.5.2
         version: 30.5.2
+      '@jest/test-sequencer':
+        specifier: 30.5.2
+        version: 30.5.2
       '@types/node':
         specifier: 24.19.2
         version: 24.19.2

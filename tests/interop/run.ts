@@ -5,8 +5,20 @@ import { join } from 'node:path';
 import { cacheDir } from './iceberg-venv.ts';
 import type { Suite } from './suite.ts';
 
-/** Suites that take minutes, most of them to download or compile their clients. `npm run test:release` runs them. */
-const slowSuites = ['adbc-go', 'grpc', 'iceberg-kit', 'install-git', 'ipc-go', 'spark', 'trino'];
+/** Suites that take long, mostly to download or compile their clients. `npm run test:release` runs them. */
+const slowSuites = [
+  'adbc-go',
+  'examples',
+  'grpc',
+  'iceberg-java',
+  'iceberg-kit',
+  'install-git',
+  'install-libraries',
+  'ipc-go',
+  'ipc-java',
+  'spark',
+  'trino',
+];
 
 async function loadSuites(): Promise<Suite[]> {
   const folder = join(import.meta.dirname, 'suites');

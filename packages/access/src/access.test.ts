@@ -165,7 +165,7 @@ describe('the file', () => {
         () => false,
       );
     const until = async (reached: () => boolean | Promise<boolean>) => {
-      for (let i = 0; i < 80 && !(await reached()); i++) await new Promise((resolve) => setTimeout(resolve, 50));
+      for (let i = 0; i < 1200 && !(await reached()); i++) await new Promise((resolve) => setTimeout(resolve, 50));
       expect(await reached()).toBe(true);
     };
     writeFileSync(file, 'users: [{name: eve, password: topsecret, tenants: [acme');

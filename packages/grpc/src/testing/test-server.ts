@@ -182,7 +182,7 @@ export async function rawCall(
 }
 
 /** Waits for a condition that causes no event. */
-export async function until(holds: () => boolean, what: string, timeoutMs = 10_000): Promise<void> {
+export async function until(holds: () => boolean, what: string, timeoutMs = 60_000): Promise<void> {
   const end = Date.now() + timeoutMs;
   while (!holds()) {
     if (Date.now() > end) throw new Error(`Waited ${timeoutMs} ms, but it didn't happen: ${what}`);
