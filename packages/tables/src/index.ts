@@ -21,5 +21,11 @@ export type { Signal } from './signal.ts';
 export type { RowOrder, SignalTable } from './signal-table.ts';
 export { type SignalName, signalNames, signals, signalTableOf, signalTables } from './signals.ts';
 export { encodeOptionsOf, newTableOf, sideFileNames, sideFileOf, withSideFiles } from './stored-table.ts';
-export { acceptedAfterProperty, isKeyedTable, tableProperties, userTableProperty } from './table-properties.ts';
+export {
+  acceptedAfterProperty,
+  createdByProperty,
+  isKeyedTable,
+  tableProperties,
+  userTableProperty,
+} from './table-properties.ts';
 export { type TimeColumn, timeColumnOf } from './time-column.ts';

@@ -14,6 +14,9 @@ export const tableProperties: Readonly<Record<string, string>> = {
 /** The property that only users' tables have. Writers never create such tables. */
 export const userTableProperty = 'signaldb.table-type';
 
+/** The version of SignalDB that created a user's table. Tables of version 0.1.0 lack it. */
+export const createdByProperty = 'signaldb.created-by';
+
 /** Whether a table has one row for each primary key: a later row replaces an earlier one. */
 export const isKeyedTable = (properties: Readonly<Record<string, string>>): boolean =>
   properties[userTableProperty] === 'primary_key';

@@ -593,6 +593,45 @@ export interface OfferCopyRequest {
   lastLsn: bigint;
 }
 
+/** Has the fields of ServiceAck. */
+export interface RegistrationAck {
+  serviceId: string;
+  topicNames: string[];
+  connectionInfo: { [key: string]: string };
+  epoch: bigint;
+  leaseMs: bigint;
+}
+
+export interface RegistrationAck_ConnectionInfoEntry {
+  key: string;
+  value: string;
+}
+
+export interface GetSchemaRequest {
+  eventType: string;
+  /** 0: the newest. */
+  version: number;
+  /** Instead of a version. */
+  schemaFingerprint: string;
+}
+
+export interface ListCompatibleServicesRequest {
+  schema: SchemaInfo | undefined;
+  level: CompatibilityLevel;
+}
+
+export interface ValidateSchemaCompatibilityRequest {
+  older: SchemaInfo | undefined;
+  newer: SchemaInfo | undefined;
+  level: CompatibilityLevel;
+}
+
+export interface ValidateSchemaCompatibilityResponse {
+  isCompatible: boolean;
+  level: CompatibilityLevel;
+  changes: string[];
+}
+
 function createBaseServiceInfo(): ServiceInfo {
   return {
     serviceId: "",
@@ -7208,6 +7247,687 @@ export const OfferCopyRequest: MessageFns<OfferCopyRequest> = {
       ? BigInt(object.copiesEpoch)
       : 0n;
     message.lastLsn = (object.lastLsn !== undefined && object.lastLsn !== null) ? BigInt(object.lastLsn) : 0n;
+    return message;
+  },
+};
+
+function createBaseRegistrationAck(): RegistrationAck {
+  return { serviceId: "", topicNames: [], connectionInfo: {}, epoch: 0n, leaseMs: 0n };
+}
+
+export const RegistrationAck: MessageFns<RegistrationAck> = {
+  encode(message: RegistrationAck, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.serviceId !== "") {
+      writer.uint32(10).string(message.serviceId);
+    }
+    for (const v of message.topicNames) {
+      writer.uint32(18).string(v!);
+    }
+    globalThis.Object.entries(message.connectionInfo).forEach(([key, value]: [string, string]) => {
+      RegistrationAck_ConnectionInfoEntry.encode({ key: key as any, value }, writer.uint32(26).fork()).join();
+    });
+    if (message.epoch !== 0n) {
+      if (BigInt.asIntN(64, message.epoch) !== message.epoch) {
+        throw new globalThis.Error("value provided for field message.epoch of type int64 too large");
+      }
+      writer.uint32(32).int64(message.epoch);
+    }
+    if (message.leaseMs !== 0n) {
+      if (BigInt.asIntN(64, message.leaseMs) !== message.leaseMs) {
+        throw new globalThis.Error("value provided for field message.leaseMs of type int64 too large");
+      }
+      writer.uint32(40).int64(message.leaseMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RegistrationAck {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRegistrationAck();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.serviceId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.topicNames.push(reader.string());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            const entry3 = RegistrationAck_ConnectionInfoEntry.decode(reader, reader.uint32());
+            if (entry3.value !== undefined) {
+              message.connectionInfo[entry3.key] = entry3.value;
+            }
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.epoch = reader.int64() as bigint;
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.leaseMs = reader.int64() as bigint;
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): RegistrationAck {
+    return {
+      serviceId: isSet(object.serviceId)
+        ? globalThis.String(object.serviceId)
+        : isSet(object.service_id)
+        ? globalThis.String(object.service_id)
+        : "",
+      topicNames: globalThis.Array.isArray(object?.topicNames)
+        ? object.topicNames.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.topic_names)
+        ? object.topic_names.map((e: any) => globalThis.String(e))
+        : [],
+      connectionInfo: isObject(object.connectionInfo)
+        ? (globalThis.Object.entries(object.connectionInfo) as [string, any][]).reduce(
+          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: globalThis.String(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : isObject(object.connection_info)
+        ? (globalThis.Object.entries(object.connection_info) as [string, any][]).reduce(
+          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: globalThis.String(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
+      epoch: isSet(object.epoch) ? BigInt(object.epoch) : 0n,
+      leaseMs: isSet(object.leaseMs) ? BigInt(object.leaseMs) : isSet(object.lease_ms) ? BigInt(object.lease_ms) : 0n,
+    };
+  },
+
+  toJSON(message: RegistrationAck): unknown {
+    const obj: any = {};
+    if (message.serviceId !== "") {
+      obj.serviceId = message.serviceId;
+    }
+    if (message.topicNames?.length) {
+      obj.topicNames = message.topicNames;
+    }
+    if (message.connectionInfo) {
+      const entries = globalThis.Object.entries(message.connectionInfo) as [string, string][];
+      if (entries.length > 0) {
+        obj.connectionInfo = {};
+        entries.forEach(([k, v]) => {
+          obj.connectionInfo[k] = v;
+        });
+      }
+    }
+    if (message.epoch !== 0n) {
+      obj.epoch = message.epoch.toString();
+    }
+    if (message.leaseMs !== 0n) {
+      obj.leaseMs = message.leaseMs.toString();
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<RegistrationAck>): RegistrationAck {
+    return RegistrationAck.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RegistrationAck>): RegistrationAck {
+    const message = createBaseRegistrationAck();
+    message.serviceId = object.serviceId ?? "";
+    message.topicNames = object.topicNames?.map((e) => e) || [];
+    message.connectionInfo = (globalThis.Object.entries(object.connectionInfo ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.epoch = (object.epoch !== undefined && object.epoch !== null) ? BigInt(object.epoch) : 0n;
+    message.leaseMs = (object.leaseMs !== undefined && object.leaseMs !== null) ? BigInt(object.leaseMs) : 0n;
+    return message;
+  },
+};
+
+function createBaseRegistrationAck_ConnectionInfoEntry(): RegistrationAck_ConnectionInfoEntry {
+  return { key: "", value: "" };
+}
+
+export const RegistrationAck_ConnectionInfoEntry: MessageFns<RegistrationAck_ConnectionInfoEntry> = {
+  encode(message: RegistrationAck_ConnectionInfoEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RegistrationAck_ConnectionInfoEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRegistrationAck_ConnectionInfoEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): RegistrationAck_ConnectionInfoEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? globalThis.String(object.value) : "",
+    };
+  },
+
+  toJSON(message: RegistrationAck_ConnectionInfoEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== "") {
+      obj.value = message.value;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<RegistrationAck_ConnectionInfoEntry>): RegistrationAck_ConnectionInfoEntry {
+    return RegistrationAck_ConnectionInfoEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RegistrationAck_ConnectionInfoEntry>): RegistrationAck_ConnectionInfoEntry {
+    const message = createBaseRegistrationAck_ConnectionInfoEntry();
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
+    return message;
+  },
+};
+
+function createBaseGetSchemaRequest(): GetSchemaRequest {
+  return { eventType: "", version: 0, schemaFingerprint: "" };
+}
+
+export const GetSchemaRequest: MessageFns<GetSchemaRequest> = {
+  encode(message: GetSchemaRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.eventType !== "") {
+      writer.uint32(10).string(message.eventType);
+    }
+    if (message.version !== 0) {
+      writer.uint32(16).int32(message.version);
+    }
+    if (message.schemaFingerprint !== "") {
+      writer.uint32(26).string(message.schemaFingerprint);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GetSchemaRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGetSchemaRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.eventType = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.version = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.schemaFingerprint = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): GetSchemaRequest {
+    return {
+      eventType: isSet(object.eventType)
+        ? globalThis.String(object.eventType)
+        : isSet(object.event_type)
+        ? globalThis.String(object.event_type)
+        : "",
+      version: isSet(object.version) ? globalThis.Number(object.version) : 0,
+      schemaFingerprint: isSet(object.schemaFingerprint)
+        ? globalThis.String(object.schemaFingerprint)
+        : isSet(object.schema_fingerprint)
+        ? globalThis.String(object.schema_fingerprint)
+        : "",
+    };
+  },
+
+  toJSON(message: GetSchemaRequest): unknown {
+    const obj: any = {};
+    if (message.eventType !== "") {
+      obj.eventType = message.eventType;
+    }
+    if (message.version !== 0) {
+      obj.version = Math.round(message.version);
+    }
+    if (message.schemaFingerprint !== "") {
+      obj.schemaFingerprint = message.schemaFingerprint;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<GetSchemaRequest>): GetSchemaRequest {
+    return GetSchemaRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<GetSchemaRequest>): GetSchemaRequest {
+    const message = createBaseGetSchemaRequest();
+    message.eventType = object.eventType ?? "";
+    message.version = object.version ?? 0;
+    message.schemaFingerprint = object.schemaFingerprint ?? "";
+    return message;
+  },
+};
+
+function createBaseListCompatibleServicesRequest(): ListCompatibleServicesRequest {
+  return { schema: undefined, level: 0 };
+}
+
+export const ListCompatibleServicesRequest: MessageFns<ListCompatibleServicesRequest> = {
+  encode(message: ListCompatibleServicesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.schema !== undefined) {
+      SchemaInfo.encode(message.schema, writer.uint32(10).fork()).join();
+    }
+    if (message.level !== 0) {
+      writer.uint32(16).int32(message.level);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ListCompatibleServicesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseListCompatibleServicesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.schema = SchemaInfo.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.level = reader.int32() as any;
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ListCompatibleServicesRequest {
+    return {
+      schema: isSet(object.schema) ? SchemaInfo.fromJSON(object.schema) : undefined,
+      level: isSet(object.level) ? compatibilityLevelFromJSON(object.level) : 0,
+    };
+  },
+
+  toJSON(message: ListCompatibleServicesRequest): unknown {
+    const obj: any = {};
+    if (message.schema !== undefined) {
+      obj.schema = SchemaInfo.toJSON(message.schema);
+    }
+    if (message.level !== 0) {
+      obj.level = compatibilityLevelToJSON(message.level);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ListCompatibleServicesRequest>): ListCompatibleServicesRequest {
+    return ListCompatibleServicesRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ListCompatibleServicesRequest>): ListCompatibleServicesRequest {
+    const message = createBaseListCompatibleServicesRequest();
+    message.schema = (object.schema !== undefined && object.schema !== null)
+      ? SchemaInfo.fromPartial(object.schema)
+      : undefined;
+    message.level = object.level ?? 0;
+    return message;
+  },
+};
+
+function createBaseValidateSchemaCompatibilityRequest(): ValidateSchemaCompatibilityRequest {
+  return { older: undefined, newer: undefined, level: 0 };
+}
+
+export const ValidateSchemaCompatibilityRequest: MessageFns<ValidateSchemaCompatibilityRequest> = {
+  encode(message: ValidateSchemaCompatibilityRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.older !== undefined) {
+      SchemaInfo.encode(message.older, writer.uint32(10).fork()).join();
+    }
+    if (message.newer !== undefined) {
+      SchemaInfo.encode(message.newer, writer.uint32(18).fork()).join();
+    }
+    if (message.level !== 0) {
+      writer.uint32(24).int32(message.level);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ValidateSchemaCompatibilityRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseValidateSchemaCompatibilityRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.older = SchemaInfo.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.newer = SchemaInfo.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.level = reader.int32() as any;
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ValidateSchemaCompatibilityRequest {
+    return {
+      older: isSet(object.older) ? SchemaInfo.fromJSON(object.older) : undefined,
+      newer: isSet(object.newer) ? SchemaInfo.fromJSON(object.newer) : undefined,
+      level: isSet(object.level) ? compatibilityLevelFromJSON(object.level) : 0,
+    };
+  },
+
+  toJSON(message: ValidateSchemaCompatibilityRequest): unknown {
+    const obj: any = {};
+    if (message.older !== undefined) {
+      obj.older = SchemaInfo.toJSON(message.older);
+    }
+    if (message.newer !== undefined) {
+      obj.newer = SchemaInfo.toJSON(message.newer);
+    }
+    if (message.level !== 0) {
+      obj.level = compatibilityLevelToJSON(message.level);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ValidateSchemaCompatibilityRequest>): ValidateSchemaCompatibilityRequest {
+    return ValidateSchemaCompatibilityRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ValidateSchemaCompatibilityRequest>): ValidateSchemaCompatibilityRequest {
+    const message = createBaseValidateSchemaCompatibilityRequest();
+    message.older = (object.older !== undefined && object.older !== null)
+      ? SchemaInfo.fromPartial(object.older)
+      : undefined;
+    message.newer = (object.newer !== undefined && object.newer !== null)
+      ? SchemaInfo.fromPartial(object.newer)
+      : undefined;
+    message.level = object.level ?? 0;
+    return message;
+  },
+};
+
+function createBaseValidateSchemaCompatibilityResponse(): ValidateSchemaCompatibilityResponse {
+  return { isCompatible: false, level: 0, changes: [] };
+}
+
+export const ValidateSchemaCompatibilityResponse: MessageFns<ValidateSchemaCompatibilityResponse> = {
+  encode(message: ValidateSchemaCompatibilityResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.isCompatible !== false) {
+      writer.uint32(8).bool(message.isCompatible);
+    }
+    if (message.level !== 0) {
+      writer.uint32(16).int32(message.level);
+    }
+    for (const v of message.changes) {
+      writer.uint32(26).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ValidateSchemaCompatibilityResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseValidateSchemaCompatibilityResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.isCompatible = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.level = reader.int32() as any;
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.changes.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ValidateSchemaCompatibilityResponse {
+    return {
+      isCompatible: isSet(object.isCompatible)
+        ? globalThis.Boolean(object.isCompatible)
+        : isSet(object.is_compatible)
+        ? globalThis.Boolean(object.is_compatible)
+        : false,
+      level: isSet(object.level) ? compatibilityLevelFromJSON(object.level) : 0,
+      changes: globalThis.Array.isArray(object?.changes) ? object.changes.map((e: any) => globalThis.String(e)) : [],
+    };
+  },
+
+  toJSON(message: ValidateSchemaCompatibilityResponse): unknown {
+    const obj: any = {};
+    if (message.isCompatible !== false) {
+      obj.isCompatible = message.isCompatible;
+    }
+    if (message.level !== 0) {
+      obj.level = compatibilityLevelToJSON(message.level);
+    }
+    if (message.changes?.length) {
+      obj.changes = message.changes;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ValidateSchemaCompatibilityResponse>): ValidateSchemaCompatibilityResponse {
+    return ValidateSchemaCompatibilityResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ValidateSchemaCompatibilityResponse>): ValidateSchemaCompatibilityResponse {
+    const message = createBaseValidateSchemaCompatibilityResponse();
+    message.isCompatible = object.isCompatible ?? false;
+    message.level = object.level ?? 0;
+    message.changes = object.changes?.map((e) => e) || [];
     return message;
   },
 };

@@ -52,6 +52,8 @@ export interface BatchKey {
   readonly fingerprint: string;
   /** The checksum that an acceptor of the previous version computes for the same rows. */
   readonly formerFingerprint: string;
+  /** The table's name, if the first release may have recorded the key under it in place of the UUID. */
+  readonly formerTable?: string | undefined;
 }
 
 /** A batch that is in the WAL or on its way to the disk. A repeated batch has the LSN of the first write. */
@@ -183,7 +185,8 @@ export function createIntake(options: IntakeOptions): Intake {
 
   /** What was written under this key before. Throws a Refusal if that was something else. */
   function firstWrite(name: RecordName, key: BatchKey): KnownWrite | undefined {
-    const known = log.findWrite(name);
+    const byName = key.formerTable && { ...name, idempotencyKey: `${key.formerTable}/${key.name}/${key.number}` };
+    const known = log.findWrite(name) ?? (byName ? log.findWrite(byName) : undefined);
     if (known?.fingerprint === undefined || known.fingerprint === key.fingerprint) return known;
     if (known.fingerprint === key.formerFingerprint) return known;
     throw new Refusal(

@@ -14,6 +14,10 @@ export type AcceptorMetrics = ReturnType<typeof acceptorMetrics>;
 export function acceptorMetrics(metrics: Metrics) {
   const counter = (name: string, help: string, labels: readonly string[] = []) =>
     metrics.counter({ name: `signaldb_acceptor_${name}`, help, labels });
+  const damagedParts = [
+    counter('log_damaged_parts_total', 'Parts of the write-ahead log that were damaged and kept aside'),
+    counter('log_broken_parts_total', 'An older name of signaldb_acceptor_log_damaged_parts_total'),
+  ];
   return {
     acceptedRows: counter('accepted_rows_total', 'Rows that were logged and acknowledged', ['table']),
     acceptedBytes: counter('accepted_bytes_total', 'Bytes of requests that were acknowledged', ['signal']),
@@ -39,7 +43,11 @@ export function acceptorMetrics(metrics: Metrics) {
       'lost_records_total',
       'Records that may have been acknowledged and are lost: those that a lost acceptor alone had, and those that are damaged in all copies of a log',
     ),
-    brokenParts: counter('log_damaged_parts_total', 'Parts of the write-ahead log that were damaged and kept aside'),
+    brokenParts: {
+      inc() {
+        for (const counted of damagedParts) counted.inc();
+      },
+    },
     fsyncSeconds: metrics.histogram({
       name: 'signaldb_acceptor_log_fsync_seconds',
       help: 'Duration of an fsync of the write-ahead log',

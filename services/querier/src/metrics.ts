@@ -68,6 +68,12 @@ export function createQuerierMetrics(
     'Files that were fetched into the cache on the local disk',
     () => localFiles.fetches,
   );
+  gauge('signaldb_querier_cache_hits', 'An older name of signaldb_querier_cache_hits_total', () => localFiles.hits);
+  gauge(
+    'signaldb_querier_cache_fetches',
+    'An older name of signaldb_querier_cache_fetches_total',
+    () => localFiles.fetches,
+  );
   gauge('signaldb_querier_trace_filter_bytes', 'Memory for trace-id filters', () => access.traceFilterBytes);
   gauge('signaldb_querier_sql_processes', 'Number of SQL processes', () => sandboxes.count);
   gauge('signaldb_querier_sql_resident_bytes', 'Memory of all SQL processes', () => sandboxes.residentBytes);

@@ -151,7 +151,7 @@ export function createWriteStream(options: WritesOptions): WriteStream {
       const key =
         idempotencyKey === undefined
           ? undefined
-          : batchKey(idempotencyKey, numbers.next(`${uuid}/${idempotencyKey}`), fitted.rows);
+          : batchKey(idempotencyKey, numbers.next(`${uuid}/${idempotencyKey}`), fitted);
       const admitted = await admit(
         () => intake.batch({ tenant, table: name, tableUuid: uuid }, fitted.rows, durability, key),
         acks.failed,
@@ -179,9 +179,15 @@ export function createWriteStream(options: WritesOptions): WriteStream {
   };
 }
 
-function batchKey(name: string, number: number, rows: RecordBatch): BatchKey {
+function batchKey(name: string, number: number, { rows, table }: { rows: RecordBatch; table: UserTable }): BatchKey {
   const fingerprint = batchFingerprint(rows);
-  return { name, number, fingerprint, formerFingerprint: formerFingerprint(rows, fingerprint) };
+  return {
+    name,
+    number,
+    fingerprint,
+    formerFingerprint: formerFingerprint(rows, fingerprint),
+    formerTable: table.hasKeysByName ? table.name : undefined,
+  };
 }
 
 /**

@@ -20,8 +20,16 @@ import {
   userColumns,
 } from '@signaldb/iceberg';
 import type { CreateTableRequest } from '@signaldb/protocol';
+import { programVersion } from '@signaldb/runtime';
 import { SchemaError, schemaFromJson } from '@signaldb/schema';
-import { isKeyedTable, isVersionColumn, signalTableOf, tableProperties, userTableProperty } from '@signaldb/tables';
+import {
+  createdByProperty,
+  isKeyedTable,
+  isVersionColumn,
+  signalTableOf,
+  tableProperties,
+  userTableProperty,
+} from '@signaldb/tables';
 import { Field, Schema } from 'apache-arrow';
 import { LRUCache } from 'lru-cache';
 import { changeColumn } from '../convert/row-changes.ts';
@@ -38,6 +46,8 @@ export interface UserTable {
   readonly keys: readonly string[] | undefined;
   /** All schemas that the table has had, including the current one. */
   readonly schemas: readonly IcebergSchema[];
+  /** Whether version 0.1.0 created it, whose first release recorded idempotency keys under the table's name. */
+  readonly hasKeysByName?: boolean;
 }
 
 /** The tables that users create. Each tenant has its own. */
@@ -78,7 +88,15 @@ export function createUserTables(catalog: Catalog, now: () => number = () => per
     const columns = userColumns(schema, sqlTypesOf(metadata.properties));
     const keys = identifierFields(schema).map(({ name }) => name);
     const isKeyed = isKeyedTable(metadata.properties) && keys.length > 0;
-    return { name: table, uuid: metadata['table-uuid'], columns, keys: isKeyed ? keys : undefined, schemas };
+    const hasKeysByName = userTableProperty in metadata.properties && !(createdByProperty in metadata.properties);
+    return {
+      name: table,
+      uuid: metadata['table-uuid'],
+      columns,
+      keys: isKeyed ? keys : undefined,
+      schemas,
+      hasKeysByName,
+    };
   }
 
   async function isOwn(tenant: string, { name, properties }: ReturnType<typeof tableRequest>): Promise<boolean> {
@@ -187,6 +205,7 @@ function tableRequest(tenant: string, request: CreateTableRequest) {
     properties: {
       ...tableProperties,
       [userTableProperty]: tableType,
+      [createdByProperty]: programVersion,
       ...(idempotencyKey !== undefined && { [creationKeyProperty]: idempotencyKey }),
       [nameMappingProperty]: JSON.stringify(nameMapping(schema)),
       ...(Object.keys(sqlTypes).length > 0 && { [sqlTypesProperty]: JSON.stringify(sqlTypes) }),

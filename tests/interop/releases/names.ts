@@ -1,0 +1,35 @@
+// The names on which users' programs depend, read from a checkout of any release.
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+const libraries = ['grpc', 'flight', 'flight-sql', 'protocol', 'client', 'raft'];
+
+/** Each name with its kind, such as `setting SIGNALDB_LOG_LEVEL`. */
+export function publicNames(checkout: string): Set<string> {
+  const read = (path: string) => readFileSync(join(checkout, path), 'utf8');
+  const generated = readdirSync(join(checkout, 'proto/gen'), { recursive: true, encoding: 'utf8' });
+  const modules = [
+    ...libraries.map((name) => `packages/${name}/src/index.ts`),
+    'packages/flight/src/codec.ts',
+    ...generated.filter((name) => name.endsWith('.ts')).map((name) => `proto/gen/${name}`),
+  ].filter((path) => existsSync(join(checkout, path)));
+  return new Set([
+    ...modules.flatMap((path) => exportsOf(read(path)).map((name) => `export ${name} of ${path}`)),
+    ...read('docs/configuration.md')
+      .match(/(?<=\| `)SIGNALDB_\w+/g)!
+      .map((name) => `setting ${name}`),
+    ...Object.keys(JSON.parse(read('package.json')).scripts).map((name) => `npm script ${name}`),
+  ]);
+}
+
+/** Values and types alike. */
+function exportsOf(source: string): string[] {
+  const declared = source.matchAll(/^export (?:const|class|enum|function|interface|type) (\w+)/gm);
+  const listed = [...source.matchAll(/^export (?:type )?\{([^}]*)\}/gm)].flatMap(([, list]) => [
+    ...list!.matchAll(/(\w+)\s*(?:,|$)/g),
+  ]);
+  return [...declared, ...listed].map(([, name]) => name!);
+}
+
+/** The metrics of SignalDB in a scrape, each with its type. */
+export const metricNames = (scrape: string): Set<string> => new Set(scrape.match(/(?<=^# TYPE )signaldb_\w+ \w+/gm));
