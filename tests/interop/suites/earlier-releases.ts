@@ -51,11 +51,11 @@ const missing = (before: ReadonlySet<string>, now: ReadonlySet<string>): string[
 
 async function upgrade({ tenants, flags }: Release, checkout: string, dataDir: string): Promise<void> {
   const examples = join(checkout, 'examples/typescript');
-  await copyFile(join(import.meta.dirname, '../releases/program.ts'), join(examples, 'program.ts'));
+  // In every release, this package depends on the libraries that the program imports.
+  const cwd = join(checkout, 'services/router');
+  await copyFile(join(import.meta.dirname, '../releases/program.ts'), join(cwd, 'program.ts'));
   const program = async ({ flight }: Ports, tenant: string, ...rounds: string[]) => {
-    const { stdout } = await execute(process.execPath, ['program.ts', String(flight), tenant, ...rounds], {
-      cwd: examples,
-    });
+    const { stdout } = await execute(process.execPath, ['program.ts', String(flight), tenant, ...rounds], { cwd });
     return JSON.parse(stdout) as Record<string, string[]>;
   };
   const write = (round: string) => async (ports: Ports) => {
