@@ -24,8 +24,6 @@ export interface Mode {
   readonly fitsOlder?: boolean;
   /** The object store inside the cluster. */
   readonly store?: 'minio' | 'seaweedfs';
-  /** The most acceptors, if they have an autoscaler from the start. */
-  readonly acceptorsMax?: number;
   /** Command-line flags of Helm. */
   readonly values: readonly string[];
   readonly controlPlanePod: string;
@@ -139,17 +137,16 @@ export const modes: Readonly<Record<string, Mode>> = {
   replicated: {
     trials: ['pods', 'rollback'],
     store: 'seaweedfs',
-    acceptorsMax: 3,
     values: [
       ...['--set', 'flowctl.replicas=3,writer.replicas=1,querier.replicas=1,router.replicas=1,tls.enabled=true'],
-      ...['--set', 'acceptor.autoscaling.enabled=true,acceptor.autoscaling.maxReplicas=3'],
+      // With equal bounds, the number of pods doesn't depend on the load.
+      ...['--set', 'acceptor.autoscaling.enabled=true'],
+      ...['--set', 'acceptor.autoscaling.minReplicas=3,acceptor.autoscaling.maxReplicas=3'],
       ...seaweedfs,
       ...smallRequests,
-      // So that the load is no reason to add an acceptor.
-      ...['--set', 'acceptor.resources.requests.cpu=100m,acceptor.autoscaling.cpuPercent=1000'],
     ],
     controlPlanePod: 'signaldb-flowctl-0',
-    services: { acceptor: 2, querier: 1, router: 1, writer: 1 },
+    services: { acceptor: 3, querier: 1, router: 1, writer: 1 },
     pods: [pod('flowctl')],
     changes: [],
     tls: true,

@@ -89,11 +89,8 @@ export async function tryMode(name: string, mode: Mode, options: TryOptions): Pr
     await underLoad('the object store is away for a while', () => stopStore(release, mode, load));
     await showsStatus();
   }
-  const { acceptorsMax } = mode;
-  if (acceptorsMax && trials.includes('rollback'))
-    await underLoad('helm rollback leaves the autoscaler’s pods alone', () =>
-      rollBackAutoscaled(release, version, acceptorsMax),
-    );
+  if (trials.includes('rollback'))
+    await underLoad('helm rollback leaves the autoscaler’s pods alone', () => rollBackAutoscaled(release, version));
   // An upgrade from older code has replaced all pods already.
   if (trials.includes('upgrade') && !older) await upgradeTo(nextVersion);
   if (trials.includes('scale'))

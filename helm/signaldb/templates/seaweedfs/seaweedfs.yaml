@@ -15,6 +15,7 @@ command:
   - "-s3.ip.bind=::"
   - -s3.port=9000
   - -s3.port.iceberg=0
+workingDir: /data
 # The pod gets ready after this has created the bucket.
 lifecycle:
   postStart:
