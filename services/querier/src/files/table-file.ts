@@ -48,6 +48,8 @@ export interface TableFile {
   readonly bytes: number;
   /** The time range of the rows. An end that isn't known is undefined. */
   readonly times: TimeRange;
+  /** The duration of the longest span in nanoseconds, if this is a committed file of spans that says it. */
+  readonly longestNs?: bigint | undefined;
   readonly hasTraceFilter: boolean;
   /** How a committed file is read. The columns of other files are found by their ids or, without ids, by their names. */
   readonly projection?: FileProjection;

@@ -142,13 +142,16 @@ async function plan(
     );
   }
   const timeField = signal && currentSchema(metadata).fields.find(({ name }) => name === signal.timeColumn)?.id;
+  const durationField = signal && currentSchema(metadata).fields.find(({ name }) => name === 'duration_ns')?.id;
   const hasTraceFilter = signal?.sideFiles.traceFilter !== undefined;
   const deletedRows = deletedRowsOf(metadata, columnsOf(metadata, signal));
   const cold = planned.files.map(({ file, deletes: all }) => {
     const deletes = all.filter((deletion) => deletion['record-count'] > 0);
+    const longest = durationField === undefined ? undefined : file['upper-bounds']?.get(durationField);
     return {
       ...coldTableFile(file, timeField, { hasTraceFilter, hasKeys: hasKeys(metadata, signal) }),
       projection: new FileProjection(metadata, file),
+      ...(longest && { longestNs: deserializeValue('long', longest) as bigint }),
       ...(deletes.length > 0 && { deletes: deletes.map(deletedRows) }),
     };
   });

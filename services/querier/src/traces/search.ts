@@ -15,18 +15,23 @@ export async function searchTraces(
 ): Promise<RecordBatch> {
   const query = searchOf(ticket);
   const times = { min: ticket.start, max: ticket.end };
-  return useSpans(context, { ticket, times, columns: columnsOfSearch(query) }, run, async (inUse) => {
-    const [limit, spansMax] = [Math.min(ticket.limit, context.config.searchLimitMax), ticket.spss];
-    const { signal, outcome } = run;
-    const inStage = <T>(stage: string, work: () => Promise<T>) => outcome.stages.run(stage, work);
-    const options = { ...inUse, query, times, limit, spansMax, signal, inStage };
-    const { traces, inspected, total } = await search(options);
-    run.outcome.inspectedTraces += traces.length;
-    run.outcome.matchedTraces = total;
-    run.outcome.addGroups(inspected);
-    // The result of a search by tags has no spansets.
-    return toBatch(traces, { withSpansets: ticket.q !== undefined });
-  });
+  return useSpans(
+    context,
+    { ticket, times, columns: columnsOfSearch(query), withLongSpans: true },
+    run,
+    async (inUse) => {
+      const [limit, spansMax] = [Math.min(ticket.limit, context.config.searchLimitMax), ticket.spss];
+      const { signal, outcome } = run;
+      const inStage = <T>(stage: string, work: () => Promise<T>) => outcome.stages.run(stage, work);
+      const options = { ...inUse, query, times, limit, spansMax, signal, inStage };
+      const { traces, inspected, total } = await search(options);
+      run.outcome.inspectedTraces += traces.length;
+      run.outcome.matchedTraces = total;
+      run.outcome.addGroups(inspected);
+      // The result of a search by tags has no spansets.
+      return toBatch(traces, { withSpansets: ticket.q !== undefined });
+    },
+  );
 }
 
 function toBatch(traces: readonly FoundTrace[], { withSpansets }: { readonly withSpansets: boolean }): RecordBatch {

@@ -16,7 +16,7 @@ export function traceById(
 ): Promise<readonly RecordBatch[]> {
   const traceId = ticket.traceId.toLowerCase().padStart(32, '0');
   const times = { min: ticket.start, max: ticket.end };
-  return useSpans(context, { ticket, times, traceId }, run, async ({ groups }) => {
+  return useSpans(context, { ticket, times, traceId, withLongSpans: true }, run, async ({ groups }) => {
     run.outcome.addGroups(groups);
     const { batches, isCut } = await readTrace({ groups, traceId, bytesMax: ticket.bytesMax, signal: run.signal });
     run.outcome.isCut = isCut;

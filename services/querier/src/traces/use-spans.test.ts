@@ -37,3 +37,24 @@ it('applies the querier’s own limits, whatever the ticket asks for', async () 
     await limited.close();
   }
 });
+
+it('finds a long trace in the times at which it was running, in files that are listed by their start', async () => {
+  const minuteNs = hourNs / 60n;
+  await world.write('traces', tracesOf([{ trace: 'f', id: '1', name: 'job', durationNs: 9n * hourNs }]), 'long');
+  await world.write('traces', tracesOf([{ trace: 'f', id: '2', parent: '1', status: 2, at: 2n * hourNs }]), 'long');
+  await world.write('traces', tracesOf([{ trace: 'a', id: '3', status: 2, at: 2n * hourNs + minuteNs }]), 'long');
+  await world.commit();
+  await world.forgetHot();
+  const roomy = new TestQuerier(world);
+  try {
+    const times = { tenant: 'long', start: epochNs + 8n * hourNs, end: epochNs + 10n * hourNs };
+    const search = async (q: string, range = times) =>
+      (await roomy.get({ kind: 'search', q, ...range })).rows.map((row) => row.trace_id);
+    for (const q of ['{ duration > 1h }', '{ status = error }']) expect(await search(q)).toEqual([traceIdOf('f')]);
+    expect(await search('{}', { ...times, start: epochNs + 9n * hourNs + 1n })).toEqual([]);
+    expect((await roomy.get({ kind: 'trace', traceId: 'f', ...times })).rows).toHaveLength(2);
+    expect((await roomy.get({ kind: 'tag_values', tag: 'name', ...times })).rows).toMatchObject([{ value: 'job' }]);
+  } finally {
+    await roomy.close();
+  }
+});

@@ -4,7 +4,6 @@ import {
   SlowPatternError,
   type SpanGroup,
   TooManyAttributesError,
-  TooManySeriesError,
   TooManySpansetsError,
   TooManyTracesError,
   TraceLimit,
@@ -16,6 +15,7 @@ import { Outcome } from '../outcome.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import { allTime, nsPerMs, type TimeRange, widen } from '../time-range.ts';
 import type { QueryContext } from './context.ts';
+import { longSpanTimes, withoutEndedFiles } from './long-spans.ts';
 
 /** The spans that a query can use. */
 export interface SpansInUse {
@@ -33,16 +33,12 @@ export interface UseSpansOptions {
   readonly columns?: readonly string[] | undefined;
   /** Only files and batches that may have spans of this trace. */
   readonly traceId?: string;
+  /** Whether spans are needed that started long before the times and were still running. */
+  readonly withLongSpans?: boolean;
 }
 
 /** Errors of the trace engine for queries that would take too much memory or time. */
-const tooMuch = [
-  TooManyTracesError,
-  TooManyAttributesError,
-  TooManySeriesError,
-  TooManySpansetsError,
-  SlowPatternError,
-];
+const tooMuch = [TooManyTracesError, TooManyAttributesError, TooManySpansetsError, SlowPatternError];
 
 /** Opens a tenant's spans for `work` and closes them afterwards. This includes rows in the writers' memory. */
 export async function useSpans<T>(
@@ -60,8 +56,12 @@ export async function useSpans<T>(
   // for one trace with a range of times gets only spans of this range.
   const isLimited = traceId !== undefined || spans.hasManyFiles(tenant) || places.wasTooSmall;
   const around = isLimited ? widen(times, BigInt(config.traceLookAroundMs) * nsPerMs) : allTime;
+  const looksBack = options.withLongSpans === true && !places.wasTooSmall;
+  const listed = looksBack ? longSpanTimes(around) : around;
+  const isNarrowest = isLimited && !looksBack;
   let began = performance.now();
-  const result = reader.use({ tenant, tables: ['traces'], times: around, batches: true }, outcome, async (open) => {
+  const result = reader.use({ tenant, tables: ['traces'], times: listed, batches: true }, outcome, async (all) => {
+    const open = looksBack ? withoutEndedFiles(all, around, times) : all;
     outcome.stages.add(listStage(open, performance.now() - began));
     try {
       const groups = await outcome.stages.run('open', () => spans.open(open, { tenant, columns, traceId, signal }));
@@ -79,7 +79,7 @@ export async function useSpans<T>(
     }
   });
   return result.catch((error: Error) => {
-    if (isLimited || !places.wasTooSmall || !(error.cause instanceof TooManyTracesError)) throw error;
+    if (isNarrowest || !places.wasTooSmall || !(error.cause instanceof TooManyTracesError)) throw error;
     return useSpans(context, options, run, work);
   });
 }

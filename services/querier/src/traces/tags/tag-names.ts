@@ -14,7 +14,7 @@ import { attributePlaces } from './tag.ts';
 export async function tagNames(context: QueryContext, ticket: TicketOf<'tags'>, run: QueryRun): Promise<RecordBatch> {
   const condition = ticket.q === undefined ? undefined : parseUnfinished(ticket.q);
   const times = { min: ticket.start, max: ticket.end };
-  return useSpans(context, { ticket, times }, run, async (inUse) => {
+  return useSpans(context, { ticket, times, withLongSpans: true }, run, async (inUse) => {
     const options = { ...inUse, condition, times, signal: run.signal };
     const { names, inspected } = await attributeNames(wantedPlaces(ticket.scope), options);
     run.outcome.addGroups(inspected);

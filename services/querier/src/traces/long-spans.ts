@@ -1,0 +1,27 @@
+// Files are listed by the start times of their spans. A span that is running at a query's times may have started long
+// before them, so earlier files are listed too, and kept if they may have such a span.
+import type { TableFile } from '../files/table-file.ts';
+import type { OpenTables } from '../tables/table-reader.ts';
+import { overlaps, type TimeRange, widen } from '../time-range.ts';
+
+/** 24 hours. Listing files costs time for each of them, even if they aren't read. */
+const lookBackNs = 86_400_000_000_000n;
+
+/** The start times of the files to list. */
+export const longSpanTimes = (around: TimeRange): TimeRange => ({ ...around, min: widen(around, lookBackNs).min });
+
+/**
+ * Leaves out the files of `traces` before `around` whose spans had all ended before `times`. Files after the start of a
+ * long span stay, because they may have the rest of its trace.
+ */
+export function withoutEndedFiles(open: OpenTables, around: TimeRange, { min }: TimeRange): OpenTables {
+  const table = open.tables.get('traces');
+  if (table === undefined || min === undefined || around.min === undefined) return open;
+  // Files that aren't committed don't say how long their spans are. There are few of them.
+  const isUnknown = ({ source }: TableFile) => source.kind !== 'object';
+  let from = around.min;
+  for (const { times, longestNs = 0n } of table.files)
+    if (times.min !== undefined && times.min < from && (times.max ?? min) + longestNs >= min) from = times.min;
+  const files = table.files.filter((file) => isUnknown(file) || overlaps(file.times, { min: from }));
+  return { ...open, tables: new Map([['traces', { ...table, files }]]) };
+}
