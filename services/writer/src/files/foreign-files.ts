@@ -113,11 +113,15 @@ export function rowsOfFiles(
   { withNumbers = false } = {},
 ): string {
   const usual = fields.map(({ name }) => fileNameOf(name));
+  // Two fields may have the same name in different files, such as `a.b` and `a_x2Eb`. DuckDB ignores the case.
+  const alike = Map.groupBy(usual, (name) => name.toLowerCase());
+  const isUsual = (sql: string, i: number) =>
+    alike.get(usual[i]!.toLowerCase())!.length === 1 &&
+    sql === sqlWords.cast(quoteIdentifier(usual[i]!), fields[i]!.type);
   const opened = files.map((file) => ({ ...file, values: valuesOf(file, fields) }));
   // One scan reads our own files, as long as the same names mean the same columns in them.
   const groups = Map.groupBy(opened, ({ path, footer, values }) => {
     if (!isOwnFile(footer)) return path;
-    const isUsual = (sql: string, i: number) => sql === sqlWords.cast(quoteIdentifier(usual[i]!), fields[i]!.type);
     const read = new Set(storedColumns({ footer }, fields).map((column) => column?.name));
     return JSON.stringify([
       values.flatMap((sql, i) => (sql === undefined || isUsual(sql, i) ? [] : [[i, sql]])),

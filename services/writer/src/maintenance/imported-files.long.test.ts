@@ -120,6 +120,19 @@ it('keeps the values of renamed columns and of partitions, and widens types', as
   ]);
 });
 
+it('keeps two columns apart that have the same name in different files', async () => {
+  await create([field(1, 'a.b'), field(2, 'a_x2Eb')], []);
+  await add('SELECT 1 AS a_x2Eb', { ids: '{a_x2Eb: 1}' });
+  await add('SELECT 2 AS a_x2Eb', { ids: '{a_x2Eb: 2}' });
+  await compact();
+  const [path, ...others] = await files();
+  expect(others).toEqual([]);
+  expect(await duckdb.query([], `FROM read_parquet('${path}') ORDER BY ALL`)).toEqual([
+    [1, null],
+    [null, 2],
+  ]);
+});
+
 it('writes default values for files that lack their column', async () => {
   const { metadata, 'metadata-location': uri } = await create(
     [field(1, 'n'), field(2, 'd')],
