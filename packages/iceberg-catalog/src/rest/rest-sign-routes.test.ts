@@ -24,3 +24,24 @@ it('signs what reads the files of a tenant, for clients that ask for it', async 
   expect(await sign(file.replace('default', 'other'))).toMatchObject({ status: 403 });
   expect(await sign(file, 'v1/namespaces/default/tables/none/sign')).toMatchObject({ status: 404 });
 });
+
+it.each([
+  ['dropped', 'dropped/shop/namespace.json'],
+  ['set-aside', 'set-aside/shop/orders/log-1-2.arrow'],
+])('gives the namespace %s neither signatures nor keys, which would reach %s', async (namespace, key) => {
+  const { catalog } = await createTestTable();
+  const { schemas } = (await catalog.loadTable('default', 'traces')).metadata;
+  await catalog.createNamespace(namespace);
+  await catalog.createTable(namespace, { name: 't', schema: schemas[0]! });
+  const issueKeys = async () => ({ accessKey: 'k', secretKey: 's', sessionToken: 't', expiresAtMs: 5 });
+  const routes = createRestCatalogRoutes(catalog, { signer: { ...signer!, issueKeys }, canWrite: true });
+  const table = `/v1/namespaces/${namespace}/tables/t`;
+  for (const delegation of ['vended-credentials', 'remote-signing']) {
+    const answer = await routes({ method: 'GET', path: table, headers: { 'x-iceberg-access-delegation': delegation } });
+    expect(Object.keys(JSON.parse(answer.body)).sort()).toEqual(['metadata', 'metadata-location']);
+  }
+  const body = JSON.stringify({ method: 'GET', region: 'us-east-1', uri: `http://minio:9000/b/${key}`, headers: {} });
+  const refusal = { status: 403, body: expect.stringContaining('also has files of other tenants') };
+  expect(await routes({ method: 'POST', path: `${table}/sign`, body })).toMatchObject(refusal);
+  expect(await routes({ method: 'GET', path: `${table}/credentials` })).toMatchObject(refusal);
+});
