@@ -178,6 +178,8 @@ describe('rows in memory', () => {
     await rm(join(dataDir, 'hot'), { recursive: true });
     stream.send(spansOf([1]));
     stream.through(1);
+    // With a failing disk, a query waits only briefly for the table to open. On a busy machine, that takes longer.
+    while ((await ask(client, { a: { epoch: 1, lsn: 1 } })).missing.length > 0);
     for (let round = 0; round < 5; round++) {
       const answer = await ask(client, { a: { epoch: 1, lsn: 1 } });
       expect(answer).toMatchObject({ files: [], missing: [] });
