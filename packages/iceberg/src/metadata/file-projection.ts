@@ -58,6 +58,12 @@ export class FileProjection {
     return isOwnDataFile(this.#file) || (this.revision === '' && this.#partitionValues.size === 0);
   }
 
+  /** Whether the counts in the manifest prove that the file has no value of a primitive field, at any level. */
+  hasOnlyNulls(fieldId: number): boolean {
+    const values = this.#file['value-counts']?.get(fieldId);
+    return values !== undefined && values === this.#file['null-value-counts']?.get(fieldId);
+  }
+
   /** The file's columns with ids at all levels. Those that are no field of the table get a negative one. */
   withFieldIds<T extends StoredField>(columns: readonly T[]): readonly T[] {
     return columns.every(hasIds) ? columns : this.#identify(columns, this.#mapping);

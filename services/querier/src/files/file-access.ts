@@ -142,6 +142,11 @@ export class OpenFiles {
     );
   }
 
+  /** Whether this query has fetched a file, or is fetching it. */
+  has(file: TableFile): boolean {
+    return this.#pins.has(fileId(file.source));
+  }
+
   /** Reads the local copy of a file without SQL. */
   async read<T>(file: TableFile, use: (copy: ByteReader) => Promise<T>): Promise<T> {
     const { path } = await this.#pin(storedSource(file), file.bytes, file.hasKeys);

@@ -76,7 +76,7 @@ export function rowViews(
       const columns = allColumns(table.columns, [...newer, ...local]);
       const rows = { keys: table.keys, deletes: await localDeletes(open.files, files) };
       const marks = await markRows({ files: local, ...rows }, columns);
-      return { name: table.name, columns, files: local, times, rows: { ...rows, marks } };
+      return { name: table.name, uuid: table.uuid, columns, files: local, times, rows: { ...rows, marks } };
     }),
   );
 }
@@ -99,9 +99,9 @@ export async function wantedFiles(
 /** Tables with their columns only. For this, only files that are newer than the schema have to be examined. */
 export function columnViews(open: OpenTables): Promise<TableView[]> {
   return Promise.all(
-    [...open.tables.values()].map(async ({ name, columns, uncommitted }) => {
+    [...open.tables.values()].map(async ({ name, uuid, columns, uncommitted }) => {
       const all = allColumns(columns, await open.files.local(uncommitted));
-      return { name, columns: all, files: [], times: allTime };
+      return { name, uuid, columns: all, files: [], times: allTime };
     }),
   );
 }

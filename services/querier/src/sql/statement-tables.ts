@@ -1,7 +1,5 @@
 import type { Parameter } from '@signaldb/duckdb';
-import type { Catalog } from '@signaldb/iceberg';
 import type { Sandbox } from '@signaldb/sql-sandbox';
-import { signalTableOf } from '@signaldb/tables';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { DuckPool } from '../duck-pool.ts';
 import type { TableFile } from '../files/table-file.ts';
@@ -10,7 +8,6 @@ import { rowsOf } from '../rows.ts';
 import { KeyIndexes } from '../tables/key-indexes.ts';
 import { type MarkingQuery, RowMarker } from '../tables/row-marker.ts';
 import type { OpenTables, TableReader } from '../tables/table-reader.ts';
-import { loadTable } from '../tables/table-snapshot.ts';
 import { allTime } from '../time-range.ts';
 import { type FunctionFacts, factsOf, functionFactsSql } from './bounds/constants.ts';
 import { type RowBounds, rowBoundsOf } from './bounds/row-bounds.ts';
@@ -27,7 +24,6 @@ import { type BoundsOf, type RowsRequest, TableViews, type ViewsRequest } from '
 import type { RowsWanted, Session } from './write/write-service.ts';
 
 export interface StatementTablesOptions {
-  readonly catalog: Catalog;
   readonly tables: TableList;
   readonly reader: TableReader;
   readonly duck: DuckPool;
@@ -108,11 +104,7 @@ export class StatementTables {
     const views = await rowViews(open, bounds, query.outcome, (rows, columns) =>
       this.#marker.mark(open.files, rows, columns, query),
     );
-    const uuids = await this.#uuidsOf(query.tenant, query.announcement ? statement.tables : []);
-    return this.#views.forRows(
-      views.map((view) => ({ ...view, uuid: uuids.get(view.name) })),
-      { ...query, open, used: usedColumns(statement) },
-    );
+    return this.#views.forRows(views, { ...query, open, used: usedColumns(statement) });
   }
 
   /** The columns of a table for a statement that reads some of its files, which needn't be on this machine. */
@@ -135,21 +127,10 @@ export class StatementTables {
     boundsOf?: BoundsOf,
   ): Promise<DescribedTables> {
     const used = usedColumns(statement);
-    const uuids = await this.#uuidsOf(tenant, statement.tables);
     const views = await this.#describedViews(tenant, statement.tables, { used, signal }, boundsOf);
-    const tables = views.map((view) => announcedTable({ ...view, uuid: uuids.get(view.name) }, used));
+    const tables = views.map((view) => announcedTable(view, used));
     const stored = statement.storedViews.map(({ name, query }) => ({ name, sql: query.sql }));
     return { views, announcement: { tables, views: stored } };
-  }
-
-  /**
-   * The UUIDs of users' tables. They are read before the tables are opened for an announcement, and after they are
-   * opened for rows. So equal UUIDs prove that both have opened the same table.
-   */
-  async #uuidsOf(tenant: string, tables: readonly string[]): Promise<ReadonlyMap<string, string | undefined>> {
-    const uuidOf = async (name: string) =>
-      [name, (await loadTable(this.#options.catalog, tenant, name))?.['table-uuid']] as const;
-    return new Map(await Promise.all(tables.filter((name) => signalTableOf(name) === undefined).map(uuidOf)));
   }
 
   /** The columns that `SELECT *` of a table has now. */

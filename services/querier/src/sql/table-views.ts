@@ -7,7 +7,7 @@ import { overlaps } from '../time-range.ts';
 import { allRows, type RowBounds } from './bounds/row-bounds.ts';
 import { type AnnouncedTable, type Announcement, asAnnounced } from './schemas/announcement.ts';
 import { isNumberAttribute, widened, withOverflow, withType } from './schemas/mixed-numbers.ts';
-import type { OverflowNumbers } from './schemas/overflow-numbers.ts';
+import type { NumbersRequest, OverflowNumbers } from './schemas/overflow-numbers.ts';
 import type { UsedColumns } from './schemas/used-columns.ts';
 import { columnViews, wantedFiles } from './session.ts';
 import type { TableView } from './table-view.ts';
@@ -56,8 +56,9 @@ export class TableViews {
       return [...new Set([...newest, ...(await wantedFiles(open, { ...table, files }, own)).files])];
     };
     const views = await columnViews(open);
+    const lenient = { ...request, skipsDamaged: true };
     return Promise.all(
-      views.map(async (view) => ({ ...view, columns: await this.withNumbers(view, request, filesOf) })),
+      views.map(async (view) => ({ ...view, columns: await this.withNumbers(view, lenient, filesOf) })),
     );
   }
 
@@ -75,14 +76,15 @@ export class TableViews {
   /** The columns of a table, such that its attributes show the integers and the doubles in some files. */
   async withNumbers(
     { name, columns }: Pick<TableView, 'name' | 'columns'>,
-    request: RowsRequest,
+    request: RowsRequest & Pick<NumbersRequest, 'skipsDamaged'>,
     filesOf: (table: TableSnapshot) => Promise<readonly TableFile[]>,
   ): Promise<readonly TableColumn[]> {
-    const { open, used, signal, areTypesKnown } = request;
+    const { open, used, signal, areTypesKnown, skipsDamaged } = request;
     const isWanted = (column: TableColumn): boolean => isNumberAttribute(column) && used.has(column.name);
     if (signalTableOf(name) === undefined || !columns.some(isWanted)) return columns;
     const table = open.tables.get(name)!;
-    const overflow = await this.#numbers.of(open.files, await filesOf(table), signal);
+    const wanted = { columns, attributes: columns.filter(isWanted), skipsDamaged, signal };
+    const overflow = await this.#numbers.of(open.files, await filesOf(table), wanted);
     const found = { overflow, uncommitted: await open.files.local(table.uncommitted) };
     const announced = new Map(announcedIn(request, name)?.columns.map((column) => [column.name, column.type]));
     return columns.map((column) => {

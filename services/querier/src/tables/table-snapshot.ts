@@ -35,6 +35,8 @@ import { listedRowsOf } from './listed-rows.ts';
  */
 export interface TableSnapshot {
   readonly name: string;
+  /** Only for a user's table, which can be replaced by another one of the same name. */
+  readonly uuid?: string | undefined;
   readonly columns: readonly TableColumn[];
   /** Only for a primary-key table, in which later rows replace earlier ones. */
   readonly keys: TableKeys | undefined;
@@ -91,6 +93,7 @@ export async function takeSnapshot(
   const gaps = gapsOf(tail.gaps, table, metadata);
   return {
     name: table.name,
+    uuid: signal === undefined ? metadata?.['table-uuid'] : undefined,
     columns: metadata === undefined ? baseColumns(signal!) : columnsOf(metadata, signal),
     keys: metadata && signal === undefined ? keysOf(metadata, uncommitted) : undefined,
     files: [...wanted.map((file) => hotTableFile(file, isKeyed)), ...cold],

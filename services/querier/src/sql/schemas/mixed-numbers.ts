@@ -4,7 +4,7 @@
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import type { TableColumn } from '../../columns/table-columns.ts';
 import type { LocalFile } from '../../files/file-access.ts';
-import { NumberKind, type NumberKinds } from './overflow-numbers.ts';
+import { NumberKind, type NumberKinds, overflowColumnOf } from './overflow-numbers.ts';
 
 const { integer, double, integers, doubles } = NumberKind;
 
@@ -69,8 +69,7 @@ export function withOverflow(column: TableColumn, overflow: NumberKinds): TableC
   const { name, type } = column;
   const numberType = numberTypes.get(type);
   if (numberType === undefined || ((overflow.get(name) ?? 0) & numberType.kinds) === 0) return column;
-  const dot = name.indexOf('.');
-  const entries = quoteIdentifier(`${name.slice(0, dot)}_overflow`);
-  const json = `list_filter(${entries}, lambda entry: entry.key = ${quoteLiteral(name.slice(dot + 1))})[1].value`;
+  const entries = quoteIdentifier(overflowColumnOf(name));
+  const json = `list_filter(${entries}, lambda entry: entry.key = ${quoteLiteral(name.slice(name.indexOf('.') + 1))})[1].value`;
   return { ...column, shown: { type, expression: (stored) => `coalesce(${stored}, ${numberType.ofJson(json)})` } };
 }

@@ -1,7 +1,11 @@
 import { type Column, ColumnCache, openRowGroups, pathOf, type RowGroup, type Values } from '@signaldb/columns';
+import { childFields } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import type { ByteReader } from '@signaldb/parquet';
+import { type ByteReader, ParquetError, type SchemaElement } from '@signaldb/parquet';
 import pMap from 'p-map';
+import { projectFile } from '../../columns/project-file.ts';
+import type { TableColumn } from '../../columns/table-columns.ts';
+import { isFileGone } from '../../files/fetch-file.ts';
 import type { OpenFiles } from '../../files/file-access.ts';
 import { Lru } from '../../files/lru.ts';
 import { fileId, type TableFile } from '../../files/table-file.ts';
@@ -16,9 +20,22 @@ const cacheBytesMax = 32 << 20;
 const readsAtOnce = 8;
 const overflowKey = /^(\w+)_overflow\0key$/;
 
+/** The name of the overflow column that belongs to the column of an attribute. */
+export const overflowColumnOf = (attribute: string): string => `${attribute.slice(0, attribute.indexOf('.'))}_overflow`;
+
+/** The attributes whose numbers are wanted. */
+export interface NumbersRequest {
+  /** All columns of the table. */
+  readonly columns: readonly TableColumn[];
+  readonly attributes: readonly TableColumn[];
+  /** Whether damaged and missing files are left out. Only the queries that read their rows have to fail. */
+  readonly skipsDamaged?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
 /**
- * Finds the numbers in the overflow columns of a signal's files. Only these columns of a file are fetched, and only
- * once, because files never change.
+ * Finds the numbers in the overflow columns of a signal's files. Most files have no overflow according to their
+ * manifest, and aren't opened. Of the others, only these columns are fetched, and only once, because files never change.
  */
 export class OverflowNumbers {
   readonly #store: ObjectStore;
@@ -28,30 +45,53 @@ export class OverflowNumbers {
     this.#store = store;
   }
 
-  /** The numbers of all the files together. @throws ObjectStoreError, ParquetError */
-  async of(open: OpenFiles, files: readonly TableFile[], signal?: AbortSignal): Promise<NumberKinds> {
-    const found = await pMap(
-      files,
-      (file) => this.#known.getShared(fileId(file.source), () => this.#read(open, file), signal),
-      { concurrency: readsAtOnce },
-    );
+  /** The numbers of all the files together, perhaps also of other attributes. @throws ObjectStoreError, ParquetError */
+  async of(open: OpenFiles, files: readonly TableFile[], request: NumbersRequest): Promise<NumberKinds> {
+    const { columns, skipsDamaged, signal } = request;
+    const keyIds = keyIdsOf(request);
+    const mayHaveNumbers = ({ projection }: TableFile): boolean => !keyIds.every((id) => projection?.hasOnlyNulls(id));
+    const numbersOf = async (file: TableFile): Promise<NumberKinds> => {
+      const key = fileId(file.source) + (file.projection?.revision ?? '');
+      try {
+        return await this.#known.getShared(key, () => this.#read(open, file, columns), signal);
+      } catch (error) {
+        const isDamaged = file.source.kind === 'object' && (error instanceof ParquetError || isFileGone(error));
+        if (isDamaged && skipsDamaged) return new Map();
+        throw error;
+      }
+    };
+    const found = await pMap(files.filter(mayHaveNumbers), numbersOf, { concurrency: readsAtOnce });
     const all = new Map<string, number>();
     for (const kinds of found) for (const [name, bits] of kinds) all.set(name, (all.get(name) ?? 0) | bits);
     return all;
   }
 
-  #read(open: OpenFiles, file: TableFile): Promise<NumberKinds> {
-    if (file.source.kind !== 'object') return open.read(file, numbersOfFile);
+  #read(open: OpenFiles, file: TableFile, columns: readonly TableColumn[]): Promise<NumberKinds> {
+    const rename: Rename = (schema) => projectFile(schema, columns, file.projection).schema;
+    if (file.source.kind !== 'object' || open.has(file)) return open.read(file, (copy) => numbersOfFile(copy, rename));
     const key = this.#store.keyOf(file.source.uri);
     const read = (start: number, end: number) =>
       this.#store.get(key, { range: { offset: start, length: end - start } });
-    return numbersOfFile({ size: file.bytes, read });
+    return numbersOfFile({ size: file.bytes, read }, rename);
   }
 }
 
-async function numbersOfFile(file: ByteReader): Promise<NumberKinds> {
+/** The field ids of the keys in the attributes' overflow columns. -1 for a column that the catalog doesn't have yet. */
+function keyIdsOf({ columns, attributes }: NumbersRequest): number[] {
+  const names = new Set(attributes.map(({ name }) => overflowColumnOf(name)));
+  return columns
+    .filter(({ name }) => names.has(name))
+    .map(({ field }) => {
+      const entry = field && childFields(field.type)[0];
+      return (entry && childFields(entry.type).find(({ name }) => name === 'key')?.id) ?? -1;
+    });
+}
+
+type Rename = (schema: readonly SchemaElement[]) => readonly SchemaElement[];
+
+async function numbersOfFile(file: ByteReader, rename: Rename): Promise<NumberKinds> {
   const kinds = new Map<string, number>();
-  for (const group of await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 0 }), key: '' })) {
+  for (const group of await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 0 }), key: '', rename })) {
     for (const path of group.leaves.keys()) {
       const scope = overflowKey.exec(path)?.[1];
       if (scope !== undefined) await addScope(kinds, group, scope);

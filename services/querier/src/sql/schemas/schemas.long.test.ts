@@ -1,4 +1,5 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { currentSchema, planFiles } from '@signaldb/iceberg';
 import { describeStatement, listTenantTables, planStatement, schemaOfText } from '@signaldb/protocol';
 import type { Schema } from 'apache-arrow';
 import { epochNs, type TestSpan, tracesOf } from '../../testing/spans.ts';
@@ -64,6 +65,50 @@ describe('an attribute that is sent as integer and as double', () => {
     const parts = await Promise.all(plan!.shares.map((share) => querier.get(share)));
     expect(parts.map(({ schema }) => columnsOf(schema))).toEqual(Array(2).fill(['span.total: Float64']));
     expect(parts.flatMap(valuesOf).flat().sort()).toEqual([0.25, 10, 19.5]);
+  });
+
+  /** Commits a file for each value, and returns the keys of the files. */
+  async function committed(tenant: string, ...totals: number[]): Promise<string[]> {
+    for (const total of totals) await write(tenant, { total });
+    await world.commit();
+    const { metadata } = await world.catalog.loadTable(tenant, 'traces');
+    const { files } = await planFiles({ metadata, store: world.store });
+    return files.map(({ file }) => world.store.keyOf(file['file-path']));
+  }
+
+  it('is looked for only in files that have an overflow', async () => {
+    const keys = await committed('few', 1, 2, 3.5);
+    const get = jest.spyOn(world.store, 'get');
+    const { columns } = await announced('few', 'SELECT "span.total" FROM traces');
+    const opened = keys.filter((key) => get.mock.calls.some(([read]) => read === key));
+    get.mockRestore();
+    expect([columns, opened.length]).toEqual([['span.total: Float64'], 1]);
+  });
+
+  it('does not let damaged or missing files fail listings, or queries of other times', async () => {
+    const tenant = 'damaged';
+    const [missing, ...others] = await committed(tenant, 0.5, 1, 2, 3);
+    await world.store.delete([missing!]);
+    for (const key of others) await world.store.put(key, new Uint8Array((await world.store.stat(key)).size));
+    expect((await querier.call(listTenantTables, { tenant })).map(({ name }) => name)).toContain('traces');
+    const { fetch } = await announced(tenant, 'SELECT "span.total" FROM traces WHERE start_time < 5');
+    expect((await fetch()).rows).toEqual([]);
+    await expect(querier.sql('SELECT "span.total" FROM traces', { tenant })).rejects.toThrow();
+  });
+
+  it('has only those of its column after another engine has renamed the overflow column', async () => {
+    const tenant = 'renamed';
+    await committed(tenant, 1, 2.5);
+    const sql = 'SELECT sum("span.total")::DOUBLE FROM traces';
+    expect(valuesOf(await querier.sql(sql, { tenant }))).toEqual([[3.5]]);
+    const schema = currentSchema((await world.catalog.loadTable(tenant, 'traces')).metadata);
+    const fields = schema.fields.map((one) => (one.name === 'span_overflow' ? { ...one, name: 'rest' } : one));
+    const updates = [
+      { action: 'add-schema', schema: { ...schema, fields } },
+      { action: 'set-current-schema', 'schema-id': -1 },
+    ] as const;
+    await world.catalog.commitTable(tenant, 'traces', { requirements: [], updates });
+    expect(valuesOf(await querier.sql(sql, { tenant }))).toEqual([[1]]);
   });
 
   it('has them in logs and metrics, also for the resource', async () => {
