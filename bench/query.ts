@@ -64,7 +64,8 @@ export async function main(args: string[]): Promise<void> {
         columns.push({ heading: 'repeated during ingest', timesMs: await duringIngest(subject, questions) });
       }
       for (const [i, { name }] of questions.entries()) {
-        const found = differences(own[i]!.summary, measured[i]!.summary);
+        const { summary, variantDifferences } = measured[i]!;
+        const found = [...differences(own[i]!.summary, summary), ...variantDifferences.map((d) => `first time: ${d}`)];
         if (found.length > 0) mismatches.push(`${subject.name}, ${name}: ${found.slice(0, 5).join('; ')}`);
       }
     } finally {
@@ -74,9 +75,7 @@ export async function main(args: string[]): Promise<void> {
   console.log(`\n${figure(load.requests * spansPerRequest)} spans; ${hardware()}. Times are in milliseconds.`);
   print(questions, columns);
   if (mismatches.length > 0) {
-    console.log(
-      `These answers differ from SignalDB's, so their times aren't comparable:\n- ${mismatches.join('\n- ')}`,
-    );
+    console.log(`These answers differ, so their times aren't comparable:\n- ${mismatches.join('\n- ')}`);
     process.exitCode = 1;
   } else if (peers.length > 0) console.log(`All ${questions.length} questions got matching answers.`);
 }

@@ -20,7 +20,7 @@ describe('answers of two systems', () => {
 describe('first-time requests', () => {
   it('have a new condition in each pair of braces', () => {
     expect(variantOf('{} >> { .a = 1 || .b = 2 }', 7)).toBe(
-      '{ duration > 7ns } >> { (.a = 1 || .b = 2) && duration > 7ns }',
+      '{ name != "none-7" } >> { (.a = 1 || .b = 2) && name != "none-7" }',
     );
   });
 

@@ -14,21 +14,21 @@ export interface Measurement {
   readonly repeatedP99Ms: number;
   readonly repeatedCpuMs: number;
   readonly summary: Summary;
+  /** How the answer to a first-time variant of the query differs from its own. It should not. */
+  readonly variantDifferences: readonly string[];
 }
 
 /** A series of requests ends after this time, so that slow queries don't take minutes. It has at least one request. */
 const seriesMsMax = 500;
 
-/** @throws if a request fails, or if a first-time variant of a query has another answer than the query */
+/** @throws if a request fails */
 export async function measure(subject: Subject, question: Question, rounds: number): Promise<Measurement> {
   const { url, firstTimeUrls, summarize } = question;
   const cold = await ask(subject, question, url);
   const summary = summarize(cold.body);
   const firstTime = await askEach(subject, question, firstTimeUrls);
-  if (firstTime.lastBody && url.includes('&q=')) {
-    const changed = differences(summary, summarize(firstTime.lastBody));
-    if (changed.length > 0) throw new Error(`${subject.name}, a variant of "${question.name}": ${changed.join('; ')}`);
-  }
+  // Traces by id differ from request to request. Variants of a query don't.
+  const variant = url.includes('&q=') ? firstTime.lastBody : undefined;
   const cpuBefore = cpuOf(subject.pid).total;
   const { timesMs } = await askEach(subject, question, Array(rounds).fill(url));
   return {
@@ -38,6 +38,7 @@ export async function measure(subject: Subject, question: Question, rounds: numb
     repeatedP99Ms: quantile(timesMs, 0.99)!,
     repeatedCpuMs: ((cpuOf(subject.pid).total - cpuBefore) * 1000) / timesMs.length,
     summary,
+    variantDifferences: variant ? differences(summary, summarize(variant)) : [],
   };
 }
 

@@ -67,7 +67,7 @@ const metrics: readonly (readonly [name: string, q: string, summarize: Summarize
  * span meets, and that differs for each `n`.
  */
 export function variantOf(q: string, n: number): string {
-  const always = `duration > ${n}ns`;
+  const always = `name != "none-${n}"`;
   return q.replace(/\{\s*([^{}]*?)\s*\}/g, (_, condition) => `{ ${condition && `(${condition}) && `}${always} }`);
 }
 

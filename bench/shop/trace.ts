@@ -130,7 +130,8 @@ class TraceMaker {
   ): Span {
     const random = this.#random;
     const startTimeUnixNano = this.#startNs + BigInt(fromNs);
-    const endTimeUnixNano = this.#startNs + BigInt(toNs);
+    // Without a minimum, nested gaps and the jitter of copied requests could make a span end before it begins.
+    const endTimeUnixNano = this.#startNs + BigInt(Math.max(toNs, fromNs + GAP_NS));
     const span: Span = {
       traceId: this.#traceId,
       spanId: random.bytes(8),
