@@ -37,7 +37,7 @@ export interface WriterContext {
   /** Memory for received rows that aren't in a hot file yet, and for what is known of the uncommitted ones. */
   readonly memory: ByteBudget;
   /** Says when the memory of the whole process is short. */
-  readonly guard: Pick<MemoryGuard, 'room'>;
+  readonly guard: Pick<MemoryGuard, 'isShort' | 'room'>;
   /** Whether the acceptor is in this process. It then slows ingest when memory is short. */
   readonly hasAcceptor: boolean;
   /** Memory for rows of small cuts, which are kept to be merged. */

@@ -1,6 +1,7 @@
 import { copyFile, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { Database } from '@signaldb/duckdb';
 import { currentSchema } from '@signaldb/iceberg';
 import { readFooter } from '@signaldb/parquet';
 import { openTraceFilter } from '@signaldb/trace-index';
@@ -60,6 +61,17 @@ describe('compaction', () => {
     expect(await harness.marks('default', 'traces')).toEqual({ a: { epoch: 1, lsn: 6 } });
     await commitEach(started, 7, 8, 2);
     expect(await content()).toHaveLength(16);
+  });
+
+  it('releases the memory of its database after a round', async () => {
+    const started = await harness.start({ ...still, compactFilesMin: 2 });
+    await commitEach(started, 1, 2);
+    const connect = jest.spyOn(Database.prototype, 'connect');
+    await started.writer.maintain();
+    const used = [...connect.mock.contexts] as Database[];
+    connect.mockRestore();
+    expect(used.length).toBeGreaterThan(0);
+    for (const database of used) expect(() => database.connect()).toThrow('the database is closed');
   });
 
   it('copies row groups where too many rows would have to be sorted', async () => {

@@ -65,6 +65,13 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
     },
   };
 
+  /** DuckDB keeps the memory of its largest sort until it is closed. The next use opens it again. */
+  async function closeDatabase(): Promise<void> {
+    const open = database;
+    database = undefined;
+    await open?.close();
+  }
+
   /**
    * User tables may be dropped. If nothing was written to one for a round, this asks the catalog whether it still
    * exists, and otherwise forgets it.
@@ -148,6 +155,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
         return;
       }
       if (isPaused || (!isForced && !isDue(table, known))) return;
+      if (context.guard.isShort) await closeDatabase();
       await context.guard.room(stopping);
       await maintainTable(own, table, known, tools);
       failing.delete(uuid);
@@ -172,9 +180,11 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   }
 
   const run = (isWhole: boolean) => {
-    running ??= round(isWhole).finally(() => {
-      running = undefined;
-    });
+    running ??= round(isWhole)
+      .finally(closeDatabase)
+      .finally(() => {
+        running = undefined;
+      });
     return running;
   };
   let next: Promise<void> | undefined;
@@ -196,7 +206,6 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
       stop.abort(new Error('maintenance was stopped'));
       await next;
       await running;
-      await database?.close();
     },
   };
 }
