@@ -12,7 +12,7 @@ data:
       otlp:
         protocols:
           # More than the largest batch of an agent. The agent would drop a batch that is refused for its size.
-          grpc: { endpoint: ":4317", max_recv_msg_size_mib: 32 }
+          grpc: { endpoint: ":4317", max_recv_msg_size_mib: 24 }
           http: { endpoint: ":4318" }
     processors:
       memory_limiter: { check_interval: 1s, limit_percentage: 75, spike_limit_percentage: 20 }

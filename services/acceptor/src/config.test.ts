@@ -1,6 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { loadConfig } from '@signaldb/runtime';
-import { acceptorConfig } from './config.ts';
+import { loadConfig, MemoryBudget } from '@signaldb/runtime';
+import { acceptorConfig, withMemory } from './config.ts';
 
 it('refuses a limit of requests for which there would never be enough memory', () => {
   const load = (...argv: string[]) => loadConfig(acceptorConfig, { argv });
@@ -9,6 +10,22 @@ it('refuses a limit of requests for which there would never be enough memory', (
   );
   const both = load('--request-bytes-max', '100000000', '--inflight-bytes-max', '200000000');
   expect(both.requestBytesMax).toBe(100_000_000);
+});
+
+const MiB = 2 ** 20;
+const services = ['acceptor', 'writer', 'querier', 'router', 'flowctl'];
+const limitsIn1GiB = (...argv: string[]) =>
+  withMemory(loadConfig(acceptorConfig, { argv }), new MemoryBudget({ services, bytesMax: 1024 * MiB }));
+
+it('takes the limit of requests from the memory for them', () => {
+  expect(limitsIn1GiB('--inflight-bytes-max', String(40 * MiB)).requestBytesMax).toBe(20 * MiB);
+});
+
+it('takes the largest batch of the gateway collector in a single process with 1 GiB', () => {
+  const gateway = readFileSync(new URL('../../../deploy/collector/gateway.yaml', import.meta.url), 'utf8');
+  const numberOf = (name: string) => Number(new RegExp(`${name}: (\\d+)`).exec(gateway)?.[1]);
+  const batchBytes = numberOf('max_recv_msg_size_mib') * MiB + numberOf('min_size');
+  expect(limitsIn1GiB().requestBytesMax).toBeGreaterThan(batchBytes);
 });
 
 it('refuses origins that no browser sends', () => {

@@ -149,9 +149,9 @@ const settings = defineConfig({
 
 /** The acceptor's own settings. */
 export const acceptorConfig = settings
-  .superRefine(({ requestBytesMax = 64 * MiB, inflightBytesMax = 128 * MiB }, context) => {
+  .superRefine(({ requestBytesMax, inflightBytesMax = 128 * MiB }, context) => {
     // Such a request would be refused for lack of memory each time that its client repeats it.
-    if (inflightBytesMax >= 2 * requestBytesMax) return;
+    if (requestBytesMax === undefined || inflightBytesMax >= 2 * requestBytesMax) return;
     const message = `${requestBytesMax} is more than half of acceptor.inflightBytesMax (${inflightBytesMax}), so there would never be enough memory for the largest requests; raise acceptor.inflightBytesMax to ${2 * requestBytesMax} or lower this`;
     context.addIssue({ code: 'custom', path: ['requestBytesMax'], message });
   })
@@ -171,7 +171,9 @@ export type AcceptorConfig = WithMemory<
 
 /** Takes the memory settings that aren't set from the budget. */
 export function withMemory(settings: AcceptorSettings, memory: MemoryBudget): AcceptorConfig {
-  const forRequests = Math.max(memory.part('acceptor.requests'), 2 * (settings.requestBytesMax ?? 0));
+  // Collectors drop a batch that is refused for its size, so other parts of the budget must not lower this limit far.
+  const requestBytesMin = settings.requestBytesMax ?? Math.min(32 * MiB, Math.floor(memory.bytesMax / 32));
+  const forRequests = Math.max(memory.part('acceptor.requests'), 2 * requestBytesMin);
   const inflightBytesMax = memory.part('acceptor.requests', settings.inflightBytesMax ?? forRequests);
   const forBatches = Math.max(memory.part('acceptor.forwarding'), settings.forwardBytesMax ?? 0);
   return {
