@@ -82,6 +82,8 @@ export function wrongRegionError(
   { bucket, region }: { readonly bucket: string; readonly region: string },
 ): ObjectStoreError | undefined {
   if (answer?.status !== 301 && answer?.status !== 400) return undefined;
+  // A store that accepts any region may name its own in every answer, also in one that has another cause.
+  if (Object.hasOwn(byName, String((error as { code?: unknown }).code))) return undefined;
   // `minio` copies the elements of the error document into its error, among them <Region>.
   const actual = answer.bucketRegion ?? (error as { region?: string }).region;
   if (actual === region || (!actual && answer.status === 400)) return undefined;

@@ -47,6 +47,11 @@ const good = status(200, 'hello');
 describe('an S3 server that fails', () => {
   it.each<[string, ((req: IncomingMessage, res: ServerResponse) => void)[], number]>([
     ['503', [status(503, xml('SlowDown')), good], 2],
+    [
+      '400 of a store that names its region',
+      [status(400, xml('RequestTimeout'), { 'x-amz-bucket-region': 'a' }), good],
+      2,
+    ],
     ['500 twice', [status(500), status(500), good], 3],
     ['throttling for a while', [...Array(7).fill(status(503, xml('SlowDown'))), good], 8],
     ['a reset connection', [reset, good], 2],

@@ -46,6 +46,7 @@ describe('Google Cloud Storage', () => {
   async function statusOf(request: http.IncomingMessage): Promise<number> {
     const { method, headers } = request;
     const body = await buffer(request);
+    headers['user-agent'] += ' (changed by a proxy)';
     const has = (prefix: string) => Object.keys(headers).some((name) => name.startsWith(prefix));
     if (has('x-goog-') && has('x-amz-')) return 400;
     if (has('x-goog-') && !hasGoogleSignature(request)) return 403;

@@ -43,10 +43,14 @@ export function signForGoogle(
   region: string,
 ): OutgoingHttpHeaders {
   const { host, authorization: _, ...given } = request.headers as Record<string, string>;
-  const headers = Object.fromEntries(
-    Object.entries(given).filter(([name]) => !name.startsWith('x-amz-') && name !== 'if-none-match'),
-  );
+  const kept = Object.entries(given).filter(([name]) => !name.startsWith('x-amz-') && name !== 'if-none-match');
+  // Proxies may change other headers, such as User-Agent.
+  const headers = Object.fromEntries(kept.filter(([name]) => /^(x-goog-.*|content-(md5|type))$/.test(name)));
   const url = new URL(`${request.protocol}//${host}${request.path}`);
   const scope = { region, nowMs: Date.now(), service: 'storage' } as const;
-  return { host, ...signAws({ method: request.method!, url, headers }, credentials, scope) };
+  return {
+    host,
+    ...Object.fromEntries(kept),
+    ...signAws({ method: request.method!, url, headers }, credentials, scope),
+  };
 }
