@@ -63,7 +63,7 @@ export function readFlags(args: readonly string[], leaves: readonly ConfigLeaf[]
     if (name === '--config') configFiles.push(given());
     else if (leaf?.type === 'boolean') set(leaf, text ?? true);
     else if (leaf) set(leaf, earlier ? `${earlier.value},${given()}` : given());
-    else if (secret) set(secret, readSecretFile(given(), name, cwd));
+    else if (secret) set(secret, readSecretFile(given(), secret, name, cwd));
     else if (negated) set(negated, false);
     else throw unknownSetting(name, 'flag', [...leaves.map(({ flag }) => flag), '--config', '--help']);
   }

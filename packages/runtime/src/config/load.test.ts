@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { StartupError } from '../startup-error.ts';
 import { authConfig, commonConfig } from './common.ts';
 import { defineConfig, host, path, port, secret, z } from './define.ts';
-import { loadConfig } from './load.ts';
+import { type LoadConfigOptions, loadConfig } from './load.ts';
 
 const schema = defineConfig({
   ...commonConfig,
@@ -139,6 +139,39 @@ describe('loadConfig', () => {
     expect(loadConfig(schema, { argv: ['--acceptor-password-file', 'secret'], cwd: dir }).acceptor.password).toBe(
       'hunter2',
     );
+  });
+
+  it('takes an empty file for an empty secret', () => {
+    expect(load({ env: { SIGNALDB_ACCEPTOR_PASSWORD_FILE: file('') } }).acceptor.password).toBe('');
+  });
+
+  describe('keeps every character of the cluster key, so that services of all versions agree on it', () => {
+    const key = 'k'.repeat(32);
+    const keyOf = (options: LoadConfigOptions) =>
+      loadConfig(defineConfig({ auth: authConfig }), options).auth.clusterKey;
+
+    it.each<[string, string | Buffer, string]>([
+      ['one line end', `${key}\r\n`, key],
+      ['spaces and an empty line', ` ${key} \n\n`, ` ${key} \n`],
+      ['two lines', `${key}\r\n${key}\r\n`, `${key}\r\n${key}`],
+      ['a byte order mark', `\ufeff${key}`, `\ufeff${key}`],
+      ['random bytes', Buffer.from(`\0\xff${key}`, 'latin1'), `\0\ufffd${key}`],
+    ])('in a file with %s', (_what, content, wanted) => {
+      expect(keyOf({ env: { SIGNALDB_AUTH_CLUSTER_KEY_FILE: file(content) } })).toBe(wanted);
+      expect(keyOf({ argv: ['--auth-cluster-key-file', file(content)] })).toBe(wanted);
+    });
+
+    it.each([
+      ['|', `${key}\n`],
+      ['>', `${key}\n`],
+      ['|-', key],
+    ])('in the YAML block %s', (style, wanted) => {
+      expect(keyOf({ file: file(`auth:\n  clusterKey: ${style}\n    ${key}\n`) })).toBe(wanted);
+    });
+
+    it('in a variable', () => {
+      expect(keyOf({ env: { SIGNALDB_AUTH_CLUSTER_KEY: ` ${key}\n` } })).toBe(` ${key}\n`);
+    });
   });
 
   it('lets a later file win over an earlier one, setting by setting', () => {

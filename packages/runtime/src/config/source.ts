@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { InputError } from '../input/input-error.ts';
-import { readTextFile } from '../input/text-file.ts';
+import { readBytes, readTextFile } from '../input/text-file.ts';
 import { typedPath, unwrap } from '../input/typed-path.ts';
 import { parseAmount } from '../input/units.ts';
 import { StartupError } from '../startup-error.ts';
@@ -67,12 +67,14 @@ export function typedValue(value: unknown, leaf: ConfigLeaf, cwd: string): unkno
   }
 }
 
-/** Reads a secret from the file that a variable or flag names, without the spaces and empty lines around it. */
-export function readSecretFile(file: string, from: string, cwd: string): string {
+/**
+ * Reads a secret from the file that a variable or flag names, without the spaces and empty lines around it. An exact
+ * secret loses only one line end, and may be random bytes. An empty file is like an empty variable.
+ */
+export function readSecretFile(file: string, { isExact }: ConfigLeaf, from: string, cwd: string): string {
   try {
-    const secret = readTextFile(resolve(cwd, typedPath(file, cwd))).trim();
-    if (secret === '') throw new InputError('the file is empty');
-    return secret;
+    const path = resolve(cwd, typedPath(file, cwd));
+    return isExact ? String(readBytes(path)).replace(/\r?\n$/, '') : readTextFile(path).trim();
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     throw new StartupError('CONFIG_INVALID', `${from} is set to ${file}: ${error.message}.`);

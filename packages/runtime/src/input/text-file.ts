@@ -10,14 +10,17 @@ const readProblems: Readonly<Record<string, string>> = {
 
 /** Reads a file that somebody saved with an editor, see `decodeText`. @throws InputError */
 export function readTextFile(file: string): string {
-  let bytes: Buffer;
+  return decodeText(readBytes(file));
+}
+
+/** @throws InputError that says why the file can't be read */
+export function readBytes(file: string): Buffer {
   try {
-    bytes = readFileSync(file);
+    return readFileSync(file);
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     throw new InputError(`can't be read (${code})${readProblems[code] ? `: ${readProblems[code]}` : ''}`);
   }
-  return decodeText(bytes);
 }
 
 /**

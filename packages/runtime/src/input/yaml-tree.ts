@@ -10,6 +10,8 @@ export interface YamlScalar {
   readonly line: number;
   /** The value as it was typed: `007` stays `007`, whatever type YAML gives it. Null if the value is empty or null. */
   readonly text: string | null;
+  /** For a block (`|` or `>`): its text with the last line ends, which `text` leaves out. */
+  readonly block?: string;
   /** Why YAML may have read something else than the author meant. It matters for secrets, whose value nobody sees. */
   readonly doubt?: string;
 }
@@ -79,10 +81,12 @@ function treeOf(document: Document.Parsed, lineAt: (offset: number) => number): 
     const { value, source = '', type, anchor } = node as Node & { value: unknown; source?: string; type?: string };
     const problem = typingProblem(source, type);
     if (problem) throw new InputError(problem, line);
-    const text = value === null ? null : type?.startsWith('BLOCK') ? source.replace(/\n+$/, '') : source;
-    if (anchor === undefined || aliases.has(anchor)) return { kind: 'scalar', line, text };
+    const scalar: YamlScalar = type?.startsWith('BLOCK')
+      ? { kind: 'scalar', line, text: source.replace(/\n+$/, ''), block: source }
+      : { kind: 'scalar', line, text: value === null ? null : source };
+    if (anchor === undefined || aliases.has(anchor)) return scalar;
     const doubt = `YAML reads a word that begins with & as an anchor, and drops it. ${quoteAdvice}`;
-    return { kind: 'scalar', line, text, doubt };
+    return { ...scalar, doubt };
   }
 
   function mapOf(pairs: readonly { readonly key: unknown; readonly value: unknown }[], line: number): YamlMap {
