@@ -33,7 +33,8 @@ export function readEnvironment(
     if (leaf) settings.push({ path: leaf.path, value: text, from: name });
     else if (fromFile && environment[fromFile.environment] !== undefined)
       throw new StartupError('CONFIG_INVALID', `Both ${fromFile.environment} and ${name} are set. Remove one of them.`);
-    else if (fromFile) settings.push({ path: fromFile.path, value: readSecretFile(text, fromFile, name, cwd), from: name });
+    else if (fromFile)
+      settings.push({ path: fromFile.path, value: readSecretFile(text, fromFile, name, cwd), from: name });
     else if (!serviceLink.test(name) && !others.hasVariable(name))
       throw unknownSetting(
         name,

@@ -17,7 +17,8 @@ export function readConfigFile(file: string, leaves: readonly ConfigLeaf[], othe
       const from = `${file}:${line}`;
       const leaf = leaves.find((candidate) => candidate.key === key);
       if (leaf?.secret && value.kind === 'scalar' && value.doubt) throw new InputError(value.doubt, line);
-      if (leaf?.isExact && value.kind === 'scalar') return [{ path: leaf.path, value: value.block ?? value.text, from }];
+      if (leaf?.isExact && value.kind === 'scalar')
+        return [{ path: leaf.path, value: value.block ?? value.text, from }];
       if (leaf) return [{ path: leaf.path, value: plainValue(value), from }];
       if (!leaves.some((candidate) => candidate.key.startsWith(`${key}.`))) {
         if (others.hasKey(key)) return [];
