@@ -6,6 +6,7 @@ import {
   type Metrics,
   type MetricsQuery,
   type Pipeline,
+  planOf,
   type SearchQuery,
   type SeriesOperand,
   visitExpression,
@@ -18,21 +19,25 @@ const identity = ['trace_id', 'span_id', 'parent_span_id', 'start_time'];
 /** The columns that determine the order of spans, and their ends. */
 const ordered = [...identity, 'duration_ns', 'name', 'service_name'];
 
+/** The columns that link spans to their parents. */
+const linked = [...identity, 'kind'];
+const numbered = [...ordered, 'kind'];
+
 /** The columns from which fields are computed. */
 const computedFrom: Readonly<Record<ComputedName, readonly string[]>> = {
   traceDuration: ordered,
   rootName: ordered,
   rootService: ordered,
-  childCount: identity,
-  nestedSetLeft: ordered,
-  nestedSetRight: ordered,
-  nestedSetParent: ordered,
+  childCount: linked,
+  nestedSetLeft: numbered,
+  nestedSetRight: numbered,
+  nestedSetParent: numbered,
   eventTimeSinceStart: ['start_time', pathOf('events', 'time')],
 };
 
 /** The columns with a field's values. */
 export function pathsOfField(field: Field): readonly string[] {
-  if (field.node === 'parent') return [...identity, ...pathsOfField(field.field)];
+  if (field.node === 'parent') return [...linked, ...pathsOfField(field.field)];
   return sourcesOf(field)
     .flat()
     .flatMap((source) => {
@@ -54,7 +59,7 @@ export function pathsOfSearch({ pipeline, order }: Pick<SearchQuery, 'pipeline' 
 
 /** The columns that a pipeline needs. */
 export function pathsOfPipeline(pipeline: Pipeline): readonly string[] {
-  const paths = new Set(identity);
+  const paths = new Set(planOf(pipeline).isPerSpan ? identity : linked);
   visitFields(pipeline, (field) => {
     for (const path of pathsOfField(field)) paths.add(path);
   });

@@ -1,4 +1,5 @@
 import type { Column } from '@signaldb/columns';
+import { kindCodes } from '@signaldb/traceql';
 import { type GroupTraces, rowsByGroup } from './group-traces.ts';
 import { hashOfEnd, isSameText, type TextValues } from './hex-ids.ts';
 
@@ -8,7 +9,7 @@ export const none = -1;
 /**
  * The links between the spans of each trace, based on their ids. A node is an id that a span has or names as its
  * parent. Usually, a node has one span. It has none if the parent is missing, and several if a sender has used an id
- * twice.
+ * twice. A server span with the id of a client span has a node of its own, below that of the client span.
  */
 export interface SpanLinks {
   readonly nodes: number;
@@ -29,25 +30,58 @@ export interface RowLists {
 export const bytesOfLinks = ({ nodeOf, nodes }: SpanLinks): number => 16 * nodeOf.length + 8 * nodes;
 
 /** Links spans by their ids. */
-export function linkSpans(traces: GroupTraces, spanIds: Column, parentIds: Column | undefined): SpanLinks {
+export function linkSpans(
+  traces: GroupTraces,
+  spanIds: Column,
+  parentIds: Column | undefined,
+  kindOf: (row: number) => bigint | undefined,
+): SpanLinks {
   const rows = traces.ofRow.length;
   const nodes = new NodeTable(rows * 2);
   const nodeOf = nodes.numbersOf(traces, spanIds);
+  const hasRepeatedIds = nodes.count < rows;
   const parentNodeOf = new Int32Array(rows).fill(none);
   if (parentIds !== undefined) {
     const numbers = nodes.numbersOf(traces, parentIds);
     const isNamed = hasValue(parentIds);
     for (let row = 0; row < rows; row++) if (isNamed(row)) parentNodeOf[row] = numbers[row]!;
   }
+  const count = hasRepeatedIds ? separateServers({ nodes: nodes.count, nodeOf, parentNodeOf }, kindOf) : nodes.count;
   // Rows without a parent are assigned to an additional last node.
-  const parentOrLast = Uint32Array.from(parentNodeOf, (node) => (node === none ? nodes.count : node));
+  const parentOrLast = Uint32Array.from(parentNodeOf, (node) => (node === none ? count : node));
   return {
-    nodes: nodes.count,
+    nodes: count,
     nodeOf,
     parentNodeOf,
-    spansOf: rowsByGroup(nodeOf, nodes.count),
-    childrenOf: rowsByGroup(parentOrLast, nodes.count + 1),
+    spansOf: rowsByGroup(nodeOf, count),
+    childrenOf: rowsByGroup(parentOrLast, count + 1),
   };
+}
+
+/**
+ * Zipkin's clients and Envoy give a server span the id of its client span. Moves such spans to a new node between the
+ * client span and its children, as a trace by id shows them. Returns the new number of nodes.
+ */
+function separateServers(
+  { nodes, nodeOf, parentNodeOf }: Pick<SpanLinks, 'nodes' | 'nodeOf' | 'parentNodeOf'>,
+  kindOf: (row: number) => bigint | undefined,
+): number {
+  const [client, server] = [BigInt(kindCodes.client), BigInt(kindCodes.server)];
+  const hasClient = new Uint8Array(nodes);
+  for (let row = 0; row < nodeOf.length; row++) if (kindOf(row) === client) hasClient[nodeOf[row]!] = 1;
+  const isMoved = (row: number): boolean => hasClient[nodeOf[row]!] === 1 && kindOf(row) === server;
+  const serverNodes = new Map<number, number>();
+  for (let row = 0; row < nodeOf.length; row++)
+    if (isMoved(row) && !serverNodes.has(nodeOf[row]!)) serverNodes.set(nodeOf[row]!, nodes + serverNodes.size);
+  if (serverNodes.size === 0) return nodes;
+  for (let row = 0; row < nodeOf.length; row++) {
+    const [node, parent] = [nodeOf[row]!, parentNodeOf[row]!];
+    if (isMoved(row)) {
+      nodeOf[row] = serverNodes.get(node)!;
+      parentNodeOf[row] = node;
+    } else if (parent !== node) parentNodeOf[row] = serverNodes.get(parent) ?? parent;
+  }
+  return nodes + serverNodes.size;
 }
 
 /**

@@ -48,10 +48,13 @@ export class Spans {
     });
   }
 
-  /** The links between the spans. */
+  /** The links between the spans. They are cached, so the column `kind` has to be read along with the ids. */
   get links(): SpanLinks {
     return this.derived('links', () => {
-      const value = linkSpans(this.traces, this.required('span_id'), this.columns('parent_span_id')[0]);
+      const [kinds] = this.columns('kind');
+      const kindOf = (row: number) =>
+        kinds?.values.kind === 'long' ? kinds.values.longs[kinds.codes[row]!] : undefined;
+      const value = linkSpans(this.traces, this.required('span_id'), this.columns('parent_span_id')[0], kindOf);
       return { value, bytes: bytesOfLinks(value) };
     });
   }

@@ -1,4 +1,5 @@
 import type { Relation } from '../../ast.ts';
+import { kindCodes } from '../../intrinsics.ts';
 import { compareText } from '../../values/values.ts';
 import type { PlainSpan, PlainTrace } from './plain-trace.ts';
 
@@ -10,18 +11,27 @@ export interface TreeNumbers {
   readonly parent: bigint;
 }
 
+/** The ids that relate a span to others. */
+type Ids = Pick<PlainSpan, 'spanId' | 'parentSpanId'>;
+
 const intMax = 2n ** 63n - 1n;
 const unnumbered: TreeNumbers = { left: 0n, right: 0n, parent: 0n };
 
 /** Information about a whole trace. No definition depends on the order in which spans are stored. */
 export class TraceFacts {
   readonly trace: PlainTrace;
+  readonly #ids: ReadonlyMap<PlainSpan, Ids>;
   readonly #byId: ReadonlyMap<string, readonly PlainSpan[]>;
   #numbers: ReadonlyMap<PlainSpan, TreeNumbers> | undefined;
 
   constructor(trace: PlainTrace) {
     this.trace = trace;
-    this.#byId = Map.groupBy(trace.spans, ({ spanId }) => spanId);
+    this.#ids = separateServers(trace.spans);
+    this.#byId = Map.groupBy(trace.spans, (span) => this.#idsOf(span).spanId);
+  }
+
+  #idsOf(span: PlainSpan): Ids {
+    return this.#ids.get(span) ?? span;
   }
 
   /** The earliest span without a parent id. Undefined if there is none. */
@@ -41,16 +51,18 @@ export class TraceFacts {
     return duration > intMax ? intMax : duration;
   }
 
-  parentsOf({ spanId, parentSpanId }: PlainSpan): readonly PlainSpan[] {
+  parentsOf(span: PlainSpan): readonly PlainSpan[] {
+    const { spanId, parentSpanId } = this.#idsOf(span);
     return parentSpanId === undefined || parentSpanId === spanId ? [] : (this.#byId.get(parentSpanId) ?? []);
   }
 
-  childrenOf({ spanId }: PlainSpan): readonly PlainSpan[] {
-    return this.trace.spans.filter((span) => span.parentSpanId === spanId && span.spanId !== spanId);
+  childrenOf(parent: PlainSpan): readonly PlainSpan[] {
+    return this.trace.spans.filter((span) => this.isRelated(parent, '>', span));
   }
 
   /** Whether `b` has the relation to `a`: `a > b` holds if `b` is a child of `a`. */
-  isRelated(a: PlainSpan, relation: Relation, b: PlainSpan): boolean {
+  isRelated(spanA: PlainSpan, relation: Relation, spanB: PlainSpan): boolean {
+    const [a, b] = [this.#idsOf(spanA), this.#idsOf(spanB)];
     if (a.spanId === b.spanId) return false;
     switch (relation) {
       case '>':
@@ -58,9 +70,9 @@ export class TraceFacts {
       case '<':
         return a.parentSpanId === b.spanId;
       case '>>':
-        return this.#ancestorIds(b).has(a.spanId);
+        return this.#ancestorIds(spanB).has(a.spanId);
       case '<<':
-        return this.#ancestorIds(a).has(b.spanId);
+        return this.#ancestorIds(spanA).has(b.spanId);
       case '~':
         return a.parentSpanId !== undefined && a.parentSpanId === b.parentSpanId;
     }
@@ -71,9 +83,10 @@ export class TraceFacts {
     const waiting = [span];
     for (let next = waiting.pop(); next !== undefined; next = waiting.pop())
       for (const parent of this.parentsOf(next)) {
-        if (found.has(parent.spanId)) continue;
-        found.add(parent.spanId);
-        waiting.push(...this.#byId.get(parent.spanId)!);
+        const { spanId } = this.#idsOf(parent);
+        if (found.has(spanId)) continue;
+        found.add(spanId);
+        waiting.push(...this.#byId.get(spanId)!);
       }
     return found;
   }
@@ -95,10 +108,26 @@ export class TraceFacts {
       for (const child of this.childrenOf(span).toSorted(inOrder)) visit(child, left);
       numbers.set(span, { left, right: next++, parent });
     };
-    const roots = this.trace.spans.filter(({ parentSpanId }) => parentSpanId === undefined);
+    const roots = this.trace.spans.filter((span) => this.#idsOf(span).parentSpanId === undefined);
     for (const root of roots.toSorted(inOrder)) visit(root, -1n);
     return numbers;
   }
+}
+
+/** Puts each server span with the id of a client span between that span and its children. Has only changed spans. */
+function separateServers(spans: readonly PlainSpan[]): ReadonlyMap<PlainSpan, Ids> {
+  const idsOfKind = (kind: number) => new Set(spans.filter((span) => span.kind === kind).map(({ spanId }) => spanId));
+  const [clients, servers] = [idsOfKind(kindCodes.client), idsOfKind(kindCodes.server)];
+  const isShared = (id: string | undefined) => id !== undefined && clients.has(id) && servers.has(id);
+  const changed = new Map<PlainSpan, Ids>();
+  for (const span of spans) {
+    const { spanId, parentSpanId, kind } = span;
+    if (kind === kindCodes.server && isShared(spanId))
+      changed.set(span, { spanId: `server ${spanId}`, parentSpanId: spanId });
+    else if (parentSpanId !== spanId && isShared(parentSpanId))
+      changed.set(span, { spanId, parentSpanId: `server ${parentSpanId}` });
+  }
+  return changed;
 }
 
 /** Orders spans by start, then by name, service and id. */
