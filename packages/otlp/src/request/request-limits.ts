@@ -25,8 +25,9 @@ const depthMax = 200;
 export function checkEntries(request: MessageSpec, bytes: Uint8Array): void {
   if (bytes.length <= itemEntriesMax * entryBytesMin) return;
   const wire = new WireReader(bytes);
-  const countsAll = bytes.length > requestEntriesMax * entryBytesMin;
   let entries = 0;
+  // Counting ends as soon as the rest of the request is too small to exceed its limit.
+  const countsAll = (): boolean => entries + (bytes.length - wire.pos) / entryBytesMin > requestEntriesMax;
 
   /** @param allowed the value of `entries` beyond which the current item is too large */
   function count(spec: MessageSpec, end: number, depth: number, allowed: number): void {
@@ -42,7 +43,7 @@ export function checkEntries(request: MessageSpec, bytes: Uint8Array): void {
       const next = wire.pos + length;
       if (field.repeated && (++entries > allowed || entries > requestEntriesMax)) throw tooMany(allowed);
       if (hasItems && isContainer(field.type)) count(field.type, next, depth + 1, allowed);
-      else if (depth < depthMax && (!hasItems || countsAll || length > itemEntriesMax * entryBytesMin))
+      else if (depth < depthMax && (!hasItems || countsAll() || length > itemEntriesMax * entryBytesMin))
         count(field.type, next, depth + 1, hasItems ? entries + itemEntriesMax : allowed);
       wire.pos = next;
     }

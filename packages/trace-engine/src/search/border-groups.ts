@@ -21,20 +21,17 @@ export async function borderGroups(
 ): Promise<SpanGroup[]> {
   const running = groupsRunningIn(groups, times);
   const reach = running.reduce<TimeRange>((range, group) => hull(range, extentOf(group).times), times);
-  const near = {
-    min: reach.min === undefined ? undefined : reach.min - pauseNsMax,
-    max: reach.max === undefined ? undefined : reach.max + pauseNsMax,
-  };
-  const eligible = new Set([
-    ...groupsRunningIn(groups, near),
-    ...groups.filter(({ rows }) => rows.rows <= smallRowsMax),
-  ]);
+  const eligible = new Set([...groupsRunningIn(groups, withPause(reach)), ...groups.filter(isSmall)]);
+  // One long span makes the groups of many hours eligible. Only its own group connects them with the range.
+  const near = new Set(groupsRunningIn(groups, withPause(times)));
+  const isPlausible = (a: SpanGroup, b: SpanGroup): boolean =>
+    (near.has(a) && near.has(b)) || isSmall(a) || isSmall(b) || overlaps(extentOf(a), withPause(extentOf(b).times));
   const found = new Set(running);
   if (eligible.size > found.size) {
     const [places, slice] = [await placesOfAll(), new TimeSlice(signal)];
     for (const group of eligible) {
       for (const other of places.neighboursOf(group)) {
-        if (!eligible.has(other)) continue;
+        if (!eligible.has(other) || !isPlausible(group, other)) continue;
         const { min = 0n, max = 0n } = hull(extentOf(group).times, extentOf(other).times);
         if (overlaps({ times: { min, max } }, times)) found.add(group).add(other);
       }
@@ -43,6 +40,13 @@ export async function borderGroups(
   }
   return [...found].filter((group) => !isWithin(group, times));
 }
+
+const isSmall = ({ rows }: SpanGroup): boolean => rows.rows <= smallRowsMax;
+
+const withPause = ({ min, max }: TimeRange): TimeRange => ({
+  min: min === undefined ? undefined : min - pauseNsMax,
+  max: max === undefined ? undefined : max + pauseNsMax,
+});
 
 function hull({ min, max }: TimeRange, other: SpanGroup['times']): TimeRange {
   return {
