@@ -85,12 +85,14 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
 class TenantInUse {
   /** The groups that may have spans of the time range. */
   readonly inspected: readonly SpanGroup[];
+  readonly hasSpans: boolean;
   readonly traceLimit: TraceLimit | undefined;
   readonly #tenant: SpansOfTenant;
   #inUse: Promise<PlacesInUse> | undefined;
 
   constructor(tenant: SpansOfTenant, times: TimeRange) {
     this.inspected = groupsWithin(tenant.groups, times);
+    this.hasSpans = tenant.groups.length > 0;
     this.traceLimit = tenant.traceLimit;
     this.#tenant = tenant;
   }
@@ -147,11 +149,18 @@ async function seriesOf(node: Metrics | Compare, options: SeriesOptions): Promis
   try {
     const measurer = new SpanMeasurer(node, { ...options, seriesMax, exemplarsMax });
     await collect(node, measurer, options);
-    return { series: measurer.finish(), isCut: false };
+    const series = measurer.finish();
+    return { series: series.length > 0 ? series : seriesOfNoSpans(node, options), isCut: false };
   } catch (error) {
     if (!(error instanceof TooManySeriesError)) throw error;
     return firstSeriesOf(node, { ...options, seriesMax, exemplarsMax });
   }
+}
+
+/** A count without `by()` is 0 if no span matches, as in Tempo. Tenants without any spans have no series. */
+function seriesOfNoSpans({ field, by }: Metrics, { steps, tenants }: SeriesOptions): Series[] {
+  if (field !== undefined || by.length > 0 || !tenants.some(({ hasSpans }) => hasSpans)) return [];
+  return [{ labels: [], samples: new Array<number>(steps.count).fill(0), exemplars: [] }];
 }
 
 async function firstSeriesOf(node: Metrics, options: SeriesOptions): Promise<FoundSeries> {

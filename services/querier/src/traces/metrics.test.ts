@@ -33,5 +33,6 @@ it('measures the spans of several tenants together, but relates only those of on
   expect(await samplesOf('{} | avg_over_time(duration)', 'one')).toEqual([1]);
   expect(await samplesOf('{} | avg_over_time(duration)', 'one', ['two', 'nobody'])).toEqual([2]);
   expect(await samplesOf('{} | count_over_time()', 'two', ['one'])).toEqual([3]);
-  expect(await samplesOf('{} > {} | count_over_time()', 'two', ['one'])).toEqual([]);
+  expect(await samplesOf('{} > {} | count_over_time()', 'two', ['one'])).toEqual([0]);
+  expect(await samplesOf('{} | count_over_time()', 'nobody')).toEqual([]);
 });

@@ -23,9 +23,11 @@ export function evaluateMetrics(
   const steps = timeSteps(range);
   return evaluateSeries(query.series, (expression) => {
     const found = spansIn(expression.pipeline, traces, steps);
-    return expression.node === 'compare'
-      ? compareSpans(expression, found, steps)
-      : seriesOf(expression, found, steps, exemplarsMax);
+    if (expression.node === 'compare') return compareSpans(expression, found, steps);
+    const isTotalCount = expression.field === undefined && expression.by.length === 0;
+    if (isTotalCount && found.length === 0 && traces.length > 0)
+      return [{ labels: [], samples: new Array<number>(steps.count).fill(0), exemplars: [] }];
+    return seriesOf(expression, found, steps, exemplarsMax);
   });
 }
 
