@@ -1,6 +1,6 @@
 import { TraceByIDResponse } from '@signaldb/proto/tempopb/tempo';
 import { anyValueOf, scalarValueOf } from '@signaldb/trace-engine';
-import { parseMetricsQuery, parseSearch, type Series, timeSteps } from '@signaldb/traceql';
+import { parseMetricsQuery, parseSearch, type Series, timeSteps, type Value } from '@signaldb/traceql';
 import {
   evaluateMetrics,
   evaluateSearch,
@@ -84,7 +84,12 @@ const checkSearch: Check = async ({ target, random, times: { start, end }, trace
   const within = { from: BigInt(start) * nsPerSecond, to: BigInt(end) * nsPerSecond };
   const expected = evaluateSearch(parseSearch(q), traces, { limit, within });
   const question = `${q}\n  ${path}`;
-  compare(question, expected.map(spellExpected), found.map(spellFound));
+  const shown = shownValues(expected);
+  compare(
+    question,
+    expected.map((trace) => spellExpected(trace, shown)),
+    found.map(spellFound),
+  );
   const order = (ids: readonly string[]) => [ids.map((id) => id.padStart(32, '0')).join('\n')];
   compare(
     `the order of ${question}`,
@@ -111,7 +116,30 @@ const spellFound = ({ traceID, spanSets, serviceStats, ...trace }: SearchJson['t
     ),
   });
 
-const spellExpected = ({ traceId, spansets, services, ...trace }: FoundTrace): string =>
+type ShownValue = (key: string, value: Value) => object | undefined;
+
+/** In one answer, the values of a key have one type: doubles if they are mixed numbers that fit, otherwise text. */
+function shownValues(traces: readonly FoundTrace[]): ShownValue {
+  const all = traces.flatMap(({ spansets }) => spansets.flatMap(({ attributes }) => [...attributes]));
+  const typedOf = (value: Value) => Object.entries(scalarValueOf(value) ?? {});
+  const types = new Map(
+    [...Map.groupBy(all, ([key]) => key)].map(([key, same]) => {
+      const typed = same.flatMap(([, value]) => typedOf(value));
+      const areDoubles = typed.every(
+        ([type, value]) => type === 'doubleValue' || (type === 'intValue' && Number.isSafeInteger(Number(value))),
+      );
+      return [key, { isMixed: new Set(typed.map(([type]) => type)).size > 1, areDoubles }];
+    }),
+  );
+  return (key, value) => {
+    const [[type, json] = []] = typedOf(value);
+    const { isMixed, areDoubles } = types.get(key)!;
+    if (type === undefined || !isMixed) return scalarValueOf(value);
+    return areDoubles ? { doubleValue: type === 'intValue' ? Number(json) : json } : { stringValue: String(json) };
+  };
+}
+
+const spellExpected = ({ traceId, spansets, services, ...trace }: FoundTrace, shown: ShownValue): string =>
   JSON.stringify({
     traceID: traceId,
     root: trace.rootName === undefined ? [noRoot, ''] : [trace.rootService ?? '', trace.rootName],
@@ -124,7 +152,7 @@ const spellExpected = ({ traceId, spansets, services, ...trace }: FoundTrace): s
         spans.map(({ spanId }) => spanId).sort(),
         sorted(
           [...attributes].flatMap(([key, value]) => {
-            const json = scalarValueOf(value);
+            const json = shown(key, value);
             return json === undefined ? [] : [[key, json]];
           }),
         ),

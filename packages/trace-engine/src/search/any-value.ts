@@ -19,10 +19,12 @@ export function anyValueOf(value: Value): AnyValueJson | undefined {
 
 /**
  * The value of a field in the result of a search. An array becomes a text, because Grafana's data source fails on other
- * values than scalars there. A single text stands for itself, as in Tempo.
+ * values than scalars there. A single text stands for itself, as in Tempo. Maps and bytes are read as arrays without
+ * elements, and aren't shown.
  */
 export function scalarValueOf(value: Value): AnyValueJson | undefined {
   if (!Array.isArray(value)) return anyValueOf(value);
+  if (value.length === 0) return undefined;
   if (value.length === 1 && typeof value[0] === 'string') return { stringValue: value[0] };
   const texts = value.map((element: Scalar) =>
     typeof element === 'string' ? JSON.stringify(element) : String(Object.values(ofScalar(element))[0]),

@@ -8,7 +8,7 @@ import { searchTraces } from './search-traces.ts';
 
 const span = plainSpan(1, {
   startNs: epochNs,
-  attributes: { one: ['acme'], tags: ['x', 'y'], codes: [200n, 404n, 500n] },
+  attributes: { one: ['acme'], tags: ['x', 'y'], codes: [200n, 404n, 500n], none: [] },
   events: [
     { name: 'retry', timeNs: epochNs + 1n, attributes: {} },
     { name: 'exception', timeNs: epochNs + 2n, attributes: { type: 'Timeout', message: 'slow' } },
@@ -31,7 +31,7 @@ it.each<[string, object[]]>([
   ['{ .tags = "y" }', [text('y')]],
   ['{} | { .codes > 400 && .codes > 450 }', [{ intValue: '500' }]],
   ['{ .tags != "z" }', [text('["x", "y"]')]],
-  ['select(.one, .codes)', [text('acme'), text('[200, 404, 500]')]],
+  ['select(.one, .codes, .none)', [text('acme'), text('[200, 404, 500]')]],
   ['by(.tags)', [text('["x", "y"]'), text('["x", "y"]')]],
 ])('%s shows the matching value, and only scalars', async (q, values) => {
   const options = { groups, times: {}, limit: 1, spansMax: 1, places: new TracePlaces() };

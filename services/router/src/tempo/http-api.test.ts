@@ -432,6 +432,7 @@ describe('search', () => {
     ['/api/search?spss=101', 400, expect.stringContaining('invalid spss')],
     ['/api/search?q=%7B%7D&tags=a%3D1', 400, 'a search has either q or tags, not both'],
     ['/api/search?tags=%22', 400, expect.stringContaining('invalid tags at character 1')],
+    ['/api/search?minDuration=2s&maxDuration=1s', 400, expect.stringContaining('invalid maxDuration')],
     ['/api/search?minDuration=5', 400, expect.stringContaining('invalid minDuration')],
     ['/api/traces/xyz', 400, expect.stringContaining('invalid trace id "xyz"')],
     ['/api/v2/search/tags?scope=nonsense', 400, expect.stringContaining('invalid scope "nonsense"')],

@@ -1,9 +1,11 @@
+import { GrpcError, Status } from '@signaldb/grpc';
 import { type QueryOutcome, type ServiceStats, type SpanSetJson, searchRows, type TicketOf } from '@signaldb/protocol';
 import { parseSearch } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import { type TimeRange, ticketRange } from '../http/params.ts';
 import { collect, joinOutcomes, type QuerierSource, runTicket } from '../querier-pool.ts';
 import { checkTraceQL } from './check-traceql.ts';
+import { typeUnifier } from './uniform-types.ts';
 
 export interface SearchQuery {
   readonly tenants: readonly string[];
@@ -38,7 +40,9 @@ export interface SearchAnswer {
 
 /** Runs a search. The newest traces come first, unless the query asks for another order. */
 export async function search(source: QuerierSource, query: SearchQuery): Promise<SearchAnswer> {
-  const { q } = query;
+  const { q, minDurationNs = 0n, maxDurationNs } = query;
+  if (maxDurationNs && maxDurationNs < minDurationNs)
+    throw new GrpcError(Status.INVALID_ARGUMENT, 'invalid maxDuration: it must not be less than minDuration');
   const order = q === undefined ? undefined : checkTraceQL(() => parseSearch(q)).order;
   const answers = await Promise.all(
     query.tenants.map((tenant) =>
@@ -61,7 +65,17 @@ export async function search(source: QuerierSource, query: SearchQuery): Promise
       return x < y ? -sign : x > y ? sign : 0;
     });
   }
-  return { traces: traces.slice(0, query.limit), outcome: joinOutcomes(answers.map((answer) => answer.outcome)) };
+  const outcome = joinOutcomes(answers.map((answer) => answer.outcome));
+  return { traces: withUniformTypes(traces.slice(0, query.limit)), outcome };
+}
+
+function withUniformTypes(traces: readonly TraceSummaryJson[]): readonly TraceSummaryJson[] {
+  const unify = typeUnifier(traces.flatMap(({ spanSets = [] }) => spanSets));
+  if (unify === undefined) return traces;
+  return traces.map((trace) => {
+    const spanSets = trace.spanSets?.map(unify);
+    return { ...trace, ...(spanSets && { spanSet: spanSets[0], spanSets }) };
+  });
 }
 
 function ticketOf(query: SearchQuery, tenant: string): TicketOf<'search'> {
