@@ -46,7 +46,8 @@ async function checkServer(project: Project, command: string): Promise<void> {
     program: `--ops-port=${opsPort}`,
     args: [...serviceNames.flatMap((name) => portFlags(name, ports, '127.0.0.1')), '--writer-commit-interval-ms=200'],
     cwd: project.dir,
-    env: { PATH: userEnvironment.PATH, npm_lifecycle_event: undefined },
+    // It would inherit the variables that userEnvironment leaves out, and keep its data in this repository.
+    env: { ...Object.fromEntries(Object.keys(process.env).map((name) => [name, undefined])), ...userEnvironment },
     readyUrl: `http://127.0.0.1:${opsPort}/readyz`,
   });
   const user = createSystemClient({ ports });
@@ -68,7 +69,10 @@ async function checkServer(project: Project, command: string): Promise<void> {
         (count) => count > 0,
       )) > 0,
     );
-    assert.equal((await user.tempo(`/api/traces/${trace.traceId}`)).status, 200);
+    await until(
+      () => user.tempo(`/api/traces/${trace.traceId}`),
+      ({ status }) => status === 200,
+    );
     const [row] = await user.sql('SELECT count(*) AS spans FROM traces');
     assert.equal(Number(row!.spans), trace.spans);
     assert.equal(await server.kill('SIGTERM'), 0, server.output);
