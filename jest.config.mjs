@@ -24,8 +24,8 @@ export default {
   transform: {},
   testRunner: '<rootDir>/scripts/jest/run-test-file.mjs',
   testSequencer: '<rootDir>/scripts/jest/sequencer.mjs',
-  // Clusters of processes need both cores for themselves.
-  maxWorkers: isLong ? 1 : '100%',
+  // A long test may start a whole cluster of processes.
+  maxWorkers: isLong ? 2 : '100%',
   // Only ends a test that hangs. A busy machine may take twenty times as long as an idle one.
   testTimeout: 120_000,
 };
