@@ -1,5 +1,8 @@
 version: v2
 clean: true
+inputs:
+  - directory: .
+  - directory: binary
 plugins:
   - local: ../node_modules/.bin/protoc-gen-ts_proto
     out: gen

@@ -2,5 +2,6 @@ version: v2
 modules:
   - path: .
     excludes:
+      - binary
       - gen
       - node_modules

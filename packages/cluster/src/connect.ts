@@ -93,7 +93,8 @@ export function connectControlPlane(
     },
     async getSchema({ eventType, version = 0, fingerprint = '' }) {
       const request = { eventType, version, schemaFingerprint: fingerprint };
-      return schemaFromAnswer(await channel.unary(methods.getSchema, request));
+      const headers = { [wire.schemaFormHeader]: 'text' };
+      return schemaFromAnswer(await channel.unary(methods.getSchema, request, timeoutMs, headers));
     },
     async close() {
       closed.abort();

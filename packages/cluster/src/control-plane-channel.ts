@@ -28,7 +28,12 @@ export interface ChannelOptions {
  * refused a connection does an error say so, because a single one tells nothing about the control plane.
  */
 export interface ControlPlaneChannel {
-  unary<Req, Res>(method: MethodDefinition<Req, Res>, request: Req, timeoutMs?: number): Promise<Res>;
+  unary<Req, Res>(
+    method: MethodDefinition<Req, Res>,
+    request: Req,
+    timeoutMs?: number,
+    headers?: Readonly<Record<string, string>>,
+  ): Promise<Res>;
   /** Ends, without an error, when the signal aborts. */
   stream<Req, Res>(method: MethodDefinition<Req, Res>, request: Req, signal: AbortSignal): AsyncIterable<Res>;
   close(): void;
@@ -69,8 +74,9 @@ export function openChannel({ address, tls, timeoutMs, clusterKey }: ChannelOpti
     }
     return clients.all[current]!;
   };
-  const metadata = () => {
+  const metadata = (more: Readonly<Record<string, string>> = {}) => {
     const headers = new Metadata();
+    for (const [name, value] of Object.entries(more)) headers.set(name, value);
     const authorization = clusterKey?.authorization();
     if (authorization) headers.set('authorization', authorization);
     return headers;
@@ -116,7 +122,7 @@ export function openChannel({ address, tls, timeoutMs, clusterKey }: ChannelOpti
   };
 
   return {
-    unary: (method, request, deadlineMs = timeoutMs) =>
+    unary: (method, request, deadlineMs = timeoutMs, headers = {}) =>
       new Promise((resolve, reject) => {
         const node = current;
         const used = client();
@@ -126,7 +132,7 @@ export function openChannel({ address, tls, timeoutMs, clusterKey }: ChannelOpti
           method.requestSerialize,
           method.responseDeserialize,
           request,
-          metadata(),
+          metadata(headers),
           { deadline: Date.now() + deadlineMs },
           (error, response) => {
             if (error) {

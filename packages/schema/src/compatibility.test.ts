@@ -46,6 +46,10 @@ describe('compatibility', () => {
       0,
       ['a: Decimal[9e+2] became Decimal[12e+3]'],
     ],
+    ['text to a view', 'a utf8, b binary_view', 'a string_view, b binary', 3, []],
+    ['a view to large text', 'a string_view', 'a large_utf8', 1, ['a: Utf8View became LargeUtf8']],
+    ['a list to a large one', 'a list<int8>', 'a large_list<int8>', 1, ['a: List<Int8> became LargeList<Int8>']],
+    ['the items of a large list', 'a large_list<int8>', 'a large_list<int16>', 1, ['a[]: Int8 became Int16']],
     ['text to large text', 'a utf8', 'a large_utf8', 1, ['a: Utf8 became LargeUtf8']],
     ['text to number', 'a utf8', 'a int64', 0, ['a: Utf8 became Int64']],
     [

@@ -1,4 +1,4 @@
-import type { Field, Schema } from 'apache-arrow';
+import { DataType, type Field, type Schema } from 'apache-arrow';
 import { compareTypes, valuesOf } from './widening.ts';
 
 /**
@@ -39,13 +39,19 @@ export interface Compatibility {
  * Compares two schemas by field names. Adding a nullable field is backward compatible and removing it forward
  * compatible. Widening a type is backward compatible and narrowing it forward compatible. Reordering is fully
  * compatible. Adding or removing a field that isn't nullable, and any other change of type, is incompatible. Metadata
- * and dictionary encoding are ignored.
+ * and encodings (dictionaries, views) are ignored.
  */
 export function compatibility(older: Schema, newer: Schema): Compatibility {
-  const changes: SchemaChange[] = [];
-  compareFields(older.fields, newer.fields, '', changes);
+  const changes = allChanges(older, newer).filter((change) => change.kind !== 'retyped' || change.level !== full);
   const level = changes.reduce<number>((all, change) => all & change.level, CompatibilityLevel.full);
   return { level: level as CompatibilityLevel, changes };
+}
+
+/** The differences between two schemas, including other encodings, which are `retyped` and fully compatible. */
+export function allChanges(older: Schema, newer: Schema): SchemaChange[] {
+  const changes: SchemaChange[] = [];
+  compareFields(older.fields, newer.fields, '', changes);
+  return changes;
 }
 
 const { none, backward, forward, full } = CompatibilityLevel;
@@ -79,6 +85,8 @@ function compareField(older: Field, newer: Field, path: string, changes: SchemaC
   if (how === 'incompatible') changes.push(change(path, 'retyped', none, types));
   if (how === 'widened') changes.push(change(path, 'widened', backward, types));
   if (how === 'narrowed') changes.push(change(path, 'narrowed', forward, types));
+  if (how === 'same' && encodingOf(older.type) !== encodingOf(newer.type))
+    changes.push(change(path, 'retyped', full, types));
   if (older.nullable !== newer.nullable) {
     const level = newer.nullable ? backward : forward;
     changes.push(change(path, 'nullability', level, newer.nullable ? 'is nullable now' : 'is no longer nullable'));
@@ -90,6 +98,10 @@ function compareField(older: Field, newer: Field, path: string, changes: SchemaC
   if (before.length === 1 && after.length === 1 && !isStruct(older))
     compareField(before[0]!, after[0]!, `${path}[]`, changes);
   else compareFields(before, after, `${path}.`, changes);
+}
+
+function encodingOf(type: DataType): string {
+  return `${DataType.isDictionary(type) ? type.indices : ''} ${valuesOf(type).typeId}`;
 }
 
 function isStruct(field: Field): boolean {

@@ -12,9 +12,12 @@ const shapes: Record<string, (argument: unknown, more: unknown) => Shape> = {
   Time64: (unit) => ({ type: { name: 'time', unit: upper(unit) } }),
   Duration: (unit) => ({ type: { name: 'duration', unit: upper(unit) } }),
   FixedSizeBinary: (byteWidth) => ({ type: { name: 'fixedsizebinary', byteWidth } }),
+  Decimal32: (precision, scale) => ({ type: { name: 'decimal', precision, scale, bitWidth: 32 } }),
+  Decimal64: (precision, scale) => ({ type: { name: 'decimal', precision, scale, bitWidth: 64 } }),
   Decimal128: (precision, scale) => ({ type: { name: 'decimal', precision, scale } }),
   Decimal256: (precision, scale) => ({ type: { name: 'decimal', precision, scale, bitWidth: 256 } }),
   List: (item) => ({ type: { name: 'list' }, children: [item] }),
+  // Stored fingerprints depend on this being a plain list.
   LargeList: (item) => ({ type: { name: 'list' }, children: [item] }),
   FixedSizeList: (item, listSize) => ({ type: { name: 'fixedsizelist', listSize }, children: [item] }),
   // Dictionaries are stored decoded.

@@ -1,5 +1,6 @@
 import {
   Binary,
+  BinaryView,
   Bool,
   type DataType,
   DateDay,
@@ -15,6 +16,7 @@ import {
   Interval,
   IntervalUnit,
   LargeBinary,
+  LargeList,
   LargeUtf8,
   List,
   Map_,
@@ -26,6 +28,7 @@ import {
   TimeUnit,
   Type,
   Utf8,
+  Utf8View,
 } from 'apache-arrow';
 import { SchemaError } from './schema-error.ts';
 
@@ -40,7 +43,7 @@ const intervalUnits = ['YEAR_MONTH', 'DAY_TIME', 'MONTH_DAY_NANO'] as const;
 const precisions = ['HALF', 'SINGLE', 'DOUBLE'] as const;
 const dateUnits = ['DAY', 'MILLISECOND'] as const;
 
-/** The JSON of a type without its children. Throws SchemaError for unsupported types, such as unions and views. */
+/** The JSON of a type without its children. Throws SchemaError for unsupported types, such as unions. */
 export function typeToJson(type: DataType, path: string): TypeJson {
   switch (type.typeId) {
     case Type.Null:
@@ -55,6 +58,10 @@ export function typeToJson(type: DataType, path: string): TypeJson {
       return { name: 'utf8' };
     case Type.LargeUtf8:
       return { name: 'largeutf8' };
+    case Type.Utf8View:
+      return { name: 'utf8view' };
+    case Type.BinaryView:
+      return { name: 'binaryview' };
     case Type.Binary:
       return { name: 'binary' };
     case Type.LargeBinary:
@@ -79,6 +86,8 @@ export function typeToJson(type: DataType, path: string): TypeJson {
       return { name: 'interval', unit: intervalUnits[(type as Interval).unit] };
     case Type.List:
       return { name: 'list' };
+    case Type.LargeList:
+      return { name: 'largelist' };
     case Type.FixedSizeList:
       return { name: 'fixedsizelist', listSize: (type as FixedSizeList).listSize };
     case Type.Struct:
@@ -115,7 +124,7 @@ const builders: Record<string, Builder> = {
     new Decimal(
       natural(type, 'scale', 0, path),
       natural(type, 'precision', 1, path),
-      type.bitWidth === undefined ? 128 : oneOf(type, 'bitWidth', [128, 256] as const, path),
+      type.bitWidth === undefined ? 128 : oneOf(type, 'bitWidth', [32, 64, 128, 256] as const, path),
     ),
   date: (type, _, path) =>
     type.unit !== undefined && DateUnit[oneOf(type, 'unit', dateUnits, path)] === DateUnit.MILLISECOND
@@ -130,6 +139,7 @@ const builders: Record<string, Builder> = {
   duration: (type, _, path) => new Duration(TimeUnit[oneOf(type, 'unit', timeUnits, path)]),
   interval: (type, _, path) => new Interval(IntervalUnit[oneOf(type, 'unit', intervalUnits, path)]),
   list: (_, children, path) => new List(onlyChild(children, path)),
+  largelist: (_, children, path) => new LargeList(onlyChild(children, path)),
   fixedsizelist: (type, children, path) =>
     new FixedSizeList(natural(type, 'listSize', 1, path), onlyChild(children, path)),
   struct: (_, children) => new Struct([...children]),
@@ -171,6 +181,9 @@ const plain: Record<string, () => DataType> = {
   string: () => new Utf8(),
   largeutf8: () => new LargeUtf8(),
   largestring: () => new LargeUtf8(),
+  utf8view: () => new Utf8View(),
+  stringview: () => new Utf8View(),
+  binaryview: () => new BinaryView(),
   binary: () => new Binary(),
   largebinary: () => new LargeBinary(),
   date: () => new DateDay(),
@@ -193,13 +206,16 @@ function typeFromShortForm(text: string, children: readonly Field[], path: strin
   if (Object.hasOwn(plain, simple)) return plain[simple]!();
   const timed = /^(timestamp|time32|time64|duration)\[(s|ms|us|ns)(?:,\s*(?:tz=)?([^\]]+))?\]$/i.exec(text.trim());
   if (timed) return timeType(timed[1]!.toLowerCase(), units[timed[2]!.toLowerCase()]!, timed[3], text, path);
-  const decimal = /^decimal(128|256)?\((\d+),\s*(\d+)\)$/.exec(name);
-  if (decimal) return new Decimal(Number(decimal[3]), Number(decimal[2]), decimal[1] === '256' ? 256 : 128);
+  const decimal = /^decimal(32|64|128|256)?\((\d+),\s*(\d+)\)$/.exec(name);
+  if (decimal) return new Decimal(Number(decimal[3]), Number(decimal[2]), Number(decimal[1] ?? 128));
   const fixed = /^fixedsizebinary[[(](\d+)[\])]$/.exec(name);
   if (fixed) return new FixedSizeBinary(Number(fixed[1]));
-  const list = /^list<(.+)>$/.exec(text.trim());
-  if (list) return new List(new Field('item', typeFromShortForm(list[1]!.replace(/^item:\s*/, ''), [], path), true));
-  if (name === 'list' || name === 'struct') return builders[name]!({ name }, children, path);
+  const list = /^(large_?)?list<(.+)>$/.exec(text.trim());
+  if (list) {
+    const item = new Field('item', typeFromShortForm(list[2]!.replace(/^item:\s*/, ''), [], path), true);
+    return list[1] ? new LargeList(item) : new List(item);
+  }
+  if (['list', 'largelist', 'struct'].includes(name)) return builders[name]!({ name }, children, path);
   throw new SchemaError(path, `unknown type "${text.slice(0, 100)}"`);
 }
 

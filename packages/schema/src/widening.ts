@@ -25,20 +25,26 @@ function fits(from: DataType, to: DataType): boolean {
   if (DataType.isInt(from)) return intFits(from, to);
   if (DataType.isFloat(from)) return DataType.isFloat(to) && (from as Float).precision <= (to as Float).precision;
   if (DataType.isDecimal(from)) return DataType.isDecimal(to) && decimalFits(from, to);
-  if (DataType.isUtf8(from)) return DataType.isUtf8(to) || DataType.isLargeUtf8(to);
-  if (DataType.isBinary(from)) return DataType.isBinary(to) || DataType.isLargeBinary(to);
+  if (isText(from)) return isText(to) || DataType.isLargeUtf8(to);
+  if (isBytes(from)) return isBytes(to) || DataType.isLargeBinary(to);
   if (DataType.isFixedSizeBinary(from)) {
     if (DataType.isFixedSizeBinary(to)) return from.byteWidth === (to as FixedSizeBinary).byteWidth;
-    return DataType.isBinary(to) || DataType.isLargeBinary(to);
+    return isBytes(to) || DataType.isLargeBinary(to);
   }
   if (DataType.isFixedSizeList(from)) {
-    return DataType.isFixedSizeList(to) ? from.listSize === (to as FixedSizeList).listSize : DataType.isList(to);
+    return DataType.isFixedSizeList(to) ? from.listSize === (to as FixedSizeList).listSize : isAnyList(to);
   }
   if (DataType.isDate(from)) return DataType.isDate(to) && from.unit <= to.unit;
   if (DataType.isMap(from)) return DataType.isMap(to) && (from.keysSorted || !to.keysSorted);
-  if (DataType.isList(from) || DataType.isStruct(from)) return from.typeId === to.typeId;
+  if (DataType.isList(from)) return isAnyList(to);
+  if (DataType.isLargeList(from) || DataType.isStruct(from)) return from.typeId === to.typeId;
   return String(from) === String(to);
 }
+
+// A view holds the same values as the type with 32-bit offsets.
+const isText = (type: DataType): boolean => DataType.isUtf8(type) || DataType.isUtf8View(type);
+const isBytes = (type: DataType): boolean => DataType.isBinary(type) || DataType.isBinaryView(type);
+const isAnyList = (type: DataType): boolean => DataType.isList(type) || DataType.isLargeList(type);
 
 function intFits(from: Int, to: DataType): boolean {
   const bits = from.bitWidth - (from.isSigned ? 1 : 0); // without the sign

@@ -209,8 +209,12 @@ export interface ServiceInfo {
   outputEventTypes: string[];
   healthEndpoint: string;
   maxInflight: number;
-  /** `role` (acceptor, writer, …) and `location` (of its Flight service) are read by SignalDB. */
+  /**
+   * `role` (acceptor, writer, …) and `location` (of its Flight service) are read by SignalDB.
+   * `schema_evolution` limits how the service's schemas may change: none, backward, forward, full or strict.
+   */
   metadata: { [key: string]: string };
+  /** Those with a definition are added to the registry. */
   supportedSchemas: SchemaInfo[];
 }
 
@@ -7935,6 +7939,7 @@ export const ValidateSchemaCompatibilityResponse: MessageFns<ValidateSchemaCompa
 /**
  * The control plane: which services run, which schemas they read, and which writer receives which write-ahead log. It never carries data.
  * flowctl's clients rely on the names and numbers of all messages and fields, except for those marked "SignalDB".
+ * Schemas are in the text form here. binary/flowctl/arrow.proto has the binary form, which the same methods take. See docs/schemas.md.
  */
 export type ControlPlaneService = typeof ControlPlaneService;
 export const ControlPlaneService = {

@@ -197,7 +197,8 @@ describe('flowctl.ControlPlane', () => {
   it('finds the services that can read a schema', async () => {
     await client.register(exampleService('old', { supportedSchemas: [schema(v1)] }));
     await client.register(exampleService('new', { supportedSchemas: [schema(v2)] }));
-    await client.register(exampleService('unreadable', { supportedSchemas: [schema('{')] }));
+    const unregistered = schema('', { schemaFingerprint: 'f'.repeat(64) });
+    await client.register(exampleService('unknown-schema', { supportedSchemas: [unregistered] }));
     await client.register(exampleService('by-fingerprint'));
     const compatible = async (more: Partial<CompatibilityRequest>) => {
       const { services } = await flowctl.call(ControlPlaneService.listCompatibleServices, request(more));

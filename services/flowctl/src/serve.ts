@@ -7,7 +7,6 @@ import type { Catalog } from '@signaldb/iceberg';
 import { type CatalogOptions, createCatalog } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
-import { ControlPlaneService } from '@signaldb/proto/flowctl/control_plane';
 import { ControlPlaneServiceService as ComponentService } from '@signaldb/proto/flowctl/v1/control_plane';
 import type { ClusterState } from '@signaldb/protocol';
 import {
@@ -21,7 +20,7 @@ import {
 import { noteDrops } from '@signaldb/tables';
 import { componentService } from './api/component-service.ts';
 import { createControlPlane } from './api/control-plane.ts';
-import { controlPlaneService } from './api/control-plane-service.ts';
+import { controlPlaneMethods, controlPlaneService } from './api/control-plane-service.ts';
 import { createLatest } from './api/latest.ts';
 import { keepBackups } from './backup/keep-backups.ts';
 import { createCatalogServer } from './catalog/catalog-server.ts';
@@ -114,7 +113,7 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
     );
     opened.add('leases', { close: () => clearInterval(ticks) });
 
-    const schemas = createSchemaRegistry(machine, leases);
+    const schemas = createSchemaRegistry(machine);
     const controlPlane = createControlPlane({ machine, leases, schemas, watched, now });
     const repairAdvice = `Restore the file from a backup of the object store, or go back to the newest metadata that is there with: ${restoreCommand}`;
     const pointers = createPointerStore(machine);
@@ -149,8 +148,16 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
     });
     const runs = createPipelineRuns(machine, now);
     server.addService(
-      ControlPlaneService,
-      controlPlaneService({ controlPlane, schemas, runs, closing: server.closing, keyToHandOut: members.keyToHandOut }),
+      controlPlaneMethods,
+      controlPlaneService({
+        controlPlane,
+        schemas,
+        machine,
+        leases,
+        runs,
+        closing: server.closing,
+        keyToHandOut: members.keyToHandOut,
+      }),
     );
     server.addService(
       ComponentService,

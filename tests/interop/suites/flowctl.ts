@@ -10,6 +10,8 @@ export const name = 'flowctl';
 
 const script = join(import.meta.dirname, '../python/flowctl_checks.py');
 const definitions = join(import.meta.dirname, '../flowctl');
+const binaryScript = join(import.meta.dirname, '../python/flowctl_binary_checks.py');
+const binaryDefinitions = join(import.meta.dirname, '../../../proto/binary/flowctl');
 
 export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
   const venv = await pythonVenv(cacheDir, ['grpcio-tools==1.86.0'], log);
@@ -21,6 +23,8 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
     await cluster.ready();
     const { calls } = await venv.run(script, [definitions, String(cluster.ports.flowctlGrpc)]);
     log(`${calls} methods answer as flowctl's users know them`);
+    const { versions } = await venv.run(binaryScript, [binaryDefinitions, String(cluster.ports.flowctlGrpc)]);
+    log(`${versions} versions of a schema were registered, fetched and compared in the binary form`);
   } finally {
     await cluster.stop();
     await rm(dir, { recursive: true, force: true });

@@ -21,6 +21,9 @@ export const clusterKeyInfo = 'signaldb.cluster_key';
 /** Metadata name of the control plane's clock, in milliseconds since 1970, in the answer to a heartbeat. */
 export const timeInfo = 'signaldb.time_ms';
 
+/** The request header with which a caller of GetSchema chooses the form of the answer: `text` or `binary`. */
+export const schemaFormHeader = 'signaldb-schema-form';
+
 const serviceTypes: readonly ServiceType[] = ['unspecified', 'source', 'processor', 'sink', 'pipeline'];
 
 /** Converts between the messages of `flowctl.ControlPlane` and the types that the code uses, in both directions. */

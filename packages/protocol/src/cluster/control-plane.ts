@@ -6,7 +6,10 @@ export type ServiceType = 'unspecified' | 'source' | 'processor' | 'sink' | 'pip
 /** One version of an event type's schema. */
 export interface SchemaInfo {
   readonly eventType: string;
-  /** `arrow-json`: the JSON of Arrow's integration tests; `arrow-ipc`: a serialized schema in base64. */
+  /**
+   * `arrow-json`: the JSON of Arrow's integration tests; `arrow-ipc` and `arrow_ipc`: a serialized schema in base64;
+   * `parquet`: a Parquet file in base64.
+   */
   readonly schemaFormat: string;
   readonly schemaFingerprint: string;
   readonly schemaDefinition: string;

@@ -1,13 +1,20 @@
 import type { ControlPlane } from '@signaldb/cluster';
-import { GrpcError, type ServiceImplementation, Status } from '@signaldb/grpc';
-import type { ControlPlaneService } from '@signaldb/proto/flowctl/control_plane';
+import type { ServiceImplementation } from '@signaldb/grpc';
+import { ControlPlaneService } from '@signaldb/proto/flowctl/control_plane';
 import { emptyClusterState, wire } from '@signaldb/protocol';
 import type { PipelineRuns } from '../pipelines/pipeline-runs.ts';
-import type { SchemaRegistry } from '../schemas/schema-registry.ts';
+import { decodeServiceInfo } from './schema-messages.ts';
+import { type SchemaServiceParts, schemaMethods, schemaService } from './schema-service.ts';
 
-export interface ControlPlaneServiceParts {
+/** The methods of `flowctl.ControlPlane`. Those whose messages have schemas take them in each form. */
+export const controlPlaneMethods = {
+  ...ControlPlaneService,
+  ...schemaMethods,
+  register: { ...ControlPlaneService.register, requestDeserialize: decodeServiceInfo },
+} as const;
+
+export interface ControlPlaneServiceParts extends SchemaServiceParts {
   readonly controlPlane: ControlPlane;
-  readonly schemas: SchemaRegistry;
   readonly runs: PipelineRuns;
   /** When this aborts, the server closes, and watches end. */
   readonly closing: AbortSignal;
@@ -18,11 +25,11 @@ export interface ControlPlaneServiceParts {
 /** `flowctl.ControlPlane` over gRPC. */
 export function controlPlaneService(
   parts: ControlPlaneServiceParts,
-): ServiceImplementation<typeof ControlPlaneService> {
-  const { controlPlane, schemas, runs, closing, keyToHandOut } = parts;
+): ServiceImplementation<typeof controlPlaneMethods> {
+  const { controlPlane, runs, closing, keyToHandOut } = parts;
   return {
-    async register(request) {
-      const { serviceId, epoch, leaseMs } = await controlPlane.register(wire.serviceInfoFromWire(request));
+    async register(info) {
+      const { serviceId, epoch, leaseMs } = await controlPlane.register(info);
       const key = keyToHandOut();
       const connectionInfo: Record<string, string> = key
         ? { [wire.clusterKeyInfo]: Buffer.from(key).toString('base64') }
@@ -84,17 +91,7 @@ export function controlPlaneService(
       await controlPlane.offerCopy({ logId, holderId, ...numbers });
       return {};
     },
-    async registerSchema({ serviceId, schemaInfo }) {
-      if (!schemaInfo) throw new GrpcError(Status.INVALID_ARGUMENT, 'schema_info is missing.');
-      const registered = await controlPlane.registerSchema(wire.schemaFromWire(schemaInfo), serviceId);
-      return { schemaInfo: wire.schemaToWire(registered) };
-    },
-    async getSchema({ eventType, version, schemaFingerprint }) {
-      const found = await controlPlane.getSchema({ eventType, version, fingerprint: schemaFingerprint });
-      return { schemaInfo: wire.schemaToWire(found) };
-    },
-    listCompatibleServices: (request) => schemas.compatibleServices(request),
-    validateSchemaCompatibility: (request) => schemas.validate(request),
+    ...schemaService(parts),
     createPipelineRun: (request) => runs.create(request),
     updatePipelineRun: (request) => runs.update(request),
     getPipelineRun: ({ runId }) => runs.get(runId),

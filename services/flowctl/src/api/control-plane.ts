@@ -9,6 +9,7 @@ import {
   checkServiceInfo,
   checkServiceVersion,
 } from '../membership/validate.ts';
+import { inTextFormat } from '../schemas/schema-formats.ts';
 import type { SchemaRegistry } from '../schemas/schema-registry.ts';
 import { clusterState } from '../state/cluster-state.ts';
 import { type Machine, proposeOrThrow } from '../state/machine.ts';
@@ -29,7 +30,8 @@ export function createControlPlane({ machine, leases, schemas, watched, now }: C
     async register(info) {
       checkServiceInfo(info);
       checkServiceVersion(info, machine.state.services.values());
-      return leases.register({ ...info, serviceId: info.serviceId || `${info.role || info.type}-${randomUUID()}` });
+      const named = { ...info, serviceId: info.serviceId || `${info.role || info.type}-${randomUUID()}` };
+      return leases.register({ ...named, supportedSchemas: await schemas.registerSupported(named) });
     },
     async heartbeat(beat) {
       // This control plane may be newer than the one with which the service has registered.
@@ -78,8 +80,8 @@ export function createControlPlane({ machine, leases, schemas, watched, now }: C
     async offerCopy({ logId, holderId, copiesEpoch, lastLsn }) {
       await proposeOrThrow(machine, { type: 'offer-copy', logId, holderId, copiesEpoch, lastLsn });
     },
-    registerSchema: (schema, serviceId) => schemas.register(schema, serviceId),
-    getSchema: async (query) => schemas.get(query),
+    registerSchema: async (schema, serviceId) => inTextFormat(await schemas.register(schema, serviceId)),
+    getSchema: async (query) => inTextFormat(schemas.get(query)),
     close: async () => {},
   };
 }

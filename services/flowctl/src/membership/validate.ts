@@ -7,6 +7,7 @@ import {
   versionMetadata,
 } from '@signaldb/protocol';
 import { programVersion } from '@signaldb/runtime';
+import { type EvolutionMode, evolutionModes, isEvolutionMode } from '@signaldb/schema';
 import type { ServiceRecord } from '../state/state.ts';
 
 /** Limits for registrations, because the state is kept in memory and sent to every service that watches it. */
@@ -41,6 +42,23 @@ export function checkServiceInfo(info: ServiceInfo): void {
       refuse(`A text of the registration is longer than ${limits.textCharsMax} characters.`);
   }
   for (const schema of info.supportedSchemas) checkSchemaText(schema.schemaDefinition);
+  evolutionModeOf(info);
+}
+
+/**
+ * How the schemas of a service may change.
+ * @throws GrpcError INVALID_ARGUMENT for an unknown mode
+ */
+export function evolutionModeOf({ metadata }: ServiceInfo): EvolutionMode {
+  const mode = metadata.schema_evolution || 'none';
+  if (isEvolutionMode(mode)) return mode;
+  return refuse(`schema_evolution "${mode.slice(0, 100)}" is unknown. Use one of ${evolutionModes.join(', ')}.`);
+}
+
+/** @throws GrpcError INVALID_ARGUMENT */
+export function checkEventType(eventType: string): void {
+  if (eventType === '') refuse('event_type is missing.');
+  if (eventType.length > limits.textCharsMax) refuse(`event_type is longer than ${limits.textCharsMax} characters.`);
 }
 
 /**
@@ -61,7 +79,9 @@ export function checkServiceVersion({ serviceId, metadata }: ServiceInfo, others
 
 export function checkSchemaText(definition: string): void {
   if (definition.length > limits.schemaCharsMax)
-    refuse(`schema_definition is longer than ${limits.schemaCharsMax} characters.`);
+    refuse(
+      `schema_definition is longer than ${limits.schemaCharsMax} characters, or ${limits.schemaCharsMax * 0.75} bytes of a binary format. Send the schema without rows.`,
+    );
 }
 
 export function checkLogIds(ids: Readonly<Partial<Record<'logId' | 'acceptorId' | 'writerId', string>>>): void {

@@ -1,103 +1,162 @@
 import { GrpcError, Status } from '@signaldb/grpc';
-import type * as pb from '@signaldb/proto/flowctl/control_plane';
-import { type SchemaInfo, type SchemaQuery, wire } from '@signaldb/protocol';
-import { CompatibilityLevel, compatibility, fingerprint } from '@signaldb/schema';
-import type { Schema } from 'apache-arrow';
-import type { Leases } from '../membership/leases.ts';
+import type { SchemaInfo, SchemaQuery, ServiceInfo } from '@signaldb/protocol';
+import { CompatibilityLevel, compatibility } from '@signaldb/schema';
+import { checkEventType, evolutionModeOf } from '../membership/validate.ts';
 import type { Machine } from '../state/machine.ts';
-import { parseSchema } from './schema-text.ts';
+import { schemaReference } from '../state/schemas.ts';
+import { checkEvolution } from './check-evolution.ts';
+import { isBinaryFormat, type ParsedSchema, parseSchema } from './schema-formats.ts';
 
-/** The versions of each event type's schema, and their compatibility. */
+/** The versions of each event type's schema. docs/schemas.md has the rules. */
 export interface SchemaRegistry {
-  /** @param serviceId a registered service that supports the schema */
+  /**
+   * @param serviceId a registered service that supports the schema, and whose `schema_evolution` applies
+   * @throws GrpcError INVALID_ARGUMENT, FAILED_PRECONDITION
+   */
   register(schema: SchemaInfo, serviceId?: string): Promise<SchemaInfo>;
+  /**
+   * Registers the supported schemas of a service that is about to register. If one is refused, none is registered.
+   * @returns references to them, for the service's record
+   * @throws GrpcError INVALID_ARGUMENT, FAILED_PRECONDITION
+   */
+  registerSupported(service: ServiceInfo): Promise<SchemaInfo[]>;
+  /** @throws GrpcError NOT_FOUND */
   get(query: SchemaQuery): SchemaInfo;
-  validate(request: pb.CompatibilityRequest): pb.CompatibilityResponse;
-  /** The services that support a schema of the target event type with which they can read data of the source schema. */
-  compatibleServices(request: pb.CompatibilityRequest): pb.ServiceList;
+  /**
+   * Reads a schema's definition. If it has none, reads the registered schema that its fingerprint or version names.
+   * @throws GrpcError INVALID_ARGUMENT, NOT_FOUND
+   */
+  read(schema: SchemaInfo): Promise<ParsedSchema>;
 }
 
-/** Whether readers with the newer schema can read data of the older one. */
-const isReadable = (older: Schema, newer: Schema): boolean =>
-  (compatibility(older, newer).level & CompatibilityLevel.backward) !== 0;
-
-export function createSchemaRegistry(machine: Machine, leases: Leases): SchemaRegistry {
+export function createSchemaRegistry(machine: Machine): SchemaRegistry {
   const versionsOf = (eventType: string) => machine.state.schemas.get(eventType) ?? [];
+  const parsed = new WeakMap<SchemaInfo, Promise<ParsedSchema>>();
+  let lastChange: Promise<unknown> = Promise.resolve();
 
-  function find({ eventType, version = 0, fingerprint: wanted = '' }: SchemaQuery): SchemaInfo | undefined {
-    const versions = versionsOf(eventType);
-    if (wanted) return versions.find((schema) => schema.schemaFingerprint === wanted);
-    return version === 0 ? versions.at(-1) : versions[version - 1];
+  /** Runs changes one after another, so that each is checked against the result of the one before. */
+  function inTurn<T>(change: () => Promise<T>): Promise<T> {
+    const result = lastChange.then(change);
+    lastChange = result.catch(() => undefined);
+    return result;
   }
 
-  function get(query: SchemaQuery): SchemaInfo {
-    const found = find(query);
+  function parse(info: SchemaInfo): Promise<ParsedSchema> {
+    const result = parsed.get(info) ?? parseSchema(info);
+    parsed.set(info, result);
+    return result;
+  }
+
+  function get({ eventType, version = 0, fingerprint: wanted = '' }: SchemaQuery): SchemaInfo {
+    const versions = versionsOf(eventType);
+    const byVersion = version === 0 ? versions.at(-1) : versions[version - 1];
+    const found = wanted ? versions.find((schema) => schema.schemaFingerprint === wanted) : byVersion;
     if (found) return found;
-    const { eventType, version = 0, fingerprint: wanted = '' } = query;
     const which = wanted ? ` with the fingerprint ${wanted}` : version === 0 ? '' : ` of version ${version}`;
     throw new GrpcError(Status.NOT_FOUND, `event type "${eventType}" has no registered schema${which}`);
   }
 
-  const sourceOf = (request: pb.CompatibilityRequest): Schema =>
-    parseSchema(get({ eventType: request.sourceEventType, fingerprint: request.sourceSchemaFingerprint }));
+  /** Returns the schema with its fingerprint. */
+  async function identify(given: SchemaInfo): Promise<SchemaInfo> {
+    checkEventType(given.eventType);
+    const result = await parseSchema(given);
+    const info = { ...given, schemaFormat: given.schemaFormat || 'arrow-json', schemaFingerprint: result.fingerprint };
+    parsed.set(info, Promise.resolve(result));
+    return info;
+  }
 
-  /** Finds the schema that a service supports: a definition, or the fingerprint of a registered schema. */
-  function supportedSchema(given: SchemaInfo): Schema | undefined {
-    const { eventType, schemaFingerprint, schemaDefinition } = given;
-    const schema = schemaDefinition !== '' ? given : find({ eventType, fingerprint: schemaFingerprint });
-    try {
-      return schema && parseSchema(schema);
-    } catch {
-      return undefined; // A service with an unreadable schema must not hide the others.
+  /**
+   * Compares each schema with the newest version that the service supports so far, or with the event type's newest one
+   * if it supports none. A registered version is compared only if it is a step forward for the service, so that a
+   * service can always restart or be rolled back.
+   */
+  async function checkChanges(service: ServiceInfo, schemas: readonly SchemaInfo[]): Promise<void> {
+    const { serviceId } = service;
+    const mode = evolutionModeOf(service);
+    if (mode === 'none') return;
+    const supported = [...(machine.state.services.get(serviceId)?.info.supportedSchemas ?? [])];
+    const added: SchemaInfo[] = [];
+    for (const schema of schemas) {
+      const { eventType } = schema;
+      const versions = [...versionsOf(eventType), ...added.filter((other) => other.eventType === eventType)];
+      const index = versions.findIndex((version) => isSame(version, schema));
+      const ownIndex = versions.findLastIndex((version) => supported.some((own) => isSame(own, version)));
+      const isNew = index < 0 && schema.schemaDefinition !== '';
+      const olderIndex = isNew && ownIndex < 0 ? versions.length - 1 : ownIndex;
+      const previous = versions[olderIndex];
+      if (previous && (isNew || index > olderIndex)) {
+        const older = (await parse(previous)).schema;
+        const newer = (await parse(versions[index] ?? schema)).schema;
+        checkEvolution({ serviceId, mode, eventType, olderVersion: olderIndex + 1, older, newer });
+      }
+      if (isNew) added.push(schema);
+      supported.push(schema);
+    }
+  }
+
+  async function add(info: SchemaInfo, serviceId?: string): Promise<SchemaInfo> {
+    const { schema } = await parse(info);
+    // The schemas are compared here and not in the state machine, because replicas of another version might come to
+    // another result.
+    for (;;) {
+      const versions = versionsOf(info.eventType);
+      const compatibleVersions: number[] = [];
+      for (const older of versions) {
+        const { level } = compatibility((await parse(older)).schema, schema);
+        if ((level & CompatibilityLevel.backward) !== 0) compatibleVersions.push(older.version);
+      }
+      const outcome = await machine.propose({
+        type: 'register-schema',
+        schema: { ...info, version: versions.length + 1, compatibleVersions },
+        ...(serviceId && { serviceId }),
+      });
+      if (outcome.ok) return outcome.value as SchemaInfo;
+      if (outcome.code !== 'ABORTED') throw new GrpcError(Status[outcome.code], outcome.message);
     }
   }
 
   return {
     get,
-    async register(given, serviceId) {
-      if (!given.eventType) throw new GrpcError(Status.INVALID_ARGUMENT, 'event_type is missing.');
-      const schema = parseSchema(given);
-      // The schemas are compared here and not in the state machine, because replicas of another version might come to
-      // another result.
-      for (;;) {
-        const versions = versionsOf(given.eventType);
-        const readable = versions.filter((older) => isReadable(parseSchema(older), schema));
-        const outcome = await machine.propose({
-          type: 'register-schema',
-          schema: {
-            ...given,
-            schemaFormat: given.schemaFormat || 'arrow-json',
-            schemaFingerprint: fingerprint(schema),
-            version: versions.length + 1,
-            compatibleVersions: readable.map(({ version }) => version),
-          },
-          ...(serviceId && { serviceId }),
-        });
-        if (outcome.ok) return outcome.value as SchemaInfo;
-        if (outcome.code !== 'ABORTED') throw new GrpcError(Status[outcome.code], outcome.message);
-      }
+    async read(given) {
+      const { eventType, version, schemaFingerprint, schemaDefinition } = given;
+      return parse(schemaDefinition !== '' ? given : get({ eventType, version, fingerprint: schemaFingerprint }));
     },
-    validate(request) {
-      const { sourceEventType, targetEventType, targetSchemaFingerprint } = request;
-      const target = get({ eventType: targetEventType || sourceEventType, fingerprint: targetSchemaFingerprint });
-      const { level, changes } = compatibility(sourceOf(request), parseSchema(target));
-      return {
-        isCompatible: (level & CompatibilityLevel.backward) !== 0,
-        level: level as pb.CompatibilityLevel,
-        changes: changes.map(String),
-      };
+    async register(given, serviceId = '') {
+      const schema = await identify(given);
+      return inTurn(async () => {
+        const service = machine.state.services.get(serviceId);
+        if (service) await checkChanges(service.info, [schema]);
+        return add(schema, serviceId);
+      });
     },
-    compatibleServices(request) {
-      const source = sourceOf(request);
-      const eventType = request.targetEventType || request.sourceEventType;
-      const wanted = request.targetSchemaFingerprint;
-      const canRead = (supported: SchemaInfo): boolean => {
-        if (supported.eventType !== eventType) return false;
-        const schema = supportedSchema(supported);
-        return schema !== undefined && (!wanted || fingerprint(schema) === wanted) && isReadable(source, schema);
-      };
-      const services = [...machine.state.services.values()].filter(({ info }) => info.supportedSchemas.some(canRead));
-      return { services: services.map(({ info }) => wire.statusToWire(leases.status(info.serviceId))) };
+    async registerSupported(service) {
+      if (service.supportedSchemas.length === 0) return [];
+      const schemas: SchemaInfo[] = [];
+      for (const given of service.supportedSchemas)
+        schemas.push(given.schemaDefinition === '' ? checkedReference(given) : await identify(given));
+      return inTurn(async () => {
+        await checkChanges(service, schemas);
+        for (const schema of schemas) {
+          const isRegistered = versionsOf(schema.eventType).some((version) => isSame(version, schema));
+          if (schema.schemaDefinition !== '' && !isRegistered) await add(schema);
+        }
+        return schemas.map(schemaReference);
+      });
     },
   };
+}
+
+const isSame = (a: SchemaInfo, b: SchemaInfo): boolean =>
+  a.eventType === b.eventType && a.schemaFingerprint === b.schemaFingerprint;
+
+/** The schema that a reference names needn't be registered yet, because a reader may start before the writer. */
+function checkedReference(given: SchemaInfo): SchemaInfo {
+  const { eventType, schemaFormat, schemaFingerprint } = given;
+  checkEventType(eventType);
+  const isValid = schemaFingerprint === '' ? !isBinaryFormat(schemaFormat) : /^[0-9a-f]{64}$/.test(schemaFingerprint);
+  if (isValid) return given;
+  throw new GrpcError(
+    Status.INVALID_ARGUMENT,
+    `The supported schema of "${eventType}" needs a schema_definition, or a schema_fingerprint of 64 hexadecimal digits as RegisterSchema returns it.`,
+  );
 }

@@ -20,26 +20,24 @@ export function registerSchema(
   return [withSupport({ ...state, schemas }, serviceId, schema), done(schema)];
 }
 
+/** Names a registered schema without repeating its definition. */
+export function schemaReference({ eventType, schemaFingerprint }: SchemaInfo): SchemaInfo {
+  return { eventType, schemaFingerprint, schemaFormat: '', schemaDefinition: '', version: 0, compatibleVersions: [] };
+}
+
 const supportedMax = 256;
 
 /**
  * Adds a schema to those that a registered service supports. Only its fingerprint is added, because the definition is
  * in the state already.
  */
-function withSupport(state: FlowState, serviceId = '', { eventType, schemaFingerprint }: SchemaInfo): FlowState {
+function withSupport(state: FlowState, serviceId = '', schema: SchemaInfo): FlowState {
+  const { eventType, schemaFingerprint } = schema;
   const service = state.services.get(serviceId);
   if (!service) return state;
   const others = service.info.supportedSchemas.filter(
     (known) => known.eventType !== eventType || known.schemaFingerprint !== schemaFingerprint,
   );
-  const added = {
-    eventType,
-    schemaFingerprint,
-    schemaFormat: '',
-    schemaDefinition: '',
-    version: 0,
-    compatibleVersions: [],
-  };
-  const info = { ...service.info, supportedSchemas: [...others, added].slice(-supportedMax) };
+  const info = { ...service.info, supportedSchemas: [...others, schemaReference(schema)].slice(-supportedMax) };
   return { ...state, services: withEntry(state.services, serviceId, { ...service, info }) };
 }
