@@ -208,18 +208,19 @@ describe('connectControlPlane', () => {
       const controlPlane = connect(await relay((await serve(fake)).port, first));
       const watched = controlPlane.watch()[Symbol.asyncIterator]();
       const seen = watched.next();
-      const beganMs = performance.now();
+      // A call on the silent connection ends at its deadline, so this counts how long that connection is kept.
+      let lateCalls = 0;
       for (let registered = false; !registered; ) {
         const answer = await controlPlane.register(exampleInfo('a')).catch((error) => error as GrpcError);
         registered = !(answer instanceof GrpcError);
         if (answer instanceof GrpcError) expect(unanswered).toContain(answer.code);
-        expect(performance.now() - beganMs).toBeLessThan(10_000);
+        if (answer instanceof GrpcError && answer.code === Status.DEADLINE_EXCEEDED) lateCalls++;
+        expect(lateCalls).toBeLessThan(10);
       }
       expect((await seen).value).toMatchObject({ revision: 7 });
       await controlPlane.close();
       await watched.return?.();
     },
-    15_000,
   );
 
   it('tells that nothing listens only when all nodes have refused a connection', async () => {

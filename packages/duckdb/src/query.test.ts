@@ -75,12 +75,11 @@ describe('streaming', () => {
 });
 
 describe('cancelling', () => {
-  it('rejects with the reason, soon, and leaves the connection usable', async () => {
+  it('rejects with the reason, stops the query, and leaves the connection usable', async () => {
     const abort = new AbortController();
-    const started = performance.now();
     setTimeout(() => abort.abort(new Error('enough')), 50);
     await expect(connection.query(long, { signal: abort.signal })).rejects.toThrow('enough');
-    expect(performance.now() - started).toBeLessThan(5000);
+    // The long query has 9 × 10¹² rows. If it went on, the connection would be busy for hours.
     expect(await values(await connection.query('SELECT 1'))).toEqual([1]);
   });
 

@@ -52,12 +52,15 @@ describe.each(stores)('an object store: %s', (name, create) => {
   const keys = (prefix: string) => keysIn(store, prefix);
 
   it('gives back what was put, and the newest of it', async () => {
+    const beforeMs = Date.now();
     await store.put('a/b/c.txt', Buffer.from('one'));
     await store.put('a/b/c.txt', Buffer.from('second'));
     expect(await text('a/b/c.txt')).toBe('second');
     const { key, size, modified } = await store.stat('a/b/c.txt');
     expect([key, size]).toEqual(['a/b/c.txt', 6]);
-    expect(Math.abs(modified.getTime() - Date.now())).toBeLessThan(60_000);
+    // S3 states whole seconds, and the clock of a file system lags a little.
+    expect(modified.getTime()).toBeGreaterThan(beforeMs - 2000);
+    expect(modified.getTime()).toBeLessThan(Date.now() + 2000);
   });
 
   it('takes nothing at all, odd names, and a file', async () => {

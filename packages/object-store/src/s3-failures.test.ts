@@ -88,13 +88,12 @@ describe('an S3 server that fails', () => {
   });
 
   it('does not take longer than a call may', async () => {
-    const { store } = await storeOf([hang], { silenceMsMax: 10_000, retry: { callMsMax: 150 } });
-    const started = performance.now();
+    // Silence alone would end the request long after the test's time-out.
+    const { store } = await storeOf([hang], { silenceMsMax: 3_600_000, retry: { callMsMax: 150 } });
     await expect(store.put('key', Buffer.from('x'))).rejects.toMatchObject({
       code: 'UNAVAILABLE',
       message: expect.stringMatching(/150 ms/),
     });
-    expect(performance.now() - started).toBeLessThan(2000);
     await store.close();
   });
 

@@ -257,22 +257,23 @@ describe('what is unusual but right', () => {
 });
 
 describe('much of something', () => {
-  const attribute = (key: string) => message(9, text(1, key), message(2, text(1, 'value')));
+  const value = message(2, text(1, 'value'));
+  const attribute = (key: string) => message(9, text(1, key), value);
 
   it.each([
     ['different keys', (i: number) => `key.${i}`],
     ['one key', () => 'key'],
     ['keys in changing case', (i: number) => (i % 2 === 0 ? 'key' : 'KEY')],
-  ])('takes 100 000 attributes in one span: %s', (_, keyOf) => {
-    const body = spanWith(Buffer.concat(Array.from({ length: 100_000 }, (_, i) => attribute(keyOf(i)))));
-    const start = performance.now();
+  ])('takes 500 000 attributes in one span: %s', (_, keyOf) => {
+    // Comparing each key with all others would take over 10¹¹ steps.
+    const count = 500_000;
+    const body = spanWith(Buffer.concat(Array.from({ length: count }, (_, i) => attribute(keyOf(i)))));
     const appender = createSignalAppender({ signal: 'traces' });
     appender.append(body, 'protobuf');
     appender.commit(1);
     const [row] = appender.seal()[0]!.batch.toArray();
     const columns = Object.entries(row!.toJSON()).filter(([name, value]) => name.startsWith('span.') && value !== null);
-    expect(columns.length + row!.toJSON().span_overflow.length).toBe(100_000);
-    expect(performance.now() - start).toBeLessThan(5000);
+    expect(columns.length + row!.toJSON().span_overflow.length).toBe(count);
   });
 
   it('takes a text of 10 MB', () => {

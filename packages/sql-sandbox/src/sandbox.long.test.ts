@@ -110,16 +110,15 @@ describe('Sandbox', () => {
     "SELECT length(repeat('x', 2000000000))",
     'SELECT len(list_transform(range(50000000), lambda x: x::VARCHAR))',
   ])('is ended when it takes too much memory: %s', async (sql) => {
-    const sandbox = start();
+    // The process has to end without the grace of a cancelled query, which outlasts the test.
+    const sandbox = start({ cancelGraceMs: 3_600_000 });
     await run(sandbox, 'SELECT 1');
     const before = process.memoryUsage.rss();
-    const began = performance.now();
     await expect(run(sandbox, sql)).rejects.toMatchObject({
       code: Status.RESOURCE_EXHAUSTED,
       details: expect.stringContaining('querier.sqlMemoryBytesMax'),
     });
     expect(sandbox.hasEnded).toBe(true);
-    expect(performance.now() - began).toBeLessThan(20_000);
     expect(process.memoryUsage.rss() - before).toBeLessThan(100 << 20);
     expect(ends.at(-1)).toBe('memory');
     await expect(sandbox.parse('SELECT 1')).rejects.toMatchObject({ code: Status.RESOURCE_EXHAUSTED });

@@ -187,9 +187,9 @@ describe.each<Transport>(['inproc', 'sockets'])('an acceptor and its writer over
     writer.holdCommits = true;
     const acceptor = await harness.start({ drainMsMax: 200 });
     await acceptor.otlp.traces(['s1']);
-    const started = performance.now();
+    // The writer holds its commits until the acceptor has stopped, so only drainMsMax can end the wait.
     await acceptor.close();
-    expect(performance.now() - started).toBeLessThan(3000);
+    expect(writer.rows).toEqual([]);
     expect(harness.controlPlane.state.logs.every(({ drained }) => !drained)).toBe(true);
     writer.holdCommits = false;
     await harness.start();

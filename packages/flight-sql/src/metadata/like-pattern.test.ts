@@ -30,8 +30,7 @@ it('matches nothing if the pattern is much longer than any name, except for repe
   expect(likePattern(`a${'%'.repeat(20_000)}`)('ab')).toBe(true);
 });
 
-it('takes no time over hostile patterns', () => {
-  const began = performance.now();
+it('does not backtrack over hostile patterns', () => {
+  // A matcher that tries every way to place 50 letters among 5,000 would never end.
   expect(likePattern(`${'%a'.repeat(50)}%b`)('a'.repeat(5000))).toBe(false);
-  expect(performance.now() - began).toBeLessThan(1000);
 });

@@ -143,6 +143,7 @@ overEachTransport((connect, transport) => {
         },
       });
       const headers: (string | undefined)[] = [];
+      const calledAtMs = Date.now();
       await all(
         client.doGet(bytes(''), {
           metadata: { 'X-Scope-OrgID': 't1', 'trace-bin': Buffer.from([1, 2]).toString('base64') },
@@ -153,7 +154,7 @@ overEachTransport((connect, transport) => {
       expect(headers).toEqual(['yes', '\x00\x01']);
       expect(seen!.metadata.get('x-scope-orgid')).toBe('t1');
       expect([...seen!.metadata.getBinary('trace-bin')!]).toEqual([1, 2]);
-      expect(seen!.deadline!.getTime()).toBeGreaterThan(Date.now() + 30_000);
+      expect(seen!.deadline!.getTime()).toBeGreaterThan(calledAtMs + 30_000);
       expect(seen!.transport).toBe(transport === 'inproc' ? 'inproc' : 'grpc');
       await client.getSchema({ path: [] }, { onHeaders: (metadata) => headers.push(metadata.get('x-answer')) });
       expect(headers[2]).toBe('unary');

@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { recordKind } from '../journal/journal-record.ts';
 import { initialState } from '../state/state.ts';
 import { stateToJson } from '../state/state-json.ts';
@@ -49,11 +49,15 @@ describe('ReplicatedState', () => {
   });
 
   it('has a clock that its own entries don’t change', () => {
-    const state = new ReplicatedState();
-    const aheadMs = () => state.now() - Date.now();
-    const beforeMs = aheadMs();
-    for (let i = 0; i < 20_000; i++) state.apply(state.record(recordKind.metadataFile, { name: 'a' }));
-    expect(aheadMs() - beforeMs).toBeLessThan(1000);
+    const stoppedClock = jest.spyOn(performance, 'now').mockReturnValue(1000);
+    try {
+      const state = new ReplicatedState();
+      const beforeMs = state.now();
+      for (let i = 0; i < 100; i++) state.apply(state.record(recordKind.metadataFile, { name: 'a' }));
+      expect(state.now()).toBe(beforeMs);
+    } finally {
+      stoppedClock.mockRestore();
+    }
   });
 
   it('refuses entries of a newer version', () => {

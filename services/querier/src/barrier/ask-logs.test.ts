@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { behindInAnyTable, type HotFilesAnswer, isBehind, type LogBehind } from '@signaldb/protocol';
 import { ScriptedCluster, type Scripts } from '../testing/scripted-cluster.ts';
@@ -168,11 +168,13 @@ describe('askLogs', () => {
       0,
     ],
   ])('names %s', async (_name, what, reason, files) => {
-    const began = performance.now();
-    const tail = await ask(scene(what));
+    const cluster = scene(what);
+    const rounds = jest.spyOn(cluster, 'currentState');
+    const tail = await ask(cluster);
     expect(tail.gaps.map((gap) => gap.reason)).toEqual([expect.stringMatching(reason)]);
     expect(tail.files).toHaveLength(files);
-    expect(performance.now() - began).toBeLessThan(2000);
+    // Few pauses fit into logMoveWaitMsMax, and fewer on a slow machine.
+    expect(rounds.mock.calls.length).toBeLessThan(10);
   });
 
   it.each<[string, Scene]>([

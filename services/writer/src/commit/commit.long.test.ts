@@ -310,10 +310,11 @@ describe('start and end', () => {
     stream.send(spansOf([1]));
     stream.through(1);
     await stream.acknowledged(1, 'memory');
-    harness.store.fail('hang');
-    const startedAt = performance.now();
+    // The store hangs for longer than the test may take.
+    harness.store.fail('hang', { hangMs: 3_600_000 });
     await writer.close();
-    expect(performance.now() - startedAt).toBeLessThan(9000);
+    await expect(stream.ended).rejects.toMatchObject({ code: Status.UNAVAILABLE });
+    harness.store.heal();
   });
 });
 
