@@ -1,6 +1,3 @@
-import type { CheckedStatement } from '../statement/checked-statement.ts';
-import { nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
-
 /** The columns that a statement may use, in any of its tables. It may use fewer. */
 export interface UsedColumns {
   /** Whether it uses columns without naming them, as `*` does. */
@@ -9,28 +6,3 @@ export interface UsedColumns {
 }
 
 export const allUsed: UsedColumns = { areAll: true, has: () => true };
-
-/** Examines a statement and the views of the catalog that it reads. */
-export function usedColumns(statement: CheckedStatement): UsedColumns {
-  const parts = [statement, ...statement.storedViews.map(({ query }) => query)];
-  if (parts.some(usesAll)) return allUsed;
-  const text = parts.map(({ sql }) => sql.toLowerCase()).join('\n');
-  return { areAll: false, has: (name) => text.includes(name.toLowerCase().replaceAll('"', '""')) };
-}
-
-function usesAll({ tree, references }: CheckedStatement): boolean {
-  // Built-in functions for FROM name the columns that they use.
-  if (references.tables.length === 0) return false;
-  // The name of a table stands for its whole row.
-  const rows = new Set(references.tables.map(({ name, alias }) => (alias || name).toLowerCase()));
-  if (references.columns.some(({ name }) => rows.has(name.at(-1)!.toLowerCase()))) return true;
-  for (const node of nodesOf(tree)) if (isOfAllColumns(node)) return true;
-  return false;
-}
-
-const isOfAllColumns = ({ type, ref_type: join, column_name_alias: aliases = [] }: TreeNode): boolean =>
-  type === 'STAR' ||
-  type === 'PIVOT' ||
-  type === 'POSITIONAL_REFERENCE' ||
-  join === 'NATURAL' ||
-  (type === 'BASE_TABLE' && aliases.length > 0);
