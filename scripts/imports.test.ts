@@ -36,6 +36,18 @@ it('accepts imports that go one way', async () => {
   expect(importFaults(root)).toEqual([]);
 });
 
+it('accepts a folder that imports its parent, and tests that import against the direction of folders', async () => {
+  await write('packages/wal', [], {
+    'index.ts': "import './write/append.ts';",
+    'limits.ts': '',
+    'write/append.ts': "import '../format/record.ts';\nimport '../limits.ts';",
+    'format/record.ts': '',
+    'format/record.test.ts': "import '../write/append.ts';",
+    'format/testing/records.ts': "import '../../write/append.ts';",
+  });
+  expect(importFaults(root)).toEqual([]);
+});
+
 it('finds what the installed command lacks or needn’t have in the root package.json', async () => {
   await write('packages/wal', ['pino', 'zod'], "import 'pino'; import 'zod';");
   await write('packages/unused', ['yaml'], "import 'yaml';");
@@ -85,6 +97,17 @@ it.each<[string, () => Promise<void>, string]>([
         'c.ts': "import type { A } from './a.ts';",
       }),
     'these files import each other: packages/wal/a.ts → packages/wal/b.ts → packages/wal/c.ts → packages/wal/a.ts',
+  ],
+  [
+    'sibling folders that import each other, although no files do',
+    () =>
+      write('packages/wal', [], {
+        'a/one.ts': "import '../b/deep/one.ts';",
+        'b/deep/one.ts': "import '../../c/one.ts';",
+        'c/one.ts': "import type { A } from '../a/two.ts';",
+        'a/two.ts': '',
+      }),
+    'these folders import each other: packages/wal/a → packages/wal/b → packages/wal/c → packages/wal/a; move files so that imports go one way',
   ],
 ])('refuses %s', async (_, prepare, fault) => {
   await write('services/writer', [], '');

@@ -1,9 +1,9 @@
-// Checks the rules for imports: proto → packages → services; no service imports another one; there are no cycles; only
-// dependencies in the package.json are used. Also finds unused exports.
+// Checks the rules for imports: proto → packages → services; no service imports another one; there are no cycles of
+// files or of sibling folders; only dependencies in the package.json are used. Also finds unused exports.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, join, relative, resolve } from 'node:path';
-import { importCycles } from './import-cycles.ts';
+import { folderCycles, importCycles } from './import-cycles.ts';
 import { rootDependencyFaults } from './root-dependencies.ts';
 import { unusedExports } from './unused-exports.ts';
 
@@ -45,6 +45,10 @@ export function importFaults(root: string): ImportFault[] {
   ]);
   const byName = new Map(packages.map((found) => [found.name, found]));
   const files = packages.flatMap(({ sources }) => sources);
+  const productFiles = packages
+    .flatMap(({ layer, sources }) => (layer < firstToolLayer ? sources : []))
+    .filter(({ path }) => !isForDevelopment(relative(root, path)));
+  const shown = (cycle: readonly string[]) => cycle.map((path) => relative(root, path)).join(' → ');
   return [
     ...packages.flatMap((own) => own.sources.flatMap((source) => sourceFaults(root, own, source, byName))),
     ...packages.flatMap(unusedDependencies),
@@ -55,8 +59,9 @@ export function importFaults(root: string): ImportFault[] {
         text,
       })),
     ),
-    ...importCycles(new Map(files.map(({ path, imports }) => [path, filesOf(path, imports)]))).map(
-      (cycle) => `these files import each other: ${cycle.map((path) => relative(root, path)).join(' → ')}`,
+    ...importCycles(importedFiles(files)).map((cycle) => `these files import each other: ${shown(cycle)}`),
+    ...folderCycles(importedFiles(productFiles)).map(
+      (cycle) => `these folders import each other: ${shown(cycle)}; move files so that imports go one way`,
     ),
   ];
 }
@@ -114,6 +119,9 @@ function sourcesBelow(folder: string): Source[] {
 
 const filesOf = (path: string, imports: readonly string[]): string[] =>
   imports.flatMap((wanted) => (wanted.startsWith('.') ? [resolve(dirname(path), wanted)] : []));
+
+const importedFiles = (sources: readonly Source[]): Map<string, string[]> =>
+  new Map(sources.map(({ path, imports }) => [path, filesOf(path, imports)]));
 
 function sourceFaults(
   root: string,
