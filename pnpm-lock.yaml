@@ -506,6 +506,12 @@ importers:
         specifier: 1.5.6-r.1
         version: 1.5.6-r.1
 
+  packages/promql:
+    dependencies:
+      re2js:
+        specifier: 2.10.0
+        version: 2.10.0
+
   packages/protocol:
     dependencies:
       '@signaldb/flight':

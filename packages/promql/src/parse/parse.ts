@@ -1,0 +1,164 @@
+// A recursive-descent parser. Binary operators are read by precedence climbing.
+import { quote } from '../errors.ts';
+import type { Aggregation, BinaryOperator, Grouping, Matching } from '../operators.ts';
+import type { Aggregate, Binary, Call, Expression } from './ast.ts';
+import { binaryFault, checkArguments, operandType } from './check.ts';
+import type { Matcher } from './matcher.ts';
+import { parseInstantSelector, parseModifiers } from './parse-selector.ts';
+import {
+  aggregationSignatures,
+  experimentalFunctions,
+  type FunctionName,
+  functionSignatures,
+  type Signature,
+} from './signatures.ts';
+import { type QueryDurations, TokenStream } from './token-stream.ts';
+
+/** The binary operators, from the lowest precedence to the highest. */
+const levels: readonly (readonly BinaryOperator[])[] = [
+  ['or'],
+  ['and', 'unless'],
+  ['==', '!=', '<', '<=', '>', '>=', '</', '>/'],
+  ['+', '-'],
+  ['*', '/', '%', 'atan2'],
+  ['^'],
+];
+const levelOf = new Map<string, number>(levels.flatMap((operators, level) => operators.map((text) => [text, level])));
+const powerLevel = levels.length - 1;
+
+/** The keywords that can't be the name of a metric. */
+const reserved = new Set(['on', 'ignoring', 'group_left', 'group_right', 'bool', 'atan2']);
+
+/**
+ * Parses a query and checks its types.
+ * @throws PromQLError with the position of the first fault, as in `1:5: parse error: …`
+ */
+export function parseQuery(query: string, durations?: QueryDurations): Expression {
+  const tokens = new TokenStream(query, durations);
+  const expression = parseExpression(tokens, 0);
+  if (tokens.peek().kind !== 'end') throw tokens.unexpected('an operator or the end of the query');
+  return expression;
+}
+
+/**
+ * Parses a selector without modifiers, such as the parameter `match[]` of the HTTP API.
+ * @throws PromQLError
+ */
+export function parseSelector(selector: string): readonly Matcher[] {
+  const tokens = new TokenStream(selector);
+  const { matchers } = parseInstantSelector(tokens);
+  if (tokens.peek().kind !== 'end') throw tokens.unexpected('the end of the selector');
+  return matchers;
+}
+
+function parseExpression(tokens: TokenStream, levelMin: number): Expression {
+  let left = tokens.nested(() => parseUnary(tokens));
+  for (;;) {
+    const level = levelOf.get(tokens.keyword());
+    if (level === undefined || level < levelMin) return left;
+    left = parseBinary(tokens, left, level);
+  }
+}
+
+function parseBinary(tokens: TokenStream, left: Expression, level: number): Binary {
+  const operator = tokens.keyword() as BinaryOperator;
+  const position = tokens.next().start;
+  const bool = tokens.accept('bool') !== undefined;
+  const matching = parseMatching(tokens);
+  if (/^fill(_left|_right)?$/.test(tokens.keyword()) && tokens.keyword(1) === '(') throw tokens.experimental();
+  // Only `^` groups from the right.
+  const right = tokens.nested(() => parseExpression(tokens, Math.min(level + 1, powerLevel)));
+  const types = [left, right].map((operand) => operandType(tokens, operator, operand));
+  const type = types.includes('vector') ? 'vector' : 'scalar';
+  const node: Binary = { kind: 'binary', type, start: left.start, operator, bool, matching, left, right };
+  const fault = binaryFault(node);
+  if (fault) throw tokens.error(fault, position);
+  return node;
+}
+
+function parseMatching(tokens: TokenStream): Matching {
+  const keyword = tokens.accept('on', 'ignoring');
+  if (!keyword) return { without: true, names: [], include: [] };
+  const grouping = { without: keyword === 'ignoring', names: parseLabelNames(tokens) };
+  const group = tokens.accept('group_left', 'group_right');
+  if (!group) return { ...grouping, include: [] };
+  const include = tokens.keyword() === '(' ? parseLabelNames(tokens) : [];
+  return { ...grouping, many: group === 'group_left' ? 'left' : 'right', include };
+}
+
+function parseLabelNames(tokens: TokenStream): string[] {
+  tokens.expect('(');
+  return tokens.list(')', () => {
+    const { kind, text } = tokens.peek();
+    if ((kind !== 'word' && kind !== 'string') || text === '' || !text.isWellFormed())
+      throw tokens.unexpected('a label name');
+    return tokens.next().text;
+  });
+}
+
+function parseUnary(tokens: TokenStream): Expression {
+  const { start } = tokens.peek();
+  const sign = tokens.accept('+', '-');
+  if (sign) {
+    const operand = parseExpression(tokens, powerLevel);
+    const type = operandType(tokens, sign, operand);
+    if (sign === '+') return operand;
+    if (operand.kind === 'number') return { ...operand, start, value: -operand.value };
+    return { kind: 'negation', type, start, operand };
+  }
+  if (!tokens.accept('(')) return parseModifiers(tokens, parseOperand(tokens), false);
+  const inner = parseExpression(tokens, 0);
+  tokens.expect(')');
+  return parseModifiers(tokens, inner, true);
+}
+
+function parseOperand(tokens: TokenStream): Expression {
+  const { kind, start } = tokens.peek();
+  const keyword = tokens.keyword();
+  if (kind === 'number') return { kind, type: 'scalar', start, value: tokens.next().value };
+  if (kind === 'string') return { kind, type: 'string', start, value: tokens.next().text };
+  if (tokens.accept('inf', 'nan'))
+    return { kind: 'number', type: 'scalar', start, value: keyword === 'inf' ? Infinity : NaN };
+  if (keyword === '{') return parseInstantSelector(tokens);
+  if (kind !== 'word' || reserved.has(keyword)) throw tokens.unexpected('an expression');
+  const following = tokens.keyword(1);
+  if (following === '(' || following === 'by' || following === 'without') {
+    if (keyword === 'limitk' || keyword === 'limit_ratio') throw tokens.experimental();
+    if (Object.hasOwn(aggregationSignatures, keyword)) return parseAggregate(tokens, keyword as Aggregation);
+  }
+  return following === '(' ? parseCall(tokens) : parseInstantSelector(tokens);
+}
+
+function parseArguments(tokens: TokenStream): Expression[] {
+  tokens.expect('(');
+  const args = tokens.list(')', () => parseExpression(tokens, 0));
+  if (tokens.keyword(-2) === ',') throw tokens.error('remove the comma after the last argument', tokens.peek(-2).start);
+  return args;
+}
+
+function parseCall(tokens: TokenStream): Call {
+  const { text, start } = tokens.peek();
+  if (experimentalFunctions.has(text)) throw tokens.experimental();
+  if (!Object.hasOwn(functionSignatures, text)) throw tokens.error(`unknown function ${quote(text)}`);
+  const name = text as FunctionName;
+  const signature: Signature = functionSignatures[name];
+  const token = tokens.next();
+  const args = parseArguments(tokens);
+  checkArguments(tokens, token, signature, args);
+  return { kind: 'call', type: signature.result ?? 'vector', start, name, args };
+}
+
+function parseGrouping(tokens: TokenStream): Grouping | undefined {
+  const keyword = tokens.accept('by', 'without');
+  return keyword && { without: keyword === 'without', names: parseLabelNames(tokens) };
+}
+
+function parseAggregate(tokens: TokenStream, operator: Aggregation): Aggregate {
+  const token = tokens.next();
+  const leading = parseGrouping(tokens);
+  const args = parseArguments(tokens);
+  const grouping = leading ?? parseGrouping(tokens) ?? { without: false, names: [] };
+  checkArguments(tokens, token, aggregationSignatures[operator], args);
+  const [operand, parameter] = args.toReversed();
+  return { kind: 'aggregate', type: 'vector', start: token.start, operator, grouping, parameter, operand: operand! };
+}
