@@ -13,34 +13,38 @@ export interface Matcher {
   readonly values: ReadonlySet<string> | undefined;
 }
 
-/** The greatest size of a compiled expression, estimated as its length multiplied by its counted repetitions. */
-const patternSizeMax = 50_000;
+/** The greatest size of all regular expressions of a query together. It limits the time for compiling them. */
+export const patternSizeMax = 50_000;
 /** RE2 refuses nested repetitions whose product is greater. */
 const repetitionsMax = 1000;
 
+/** Estimates the size of a compiled expression from its length and its counted repetitions, such as `{8}`. */
+export function patternSize(text: string): number {
+  let size = text.length;
+  let factor = 1;
+  for (const [, group, least, most] of text.matchAll(/(\)?)\{(\d+)(?:,(\d*))?\}/g)) {
+    const count = Math.min(Number(most || least), repetitionsMax);
+    if (group) factor *= Math.max(count, 1);
+    else size += count;
+  }
+  return size * Math.min(factor, repetitionsMax);
+}
+
+/** The size that a matcher counts for. A list of plain texts isn't compiled. */
+export const matcherSize = (operator: MatchOperator, value: string): number =>
+  operator.endsWith('~') && !alternativesOf(value) ? patternSize(value) : 0;
+
 /**
  * Compiles a regular expression in which `.` also matches line breaks.
- * @throws Error if the expression is invalid or too large
+ * @throws Error if the expression is invalid
  */
 export function compilePattern(text: string): RE2JS {
-  let repetitions = 1;
-  for (const [, least, most] of text.matchAll(/\{(\d+)(?:,(\d*))?\}/g)) repetitions *= Number(most || least) || 1;
-  if (text.length * Math.min(repetitions, repetitionsMax) > patternSizeMax && isLarge(text))
-    throw new Error('the regular expression is too large; shorten it, or use fewer counted repetitions');
   try {
     return RE2JS.compile(text, RE2JS.DOTALL);
   } catch (error) {
     const reason = error instanceof RE2JSSyntaxException ? error.error : (error as Error).message;
     throw new Error(`invalid regular expression: ${reason}`, { cause: error });
   }
-}
-
-/** A closer estimate: unless a group is repeated, each repetition adds only its count to the size. */
-function isLarge(text: string): boolean {
-  if (/\)\{\d/.test(text)) return true;
-  let size = text.length;
-  for (const [, least, most] of text.matchAll(/\{(\d+)(?:,(\d*))?\}/g)) size += Number(most || least);
-  return size > patternSizeMax;
 }
 
 /** Returns the texts of an expression such as `(a|b\.c)`, which is what Grafana sends for a variable with many values. */
@@ -60,7 +64,7 @@ function patternTest(text: string): (value: string) => boolean {
 
 /**
  * Creates a matcher. A regular expression has to match the whole value.
- * @throws Error if the regular expression is invalid or too large
+ * @throws Error if the regular expression is invalid
  */
 export function createMatcher(name: string, operator: MatchOperator, value: string): Matcher {
   const listed = operator.endsWith('~') ? alternativesOf(value) : new Set([value]);

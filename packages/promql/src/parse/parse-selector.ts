@@ -1,6 +1,6 @@
 // Selectors, and the modifiers that follow an expression: a range, a subquery, `offset` and `@`.
 import type { Expression, InstantSelector, TimeShift } from './ast.ts';
-import { createMatcher, type Matcher } from './matcher.ts';
+import { createMatcher, type Matcher, matcherSize } from './matcher.ts';
 import { parseOffsetMs, parseRangeMs } from './parse-duration.ts';
 import type { TokenStream } from './token-stream.ts';
 
@@ -28,6 +28,7 @@ function parseMatcher(tokens: TokenStream): Matcher {
   if (!operator) throw tokens.unexpected('"=", "!=", "=~" or "!~"');
   if (tokens.peek().kind !== 'string') throw tokens.unexpected('a string in quotes');
   const value = tokens.next();
+  tokens.countPattern(matcherSize(operator, value.text), value.start);
   try {
     return createMatcher(name.text, operator, value.text);
   } catch (error) {

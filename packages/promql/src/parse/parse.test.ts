@@ -49,7 +49,7 @@ describe('the parser', () => {
     ['a{b="c}', '1:5', 'unterminated string'],
     ['a{b="\\d"}', '1:6', 'invalid escape sequence \\d'],
     ['a{b=~"("}', '1:6', 'invalid regular expression'],
-    [`a{b=~"${'(ab){999}'.repeat(10)}"}`, '1:6', 'the regular expression is too large'],
+    [`a{b=~"${'(ab){999}'.repeat(10)}"}`, '1:6', 'the regular expressions are too large'],
     ['a{b=1}', '1:5', 'unexpected "1", expected a string'],
     ['{b=~".*"}', '1:1', 'a selector needs'],
     ['a{"b"}', '1:1', 'the metric name is set twice'],
@@ -78,9 +78,14 @@ describe('the parser', () => {
     expect(() => parseQuery(query)).toThrow(`${position}: parse error: ${reason}`);
   });
 
-  it.each(['(', '-', 'abs(', '2^', 'a[-('])('refuses deep nesting of %s', (part) => {
-    const query = part.startsWith('a[') ? `a[${'-('.repeat(5000)}` : part.repeat(5000);
-    expect(() => parseQuery(query)).toThrow('nested more than');
+  it.each([
+    ['', '('],
+    ['', '-'],
+    ['', 'abs('],
+    ['', '2^'],
+    ['a[', '-('],
+  ])('refuses deep nesting of %s%s', (start, part) => {
+    expect(() => parseQuery(start + part.repeat(300))).toThrow('nested more than');
   });
 
   it('reads a selector alone', () => {

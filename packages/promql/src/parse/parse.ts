@@ -3,7 +3,7 @@ import { quote } from '../errors.ts';
 import type { Aggregation, BinaryOperator, Grouping, Matching } from '../operators.ts';
 import type { Aggregate, Binary, Call, Expression } from './ast.ts';
 import { binaryFault, checkArguments, operandType } from './check.ts';
-import type { Matcher } from './matcher.ts';
+import { type Matcher, patternSize } from './matcher.ts';
 import { parseInstantSelector, parseModifiers } from './parse-selector.ts';
 import {
   aggregationSignatures,
@@ -145,6 +145,8 @@ function parseCall(tokens: TokenStream): Call {
   const token = tokens.next();
   const args = parseArguments(tokens);
   checkArguments(tokens, token, signature, args);
+  const pattern = name === 'label_replace' ? args.at(-1) : undefined;
+  if (pattern?.kind === 'string') tokens.countPattern(patternSize(pattern.value), pattern.start);
   return { kind: 'call', type: signature.result ?? 'vector', start, name, args };
 }
 

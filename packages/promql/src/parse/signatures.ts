@@ -12,7 +12,10 @@ export interface Signature {
   readonly result?: 'scalar';
 }
 
-function all<Name extends string>(signature: Signature, names: readonly Name[]): Record<Name, Signature> {
+function all<const Name extends string>(
+  signature: Signature,
+  names: readonly Name[],
+): Record<NoInfer<Name>, Signature> {
   return Object.fromEntries(names.map((name) => [name, signature])) as Record<Name, Signature>;
 }
 

@@ -1,5 +1,6 @@
 import { type PromQLError, quote } from '../errors.ts';
 import { parseError, type Token, tokenize } from './lexer.ts';
+import { patternSizeMax } from './matcher.ts';
 
 /** The greatest depth of nested expressions. It keeps the parser's recursion within the stack. */
 const depthMax = 250;
@@ -17,6 +18,7 @@ export class TokenStream {
   readonly #tokens: readonly Token[];
   #index = 0;
   #depth = 0;
+  #patternSize = 0;
 
   constructor(query: string, durations: QueryDurations = { stepMs: 0, rangeMs: 0 }) {
     this.durations = durations;
@@ -67,6 +69,13 @@ export class TokenStream {
     const result = read();
     this.#depth--;
     return result;
+  }
+
+  /** Counts a regular expression before it is compiled. */
+  countPattern(size: number, offset: number): void {
+    this.#patternSize += size;
+    if (this.#patternSize <= patternSizeMax) return;
+    throw this.error('the regular expressions are too large; shorten them, or use fewer counted repetitions', offset);
   }
 
   error(reason: string, offset = this.peek().start): PromQLError {

@@ -1,0 +1,104 @@
+import { describe, expect, it } from '@jest/globals';
+import { MemorySource } from '../testing/memory-source.ts';
+import { instantQuery, rangeQuery } from './query.ts';
+
+/** Twenty series `load{pod}`, with a sample every 10 seconds for 100 seconds. */
+function createSource(): MemorySource {
+  const source = new MemorySource();
+  for (let pod = 19; pod >= 0; pod--)
+    for (let i = 0; i <= 10; i++) source.add(['__name__', 'load', 'pod', `${pod}`], i * 10_000, pod * i);
+  return source;
+}
+
+const range = { startMs: 0, endMs: 100_000, stepMs: 10_000 };
+
+describe('a query', () => {
+  it.each([
+    ['load', -299_999, 100_000],
+    ['rate(load[1m] offset 10s)', -69_999, 90_000],
+    ['rate(load[1m] @ 50)', -9_999, 50_000],
+    ['max_over_time(rate(load[1m])[1m:45s])', -104_999, 90_000],
+  ])('reads once, and only the times that %s needs', async (query, startMs, endMs) => {
+    const source = createSource();
+    await rangeQuery(query, range, { source });
+    expect(source.selections).toMatchObject([{ startMs, endMs }]);
+  });
+
+  it('sorts a matrix by labels', async () => {
+    const result = await rangeQuery('load{pod=~"1|2|10"}', range, { source: createSource() });
+    expect(result).toMatchObject({
+      series: ['1', '10', '2'].map((pod) => ({ labels: ['__name__', 'load', 'pod', pod] })),
+    });
+  });
+
+  it('reports an annotation once, with its position', async () => {
+    const { infos } = await rangeQuery('sum(\n rate(load[1m]))', range, { source: createSource() });
+    expect(infos).toEqual([expect.stringMatching(/might not be a counter.*"load" \(2:7\)$/)]);
+  });
+
+  it('reports at most ten warnings', async () => {
+    const query = 'histogram_quantile(0.5, label_replace(load, "le", "x$1", "pod", "(.*)"))';
+    const { warnings } = await instantQuery(query, 0, { source: createSource() });
+    expect(warnings.slice(10)).toEqual(['more warning annotations omitted']);
+  });
+
+  it('evaluates a long chain of operators', async () => {
+    const result = await instantQuery(`0${'+1'.repeat(5000)}`, 0, { source: new MemorySource() });
+    expect(result).toMatchObject({ type: 'scalar', value: 5000 });
+  });
+
+  it.each([
+    ['1', { endMs: -1 }, 'must not be before its start'],
+    ['1', { stepMs: 0 }, 'the step must be positive'],
+    ['1', { startMs: NaN }, 'the start must be a whole number'],
+    ['1', { stepMs: 9 }, 'more than 11000 steps'],
+    ['load[1m]', {}, 'a scalar or an instant vector'],
+  ])('refuses %s with %j before it reads', async (query, change, reason) => {
+    const source = createSource();
+    const result = rangeQuery(query, { ...range, ...change }, { source });
+    await expect(result).rejects.toMatchObject({ code: 'BAD_QUERY', message: expect.stringContaining(reason) });
+    expect(source.selections).toEqual([]);
+  });
+});
+
+describe('limits', () => {
+  const nestedJoins = `${'label_join('.repeat(9)}load${', "pod", "", "pod", "pod", "pod", "pod")'.repeat(9)}`;
+
+  it.each([
+    ['load + load', { seriesMax: 39 }, 'more than 39 series'],
+    ['load', { samplesMax: 200 }, 'more than 200 samples'],
+    ['count_over_time(sum(nothing)[100y:1ms])', {}, 'more than 50000000 samples'],
+    [nestedJoins, {}, 'a computed label is longer'],
+  ])('stop %s', async (query, limits, reason) => {
+    const result = rangeQuery(query, range, { source: createSource(), limits });
+    await expect(result).rejects.toMatchObject({ code: 'LIMIT', message: expect.stringContaining(reason) });
+  });
+
+  it('do not count operands that are no longer needed', async () => {
+    const options = { source: createSource(), limits: { samplesMax: 300 } };
+    const result = await rangeQuery('sum(load) + sum(load) + sum(load)', range, options);
+    expect(result).toMatchObject({ series: [{ values: Float64Array.from({ length: 11 }, (_, i) => 570 * i) }] });
+  });
+});
+
+describe('a long computation on one series', () => {
+  const query = 'min_over_time(vector(time())[2000s:1s])';
+  const seconds = { startMs: 0, endMs: 999_000, stepMs: 1000 };
+
+  it('pauses, and gives every step', async () => {
+    let pauses = 0;
+    const pause = async () => {
+      pauses++;
+    };
+    const result = await rangeQuery(query, seconds, { source: new MemorySource(), pause });
+    expect(pauses).toBeGreaterThan(1);
+    expect(result).toMatchObject({ series: [{ values: Float64Array.from({ length: 1000 }, (_, i) => i - 1999) }] });
+  });
+
+  it('stops when its signal is aborted', async () => {
+    const controller = new AbortController();
+    const pause = async () => controller.abort(new Error('too slow'));
+    const options = { source: new MemorySource(), pause, signal: controller.signal };
+    await expect(rangeQuery(query, seconds, options)).rejects.toThrow('too slow');
+  });
+});

@@ -1,0 +1,108 @@
+// Selectors: from stored samples to the steps of a query.
+import { filterSamples, type SampledSeries } from '../functions/range.ts';
+import { type Histogram, noBuckets, type ResetHint } from '../histogram/histogram.ts';
+import { isReset } from '../histogram/layout.ts';
+import type { InstantSelector, RangeSelector, TimeShift } from '../parse/ast.ts';
+import { type Frame, type Grid, sizeOf } from '../vector/frame.ts';
+import { FLOAT, hasSamples, type Series, type Vector } from '../vector/series.ts';
+import type { Session } from './session.ts';
+import type { StoredSeries } from './source.ts';
+
+/** What the operators above an expression use of its histograms: only counts and sums, or also buckets. */
+export type HistogramUse = 'totals' | 'buckets' | undefined;
+
+/** How an expression is evaluated. */
+export interface Scope {
+  readonly session: Session;
+  readonly grid: Grid;
+  readonly histogramUse: HistogramUse;
+}
+
+const lookbackMsDefault = 300_000;
+
+/** The times at which a selector or a subquery is evaluated. With `@`, all steps have the same time. */
+export function shiftedGrid({ session, grid }: Scope, { at, offsetMs = 0 }: TimeShift): Grid {
+  if (at === undefined) return { startMs: grid.startMs - offsetMs, stepMs: grid.stepMs, steps: grid.steps };
+  return { startMs: (typeof at === 'number' ? at : session.edgesMs[at]) - offsetMs, stepMs: 0, steps: grid.steps };
+}
+
+/** The time of the last step. */
+export const lastTimeMs = ({ startMs, stepMs, steps }: Grid): number => startMs + (steps - 1) * stepMs;
+
+/** Removes the buckets, which makes arithmetic cheap. Counter resets are detected first, and kept as hints. */
+function withTotalsOnly(series: StoredSeries, firstHint: ResetHint): StoredSeries {
+  if (!series.histograms) return series;
+  let previous: Histogram | undefined;
+  const histograms = series.histograms.map((histogram, i) => {
+    if (!histogram || series.stale?.[i]) return histogram;
+    let { hint } = histogram;
+    if (hint === 'unknown') hint = !previous ? firstHint : isReset(previous, histogram) ? 'reset' : 'not_reset';
+    previous = histogram;
+    const bounds = histogram.bounds && noBuckets.indexes;
+    return { ...histogram, bounds, hint, zeroThreshold: 0, zeroCount: 0, positive: noBuckets, negative: noBuckets };
+  });
+  return { ...series, histograms };
+}
+
+/** Reads the series for windows of `rangeMs` that end at the times of a grid. */
+export async function* readSeries(
+  { session, histogramUse }: Scope,
+  { kind, matchers }: InstantSelector | RangeSelector,
+  ends: Grid,
+  rangeMs: number,
+): AsyncGenerator<readonly StoredSeries[]> {
+  const { source, signal } = session.options;
+  const startMs = ends.startMs - rangeMs + 1;
+  const selection = { matchers, startMs, endMs: lastTimeMs(ends), seriesMax: session.seriesAvailable, signal };
+  // A range usually begins in the middle of a counter. Prometheus knows that from its storage, and warns accordingly.
+  const firstHint = kind === 'range' ? 'not_reset' : 'unknown';
+  for await (const batch of source.select(selection)) {
+    signal?.throwIfAborted();
+    session.countSeries(batch.length);
+    const size = sizeOf(batch);
+    session.memory.reserve(size);
+    yield histogramUse === 'totals' ? batch.map((series) => withTotalsOnly(series, firstHint)) : batch;
+    session.memory.used -= size;
+  }
+}
+
+/** Removes the stale markers, which a range doesn't contain. */
+export function withoutStale(series: StoredSeries): SampledSeries {
+  const { stale } = series;
+  return stale ? filterSamples(series, (i) => stale[i] === 0) : series;
+}
+
+function latestSamples(frame: Frame, input: StoredSeries, ends: Grid, lookbackMs: number, wantsTimes: boolean): Series {
+  const { timesMs, values, histograms, stale } = input;
+  const result = frame.series(input.labels);
+  let latest = -1;
+  for (let step = 0; step < ends.steps; step++) {
+    const timeMs = ends.startMs + step * ends.stepMs;
+    while (latest + 1 < timesMs.length && timesMs[latest + 1]! <= timeMs) latest++;
+    if (latest < 0 || timesMs[latest]! <= timeMs - lookbackMs || stale?.[latest]) continue;
+    const histogram = histograms?.[latest];
+    if (histogram && !wantsTimes) frame.set(result, step, histogram);
+    else {
+      result.values[step] = wantsTimes ? timesMs[latest]! / 1000 : values[latest]!;
+      result.kinds[step] = FLOAT;
+    }
+  }
+  return result;
+}
+
+/** Evaluates an instant selector: the latest sample within the lookback, or its time, unless it is a stale marker. */
+export async function selectInstant(scope: Scope, node: InstantSelector, wanted: 'values' | 'times'): Promise<Vector> {
+  const { session, grid } = scope;
+  const frame = session.frame(grid, node.start);
+  const ends = shiftedGrid(scope, node);
+  const lookbackMs = session.options.lookbackMs ?? lookbackMsDefault;
+  const vector: Vector = [];
+  for await (const batch of readSeries(scope, node, ends, lookbackMs)) {
+    for (const input of batch) {
+      const series = latestSamples(frame, input, ends, lookbackMs, wanted === 'times');
+      if (hasSamples(series)) vector.push(series);
+      if (session.recordWork(input.values.length + grid.steps)) await session.pause();
+    }
+  }
+  return vector;
+}

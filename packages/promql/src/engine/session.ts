@@ -1,0 +1,95 @@
+// The state of one running query: its options, its limits and its annotations.
+import { PromQLError, positionIn } from '../errors.ts';
+import type { Annotation } from '../vector/annotations.ts';
+import { Frame, type Grid, SampleMemory } from '../vector/frame.ts';
+import type { SeriesSource } from './source.ts';
+
+/** The limits of one query. */
+export interface Limits {
+  /** The samples in memory at one time, of about 9 bytes each. */
+  readonly samplesMax: number;
+  /** The series that all selectors read together. */
+  readonly seriesMax: number;
+  /** The steps of a range query after its first. Those of subqueries count as samples. */
+  readonly stepsMax: number;
+}
+
+/** How a query is run. */
+export interface QueryOptions {
+  readonly source: SeriesSource;
+  readonly limits?: Partial<Limits>;
+  /** How far a selector looks back for a sample. The default is 5 minutes. */
+  readonly lookbackMs?: number;
+  /** The step of a subquery that has none. The default is 1 minute. */
+  readonly subqueryStepMs?: number;
+  /** Stops the query, which then throws the signal's reason. */
+  readonly signal?: AbortSignal;
+  /** Called during long computations. It should let the event loop run, so that a timeout can abort the signal. */
+  readonly pause?: () => Promise<void>;
+}
+
+const defaultLimits: Limits = { samplesMax: 50_000_000, seriesMax: 1_000_000, stepsMax: 11_000 };
+/** The number of samples that are processed between two pauses. */
+export const samplesPerPause = 1_000_000;
+/** The greatest number of warnings in a result, and of infos. */
+const annotationsMax = 10;
+
+/** One running query. */
+export class Session {
+  readonly options: QueryOptions;
+  readonly limits: Limits;
+  readonly memory: SampleMemory;
+  /** The times that `@ start()` and `@ end()` refer to. */
+  readonly edgesMs: { readonly start: number; readonly end: number };
+  readonly #query: string;
+  readonly #annotations = { warning: new Map<string, number>(), info: new Map<string, number>() };
+  #series = 0;
+  #work = 0;
+
+  constructor(query: string, edgesMs: Session['edgesMs'], options: QueryOptions) {
+    this.options = options;
+    this.limits = { ...defaultLimits, ...options.limits };
+    this.memory = new SampleMemory(this.limits.samplesMax);
+    this.edgesMs = edgesMs;
+    this.#query = query;
+  }
+
+  /** Creates the frame for an operator. Its annotations refer to the given offset in the query. */
+  frame(grid: Grid, offset: number): Frame {
+    return new Frame(grid, this.memory, (annotation: Annotation) => {
+      const known = this.#annotations[annotation.startsWith('PromQL info') ? 'info' : 'warning'];
+      if (known.size <= annotationsMax && !known.has(annotation)) known.set(annotation, offset);
+    });
+  }
+
+  /** The distinct annotations of one level, each with its position. */
+  annotations(level: 'warning' | 'info'): string[] {
+    return Array.from(this.#annotations[level], ([text, offset], i) =>
+      i < annotationsMax ? `${text} (${positionIn(this.#query, offset)})` : `more ${level} annotations omitted`,
+    );
+  }
+
+  get seriesAvailable(): number {
+    return this.limits.seriesMax - this.#series;
+  }
+
+  /** @throws PromQLError if the series exceed the limit */
+  countSeries(count: number): void {
+    this.#series += count;
+    if (this.seriesAvailable >= 0) return;
+    throw new PromQLError('LIMIT', `the query selects more than ${this.limits.seriesMax} series; add label matchers`);
+  }
+
+  /** Records that samples were processed. Returns whether the caller should now await `pause`. */
+  recordWork(samples: number): boolean {
+    this.#work += samples;
+    return this.#work >= samplesPerPause;
+  }
+
+  /** Lets other work run, and throws if the query was aborted. */
+  async pause(): Promise<void> {
+    this.#work = 0;
+    await this.options.pause?.();
+    this.options.signal?.throwIfAborted();
+  }
+}

@@ -1,0 +1,30 @@
+// The interface through which a query reads its samples.
+import type { SampledSeries } from '../functions/range.ts';
+import type { Matcher } from '../parse/matcher.ts';
+
+/** A series as it is stored. The evaluator never changes it, so its arrays may be views into a cache. */
+export interface StoredSeries extends SampledSeries {
+  /** Where an element is not 0, the sample is a stale marker. JavaScript doesn't keep the bits of a NaN reliably. */
+  readonly stale: Uint8Array | undefined;
+}
+
+/** The samples that one selector needs. */
+export interface Selection {
+  /** A series has to match all of them. */
+  readonly matchers: readonly Matcher[];
+  /** The first and the last time of interest, both included. Samples outside them are allowed, and ignored. */
+  readonly startMs: number;
+  readonly endMs: number;
+  /** The query fails if it gets more series than this, so a source may stop after one more. */
+  readonly seriesMax: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** The stored samples of one tenant. */
+export interface SeriesSource {
+  /**
+   * Yields each matching series once, with all its samples in the time range. The evaluator drops a batch before it asks
+   * for the next, so small batches save memory. The order of the series decides ties in `topk`.
+   */
+  select(selection: Selection): AsyncIterable<readonly StoredSeries[]>;
+}

@@ -1,0 +1,104 @@
+// histogram_quantile and histogram_fraction, which accept both classic and native histograms.
+import { parseFloatText } from '../format-number.ts';
+import { type ClassicBuckets, classicFraction, classicQuantile, makeMonotonic } from '../histogram/classic.ts';
+import { hasNanObservations, histogramFraction, histogramQuantile } from '../histogram/estimates.ts';
+import type { Histogram } from '../histogram/histogram.ts';
+import { quantileOutOfRange } from '../statistics.ts';
+import { checkQuantiles, compareFloats } from '../vector/aggregate.ts';
+import { annotations } from '../vector/annotations.ts';
+import type { Frame } from '../vector/frame.ts';
+import { labelsKey, labelValue, metricName, withLabel } from '../vector/labels.ts';
+import { dropNames, mergeEqual } from '../vector/relabel.ts';
+import { FLOAT, groupBy, HISTOGRAM, NONE, type Scalar, type Series, type Vector } from '../vector/series.ts';
+
+/** An estimate for each kind of histogram. `name` is the metric's name, for annotations. */
+interface Estimator {
+  classic(buckets: ClassicBuckets, step: number, name: string): number;
+  native(histogram: Histogram, step: number, name: string): number;
+}
+
+/** Returns the series that have a valid label `le`, in the order of these bounds. */
+function sortByBound(frame: Frame, members: Series[]): { bound: number; series: Series }[] {
+  const buckets = members.flatMap((series) => {
+    const text = labelValue(series.labels, 'le');
+    const bound = parseFloatText(text);
+    if (bound !== undefined) return [{ bound, series }];
+    frame.annotate(annotations.badBucketLabel(metricName(series.labels), text));
+    return [];
+  });
+  return buckets.sort((a, b) => compareFloats(a.bound, b.bound, 1));
+}
+
+/** Reads the buckets of a step. Series with the same bound, such as `1` and `1.0`, are added up. */
+function readBuckets(sorted: readonly { bound: number; series: Series }[], step: number, into: ClassicBuckets): void {
+  let length = 0;
+  for (const { bound, series } of sorted) {
+    if (series.kinds[step] !== FLOAT) continue;
+    if (length > 0 && into.bounds[length - 1] === bound) into.counts[length - 1]! += series.values[step]!;
+    else {
+      into.bounds[length] = bound;
+      into.counts[length++] = series.values[step]!;
+    }
+  }
+  into.length = length;
+}
+
+function estimate(frame: Frame, vector: Vector, estimator: Estimator): Vector {
+  const natives = new Map(vector.filter(({ histograms }) => histograms).map((one) => [labelsKey(one.labels), one]));
+  const classics = vector.filter(({ kinds }) => kinds.includes(FLOAT));
+  const results: Vector = [];
+  for (const [key, { labels, members }] of groupBy(classics, (all) => withLabel(all, 'le', ''))) {
+    const sorted = sortByBound(frame, members);
+    const buckets = { bounds: new Float64Array(sorted.length), counts: new Float64Array(sorted.length), length: 0 };
+    const native = natives.get(key);
+    const name = metricName(labels);
+    const result = frame.series(labels);
+    for (let step = 0; step < frame.steps; step++) {
+      readBuckets(sorted, step, buckets);
+      if (buckets.length === 0) continue;
+      if (native?.kinds[step] === HISTOGRAM) {
+        frame.annotate(annotations.classicAndNative(name));
+        native.kinds[step] = NONE;
+      } else frame.set(result, step, estimator.classic(buckets, step, name));
+    }
+    results.push(result);
+  }
+  for (const { labels, kinds, histograms } of natives.values()) {
+    const name = metricName(labels);
+    const result = frame.series(labels);
+    for (let step = 0; step < frame.steps; step++)
+      if (kinds[step] === HISTOGRAM) frame.set(result, step, estimator.native(histograms![step]!, step, name));
+    results.push(result);
+  }
+  return dropNames(frame, mergeEqual(frame, results));
+}
+
+/** Evaluates `histogram_quantile`. */
+export function estimateQuantile(frame: Frame, quantiles: Scalar, vector: Vector): Vector {
+  checkQuantiles(frame, quantiles);
+  const isValid = (step: number) => quantileOutOfRange(quantiles[step]!) === undefined;
+  return estimate(frame, vector, {
+    classic(buckets, step, name) {
+      const isComplete = buckets.bounds[buckets.length - 1] === Infinity;
+      if (isValid(step) && isComplete && makeMonotonic(buckets)) frame.annotate(annotations.forcedMonotonicity(name));
+      return classicQuantile(quantiles[step]!, buckets);
+    },
+    native(histogram, step, name) {
+      const value = histogramQuantile(quantiles[step]!, histogram);
+      if (isValid(step) && hasNanObservations(histogram))
+        frame.annotate(annotations.nanInQuantile(name, Number.isNaN(value) ? 'NaN' : 'skewed higher'));
+      return value;
+    },
+  });
+}
+
+/** Evaluates `histogram_fraction`. */
+export function estimateFraction(frame: Frame, from: Scalar, to: Scalar, vector: Vector): Vector {
+  return estimate(frame, vector, {
+    classic: (buckets, step) => classicFraction(from[step]!, to[step]!, buckets),
+    native(histogram, step, name) {
+      if (from[step]! < to[step]! && hasNanObservations(histogram)) frame.annotate(annotations.nanInFraction(name));
+      return histogramFraction(from[step]!, to[step]!, histogram);
+    },
+  });
+}

@@ -1,0 +1,168 @@
+// The functions of instant vectors and scalars.
+import { histogramVariance } from '../histogram/estimates.ts';
+import type { Histogram } from '../histogram/histogram.ts';
+import type { Call } from '../parse/ast.ts';
+import type { FunctionName } from '../parse/signatures.ts';
+import { compareFloats } from '../vector/aggregate.ts';
+import { annotations } from '../vector/annotations.ts';
+import type { Frame } from '../vector/frame.ts';
+import { dropNames } from '../vector/relabel.ts';
+import { FLOAT, HISTOGRAM, NONE, type Scalar, type Vector } from '../vector/series.ts';
+import { estimateFraction, estimateQuantile } from './distribution.ts';
+import { absent, labelJoin, labelReplace } from './label-functions.ts';
+import type { RangeFunctionName } from './over-time.ts';
+
+/** A call with its evaluated arguments, by type. No function takes two vectors. */
+export interface InstantCall {
+  readonly frame: Frame;
+  readonly node: Call;
+  /** Empty if the call has no vector. */
+  readonly vector: Vector;
+  readonly scalars: readonly Scalar[];
+  readonly strings: readonly string[];
+}
+
+type InstantFunction = (call: InstantCall) => Vector | Scalar;
+
+/** Replaces each float, and removes histograms. */
+function mapFloats({ frame, vector }: InstantCall, map: (value: number, step: number) => number | undefined): Vector {
+  for (const series of vector) {
+    for (let step = 0; step < frame.steps; step++)
+      frame.set(series, step, series.kinds[step] === FLOAT ? map(series.values[step]!, step) : undefined);
+    series.histograms = undefined;
+  }
+  return dropNames(frame, vector);
+}
+
+function ofFloat(map: (value: number) => number): InstantFunction {
+  return (call) => mapFloats(call, map);
+}
+
+/** Creates a function that gives a float for each histogram, and removes floats. */
+function ofHistogram(map: (histogram: Histogram) => number): InstantFunction {
+  return ({ frame, vector }) => {
+    for (const series of vector) {
+      for (let step = 0; step < frame.steps; step++)
+        frame.set(series, step, series.kinds[step] === HISTOGRAM ? map(series.histograms![step]!) : undefined);
+      series.histograms = undefined;
+    }
+    return dropNames(frame, vector);
+  };
+}
+
+const time = (frame: Frame): Scalar => frame.scalar(0).map((_, step) => frame.timeMs(step) / 1000);
+
+function vectorOf(frame: Frame, scalar: Scalar): Vector {
+  const series = frame.series([]);
+  series.kinds.fill(FLOAT);
+  series.values.set(scalar);
+  return [series];
+}
+
+/** Creates a function of a time in seconds. Without an argument, it uses the time of the step. */
+function ofDate(part: (date: Date) => number): InstantFunction {
+  return (call) => {
+    const vector = call.node.args.length > 0 ? call.vector : vectorOf(call.frame, time(call.frame));
+    return mapFloats({ ...call, vector }, (seconds) => part(new Date(Math.trunc(seconds) * 1000)));
+  };
+}
+
+function clamp(call: InstantCall, min: Scalar | undefined, max: Scalar | undefined): Vector {
+  return mapFloats(call, (value, step) => {
+    const least = min?.[step] ?? -Infinity;
+    const greatest = max?.[step] ?? Infinity;
+    return greatest < least ? undefined : Math.max(least, Math.min(greatest, value));
+  });
+}
+
+function sort({ frame, vector }: InstantCall, direction: 1 | -1): Vector {
+  if (frame.steps > 1) frame.annotate(annotations.sortInRangeQuery());
+  for (const { kinds, histograms } of vector)
+    if (histograms) kinds.set(kinds.map((kind) => (kind === FLOAT ? FLOAT : NONE)));
+  const floats = vector.filter(({ kinds }) => kinds.includes(FLOAT));
+  return frame.steps > 1 ? floats : floats.sort((a, b) => compareFloats(a.values[0]!, b.values[0]!, direction));
+}
+
+function scalar({ frame, vector }: InstantCall): Scalar {
+  const result = frame.scalar(NaN);
+  const counts = new Uint32Array(frame.steps);
+  for (const { kinds, values } of vector)
+    for (let step = 0; step < frame.steps; step++)
+      if (kinds[step] === FLOAT) result[step] = counts[step]!++ === 0 ? values[step]! : NaN;
+  return result;
+}
+
+/** The time of each step that has a sample. For a plain selector, the evaluator gives the samples' own times instead. */
+function timestamp({ frame, vector }: InstantCall): Vector {
+  for (const series of vector) {
+    for (let step = 0; step < frame.steps; step++)
+      if (series.kinds[step] !== NONE) frame.set(series, step, frame.timeMs(step) / 1000);
+    series.histograms = undefined;
+  }
+  return dropNames(frame, vector);
+}
+
+const dayMs = 86_400_000;
+
+/** The functions without a range vector, by name. */
+export const instantFunctions: Readonly<Record<Exclude<FunctionName, RangeFunctionName>, InstantFunction>> = {
+  abs: ofFloat(Math.abs),
+  ceil: ofFloat(Math.ceil),
+  floor: ofFloat(Math.floor),
+  exp: ofFloat(Math.exp),
+  sqrt: ofFloat(Math.sqrt),
+  ln: ofFloat(Math.log),
+  log2: ofFloat(Math.log2),
+  log10: ofFloat(Math.log10),
+  sgn: ofFloat(Math.sign),
+  sin: ofFloat(Math.sin),
+  cos: ofFloat(Math.cos),
+  tan: ofFloat(Math.tan),
+  asin: ofFloat(Math.asin),
+  acos: ofFloat(Math.acos),
+  atan: ofFloat(Math.atan),
+  sinh: ofFloat(Math.sinh),
+  cosh: ofFloat(Math.cosh),
+  tanh: ofFloat(Math.tanh),
+  asinh: ofFloat(Math.asinh),
+  acosh: ofFloat(Math.acosh),
+  atanh: ofFloat(Math.atanh),
+  deg: ofFloat((radians) => (radians * 180) / Math.PI),
+  rad: ofFloat((degrees) => (degrees * Math.PI) / 180),
+  round: (call) =>
+    mapFloats(call, (value, step) => {
+      const inverse = 1 / (call.scalars[0]?.[step] ?? 1);
+      return Math.floor(value * inverse + 0.5) / inverse;
+    }),
+  clamp: (call) => clamp(call, call.scalars[0], call.scalars[1]),
+  clamp_min: (call) => clamp(call, call.scalars[0], undefined),
+  clamp_max: (call) => clamp(call, undefined, call.scalars[0]),
+
+  minute: ofDate((date) => date.getUTCMinutes()),
+  hour: ofDate((date) => date.getUTCHours()),
+  day_of_week: ofDate((date) => date.getUTCDay()),
+  day_of_month: ofDate((date) => date.getUTCDate()),
+  day_of_year: ofDate((date) => (date.getTime() - date.setUTCMonth(0, 0)) / dayMs),
+  days_in_month: ofDate((date) => new Date(date.setUTCMonth(date.getUTCMonth() + 1, 0)).getUTCDate()),
+  month: ofDate((date) => date.getUTCMonth() + 1),
+  year: ofDate((date) => date.getUTCFullYear()),
+
+  histogram_count: ofHistogram(({ count }) => count),
+  histogram_sum: ofHistogram(({ sum }) => sum),
+  histogram_avg: ofHistogram(({ sum, count }) => sum / count),
+  histogram_stdvar: ofHistogram(histogramVariance),
+  histogram_stddev: ofHistogram((histogram) => Math.sqrt(histogramVariance(histogram))),
+  histogram_quantile: ({ frame, scalars, vector }) => estimateQuantile(frame, scalars[0]!, vector),
+  histogram_fraction: ({ frame, scalars, vector }) => estimateFraction(frame, scalars[0]!, scalars[1]!, vector),
+
+  absent: ({ frame, vector, node }) => absent(frame, vector, node.args[0]!),
+  label_join: ({ frame, vector, strings }) => labelJoin(frame, vector, strings),
+  label_replace: ({ frame, vector, strings }) => labelReplace(frame, vector, strings),
+  sort: (call) => sort(call, 1),
+  sort_desc: (call) => sort(call, -1),
+  pi: ({ frame }) => frame.scalar(Math.PI),
+  time: ({ frame }) => time(frame),
+  timestamp,
+  scalar,
+  vector: ({ frame, scalars }) => vectorOf(frame, scalars[0]!),
+};

@@ -1,0 +1,83 @@
+// The functions that compute labels.
+import type { RE2JS } from 're2js';
+import { PromQLError, quote } from '../errors.ts';
+import type { Expression } from '../parse/ast.ts';
+import { compilePattern } from '../parse/matcher.ts';
+import type { Frame } from '../vector/frame.ts';
+import { labelsFrom, labelValue, withLabel } from '../vector/labels.ts';
+import { relabel } from '../vector/relabel.ts';
+import { hasSamples, stepsWithSamples, type Vector } from '../vector/series.ts';
+
+/** The longest value that a function may give a label. Nested calls could otherwise multiply its length without limit. */
+const labelLengthMax = 65_536;
+
+/** @throws PromQLError if the text can't be the name of a label */
+export function checkLabelName(name: string): void {
+  if (name === '' || !name.isWellFormed()) throw new PromQLError('EXECUTION', `invalid label name ${quote(name)}`);
+}
+
+function joinValue(parts: readonly string[], separator: string): string {
+  const length = parts.reduce((sum, part) => sum + part.length + separator.length, -separator.length);
+  if (length <= labelLengthMax) return parts.join(separator);
+  throw new PromQLError('LIMIT', `a computed label is longer than ${labelLengthMax} characters`);
+}
+
+function patternOf(text: string): RE2JS {
+  try {
+    return compilePattern(text);
+  } catch (error) {
+    throw new PromQLError('EXECUTION', `label_replace(): ${(error as Error).message}`);
+  }
+}
+
+/** Evaluates `label_replace`. The replacement may contain `$1`, `$name`, `${name}` and `$$`. */
+export function labelReplace(frame: Frame, vector: Vector, strings: readonly string[]): Vector {
+  const [target, replacement, source, text] = strings as [string, string, string, string];
+  const pattern = patternOf(text);
+  checkLabelName(target);
+  const names = pattern.namedGroups();
+  // Texts and references alternate.
+  const template = replacement.split(/\$(\$|\{[\p{L}\p{Nd}_]+\}|[\p{L}\p{Nd}_]+)/u);
+  const replace = (value: string): string | undefined => {
+    const match = pattern.matcher(value);
+    if (!match.matches()) return undefined;
+    const parts = template.map((part, i) => {
+      if (i % 2 === 0 || part === '$') return part;
+      const name = part.replace(/[{}]/g, '');
+      const group = /^(0|[1-9]\d*)$/.test(name) ? Number(name) : Object.hasOwn(names, name) ? names[name]! : Infinity;
+      return group <= pattern.groupCount() ? (match.group(group) ?? '') : '';
+    });
+    return joinValue(parts, '');
+  };
+  const replaced = new Map<string, string | undefined>();
+  return relabel(frame, vector, (labels) => {
+    const value = labelValue(labels, source);
+    if (!replaced.has(value)) replaced.set(value, replace(value));
+    const result = replaced.get(value);
+    return result === undefined ? labels : withLabel(labels, target, result);
+  });
+}
+
+/** Evaluates `label_join`. */
+export function labelJoin(frame: Frame, vector: Vector, strings: readonly string[]): Vector {
+  const [target, separator, ...sources] = strings as [string, string, ...string[]];
+  for (const name of [target, ...sources]) checkLabelName(name);
+  return relabel(frame, vector, (labels) => {
+    const values = sources.map((name) => labelValue(labels, name));
+    return withLabel(labels, target, joinValue(values, separator));
+  });
+}
+
+/** Gives 1 at the steps where a vector is empty. The labels are those that the operand's selector fixes with `=`. */
+export function absent(frame: Frame, vector: Vector, operand: Expression): Vector {
+  const fixed = new Map<string, string>();
+  const seen = new Set(['__name__']);
+  for (const { name, operator, value } of 'matchers' in operand ? operand.matchers : []) {
+    fixed.set(name, operator === '=' && !seen.has(name) ? value : '');
+    if (operator === '=') seen.add(name);
+  }
+  const result = frame.series(labelsFrom(fixed));
+  for (const [step, present] of stepsWithSamples(vector, frame.steps).entries())
+    if (!present) frame.set(result, step, 1);
+  return [result].filter(hasSamples);
+}

@@ -1,0 +1,164 @@
+// The functions of range vectors.
+import { equalHistograms } from '../histogram/histogram.ts';
+import type { FunctionName } from '../parse/signatures.ts';
+import {
+  CompensatedSum,
+  deviationOf,
+  maxOf,
+  meanOf,
+  minOf,
+  quantileOf,
+  quantileOutOfRange,
+  type Statistic,
+  sumOf,
+  varianceOf,
+} from '../statistics.ts';
+import { mergeHistograms } from '../vector/aggregate.ts';
+import { annotations } from '../vector/annotations.ts';
+import { metricName } from '../vector/labels.ts';
+import type { Sample } from '../vector/series.ts';
+import {
+  eachWindow,
+  filterSamples,
+  histogramsIn,
+  type RangeCall,
+  type RangeFunction,
+  type SampledSeries,
+  sampleOf,
+  Windows,
+} from './range.ts';
+import { extrapolatedChange, instantChange, resetsOf } from './rate.ts';
+
+type FloatFunction = (
+  floats: SampledSeries,
+  from: number,
+  to: number,
+  step: number,
+  call: RangeCall,
+) => number | undefined;
+
+/** Creates a function that ignores histograms. */
+function ofFloats(compute: FloatFunction): RangeFunction {
+  return (call) => {
+    const { frame, input, windows } = call;
+    const { histograms } = input;
+    if (!histograms) return eachWindow(call, (from, to, step) => compute(input, from, to, step, call));
+    const floats = filterSamples(input, (i) => !histograms[i]);
+    const floatWindows = new Windows(windows.ends, windows.rangeMs);
+    floatWindows.locate(floats.timesMs);
+    floatWindows.firstStep = windows.firstStep;
+    floatWindows.endStep = windows.endStep;
+    return eachWindow({ ...call, windows: floatWindows }, (from, to, step) => {
+      if (to - from < windows.to[step]! - windows.from[step]!)
+        frame.annotate(annotations.ignoredInRange(metricName(input.labels)));
+      return compute(floats, from, to, step, call);
+    });
+  };
+}
+
+const ofValues = (statistic: Statistic): RangeFunction =>
+  ofFloats(({ values }, from, to) => statistic(values, from, to));
+
+/** Creates a function for windows of only floats or only histograms. */
+function ofEitherKind(statistic: Statistic): RangeFunction {
+  return (call) => {
+    const { frame, input } = call;
+    eachWindow(call, (from, to) => {
+      const histograms = histogramsIn(input, from, to);
+      if (histograms.length === 0) return statistic(input.values, from, to);
+      const name = metricName(input.labels);
+      if (histograms.length === to - from) return mergeHistograms(frame, histograms, statistic, name);
+      frame.annotate(annotations.mixedRange(name));
+      return undefined;
+    });
+  };
+}
+
+/** Creates a function that counts events between neighbouring samples. An event has the index of the later sample. */
+function countOf(eventsOf: (input: SampledSeries) => number[]): RangeFunction {
+  return (call) => {
+    const events = eventsOf(call.input);
+    let first = 0;
+    let next = 0;
+    eachWindow(call, (from, to) => {
+      while (first < events.length && events[first]! <= from) first++;
+      while (next < events.length && events[next]! < to) next++;
+      return next - first;
+    });
+  };
+}
+
+function areEqual(a: Sample, b: Sample): boolean {
+  return typeof a === 'number' || typeof b === 'number' ? a === b || Object.is(a, b) : equalHistograms(a, b);
+}
+
+function changesOf(input: SampledSeries): number[] {
+  const changes: number[] = [];
+  for (let i = 1; i < input.values.length; i++)
+    if (!areEqual(sampleOf(input, i - 1), sampleOf(input, i))) changes.push(i);
+  return changes;
+}
+
+/** Fits a line by least squares. The slope is per second, and the intercept is the value at `originMs`. */
+function fitLine({ timesMs, values }: SampledSeries, from: number, to: number, originMs: number) {
+  const [x, y, xy, xx] = [new CompensatedSum(), new CompensatedSum(), new CompensatedSum(), new CompensatedSum()];
+  const first = values[from]!;
+  let isConstant = Number.isFinite(first);
+  for (let i = from; i < to; i++) {
+    const seconds = (timesMs[i]! - originMs) / 1000;
+    isConstant &&= values[i] === first;
+    x.add(seconds);
+    y.add(values[i]!);
+    xy.add(seconds * values[i]!);
+    xx.add(seconds * seconds);
+  }
+  if (isConstant) return { slope: 0, intercept: first };
+  const count = to - from;
+  const slope = (xy.value - (x.value * y.value) / count) / (xx.value - (x.value * x.value) / count);
+  return { slope, intercept: y.value / count - (slope * x.value) / count };
+}
+
+const present: RangeFunction = (call) => eachWindow(call, () => 1);
+
+/** The functions of a range vector, by name. The evaluator inverts the result of `absent_over_time`. */
+export const rangeFunctions = {
+  rate: extrapolatedChange('rate'),
+  increase: extrapolatedChange('increase'),
+  delta: extrapolatedChange('delta'),
+  irate: instantChange('irate'),
+  idelta: instantChange('idelta'),
+  resets: countOf(resetsOf),
+  changes: countOf(changesOf),
+  sum_over_time: ofEitherKind(sumOf),
+  avg_over_time: ofEitherKind(meanOf),
+  min_over_time: ofValues(minOf),
+  max_over_time: ofValues(maxOf),
+  stddev_over_time: ofValues(deviationOf),
+  stdvar_over_time: ofValues(varianceOf),
+  count_over_time: (call) => eachWindow(call, (from, to) => to - from),
+  first_over_time: (call) => eachWindow(call, (from) => sampleOf(call.input, from)),
+  last_over_time: (call) => eachWindow(call, (_, to) => sampleOf(call.input, to - 1)),
+  present_over_time: present,
+  absent_over_time: present,
+  quantile_over_time: ofFloats(({ values }, from, to, step, { frame, parameter }) => {
+    const quantile = parameter![step]!;
+    if (quantileOutOfRange(quantile) !== undefined) frame.annotate(annotations.invalidQuantile(quantile));
+    return quantileOf(quantile, values, from, to);
+  }),
+  deriv: ofFloats((floats, from, to) =>
+    to - from < 2 ? undefined : fitLine(floats, from, to, floats.timesMs[from]!).slope,
+  ),
+  predict_linear: ofFloats((floats, from, to, step, { frame, parameter }) => {
+    if (to - from < 2) return undefined;
+    const { slope, intercept } = fitLine(floats, from, to, frame.timeMs(step));
+    return slope * parameter![step]! + intercept;
+  }),
+} satisfies Partial<Record<FunctionName, RangeFunction>>;
+
+export type RangeFunctionName = keyof typeof rangeFunctions;
+
+/** The functions whose cost for a step of floats doesn't grow with its window. */
+export const constantTimeFunctions: ReadonlySet<RangeFunctionName> = new Set([
+  ...(['rate', 'increase', 'delta', 'irate', 'idelta', 'resets', 'changes', 'count_over_time'] as const),
+  ...(['first_over_time', 'last_over_time', 'present_over_time', 'absent_over_time'] as const),
+]);

@@ -1,0 +1,116 @@
+// Native histograms. See https://prometheus.io/docs/specs/native_histograms/.
+import { formatGeneral } from '../format-number.ts';
+
+/** The buckets on one side of zero. Counts are absolute, not cumulative, and may be 0. */
+export interface Buckets {
+  /** Ascending. Histograms that share this array are combined faster. */
+  readonly indexes: readonly number[];
+  readonly counts: readonly number[];
+}
+
+/** Whether a histogram is a gauge, and otherwise whether the counter was reset since the previous sample. */
+export type ResetHint = 'unknown' | 'reset' | 'not_reset' | 'gauge';
+
+/** An immutable native histogram. */
+export interface Histogram {
+  /** From -4 to 8: bucket `i` ends at `2 ** (i / 2 ** schema)`. It is 0 with custom buckets. */
+  readonly schema: number;
+  /**
+   * The ascending upper bounds of custom buckets: positive bucket `i` ends at `bounds[i]`, and one more at infinity. Such a
+   * histogram has no zero bucket and no negative buckets.
+   */
+  readonly bounds: readonly number[] | undefined;
+  readonly hint: ResetHint;
+  readonly count: number;
+  readonly sum: number;
+  readonly zeroThreshold: number;
+  readonly zeroCount: number;
+  readonly positive: Buckets;
+  readonly negative: Buckets;
+}
+
+/** A bucket with its bounds. */
+export interface Bucket {
+  readonly lower: number;
+  readonly upper: number;
+  readonly count: number;
+}
+
+/** A side without buckets. */
+export const noBuckets: Buckets = { indexes: [], counts: [] };
+
+/** The upper bound of a positive exponential bucket. */
+export function exponentialBound(index: number, schema: number): number {
+  const exponent = index / 2 ** schema;
+  // The last bucket of finite values ends at the greatest float. The next one is for infinite observations.
+  if (exponent === 1024) return Number.MAX_VALUE;
+  const whole = Math.floor(exponent);
+  return 2 ** (exponent - whole) * 2 ** whole;
+}
+
+/** The buckets of one side, in the order of their indexes. */
+export function sideBuckets(histogram: Histogram, side: 'positive' | 'negative'): Bucket[] {
+  const { schema, bounds } = histogram;
+  const { indexes, counts } = histogram[side];
+  return indexes.map((index, i) => {
+    const count = counts[i]!;
+    if (bounds) return { lower: bounds[index - 1] ?? -Infinity, upper: bounds[index] ?? Infinity, count };
+    const inner = exponentialBound(index - 1, schema);
+    const outer = exponentialBound(index, schema);
+    return side === 'positive' ? { lower: inner, upper: outer, count } : { lower: -outer, upper: -inner, count };
+  });
+}
+
+/** All buckets in ascending order. The zero bucket is included if it has observations, and no other one overlaps it. */
+export function bucketsOf(histogram: Histogram): Bucket[] {
+  const { zeroThreshold: edge, zeroCount } = histogram;
+  const negative = sideBuckets(histogram, 'negative').map((bucket) =>
+    bucket.upper > -edge ? { ...bucket, upper: -edge } : bucket,
+  );
+  const positive = sideBuckets(histogram, 'positive').map((bucket) =>
+    bucket.lower > 0 && bucket.lower < edge ? { ...bucket, lower: edge } : bucket,
+  );
+  const zero = zeroCount > 0 ? [{ lower: -edge, upper: edge, count: zeroCount }] : [];
+  return [...negative.reverse(), ...zero, ...positive];
+}
+
+/** Returns the buckets without the empty ones. */
+export function compact(buckets: Buckets): Buckets {
+  const { indexes, counts } = buckets;
+  if (!counts.includes(0)) return buckets;
+  return { indexes: indexes.filter((_, i) => counts[i] !== 0), counts: counts.filter((count) => count !== 0) };
+}
+
+/** Whether two lists have the same numbers. NaN equals NaN. */
+export function sameNumbers(a: readonly number[] | undefined, b: readonly number[] | undefined): boolean {
+  if (a === b) return true;
+  return a !== undefined && a.length === b?.length && a.every((value, i) => Object.is(value, b[i]));
+}
+
+/** Whether two histograms have the same layout and the same counts. Hints and empty buckets don't matter. */
+export function equalHistograms(a: Histogram, b: Histogram): boolean {
+  const totals = (h: Histogram) => [h.schema, h.count, h.sum, h.zeroThreshold, h.zeroCount];
+  const sameBuckets = (x: Buckets, y: Buckets) => sameNumbers(x.indexes, y.indexes) && sameNumbers(x.counts, y.counts);
+  return (
+    sameNumbers(totals(a), totals(b)) &&
+    sameNumbers(a.bounds, b.bounds) &&
+    sameBuckets(compact(a.positive), compact(b.positive)) &&
+    sameBuckets(compact(a.negative), compact(b.negative))
+  );
+}
+
+/** The size of a histogram for the limit on samples, in units of 8 bytes. */
+export const histogramSize = ({ positive, negative }: Histogram): number =>
+  32 + positive.counts.length + negative.counts.length;
+
+/** Writes a histogram as a label's value, as in `{count:3, sum:4, (0.5,1]:1, (1,2]:2}`. */
+export function formatHistogram(histogram: Histogram): string {
+  const buckets = bucketsOf(histogram).flatMap(({ lower, upper, count }) => {
+    const open = (histogram.bounds ? lower === -Infinity : lower <= 0) ? '[' : '(';
+    const close = histogram.bounds || upper >= 0 ? ']' : ')';
+    return count === 0
+      ? []
+      : [`, ${open}${formatGeneral(lower)},${formatGeneral(upper)}${close}:${formatGeneral(count)}`];
+  });
+  return `{count:${formatGeneral(histogram.count)}, sum:${formatGeneral(histogram.sum)}${buckets.join('')}}`;
+}

@@ -1,0 +1,88 @@
+// Compares the result of an `eval` with the lines below it.
+import type { QueryResult } from '../engine/query.ts';
+import { type SampledSeries, sampleOf } from '../functions/range.ts';
+import { compact, type Histogram } from '../histogram/histogram.ts';
+import { formatLabels, type Labels } from '../vector/labels.ts';
+import type { Sample } from '../vector/series.ts';
+import type { WrittenSeries } from './series-notation.ts';
+
+/** A line such as `expect warn msg: …`. */
+export interface Expectation {
+  readonly kind: string;
+  /** The rest of the line. */
+  readonly detail: string;
+}
+
+/** The relative difference that two floats may have. */
+const tolerance = 1e-6;
+
+function isClose(a: number, b: number): boolean {
+  return (
+    a === b || Object.is(a, b) || Math.abs(a - b) < tolerance * Math.min(Math.abs(a) + Math.abs(b), Number.MAX_VALUE)
+  );
+}
+
+function numbersOf(histogram: Histogram): number[] {
+  const { schema, bounds, count, sum, zeroThreshold, zeroCount } = histogram;
+  const sides = [compact(histogram.positive), compact(histogram.negative)];
+  const buckets = sides.flatMap(({ indexes, counts }) => [indexes.length, ...indexes, ...counts]);
+  return [schema, count, sum, zeroThreshold, zeroCount, ...buckets, bounds?.length ?? -1, ...(bounds ?? [])];
+}
+
+function isSameSample(actual: Sample, expected: Sample | 'stale'): boolean {
+  if (typeof actual === 'number') return typeof expected === 'number' && isClose(actual, expected);
+  if (typeof expected !== 'object') return false;
+  // Clients see no hints, and only that of a gauge is independent of the storage.
+  if (expected.hint !== 'unknown' && (expected.hint === 'gauge') !== (actual.hint === 'gauge')) return false;
+  const [a, b] = [numbersOf(actual), numbersOf(expected)];
+  return a.length === b.length && a.every((value, i) => isClose(value, b[i]!));
+}
+
+const show = (samples: unknown): string =>
+  JSON.stringify(samples, (_, value) => (typeof value === 'number' && !Number.isFinite(value) ? `${value}` : value));
+
+/**
+ * Compares series, whose expected samples have the times that `timeOf` gives for their positions.
+ * @throws Error for the first difference
+ */
+export function checkSeries(
+  actual: readonly SampledSeries[],
+  expected: readonly WrittenSeries[],
+  timeOf: (position: number) => number,
+  isOrdered: boolean,
+): void {
+  const present = expected.filter(({ samples }) => samples.some((sample) => sample !== undefined));
+  const names = (all: readonly { labels: Labels }[]) => {
+    const texts = all.map(({ labels }) => formatLabels(labels));
+    return (isOrdered ? texts : texts.sort()).join(' ');
+  };
+  if (names(actual) !== names(present))
+    throw new Error(`expected the series [${names(present)}], got [${names(actual)}]`);
+  for (const { labels, samples } of present) {
+    const series = actual.find((other) => formatLabels(other.labels) === formatLabels(labels))!;
+    const got = Array.from(series.timesMs, (timeMs, i) => [timeMs, sampleOf(series, i)] as const);
+    const wanted = samples.flatMap((sample, i) => (sample === undefined ? [] : [[timeOf(i), sample] as const]));
+    const isSame = ([timeMs, sample]: (typeof got)[number], i: number) =>
+      timeMs === wanted[i]![0] && isSameSample(sample, wanted[i]![1]);
+    if (got.length !== wanted.length || !got.every(isSame))
+      throw new Error(`expected ${show(wanted)} for ${formatLabels(labels)}, got ${show(got)}`);
+  }
+}
+
+/** Whether a message is the one that follows `msg:`, or matches the pattern that follows `regex:`. */
+export function matchesMessage({ detail }: Expectation, message: string): boolean {
+  const [, mode, text] = /^(msg|regex):\s*(.*)$/.exec(detail) ?? [];
+  return mode === undefined || (mode === 'msg' ? message === text : new RegExp(text!).test(message));
+}
+
+/** @throws Error if an expected annotation is missing, or if there is another one of a level that has expectations */
+export function checkAnnotations({ warnings, infos }: QueryResult, expectations: readonly Expectation[]): void {
+  for (const [level, annotations] of Object.entries({ warn: warnings, info: infos })) {
+    const messages = annotations.map((text) => text.replace(/ \(\d+:\d+\)$/, ''));
+    const wanted = expectations.filter(({ kind }) => kind === level);
+    if (wanted.length === 0 && !expectations.some(({ kind }) => kind === `no_${level}`)) continue;
+    const isMissing = wanted.some((expectation) => !messages.some((message) => matchesMessage(expectation, message)));
+    const hasOthers = messages.some((message) => !wanted.some((expectation) => matchesMessage(expectation, message)));
+    if (isMissing || hasOthers) throw new Error(`expected ${level} ${show(wanted)}, got ${show(messages)}`);
+  }
+}

@@ -1,0 +1,49 @@
+// Warnings and infos. Clients and Prometheus' test scripts compare their texts, so these are the texts of Prometheus.
+import { quote } from '../errors.ts';
+import { formatGeneral } from '../format-number.ts';
+
+/** A remark about a result. It begins with `PromQL warning: ` or `PromQL info: `. */
+export type Annotation = `PromQL ${'warning' | 'info'}: ${string}`;
+
+type Operation = 'addition' | 'subtraction' | 'aggregation';
+
+const warning = (text: string): Annotation => `PromQL warning: ${text}`;
+const info = (text: string): Annotation => `PromQL info: ${text}`;
+const named = (name: string): string => `for metric name ${quote(name)}`;
+const ifNamed = (name: string): string => (name === '' ? '' : ` ${named(name)}`);
+
+/** Every annotation, by its cause. `name` is the name of a metric. */
+export const annotations = {
+  invalidQuantile: (quantile: number) =>
+    warning(`quantile value should be between 0 and 1, got ${formatGeneral(quantile)}`),
+  badBucketLabel: (name: string, value: string) =>
+    warning(`bucket label "le" is missing or has a malformed value of ${quote(value)}${ifNamed(name)}`),
+  mixedRange: (name: string) => warning(`encountered a mix of histograms and floats ${named(name)}`),
+  mixedGroup: () => warning('encountered a mix of histograms and floats for aggregation'),
+  classicAndNative: (name: string) => warning(`vector contains a mix of classic and native histograms${ifNamed(name)}`),
+  notCounter: (name: string) => warning(`this native histogram metric is not a counter: ${quote(name)}`),
+  notGauge: (name: string) => warning(`this native histogram metric is not a gauge: ${quote(name)}`),
+  exponentialAndCustom: (name: string) =>
+    warning(`vector contains a mix of histograms with exponential and custom buckets schemas ${named(name)}`),
+  incompatibleLayout: (operator: string) =>
+    warning(`incompatible bucket layout encountered for binary operator ${operator}`),
+  conflictingResets: (operation: Operation) => warning(`conflicting counter resets during histogram ${operation}`),
+  sortInRangeQuery: () => warning('sort is ineffective for range queries since results are always ordered by labels'),
+  possiblyNotCounter: (name: string) =>
+    info(`metric might not be a counter, name does not end in _total/_sum/_count/_bucket: ${quote(name)}`),
+  forcedMonotonicity: (name: string) =>
+    info(
+      'input to histogram_quantile needed to be fixed for monotonicity ' +
+        `(see https://prometheus.io/docs/prometheus/latest/querying/functions/#histogram_quantile)${ifNamed(name)}`,
+    ),
+  incompatibleTypes: (left: string, operator: string, right: string) =>
+    info(`incompatible sample types encountered for binary operator "${operator}": ${left} ${operator} ${right}`),
+  ignoredInGroup: (aggregation: string) => info(`ignored histogram in ${aggregation} aggregation`),
+  ignoredInRange: (name: string) =>
+    info(`ignored histograms in a range containing both floats and histograms ${named(name)}`),
+  nanInQuantile: (name: string, effect: 'NaN' | 'skewed higher') =>
+    info(`input to histogram_quantile has NaN observations, result is ${effect}${ifNamed(name)}`),
+  nanInFraction: (name: string) =>
+    info(`input to histogram_fraction has NaN observations, which are excluded from all fractions${ifNamed(name)}`),
+  reconciledBounds: (operation: Operation) => info(`mismatched custom buckets were reconciled during ${operation}`),
+};

@@ -1,0 +1,66 @@
+import { quote } from '../errors.ts';
+import type { Grouping } from '../operators.ts';
+
+/** The labels of a series as `[name, value, name, value, …]`, sorted by name. No value is empty. */
+export type Labels = readonly string[];
+
+/** Creates labels from names and values in any order. Empty values are left out. */
+export function labelsFrom(entries: Iterable<readonly [string, string]>): Labels {
+  const present = [...new Map(entries)].filter(([, value]) => value !== '');
+  return present.sort(([a], [b]) => (a < b ? -1 : 1)).flat();
+}
+
+/** Returns the value of a label, or "" if there is none. */
+export function labelValue(labels: Labels, name: string): string {
+  for (let i = 0; i < labels.length; i += 2) if (labels[i] === name) return labels[i + 1]!;
+  return '';
+}
+
+/** Returns the name of the metric, or "" if there is none. */
+export const metricName = (labels: Labels): string => labelValue(labels, '__name__');
+
+/** Sets a label. The value "" removes it. */
+export function withLabel(labels: Labels, name: string, value: string): Labels {
+  let i = 0;
+  while (i < labels.length && labels[i]! < name) i += 2;
+  return labels.toSpliced(i, labels[i] === name ? 2 : 0, ...(value === '' ? [] : [name, value]));
+}
+
+/** Keeps exactly the named labels, or exactly the others. */
+export function filterLabels(labels: Labels, { without, names }: Grouping): Labels {
+  const kept: string[] = [];
+  for (let i = 0; i < labels.length; i += 2)
+    if (names.includes(labels[i]!) !== without) kept.push(labels[i]!, labels[i + 1]!);
+  return kept;
+}
+
+const metadata: Grouping = { without: true, names: ['__name__', '__type__', '__unit__'] };
+
+/** Removes the metric's name, type and unit, which don't describe a value that was computed from it. */
+export const withoutName = (labels: Labels): Labels => filterLabels(labels, metadata);
+
+/** Returns a function that gives the labels of a series' group. */
+export function groupLabels({ without, names }: Grouping): (labels: Labels) => Labels {
+  const filter = { without, names: without ? [...names, '__name__'] : names };
+  return (labels) => filterLabels(labels, filter);
+}
+
+/** A text that is equal for equal labels. */
+export const labelsKey = (labels: Labels): string => JSON.stringify(labels);
+
+/** Orders labels by their first difference. */
+export function compareLabels(a: Labels, b: Labels): number {
+  const length = Math.min(a.length, b.length);
+  for (let i = 0; i < length; i++) if (a[i] !== b[i]) return a[i]! < b[i]! ? -1 : 1;
+  return a.length - b.length;
+}
+
+/** Writes labels for a message, as in `{job="api"}`. */
+export function formatLabels(labels: Labels): string {
+  const pairs: string[] = [];
+  for (let i = 0; i < labels.length; i += 2) {
+    const name = labels[i]!;
+    pairs.push(`${/^[a-zA-Z_]\w*$/.test(name) ? name : quote(name)}=${quote(labels[i + 1]!)}`);
+  }
+  return `{${pairs.join(', ')}}`;
+}

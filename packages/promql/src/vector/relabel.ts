@@ -1,0 +1,49 @@
+// Operations that change labels, and so have to keep the series of a vector distinct.
+import { PromQLError } from '../errors.ts';
+import type { Frame } from './frame.ts';
+import { type Labels, withoutName } from './labels.ts';
+import { groupBy, hasSamples, NONE, sampleAt, type Vector } from './series.ts';
+
+/** The error for two samples with equal labels at one step. Clients know it by Prometheus' text. */
+export const duplicateLabelsError = (): PromQLError =>
+  new PromQLError('EXECUTION', 'vector cannot contain metrics with the same labelset');
+
+/**
+ * Merges series with equal labels.
+ * @throws PromQLError if two of them have a sample at the same step
+ */
+export function mergeEqual(frame: Frame, vector: Vector): Vector {
+  return Array.from(groupBy(vector, (labels) => labels).values(), ({ members }) => {
+    const merged = members[0]!;
+    for (const series of members.slice(1)) {
+      for (let step = 0; step < frame.steps; step++) {
+        if (series.kinds[step] === NONE) continue;
+        if (merged.kinds[step] !== NONE) throw duplicateLabelsError();
+        frame.set(merged, step, sampleAt(series, step));
+      }
+    }
+    return merged;
+  });
+}
+
+/** Replaces the labels of each series, and merges those that become equal. */
+export function relabel(frame: Frame, vector: Vector, change: (labels: Labels) => Labels): Vector {
+  for (const series of vector) series.labels = change(series.labels);
+  return mergeEqual(frame, vector);
+}
+
+/** Removes the metric names and the series without samples, and merges the series that become equal. */
+export function dropNames(frame: Frame, vector: Vector): Vector {
+  const present = vector.filter(hasSamples);
+  const first = present[0]?.labels ?? [];
+  // Series stay distinct if all of them lose the same label, or none.
+  let isUniform = true;
+  for (const series of present) {
+    const before = series.labels;
+    series.labels = withoutName(before);
+    const lost = before.length - series.labels.length;
+    if (first[0] !== '__name__') isUniform &&= lost === 0;
+    else isUniform &&= lost === 2 && before[0] === '__name__' && before[1] === first[1];
+  }
+  return isUniform ? present : mergeEqual(frame, present);
+}
