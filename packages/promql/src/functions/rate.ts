@@ -24,14 +24,20 @@ export function resetsOf({ values, histograms }: SampledSeries): number[] {
  * ends within the window is extended by half an interval only, and a counter not beyond the time at which it was zero.
  * @param shareToZero the counter's first value divided by its increase, or Infinity if that sets no limit
  */
-function extrapolation({ input, windows }: RangeCall, step: number, shareToZero: number): number {
-  const from = windows.from[step]!;
-  const last = windows.to[step]! - 1;
-  const endMs = windows.ends.startMs + step * windows.ends.stepMs;
-  const sampled = (input.timesMs[last]! - input.timesMs[from]!) / 1000;
-  const interval = sampled / (last - from);
-  let before = (input.timesMs[from]! - (endMs - windows.rangeMs)) / 1000;
-  let after = (endMs - input.timesMs[last]!) / 1000;
+function extrapolation(
+  timesMs: Float64Array,
+  from: number,
+  to: number,
+  endMs: number,
+  rangeMs: number,
+  shareToZero: number,
+): number {
+  const firstMs = timesMs[from]!;
+  const lastMs = timesMs[to - 1]!;
+  const sampled = (lastMs - firstMs) / 1000;
+  const interval = sampled / (to - 1 - from);
+  let before = (firstMs - (endMs - rangeMs)) / 1000;
+  let after = (endMs - lastMs) / 1000;
   if (before >= interval * 1.1) before = interval / 2;
   if (after >= interval * 1.1) after = interval / 2;
   if (sampled * shareToZero < before) before = sampled * shareToZero;
@@ -40,20 +46,23 @@ function extrapolation({ input, windows }: RangeCall, step: number, shareToZero:
 
 /** Sets the steps whose window has two or more floats and no histogram. The cost of a step doesn't grow with its window. */
 function floatChanges(call: RangeCall, isCounter: boolean, resets: readonly number[], seconds: number): void {
-  const { input, windows, result } = call;
-  const { values } = input;
+  const { timesMs, values } = call.input;
+  const { from: froms, to: tos, firstStep, endStep, rangeMs } = call.windows;
+  const { startMs, stepMs } = call.windows.ends;
+  const { values: results, kinds } = call.result;
   let firstReset = 0;
-  for (let step = windows.firstStep; step < windows.endStep; step++) {
-    const from = windows.from[step]!;
-    const to = windows.to[step]!;
+  for (let step = firstStep; step < endStep; step++) {
+    const from = froms[step]!;
+    const to = tos[step]!;
     if (to - from < 2) continue;
     const first = values[from]!;
     let change = values[to - 1]! - first;
     while (firstReset < resets.length && resets[firstReset]! <= from) firstReset++;
     for (let i = firstReset; i < resets.length && resets[i]! < to; i++) change += values[resets[i]! - 1]!;
     const shareToZero = isCounter && change > 0 && first >= 0 ? first / change : Infinity;
-    result.values[step] = change * (extrapolation(call, step, shareToZero) / seconds);
-    result.kinds[step] = FLOAT;
+    const factor = extrapolation(timesMs, from, to, startMs + step * stepMs, rangeMs, shareToZero);
+    results[step] = change * (factor / seconds);
+    kinds[step] = FLOAT;
   }
 }
 
@@ -112,7 +121,8 @@ export function extrapolatedChange(kind: 'rate' | 'increase' | 'delta'): RangeFu
       const change = histogramChange(call, window, isCounter, positions);
       if (!change) return undefined;
       const shareToZero = isCounter && change.count > 0 && firstCount >= 0 ? firstCount / change.count : Infinity;
-      return multiply(change, extrapolation(call, step, shareToZero) / seconds);
+      const endMs = windows.ends.startMs + step * windows.ends.stepMs;
+      return multiply(change, extrapolation(input.timesMs, from, to, endMs, windows.rangeMs, shareToZero) / seconds);
     });
   };
 }
