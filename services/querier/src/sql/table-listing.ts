@@ -60,7 +60,7 @@ export class TableListing {
       batches.push(batch);
     const columns = Array.from(rowsOf(batches), (row) => ({
       name: String(row('column_name')),
-      type: String(row('column_type')),
+      type: spelledAsInTables(String(row('column_type'))),
     }));
     return { columns, announcement: announcementText(announcement) };
   }
@@ -71,3 +71,6 @@ function unlessFault(error: unknown): undefined {
   if (readError(error) instanceof GrpcError || error instanceof DuckDbError) return undefined;
   throw error;
 }
+
+/** DuckDB's DESCRIBE spells some types differently than the columns of tables are listed. */
+const spelledAsInTables = (type: string): string => type.replaceAll(/DECIMAL\((\d+),(\d+)\)/g, 'DECIMAL($1, $2)');
