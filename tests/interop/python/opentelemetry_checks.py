@@ -138,13 +138,16 @@ def check_collector():
     deadline, got = time.monotonic() + 120, []
     while time.monotonic() < deadline:
         try:
+            stored = sql("SELECT count(*) AS n FROM traces WHERE service_name = 'py collector'")[0]["n"]
             got = normal(TracesData.FromString(get(f"/api/traces/{trace_id:032x}")))
-            if len(got) == 3 * len(wanted):
+            if stored == 3 * len(wanted):
                 break
         except urllib.error.HTTPError as error:
             assert error.code == 404, error
         time.sleep(0.2)
-    assert Counter(got) == Counter({span: 3 for span in wanted}), [Counter(got).values(), got and difference(wanted[0], got[0])]
+    assert stored == 3 * len(wanted), stored
+    # A trace shows identical spans once, so a copy that differs would be here too.
+    assert Counter(got) == Counter(wanted), [Counter(got).values(), got and difference(wanted[0], got[0])]
 
 
 def sql(query):
