@@ -87,6 +87,22 @@ describe('an S3 server that fails', () => {
     await store.close();
   });
 
+  it('is asked on a new connection when the open ones have fallen silent', async () => {
+    const dead = new Set();
+    const waiting: ServerResponse[] = [];
+    const openFour = (req: IncomingMessage, res: ServerResponse) => {
+      dead.add(req.socket);
+      if (waiting.push(res) === 4) for (const one of waiting) good(req, one);
+    };
+    const onlyNew = (req: IncomingMessage, res: ServerResponse) => (dead.has(req.socket) ? hang() : good(req, res));
+    const { store } = await storeOf([...Array(4).fill(openFour), onlyNew], { silenceMsMax: 500 });
+    await Promise.all([1, 2, 3, 4].map(() => store.get('key')));
+    await new Promise(setImmediate); // The connections return to the pool.
+
+    expect(Buffer.from(await store.get('key')).toString()).toBe('hello');
+    await store.close();
+  });
+
   it('does not take longer than a call may', async () => {
     // Silence alone would end the request long after the test's time-out.
     const { store } = await storeOf([hang], { silenceMsMax: 3_600_000, retry: { callMsMax: 150 } });

@@ -49,6 +49,8 @@ export interface S3TransportOptions {
 /** minio discards these answers without reading them. The reason would be lost, and their sockets would stay in use. */
 const unreadByMinio = new Set([408, 429, 499, 500, 502, 503, 504, 520]);
 const refusalBytesMax = 64 * 1024;
+/** Node's time limit begins once a socket is connected. This one lets TCP repeat a lost handshake twice. */
+const connectMsMax = 3100;
 
 /**
  * Sends requests for `minio` and adds what it lacks: time-outs, cancellation, a limit on connections, and the reasons
@@ -77,7 +79,15 @@ export function createS3Transport(options: S3TransportOptions): S3Transport {
         });
       });
       outgoing.setTimeout(options.silenceMsMax, () => {
+        // The idle connections have probably died with this one, and the next attempt would wait as long on each.
+        for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
         outgoing.destroy(new Error(`no answer within ${options.silenceMsMax} ms`));
+      });
+      outgoing.once('socket', (socket) => {
+        if (!socket.connecting) return;
+        const giveUp = () => outgoing.destroy(new Error(`no connection within ${connectMsMax} ms`));
+        const timer = setTimeout(giveUp, connectMsMax);
+        socket.once('connect', () => clearTimeout(timer)).once('close', () => clearTimeout(timer));
       });
       return outgoing;
     },
