@@ -569,6 +569,15 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
 
+  packages/scan:
+    dependencies:
+      '@signaldb/columns':
+        specifier: workspace:*
+        version: link:../columns
+      re2js:
+        specifier: 2.10.0
+        version: 2.10.0
+
   packages/schema:
     dependencies:
       apache-arrow:
@@ -650,6 +659,9 @@ importers:
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../columns
+      '@signaldb/scan':
+        specifier: workspace:*
+        version: link:../scan
       '@signaldb/trace-index':
         specifier: workspace:*
         version: link:../trace-index
@@ -679,6 +691,10 @@ importers:
 
   packages/traceql:
     dependencies:
+      '@signaldb/scan':
+        specifier: workspace:*
+        version: link:../scan
+    devDependencies:
       re2js:
         specifier: 2.10.0
         version: 2.10.0

@@ -1,4 +1,4 @@
-export { SlowPatternError } from './fields/bounded-pattern.ts';
+export { SlowPatternError } from '@signaldb/scan';
 export { TooManyAttributesError } from './metrics/compare-spans.ts';
 export {
   evaluateMetrics,

@@ -1,5 +1,6 @@
 // Data for autocompletion: the names of attributes, and the values of a field.
 import { type Column, pathOf, type RowGroup } from '@signaldb/columns';
+import { isEmpty, type Mask, rowsIn, type TextValues, textOf } from '@signaldb/scan';
 import { type Field, type FieldExpression, type Scalar, scalarsOf, type Value } from '@signaldb/traceql';
 import { FirstValues } from './first-values.ts';
 import { codesOfRows } from './pipeline/group-rows.ts';
@@ -9,8 +10,6 @@ import type { SpanGroup, TimeRange } from './run/span-group.ts';
 import { groupsRunningIn, isWithin, keepRunningIn } from './run/times.ts';
 import type { TraceLimit } from './run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from './run/trace-places.ts';
-import { type TextValues, textOf } from './spans/hex-ids.ts';
-import { isEmpty, type Mask, rowsIn } from './spans/mask.ts';
 import { isUnsent } from './spans/sources.ts';
 import type { Spans } from './spans/spans.ts';
 

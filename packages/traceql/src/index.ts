@@ -1,3 +1,4 @@
+export { compilePattern, type Pattern } from '@signaldb/scan';
 export * from './ast.ts';
 export { type MetricsQuery, parseMetricsQuery, parseSearch, type SearchQuery } from './check.ts';
 export { type Position, TraceQLError, type TraceQLErrorCode } from './errors.ts';
@@ -19,7 +20,6 @@ export { parseUnfinished } from './tolerant.ts';
 export { checkFilter } from './types.ts';
 export { aggregate, aggregateOf, bucketOf, numbersOf } from './values/aggregate.ts';
 export { compileExpression, type ReadField } from './values/evaluate.ts';
-export { compilePattern, type Pattern } from './values/pattern.ts';
 export { type Exemplar, evaluateSeries, keyOfLabels, type Labels, type Series } from './values/series.ts';
 export { type MetricsRange, stepOf, type TimeSteps, timeSteps } from './values/time-steps.ts';
 export { calculateFields, calculateScalars, isDuration, isDurationScalar } from './values/units.ts';

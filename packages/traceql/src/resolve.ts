@@ -1,9 +1,10 @@
 // Converts expressions to the form for evaluation.
+
+import { compilePattern, costOf, patternCostMax } from '@signaldb/scan';
 import type { ComparisonOperator, FieldExpression, Literal } from './ast.ts';
 import { TraceQLError } from './errors.ts';
 import { idDigits } from './intrinsics.ts';
 import { comparisons } from './operators.ts';
-import { compilePattern, costOf, patternCostMax } from './values/pattern.ts';
 import { calculateFields, isDuration } from './values/units.ts';
 import { compareValues, type Value, valueOfLiteral } from './values/values.ts';
 

@@ -1,11 +1,12 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { boundedMatches, SlowPatternError } from '@signaldb/scan';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
 import { evaluateMetrics } from '../metrics/evaluate-metrics.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
-import { boundedMatches, boundedPattern, SlowPatternError } from './bounded-pattern.ts';
+import { boundedPattern } from './bounded-pattern.ts';
 
 /** An expression that takes some time for each character, by a clock of its own. */
 function slowPattern(msPerCharacter: number) {

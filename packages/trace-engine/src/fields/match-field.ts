@@ -1,8 +1,8 @@
 import type { Column } from '@signaldb/columns';
+import { allRows, andNot, elementsWith, type Mask, noRows, or, rowsOfElements } from '@signaldb/scan';
 import { type Field, scalarsOf } from '@signaldb/traceql';
 import { computedColumn } from '../spans/computed-columns.ts';
 import { valueOfJson } from '../spans/json-values.ts';
-import { allRows, andNot, elementsWith, type Mask, noRows, or, rowsOfElements } from '../spans/mask.ts';
 import { type Meaning, type Source, sourcesOf, valueOfNull } from '../spans/sources.ts';
 import { childrenOf } from '../spans/span-links.ts';
 import type { Spans } from '../spans/spans.ts';

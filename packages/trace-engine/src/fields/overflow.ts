@@ -1,8 +1,8 @@
 import { pathOf } from '@signaldb/columns';
+import type { Mask } from '@signaldb/scan';
+import { textOf } from '@signaldb/scan';
 import type { Value } from '@signaldb/traceql';
-import { textOf } from '../spans/hex-ids.ts';
 import { valueOfJson } from '../spans/json-values.ts';
-import type { Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import { joinValues } from './read-field.ts';
 

@@ -1,4 +1,5 @@
 import type { Codes, Column } from '@signaldb/columns';
+import { type Mask, maskOf, or, rowsOfElements, textOf } from '@signaldb/scan';
 import {
   differentScalars,
   type Field,
@@ -12,9 +13,7 @@ import {
 import { computedColumn } from '../spans/computed-columns.ts';
 import { distinctLists } from '../spans/distinct-lists.ts';
 import { columnTypeOf } from '../spans/gather-spans.ts';
-import { textOf } from '../spans/hex-ids.ts';
 import { valueOfJson } from '../spans/json-values.ts';
-import { type Mask, maskOf, or, rowsOfElements } from '../spans/mask.ts';
 import { type Meaning, type Source, sourcesOf, valueOfNull } from '../spans/sources.ts';
 import { parentsOf } from '../spans/span-links.ts';
 import type { Spans } from '../spans/spans.ts';

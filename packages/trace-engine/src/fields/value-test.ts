@@ -1,5 +1,6 @@
 // Tests of a field's values against a constant: made once per query, applied once per distinct value.
 import type { Values } from '@signaldb/columns';
+import { longRange, markDoubles, markEqual, markLongs, markTexts } from '@signaldb/scan';
 import {
   type ComparisonOperator,
   compareValues,
@@ -9,9 +10,7 @@ import {
   typeOfScalar,
   valueOfLiteral,
 } from '@signaldb/traceql';
-import { type TextValues, textOf } from '../spans/hex-ids.ts';
 import { patternsOf } from './bounded-pattern.ts';
-import { longRange, markDoubles, markLongs } from './number-range.ts';
 
 export type ScalarType = ReturnType<typeof typeOfScalar>;
 /** `!=` and `!~` aren't asked of single values: they hold where there is a value and none is equal or matches. */
@@ -78,35 +77,6 @@ function patternTest({ matches, contains }: Pattern): ValueTest {
       return markTexts(values, matches, hits);
     },
   };
-}
-
-function markTexts(values: TextValues, passes: (text: string) => boolean, hits: Uint8Array): boolean {
-  let any = false;
-  for (let value = 1; value <= values.count; value++) {
-    if (!passes(textOf(values, value))) continue;
-    hits[value] = 1;
-    any = true;
-  }
-  return any;
-}
-
-function markEqual(values: TextValues, text: string, hits: Uint8Array): boolean {
-  const wanted = Buffer.from(text);
-  const { bytes, starts, ends, count } = values;
-  if (!bytes.includes(wanted)) return false;
-  let any = false;
-  for (let value = 1; value <= count; value++) {
-    const start = starts[value]!;
-    if (ends[value]! - start !== wanted.length || !hasBytesAt(bytes, start, wanted)) continue;
-    hits[value] = 1;
-    any = true;
-  }
-  return any;
-}
-
-function hasBytesAt(bytes: Uint8Array, start: number, wanted: Uint8Array): boolean {
-  for (let i = 0; i < wanted.length; i++) if (bytes[start + i] !== wanted[i]) return false;
-  return true;
 }
 
 function markTruth(passes: (value: boolean) => boolean, hits: Uint8Array): boolean {

@@ -1,3 +1,4 @@
+import { allRows, and, andNot, isEmpty, type Mask, noRows, not, or } from '@signaldb/scan';
 import {
   compileExpression,
   type Field,
@@ -10,7 +11,6 @@ import { patternsOf } from '../fields/bounded-pattern.ts';
 import { haveField, matchField } from '../fields/match-field.ts';
 import { type FieldReader, fieldReader } from '../fields/read-field.ts';
 import { isOfType, testAgainst } from '../fields/value-test.ts';
-import { allRows, and, andNot, isEmpty, type Mask, noRows, not, or } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 
 type Comparison = FieldExpression & { readonly node: 'comparison' };

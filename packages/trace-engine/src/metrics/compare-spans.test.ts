@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { allRows } from '@signaldb/scan';
 import { type Compare, keyOfLabels, parseMetricsQuery, timeSteps } from '@signaldb/traceql';
 import {
   type Attributes,
@@ -8,7 +9,6 @@ import {
 } from '@signaldb/traceql/reference';
 import { readSpans } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
-import { allRows } from '../spans/mask.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 import { SpanComparer, TooManyAttributesError } from './compare-spans.ts';

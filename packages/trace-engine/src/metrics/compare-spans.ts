@@ -1,4 +1,5 @@
 import { pathOf } from '@signaldb/columns';
+import { and, type Mask, rowsIn, TimeSlice } from '@signaldb/scan';
 import {
   type Compare,
   type Field,
@@ -13,9 +14,7 @@ import { selectSpans } from '../filter/select-spans.ts';
 import { codesOfRows } from '../pipeline/group-rows.ts';
 import { pathsOfExpression, pathsOfField, pathsOfPipeline } from '../run/paths.ts';
 import type { SpanGroup } from '../run/span-group.ts';
-import { TimeSlice } from '../run/time-slice.ts';
 import { keepStartsIn } from '../run/times.ts';
-import { and, type Mask, rowsIn } from '../spans/mask.ts';
 import { isUnsent } from '../spans/sources.ts';
 import type { Spans } from '../spans/spans.ts';
 import { samplesMax } from './series-table.ts';

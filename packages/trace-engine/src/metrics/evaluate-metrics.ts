@@ -1,3 +1,4 @@
+import type { Mask } from '@signaldb/scan';
 import {
   type Compare,
   compareText,
@@ -18,7 +19,6 @@ import type { SpanGroup, TimeRange } from '../run/span-group.ts';
 import { groupsWithin } from '../run/times.ts';
 import type { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';
-import type { Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import { SpanComparer } from './compare-spans.ts';
 import { FirstSeries } from './first-series.ts';

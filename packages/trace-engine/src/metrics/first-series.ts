@@ -1,6 +1,6 @@
+import { type Mask, maskOf, noRows, rowsIn } from '@signaldb/scan';
 import { bucketOf, keyOfLabels, type Metrics, type TimeSteps } from '@signaldb/traceql';
 import { FirstValues } from '../first-values.ts';
-import { type Mask, maskOf, noRows, rowsIn } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import { numbersOfRows } from './numbers-of-rows.ts';
 import { SeriesTable } from './series-table.ts';

@@ -1,7 +1,7 @@
 import type { RowGroup } from '@signaldb/columns';
+import type { Mask } from '@signaldb/scan';
 import { keyOfLabels, type Labels, type Metrics, type TimeSteps } from '@signaldb/traceql';
 import { keyOfQuery } from '../run/selections.ts';
-import type { Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import type { ExemplarPicker } from './exemplar-picker.ts';
 import type { Measure } from './measures.ts';

@@ -1,8 +1,8 @@
+import { type Mask, rowsIn } from '@signaldb/scan';
 import { type Exemplar, type Labels, type Metrics, type Series, stepOf, type TimeSteps } from '@signaldb/traceql';
 import { pathsOfMetrics } from '../run/paths.ts';
 import { isOfSpanAlone } from '../run/pipeline-run.ts';
 import type { SpanGroup } from '../run/span-group.ts';
-import { type Mask, rowsIn } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import { durationsOf } from '../spans/trace-facts.ts';
 import { ExemplarPicker } from './exemplar-picker.ts';

@@ -1,8 +1,8 @@
 import type { Values } from '@signaldb/columns';
+import type { Mask } from '@signaldb/scan';
 import { type FieldExpression, formatExpression, numbersOf } from '@signaldb/traceql';
 import { soleColumn } from '../fields/read-field.ts';
 import { expressionReader } from '../filter/select-spans.ts';
-import type { Mask } from '../spans/mask.ts';
 import { numbersByValue, type Spans } from '../spans/spans.ts';
 
 type LongValues = Extract<Values, { kind: 'long' }>;

@@ -1,7 +1,7 @@
 import type { Codes } from '@signaldb/columns';
+import type { Mask } from '@signaldb/scan';
 import { type Field, keyOfLabels, type Labels, labelOf, type Value } from '@signaldb/traceql';
 import { codesOfRows } from '../pipeline/group-rows.ts';
-import type { Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 
 /** The greatest number of samples in an answer, over all of its series. They take about 100 MB as JSON. */

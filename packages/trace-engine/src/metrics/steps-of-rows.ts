@@ -1,5 +1,5 @@
+import type { Mask } from '@signaldb/scan';
 import type { TimeSteps } from '@signaldb/traceql';
-import type { Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 
 /** Spans that start within the steps. */

@@ -1,3 +1,4 @@
+import type { Mask } from '@signaldb/scan';
 import {
   type Aggregate,
   type AggregateName,
@@ -11,7 +12,6 @@ import {
 } from '@signaldb/traceql';
 import { soleColumn } from '../fields/read-field.ts';
 import { expressionReader } from '../filter/select-spans.ts';
-import type { Mask } from '../spans/mask.ts';
 import { numbersByValue, type Spans } from '../spans/spans.ts';
 import type { Spansets } from './spansets.ts';
 

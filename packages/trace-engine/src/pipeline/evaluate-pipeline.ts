@@ -1,4 +1,6 @@
 // Evaluates pipelines over all traces of some spans at once. Each operator turns masks of rows into masks.
+
+import { allRows, and, isEmpty, type Mask, maskOf, noRows, or } from '@signaldb/scan';
 import {
   compareValues,
   formatExpression,
@@ -11,7 +13,6 @@ import {
   type Stage,
 } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
-import { allRows, and, isEmpty, type Mask, maskOf, noRows, or } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import { aggregateSets, evaluateScalar, type ScalarOfSet, visitAggregates } from './aggregate.ts';
 import { type RowValues, valuesOfRows } from './group-rows.ts';

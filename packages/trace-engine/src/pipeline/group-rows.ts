@@ -1,9 +1,8 @@
 import type { Codes } from '@signaldb/columns';
+import type { Mask, TextValues } from '@signaldb/scan';
 import { type FieldExpression, formatExpression, keyOf, type Value } from '@signaldb/traceql';
 import { type MainColumn, mainColumn } from '../fields/read-field.ts';
 import { expressionReader } from '../filter/select-spans.ts';
-import type { TextValues } from '../spans/hex-ids.ts';
-import type { Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 
 /**

@@ -1,6 +1,7 @@
 // Structural operators within spansets: `by()` can divide a trace into as many of them as it has spans.
+
+import { isEmpty, type Mask, maskOf, noRows, or } from '@signaldb/scan';
 import type { Relation, SpansetOperator } from '@signaldb/traceql';
-import { isEmpty, type Mask, maskOf, noRows, or } from '../spans/mask.ts';
 import { none } from '../spans/span-links.ts';
 import { spanTrees } from '../spans/span-trees.ts';
 import type { Spans } from '../spans/spans.ts';

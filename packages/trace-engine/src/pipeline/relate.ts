@@ -1,6 +1,7 @@
 // Evaluates structural operators over all traces of some spans at once.
+
+import { and, andNot, type Mask, maskOf, noRows, or } from '@signaldb/scan';
 import { oppositeRelations, type Relation, type SpansetOperator } from '@signaldb/traceql';
-import { and, andNot, type Mask, maskOf, noRows, or } from '../spans/mask.ts';
 import { childrenOf, none, type SpanLinks } from '../spans/span-links.ts';
 import type { Spans } from '../spans/spans.ts';
 

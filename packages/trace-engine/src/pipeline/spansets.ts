@@ -1,5 +1,5 @@
+import type { Mask } from '@signaldb/scan';
 import type { Value } from '@signaldb/traceql';
-import type { Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 
 /** Information about a spanset for the answer: the value of `by()`, of `count()` and so on. */

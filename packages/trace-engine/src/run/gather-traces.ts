@@ -1,8 +1,8 @@
+import { TimeSlice } from '@signaldb/scan';
 import type { GroupTraces } from '../spans/group-traces.ts';
 import type { Spans } from '../spans/spans.ts';
 import { CollectedTraces } from './collected-traces.ts';
 import { readSpans, type SpanGroup } from './span-group.ts';
-import { TimeSlice } from './time-slice.ts';
 import type { TraceLimit } from './trace-limit.ts';
 import type { PlacesInUse } from './trace-places.ts';
 

@@ -1,15 +1,13 @@
+import { allRows, isEmpty, type Mask, readAhead, TimeSlice } from '@signaldb/scan';
 import { type FieldExpression, factOf, type Pipeline, type PipelinePlan, visitExpression } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { spansetsOfTraces } from '../pipeline/spansets.ts';
 import type { GroupTraces } from '../spans/group-traces.ts';
-import { allRows, isEmpty, type Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import { gatherTraces } from './gather-traces.ts';
-import { readAhead } from './read-ahead.ts';
 import { keptSelection, keyOfQuery, selectsNothing } from './selections.ts';
 import { readSpans, type SpanGroup } from './span-group.ts';
-import { TimeSlice } from './time-slice.ts';
 import { TraceLimit } from './trace-limit.ts';
 import type { PlacesInUse } from './trace-places.ts';
 

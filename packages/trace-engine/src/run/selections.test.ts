@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { noRows } from '../spans/mask.ts';
+import { noRows } from '@signaldb/scan';
 import { type Derived, Spans } from '../spans/spans.ts';
 import { keptSelection } from './selections.ts';
 

@@ -1,5 +1,5 @@
 import type { RowGroup } from '@signaldb/columns';
-import { count, type Mask, noRows, rowsIn } from '../spans/mask.ts';
+import { count, type Mask, noRows, rowsIn } from '@signaldb/scan';
 import type { Spans } from '../spans/spans.ts';
 
 /** Queries that are longer than this are always evaluated. */

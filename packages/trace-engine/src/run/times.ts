@@ -1,6 +1,5 @@
-import { markLongs } from '../fields/number-range.ts';
+import { and, elementsWith, type Mask, markLongs } from '@signaldb/scan';
 import { longReader, startReader } from '../spans/column-readers.ts';
-import { and, elementsWith, type Mask } from '../spans/mask.ts';
 import type { Spans } from '../spans/spans.ts';
 import type { SpanGroup, TimeRange } from './span-group.ts';
 

@@ -1,5 +1,5 @@
+import { TimeSlice } from '@signaldb/scan';
 import type { SpanGroup } from './span-group.ts';
-import { TimeSlice } from './time-slice.ts';
 import { TraceDirectory } from './trace-directory.ts';
 
 /** A query would need the places of more traces than fit into memory. */

@@ -1,6 +1,7 @@
 // A search finds the traces that overlap its range of times, even if their matching spans start outside of it.
+
+import { TimeSlice } from '@signaldb/scan';
 import type { SpanGroup, TimeRange } from '../run/span-group.ts';
-import { TimeSlice } from '../run/time-slice.ts';
 import { extentOf, groupsRunningIn, isWithin, overlaps } from '../run/times.ts';
 import type { PlacesInUse } from '../run/trace-places.ts';
 

@@ -1,3 +1,4 @@
+import { andNot, type Mask, rowsIn } from '@signaldb/scan';
 import type { SearchQuery } from '@signaldb/traceql';
 import { pathsOfSearch } from '../run/paths.ts';
 import { type Found, type Next, PipelineRun } from '../run/pipeline-run.ts';
@@ -6,7 +7,6 @@ import { isWithin, keepStartsIn, overlaps } from '../run/times.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';
 import { startReader } from '../spans/column-readers.ts';
-import { andNot, type Mask, rowsIn } from '../spans/mask.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';
 import { traceDurations, traceFacts } from '../spans/trace-facts.ts';

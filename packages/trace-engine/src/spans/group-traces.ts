@@ -1,6 +1,6 @@
 import type { Column } from '@signaldb/columns';
+import { isSameText, type TextValues, textOf } from '@signaldb/scan';
 import { traceFingerprint } from '@signaldb/trace-index';
-import { isSameText, type TextValues, textOf } from './hex-ids.ts';
 
 /** The traces with spans in a row group, numbered from 0 in the order of their first rows. */
 export interface GroupTraces {

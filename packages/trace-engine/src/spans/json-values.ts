@@ -1,5 +1,5 @@
+import { type TextValues, textOf } from '@signaldb/scan';
 import type { Scalar, Value } from '@signaldb/traceql';
-import { type TextValues, textOf } from './hex-ids.ts';
 
 interface AnyValue {
   readonly stringValue?: string;

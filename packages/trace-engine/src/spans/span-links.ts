@@ -1,7 +1,7 @@
 import type { Column } from '@signaldb/columns';
+import { hashOfEnd, isSameText, type TextValues } from '@signaldb/scan';
 import { kindCodes } from '@signaldb/traceql';
 import { type GroupTraces, rowsByGroup } from './group-traces.ts';
-import { hashOfEnd, isSameText, type TextValues } from './hex-ids.ts';
 
 /** Stands for a missing parent. */
 export const none = -1;

@@ -1,6 +1,7 @@
 // Evaluates expressions over one span.
+
+import { compilePattern } from '@signaldb/scan';
 import type { Field, FieldExpression } from '../ast.ts';
-import { compilePattern } from './pattern.ts';
 import { calculateFields } from './units.ts';
 import { calculate, compareValues, scalarsOf, type Value, valueOfLiteral } from './values.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
+import { compilePattern, costOf } from '@signaldb/scan';
 import { RE2JS } from 're2js';
 import { pickOne, seededRandom } from '../testing/reference/random.ts';
-import { compilePattern, costOf } from './pattern.ts';
 
 describe('a pattern matches the whole value', () => {
   it.each([

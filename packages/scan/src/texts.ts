@@ -25,3 +25,34 @@ export function isSameText(a: TextValues, valueA: number, b: TextValues, valueB:
 export function textOf({ bytes, starts, ends }: TextValues, value: number): string {
   return bytes.toString('utf8', starts[value], ends[value]);
 }
+
+/** Sets 1 in `hits` for each text that passes. Returns whether any does. */
+export function markTexts(values: TextValues, passes: (text: string) => boolean, hits: Uint8Array): boolean {
+  let any = false;
+  for (let value = 1; value <= values.count; value++) {
+    if (!passes(textOf(values, value))) continue;
+    hits[value] = 1;
+    any = true;
+  }
+  return any;
+}
+
+/** Sets 1 in `hits` for each text that equals the given one, without decoding any. Returns whether any does. */
+export function markEqual(values: TextValues, text: string, hits: Uint8Array): boolean {
+  const wanted = Buffer.from(text);
+  const { bytes, starts, ends, count } = values;
+  if (!bytes.includes(wanted)) return false;
+  let any = false;
+  for (let value = 1; value <= count; value++) {
+    const start = starts[value]!;
+    if (ends[value]! - start !== wanted.length || !hasBytesAt(bytes, start, wanted)) continue;
+    hits[value] = 1;
+    any = true;
+  }
+  return any;
+}
+
+function hasBytesAt(bytes: Uint8Array, start: number, wanted: Uint8Array): boolean {
+  for (let i = 0; i < wanted.length; i++) if (bytes[start + i] !== wanted[i]) return false;
+  return true;
+}

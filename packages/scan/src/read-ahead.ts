@@ -1,15 +1,21 @@
-import type { SpanGroup } from './span-group.ts';
+import type { RowGroup } from '@signaldb/columns';
 
 /** The greatest number of groups that are read ahead. */
 const aheadMax = 8;
 
-export interface ReadAheadOptions {
+/** A row group with its approximate size in storage or memory. */
+interface SizedGroup {
+  readonly rows: RowGroup;
+  readonly bytes: number;
+}
+
+interface ReadAheadOptions<Group> {
   /** In the order in which they are needed. */
-  readonly groups: readonly SpanGroup[];
+  readonly groups: readonly Group[];
   /** The columns of a group that are needed. */
-  readonly paths: (group: SpanGroup) => readonly string[];
+  readonly paths: (group: Group) => readonly string[];
   /** Whether a group will be read, as far as is known. */
-  readonly isNeeded: (group: SpanGroup) => boolean;
+  readonly isNeeded: (group: Group) => boolean;
   /** Their greatest size, but for the last of them. Groups with long texts can have hundreds of MB. Default 128 MiB. */
   readonly bytesMax?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -20,13 +26,13 @@ export interface ReadAheadOptions {
  * that requests to the object store overlap. Many searches find enough in the first group, so the number of groups that
  * are read ahead grows from 0.
  */
-export function readAhead({
+export function readAhead<Group extends SizedGroup>({
   groups,
   paths,
   isNeeded,
   bytesMax = 128 << 20,
   signal,
-}: ReadAheadOptions): (current: number) => void {
+}: ReadAheadOptions<Group>): (current: number) => void {
   let next = 0;
   return (current) => {
     next = Math.max(next, current + 1);

@@ -1,7 +1,6 @@
 import type { Values } from '@signaldb/columns';
-import type { ComparisonOperator } from '@signaldb/traceql';
 
-type Ordering = Extract<ComparisonOperator, '=' | '<' | '<=' | '>' | '>='>;
+type Ordering = '=' | '<' | '<=' | '>' | '>=';
 
 const [longMin, longMax] = [-(2n ** 63n), 2n ** 63n - 1n];
 

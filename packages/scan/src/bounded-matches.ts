@@ -1,0 +1,59 @@
+/** A regular expression takes so long that other requests would have to wait for minutes. */
+export class SlowPatternError extends Error {
+  constructor() {
+    super(
+      'a regular expression takes too long for the values of its field: make it simpler, for example by leaving out repetitions such as (a?){100}',
+    );
+  }
+}
+
+/** Up to this time, the speed doesn't matter. */
+const spentMsMin = 1000;
+/** Usual expressions take 0.00003 ms for each character. */
+const msPerCharacterMax = 0.005;
+/** Each match takes some time beside that for its characters. */
+const charactersPerMatch = 20;
+const firstPart = 1000;
+
+/** The time for which this thread had a processor. */
+function threadCpuMs(): number {
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1000;
+}
+
+/** Reading the clock is much faster than reading the CPU time. */
+interface Times {
+  readonly nowMs: () => number;
+  readonly cpuMs: () => number;
+}
+
+const realTimes: Times = { nowMs: () => performance.now(), cpuMs: threadCpuMs };
+
+/**
+ * Limits the time of matches. A long value is matched in growing parts first, so that a slow expression is noticed before it is
+ * applied to the whole value.
+ * @throws SlowPatternError from the returned function
+ */
+export function boundedMatches<T>(
+  matches: (value: string) => T,
+  { nowMs, cpuMs }: Times = realTimes,
+): (value: string) => T {
+  let readMs = nowMs;
+  let spentMs = 0;
+  let characters = 0;
+  const timed = (value: string): T => {
+    const began = readMs();
+    const result = matches(value);
+    spentMs += readMs() - began;
+    characters += value.length + charactersPerMatch;
+    if (spentMs <= spentMsMin || spentMs <= characters * msPerCharacterMax) return result;
+    if (readMs === cpuMs) throw new SlowPatternError();
+    // On a busy machine, the thread may only have waited for a processor. So the CPU time decides.
+    [readMs, spentMs, characters] = [cpuMs, 0, 0];
+    return timed(value);
+  };
+  return (value) => {
+    for (let length = firstPart; length < value.length / 4; length *= 4) timed(value.slice(0, length));
+    return timed(value);
+  };
+}

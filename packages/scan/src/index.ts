@@ -1,0 +1,21 @@
+export { boundedMatches, SlowPatternError } from './bounded-matches.ts';
+export {
+  allRows,
+  and,
+  andNot,
+  count,
+  elementsWith,
+  isEmpty,
+  type Mask,
+  maskOf,
+  noRows,
+  not,
+  or,
+  rowsIn,
+  rowsOfElements,
+} from './mask.ts';
+export { longRange, markDoubles, markLongs } from './number-range.ts';
+export { compilePattern, costOf, type Pattern, patternCostMax } from './pattern.ts';
+export { readAhead } from './read-ahead.ts';
+export { hashOfEnd, isSameText, markEqual, markTexts, type TextValues, textOf } from './texts.ts';
+export { TimeSlice } from './time-slice.ts';
