@@ -38,6 +38,19 @@ export {
 } from './limits.ts';
 export type { Content, Message } from './message.ts';
 export {
+  metricExemplarRows,
+  metricLabelRows,
+  metricMetadataRows,
+  metricSeriesRows,
+} from './query/metrics/metric-answers.ts';
+export {
+  encodePromqlResult,
+  type PromqlResult,
+  parsePromqlResult,
+  type ResultHistogram,
+  type ResultSeries,
+} from './query/metrics/promql-result.ts';
+export {
   cancelQuery,
   checkReady,
   describeStatement,

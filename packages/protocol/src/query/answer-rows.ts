@@ -70,6 +70,24 @@ export const numbersColumn: ColumnForm<readonly (number | undefined)[]> = {
   read: (column, row) => Array.from(column.get(row) as Iterable<number | null>, (value) => value ?? undefined),
 };
 
+/** A list of floats, which is copied as a whole. What is read is a view into the batch. */
+export const floatsColumn: ColumnForm<Float64Array> = {
+  type: numbers,
+  isNullable: false,
+  write(lists) {
+    const valueOffsets = new Int32Array(lists.length + 1);
+    for (let row = 0; row < lists.length; row++) valueOffsets[row + 1] = valueOffsets[row]! + lists[row]!.length;
+    const data = new Float64Array(valueOffsets[lists.length]!);
+    for (let row = 0; row < lists.length; row++) data.set(lists[row]!, valueOffsets[row]);
+    const child = makeData({ type: new Float64(), data });
+    return makeData({ type: numbers as List, length: lists.length, valueOffsets, child });
+  },
+  read(column, row) {
+    const { valueOffsets, children } = column.data[0]!;
+    return (children[0]!.values as Float64Array).subarray(valueOffsets[row], valueOffsets[row + 1]);
+  },
+};
+
 /** Values as JSON, in a column whose name ends in `_json`. `undefined` is null. */
 export const jsonColumn = <T>(): ColumnForm<T> => ({
   type: new Utf8(),

@@ -1,0 +1,49 @@
+import { z } from 'zod';
+import { fields } from '../../message.ts';
+import { tenantName, text } from '../../values.ts';
+import { limit } from '../ticket-fields.ts';
+
+/** Whole milliseconds since 1970. */
+const timeMs = z.number().int();
+
+/** Both ends are included. An absent one means no limit. */
+const timeRange = { startMs: timeMs.optional(), endMs: timeMs.optional() };
+
+/** A list about the series that have samples in a time range. Of more than `limit` rows, the first are sent, with `isCut`. */
+const listing = {
+  tenant: tenantName,
+  /** Selectors, of which a series has to match one. Without any, all series count. */
+  match: z.array(z.string()),
+  ...timeRange,
+  limit: limit.optional(),
+};
+
+/**
+ * The tickets of Prometheus' API, by their kinds. A querier refuses an invalid query with INVALID_ARGUMENT. It reports
+ * a query that the data doesn't allow, or that exceeds a limit, with FAILED_PRECONDITION.
+ */
+export const metricTickets = {
+  /** Answer: `encodePromqlResult`. */
+  promql: fields({
+    tenant: tenantName,
+    q: z.string(),
+    startMs: timeMs,
+    endMs: timeMs,
+    /** Absent for an instant query, whose time is `endMs`. */
+    stepMs: limit.optional(),
+    /** How far back an instant selector looks. Default: 5 minutes. */
+    lookbackMs: limit.optional(),
+    /** Of more series, the answer has the first ones, and its outcome says that it is cut. */
+    limit: limit.optional(),
+  }),
+  /** Answer: `metricSeriesRows`, sorted by labels. */
+  metric_series: fields(listing),
+  /** Answer: `metricLabelRows`, sorted. */
+  metric_labels: fields(listing),
+  /** Answer: `metricLabelRows`, sorted. */
+  metric_label_values: fields({ ...listing, label: text }),
+  /** Answer: `metricMetadataRows`, sorted by name. `limit` counts names. */
+  metric_metadata: fields({ tenant: tenantName, metric: text.optional(), limit: limit.optional() }),
+  /** Answer: `metricExemplarRows`, for the series that match one of the selectors. */
+  metric_exemplars: fields({ tenant: tenantName, match: z.array(z.string()), ...timeRange }),
+};
