@@ -56,6 +56,7 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
   };
   const httpHandler = createOtlpHttpHandler({
     intake,
+    pushRoutes: [],
     access,
     // In the single process, writes are accepted also while the other services can't work.
     isReady: async () => (await readiness.report(['writer', 'querier', 'router', 'flowctl'])).ready,

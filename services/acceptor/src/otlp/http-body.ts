@@ -1,6 +1,8 @@
-import type { IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { Decompressor, GrpcError, RequestMemory, readBody, Status } from '@signaldb/grpc';
+import { decompressSnappy, snappySize } from '@signaldb/otlp';
 import { Refusal, type RefusalReason } from '../refusal.ts';
+import { HttpError } from './http-error.ts';
 
 export interface BodyLimits {
   /** The size limit of a body, both compressed and uncompressed. */
@@ -17,7 +19,31 @@ export interface BodyInfo {
   readonly tenant: string;
 }
 
-export type BodyEncoding = 'identity' | 'gzip' | 'deflate' | 'zstd';
+/** `snappy` is its block format. */
+export type BodyEncoding = 'identity' | 'gzip' | 'deflate' | 'zstd' | 'snappy';
+
+/**
+ * The compression that the header Content-Encoding names.
+ * @throws HttpError if it isn't one of `known`
+ */
+export function bodyEncodingOf(
+  headers: IncomingHttpHeaders,
+  known: readonly BodyEncoding[] = ['gzip', 'deflate', 'zstd'],
+): BodyEncoding {
+  const encoding = (headers['content-encoding']?.trim().toLowerCase() || 'identity') as BodyEncoding;
+  if (encoding === 'identity' || known.includes(encoding)) return encoding;
+  throw new HttpError(
+    415,
+    Status.INVALID_ARGUMENT,
+    `unknown content encoding ${JSON.stringify(encoding.slice(0, 100))}: use ${known.slice(0, -1).join(', ')} or ${known.at(-1)}`,
+    { 'accept-encoding': known.join(', ') },
+  );
+}
+
+/** A content type without its parameters, in lower case. */
+export function mediaType(contentType: string | undefined): string {
+  return (contentType ?? '').split(';', 1)[0]!.trim().toLowerCase();
+}
 
 /** Reads request bodies. There is a size limit for each body and one for all of them together. */
 export interface BodyReader {
@@ -36,6 +62,17 @@ const reasons: Readonly<Record<number, RefusalReason>> = {
 
 const limitName = 'acceptor.requestBytesMax';
 
+const tooLarge = (bytesMax: number) =>
+  new Refusal('too_large', `the request is larger than ${limitName} (${bytesMax} bytes)`);
+
+/**
+ * Checks the size that a snappy block has when it is decompressed.
+ * @throws Refusal if it is too large, and OtlpDecodeError if the block is invalid
+ */
+export function checkSnappySize(block: Uint8Array, requestBytesMax: number): void {
+  if (snappySize(block) > requestBytesMax) throw tooLarge(requestBytesMax);
+}
+
 export function createBodyReader({ requestBytesMax, inflightBytesMax, requestStallMsMax }: BodyLimits): BodyReader {
   const memory = new RequestMemory({
     bytesMax: inflightBytesMax,
@@ -45,12 +82,15 @@ export function createBodyReader({ requestBytesMax, inflightBytesMax, requestSta
   const decompressor = new Decompressor(requestBytesMax);
 
   async function uncompress(raw: Buffer, encoding: Exclude<BodyEncoding, 'identity'>): Promise<Buffer> {
+    if (encoding === 'snappy') {
+      checkSnappySize(raw, requestBytesMax);
+      return decompressSnappy(raw);
+    }
     try {
       return await decompressor.decompress(raw, encoding);
     } catch (error) {
       const { code, cause } = error as GrpcError;
-      if (code === Status.RESOURCE_EXHAUSTED)
-        throw new Refusal('too_large', `the request is larger than ${limitName} (${requestBytesMax} bytes)`);
+      if (code === Status.RESOURCE_EXHAUSTED) throw tooLarge(requestBytesMax);
       throw new Refusal('invalid', `the body is not ${encoding}: ${(cause as Error).message}`, error);
     }
   }

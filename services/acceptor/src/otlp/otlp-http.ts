@@ -5,14 +5,18 @@ import { Status, trustClient } from '@signaldb/grpc';
 import { encodeExportResponse, encodeStatus, type RpcStatus } from '@signaldb/otlp';
 import { type SignalName, signalNames, signals } from '@signaldb/tables';
 import type { Intake } from '../intake.ts';
-import { Refusal, type RefusalReason } from '../refusal.ts';
+import { Refusal, type RefusalReason, toRefusal } from '../refusal.ts';
 import { senderTenant, tenantHeader } from '../tenant.ts';
 import type { OtlpEncoding } from '../wal/log-record.ts';
 import { corsHeaders } from './cors.ts';
-import { type BodyEncoding, type BodyLimits, createBodyReader } from './http-body.ts';
+import { type BodyLimits, bodyEncodingOf, createBodyReader, mediaType } from './http-body.ts';
+import { HttpError } from './http-error.ts';
+import type { PushRoute } from './push-route.ts';
 
 export interface OtlpHttpOptions extends BodyLimits {
   readonly intake: Intake;
+  /** The protocols other than OTLP. */
+  readonly pushRoutes: readonly PushRoute[];
   readonly access: Access;
   readonly isReady: () => Promise<boolean>;
   readonly retryAfterMs: number;
@@ -36,26 +40,14 @@ const contentTypes: ReadonlyMap<string, OtlpEncoding> = new Map([
   ['application/jsonl', 'json'],
   ['application/jsonlines', 'json'],
 ]);
-const bodyEncodings: readonly string[] = ['identity', 'gzip', 'deflate', 'zstd'];
-
-/** An answer with an error. */
-class HttpError extends Error {
-  readonly httpStatus: number;
-  readonly grpcStatus: number;
-  readonly headers: Readonly<Record<string, string>>;
-
-  constructor(httpStatus: number, grpcStatus: number, message: string, headers: Record<string, string> = {}) {
-    super(message);
-    this.httpStatus = httpStatus;
-    this.grpcStatus = grpcStatus;
-    this.headers = headers;
-  }
-}
+const plainText = 'text/plain; charset=utf-8';
 
 /** OTLP over HTTP/1.1 and HTTP/2: https://opentelemetry.io/docs/specs/otlp/#otlphttp */
 export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingMessage, res: ServerResponse) => void {
   const { intake, access, isReady, retryAfterMs, corsOrigins, onError, onRefused, onAnswered } = options;
   const bodies = createBodyReader(options);
+  const pushRoutes = new Map(options.pushRoutes.flatMap((route) => route.paths.map((path) => [path, route])));
+  const paths = [...signalsByPath.keys(), ...pushRoutes.keys()];
 
   async function handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const cors = corsHeaders(request.headers.origin, corsOrigins);
@@ -65,35 +57,57 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
     }
     if (request.method === 'GET' && pathOf(request) === readyPath) {
       const [status, text] = (await isReady()) ? [200, 'ready\n'] : [503, 'not ready\n'];
-      send(response, status, { 'content-type': 'text/plain; charset=utf-8' }, Buffer.from(text));
+      send(response, status, { 'content-type': plainText }, Buffer.from(text));
       return;
     }
+    const route = pushRoutes.get(pathOf(request));
+    if (route) return handlePush(route, request, response, cors);
     const encoding = contentTypes.get(mediaType(request.headers['content-type']));
     try {
-      const signal = signalOf(request);
+      const signal = signalOf(request, paths);
       if (encoding === undefined) throw unsupportedType(request.headers['content-type']);
       const tenant = await tenantOfRequest(access, request);
-      const answer = await bodies.read(request, { tenant, encoding: bodyEncodingOf(request) }, async (body) => {
+      const answer = await bodies.read(request, { tenant, encoding: bodyEncodingOf(request.headers) }, async (body) => {
         const { rejected } = await intake.otlp({ tenant, protocol: 'http', signal, encoding, body });
         return encodeExportResponse(signals[signal].service, encoding, rejected);
       });
       send(response, 200, { ...cors, 'content-type': contentTypeOf(encoding) }, answer);
     } catch (error) {
       if (response.destroyed || request.errored) return; // the client has gone
-      sendError(request, response, error, encoding ?? 'json', cors);
+      const { httpStatus, headers, status } = describe(error);
+      const all = { ...cors, ...headers, 'content-type': contentTypeOf(encoding ?? 'json') };
+      sendError(request, response, httpStatus, all, encodeStatus(status, encoding ?? 'json'));
+    }
+  }
+
+  async function handlePush(
+    route: PushRoute,
+    request: IncomingMessage,
+    response: ServerResponse,
+    cors: Record<string, string> | undefined,
+  ): Promise<void> {
+    try {
+      requirePost(request);
+      const tenant = await tenantOfRequest(access, request);
+      const { encoding, write } = route.open(request.headers);
+      const headers = await bodies.read(request, { tenant, encoding }, (body) => write(tenant, body));
+      send(response, 204, { ...cors, ...headers }, undefined);
+    } catch (error) {
+      if (response.destroyed || request.errored) return; // the client has gone
+      const { httpStatus, headers, status } = describe(toRefusal(error));
+      const all = { ...cors, ...headers, 'content-type': plainText, 'x-content-type-options': 'nosniff' };
+      // By default, Prometheus drops the samples of a request that gets 429.
+      sendError(request, response, httpStatus === 429 ? 503 : httpStatus, all, Buffer.from(`${status.message}\n`));
     }
   }
 
   function sendError(
     request: IncomingMessage,
     response: ServerResponse,
-    error: unknown,
-    encoding: OtlpEncoding,
-    cors: Record<string, string> | undefined,
+    httpStatus: number,
+    all: Record<string, string>,
+    body: Uint8Array,
   ): void {
-    const { httpStatus, headers, status } = describe(error);
-    const body = encodeStatus(status, encoding);
-    const all = { ...cors, ...headers, 'content-type': contentTypeOf(encoding) };
     if (request.complete) {
       send(response, httpStatus, all, body);
       return;
@@ -144,7 +158,7 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
       const path = pathOf(request);
       onAnswered?.({
         protocol: 'http',
-        route: signalsByPath.has(path) || path === readyPath ? path : 'unknown',
+        route: paths.includes(path) || path === readyPath ? path : 'unknown',
         status: response.headersSent ? String(response.statusCode) : 'CANCELLED',
         seconds: (performance.now() - startedAt) / 1000,
       });
@@ -161,17 +175,20 @@ const lingerMs = 1000;
 
 const pathOf = ({ url = '' }: IncomingMessage): string => url.split('?', 1)[0]!;
 
-function signalOf(request: IncomingMessage): SignalName {
+function signalOf(request: IncomingMessage, paths: readonly string[]): SignalName {
   const path = pathOf(request);
   const signal = signalsByPath.get(path);
   if (signal === undefined) {
-    const known = [...signalsByPath.keys()].join(', ');
+    const known = paths.join(', ');
     throw new HttpError(404, Status.NOT_FOUND, `nothing is served at ${path.slice(0, 200)}; there is ${known}`);
   }
-  if (request.method !== 'POST') {
-    throw new HttpError(405, Status.UNIMPLEMENTED, `${path} takes POST requests`, { allow: 'POST' });
-  }
+  requirePost(request);
   return signal;
+}
+
+function requirePost(request: IncomingMessage): void {
+  if (request.method !== 'POST')
+    throw new HttpError(405, Status.UNIMPLEMENTED, `${pathOf(request)} takes POST requests`, { allow: 'POST' });
 }
 
 async function tenantOfRequest(access: Access, request: IncomingMessage): Promise<string> {
@@ -188,17 +205,6 @@ async function tenantOfRequest(access: Access, request: IncomingMessage): Promis
   return tenant;
 }
 
-function bodyEncodingOf(request: IncomingMessage): BodyEncoding {
-  const encoding = (request.headers['content-encoding'] ?? 'identity').trim().toLowerCase() || 'identity';
-  if (bodyEncodings.includes(encoding)) return encoding as BodyEncoding;
-  throw new HttpError(
-    415,
-    Status.INVALID_ARGUMENT,
-    `unknown content encoding ${JSON.stringify(encoding.slice(0, 100))}: use gzip, deflate or zstd`,
-    { 'accept-encoding': 'gzip, deflate, zstd' },
-  );
-}
-
 function unsupportedType(contentType: string | undefined): HttpError {
   const got = contentType === undefined ? 'there is none' : `not ${JSON.stringify(contentType.slice(0, 100))}`;
   return new HttpError(
@@ -206,10 +212,6 @@ function unsupportedType(contentType: string | undefined): HttpError {
     Status.INVALID_ARGUMENT,
     `the content type has to be application/x-protobuf or application/json, ${got}`,
   );
-}
-
-function mediaType(contentType: string | undefined): string {
-  return (contentType ?? '').split(';', 1)[0]!.trim().toLowerCase();
 }
 
 function contentTypeOf(encoding: OtlpEncoding): string {
