@@ -22,6 +22,8 @@ export interface System {
 }
 
 export interface SystemOptions {
+  /** An installed checkout whose program runs instead of this one's. */
+  readonly checkout?: string;
   readonly nodeFlags?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -45,7 +47,7 @@ async function start(dir: string, options: SystemOptions): Promise<System> {
     process.execPath,
     [...serverFlags, ...(options.nodeFlags ?? []), 'services/signaldb/src/main.ts'],
     {
-      cwd: root,
+      cwd: options.checkout ?? root,
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {
         ...process.env,

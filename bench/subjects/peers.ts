@@ -1,10 +1,14 @@
 // The programs that `ingest` and `query` measure beside SignalDB. To add one, write its `Subject` and list it here.
 import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
+import { startSignaldb } from './signaldb.ts';
 import type { StartSubject, Subject } from './subject.ts';
 import { startTempo } from './tempo.ts';
 
-const peers = { tempo: startTempo } satisfies Record<string, (program: string) => Promise<Subject>>;
+const peers = {
+  tempo: startTempo,
+  checkout: (checkout) => startSignaldb({ checkout }),
+} satisfies Record<string, (program: string) => Promise<Subject>>;
 
 type PeerName = keyof typeof peers;
 

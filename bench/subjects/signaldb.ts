@@ -5,17 +5,17 @@ import { waitFor } from './wait-for.ts';
 
 /** Starts the single process. Spans count as stored when they are committed. */
 export async function startSignaldb(options: SystemOptions = {}): Promise<Subject> {
-  return subjectOf(await startSystem(options));
+  return subjectOf(await startSystem(options), options.checkout ?? 'SignalDB');
 }
 
-function subjectOf(system: System): Subject {
+function subjectOf(system: System, name: string): Subject {
   return {
     ...system,
-    name: 'SignalDB',
+    name,
     async stored(spans) {
       await waitFor(`the commit of ${spans} spans`, async () => (await committed(system, 'traces')).rows >= spans);
       return folderBytes(join(system.dir, 'warehouse'));
     },
-    restart: async () => subjectOf(await system.restart()),
+    restart: async () => subjectOf(await system.restart(), name),
   };
 }
