@@ -7,11 +7,14 @@ export type PromQLErrorCode = 'BAD_QUERY' | 'EXECUTION' | 'LIMIT';
 /** A query failed for a reason that its author can correct. */
 export class PromQLError extends Error {
   readonly code: PromQLErrorCode;
+  /** The limit that the query exceeds, so that the caller can name its setting. */
+  readonly limit: 'samplesMax' | 'seriesMax' | 'stepsMax' | undefined;
 
-  constructor(code: PromQLErrorCode, message: string) {
+  constructor(code: PromQLErrorCode, message: string, limit?: PromQLError['limit']) {
     super(message);
     this.name = 'PromQLError';
     this.code = code;
+    this.limit = limit;
   }
 }
 

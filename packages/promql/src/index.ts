@@ -1,8 +1,11 @@
 export { instantQuery, type QueryResult, type QueryValue, rangeQuery, type TimeRange } from './engine/query.ts';
+export { selectorsOf } from './engine/selected-times.ts';
 export type { Limits, QueryOptions } from './engine/session.ts';
 export type { Selection, SeriesSource, StoredSeries } from './engine/source.ts';
 export { PromQLError, type PromQLErrorCode } from './errors.ts';
+export { formatDecimal } from './format-number.ts';
 export type { SampledSeries } from './functions/range.ts';
+export { add as addHistograms } from './histogram/arithmetic.ts';
 export { type Bucket, type Buckets, bucketsOf, type Histogram } from './histogram/histogram.ts';
 export type { Grouping, Matching } from './operators.ts';
 export type { Expression, ValueType } from './parse/ast.ts';
@@ -12,5 +15,5 @@ export { parseQuery, parseSelector } from './parse/parse.ts';
 export { aggregate, aggregateQuantile, aggregateTop, countValues } from './vector/aggregate.ts';
 export { negate, scalarWithScalar, setOperation, vectorWithScalar, vectorWithVector } from './vector/binary.ts';
 export { Frame, type Grid, SampleMemory } from './vector/frame.ts';
-export { type Labels, labelsFrom, labelValue } from './vector/labels.ts';
+export { compareLabels, type Labels, labelsFrom, labelValue, withLabel } from './vector/labels.ts';
 export { type Scalar, type Series, sampleAt, type Vector } from './vector/series.ts';

@@ -1,4 +1,5 @@
 // Evaluates a syntax tree from its leaves up. Each node is visited once, and computes all steps.
+import { deltaFunctions } from '../functions/deltas.ts';
 import { instantFunctions } from '../functions/instant.ts';
 import { absent, checkLabelName } from '../functions/label-functions.ts';
 import { constantTimeFunctions, type RangeFunctionName, rangeFunctions } from '../functions/over-time.ts';
@@ -137,18 +138,19 @@ async function evaluateRangeCall(
   const { session } = scope;
   const windows = new Windows(shiftedGrid(scope, range), range.rangeMs);
   const vector: Vector = [];
-  for await (const batch of evaluateRange(scope, range)) {
+  for await (const batch of evaluateRange(scope, range, name in deltaFunctions)) {
     for (const input of batch) {
       const size = windows.locate(input.timesMs);
       if (size === 0) continue;
       const result = frame.series(input.labels);
       const call = { frame, input, windows, parameter, result };
-      const isCheap = !input.histograms && constantTimeFunctions.has(name);
-      if (isCheap || size <= samplesPerPause) rangeFunctions[name](call);
+      const compute = input.deltaStartsMs ? deltaFunctions[name]! : rangeFunctions[name];
+      const isCheap = !input.histograms && !input.deltaStartsMs && constantTimeFunctions.has(name);
+      if (isCheap || size <= samplesPerPause) compute(call);
       else {
         // Long windows that overlap can take minutes for one series, so it is computed in parts.
         for (const _ of windows.runs(Math.max(samplesPerPause, input.values.length))) {
-          rangeFunctions[name](call);
+          compute(call);
           await session.pause();
         }
       }
@@ -174,11 +176,15 @@ function checkCounterNames(frame: Frame, vector: Vector): void {
 }
 
 /** Yields the series of a range vector in batches, with the samples for the windows of all steps. */
-export async function* evaluateRange(scope: Scope, node: RangeSelector | Subquery): AsyncGenerator<SampledSeries[]> {
+export async function* evaluateRange(
+  scope: Scope,
+  node: RangeSelector | Subquery,
+  keepsDeltas = false,
+): AsyncGenerator<SampledSeries[]> {
   const { session } = scope;
   const ends = shiftedGrid(scope, node);
   if (node.kind === 'range') {
-    for await (const batch of readSeries(scope, node, ends, node.rangeMs)) yield batch.map(withoutStale);
+    for await (const batch of readSeries(scope, node, ends, node.rangeMs, keepsDeltas)) yield batch.map(withoutStale);
     return;
   }
   // The steps of a subquery are multiples of their length, so they don't depend on the time of the query.

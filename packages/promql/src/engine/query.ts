@@ -97,7 +97,7 @@ export async function rangeQuery(query: string, range: TimeRange, options: Query
   const steps = Math.floor((endMs - startMs) / stepMs) + 1;
   const { stepsMax } = session.limits;
   if (steps - 1 > stepsMax)
-    throw new PromQLError('BAD_QUERY', `the time range has more than ${stepsMax} steps; use a longer step`);
+    throw new PromQLError('BAD_QUERY', `the time range has more than ${stepsMax} steps; use a longer step`, 'stepsMax');
   const expression = parseQuery(query, { stepMs, rangeMs: endMs - startMs });
   if (expression.type === 'matrix' || expression.type === 'string')
     throw new PromQLError('BAD_QUERY', 'a range query needs an expression that gives a scalar or an instant vector');

@@ -1,4 +1,5 @@
 // Selectors: from stored samples to the steps of a query.
+import { runningTotals } from '../functions/deltas.ts';
 import { filterSamples, type SampledSeries } from '../functions/range.ts';
 import { type Histogram, noBuckets, type ResetHint } from '../histogram/histogram.ts';
 import { isReset } from '../histogram/layout.ts';
@@ -18,7 +19,8 @@ export interface Scope {
   readonly histogramUse: HistogramUse;
 }
 
-const lookbackMsDefault = 300_000;
+/** How far a selector looks back for a sample. */
+export const lookbackMsDefault = 300_000;
 
 /** The times at which a selector or a subquery is evaluated. With `@`, all steps have the same time. */
 export function shiftedGrid({ session, grid }: Scope, { at, offsetMs = 0 }: TimeShift): Grid {
@@ -31,7 +33,7 @@ export const lastTimeMs = ({ startMs, stepMs, steps }: Grid): number => startMs 
 
 /** Removes the buckets, which makes arithmetic cheap. Counter resets are detected first, and kept as hints. */
 function withTotalsOnly(series: StoredSeries, firstHint: ResetHint): StoredSeries {
-  if (!series.histograms) return series;
+  if (!series.histograms || series.deltaStartsMs) return series;
   let previous: Histogram | undefined;
   const histograms = series.histograms.map((histogram, i) => {
     if (!histogram || series.stale?.[i]) return histogram;
@@ -44,19 +46,23 @@ function withTotalsOnly(series: StoredSeries, firstHint: ResetHint): StoredSerie
   return { ...series, histograms };
 }
 
-/** Reads the series for windows of `rangeMs` that end at the times of a grid. */
+/** Reads the series for windows of `rangeMs` that end at the times of a grid. Deltas become counters, unless they are kept. */
 export async function* readSeries(
   { session, histogramUse }: Scope,
   { kind, matchers }: InstantSelector | RangeSelector,
   ends: Grid,
   rangeMs: number,
+  keepsDeltas = false,
 ): AsyncGenerator<readonly StoredSeries[]> {
   const { source, signal } = session.options;
   const startMs = ends.startMs - rangeMs + 1;
   const selection = { matchers, startMs, endMs: lastTimeMs(ends), seriesMax: session.seriesAvailable, signal };
   // A range usually begins in the middle of a counter. Prometheus knows that from its storage, and warns accordingly.
   const firstHint = kind === 'range' ? 'not_reset' : 'unknown';
-  for await (const batch of source.select(selection)) {
+  const converted = (series: StoredSeries) =>
+    keepsDeltas && !series.deltaStartsMs?.includes(NaN) ? series : runningTotals(series, startMs, series.stale);
+  for await (const stored of source.select(selection)) {
+    const batch = stored.some(({ deltaStartsMs }) => deltaStartsMs) ? stored.map(converted) : stored;
     signal?.throwIfAborted();
     session.countSeries(batch.length);
     const size = sizeOf(batch);

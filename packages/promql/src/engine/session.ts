@@ -77,7 +77,11 @@ export class Session {
   countSeries(count: number): void {
     this.#series += count;
     if (this.seriesAvailable >= 0) return;
-    throw new PromQLError('LIMIT', `the query selects more than ${this.limits.seriesMax} series; add label matchers`);
+    throw new PromQLError(
+      'LIMIT',
+      `the query selects more than ${this.limits.seriesMax} series; add label matchers`,
+      'seriesMax',
+    );
   }
 
   /** Records that samples were processed. Returns whether the caller should now await `pause`. */

@@ -12,6 +12,11 @@ export interface SampledSeries {
   readonly values: Float64Array;
   /** Where an element is set, the sample is this histogram instead of the float. Absent if there is none. */
   readonly histograms: (Histogram | undefined)[] | undefined;
+  /**
+   * Present if the samples are deltas: each is the increase from this time to its own. The two are equal if the start is
+   * unknown. NaN marks a sample that is a counter's value instead.
+   */
+  readonly deltaStartsMs?: Float64Array | undefined;
 }
 
 /** The windows of one series: that of a step has the samples from `from[step]` to `to[step] - 1`. */
@@ -99,11 +104,12 @@ export const histogramsIn = ({ histograms }: SampledSeries, from: number, to: nu
 
 /** Returns a series with only the samples whose index passes a test. */
 export function filterSamples(series: SampledSeries, keep: (index: number) => boolean): SampledSeries {
-  const { labels, timesMs, values, histograms } = series;
+  const { labels, timesMs, values, histograms, deltaStartsMs } = series;
   return {
     labels,
     timesMs: timesMs.filter((_, i) => keep(i)),
     values: values.filter((_, i) => keep(i)),
     histograms: histograms && Array.from(histograms).filter((_, i) => keep(i)),
+    ...(deltaStartsMs && { deltaStartsMs: deltaStartsMs.filter((_, i) => keep(i)) }),
   };
 }

@@ -38,6 +38,7 @@ export class SampleMemory {
     throw new PromQLError(
       'LIMIT',
       `the query needs more than ${this.#samplesMax} samples in memory; select fewer series, a shorter time or a longer step`,
+      'samplesMax',
     );
   }
 
