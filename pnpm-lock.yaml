@@ -294,6 +294,12 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@signaldb/schema':
+        specifier: workspace:*
+        version: link:../schema
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
 
   packages/columns:
     dependencies:

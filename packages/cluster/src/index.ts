@@ -1,4 +1,7 @@
 export { advertisedAddress, type ListeningAddress } from './advertised-address.ts';
+export { type ArrowFigures, type ArrowMetricName, arrowMetricHelp } from './arrow/arrow-figures.ts';
+export { ArrowMeter, type ArrowMeterOptions } from './arrow/arrow-meter.ts';
+export { type ArrowLabels, createArrowMeter, type ExportedArrowMeter } from './arrow/arrow-metrics.ts';
 export { ClusterClock, deletionTime } from './cluster-clock.ts';
 export { clusterFetch } from './cluster-fetch.ts';
 export { ClusterKey, type ClusterKeyOptions, clockOffsetMsMax } from './cluster-key.ts';

@@ -29,3 +29,35 @@ export function forbiddenChanges(older: Schema, newer: Schema, mode: EvolutionMo
   const needed = CompatibilityLevel[mode];
   return changes.filter(({ level }) => (level & needed) !== needed);
 }
+
+/**
+ * Says why a mode forbids a change, with the rule and the columns. Undefined if the change is allowed.
+ * @example 'schema_evolution "strict": no column may be added, removed or retyped. Forbidden changes: column "a": …'
+ */
+export function evolutionProblem(older: Schema, newer: Schema, mode: EvolutionMode): string | undefined {
+  const changes = forbiddenChanges(older, newer, mode);
+  if (changes.length === 0) return undefined;
+  return `schema_evolution "${mode}": ${evolutionRules[mode]}. Forbidden changes: ${changesText(changes)}`;
+}
+
+/**
+ * Says why a reader can't read the data that a sender sends, column by column. Undefined if it can. A reader ignores
+ * columns that it doesn't know, and takes a missing nullable column as null.
+ */
+export function readingProblem({ sent, read }: { readonly sent: Schema; readonly read: Schema }): string | undefined {
+  const changes = forbiddenChanges(sent, read, 'backward').filter(({ kind }) => kind !== 'removed');
+  return changes.length === 0 ? undefined : `from the sender's schema to the reader's, ${changesText(changes)}`;
+}
+
+// A refusal may be sent in a header, and clients limit the size of headers.
+const namedChangesMax = 5;
+const changeCharsMax = 200;
+
+/** Names the first changes with their columns, and counts the others. */
+export function changesText(changes: readonly SchemaChange[]): string {
+  const named = changes
+    .slice(0, namedChangesMax)
+    .map(({ path, message }) => `column "${path}": ${message}`.slice(0, changeCharsMax));
+  if (changes.length > named.length) named.push(`and ${changes.length - named.length} more`);
+  return named.join('; ');
+}

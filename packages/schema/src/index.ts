@@ -5,7 +5,16 @@ export {
   type SchemaChange,
   type SchemaChangeKind,
 } from './compatibility.ts';
-export { type EvolutionMode, evolutionModes, evolutionRules, forbiddenChanges, isEvolutionMode } from './evolution.ts';
+export {
+  changesText,
+  type EvolutionMode,
+  evolutionModes,
+  evolutionProblem,
+  evolutionRules,
+  forbiddenChanges,
+  isEvolutionMode,
+  readingProblem,
+} from './evolution.ts';
 export { fingerprint } from './fingerprint.ts';
 export { SchemaError } from './schema-error.ts';
 export { type FieldJson, type SchemaJson, schemaFromJson } from './schema-json.ts';

@@ -1,3 +1,4 @@
+import { Turns } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { SchemaInfo, SchemaQuery, ServiceInfo } from '@signaldb/protocol';
 import { CompatibilityLevel, compatibility } from '@signaldb/schema';
@@ -32,14 +33,8 @@ export interface SchemaRegistry {
 export function createSchemaRegistry(machine: Machine): SchemaRegistry {
   const versionsOf = (eventType: string) => machine.state.schemas.get(eventType) ?? [];
   const parsed = new WeakMap<SchemaInfo, Promise<ParsedSchema>>();
-  let lastChange: Promise<unknown> = Promise.resolve();
-
-  /** Runs changes one after another, so that each is checked against the result of the one before. */
-  function inTurn<T>(change: () => Promise<T>): Promise<T> {
-    const result = lastChange.then(change);
-    lastChange = result.catch(() => undefined);
-    return result;
-  }
+  /** Changes run one after another, so that each is checked against the result of the one before. */
+  const changes = new Turns();
 
   function parse(info: SchemaInfo): Promise<ParsedSchema> {
     const result = parsed.get(info) ?? parseSchema(info);
@@ -123,7 +118,7 @@ export function createSchemaRegistry(machine: Machine): SchemaRegistry {
     },
     async register(given, serviceId = '') {
       const schema = await identify(given);
-      return inTurn(async () => {
+      return changes.run(async () => {
         const service = machine.state.services.get(serviceId);
         if (service) await checkChanges(service.info, [schema]);
         return add(schema, serviceId);
@@ -134,7 +129,7 @@ export function createSchemaRegistry(machine: Machine): SchemaRegistry {
       const schemas: SchemaInfo[] = [];
       for (const given of service.supportedSchemas)
         schemas.push(given.schemaDefinition === '' ? checkedReference(given) : await identify(given));
-      return inTurn(async () => {
+      return changes.run(async () => {
         await checkChanges(service, schemas);
         for (const schema of schemas) {
           const isRegistered = versionsOf(schema.eventType).some((version) => isSame(version, schema));
