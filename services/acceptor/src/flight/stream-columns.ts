@@ -1,9 +1,8 @@
+import { fieldsByName, type MeantFields, MisfitError, withCurrentNames } from '@signaldb/fit-rows';
 import { recordBatchOf } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { icebergToArrowSchema } from '@signaldb/iceberg';
 import { type RecordBatch, Schema } from 'apache-arrow';
-import { fieldsByName, type MeantFields, withCurrentNames } from '../convert/current-names.ts';
-import { MisfitError } from '../convert/misfit-error.ts';
 import type { UserTable } from '../user-tables/user-tables.ts';
 
 /** Which columns of a table the names in a schema refer to. */

@@ -1,10 +1,9 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { fitRows, MisfitError } from '@signaldb/fit-rows';
 import type { CallContext, FlightDescriptor, FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type DurabilityLevel, type WriteAck, writeRequest } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
-import { fitRows } from '../convert/fit-batch.ts';
-import { MisfitError } from '../convert/misfit-error.ts';
 import type { CopyGroup } from '../copies/copy-group.ts';
 import type { Progress } from '../forward/progress.ts';
 import type { AdmittedBatch, BatchKey, Intake } from '../intake.ts';

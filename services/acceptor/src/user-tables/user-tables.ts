@@ -1,3 +1,4 @@
+import { changeColumn } from '@signaldb/fit-rows';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import {
   type Catalog,
@@ -32,7 +33,6 @@ import {
 } from '@signaldb/tables';
 import { Field, Schema } from 'apache-arrow';
 import { LRUCache } from 'lru-cache';
-import { changeColumn } from '../convert/row-changes.ts';
 import { newPartitionSpec } from './partition-fields.ts';
 import { invalid, orGrpcError } from './table-errors.ts';
 import { alreadyTaken, findTaken } from './taken-names.ts';
