@@ -338,6 +338,21 @@ importers:
         specifier: 3.3.4
         version: 3.3.4
 
+  packages/fit-rows:
+    dependencies:
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../flight
+      '@signaldb/iceberg':
+        specifier: workspace:*
+        version: link:../iceberg
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../tables
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+
   packages/flight:
     dependencies:
       '@bufbuild/protobuf':
@@ -511,6 +526,21 @@ importers:
       '@duckdb/node-api':
         specifier: 1.5.6-r.1
         version: 1.5.6-r.1
+
+  packages/pipeline:
+    dependencies:
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@signaldb/schema':
+        specifier: workspace:*
+        version: link:../schema
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
 
   packages/promql:
     dependencies:
@@ -727,6 +757,9 @@ importers:
       '@signaldb/cluster':
         specifier: workspace:*
         version: link:../../packages/cluster
+      '@signaldb/fit-rows':
+        specifier: workspace:*
+        version: link:../../packages/fit-rows
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight

@@ -1,0 +1,2 @@
+export type * from './spec/spec.ts';
+export * from './spec/step.ts';
