@@ -450,6 +450,34 @@ importers:
         specifier: 21.2.0
         version: 21.2.0
 
+  packages/log-engine:
+    dependencies:
+      '@signaldb/columns':
+        specifier: workspace:*
+        version: link:../columns
+      '@signaldb/loki-streams':
+        specifier: workspace:*
+        version: link:../loki-streams
+    devDependencies:
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../otlp-rows
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../parquet
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../tables
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+
+  packages/loki-streams:
+    dependencies:
+      '@signaldb/otlp':
+        specifier: workspace:*
+        version: link:../otlp
+
   packages/object-store:
     dependencies:
       '@aws-sdk/credential-provider-http':

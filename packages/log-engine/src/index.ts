@@ -1,0 +1,1 @@
+export { GroupLabels, type LabelSet, labelsOfRows } from './labels/index.ts';

@@ -1,0 +1,3 @@
+export { GroupLabels, labelsOfRows } from './group-labels.ts';
+export type { LabelColumn, LabelSet } from './label-column.ts';
+export type { RowLabels } from './row-labels.ts';

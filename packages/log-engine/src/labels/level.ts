@@ -1,0 +1,94 @@
+// The label `detected_level`. It takes a byte a row in the cache, and lines are read only for rows that have no other
+// source of a level. Pushed rows always have one: the acceptor stores their level in `severity_number`.
+
+import type { RowGroup } from '@signaldb/columns';
+import { levelLabel, levelNames, levelOfLine, levelOfSeverity, levelOfText, levels } from '@signaldb/loki-streams';
+import { cached } from './cached.ts';
+import { bytesOfTexts, columnOfTexts, distinct, type LabelColumn, newCodes, TextNumbers } from './label-column.ts';
+import { readLines } from './lines.ts';
+import { readOverflow } from './overflow.ts';
+import { isPushedRow, readPushed, scopes, sourcesOf } from './sources.ts';
+import { readSentMetadata, readStreamLabel } from './stored-labels.ts';
+
+/** The level of every row. Equal levels have equal codes. */
+export function readLevels(rows: RowGroup, signal?: AbortSignal): Promise<LabelColumn> {
+  return cached(rows, 'levels', async () => {
+    const found = new FoundLevels(rows.rows);
+    const overflows = await Promise.all(scopes.map((scope) => readOverflow(rows, scope, signal)));
+    const stored = new Set(sourcesOf(rows).map(({ name }) => name));
+    const isStored = (name: string) => stored.has(name) || overflows.some((overflow) => overflow?.names.has(name));
+    const names = levelNames.filter(isStored);
+    if (isStored(levelLabel)) found.addNamed(await readSentMetadata(rows, levelLabel, signal));
+    for (const read of [readStreamLabel, readSentMetadata])
+      for (const name of names) if (!found.isComplete) found.addNamed(await read(rows, name, signal));
+    if (!found.isComplete) await addSeverities(found, rows, signal);
+    if (!found.isComplete) await addLines(found, rows, signal);
+    const { texts } = found.numbers;
+    const codes = newCodes(rows.rows, texts.length);
+    codes.set(found.codes);
+    return { value: columnOfTexts(codes, texts), bytes: codes.byteLength + bytesOfTexts(texts) };
+  });
+}
+
+/** The levels that are known so far. A row keeps the first one that it gets. */
+class FoundLevels {
+  readonly numbers = new TextNumbers();
+  readonly codes: Uint32Array;
+
+  constructor(rows: number) {
+    this.codes = new Uint32Array(rows);
+    for (const level of levels) this.numbers.numberOf(level);
+  }
+
+  get isComplete(): boolean {
+    return !this.codes.includes(0);
+  }
+
+  /** Takes the levels from a label. A value that is no known level stays as it is. */
+  addNamed(label: LabelColumn | undefined): void {
+    if (label === undefined) return;
+    const { codes, count, text } = label.count > fewValues ? distinct(label).value : label;
+    const levelOf = new Uint32Array(count + 1);
+    for (let code = 1; code <= count; code++)
+      levelOf[code] = this.numbers.numberOf(levelOfText(text(code)) ?? text(code));
+    const own = this.codes;
+    for (let row = 0; row < own.length; row++) if (own[row] === 0) own[row] = levelOf[codes[row]!]!;
+  }
+}
+
+/** A column with more values probably has no dictionary, and repeats them. */
+const fewValues = 64;
+const severityMax = 24;
+
+async function addSeverities({ codes, numbers }: FoundLevels, rows: RowGroup, signal?: AbortSignal): Promise<void> {
+  const column = (await rows.read(['severity_number'], signal)).get('severity_number');
+  if (column?.values.kind !== 'long') return;
+  const pushed = await readPushed(rows, signal);
+  const [ofOtlp, ofPush] = [false, true].map((isPushed) =>
+    Uint32Array.from({ length: severityMax + 2 }, (_, severity) =>
+      severity === 0 && !isPushed ? 0 : numbers.numberOf(levelOfSeverity(severity, isPushed)),
+    ),
+  );
+  const { words } = column.values;
+  const severities = column.codes;
+  for (let row = 0; row < codes.length; row++) {
+    if (codes[row] !== 0) continue;
+    const code = severities[row]!;
+    const severity = code === 0 ? 0 : Math.min(words[2 * code]! >>> 0, severityMax + 1);
+    codes[row] = (isPushedRow(pushed, row) ? ofPush : ofOtlp)![severity]!;
+  }
+}
+
+async function addLines({ codes, numbers }: FoundLevels, rows: RowGroup, signal?: AbortSignal): Promise<void> {
+  const { values, codes: lines } = await readLines(rows, signal);
+  if (values.kind !== 'text') return;
+  const { bytes, starts, ends } = values;
+  const levelOf = new Uint8Array(values.count + 1);
+  levelOf[0] = numbers.numberOf('unknown');
+  for (let row = 0; row < codes.length; row++) {
+    if (codes[row] !== 0) continue;
+    const line = lines[row]!;
+    levelOf[line] ||= numbers.numberOf(levelOfLine(bytes, starts[line]!, ends[line]!));
+    codes[row] = levelOf[line]!;
+  }
+}

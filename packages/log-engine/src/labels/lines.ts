@@ -1,0 +1,42 @@
+import type { Column, RowGroup } from '@signaldb/columns';
+import { cached } from './cached.ts';
+import { textOfJson, textOfValue } from './value-text.ts';
+
+/** The lines of the rows, as a column of text. Code 0 is an empty line. A body that isn't text is converted. */
+export async function readLines(rows: RowGroup, signal?: AbortSignal): Promise<Column> {
+  const isText = (path: string) => rows.leaves.get(path) === 'text';
+  if (isText('body') && !isText('body_value')) return (await rows.read(['body'], signal)).get('body')!;
+  return cached(rows, 'lines', async () => {
+    const columns = await rows.read(['body', 'body_value'].filter(isText), signal);
+    return joinBodies(rows.rows, columns.get('body'), columns.get('body_value'));
+  });
+}
+
+function joinBodies(rows: number, texts: Column | undefined, others: Column | undefined) {
+  const own = texts?.values.kind === 'text' ? texts.values : undefined;
+  const base = own?.count ?? 0;
+  const count = base + (others?.values.count ?? 0);
+  const [starts, ends, codes] = [new Uint32Array(count + 1), new Uint32Array(count + 1), new Uint32Array(rows)];
+  const parts: Buffer[] = [];
+  if (texts && own) {
+    starts.set(own.starts.subarray(0, base + 1));
+    ends.set(own.ends.subarray(0, base + 1));
+    codes.set(texts.codes);
+    parts.push(own.bytes);
+  }
+  let size = own?.bytes.length ?? 0;
+  for (let row = 0; others && row < rows; row++) {
+    const code = others.codes[row]!;
+    if (code === 0) continue;
+    codes[row] = base + code;
+    if (ends[base + code] !== 0) continue;
+    const line = Buffer.from(textOfJson(textOfValue(others.values, code)));
+    parts.push(line);
+    starts[base + code] = size;
+    size += line.length;
+    ends[base + code] = size;
+  }
+  const values = { kind: 'text', count, bytes: Buffer.concat(parts, size), starts, ends } as const;
+  const value: Column = { length: rows, lists: [], values, isIdentity: false, codes };
+  return { value, bytes: size + 8 * count + codes.byteLength };
+}

@@ -1,0 +1,47 @@
+// One label for all rows of a group, by the name that queries use.
+
+import type { RowGroup } from '@signaldb/columns';
+import { levelLabel } from '@signaldb/loki-streams';
+import { cached } from './cached.ts';
+import { distinct, firstOf, type LabelColumn, where } from './label-column.ts';
+import { readLevels } from './level.ts';
+import { readSentMetadata, readStreamLabel } from './stored-labels.ts';
+
+/** Metadata with the name of one of its row's stream labels gets this suffix. */
+export const clashSuffix = '_extracted';
+
+type Found = Promise<LabelColumn | undefined>;
+
+/** The values of a stream label or, in rows without it, of structured metadata. Undefined if no row can have it. */
+export async function readLabel(rows: RowGroup, name: string, signal?: AbortSignal): Found {
+  const stream = await readStreamLabel(rows, name, signal);
+  if (stream && !stream.codes.includes(0)) return stream;
+  return firstOf([stream, await readRenamed(rows, name, signal), await readOwn(rows, name, signal)]);
+}
+
+/** The values of structured metadata alone. Undefined if no row can have it. */
+export async function readMetadata(rows: RowGroup, name: string, signal?: AbortSignal): Found {
+  const all = firstOf([await readRenamed(rows, name, signal), await readOwn(rows, name, signal)]);
+  const stream = all && (await readStreamLabel(rows, name, signal));
+  return stream ? where(all, (row) => stream.codes[row] === 0) : all;
+}
+
+/** As `readLabel`, but equal texts have equal codes. The result is cached. */
+export function distinctLabel(rows: RowGroup, name: string, signal?: AbortSignal): Found {
+  return cached<LabelColumn | undefined>(rows, `distinct label ${name}`, async () => {
+    const column = await readLabel(rows, name, signal);
+    return column ? distinct(column) : { value: undefined, bytes: 64 };
+  });
+}
+
+function readOwn(rows: RowGroup, name: string, signal?: AbortSignal): Found {
+  return name === levelLabel ? readLevels(rows, signal) : readSentMetadata(rows, name, signal);
+}
+
+async function readRenamed(rows: RowGroup, name: string, signal?: AbortSignal): Found {
+  if (!name.endsWith(clashSuffix)) return undefined;
+  const sentName = name.slice(0, -clashSuffix.length);
+  const stream = await readStreamLabel(rows, sentName, signal);
+  const metadata = stream && (await readOwn(rows, sentName, signal));
+  return metadata && where(metadata, (row) => stream.codes[row] !== 0);
+}

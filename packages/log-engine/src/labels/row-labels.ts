@@ -1,0 +1,173 @@
+// All labels of single rows. A group may have as many names as rows, so this goes by row and not by name.
+
+import type { RowGroup } from '@signaldb/columns';
+import { levelLabel, unknownService } from '@signaldb/loki-streams';
+import { cached } from './cached.ts';
+import { bytesOfTexts, distinct, type LabelColumn, type LabelSet } from './label-column.ts';
+import { readLevels } from './level.ts';
+import { type Overflow, readOverflow, type Scope } from './overflow.ts';
+import { clashSuffix } from './read-label.ts';
+import { isPushedRow, readPushed, readSource, readSourceIf, type Source, scopes, sourcesOf } from './sources.ts';
+
+export interface RowLabels {
+  readonly stream: LabelSet;
+  /** The structured metadata, with `detected_level`. */
+  readonly metadata: LabelSet;
+}
+
+/** The streams of a group. */
+export interface Streams {
+  /** For each row, the index of its stream in `labels`. */
+  readonly codes: Uint32Array;
+  /** Distinct sets of stream labels. */
+  readonly labels: readonly LabelSet[];
+}
+
+/** What a scope has: its columns, then its overflow column. */
+interface ScopeLabels {
+  readonly columns: readonly { readonly name: string; readonly column: LabelColumn }[];
+  readonly overflow: Overflow | undefined;
+}
+
+/** Adds the labels that a row has in a scope, unless their names are taken. */
+function addLabels(
+  labels: Map<string, string>,
+  { columns, overflow }: ScopeLabels,
+  row: number,
+  counts: (isStreamAttribute: boolean) => boolean,
+): void {
+  for (const { name, column } of columns) {
+    const code = column.codes[row]!;
+    if (code !== 0 && !labels.has(name)) labels.set(name, column.text(code));
+  }
+  if (overflow === undefined) return;
+  for (let i = overflow.offsets[row]!; i < overflow.offsets[row + 1]!; i++) {
+    const { name, value, isStreamAttribute } = overflow.labels[overflow.numbers[i]!]!;
+    if (counts(isStreamAttribute) && !labels.has(name)) labels.set(name, value);
+  }
+}
+
+function sorted(labels: ReadonlyMap<string, string>): LabelSet {
+  const inOrder = new Map<string, string>();
+  for (const name of [...labels.keys()].sort()) inOrder.set(name, labels.get(name)!);
+  return inOrder;
+}
+
+async function readScope(
+  rows: RowGroup,
+  scope: Scope | 'field',
+  read: (source: Source) => Promise<LabelColumn | undefined> | undefined,
+  signal?: AbortSignal,
+): Promise<ScopeLabels> {
+  const sources = sourcesOf(rows).filter((source) => source.scope === scope);
+  const [overflow, ...columns] = await Promise.all([
+    scope === 'field' ? undefined : readOverflow(rows, scope, signal),
+    ...sources.map(read),
+  ]);
+  return { overflow, columns: columns.flatMap((column, i) => (column ? { name: sources[i]!.name, column } : [])) };
+}
+
+/** The stream of every row. The result is cached. */
+export function readStreams(rows: RowGroup, signal?: AbortSignal): Promise<Streams> {
+  return cached(rows, 'streams', async () => {
+    const read = async (source: Source) => {
+      const column = await (source.isStreamAttribute
+        ? readSource(rows, source, signal)
+        : readSourceIf(rows, source, true, signal));
+      return column && distinct(column).value;
+    };
+    const [resource, pushed] = await Promise.all([readScope(rows, 'resource', read, signal), readPushed(rows, signal)]);
+    const codes = new Uint32Array(rows.rows);
+    const labels: LabelSet[] = [];
+    const byCodes = new Map<string, number>();
+    const byLabels = new Map<string, number>();
+    const streamOf = (row: number): number => {
+      const own = new Map<string, string>();
+      addLabels(own, resource, row, (isStreamAttribute) => isStreamAttribute || isPushedRow(pushed, row));
+      if (!own.has('service_name')) own.set('service_name', unknownService);
+      const stream = sorted(own);
+      const key = JSON.stringify([...stream]);
+      if (!byLabels.has(key)) byLabels.set(key, labels.push(stream) - 1);
+      return byLabels.get(key)!;
+    };
+    const columns = resource.columns.map(({ column }) => column.codes);
+    const { overflow } = resource;
+    for (let row = 0; row < codes.length; row++) {
+      let isSame = row > 0 && overflow === undefined;
+      for (let i = 0; isSame && i < columns.length; i++) isSame = columns[i]![row] === columns[i]![row - 1];
+      if (isSame) {
+        codes[row] = codes[row - 1]!;
+        continue;
+      }
+      let key = isPushedRow(pushed, row) ? 'p' : '';
+      for (const column of columns) key += `${column[row]},`;
+      if (overflow) key += overflow.numbers.subarray(overflow.offsets[row], overflow.offsets[row + 1]).join();
+      let stream = byCodes.get(key);
+      if (stream === undefined) {
+        stream = streamOf(row);
+        byCodes.set(key, stream);
+      }
+      codes[row] = stream;
+    }
+    const bytes = labels.reduce((sum, own) => sum + 2 * bytesOfTexts([...own.values()]), codes.byteLength);
+    return { value: { codes, labels }, bytes };
+  });
+}
+
+/**
+ * Reads all labels of the rows from `from` to `to`, and only the pages of these rows if they are few. The result takes
+ * a row's number in the whole group. Rows of one stream share the object `stream`.
+ */
+export async function readRowLabels(
+  group: RowGroup,
+  from: number,
+  to: number,
+  signal?: AbortSignal,
+): Promise<(row: number) => RowLabels> {
+  const isWhole = 2 * (to - from) > group.rows;
+  const [rows, first] = isWhole ? [group, 0] : [someRows(group, from, to), from];
+  const read = (source: Source) => {
+    if (source.scope !== 'resource') return readSource(rows, source, signal);
+    return source.isStreamAttribute ? undefined : readSourceIf(rows, source, false, signal);
+  };
+  const [streams, pushed, levels, ...all] = await Promise.all([
+    readStreams(rows, signal),
+    readPushed(rows, signal),
+    readLevels(rows, signal),
+    ...(['field', ...scopes] as const).map((scope) => readScope(rows, scope, read, signal)),
+  ]);
+  const resource = all.pop()!;
+  return (rowOfGroup) => {
+    const row = rowOfGroup - first;
+    const stream = streams.labels[streams.codes[row]!]!;
+    const metadata = new Map([[levelLabel, levels.text(levels.codes[row]!)]]);
+    for (const scope of all) addLabels(metadata, scope, row, () => true);
+    if (!isPushedRow(pushed, row)) addLabels(metadata, resource, row, (isStreamAttribute) => !isStreamAttribute);
+    renameClashes(metadata, stream);
+    return { stream, metadata: sorted(metadata) };
+  };
+}
+
+function renameClashes(metadata: Map<string, string>, stream: LabelSet): void {
+  const clashes: [string, string][] = [];
+  for (const entry of metadata) if (stream.has(entry[0])) clashes.push(entry);
+  for (const [name] of clashes) metadata.delete(name);
+  for (const [name, value] of clashes) if (!stream.has(name + clashSuffix)) metadata.set(name + clashSuffix, value);
+}
+
+/** Some rows of a group as a group of their own. What is derived from them is kept only as long as the result. */
+function someRows(group: RowGroup, from: number, to: number): RowGroup {
+  const derived = new Map<string, { readonly value: unknown }>();
+  return {
+    rows: to - from,
+    leaves: group.leaves,
+    range: (path) => group.range(path),
+    read: (paths, signal) => group.readRows(paths, from, to, signal),
+    readRows: (paths, start, end, signal) => group.readRows(paths, from + start, from + end, signal),
+    known: <T>(key: string) => derived.get(key) as { readonly value: T } | undefined,
+    derived<T>(key: string, make: () => { readonly value: T }): T {
+      if (!derived.has(key)) derived.set(key, make());
+      return derived.get(key)!.value as T;
+    },
+  };
+}

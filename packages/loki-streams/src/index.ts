@@ -1,0 +1,3 @@
+export { levelLabel, levelNames, levelOfSeverity, levelOfText, levels } from './level.ts';
+export { levelOfLine } from './line-level.ts';
+export { labelName, pushScope, streamAttributes, unknownService } from './names.ts';

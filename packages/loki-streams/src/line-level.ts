@@ -1,0 +1,128 @@
+// Finds the level in the bytes of a line. It runs for every pushed line, so it creates no strings.
+
+import { type Level, levelNames, levelOfText } from './level.ts';
+
+const [space, quote, colon, equals, backslash, openBrace, closeBrace, openBracket, closeBracket] = [
+  ...' ":=\\{}[]',
+].map((character) => character.charCodeAt(0)) as [
+  number,
+  number,
+  number,
+  number,
+  number,
+  number,
+  number,
+  number,
+  number,
+];
+
+/** Keys of a JSON line count up to this depth. */
+const depthMax = 2;
+
+/** Short words that are looked up by their bytes. */
+class Words<T> {
+  readonly #byLength: { bytes: Buffer; value: T }[][] = [];
+  readonly #caseBit: number;
+
+  constructor(entries: readonly (readonly [string, T])[], ignoresCase: boolean) {
+    this.#caseBit = ignoresCase ? 0x20 : 0;
+    for (let length = 0; length <= 16; length++) this.#byLength.push([]);
+    for (const [word, value] of entries) this.#byLength[word.length]!.push({ bytes: Buffer.from(word), value });
+  }
+
+  find(bytes: Uint8Array, start: number, end: number): T | undefined {
+    const length = end - start;
+    if (length >= this.#byLength.length) return undefined;
+    for (const word of this.#byLength[length]!) {
+      let i = 0;
+      while (i < length && (bytes[start + i]! | this.#caseBit) === word.bytes[i]) i++;
+      if (i === length) return word.value;
+    }
+    return undefined;
+  }
+}
+
+const levelWords = (words: string) =>
+  new Words(
+    words.split(' ').map((word) => [word, levelOfText(word)!] as const),
+    true,
+  );
+
+const keys = new Words(
+  [...levelNames, 'log.level'].map((name) => [name, true] as const),
+  false,
+);
+const values = levelWords('trace trc debug dbg info inf information warn wrn warning error err critical fatal');
+const wordsInText = levelWords('trace debug info warn warning error err critical fatal');
+
+/**
+ * The level of the line from `start` to `end`: that of a key such as `level` in a JSON or logfmt line, otherwise the
+ * first word that is a level.
+ */
+export function levelOfLine(bytes: Uint8Array, start: number, end: number): Level {
+  let first = start;
+  while (first < end && bytes[first]! <= space) first++;
+  const named = bytes[first] === openBrace ? levelOfJson(bytes, first, end) : levelOfLogfmt(bytes, first, end);
+  return named ?? firstLevelWord(bytes, first, end) ?? 'unknown';
+}
+
+/** The position of the quote that closes the string whose content begins at `start`, or `end`. */
+function stringEnd(bytes: Uint8Array, start: number, end: number): number {
+  let at = start;
+  while (at < end && bytes[at] !== quote) at += bytes[at] === backslash ? 2 : 1;
+  return Math.min(at, end);
+}
+
+function levelOfJson(bytes: Uint8Array, start: number, end: number): Level | undefined {
+  let depth = 0;
+  for (let at = start; at < end; at++) {
+    const byte = bytes[at];
+    // Nothing in an array counts.
+    if (byte === openBrace || byte === openBracket) depth += byte === openBrace ? 1 : depthMax;
+    else if (byte === closeBrace || byte === closeBracket) depth -= byte === closeBrace ? 1 : depthMax;
+    else if (byte === quote) {
+      const key = at + 1;
+      at = stringEnd(bytes, key, end);
+      if (depth > depthMax || !keys.find(bytes, key, at)) continue;
+      let value = at + 1;
+      while (value < end && bytes[value]! <= space) value++;
+      if (bytes[value++] !== colon) continue;
+      while (value < end && bytes[value]! <= space) value++;
+      if (value < end && bytes[value] === quote) return values.find(bytes, value + 1, stringEnd(bytes, value + 1, end));
+    }
+  }
+  return undefined;
+}
+
+function levelOfLogfmt(bytes: Uint8Array, start: number, end: number): Level | undefined {
+  let key = start;
+  for (let at = start; at < end; at++) {
+    const byte = bytes[at]!;
+    if (byte <= space) key = at + 1;
+    else if (byte === equals) {
+      const isQuoted = bytes[at + 1] === quote;
+      const value = Math.min(end, at + (isQuoted ? 2 : 1));
+      const isLevel = keys.find(bytes, key, at);
+      if (isQuoted) at = stringEnd(bytes, value, end);
+      else while (at < end && bytes[at]! > space) at++;
+      if (isLevel) return values.find(bytes, value, at);
+      key = at + 1;
+    }
+  }
+  return undefined;
+}
+
+/** The characters that end a word. A word in a path or a name, such as `/debug/vars` or `trace_id`, is no level. */
+const isSeparator = new Uint8Array(256);
+for (const character of ' \t\n\r[](){}:,!"=') isSeparator[character.charCodeAt(0)] = 1;
+
+function firstLevelWord(bytes: Uint8Array, start: number, end: number): Level | undefined {
+  let word = start;
+  for (let at = start; at <= end; at++) {
+    if (at < end && isSeparator[bytes[at]!] === 0) continue;
+    const level = at - word >= 3 ? wordsInText.find(bytes, word, at) : undefined;
+    if (level !== undefined) return level;
+    word = at + 1;
+  }
+  return undefined;
+}

@@ -1,0 +1,28 @@
+// The names that Loki gives to attributes: https://grafana.com/docs/loki/latest/send-data/otel/
+
+/** The instrumentation scope of pushed lines. It is stored in `scope_name`, so never change it. */
+export const pushScope = 'signaldb/loki-push';
+
+/** The `service_name` of lines that name no service. */
+export const unknownService = 'unknown_service';
+
+const kubernetesKinds = 'cluster namespace pod container replicaset deployment statefulset daemonset cronjob job';
+
+/** The resource attributes of OTLP that are stream labels. All other attributes are structured metadata. */
+export const streamAttributes: ReadonlySet<string> = new Set([
+  'service.name',
+  'service.namespace',
+  'service.instance.id',
+  'deployment.environment',
+  'deployment.environment.name',
+  'cloud.region',
+  'cloud.availability_zone',
+  'container.name',
+  ...kubernetesKinds.split(' ').map((kind) => `k8s.${kind}.name`),
+]);
+
+/** The label of an attribute. Characters that LogQL can't have in a name become `_`, and no name begins with a digit. */
+export function labelName(key: string): string {
+  const name = key.replace(/[^a-zA-Z0-9_]/gu, '_');
+  return /^\d/.test(name) ? `key_${name}` : name;
+}
