@@ -657,6 +657,15 @@ importers:
         specifier: 21.2.0
         version: 21.2.0
 
+  packages/side-files:
+    dependencies:
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../parquet
+      '@signaldb/trace-index':
+        specifier: workspace:*
+        version: link:../trace-index
+
   packages/sql-sandbox:
     dependencies:
       '@signaldb/duckdb':
@@ -992,6 +1001,9 @@ importers:
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../../packages/otlp-rows
+      '@signaldb/side-files':
+        specifier: workspace:*
+        version: link:../../packages/side-files
 
   services/router:
     dependencies:
@@ -1143,15 +1155,15 @@ importers:
       '@signaldb/set-aside':
         specifier: workspace:*
         version: link:../../packages/set-aside
+      '@signaldb/side-files':
+        specifier: workspace:*
+        version: link:../../packages/side-files
       '@signaldb/startup':
         specifier: workspace:*
         version: link:../../packages/startup
       '@signaldb/tables':
         specifier: workspace:*
         version: link:../../packages/tables
-      '@signaldb/trace-index':
-        specifier: workspace:*
-        version: link:../../packages/trace-index
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -1162,6 +1174,9 @@ importers:
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
         version: link:../../packages/iceberg-catalog
+      '@signaldb/trace-index':
+        specifier: workspace:*
+        version: link:../../packages/trace-index
 
   tests/chaos:
     dependencies:

@@ -15,7 +15,7 @@ if (!services.includes(service) || !target) {
 await build({
   entryPoints: {
     main: join(root, 'services', service, 'src', 'main.ts'),
-    'encode-worker': join(root, 'packages', 'trace-index', 'src', 'encode-worker.ts'),
+    'encode-worker': join(root, 'packages', 'side-files', 'src', 'encode-worker.ts'),
     'sql-process': join(root, 'packages', 'sql-sandbox', 'src', 'sql-process.ts'),
     'row-thread': join(root, 'packages', 'sql-sandbox', 'src', 'row-thread.ts'),
   },

@@ -21,7 +21,16 @@ export {
 export type { Signal } from './signal.ts';
 export type { RowOrder, SignalTable } from './signal-table.ts';
 export { type SignalName, signalNames, signals, signalTableOf, signalTables } from './signals.ts';
-export { encodeOptionsOf, newTableOf, sideFileNames, sideFileOf, withSideFiles } from './stored-table.ts';
+export {
+  encodeOptionsOf,
+  isSortedFile,
+  newTableOf,
+  sideFileNames,
+  sideFileOf,
+  sortedFileName,
+  sortedRunOf,
+  withSideFiles,
+} from './stored-table.ts';
 export {
   acceptedAfterProperty,
   createdByProperty,

@@ -5,11 +5,12 @@ import { signalTables } from './signals.ts';
 import { tableProperties } from './table-properties.ts';
 
 /** The options for encoding the files of a signal's table. */
-export const encodeOptionsOf = ({ order, timeColumn, randomColumns, sideFiles }: SignalTable) => ({
+export const encodeOptionsOf = ({ name, order, timeColumn, randomColumns, sideFiles }: SignalTable) => ({
   order,
   timeColumn,
   randomColumns,
-  sideFiles: Object.keys(sideFiles).length > 0,
+  sideFiles: 'groupBy' in order,
+  sideFilesFromFile: { table: name, names: Object.keys(sideFiles) },
 });
 
 /** The options for creating a signal's table in the catalog. */
@@ -39,8 +40,20 @@ export function sideFileOf(file: string, sideFile: string): string {
   return file + suffix;
 }
 
-/** A data file and all side files that it may have. */
+/** A data file and all side files that it may have, in any table. */
 export const withSideFiles = (file: string): string[] => [
   file,
   ...sideFileNames.map((sideFile) => sideFileOf(file, sideFile)),
 ];
+
+/** The name of a data file that compaction has sorted by series. The files of one sort have the same UUID. */
+export const sortedFileName = (uuid: string, part: number): string => `${uuid}.sorted-${part}.parquet`;
+
+/** The UUID of the sort that wrote a data file, and the file's number in it. Undefined for other files. */
+export function sortedRunOf(uri: string): { readonly uuid: string; readonly part: number } | undefined {
+  const found = /([0-9a-f-]{36})\.sorted-(\d+)\.parquet$/.exec(uri);
+  return found ? { uuid: found[1]!, part: Number(found[2]) } : undefined;
+}
+
+/** Whether compaction has sorted a data file by series. Only such files have a series index. */
+export const isSortedFile = (uri: string): boolean => sortedRunOf(uri) !== undefined;

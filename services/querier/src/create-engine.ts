@@ -60,6 +60,7 @@ export function createEngine(
     origins,
     localFiles,
     traceFilterBytesMax: config.traceFilterBytesMax,
+    sideFileBytesMax: memory.part('querier.side-files'),
     infoBytesMax: footerBytes / 5,
   });
   const spillDir = join(dataDir, 'spill');
@@ -108,6 +109,7 @@ export function createEngine(
   });
   memory.track('querier.footers', { bytes: () => rowGroups.footerBytes + access.infoBytes });
   memory.track('querier.trace-filters', { bytes: () => access.traceFilterBytes });
+  memory.track('querier.side-files', { bytes: () => access.sideFileBytes });
   memory.track('querier.sql', {
     bytes: () => sandboxes.residentBytes,
     shrink: (bytes) => sandboxes.endIdle(bytes),

@@ -25,8 +25,8 @@ import {
   type TlsMaterial,
 } from '@signaldb/runtime';
 import { SetAsideFiles } from '@signaldb/set-aside';
+import { signalSideFiles } from '@signaldb/side-files';
 import { signalNames } from '@signaldb/tables';
-import { traceSideFiles } from '@signaldb/trace-index';
 import { writerFlightService } from './api/flight-service.ts';
 import { startSchedule } from './commit/schedule.ts';
 import { type WriterSettings, withMemory } from './config.ts';
@@ -103,7 +103,10 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
   });
   let membership: Membership | undefined;
   try {
-    const encoder = opened.add('encoder', createEncoder({ workers: config.encoderThreads, sideFiles: traceSideFiles }));
+    const encoder = opened.add(
+      'encoder',
+      createEncoder({ workers: config.encoderThreads, sideFiles: signalSideFiles }),
+    );
     const reader = createManifestReader({ store, cacheBytesMax: Math.min(manifestCacheBytes, memory.bytesMax / 128) });
     const keys = opened.add(
       'key indexes',

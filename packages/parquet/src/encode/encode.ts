@@ -33,6 +33,8 @@ export interface EncodeOptions {
   readonly randomColumns?: readonly string[];
   /** Whether to build side files, with the encoder's function for them. Requires an `order` that groups rows. */
   readonly sideFiles?: boolean;
+  /** Side files to build from each finished file, with the encoder's function for them. */
+  readonly sideFilesFromFile?: { readonly table: string; readonly names: readonly string[] };
   /** Whether to return `sourceRows` for each file. */
   readonly sourceRows?: boolean;
 }

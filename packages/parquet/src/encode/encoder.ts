@@ -2,9 +2,10 @@ import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { type Field, type RecordBatch, Schema } from 'apache-arrow';
 import { ParquetError } from '../format/footer.ts';
-import { type BuildSideFiles, type EncodedFile, type EncodeOptions, encodePacked } from './encode.ts';
+import type { EncodedFile, EncodeOptions } from './encode.ts';
 import { layoutOf, ownBuffersOf, type PackedColumn, type PackedRows, packBatches, packColumns } from './pack.ts';
 import { type PackingBuffer, PackingBufferPool } from './packing-buffer.ts';
+import { encodeWithSideFiles, type SideFileFunctions } from './with-side-files.ts';
 
 export interface EncoderOptions {
   /** The number of threads that encode. 0 means the calling thread. Default 1. */
@@ -13,9 +14,8 @@ export interface EncoderOptions {
   readonly sideFiles?: SideFileBuilder;
 }
 
-export interface SideFileBuilder {
-  readonly build: BuildSideFiles;
-  /** The module for the threads. It must call `serveEncoder(build)`. */
+export interface SideFileBuilder extends SideFileFunctions {
+  /** The module for the threads. It must call `serveEncoder` with the same functions. */
   readonly worker: URL;
 }
 
@@ -81,7 +81,7 @@ export function createEncoder({ workers = 1, sideFiles }: EncoderOptions = {}): 
     async encode(batches, { schema, ...options } = {}) {
       if (closed) throw new Error('the encoder is closed');
       const columns = schema ?? unionSchema(batches);
-      if (threads.length === 0) return encodePacked(packBatches(batches, columns), options, sideFiles?.build);
+      if (threads.length === 0) return encodeWithSideFiles(packBatches(batches, columns), options, sideFiles);
       return threads.reduce((a, b) => (b.pending < a.pending ? b : a)).run(batches, columns, options);
     },
     async close() {

@@ -1,14 +1,14 @@
 import { parentPort } from 'node:worker_threads';
-import { type BuildSideFiles, encodePacked } from './encode.ts';
 import type { EncodeReply, EncodeRequest } from './encoder.ts';
+import { encodeWithSideFiles, type SideFileFunctions } from './with-side-files.ts';
 
 /** Runs the encoder's side of a worker thread of `createEncoder`. Throws outside of a worker thread. */
-export function serveEncoder(buildSideFiles?: BuildSideFiles): void {
+export function serveEncoder(functions?: SideFileFunctions): void {
   const port = parentPort;
   if (!port) throw new Error('this module must run in a worker thread');
-  port.on('message', ({ id, packed, options }: EncodeRequest) => {
+  const answer = async ({ id, packed, options }: EncodeRequest) => {
     try {
-      const files = encodePacked(packed, options, buildSideFiles);
+      const files = await encodeWithSideFiles(packed, options, functions);
       const buffers = files.flatMap(({ bytes, sideFiles = {} }) =>
         [bytes, ...Object.values(sideFiles)].map(({ buffer }) => buffer as ArrayBuffer),
       );
@@ -17,5 +17,6 @@ export function serveEncoder(buildSideFiles?: BuildSideFiles): void {
       const { name, message } = error as Error;
       port.postMessage({ id, error: { name, message } } satisfies EncodeReply);
     }
-  });
+  };
+  port.on('message', (request: EncodeRequest) => void answer(request));
 }

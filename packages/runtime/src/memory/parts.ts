@@ -22,6 +22,7 @@ const rules = {
   'querier.columns': { weight: 10 },
   'querier.footers': { weight: 2, bytesMax: 640 * MiB },
   'querier.trace-filters': { weight: 3, bytesMax: 128 * MiB },
+  'querier.side-files': { weight: 3 },
   // Not only a cache: a query fails if the traces of its time range don't fit.
   'querier.trace-places': { weight: 10, bytesMax: 128 * MiB },
   'querier.keys': { weight: 1, bytesMax: 192 * MiB },

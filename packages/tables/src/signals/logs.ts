@@ -35,6 +35,7 @@ const records = defineTable({
   timeColumn: 'time',
   order: ['service_name', 'time'],
   randomColumns: ['trace_id', 'span_id'],
+  sideFiles: { wordIndex: '.words' },
 });
 
 export const logs: Signal = {

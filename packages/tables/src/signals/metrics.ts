@@ -71,6 +71,7 @@ const points = (name: string, kind: string, ...own: ColumnDefinition[]): SignalT
     attributes: { metric: 'data point' },
     timeColumn: 'time',
     order: ['service_name', 'time'],
+    sideFiles: { seriesIndex: '.series' },
   });
 
 export const metrics: Signal = {

@@ -11,6 +11,7 @@ import type { FileReader, LocalFiles, PinnedFile } from './local-files.ts';
 import { Lru } from './lru.ts';
 import { type ReadBatchesOptions, readBatches } from './read-batches.ts';
 import type { KeptRows, TakenColumn } from './row-marks.ts';
+import { type SideFileKind, SideFiles } from './side-files.ts';
 import { fileId, type StoredSource, sideFileSource, storedSource, type TableFile } from './table-file.ts';
 
 /** A file on this machine's disk, with the contents of its footer. */
@@ -27,6 +28,8 @@ export interface FileAccessOptions {
   readonly origins: FileOrigins;
   readonly localFiles: LocalFiles;
   readonly traceFilterBytesMax: number;
+  /** Memory for the side files of logs and metrics, in bytes. Default 64 MiB. */
+  readonly sideFileBytesMax?: number;
   /** Memory for what SQL needs from footers, in bytes. */
   readonly infoBytesMax: number;
 }
@@ -34,14 +37,22 @@ export interface FileAccessOptions {
 const infoBytesOf = ({ columns }: FileInfo): number => 256 + 64 * columns.size;
 const filterEntryBytes = 18;
 
-/** Gives queries access to files, footers and trace-id filters. */
+/** Gives queries access to files, footers and side files. */
 export class FileAccess {
   readonly #origins: FileOrigins;
   readonly #localFiles: LocalFiles;
   readonly #infos: Lru<FileInfo>;
   readonly #filters: Lru<TraceFilter | undefined>;
+  readonly #sideFiles: SideFiles;
 
-  constructor({ origins, localFiles, traceFilterBytesMax, infoBytesMax }: FileAccessOptions) {
+  constructor({
+    origins,
+    localFiles,
+    traceFilterBytesMax,
+    sideFileBytesMax = 64 << 20,
+    infoBytesMax,
+  }: FileAccessOptions) {
+    this.#sideFiles = new SideFiles(origins, sideFileBytesMax);
     this.#infos = new Lru(infoBytesMax, infoBytesOf);
     this.#origins = origins;
     this.#localFiles = localFiles;
@@ -60,6 +71,16 @@ export class FileAccess {
   /** Memory for the trace-id filters, in bytes. */
   get traceFilterBytes(): number {
     return this.#filters.weight;
+  }
+
+  /** Memory for the other side files, in bytes. */
+  get sideFileBytes(): number {
+    return this.#sideFiles.bytes;
+  }
+
+  /** See {@link SideFiles.get}. */
+  sideFile<T>(source: StoredSource, kind: SideFileKind<T>): Promise<T | undefined> {
+    return this.#sideFiles.get(source, kind);
   }
 
   /**
@@ -115,6 +136,11 @@ export class OpenFiles {
 
   traceFilter(file: TableFile): Promise<TraceFilter | undefined> {
     return orAborted(this.#access.traceFilter(storedSource(file)), this.#user.signal);
+  }
+
+  /** See {@link SideFiles.get}. A batch in memory has no side files. */
+  async sideFile<T>({ source }: TableFile, kind: SideFileKind<T>): Promise<T | undefined> {
+    return source.kind === 'batch' ? undefined : orAborted(this.#access.sideFile(source, kind), this.#user.signal);
   }
 
   /**

@@ -25,6 +25,10 @@ export class Lru<V> {
     return this.#ready.has(key);
   }
 
+  delete(key: string): void {
+    this.#ready.delete(key);
+  }
+
   get(key: string, make: () => Promise<V>): Promise<V> {
     const known = this.#ready.get(key) ?? this.#pending.get(key);
     if (known !== undefined) return known;

@@ -28,6 +28,7 @@ import {
   withFileNames,
 } from '@signaldb/parquet';
 import type { HotFilesAnswer } from '@signaldb/protocol';
+import { signalSideFiles } from '@signaldb/side-files';
 import {
   encodeOptionsOf,
   hourColumn,
@@ -38,7 +39,6 @@ import {
   signalTableOf,
   signalTables,
 } from '@signaldb/tables';
-import { traceSideFiles } from '@signaldb/trace-index';
 import { type RecordBatch, Schema } from 'apache-arrow';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
@@ -66,7 +66,7 @@ export class TestWorld {
   nowMs = Date.now();
   /** Whether committed files have the table's names for their columns, as those of version 0.1 do. */
   hasFormerNames = false;
-  readonly #encoder = createEncoder({ workers: 0, sideFiles: traceSideFiles });
+  readonly #encoder = createEncoder({ workers: 0, sideFiles: signalSideFiles });
   #lsn = 0;
   #serial = 0;
   #hot: KeptFile[] = [];
@@ -181,7 +181,7 @@ export class TestWorld {
       maxTime: encoded.maxTime,
       path,
       name,
-      traceIndex: encoded.sideFiles !== undefined,
+      traceIndex: encoded.sideFiles?.traceIndex !== undefined,
     };
     this.#hot.push({ listed, encoded, batchSchema });
   }

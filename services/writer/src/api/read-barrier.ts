@@ -185,5 +185,5 @@ const listedFile = (file: HotFile): HotFilesAnswer['files'][number] => ({
   maxTime: file.maxTime,
   path: file.path,
   name: file.name,
-  traceIndex: file.hasSideFiles,
+  traceIndex: file.sideFiles.includes('traceIndex'),
 });

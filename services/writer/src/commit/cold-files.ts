@@ -18,8 +18,8 @@ import {
   type SideFiles,
   withFileNames,
 } from '@signaldb/parquet';
-import { sideFileNames, sideFileOf, versionFields } from '@signaldb/tables';
-import { mergeSideFiles, type SideFilesPart } from '@signaldb/trace-index';
+import { mergeSideFiles } from '@signaldb/side-files';
+import { sideFileOf, versionFields } from '@signaldb/tables';
 import { withCurrentColumns } from '../columns/current-columns.ts';
 import { partitionPath } from '../columns/partition-path.ts';
 import { fileReader } from '../files/file-reader.ts';
@@ -198,8 +198,7 @@ async function storeSideFiles(
   firstRowGroups: readonly number[],
   isFinal: IsFinal,
 ): Promise<string[]> {
-  if (!sources.every(({ hasSideFiles }) => hasSideFiles)) return [];
-  const parts: SideFilesPart[] = [];
+  const parts = [];
   for (const [i, source] of sources.entries())
     parts.push({ sideFiles: await sideFilesOf(source), firstRowGroup: firstRowGroups[i]! });
   const keys: string[] = [];
@@ -211,8 +210,8 @@ async function storeSideFiles(
   return keys;
 }
 
-async function sideFilesOf({ path, encoded }: Source): Promise<SideFiles> {
-  if (encoded) return encoded.sideFiles!;
-  const files = sideFileNames.map(async (sideFile) => [sideFile, await readFile(sideFileOf(path!, sideFile))]);
+async function sideFilesOf({ path, encoded, sideFiles }: Source): Promise<SideFiles> {
+  if (encoded) return encoded.sideFiles ?? {};
+  const files = sideFiles.map(async (sideFile) => [sideFile, await readFile(sideFileOf(path!, sideFile))]);
   return Object.fromEntries(await Promise.all(files));
 }

@@ -13,8 +13,8 @@ export interface Source {
   readonly bytes: number;
   readonly path?: string;
   readonly encoded?: EncodedFile;
-  /** Its side files are stored beside it, or encoded with it. */
-  readonly hasSideFiles: boolean;
+  /** The names of its side files. They are stored beside it, or encoded with it. */
+  readonly sideFiles: readonly string[];
 }
 
 export const encodedSource = ({ encoded, specId, partition }: EncodedPart): Source => ({
@@ -22,15 +22,15 @@ export const encodedSource = ({ encoded, specId, partition }: EncodedPart): Sour
   partition,
   encoded,
   bytes: encoded.bytes.length,
-  hasSideFiles: encoded.sideFiles !== undefined,
+  sideFiles: Object.keys(encoded.sideFiles ?? {}),
 });
 
-const hotSource = ({ specId, partition, path, bytes, hasSideFiles }: HotFile): Source => ({
+const hotSource = ({ specId, partition, path, bytes, sideFiles }: HotFile): Source => ({
   specId,
   partition,
   path,
   bytes,
-  hasSideFiles,
+  sideFiles,
 });
 
 /**

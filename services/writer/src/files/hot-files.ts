@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Value } from '@signaldb/iceberg';
 import type { EncodedFile } from '@signaldb/parquet';
 import type { Logger } from '@signaldb/runtime';
-import { sideFileNames, sideFileOf, withSideFiles } from '@signaldb/tables';
+import { sideFileNames, sideFileOf } from '@signaldb/tables';
 import type { ByteBudget } from '../pacing/byte-budget.ts';
 
 /** The table to which a hot file belongs. */
@@ -35,7 +35,8 @@ export interface HotFile {
   readonly partition: readonly (Value | null)[];
   readonly minTime?: bigint;
   readonly maxTime?: bigint;
-  readonly hasSideFiles: boolean;
+  /** The names of its side files. */
+  readonly sideFiles: readonly string[];
   /** Whether queries ignore the file, because its rows are in a file of another WAL or are still read in memory. */
   readonly isHidden: () => boolean;
 }
@@ -56,6 +57,8 @@ interface Kept {
 const committedListedMs = 2000;
 
 const sideFileSuffixes = sideFileNames.map((sideFile) => sideFileOf('', sideFile));
+
+const pathsOf = ({ path, sideFiles }: HotFile): string[] => [path, ...sideFiles.map((name) => sideFileOf(path, name))];
 
 /** The folder of hot files. It is emptied at each start, because its rows will be sent again. */
 export interface HotFiles {
@@ -118,7 +121,7 @@ export async function openHotFiles({ dir, graceMs, budget, logger }: HotFilesOpt
         path,
         rows,
         bytes: encoded.bytes.length,
-        hasSideFiles: encoded.sideFiles !== undefined,
+        sideFiles: Object.keys(encoded.sideFiles ?? {}),
         ...(minTime !== undefined && { minTime }),
         ...(maxTime !== undefined && { maxTime }),
       };
@@ -144,7 +147,7 @@ export async function openHotFiles({ dir, graceMs, budget, logger }: HotFilesOpt
       const suffix = sideFileSuffixes.find((s) => name.endsWith(s) && name.length > s.length) ?? '';
       const base = name.slice(0, name.length - suffix.length);
       const file = files.get(base) ?? retired.get(base)?.file;
-      return file && (suffix === '' || file.hasSideFiles) ? file.path + suffix : undefined;
+      return file && pathsOf(file).find((path) => path === file.path + suffix);
     },
     scratchPath: () => join(dir, `${bootId}-${++last}.tmp`),
     async sweep() {
@@ -152,7 +155,7 @@ export async function openHotFiles({ dir, graceMs, budget, logger }: HotFilesOpt
       for (const [name, { file, untilMs }] of retired) {
         if (untilMs > now) break; // Files are retired in this order.
         retired.delete(name);
-        for (const path of file.hasSideFiles ? withSideFiles(file.path) : [file.path]) await remove(path);
+        for (const path of pathsOf(file)) await remove(path);
       }
     },
     get count() {

@@ -11,7 +11,7 @@ import {
 } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
-import { sideFileNames, sideFileOf } from '@signaldb/tables';
+import { type SignalTable, sideFileOf } from '@signaldb/tables';
 import { hasRenamedColumns } from '../columns/current-columns.ts';
 import { isOfFormerSpec, tupleKey } from '../columns/partitioning.ts';
 import type { EncodedPart } from '../columns/table-layout.ts';
@@ -28,7 +28,8 @@ import { sortedRowsMax } from './choose-files.ts';
 /** A data file that was downloaded. */
 export interface LocalFile extends FileToRead {
   readonly file: DataFile;
-  readonly hasSideFiles: boolean;
+  /** The names of its side files, which were downloaded too. */
+  readonly sideFiles: readonly string[];
   /** Whether SignalDB has written it. */
   readonly isOwn: boolean;
 }
@@ -48,7 +49,7 @@ export async function combineFiles(
   const { store, reader, catalog, stopping, now } = context;
   const { version } = table.state;
   const { metadata } = version;
-  for (const file of group) local.push(await download(context, metadata, file));
+  for (const file of group) local.push(await download(context, metadata, file, table.state.signal));
   local.forEach(expectRewritable);
   // Files from before and after a renaming may have the same column under two names, so their row groups are copied.
   const isSorted = canBeSorted(group, metadata) && !hasRenamedColumns(metadata);
@@ -95,26 +96,28 @@ async function download(
   { store, hotFiles, stopping }: MaintenanceContext,
   metadata: TableMetadata,
   file: DataFile,
+  signal: SignalTable | undefined,
 ): Promise<LocalFile> {
   const key = store.keyOf(file['file-path']);
   const path = hotFiles.scratchPath();
   await store.download(key, path, { signal: stopping });
-  let hasSideFiles = true;
-  for (const sideFile of sideFileNames) {
+  const sideFiles: string[] = [];
+  for (const sideFile of Object.keys(signal?.sideFiles ?? {})) {
     try {
       await store.download(sideFileOf(key, sideFile), sideFileOf(path, sideFile), { signal: stopping });
+      sideFiles.push(sideFile);
     } catch (error) {
+      // Files of other engines and of earlier versions lack side files.
       if (!(error instanceof ObjectStoreError) || error.code !== 'NOT_FOUND') throw error;
-      hasSideFiles = false; // another engine has written the file
     }
   }
   const opened = await openDataFile(path, metadata, file);
-  return { ...opened, file, hasSideFiles, isOwn: isOwnFile(opened.footer) };
+  return { ...opened, file, sideFiles, isOwn: isOwnFile(opened.footer) };
 }
 
-const localSource = ({ path, file, hasSideFiles }: LocalFile): Source => ({
+const localSource = ({ path, file, sideFiles }: LocalFile): Source => ({
   path,
-  hasSideFiles,
+  sideFiles,
   specId: file['spec-id'],
   partition: file.partition,
   bytes: file['file-size-in-bytes'],

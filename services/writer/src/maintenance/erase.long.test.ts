@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { createLogger } from '@signaldb/runtime';
-import { withSideFiles } from '@signaldb/tables';
+import { sideFileOf } from '@signaldb/tables';
 import { writerConfig } from '../config.ts';
 import { openStream, spansOf, timeOfSpans } from '../testing/acceptor.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
@@ -56,7 +56,11 @@ it('writes files with such rows anew, and leaves no older file', async () => {
   const stored: string[] = [];
   for await (const { key } of harness.store.list('default/'))
     if (key.includes('/data/')) stored.push(harness.store.uri(key).replace('file://', ''));
-  expect(stored.sort()).toEqual((await harness.files('default', 'traces')).flatMap(withSideFiles).sort());
+  expect(stored.sort()).toEqual(
+    (await harness.files('default', 'traces'))
+      .flatMap((file) => [file, sideFileOf(file, 'traceFilter'), sideFileOf(file, 'traceIndex')])
+      .sort(),
+  );
 });
 
 it('refuses a table whose older files have to stay', async () => {

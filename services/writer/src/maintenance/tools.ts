@@ -8,7 +8,7 @@ import type { ObjectStore } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
 import { createMetrics, type Logger } from '@signaldb/runtime';
 import { SetAsideFiles } from '@signaldb/set-aside';
-import { traceSideFiles } from '@signaldb/trace-index';
+import { signalSideFiles } from '@signaldb/side-files';
 import { type WriterSettings, withMemory } from '../config.ts';
 import { KeyIndexes } from '../keys/key-indexes.ts';
 import { createWriterMetrics } from '../metrics.ts';
@@ -38,7 +38,7 @@ export async function withTools<T>(data: StoredData, use: (tools: Tools) => Prom
   const { catalog, store, logger, signal, now } = data;
   const config = withMemory(data.config);
   const folder = await mkdtemp(join(tmpdir(), 'signaldb-maintain-'));
-  const encoder = createEncoder({ workers: config.encoderThreads, sideFiles: traceSideFiles });
+  const encoder = createEncoder({ workers: config.encoderThreads, sideFiles: signalSideFiles });
   const reader = createManifestReader({ store });
   let files = 0;
   const hotFiles = { scratchPath: () => join(folder, `${++files}.tmp`) };

@@ -1,0 +1,2 @@
+export { mergeSideFiles } from './merge.ts';
+export { signalSideFiles } from './signal-side-files.ts';

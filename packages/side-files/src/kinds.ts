@@ -1,0 +1,33 @@
+// The side files that are built from a finished data file. Their modules are loaded at their first use, because most
+// threads need few of them.
+import type { ByteReader, SideFiles } from '@signaldb/parquet';
+
+/** The side file of one of several files that were joined. */
+export interface SideFilePart {
+  readonly bytes: Uint8Array;
+  /** The number of the file's first row group in the joined file. */
+  readonly firstRowGroup: number;
+}
+
+export interface SideFileKind {
+  /** Builds the side file of a Parquet file whose columns have the table's names. Throws ParquetError. */
+  build(file: ByteReader, table: string): Promise<Uint8Array>;
+  /**
+   * Merges side files for a file that `concatFiles` created. Throws ParquetError. A kind without this function is built
+   * only by compaction, not for hot files.
+   */
+  merge?(parts: readonly SideFilePart[]): Promise<Uint8Array>;
+}
+
+/** By the names that the tables in `@signaldb/tables` give them. */
+export const kinds: Readonly<Record<string, SideFileKind>> = {};
+
+/** Whether a side file can be built from a stored data file. Those of spans are built only from rows in memory. */
+export const isBuiltFromFile = (name: string): boolean => name in kinds;
+
+/** Builds those of the named side files that hot files have. */
+export async function buildForHotFile(file: ByteReader, table: string, names: readonly string[]): Promise<SideFiles> {
+  const built: Record<string, Uint8Array> = {};
+  for (const name of names) if (kinds[name]?.merge) built[name] = await kinds[name].build(file, table);
+  return built;
+}
