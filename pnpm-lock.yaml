@@ -544,6 +544,9 @@ importers:
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
+      snappyjs:
+        specifier: 0.7.0
+        version: 0.7.0
 
   packages/parquet:
     dependencies:

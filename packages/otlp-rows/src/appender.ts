@@ -6,6 +6,11 @@ import { decoders } from './decode/decoders.ts';
 import { Envelope } from './decode/envelope.ts';
 import type { SignalDecoder } from './decode/signal-decoder.ts';
 import { TableBuilder, type TableMark } from './decode/table-builder.ts';
+import type { RemoteWriteEncoding } from './remote-write/payload.ts';
+import { RemoteWriteDecoder, type RemoteWriteResult } from './remote-write/remote-write-decoder.ts';
+
+/** OTLP in one of its encodings, or for metrics the result of `remoteWritePayload`. */
+export type RequestEncoding = 'protobuf' | 'json' | RemoteWriteEncoding;
 
 export interface ColumnRegistryOptions {
   /**
@@ -30,6 +35,8 @@ export interface AppendResult {
    * Items that were rejected while the others were accepted (OTLP's partial success), with the reason of the first one.
    */
   readonly rejected?: RejectedItems;
+  /** Only for remote write. */
+  readonly written?: RemoteWriteResult['written'];
 }
 
 /** The rows of one table, from several requests with their LSNs. */
@@ -48,12 +55,12 @@ export interface SignalAppender {
    * Adds the rows of a request. `commit` or `rollback` has to follow. Throws OtlpDecodeError if the request is invalid,
    * in which case no rows are added. The body isn't kept.
    */
-  append(body: Uint8Array, encoding: 'protobuf' | 'json'): AppendResult;
+  append(body: Uint8Array, encoding: RequestEncoding): AppendResult;
   /**
    * Does the same in parts that take less than a millisecond. Between them, the appender may only be asked for its size.
    * If the generator is ended early (with `return`), no rows are added.
    */
-  appendInParts(body: Uint8Array, encoding: 'protobuf' | 'json'): Generator<void, AppendResult>;
+  appendInParts(body: Uint8Array, encoding: RequestEncoding): Generator<void, AppendResult>;
   /**
    * Assigns the rows of the last append to this LSN.
    * @param arrivalMs when the request arrived, in whole milliseconds since 1970. Log records without a time get this one
@@ -82,6 +89,7 @@ export function createSignalAppender(options: SignalAppenderOptions): SignalAppe
 class Appender implements SignalAppender {
   readonly #service: Signal['service'];
   readonly #decoder: SignalDecoder;
+  #remoteWrite: RemoteWriteDecoder | undefined;
   readonly #requestBytesMax: number;
   /** The state of the tables before an append that is neither committed nor rolled back. */
   #pending: readonly TableMark[] | undefined;
@@ -96,7 +104,7 @@ class Appender implements SignalAppender {
     this.#runs = this.#decoder.tables.map(() => []);
   }
 
-  append(body: Uint8Array, encoding: 'protobuf' | 'json'): AppendResult {
+  append(body: Uint8Array, encoding: RequestEncoding): AppendResult {
     const parts = this.appendInParts(body, encoding);
     for (;;) {
       const { done, value } = parts.next();
@@ -104,14 +112,20 @@ class Appender implements SignalAppender {
     }
   }
 
-  *appendInParts(body: Uint8Array, encoding: 'protobuf' | 'json'): Generator<void, AppendResult> {
+  *appendInParts(body: Uint8Array, encoding: RequestEncoding): Generator<void, AppendResult> {
     this.#assertSettled();
     const bytes = encoding === 'json' ? toProtobuf(this.#service.request, body) : body;
     const before = this.#decoder.tables.map((table) => table.mark);
     this.#pending = before;
     let isWhole = false;
+    let samples: RemoteWriteResult | undefined;
     try {
-      yield* new Envelope(new WireReader(bytes), this.#requestBytesMax).walk(this.#decoder);
+      if (encoding === 'protobuf' || encoding === 'json')
+        yield* new Envelope(new WireReader(bytes), this.#requestBytesMax).walk(this.#decoder);
+      else {
+        this.#remoteWrite ??= new RemoteWriteDecoder(this.#decoder.tables);
+        samples = yield* this.#remoteWrite.decode(bytes, encoding);
+      }
       isWhole = true;
     } catch (error) {
       throw error instanceof WireError ? this.#explained(error, bytes) : error;
@@ -121,7 +135,7 @@ class Appender implements SignalAppender {
         this.#decoder.takeRejection();
       }
     }
-    return this.#result(before, bytes);
+    return { ...this.#result(before, bytes), ...samples };
   }
 
   #explained(error: WireError, bytes: Uint8Array): OtlpDecodeError {

@@ -1,6 +1,7 @@
 export {
   type AppendResult,
   createSignalAppender,
+  type RequestEncoding,
   type SealedBatch,
   type SignalAppender,
   type SignalAppenderOptions,
@@ -8,3 +9,4 @@ export {
 export { ConformError, conformBatch } from './conform/conform-batch.ts';
 export { planColumns } from './conform/plan-columns.ts';
 export { encodeTraces } from './encode/traces.ts';
+export { type RemoteWriteEncoding, remoteWritePayload } from './remote-write/payload.ts';

@@ -1,5 +1,10 @@
-import { type ReadRequest, readRequest } from '@signaldb/otlp';
-import type { AppendResult } from '@signaldb/otlp-rows';
+import { type ReadRequest, readRequest, snappySize } from '@signaldb/otlp';
+import {
+  type AppendResult,
+  type RemoteWriteEncoding,
+  type RequestEncoding,
+  remoteWritePayload,
+} from '@signaldb/otlp-rows';
 import type { DurabilityLevel, LogTable } from '@signaldb/protocol';
 import type { MemoryGuard } from '@signaldb/runtime';
 import { type SignalName, signals } from '@signaldb/tables';
@@ -13,7 +18,14 @@ import type { LiveBuffer } from './forward/live-buffer.ts';
 import type { AcceptorMetrics } from './metrics.ts';
 import { Refusal, toRefusal } from './refusal.ts';
 import { TurnBudget } from './turn-budget.ts';
-import { arrowKind, encodeArrowPayload, type OtlpEncoding, otlpKind, repeatKeys } from './wal/log-record.ts';
+import {
+  arrowKind,
+  encodeArrowPayload,
+  type OtlpEncoding,
+  otlpKind,
+  remoteWriteKinds,
+  repeatKeys,
+} from './wal/log-record.ts';
 import { requestIdentity } from './wal/request-identity.ts';
 
 export interface IntakeOptions {
@@ -72,6 +84,8 @@ export interface Intake {
    * was accepted.
    */
   otlp(request: OtlpRequest): Promise<AppendResult>;
+  /** Does the same for a request of Prometheus' remote write. */
+  remoteWrite(request: RemoteWriteRequest): Promise<AppendResult>;
   /**
    * Accepts a batch that has its table's schema. If it throws a Refusal, nothing was accepted. It also refuses a key
    * that was used for other rows.
@@ -107,6 +121,31 @@ export interface OtlpRequest {
   readonly signal: SignalName;
   readonly encoding: OtlpEncoding;
   readonly body: Uint8Array;
+}
+
+/** A request of Prometheus' remote write as the client sent it. */
+interface RemoteWriteRequest {
+  readonly tenant: string;
+  readonly encoding: RemoteWriteEncoding;
+  readonly body: Uint8Array;
+  /** Whether the body is compressed. The caller has checked its size. */
+  readonly isSnappy: boolean;
+}
+
+/** A request of a signal, ready to be decoded and logged. */
+interface SignalWrite {
+  readonly tenant: string;
+  readonly signal: SignalName;
+  /** The kind of its WAL record, and what that has. */
+  readonly kind: number;
+  readonly payload: Uint8Array;
+  readonly encoding: RequestEncoding;
+  /** The size of the uncompressed request. */
+  readonly bytes: number;
+  /** What a retry of the request has in common with it. */
+  identity(result: AppendResult): string;
+  /** Returns the partial success for the client. Throws if the request is refused after all. */
+  check(result: AppendResult): AppendResult['rejected'];
 }
 
 export function createIntake(options: IntakeOptions): Intake {
@@ -152,15 +191,6 @@ export function createIntake(options: IntakeOptions): Intake {
     await isCopied;
   }
 
-  /** @param after the LSN of an identical request whose rows were removed when their table was dropped */
-  function identify({ tenant, protocol, signal, encoding, body }: OtlpRequest, after: number | undefined): RecordName {
-    // JSON is converted before it is written, so that every release reads the same rows from the record.
-    const kind = otlpKind(signal, 'protobuf');
-    if (!recognisesRepeats) return { kind, tenant };
-    const identity = `${protocol}:${requestIdentity(otlpKind(signal, encoding), body)}`;
-    return { kind, tenant, idempotencyKey: after === undefined ? identity : `${identity}/${after}` };
-  }
-
   /** Writes a decoded request to the WAL, unless it has no rows or was written before. */
   function logOnce(
     staged: StagedRows,
@@ -201,49 +231,78 @@ export function createIntake(options: IntakeOptions): Intake {
     return answers.length > 0 && answers.every(Boolean);
   }
 
-  async function takeRequest(request: OtlpRequest, after?: number): Promise<AppendResult> {
-    const { tenant, signal, encoding, body } = request;
+  /** @param after the LSN of an identical request whose rows were removed when their table was dropped */
+  async function takeRequest(request: SignalWrite, started: number, after?: number): Promise<AppendResult> {
+    const { tenant, signal, kind, payload, encoding } = request;
+    const tablesOf = ({ tables }: AppendResult) => tables.map(({ table }) => ({ tenant, table }));
+    const writeRows = (staged: StagedRows) => {
+      const { result } = staged;
+      const key = recognisesRepeats && `${request.identity(result)}${after === undefined ? '' : `/${after}`}`;
+      const record = { kind, tenant, ...(key && { idempotencyKey: key }), payload, isAwaited: durability !== 'memory' };
+      const written = () => ({ tables: tablesOf(result), rows: result.rows, bytes: payload.length });
+      return { result, ...logOnce(staged, record, written) };
+    };
+    // A repeated request is decoded too, because its answer has to name the same rejected items as the first one.
+    const { result, write, first } = decoding
+      ? await decoding.run(live.stageInParts(tenant, signal, payload, encoding), writeRows)
+      : writeRows(live.stage(tenant, signal, payload, encoding));
+    if (result.rejected && !first) metrics.rejectedItems.inc({ signal }, result.rejected.count);
+    const rejected = request.check(result);
+    const answer = { ...result, ...(rejected && { rejected }) };
+    const tables = () => tablesOf(result);
+    if (first && (await areDropped(tables(), first))) return takeRequest(request, started, first.lsn);
+    if (write && durability !== 'memory') await acknowledgeable(write, tables);
+    else if (write) acknowledgedInMemory = Math.max(acknowledgedInMemory, write.lsn);
+    if (first) {
+      metrics.repeats.inc({ signal });
+      return answer;
+    }
+    metrics.acceptedRequests.inc({ signal });
+    metrics.acceptedBytes.inc({ signal }, request.bytes);
+    for (const { table, rows } of result.tables) metrics.acceptedRows.inc({ table }, rows);
+    metrics.logSeconds.observe((performance.now() - started) / 1000);
+    return answer;
+  }
+
+  function admit(bytes: number): void {
+    checkMemory(bytes);
+    if (durability === 'replicated') copies?.check();
+  }
+
+  async function takeOtlp({ tenant, protocol, signal, encoding, body }: OtlpRequest): Promise<AppendResult> {
     const started = performance.now();
     let read: ReadRequest | undefined;
     try {
-      checkMemory(encoding === 'json' ? 2 * body.length : body.length); // JSON is parsed into objects first
-      if (durability === 'replicated') copies?.check();
+      admit(encoding === 'json' ? 2 * body.length : body.length); // JSON is parsed into objects first
       read = readRequest(signals[signal].service.request, body, encoding);
-      const { protobuf: payload } = read;
-      const record = { ...identify(request, after), payload, isAwaited: durability !== 'memory' };
-      const tablesOf = ({ tables }: AppendResult) => tables.map(({ table }) => ({ tenant, table }));
-      const writeRows = (staged: StagedRows) => {
-        const { result } = staged;
-        const written = () => ({ tables: tablesOf(result), rows: result.rows, bytes: payload.length });
-        return { result, ...logOnce(staged, record, written) };
-      };
-      // A repeated request is decoded too, because its answer has to name the same rejected items as the first one.
-      const { result, write, first } = decoding
-        ? await decoding.run(live.stageInParts(tenant, signal, payload, 'protobuf'), writeRows)
-        : writeRows(live.stage(tenant, signal, payload, 'protobuf'));
-      if (result.rejected && !first) metrics.rejectedItems.inc({ signal }, result.rejected.count);
-      const rejected = read.check(result);
-      const answer = { ...result, ...(rejected && { rejected }) };
-      const tables = () => tablesOf(result);
-      if (first && (await areDropped(tables(), first))) return await takeRequest(request, first.lsn);
-      if (write && durability !== 'memory') await acknowledgeable(write, tables);
-      else if (write) acknowledgedInMemory = Math.max(acknowledgedInMemory, write.lsn);
-      if (first) {
-        metrics.repeats.inc({ signal });
-        return answer;
-      }
-      metrics.acceptedRequests.inc({ signal });
-      metrics.acceptedBytes.inc({ signal }, body.length);
-      for (const { table, rows } of result.tables) metrics.acceptedRows.inc({ table }, rows);
-      metrics.logSeconds.observe((performance.now() - started) / 1000);
-      return answer;
+      const identity = () => `${protocol}:${requestIdentity(otlpKind(signal, encoding), body)}`;
+      // JSON is converted before it is written, so that every release reads the same rows from the record.
+      const logged = { kind: otlpKind(signal, 'protobuf'), payload: read.protobuf, encoding: 'protobuf' } as const;
+      return await takeRequest({ tenant, signal, ...logged, bytes: body.length, identity, check: read.check }, started);
     } catch (error) {
       throw toRefusal(read?.explain(error) ?? error);
     }
   }
 
+  async function takeRemoteWrite({ tenant, encoding, body, isSnappy }: RemoteWriteRequest): Promise<AppendResult> {
+    const started = performance.now();
+    try {
+      const bytes = isSnappy ? snappySize(body) : body.length;
+      admit(encoding === 'remote-write-2' ? 4 * bytes : bytes); // its symbols are repeated in the rows
+      const kind = remoteWriteKinds[encoding];
+      const payload = remoteWritePayload(body, { arrivalMs: Date.now(), isSnappy });
+      // Samples that were too far ahead the first time may be valid now, and then the request is a new one.
+      const identity = ({ rows }: AppendResult) => `${requestIdentity(kind, body)}:${rows}`;
+      const check = ({ rejected }: AppendResult) => rejected;
+      return await takeRequest({ tenant, signal: 'metrics', kind, payload, encoding, bytes, identity, check }, started);
+    } catch (error) {
+      throw toRefusal(error);
+    }
+  }
+
   return {
-    otlp: (request) => takeRequest(request),
+    otlp: takeOtlp,
+    remoteWrite: takeRemoteWrite,
 
     batch: (table, batch, durability, key) => {
       const { tenant, tableUuid } = table;

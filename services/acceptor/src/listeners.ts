@@ -8,6 +8,7 @@ import type { AcceptorConfig } from './config.ts';
 import type { Intake } from './intake.ts';
 import { addOtlpServices } from './otlp/otlp-grpc.ts';
 import { createOtlpHttpHandler } from './otlp/otlp-http.ts';
+import { remoteWriteRoute } from './otlp/remote-write-route.ts';
 import { type RefusalReason, retryHint } from './refusal.ts';
 
 export interface ListenersOptions {
@@ -56,7 +57,7 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
   };
   const httpHandler = createOtlpHttpHandler({
     intake,
-    pushRoutes: [],
+    pushRoutes: [remoteWriteRoute(intake, requestBytesMax)],
     access,
     // In the single process, writes are accepted also while the other services can't work.
     isReady: async () => (await readiness.report(['writer', 'querier', 'router', 'flowctl'])).ready,

@@ -7,7 +7,7 @@ import type { WordsColumn } from '../columns/words.ts';
 import { KeyValueCursor } from './any-value-json.ts';
 import type { AttributeColumns } from './attribute-columns.ts';
 import { AttributeKey, KEY_BYTES_MAX, KeyTable } from './key-table.ts';
-import { addKeyValue, type KeyValueListColumn } from './key-value-list.ts';
+import { addKeyText, addKeyValue, type KeyValueListColumn } from './key-value-list.ts';
 import { LIST, ValueKind } from './kinds.ts';
 import { nextElement } from './next-element.ts';
 import { ValueCursor } from './value-cursor.ts';
@@ -80,6 +80,15 @@ export class AttributeScope {
       }
     }
     return this.#addValue(wire, row, key, keyPos, keyLength, valuePos, end);
+  }
+
+  /** Adds an attribute whose value is the text at `valuePos`. */
+  addText(wire: WireReader, row: number, keyPos: number, keyLength: number, valuePos: number, length: number): void {
+    const key = this.#keys.find(wire, keyPos, keyLength);
+    const column =
+      key?.kind === ValueKind.Text ? key.column : this.#activate(wire, keyPos, keyLength, key, ValueKind.Text);
+    if (column === undefined) addKeyText(this.overflow, row, wire, keyPos, keyLength, valuePos, length);
+    else (column as TextColumn).append(row, wire, valuePos, length);
   }
 
   /** Adds a KeyValue of any form. */

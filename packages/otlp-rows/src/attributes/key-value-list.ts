@@ -3,6 +3,7 @@ import type { ListColumn } from '../columns/list.ts';
 import type { StructColumn } from '../columns/struct.ts';
 import type { TextColumn } from '../columns/text.ts';
 import { writeAnyValue } from './any-value-json.ts';
+import { writeJsonString } from './json-text.ts';
 
 /** A list of attributes for each row: the keys, and the values in OTLP's JSON. */
 export type KeyValueListColumn = ListColumn<StructColumn<{ key: TextColumn; value: TextColumn }>>;
@@ -22,5 +23,25 @@ export function addKeyValue(
   key.append(element, wire, keyPos, keyLength);
   value.begin(element, valueEnd - valuePos);
   writeAnyValue(value, wire, valuePos, valueEnd);
+  value.finish(element);
+}
+
+/** Adds an attribute whose value is the text at `valuePos`. */
+export function addKeyText(
+  list: KeyValueListColumn,
+  row: number,
+  wire: WireReader,
+  keyPos: number,
+  keyLength: number,
+  valuePos: number,
+  valueLength: number,
+): void {
+  const element = list.add(row);
+  const { key, value } = list.child.fields;
+  key.append(element, wire, keyPos, keyLength);
+  value.begin(element, valueLength);
+  value.writeAscii('{"stringValue":');
+  writeJsonString(value, wire, valuePos, valuePos + valueLength);
+  value.writeAscii('}');
   value.finish(element);
 }

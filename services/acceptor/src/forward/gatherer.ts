@@ -1,8 +1,13 @@
-import { type AppendResult, createSignalAppender, type SealedBatch, type SignalAppender } from '@signaldb/otlp-rows';
+import {
+  type AppendResult,
+  createSignalAppender,
+  type RequestEncoding,
+  type SealedBatch,
+  type SignalAppender,
+} from '@signaldb/otlp-rows';
 import type { SignalName } from '@signaldb/tables';
 import type { LogRecord } from '@signaldb/wal';
 import type { RecordBatch } from 'apache-arrow';
-import type { OtlpEncoding } from '../wal/log-record.ts';
 
 /** Rows for one table of one tenant, with the LSNs that they belong to. */
 export interface TableBatch {
@@ -35,7 +40,7 @@ export interface StagedRows {
 /** Combines the rows of many requests into larger batches. It has one appender for each tenant and signal. */
 export interface Gatherer {
   /** Decodes a request. If it throws an OtlpDecodeError, nothing has changed. */
-  stage(tenant: string, signal: SignalName, body: Uint8Array, encoding: OtlpEncoding): StagedRows;
+  stage(tenant: string, signal: SignalName, body: Uint8Array, encoding: RequestEncoding): StagedRows;
   /**
    * Does the same in short parts. If nobody calls `next` any more, `return` has to be called before other methods are, and
    * the request leaves no rows.
@@ -44,7 +49,7 @@ export interface Gatherer {
     tenant: string,
     signal: SignalName,
     body: Uint8Array,
-    encoding: OtlpEncoding,
+    encoding: RequestEncoding,
   ): Generator<void, StagedRows>;
   /** Adds a batch unchanged. */
   add(table: TableName, batch: RecordBatch, record: LoggedRecord, repeatKeys?: readonly string[]): void;

@@ -1,7 +1,7 @@
+import type { RequestEncoding } from '@signaldb/otlp-rows';
 import { WakeUp } from '@signaldb/runtime';
 import type { SignalName } from '@signaldb/tables';
 import type { Log } from '@signaldb/wal';
-import type { OtlpEncoding } from '../wal/log-record.ts';
 import { createGatherer, type Gatherer, type StagedRows, type TableBatch } from './gatherer.ts';
 
 /** All rows of the WAL after the previous cut, up to `throughLsn`. */
@@ -28,7 +28,7 @@ export interface BatchLimits {
  */
 export interface LiveBuffer {
   /** Decodes a request. The caller must append it to the WAL at once, and then commit it or roll it back. */
-  stage(tenant: string, signal: SignalName, body: Uint8Array, encoding: OtlpEncoding): StagedRows;
+  stage(tenant: string, signal: SignalName, body: Uint8Array, encoding: RequestEncoding): StagedRows;
   /**
    * Does the same in short parts. Only one request at a time can be decoded like this. Everything else may be called
    * between the parts. If that needs the rows, decoding starts again from the beginning.
@@ -37,7 +37,7 @@ export interface LiveBuffer {
     tenant: string,
     signal: SignalName,
     body: Uint8Array,
-    encoding: OtlpEncoding,
+    encoding: RequestEncoding,
   ): Generator<void, StagedRows>;
   /** Adds a batch that was just appended to the WAL. */
   add: Gatherer['add'];

@@ -69,7 +69,7 @@ function gather(gatherer: Gatherer, record: LogRecord): void {
   const content = contentOf(record.kind);
   if (content === undefined) throw new Error(`unknown kind of record: ${record.kind}`);
   const { tenant, payload } = record;
-  if (content.type === 'otlp') {
+  if (content.type !== 'arrow') {
     gatherer.stage(tenant, content.signal, payload, content.encoding).commit(record, repeatKeys(record));
     return;
   }

@@ -13,7 +13,9 @@ it.each([
   expect(contentOf(kind)).toEqual({ type: 'otlp', signal, encoding });
 });
 
-it('knows Arrow records, and no other kinds', () => {
+it('knows Arrow records and remote write, and no other kinds', () => {
   expect(contentOf(7)).toEqual({ type: 'arrow' });
-  for (const kind of [0, 8, 255]) expect(contentOf(kind)).toBeUndefined();
+  expect(contentOf(8)).toEqual({ type: 'remote-write', signal: 'metrics', encoding: 'remote-write-1' });
+  expect(contentOf(9)).toEqual({ type: 'remote-write', signal: 'metrics', encoding: 'remote-write-2' });
+  for (const kind of [0, 10, 255]) expect(contentOf(kind)).toBeUndefined();
 });

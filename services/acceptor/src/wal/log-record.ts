@@ -1,4 +1,5 @@
 import { FlightDataDecoder, FlightDataEncoder } from '@signaldb/flight';
+import type { RemoteWriteEncoding } from '@signaldb/otlp-rows';
 import { type SignalName, signalNames, signals } from '@signaldb/tables';
 import type { LogRecord } from '@signaldb/wal';
 import type { RecordBatch } from 'apache-arrow';
@@ -8,12 +9,18 @@ export type OtlpEncoding = 'protobuf' | 'json';
 /** The kinds of records in the WAL. docs/formats/wal.md lists their numbers. */
 export type RecordContent =
   | { readonly type: 'otlp'; readonly signal: SignalName; readonly encoding: OtlpEncoding }
+  | { readonly type: 'remote-write'; readonly signal: 'metrics'; readonly encoding: RemoteWriteEncoding }
   | { readonly type: 'arrow' };
 
 /** Records of this kind hold Arrow batches. The kinds for OTLP requests are defined with their signals. */
 export const arrowKind = 7;
 
+/** The kinds that hold requests of Prometheus' remote write. */
+export const remoteWriteKinds = { 'remote-write-1': 8, 'remote-write-2': 9 } as const;
+
 const contents = new Map<number, RecordContent>([[arrowKind, { type: 'arrow' }]]);
+for (const [encoding, kind] of Object.entries(remoteWriteKinds) as [RemoteWriteEncoding, number][])
+  contents.set(kind, { type: 'remote-write', signal: 'metrics', encoding });
 for (const signal of signalNames) {
   for (const [encoding, kind] of Object.entries(signals[signal].recordKinds) as [OtlpEncoding, number][]) {
     if (contents.has(kind)) throw new Error(`record kind ${kind} has two meanings`);
@@ -23,7 +30,7 @@ for (const signal of signalNames) {
 
 /** All kinds that this version can read. */
 export const recordKinds: readonly number[] = [...contents.keys()];
-/** The kinds that hold OTLP requests. */
+/** The kinds that hold requests of OTLP or remote write. */
 export const otlpRecordKinds: readonly number[] = recordKinds.filter((kind) => kind !== arrowKind);
 
 export function otlpKind(signal: SignalName, encoding: OtlpEncoding): number {

@@ -94,11 +94,11 @@ interface TableInLog {
   lastLsn: number;
 }
 
-/** The table of a record's rows, or the signal of an OTLP request. */
+/** The table of a record's rows, or the signal of a request. */
 function tableOf({ kind, payload }: LogRecord): string {
   const content = contentOf(kind);
   if (!content) return `(kind ${kind})`;
-  if (content.type === 'otlp') return content.signal;
+  if (content.type !== 'arrow') return content.signal;
   try {
     return decodeArrowPayload(payload).table;
   } catch {
@@ -109,7 +109,7 @@ function tableOf({ kind, payload }: LogRecord): string {
 function contentProblem({ kind, payload }: LogRecord): string | undefined {
   const content = contentOf(kind);
   if (!content) return `its kind ${kind} is unknown: a newer version has written it`;
-  if (content.type === 'otlp') return undefined; // The acceptor decoded the request before it was logged.
+  if (content.type !== 'arrow') return undefined; // The acceptor decoded the request before it was logged.
   try {
     decodeArrowPayload(payload);
     return undefined;

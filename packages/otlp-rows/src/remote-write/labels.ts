@@ -1,0 +1,186 @@
+import { validUtf8, type WireReader } from '@signaldb/otlp';
+
+/** The labels of one series or exemplar are read without a pause. */
+const labelsMax = 10_000;
+const labelBytesMax = 1 << 20;
+const LABEL_FIELDS = 0b110;
+const shownBytesMax = 100;
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+
+/** The texts of a request of version 2.0, by their positions. */
+export class Symbols {
+  /** The position and the length of each. */
+  places = new Int32Array(1024);
+  count = 0;
+  areUtf8 = true;
+
+  /** Reads a symbol. `wire` is at its length. */
+  read(wire: WireReader, end: number): void {
+    const length = wire.length(end);
+    if (2 * this.count === this.places.length) this.places = doubled(this.places);
+    this.places[2 * this.count] = wire.pos;
+    this.places[2 * this.count++ + 1] = length;
+    this.areUtf8 &&= isUtf8(wire, wire.pos, length);
+    wire.pos = (wire.pos + length) | 0;
+  }
+
+  /** Reads the number of a symbol. Returns its place in `places`, or -1 if there is no such symbol. */
+  readReference(wire: WireReader, end: number): number {
+    wire.varint(end);
+    return wire.hi === 0 && wire.lo >>> 0 < this.count ? 2 * wire.lo : -1;
+  }
+}
+
+/** The labels of a series or of an exemplar, by their positions in the request. */
+export class Labels {
+  /** The position and the length of each text. Names and values take turns. */
+  places = new Int32Array(128);
+  /** The used length of `places`. */
+  end = 0;
+  /** The size of all texts. */
+  bytes = 0;
+  #isUtf8 = true;
+  #lacksSymbol = false;
+  #isTooLarge = false;
+
+  clear(): void {
+    this.end = this.bytes = 0;
+    this.#isUtf8 = true;
+    this.#lacksSymbol = this.#isTooLarge = false;
+  }
+
+  #add(pos: number, length: number): void {
+    this.#isTooLarge ||= this.end === 4 * labelsMax || this.bytes + length > labelBytesMax;
+    if (this.#isTooLarge) return;
+    if (this.end === this.places.length) this.places = doubled(this.places);
+    this.places[this.end++] = pos;
+    this.places[this.end++] = length;
+    this.bytes += length;
+  }
+
+  /** Reads a `Label` of version 1.0. `wire` is at its length. */
+  readLabel(wire: WireReader, outerEnd: number): void {
+    const size = wire.length(outerEnd);
+    const start = wire.pos;
+    const end = (start + size) | 0;
+    let namePos = 0;
+    let nameLength = 0;
+    let valuePos = 0;
+    let valueLength = 0;
+    while (wire.pos < end) {
+      const tag = wire.tag(end);
+      if (tag === 0x0a) {
+        nameLength = wire.length(end);
+        namePos = wire.pos;
+        wire.pos = (namePos + nameLength) | 0;
+      } else if (tag === 0x12) {
+        valueLength = wire.length(end);
+        valuePos = wire.pos;
+        wire.pos = (valuePos + valueLength) | 0;
+      } else wire.skip(tag, end, LABEL_FIELDS);
+    }
+    // The tags and lengths of a short label are ASCII too.
+    if (!isAscii(wire, start, size))
+      this.#isUtf8 &&= isUtf8(wire, namePos, nameLength) && isUtf8(wire, valuePos, valueLength);
+    this.#add(namePos, nameLength);
+    this.#add(valuePos, valueLength);
+  }
+
+  /** Reads `labels_refs` of version 2.0, packed or not. `wire` is after the tag. */
+  readReferences(wire: WireReader, tag: number, outerEnd: number, symbols: Symbols): void {
+    const isPacked = (tag & 7) === 2;
+    const end = isPacked ? (wire.length(outerEnd) + wire.pos) | 0 : outerEnd;
+    if (isPacked && wire.pos === end) return;
+    do {
+      const at = symbols.readReference(wire, end);
+      if (at < 0) this.#lacksSymbol = true;
+      else {
+        const pos = symbols.places[at]!;
+        const length = symbols.places[at + 1]!;
+        this.#add(pos, length);
+        if (!symbols.areUtf8 && !this.#isTooLarge) this.#isUtf8 &&= isUtf8(wire, pos, length);
+      }
+    } while (isPacked && wire.pos < end);
+  }
+
+  /** What is wrong with the labels. They needn't be sorted. */
+  fault(wire: WireReader): string | undefined {
+    if (this.#isTooLarge) return `it has more than ${labelsMax} labels, or more than ${labelBytesMax} bytes of them`;
+    if (this.#lacksSymbol) return 'a label refers to a symbol that the request lacks';
+    if (this.end % 4 !== 0) return 'labels_refs has a name without a value';
+    if (!this.#isUtf8) return 'a label is not valid UTF-8';
+    const { places } = this;
+    let isSorted = true;
+    for (let at = 0; at < this.end; at += 4) {
+      if (places[at + 1] === 0) return 'a label has an empty name';
+      if (at > 0 && isSorted) isSorted = this.#isAfterPrevious(wire.bytes, at);
+    }
+    if (isSorted) return undefined;
+    const names = new Set<string>();
+    for (let at = 0; at < this.end; at += 4) {
+      const name = this.text(wire, at);
+      if (names.has(name)) return `the label ${JSON.stringify(name.slice(0, shownBytesMax))} occurs twice`;
+      names.add(name);
+    }
+    return undefined;
+  }
+
+  #isAfterPrevious(bytes: Uint8Array, at: number): boolean {
+    const { places } = this;
+    const before = places[at - 4]!;
+    const pos = places[at]!;
+    const common = Math.min(places[at - 3]!, places[at + 1]!);
+    for (let i = 0; i < common; i++)
+      if (bytes[before + i] !== bytes[pos + i]) return bytes[before + i]! < bytes[pos + i]!;
+    return places[at - 3]! < places[at + 1]!;
+  }
+
+  /** Returns the place of the label with this ASCII name, or -1 if it is absent or empty. */
+  find({ bytes }: WireReader, name: string): number {
+    const { places } = this;
+    for (let at = 0; at < this.end; at += 4) {
+      if (places[at + 1] !== name.length) continue;
+      const pos = places[at]!;
+      let i = 0;
+      while (i < name.length && bytes[pos + i] === name.charCodeAt(i)) i++;
+      if (i === name.length) return places[at + 3] === 0 ? -1 : at;
+    }
+    return -1;
+  }
+
+  /** The text at a place, up to `bytesMax` of it. */
+  text({ bytes }: WireReader, at: number, bytesMax = Number.POSITIVE_INFINITY): string {
+    const pos = this.places[at]!;
+    return decoder.decode(bytes.subarray(pos, pos + Math.min(this.places[at + 1]!, bytesMax)));
+  }
+
+  /** The first labels, for a message. */
+  describe(wire: WireReader): string {
+    const shown: string[] = [];
+    for (let at = 0; at + 4 <= this.end && shown.length < 8; at += 4) {
+      const [name, value] = [at, at + 2].map((place) => JSON.stringify(this.text(wire, place, shownBytesMax)));
+      shown.push(`${name!.slice(1, -1)}=${value}`);
+    }
+    return `{${shown.join(', ')}${this.end > 4 * shown.length ? ', …' : ''}}`;
+  }
+}
+
+function doubled(values: Int32Array): Int32Array<ArrayBuffer> {
+  const next = new Int32Array(2 * values.length);
+  next.set(values);
+  return next;
+}
+
+function isAscii({ view, bytes }: WireReader, pos: number, length: number): boolean {
+  const end = (pos + length) | 0;
+  let seen = 0;
+  if (length < 4) for (let i = pos; i < end; i++) seen |= bytes[i]!;
+  else {
+    for (let i = pos; i < end - 4; i = (i + 4) | 0) seen |= view.getInt32(i, true);
+    seen |= view.getInt32((end - 4) | 0, true);
+  }
+  return (seen & 0x8080_8080) === 0;
+}
+
+const isUtf8 = (wire: WireReader, pos: number, length: number): boolean =>
+  isAscii(wire, pos, length) || validUtf8(wire.bytes, pos, pos + length);

@@ -1,0 +1,148 @@
+import { WireReader } from '@signaldb/otlp';
+import { remoteWriteKeys, remoteWriteScopes } from '@signaldb/tables';
+import type { KeyValueListColumn } from '../attributes/key-value-list.ts';
+import type { BoolColumn } from '../columns/bool.ts';
+import type { Int32Column } from '../columns/int32.ts';
+import type { TextColumn } from '../columns/text.ts';
+import type { WordsColumn } from '../columns/words.ts';
+import type { TableBuilder } from '../decode/table-builder.ts';
+import { Labels } from './labels.ts';
+import { nanosecondsHi, nanosecondsLo, timeMsMax } from './numbers.ts';
+
+/** A text that many rows have. */
+class Constant {
+  readonly #wire: WireReader;
+  readonly #length: number;
+
+  constructor(ascii: string) {
+    // A column copies whole blocks, so it reads beyond the end.
+    this.#wire = new WireReader(new TextEncoder().encode(ascii.padEnd(ascii.length + 16)));
+    this.#length = ascii.length;
+  }
+
+  appendTo(column: TextColumn, row: number): void {
+    column.append(row, this.#wire, 0, this.#length);
+  }
+}
+
+/** An entry of the column `metadata`. Its value must need no escapes in JSON. */
+export const metadataEntry = (key: string, value: string): readonly [Constant, Constant] => [
+  new Constant(key),
+  new Constant(`{"stringValue":"${value}"}`),
+];
+
+/** The values of `scope_name`. */
+export const scopes = {
+  samples: new Constant(remoteWriteScopes.samples),
+  exemplars: new Constant(remoteWriteScopes.exemplars),
+  metadata: new Constant(remoteWriteScopes.metadata),
+};
+
+/** The number of the type `counter` in both versions. */
+export const COUNTER = 1;
+const typeEntries = [
+  undefined,
+  ...['counter', 'gauge', 'histogram', 'gaugehistogram', 'summary', 'info', 'stateset'].map((type) =>
+    metadataEntry(remoteWriteKeys.type, type),
+  ),
+];
+const CUMULATIVE = 2;
+
+/** What all rows of a series share. Texts are given by their positions in the request. */
+export class Series {
+  readonly labels = new Labels();
+  /** The places of `__name__` and `job` in the labels, or -1. */
+  nameAt = -1;
+  jobAt = -1;
+  namePos = 0;
+  nameLength = 0;
+  type = 0;
+  helpPos = 0;
+  helpLength = 0;
+  unitPos = 0;
+  unitLength = 0;
+
+  clear(): void {
+    this.labels.clear();
+    this.nameAt = this.jobAt = -1;
+    this.nameLength = this.type = this.helpLength = this.unitLength = 0;
+  }
+
+  /** The size of the texts in a row. */
+  get bytes(): number {
+    return this.labels.bytes + this.nameLength + this.helpLength + this.unitLength;
+  }
+}
+
+/** Writes the columns that the rows of remote write have in every table. */
+export class SeriesRows {
+  readonly table: TableBuilder;
+  readonly #name: TextColumn;
+  readonly #description: TextColumn;
+  readonly #unit: TextColumn;
+  readonly #serviceName: TextColumn;
+  readonly #scopeName: TextColumn;
+  readonly #time: WordsColumn;
+  readonly #startTime: WordsColumn;
+  readonly #flags: WordsColumn;
+  readonly #metadata: KeyValueListColumn;
+  readonly #temporality: Int32Column | undefined;
+  readonly #monotonic: BoolColumn | undefined;
+
+  constructor(table: TableBuilder) {
+    const has = (name: string) => table.table.baseSchema.fields.some((field) => field.name === name);
+    this.table = table;
+    this.#name = table.column('name') as TextColumn;
+    this.#description = table.column('description') as TextColumn;
+    this.#unit = table.column('unit') as TextColumn;
+    this.#serviceName = table.column('service_name') as TextColumn;
+    this.#scopeName = table.column('scope_name') as TextColumn;
+    this.#time = table.column('time') as WordsColumn;
+    this.#startTime = table.column('start_time') as WordsColumn;
+    this.#flags = table.column('flags') as WordsColumn;
+    this.#metadata = table.column('metadata') as KeyValueListColumn;
+    if (has('aggregation_temporality')) this.#temporality = table.column('aggregation_temporality') as Int32Column;
+    if (has('is_monotonic')) this.#monotonic = table.column('is_monotonic') as BoolColumn;
+  }
+
+  /** Adds a row without its value, and returns its number. */
+  add(wire: WireReader, series: Series, scope: Constant, timeMs: number, hasValue: boolean): number {
+    const { table } = this;
+    const row = table.rows++;
+    const lo = nanosecondsLo(timeMs);
+    const hi = nanosecondsHi(timeMs);
+    table.hour.append(row, lo, hi);
+    this.#time.append(row, lo, hi);
+    this.#flags.append(row, hasValue ? 0 : 1, 0);
+    this.#temporality?.append(row, CUMULATIVE);
+    this.#monotonic?.append(row, true);
+    scope.appendTo(this.#scopeName, row);
+    this.#name.append(row, wire, series.namePos, series.nameLength);
+    if (series.helpLength > 0) this.#description.append(row, wire, series.helpPos, series.helpLength);
+    if (series.unitLength > 0) this.#unit.append(row, wire, series.unitPos, series.unitLength);
+    if (series.type !== 0 && !this.#monotonic) this.addMetadata(row, typeEntries[series.type]);
+    const { places, end } = series.labels;
+    const { nameAt, jobAt } = series;
+    if (jobAt >= 0) this.#serviceName.append(row, wire, places[jobAt + 2]!, places[jobAt + 3]!);
+    for (let at = 0; at < end; at += 4) {
+      const length = places[at + 3]!;
+      if (at !== nameAt && length > 0)
+        table.attributes.addText(wire, row, places[at]!, places[at + 1]!, places[at + 2]!, length);
+    }
+    return row;
+  }
+
+  /** Sets the start time of the last row. 0 means that it is unknown. */
+  setStartTime(row: number, ms: number): void {
+    if (ms !== 0 && Math.abs(ms) <= timeMsMax) this.#startTime.append(row, nanosecondsLo(ms), nanosecondsHi(ms));
+  }
+
+  /** Adds an entry to the metadata of the last row. */
+  addMetadata(row: number, entry: readonly [Constant, Constant] | undefined): void {
+    if (!entry) return;
+    const element = this.#metadata.add(row);
+    const { key, value } = this.#metadata.child.fields;
+    entry[0].appendTo(key, element);
+    entry[1].appendTo(value, element);
+  }
+}
