@@ -478,6 +478,28 @@ importers:
         specifier: workspace:*
         version: link:../otlp
 
+  packages/metric-engine:
+    dependencies:
+      '@signaldb/columns':
+        specifier: workspace:*
+        version: link:../columns
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../promql
+      '@signaldb/scan':
+        specifier: workspace:*
+        version: link:../scan
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../tables
+    devDependencies:
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../otlp-rows
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../parquet
+
   packages/object-store:
     dependencies:
       '@aws-sdk/credential-provider-http':
@@ -662,6 +684,9 @@ importers:
 
   packages/side-files:
     dependencies:
+      '@signaldb/metric-engine':
+        specifier: workspace:*
+        version: link:../metric-engine
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../parquet
@@ -958,18 +983,27 @@ importers:
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
         version: link:../../packages/iceberg-catalog
+      '@signaldb/metric-engine':
+        specifier: workspace:*
+        version: link:../../packages/metric-engine
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../../packages/object-store
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../../packages/parquet
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../../packages/promql
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../packages/runtime
+      '@signaldb/scan':
+        specifier: workspace:*
+        version: link:../../packages/scan
       '@signaldb/set-aside':
         specifier: workspace:*
         version: link:../../packages/set-aside

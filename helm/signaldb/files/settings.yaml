@@ -93,6 +93,9 @@ querier.tagsLimitMax: { default: 100000, isInteger: true, minimum: 1 }
 querier.traceSpansMax: { default: 1000000, isInteger: true, minimum: 1 }
 querier.traceMemoryBytesMax: { unit: bytes, isInteger: true, minimum: 1 }
 querier.traceLookAroundMs: { unit: milliseconds, default: 3600000, isInteger: true, minimum: 1 }
+querier.promqlSamplesMax: { isInteger: true, minimum: 1 }
+querier.promqlSeriesMax: { isInteger: true, minimum: 1 }
+querier.promqlStepsMax: { default: 11000, isInteger: true, minimum: 1 }
 router.httpPort: { default: 3200, isInteger: true, minimum: 0, maximum: 65535 }
 router.flightPort: { default: 8082, isInteger: true, minimum: 0, maximum: 65535 }
 router.stopDelayMs: { unit: milliseconds, default: 3000, isInteger: true, minimum: 0, maximum: 5000 }

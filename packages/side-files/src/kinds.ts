@@ -20,7 +20,14 @@ export interface SideFileKind {
 }
 
 /** By the names that the tables in `@signaldb/tables` give them. */
-export const kinds: Readonly<Record<string, SideFileKind>> = {};
+export const kinds: Readonly<Record<string, SideFileKind>> = {
+  seriesIndex: {
+    async build(file, table) {
+      const { buildSeriesIndex } = await import('@signaldb/metric-engine/index-file');
+      return buildSeriesIndex(file, table);
+    },
+  },
+};
 
 /** Whether a side file can be built from a stored data file. Those of spans are built only from rows in memory. */
 export const isBuiltFromFile = (name: string): boolean => name in kinds;

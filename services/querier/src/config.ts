@@ -81,13 +81,31 @@ export const querierConfig = defineConfig({
   traceLookAroundMs: milliseconds(3_600_000).describe(
     'How far beyond a query’s times the rest of a trace is looked for, in milliseconds. Searches of a tenant with at most 300 files of spans look into all of them, unless these have more traces than the setting traceFilterBytesMax allows',
   ),
+  promqlSamplesMax: fromBudget().describe(
+    'Number of samples that one PromQL query may have in memory at one time. Default: one for each 10 bytes of a part of memory.bytesMax, up to 50,000,000',
+  ),
+  promqlSeriesMax: fromBudget().describe(
+    'Number of series that one PromQL query or list may select. Default: one for each 400 bytes of a part of memory.bytesMax',
+  ),
+  promqlStepsMax: count(11_000).describe('Number of steps of a PromQL range query'),
+  promqlResourceAttributes: z
+    .array(z.string())
+    .default(['*'])
+    .describe(
+      'The resource attributes of OTLP’s metrics that PromQL shows as labels, beside job and instance. * stands for all. The others are labels of target_info only',
+    ),
 }).describe('The querier.');
 
 export type QuerierSettings = z.output<typeof querierConfig>;
 
 export type QuerierConfig = WithMemory<
   QuerierSettings,
-  keyof ReturnType<typeof fitSqlSettings> | 'memoryBytesMax' | 'traceFilterBytesMax' | 'traceMemoryBytesMax'
+  | keyof ReturnType<typeof fitSqlSettings>
+  | 'memoryBytesMax'
+  | 'traceFilterBytesMax'
+  | 'traceMemoryBytesMax'
+  | 'promqlSamplesMax'
+  | 'promqlSeriesMax'
 >;
 
 /** Takes the memory settings that aren't set from the budget. */
@@ -97,11 +115,14 @@ export function withMemory(
 ): QuerierConfig {
   const sql = fitSqlSettings(settings, memory.part('querier.sql'), memory.bytesMax);
   if (settings.sqlTotalMemoryBytesMax !== undefined) memory.part('querier.sql', sql.sqlTotalMemoryBytesMax);
+  const queryBytes = memory.part('querier.queries');
   return {
     ...settings,
     ...sql,
     memoryBytesMax: memory.part('querier.columns', settings.memoryBytesMax),
     traceFilterBytesMax: memory.part('querier.trace-filters', settings.traceFilterBytesMax),
     traceMemoryBytesMax: memory.part('querier.queries', settings.traceMemoryBytesMax),
+    promqlSamplesMax: settings.promqlSamplesMax ?? Math.min(50_000_000, Math.floor(queryBytes / 10)),
+    promqlSeriesMax: settings.promqlSeriesMax ?? Math.floor(queryBytes / 400),
   };
 }

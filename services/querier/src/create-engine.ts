@@ -12,6 +12,7 @@ import { FileAccess } from './files/file-access.ts';
 import { LocalFiles } from './files/local-files.ts';
 import { createFlightService } from './flight-service.ts';
 import { createQuerierProbes, type QuerierProbes } from './health.ts';
+import { metricAnswers } from './metrics/metric-answers.ts';
 import { countSqlProcessEnds, createQuerierMetrics } from './metrics.ts';
 import type { Peers } from './peers.ts';
 import { RowGroups } from './row-groups/row-groups.ts';
@@ -116,7 +117,10 @@ export function createEngine(
     limitChildren: (bytes) => sandboxes.limitGrowth(bytes),
   });
   memory.track('querier.trace-places', spans.placesMemory);
-  const answers = traceAnswers({ config, reader, spans });
+  const answers = {
+    ...traceAnswers({ config, reader, spans }),
+    ...metricAnswers({ config, reader, rowGroups, store }),
+  };
   const views = new StoredViews(catalog);
   const tables = new TableList({ catalog, reader, views, types: new ArrowTypes(duck) });
   const sql = new SqlService({

@@ -1,5 +1,6 @@
 // What a ticket of DoGet asks a querier for.
 import { type Content, requestMessage, variants } from '../message.ts';
+import { metricTickets } from './metrics/metric-tickets.ts';
 import { sqlTickets } from './sql/sql-tickets.ts';
 import { traceTickets } from './traces/trace-tickets.ts';
 
@@ -7,6 +8,6 @@ import { traceTickets } from './traces/trace-tickets.ts';
 export const ticketKeyPurpose = 'querier tickets';
 
 /** Times are in nanoseconds since 1970. */
-export const ticketMessage = requestMessage('ticket', variants({ ...sqlTickets, ...traceTickets }));
+export const ticketMessage = requestMessage('ticket', variants({ ...sqlTickets, ...traceTickets, ...metricTickets }));
 export type Ticket = Content<typeof ticketMessage>;
 export type TicketOf<K extends Ticket['kind']> = Extract<Ticket, { kind: K }>;

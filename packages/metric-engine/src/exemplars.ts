@@ -1,0 +1,103 @@
+// The exemplars of series.
+import { type Columns, pathOf } from '@signaldb/columns';
+import { compareLabels, type Labels, labelsFrom, PromQLError } from '@signaldb/promql';
+import type { Listing } from './lists.ts';
+import { entriesAt, entryPaths, mapList, numberAt, textAt, timeMsAt } from './rows/cells.ts';
+import type { Metric } from './rows/metric.ts';
+import { planReads } from './select/plan.ts';
+import { fetchAhead, type MetricStore } from './select/point-groups.ts';
+import { fetchRows } from './select/read-rows.ts';
+import { type SelectedMetric, Selector } from './select/selector.ts';
+import { labelsOfEntries } from './series-index/label-sets.ts';
+
+export interface Exemplar {
+  readonly labels: Labels;
+  readonly value: number;
+  readonly timeMs: number;
+}
+
+/** A series with its exemplars, in the order of time. */
+export interface SeriesExemplars {
+  readonly labels: Labels;
+  readonly exemplars: readonly Exemplar[];
+}
+
+const field = (name: string) => pathOf('exemplars', name);
+const attributePaths = entryPaths('exemplars', 'attributes');
+const paths = [...['time', 'value', 'trace_id', 'span_id'].map(field), ...attributePaths];
+/** A point is written up to one interval after its exemplars were measured. */
+export const pointDelayMsMax = 300_000;
+/** The number of samples that an exemplar counts for. */
+const exemplarSize = 64;
+
+const mayHaveExemplars = ({ kind, isVerbatim }: Metric): boolean =>
+  isVerbatim ? kind === 'exemplars' : kind !== 'summary' && kind !== 'target';
+
+/** The output that an exemplar belongs to, or -1. For a classic histogram, that is the bucket of its value. */
+function outputOf({ metric, outputs }: SelectedMetric, value: number): number {
+  if (metric.kind !== 'classic') return 0;
+  const bucket = metric.bounds.findIndex((bound) => value <= Number(bound));
+  return outputs.findIndex(({ part, own }) => (bucket < 0 ? own === '+Inf' : part === bucket));
+}
+
+function exemplarAt(columns: Columns, element: number, timeMs: number): Exemplar {
+  const ids = ['trace_id', 'span_id'].map((name) => [name, textAt(columns.get(field(name)), element)] as const);
+  const attributes = labelsOfEntries(entriesAt(columns, attributePaths, element, 1), true);
+  const labels = labelsFrom([...attributes, ...ids.filter(([, id]) => id !== '')]);
+  return { labels, value: numberAt(columns.get(field('value')), element) ?? 0, timeMs };
+}
+
+/** The exemplars within the listing's times, for each series that has some. A repeated one counts once. @throws PromQLError */
+export async function listExemplars(store: MetricStore, listing: Listing): Promise<SeriesExemplars[]> {
+  const { startMs, endMs, seriesMax } = listing;
+  const all = new Map<string, { labels: Labels; exemplars: Map<string, Exemplar> }>();
+  const withExemplars: MetricStore = {
+    ...store,
+    groups: async (times) => (await store.groups(times)).filter(({ rows }) => rows.leaves.has(field('time'))),
+  };
+  let count = 0;
+  const add = (labels: Labels, exemplar: Exemplar) => {
+    const key = JSON.stringify(labels);
+    const { exemplars } = all.get(key) ?? all.set(key, { labels, exemplars: new Map() }).get(key)!;
+    const before = exemplars.size;
+    count += exemplars.set(JSON.stringify(exemplar), exemplar).size - before;
+    if (count * exemplarSize <= store.samplesMax) return;
+    const exemplarsMax = Math.floor(store.samplesMax / exemplarSize);
+    throw new PromQLError(
+      'LIMIT',
+      `there are more than ${exemplarsMax} exemplars; select fewer series or a shorter time`,
+      'samplesMax',
+    );
+  };
+  for (const matchers of listing.selectors) {
+    const selector = new Selector(store, matchers, mayHaveExemplars);
+    const times = { startMs, endMs: endMs + pointDelayMsMax };
+    const { found, groups } = await planReads(withExemplars, selector, times, seriesMax);
+    await fetchAhead(
+      store,
+      groups,
+      (planned) => fetchRows(planned, paths, store.signal),
+      ({ pieces }, { columns, order, firstRow }) => {
+        const time = columns.get(field('time'));
+        for (let i = 0; i < pieces.length; i += 3) {
+          const { selected, series } = found.streams[pieces[i]!]!;
+          const take = (element: number) => {
+            const timeMs = timeMsAt(time, element) ?? 0;
+            if (timeMs < startMs || timeMs > endMs) return;
+            const exemplar = exemplarAt(columns, element, timeMs);
+            const output = outputOf(selected, exemplar.value);
+            if (output >= 0) add(found.labels[series[output]!]!, exemplar);
+          };
+          for (let at = pieces[i + 1]!; at < pieces[i + 1]! + pieces[i + 2]!; at++)
+            mapList(time, order ? order[at]! : at - firstRow, take);
+        }
+      },
+    );
+  }
+  return [...all.values()]
+    .map(({ labels, exemplars }) => ({
+      labels,
+      exemplars: [...exemplars.values()].sort((a, b) => a.timeMs - b.timeMs),
+    }))
+    .sort((a, b) => compareLabels(a.labels, b.labels));
+}

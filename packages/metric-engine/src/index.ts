@@ -1,0 +1,7 @@
+export { listExemplars, pointDelayMsMax } from './exemplars.ts';
+export { type Listing, listLabelNames, listLabelValues, listMetadata, listSeries } from './lists.ts';
+export { metricTables } from './rows/metric.ts';
+export { labelNameOf } from './rows/otlp-names.ts';
+export type { MetricStore, PointGroup, Times } from './select/point-groups.ts';
+export { openSeriesIndex, type SeriesIndexFile } from './series-index/index-file.ts';
+export { seriesSourceOf } from './series-source.ts';

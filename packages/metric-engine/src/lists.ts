@@ -1,0 +1,172 @@
+// The lists of Prometheus' API. They are answered from the indexes, and the names of metrics mostly from their summaries.
+import { compareLabels, type Labels, type Matcher, PromQLError } from '@signaldb/promql';
+import type { Metric } from './rows/metric.ts';
+import { FoundSeries, mergeSets } from './select/found-series.ts';
+import { type MetricStore, type Times, visitIndexes } from './select/point-groups.ts';
+import { isIdentifying, isPromoted, type SelectedMetric, Selector } from './select/selector.ts';
+import type { GroupIndex, GroupSummary } from './series-index/group-index.ts';
+
+/** The series that a list is about. */
+export interface Listing extends Times {
+  /** A series has to match one of these selectors. Without any, all series count. */
+  readonly selectors: readonly (readonly Matcher[])[];
+  /** The number of series, names or values that may be in memory. */
+  readonly seriesMax: number;
+}
+
+const selectorsOf = (store: MetricStore, { selectors }: Listing): Selector[] =>
+  (selectors.length > 0 ? selectors : [[]]).map((matchers) => new Selector(store, matchers));
+
+function checkSize(size: number, { seriesMax }: Listing, what: string): void {
+  if (size > seriesMax)
+    throw new PromQLError('LIMIT', `the list has more than ${seriesMax} ${what}; add label matchers`, 'seriesMax');
+}
+
+/**
+ * The labels of the series, sorted. Of more than `limit` series, it returns some, and at least one more than `limit`.
+ * @throws PromQLError
+ */
+export async function listSeries(store: MetricStore, listing: Listing, limit = Infinity): Promise<Labels[]> {
+  const found = new FoundSeries(store);
+  const selectors = selectorsOf(store, listing);
+  await visitIndexes(
+    store,
+    listing,
+    (summary) => found.labels.length <= limit && selectors.some((selector) => selector.mayMatch(summary)),
+    (index) => {
+      for (const selector of selectors)
+        selector.visitStreams(index, listing, (stream, selected) => {
+          if (found.labels.length > limit) return;
+          found.add(index, stream, selected);
+          checkSize(found.labels.length, listing, 'series');
+        });
+    },
+  );
+  return found.labels.sort(compareLabels);
+}
+
+/** How a list gets its entries from the matching streams. */
+interface Collector {
+  ofMetric(selected: SelectedMetric): void;
+  /** Returns the function that takes the streams of an index. Absent if only metrics matter. */
+  ofStreams?(index: GroupIndex): ((stream: number, selected: SelectedMetric) => void) | undefined;
+}
+
+async function collect(
+  store: MetricStore,
+  listing: Listing,
+  texts: Set<string>,
+  collector: Collector,
+): Promise<string[]> {
+  const selectors = selectorsOf(store, listing);
+  const seen = new Set<SelectedMetric>();
+  const takeMetric = (selected: SelectedMetric) => {
+    if (!seen.has(selected)) collector.ofMetric(selected);
+    seen.add(selected);
+  };
+  const needsIndex = (summary: GroupSummary): boolean => {
+    if (collector.ofStreams) return selectors.some((selector) => selector.mayMatch(summary));
+    const isWithin = summary.minTimeMs >= listing.startMs && summary.maxTimeMs <= listing.endMs;
+    let isUndecided = false;
+    for (const selector of selectors)
+      for (const metric of summary.metrics) {
+        const selected = selector.selected(metric);
+        if (selected && isWithin && selector.isByNameOnly) takeMetric(selected);
+        else if (selected && !seen.has(selected)) isUndecided = true;
+      }
+    return isUndecided;
+  };
+  await visitIndexes(store, listing, needsIndex, (index) => {
+    const takeStream = collector.ofStreams?.(index);
+    let last: SelectedMetric | undefined;
+    for (const selector of selectors)
+      selector.visitStreams(index, listing, (stream, selected) => {
+        if (selected !== last) takeMetric(selected);
+        last = selected;
+        takeStream?.(stream, selected);
+      });
+    checkSize(texts.size, listing, 'entries');
+  });
+  return [...texts].sort();
+}
+
+/** The names of the series' labels, sorted. @throws PromQLError */
+export function listLabelNames(store: MetricStore, listing: Listing): Promise<string[]> {
+  const texts = new Set<string>();
+  const merged: number[] = [];
+  return collect(store, listing, texts, {
+    ofMetric({ ownLabel, outputs }) {
+      texts.add('__name__');
+      if (outputs.some(({ own }) => own !== '')) texts.add(ownLabel!);
+    },
+    ofStreams(index) {
+      const { names, labelNames, resources, attributes, setSizes } = index.data;
+      if (names.every((name) => texts.has(name))) return undefined;
+      const isSeen = new Uint8Array(setSizes.length);
+      return (stream, { ownLabel }) => {
+        if (isSeen[resources[stream]!] && isSeen[attributes[stream]!]) return;
+        const count = mergeSets(store, index, stream, ownLabel, merged);
+        for (let i = 0; i < count; i++) texts.add(names[labelNames[merged[i]!]!]!);
+        if (ownLabel === undefined || !names.includes(ownLabel))
+          isSeen[resources[stream]!] = isSeen[attributes[stream]!] = 1;
+      };
+    },
+  });
+}
+
+/** The values that a label has in the series, sorted. @throws PromQLError */
+export function listLabelValues(store: MetricStore, listing: Listing, label: string): Promise<string[]> {
+  const texts = new Set<string>();
+  const ofMetric = ({ ownLabel, outputs }: SelectedMetric) => {
+    for (const { name, own } of outputs) {
+      if (label === '__name__') texts.add(name);
+      else if (label === ownLabel && own !== '') texts.add(own);
+    }
+  };
+  const ofStreams: Collector['ofStreams'] = (index) => {
+    const { names, values, resources, attributes, setSizes } = index.data;
+    const name = names.indexOf(label);
+    if (name < 0) return undefined;
+    const usesResource = isPromoted(store, label);
+    const [first, second] = isIdentifying(label) ? [resources, attributes] : [attributes, resources];
+    /** For each set: 1 if it lacks the label, 2 if its value was taken. */
+    const states = new Uint8Array(setSizes.length);
+    const take = (set: number): boolean => {
+      if (states[set] === 0) {
+        const found = index.labelIn(set, name);
+        if (found >= 0) texts.add(values[found]!);
+        states[set] = found < 0 ? 1 : 2;
+      }
+      return states[set] === 2;
+    };
+    return (stream, { ownLabel }) => {
+      if (ownLabel !== label && !take(first[stream]!) && usesResource) take(second[stream]!);
+    };
+  };
+  return collect(store, listing, texts, label === '__name__' ? { ofMetric } : { ofMetric, ofStreams });
+}
+
+/** The description of a metric family. */
+export type Metadata = Pick<Metric, 'name' | 'type' | 'help' | 'unit'>;
+
+function metadataOf({ kind, name, type, help, unit, isVerbatim }: Metric): Metadata | undefined {
+  if (kind === 'exemplars' || (type === 'unknown' && help === '' && unit === '')) return undefined;
+  const isPart = isVerbatim && kind === 'float' && ['histogram', 'gaugehistogram', 'summary'].includes(type);
+  return { name: isPart ? name.replace(/_(bucket|g?sum|g?count)$/, '') : name, type, help, unit };
+}
+
+/** The distinct descriptions of the metric families, sorted by name. */
+export async function listMetadata(store: MetricStore, times: Times): Promise<Metadata[]> {
+  const found = new Map<string, Metadata>();
+  const seen = new WeakSet<Metric>();
+  const take = ({ metrics }: GroupSummary): boolean => {
+    for (const metric of metrics) {
+      const metadata = seen.has(metric) ? undefined : metadataOf(metric);
+      seen.add(metric);
+      if (metadata) found.set(Object.values(metadata).join('\0'), metadata);
+    }
+    return false;
+  };
+  await visitIndexes(store, times, take, () => {});
+  return [...found.keys()].sort().map((key) => found.get(key)!);
+}

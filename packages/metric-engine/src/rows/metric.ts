@@ -1,0 +1,109 @@
+// What the rows of one metric have in common, and which series each of them belongs to.
+import { type Column, type Columns, pathOf } from '@signaldb/columns';
+import { remoteWriteKeys, remoteWriteScopes } from '@signaldb/tables';
+import { entriesAt, entryPaths, integerAt, numberAt, numbersAt, textAt } from './cells.ts';
+import { metricNameOf, unitWords } from './otlp-names.ts';
+
+/**
+ * How rows become samples. `classic` and `summary` give several series of floats, `exponential` and `custom` one of native
+ * histograms. `target` has no rows. Rows of `exemplars` and `metadata` are no samples.
+ */
+export type MetricKind =
+  | 'float'
+  | 'classic'
+  | 'summary'
+  | 'exponential'
+  | 'custom'
+  | 'target'
+  | 'exemplars'
+  | 'metadata';
+
+/** A metric in Prometheus' terms. The series index stores it as JSON. */
+export interface Metric {
+  readonly kind: MetricKind;
+  readonly name: string;
+  readonly type: string;
+  readonly help: string;
+  readonly unit: string;
+  /** Whether the rows came by remote write, so that names and labels aren't translated. */
+  readonly isVerbatim: boolean;
+  readonly isDelta: boolean;
+  readonly hasSum: boolean;
+  /** The bounds of a classic histogram, or the quantiles of a summary. They are texts, because JSON has no infinity. */
+  readonly bounds: readonly string[];
+}
+
+export const targetInfo: Metric = {
+  kind: 'target',
+  name: 'target_info',
+  type: 'gauge',
+  help: 'Target metadata',
+  unit: '',
+  isVerbatim: false,
+  isDelta: false,
+  hasSum: false,
+  bounds: [],
+};
+
+const kinds: Readonly<Record<string, MetricKind>> = {
+  metrics_gauge: 'float',
+  metrics_sum: 'float',
+  metrics_histogram: 'classic',
+  metrics_exponential_histogram: 'exponential',
+  metrics_summary: 'summary',
+};
+
+/** The names of the tables of metrics. */
+export const metricTables: readonly string[] = Object.keys(kinds);
+
+export const metadataPaths = entryPaths('metadata');
+const quantilePath = pathOf('quantiles', 'quantile');
+const identifyingPaths = [
+  ...['name', 'unit', 'description', 'scope_name', 'aggregation_temporality', 'is_monotonic', 'explicit_bounds'],
+  quantilePath,
+];
+
+/** The columns that `metricAt` reads. */
+export const metricPaths = (table: string): string[] => [
+  ...identifyingPaths,
+  ...metadataPaths,
+  ...(kinds[table] === 'classic' ? ['sum'] : []),
+];
+
+/** Columns that are equal in two rows only if the rows have the same metric. */
+export function metricColumns(table: string, columns: Columns): Column[] {
+  // The metadata of a native histogram may differ in every row.
+  const paths = kinds[table] === 'float' ? [...identifyingPaths, ...metadataPaths] : identifyingPaths;
+  const found = paths.flatMap((path) => columns.get(path) ?? []);
+  const sum = columns.get('sum');
+  if (!sum?.codes.includes(0)) return found;
+  const codes = Uint8Array.from(sum.codes, (code) => Math.min(code, 1));
+  return [...found, { length: codes.length, lists: [], values: { kind: 'bool', count: 2 }, isIdentity: false, codes }];
+}
+
+const deltaTemporality = 1;
+
+/** The metric of a row. */
+export function metricAt(table: string, columns: Columns, row: number): Metric {
+  const text = (path: string) => textAt(columns.get(path), row);
+  const kind = kinds[table]!;
+  const isCounter = table === 'metrics_sum' && columns.get('is_monotonic')?.codes[row] === 2;
+  const ofFloats = isCounter ? 'counter' : 'gauge';
+  const type = kind === 'float' ? ofFloats : kind === 'summary' ? 'summary' : 'histogram';
+  const stored = { ...targetInfo, kind, name: text('name'), type, help: text('description'), unit: text('unit') };
+  const scope = text('scope_name');
+  if (Object.values<string>(remoteWriteScopes).includes(scope)) {
+    const sentType = entriesAt(columns, metadataPaths, row).find(([key]) => key === remoteWriteKeys.type)?.[1];
+    const sent = { ...stored, isVerbatim: true, type: sentType ?? (table === 'metrics_gauge' ? 'unknown' : type) };
+    if (scope === remoteWriteScopes.samples) return { ...sent, kind: kind === 'classic' ? 'custom' : kind };
+    return { ...sent, kind: scope === remoteWriteScopes.exemplars ? 'exemplars' : 'metadata' };
+  }
+  return {
+    ...stored,
+    name: metricNameOf(stored.name, stored.unit, table === 'metrics_gauge' ? 'gauge' : isCounter ? 'counter' : 'other'),
+    unit: unitWords(stored.unit).join('_'),
+    isDelta: integerAt(columns.get('aggregation_temporality'), row) === deltaTemporality,
+    hasSum: kind === 'summary' || numberAt(columns.get('sum'), row) !== undefined,
+    bounds: numbersAt(columns.get(kind === 'summary' ? quantilePath : 'explicit_bounds'), row).map(String),
+  };
+}

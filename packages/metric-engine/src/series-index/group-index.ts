@@ -1,0 +1,114 @@
+// The index of one row group. A stream is the rows with the same metric, resource and attributes. It is one series, or
+// several for a classic histogram or a summary. docs/formats/series-index.md describes the stored form.
+import type { Codes } from '@signaldb/columns';
+import type { Metric } from '../rows/metric.ts';
+import { hashLabel } from './hashes.ts';
+
+/** What decides whether a query needs the rest of a group's index. */
+export interface GroupSummary {
+  readonly metrics: readonly Metric[];
+  readonly minTimeMs: number;
+  readonly maxTimeMs: number;
+}
+
+/** The arrays of an index, in the order in which they are stored. */
+export const arrayNames = [
+  'labelNames',
+  'setSizes',
+  'setLabels',
+  'metricStarts',
+  'resources',
+  'attributes',
+  'rowStarts',
+  'rowCounts',
+  'firstTicks',
+  'lastTicks',
+  'order',
+] as const;
+
+/** An index as plain data. */
+export interface IndexData extends Readonly<Record<(typeof arrayNames)[number], Codes>> {
+  /** The distinct names of labels. */
+  readonly names: readonly string[];
+  /** The distinct labels: label `i` has the name `names[labelNames[i]]` and the value `values[i]`. */
+  readonly values: readonly string[];
+  /** The first and the last time of each stream of `target_info`, at twice its row start. */
+  readonly targetTimesMs: readonly number[];
+}
+
+/** The times of a stream are kept as ticks: this many equal parts of the group's time range. */
+const ticks = 0xffff;
+
+/** The tick of a time. It never decreases as the time grows. */
+export const tickOf = ({ minTimeMs, maxTimeMs }: GroupSummary, timeMs: number): number =>
+  Math.floor(((timeMs - minTimeMs) / (maxTimeMs - minTimeMs + 1)) * ticks);
+
+/** Copies numbers into the smallest array that holds them. */
+export function narrow(numbers: ArrayLike<number>): Codes {
+  let bits = 0;
+  for (let i = 0; i < numbers.length; i++) bits |= numbers[i]!;
+  return new (bits >>> 16 ? Uint32Array : bits >>> 8 ? Uint16Array : Uint8Array)(numbers);
+}
+
+/**
+ * The streams of a row group. Those of metric `m` have the numbers from `metricStarts[m]` to `metricStarts[m + 1]`. A stream
+ * has two sets of labels, `resources[s]` and `attributes[s]`, and `rowCounts[s]` rows from `rowStarts[s]` on. If `order`
+ * isn't empty, these are positions in `order`, which has the rows. The same stream may be listed several times.
+ */
+export class GroupIndex {
+  readonly summary: GroupSummary;
+  readonly data: IndexData;
+  /** Set `i` has the elements of `setLabels` from `setStarts[i]` to `setStarts[i + 1]`, sorted by name. Set 0 is empty. */
+  readonly setStarts: Uint32Array;
+  /** At twice the number of a label, once `hashSet` was called for a set that has it. */
+  readonly labelHashes: Int32Array;
+  /** At twice the number of a set, after `hashSet`. They are equal for equal sets of all groups. */
+  readonly setHashes: Int32Array;
+
+  constructor(summary: GroupSummary, data: IndexData) {
+    const { setSizes, values } = data;
+    this.summary = summary;
+    this.data = data;
+    this.setStarts = new Uint32Array(setSizes.length + 1);
+    for (let set = 0; set < setSizes.length; set++) this.setStarts[set + 1] = this.setStarts[set]! + setSizes[set]!;
+    this.labelHashes = new Int32Array(2 * values.length);
+    this.setHashes = new Int32Array(2 * setSizes.length);
+  }
+
+  /** The memory of the index, without its summary. */
+  get bytes(): number {
+    const { data } = this;
+    let bytes = 2048 + 8 * data.targetTimesMs.length + 12 * data.setSizes.length;
+    for (const texts of [data.names, data.values]) for (const text of texts) bytes += 40 + text.length;
+    return arrayNames.reduce((sum, name) => sum + data[name].byteLength, bytes);
+  }
+
+  /** Computes the hash of a set and of its labels, unless it is known. */
+  hashSet(set: number): void {
+    const { setHashes, labelHashes, setStarts } = this;
+    if (setHashes[2 * set] !== 0) return;
+    const { names, labelNames, values, setLabels } = this.data;
+    let low = 0;
+    let high = 0;
+    for (let i = setStarts[set]!; i < setStarts[set + 1]!; i++) {
+      const label = setLabels[i]!;
+      if (labelHashes[2 * label] === 0) hashLabel(names[labelNames[label]!]!, values[label]!, labelHashes, label);
+      low = (low + labelHashes[2 * label]!) | 0;
+      high = (high + labelHashes[2 * label + 1]!) | 0;
+    }
+    setHashes[2 * set] = low;
+    setHashes[2 * set + 1] = high;
+  }
+
+  /** The label of a set that has this name, by its number in `names`, or -1. */
+  labelIn(set: number, name: number): number {
+    const { setLabels, labelNames } = this.data;
+    for (let i = this.setStarts[set]!, end = this.setStarts[set + 1]!; i < end; i++)
+      if (labelNames[setLabels[i]!] === name) return setLabels[i]!;
+    return -1;
+  }
+}
+
+/** The memory of a summary. */
+export const bytesOfSummary = ({ metrics }: GroupSummary): number =>
+  metrics.reduce((sum, { name, help, bounds }) => sum + 256 + name.length + help.length + 32 * bounds.length, 128);

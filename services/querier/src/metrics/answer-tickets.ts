@@ -1,0 +1,139 @@
+// The answers to the tickets of Prometheus' API.
+import {
+  type Listing,
+  listExemplars,
+  listLabelNames,
+  listLabelValues,
+  listMetadata,
+  listSeries,
+  type MetricStore,
+  pointDelayMsMax,
+  seriesSourceOf,
+} from '@signaldb/metric-engine';
+import { instantQuery, parseQuery, parseSelector, rangeQuery, selectorsOf } from '@signaldb/promql';
+import {
+  encodePromqlResult,
+  metricExemplarRows,
+  metricLabelRows,
+  metricMetadataRows,
+  metricSeriesRows,
+  type TicketOf,
+} from '@signaldb/protocol';
+import type { RecordBatch } from 'apache-arrow';
+import type { QueryRun } from '../answers.ts';
+import { nsPerMs } from '../time-range.ts';
+import type { MetricContext } from './context.ts';
+import { queryError, useMetrics } from './use-metrics.ts';
+
+export type MetricKind =
+  | 'promql'
+  | 'metric_series'
+  | 'metric_labels'
+  | 'metric_label_values'
+  | 'metric_metadata'
+  | 'metric_exemplars';
+
+const rowsPerBatch = 2048;
+/** Metadata is that of the metrics with points in this time before the newest point. */
+const metadataMs = 86_400_000;
+
+function cut<T>(items: readonly T[], limit: number | undefined, { outcome }: QueryRun): readonly T[] {
+  outcome.isCut = limit !== undefined && items.length > limit;
+  return outcome.isCut ? items.slice(0, limit) : items;
+}
+
+function inBatches<Row>(format: { encode(rows: readonly Row[]): RecordBatch }, rows: readonly Row[]): RecordBatch[] {
+  const length = Math.max(1, Math.ceil(rows.length / rowsPerBatch));
+  return Array.from({ length }, (_, i) => format.encode(rows.slice(i * rowsPerBatch, (i + 1) * rowsPerBatch)));
+}
+
+async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run: QueryRun): Promise<RecordBatch[]> {
+  const { tenant, q, endMs, stepMs, lookbackMs } = ticket;
+  const startMs = stepMs === undefined ? endMs : ticket.startMs;
+  const { promqlSamplesMax: samplesMax, promqlSeriesMax: seriesMax, promqlStepsMax: stepsMax } = context.config;
+  const answer = (store: MetricStore) => {
+    const options = {
+      source: seriesSourceOf(store),
+      limits: { samplesMax, seriesMax, stepsMax },
+      signal: run.signal,
+      pause: () => store.slice.pause(),
+      ...(lookbackMs !== undefined && { lookbackMs }),
+    };
+    return stepMs === undefined ? instantQuery(q, endMs, options) : rangeQuery(q, { startMs, endMs, stepMs }, options);
+  };
+  const expression = stepMs === undefined ? parseQuery(q) : parseQuery(q, { stepMs, rangeMs: endMs - startMs });
+  const selectors = selectorsOf(expression, { startMs, endMs }, lookbackMs);
+  const times = {
+    startMs: selectors.reduce((least, one) => Math.min(least, Math.floor(one.startMs)), Infinity),
+    endMs: selectors.reduce((greatest, one) => Math.max(greatest, Math.ceil(one.endMs)), -Infinity),
+  };
+  const result = await useMetrics(context, { tenant, times }, run, answer);
+  return encodePromqlResult('series' in result ? { ...result, series: cut(result.series, ticket.limit, run) } : result);
+}
+
+function list<T>(
+  context: MetricContext,
+  { tenant, match, startMs = -Infinity, endMs = Infinity }: Omit<TicketOf<'metric_exemplars'>, 'kind'>,
+  run: QueryRun,
+  work: (store: MetricStore, listing: Listing) => Promise<T>,
+): Promise<T> {
+  const selectors = match.map((text) => parseSelector(text));
+  const listing = { selectors, startMs, endMs, seriesMax: context.config.promqlSeriesMax };
+  // Exemplars are in the rows of later points.
+  const times = { startMs, endMs: endMs + pointDelayMsMax };
+  return useMetrics(context, { tenant, times }, run, (store) => work(store, listing));
+}
+
+async function describe(
+  context: MetricContext,
+  ticket: TicketOf<'metric_metadata'>,
+  run: QueryRun,
+): Promise<RecordBatch[]> {
+  const times = { startMs: -Infinity, endMs: Infinity };
+  const all = await useMetrics(context, { tenant: ticket.tenant, times }, run, (store, { tables }) => {
+    const ends = [...tables.values()].flatMap(({ files }) =>
+      files.map(({ times }) => Number((times.max ?? 0n) / nsPerMs)),
+    );
+    const newestMs = ends.reduce((newest, endMs) => Math.max(newest, endMs), -Infinity);
+    return listMetadata(store, { ...times, startMs: Math.min(newestMs, Date.now()) - metadataMs });
+  });
+  const wanted = all.filter(({ name }) => !ticket.metric || name === ticket.metric);
+  const families = [...Map.groupBy(wanted, ({ name }) => name).values()];
+  return inBatches(metricMetadataRows, cut(families, ticket.limit, run).flat());
+}
+
+async function answerOf(context: MetricContext, ticket: TicketOf<MetricKind>, run: QueryRun): Promise<RecordBatch[]> {
+  switch (ticket.kind) {
+    case 'promql':
+      return evaluate(context, ticket, run);
+    case 'metric_metadata':
+      return describe(context, ticket, run);
+    case 'metric_series': {
+      const series = await list(context, ticket, run, (store, listing) => listSeries(store, listing, ticket.limit));
+      return inBatches(
+        metricSeriesRows,
+        cut(series, ticket.limit, run).map((labels) => ({ labels })),
+      );
+    }
+    case 'metric_exemplars': {
+      const rows = (await list(context, ticket, run, listExemplars)).map(({ labels, exemplars }) => ({
+        labels,
+        exemplars: exemplars.map((exemplar) => ({ ...exemplar, value: String(exemplar.value) })),
+      }));
+      return inBatches(metricExemplarRows, rows);
+    }
+    default: {
+      const texts = await list(context, ticket, run, (store, listing) =>
+        'label' in ticket ? listLabelValues(store, listing, ticket.label) : listLabelNames(store, listing),
+      );
+      return inBatches(
+        metricLabelRows,
+        cut(texts, ticket.limit, run).map((text) => ({ text })),
+      );
+    }
+  }
+}
+
+/** Answers a ticket of Prometheus' API. @throws GrpcError */
+export const answerMetricTicket = (context: MetricContext, ticket: TicketOf<MetricKind>, run: QueryRun) =>
+  answerOf(context, ticket, run).catch((error) => Promise.reject(queryError(error)));

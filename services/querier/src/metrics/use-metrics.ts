@@ -1,0 +1,50 @@
+import { GrpcError, Status } from '@signaldb/grpc';
+import { labelNameOf, type MetricStore, metricTables, type Times } from '@signaldb/metric-engine';
+import { PromQLError } from '@signaldb/promql';
+import { TimeSlice } from '@signaldb/scan';
+import type { QueryRun } from '../answers.ts';
+import type { OpenTables } from '../tables/table-reader.ts';
+import { nsPerMs, type TimeRange } from '../time-range.ts';
+import type { MetricContext } from './context.ts';
+import { PointFiles } from './point-files.ts';
+
+/** Stored times are 64-bit nanoseconds, so none is further from 1970 than this. */
+const storedMsMax = 9_223_372_036_853;
+
+function rangeOf({ startMs, endMs }: Times): TimeRange {
+  return {
+    min: startMs < -storedMsMax ? undefined : BigInt(Math.min(startMs, storedMsMax)) * nsPerMs,
+    max: endMs > storedMsMax ? undefined : BigInt(Math.max(endMs, -storedMsMax) + 1) * nsPerMs - 1n,
+  };
+}
+
+/** Opens a tenant's metrics for `work`, with the rows in the writers' memory, and closes them afterwards. */
+export function useMetrics<T>(
+  context: MetricContext,
+  { tenant, times }: { readonly tenant: string; readonly times: Times },
+  { outcome, signal }: QueryRun,
+  work: (store: MetricStore, open: OpenTables) => Promise<T>,
+): Promise<T> {
+  const { promqlSamplesMax: samplesMax, promqlResourceAttributes: promoted } = context.config;
+  const resourceLabels = promoted.includes('*') ? undefined : new Set(promoted.map(labelNameOf));
+  const request = { tenant, tables: metricTables, times: rangeOf(times), batches: true };
+  return context.reader.use(request, outcome, (open) => {
+    const files = new PointFiles(context, tenant, open, signal);
+    const groups = (wanted: Times) => files.groups(rangeOf(wanted));
+    return work({ groups, resourceLabels, samplesMax, slice: new TimeSlice(signal), signal }, open);
+  });
+}
+
+const settings = {
+  samplesMax: 'querier.promqlSamplesMax',
+  seriesMax: 'querier.promqlSeriesMax',
+  stepsMax: 'querier.promqlStepsMax',
+};
+
+/** Converts a fault of the query to the error for its client. */
+export function queryError(error: unknown): unknown {
+  if (!(error instanceof PromQLError)) return error;
+  const status = error.code === 'BAD_QUERY' ? Status.INVALID_ARGUMENT : Status.FAILED_PRECONDITION;
+  const advice = error.limit ? `, or raise the setting ${settings[error.limit]}` : '';
+  return new GrpcError(status, error.message + advice, undefined, { cause: error });
+}
