@@ -462,15 +462,6 @@ importers:
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../otlp-rows
-      '@signaldb/parquet':
-        specifier: workspace:*
-        version: link:../parquet
-      '@signaldb/tables':
-        specifier: workspace:*
-        version: link:../tables
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
 
   packages/loki-streams:
     dependencies:
@@ -834,6 +825,9 @@ importers:
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../../packages/iceberg
+      '@signaldb/loki-streams':
+        specifier: workspace:*
+        version: link:../../packages/loki-streams
       '@signaldb/otlp':
         specifier: workspace:*
         version: link:../../packages/otlp

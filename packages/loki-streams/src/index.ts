@@ -1,3 +1,4 @@
 export { levelLabel, levelNames, levelOfSeverity, levelOfText, levels } from './level.ts';
 export { levelOfLine } from './line-level.ts';
 export { labelName, pushScope, streamAttributes, unknownService } from './names.ts';
+export { pushToOtlp } from './push/push-to-otlp.ts';

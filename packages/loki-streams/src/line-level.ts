@@ -1,6 +1,7 @@
 // Finds the level in the bytes of a line. It runs for every pushed line, so it creates no strings.
 
 import { type Level, levelNames, levelOfText } from './level.ts';
+import { Words } from './words.ts';
 
 const [space, quote, colon, equals, backslash, openBrace, closeBrace, openBracket, closeBracket] = [
   ...' ":=\\{}[]',
@@ -18,29 +19,6 @@ const [space, quote, colon, equals, backslash, openBrace, closeBrace, openBracke
 
 /** Keys of a JSON line count up to this depth. */
 const depthMax = 2;
-
-/** Short words that are looked up by their bytes. */
-class Words<T> {
-  readonly #byLength: { bytes: Buffer; value: T }[][] = [];
-  readonly #caseBit: number;
-
-  constructor(entries: readonly (readonly [string, T])[], ignoresCase: boolean) {
-    this.#caseBit = ignoresCase ? 0x20 : 0;
-    for (let length = 0; length <= 16; length++) this.#byLength.push([]);
-    for (const [word, value] of entries) this.#byLength[word.length]!.push({ bytes: Buffer.from(word), value });
-  }
-
-  find(bytes: Uint8Array, start: number, end: number): T | undefined {
-    const length = end - start;
-    if (length >= this.#byLength.length) return undefined;
-    for (const word of this.#byLength[length]!) {
-      let i = 0;
-      while (i < length && (bytes[start + i]! | this.#caseBit) === word.bytes[i]) i++;
-      if (i === length) return word.value;
-    }
-    return undefined;
-  }
-}
 
 const levelWords = (words: string) =>
   new Words(

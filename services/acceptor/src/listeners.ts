@@ -6,6 +6,7 @@ import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { keepAliveOf, type Logger, type Readiness, type Shutdown, type TlsMaterial } from '@signaldb/runtime';
 import type { AcceptorConfig } from './config.ts';
 import type { Intake } from './intake.ts';
+import { lokiPushRoute } from './otlp/loki-push-route.ts';
 import { addOtlpServices } from './otlp/otlp-grpc.ts';
 import { createOtlpHttpHandler } from './otlp/otlp-http.ts';
 import { remoteWriteRoute } from './otlp/remote-write-route.ts';
@@ -57,7 +58,7 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
   };
   const httpHandler = createOtlpHttpHandler({
     intake,
-    pushRoutes: [remoteWriteRoute(intake, requestBytesMax)],
+    pushRoutes: [remoteWriteRoute(intake, requestBytesMax), lokiPushRoute(intake, requestBytesMax)],
     access,
     // In the single process, writes are accepted also while the other services can't work.
     isReady: async () => (await readiness.report(['writer', 'querier', 'router', 'flowctl'])).ready,

@@ -89,6 +89,17 @@ export class WireWriter {
     this.raw(bytes);
   }
 
+  /** As `bytes`, for a part of an array. Short parts are copied without creating a view. */
+  range(field: number, bytes: Uint8Array, start: number, end: number): void {
+    this.tag(field, 2);
+    this.varint32(end - start);
+    this.#reserve(end - start);
+    const own = this.#bytes;
+    if (end - start > 48) own.set(new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start), this.length);
+    else for (let from = start, to = this.length; from < end; from++, to++) own[to] = bytes[from]!;
+    this.length += end - start;
+  }
+
   /** Begins a nested message. Pass the result to `close` to end it. */
   open(field: number): number {
     this.tag(field, 2);

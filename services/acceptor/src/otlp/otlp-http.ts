@@ -31,6 +31,8 @@ export interface OtlpHttpOptions extends BodyLimits {
 /** For load balancers, which check the port to which they send requests. They have no credentials. */
 const readyPath = '/ready';
 const signalsByPath = new Map(signalNames.map((name) => [signals[name].service.httpPath, name]));
+// Senders that were set up for Loki have its path.
+signalsByPath.set('/otlp/v1/logs', 'logs');
 const contentTypes: ReadonlyMap<string, OtlpEncoding> = new Map([
   ['application/x-protobuf', 'protobuf'],
   ['application/protobuf', 'protobuf'],

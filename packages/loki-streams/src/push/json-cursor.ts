@@ -1,0 +1,176 @@
+// Reads JSON in place. `JSON.parse` would create several objects for each line, and encode its text twice.
+
+import { OtlpDecodeError } from '@signaldb/otlp';
+import { ByteRange } from './byte-range.ts';
+
+const [quote, backslash] = [0x22, 0x5c];
+const escaped = new Uint8Array(256);
+for (const [letter, character] of Object.entries({
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  '"': '"',
+  '\\': '\\',
+  '/': '/',
+}))
+  escaped[letter.charCodeAt(0)] = character.charCodeAt(0);
+
+const depthMax = 64;
+const scalar = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/;
+const isScalarByte = new Uint8Array(256);
+for (const character of '0123456789+-.Etruefalsn') isScalarByte[character.charCodeAt(0)] = 1;
+
+/** A text that was read. If it has escapes, it is in a buffer of its own, which the next text overwrites. */
+export class JsonText extends ByteRange {
+  own = Buffer.allocUnsafe(256);
+}
+
+/** A position in a JSON document. All methods throw OtlpDecodeError for what they don't expect. */
+export class JsonCursor {
+  readonly #bytes: Buffer;
+  readonly #skipped = new JsonText();
+  at = 0;
+
+  constructor(bytes: Buffer) {
+    this.#bytes = bytes;
+    if (bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf) this.at = 3;
+  }
+
+  /** The next byte after white space, or -1 at the end. */
+  peek(): number {
+    const bytes = this.#bytes;
+    while (this.at < bytes.length && bytes[this.at]! <= 0x20) this.at++;
+    return this.at < bytes.length ? bytes[this.at]! : -1;
+  }
+
+  is(character: string): boolean {
+    return this.peek() === character.charCodeAt(0);
+  }
+
+  take(character: string): boolean {
+    if (!this.is(character)) return false;
+    this.at++;
+    return true;
+  }
+
+  expect(character: string, what = character): void {
+    if (!this.take(character)) this.fail(`expected ${what}`);
+  }
+
+  fail(problem: string): never {
+    const found = this.#bytes.toString('utf8', this.at, this.at + 40);
+    const place = found === '' ? 'at the end of the body' : `at byte ${this.at}, before ${JSON.stringify(found)}`;
+    throw new OtlpDecodeError(`invalid push request: ${problem} ${place}`);
+  }
+
+  /** Opens an array or object, and says whether it has an item. `null` counts as empty. */
+  open(opening: '[' | '{', what: string): boolean {
+    if (this.takeNull()) return false;
+    this.expect(opening, what);
+    return !this.take(opening === '[' ? ']' : '}');
+  }
+
+  /** After an item: whether there is another one. */
+  next(closing: ']' | '}'): boolean {
+    if (this.take(',')) return true;
+    if (!this.take(closing)) this.fail(`expected , or ${closing}`);
+    return false;
+  }
+
+  takeNull(): boolean {
+    if (!this.is('n') || this.#bytes.toString('latin1', this.at, this.at + 4) !== 'null') return false;
+    this.at += 4;
+    return true;
+  }
+
+  key(into: JsonText): JsonText {
+    this.text(into, 'a name in quotes');
+    this.expect(':');
+    return into;
+  }
+
+  text(into: JsonText, what: string): JsonText {
+    this.expect('"', what);
+    const bytes = this.#bytes;
+    const start = this.at;
+    const size = bytes.length;
+    let at = start;
+    while (at < size && bytes[at] !== quote && bytes[at] !== backslash) at++;
+    if (bytes[at] !== quote) return this.#unescape(into, start);
+    this.at = at + 1;
+    return into.set(bytes, start, at);
+  }
+
+  /** Any value as text: the content of a string, nothing for `null`, and the JSON of the others. */
+  valueAsText(into: JsonText): JsonText {
+    if (this.is('"')) return this.text(into, 'a value');
+    const start = this.takeNull() ? this.at : this.skip();
+    return into.set(this.#bytes, start, this.at);
+  }
+
+  /** Skips a value, and returns where it began. */
+  skip(depth = 0): number {
+    const first = this.peek();
+    const start = this.at;
+    if (depth > depthMax) this.fail(`values are nested more than ${depthMax} levels deep`);
+    if (first === quote) this.text(this.#skipped, 'a value');
+    else if (this.is('[')) for (let more = this.open('[', '['); more; more = this.next(']')) this.skip(depth + 1);
+    else if (this.is('{')) {
+      for (let more = this.open('{', '{'); more; more = this.next('}')) {
+        this.key(this.#skipped);
+        this.skip(depth + 1);
+      }
+    } else {
+      let end = start;
+      while (end < this.#bytes.length && isScalarByte[this.#bytes[end]!] === 1) end++;
+      if (!scalar.test(this.#bytes.toString('latin1', start, end))) this.fail('expected a value');
+      this.at = end;
+    }
+    return start;
+  }
+
+  #unescape(into: JsonText, start: number): JsonText {
+    const bytes = this.#bytes;
+    const size = bytes.length;
+    let { own } = into;
+    let [at, length] = [start, 0];
+    for (;;) {
+      if (at >= size) {
+        this.at = at;
+        this.fail('expected a closing quote');
+      }
+      const byte = bytes[at++]!;
+      if (byte === quote) break;
+      if (length + 4 > own.length) own = into.own = Buffer.concat([own], 2 * own.length);
+      if (byte !== backslash) own[length++] = byte;
+      else if (bytes[at] !== 0x75) {
+        this.at = at - 1;
+        own[length++] = escaped[bytes[at++] ?? 0] || this.fail('invalid escape');
+      } else {
+        let text = this.#codeUnit(at - 1);
+        at += 5;
+        const second =
+          text >= '\ud800' && text <= '\udbff' && bytes[at] === backslash && bytes[at + 1] === 0x75
+            ? this.#codeUnit(at)
+            : '';
+        if (second >= '\udc00' && second <= '\udfff') {
+          text += second;
+          at += 6;
+        }
+        length += own.write(text, length); // Half of a surrogate pair becomes U+FFFD.
+      }
+    }
+    this.at = at;
+    return into.set(own, 0, length);
+  }
+
+  /** The character of the escape `\u1234` at `at`. */
+  #codeUnit(at: number): string {
+    const digits = this.#bytes.toString('latin1', at + 2, at + 6);
+    this.at = at;
+    if (!/^[0-9a-f]{4}$/i.test(digits)) this.fail('invalid escape');
+    return String.fromCharCode(Number.parseInt(digits, 16));
+  }
+}

@@ -1,0 +1,71 @@
+import { OtlpDecodeError } from '@signaldb/otlp';
+
+/** Loki allows fewer characters. `labelName` replaces the others when a query reads the label. */
+const bareName = /\s*([^\s=,{}"'`!~]+)/y;
+const escapes: Readonly<Record<string, number>> = { a: 7, b: 8, f: 12, n: 10, r: 13, t: 9, v: 11 };
+const numberedEscape = /x([0-9a-fA-F]{2})|([0-3][0-7]{2})|u([0-9a-fA-F]{4})|U(000[0-9a-fA-F]{5}|0010[0-9a-fA-F]{4})/y;
+
+/** Parses the labels of a stream in protobuf, a text such as `{app="shop", env="prod"}`. @throws OtlpDecodeError */
+export function parseLabelText(text: string): Map<string, string> {
+  let at = 0;
+  const fail = (expected: string): never => {
+    const shown = JSON.stringify(text.slice(0, 200));
+    throw new OtlpDecodeError(
+      `invalid labels ${shown}: expected ${expected} at character ${at + 1}; write them as {app="shop"}`,
+    );
+  };
+  const peek = (): string | undefined => {
+    while (at < text.length && text[at]! <= ' ') at++;
+    return text[at];
+  };
+  const take = (character: string): boolean => peek() === character && ++at > 0;
+
+  function readName(): string {
+    if (peek() === '"') return readString() || fail('a name');
+    bareName.lastIndex = at;
+    const name = bareName.exec(text)?.[1] ?? fail('a name');
+    at = bareName.lastIndex;
+    return name;
+  }
+
+  function readString(): string {
+    const quote = peek();
+    if (quote !== '"' && quote !== "'" && quote !== '`') return fail('a text in quotes');
+    const start = ++at;
+    while (at < text.length && text[at] !== quote) at += text[at] === '\\' && quote !== '`' ? 2 : 1;
+    if (at >= text.length) return fail('a closing quote');
+    const content = text.slice(start, at++);
+    return quote !== '`' && content.includes('\\') ? unescapeGo(content) : content;
+  }
+
+  const labels = new Map<string, string>();
+  if (!take('{')) fail('{');
+  while (!take('}')) {
+    const name = readName();
+    if (!take('=')) fail('=');
+    labels.set(name, readString());
+    if (!take(',') && peek() !== '}') fail(', or }');
+  }
+  if (peek() !== undefined) fail('the end');
+  return labels;
+}
+
+/** Go's escapes. Some senders don't escape backslashes, so an unknown escape stays as it is. */
+function unescapeGo(content: string): string {
+  const bytes = Buffer.allocUnsafe(Buffer.byteLength(content));
+  let length = 0;
+  let at = 0;
+  for (let next = content.indexOf('\\'); next >= 0; next = content.indexOf('\\', at)) {
+    length += bytes.write(content.slice(at, next), length);
+    const letter = content[next + 1] ?? '';
+    numberedEscape.lastIndex = next + 1;
+    const [number, hex, octal, short, long] = numberedEscape.exec(content) ?? [];
+    const isKnown = Object.hasOwn(escapes, letter) || /["'\\]/.test(letter);
+    at = next + 1 + (number?.length ?? (isKnown ? 1 : 0));
+    if (hex ?? octal) bytes[length++] = Number.parseInt((hex ?? octal)!, hex ? 16 : 8);
+    else if (number) length += bytes.write(String.fromCodePoint(Number.parseInt((short ?? long)!, 16)), length);
+    else bytes[length++] = isKnown ? (escapes[letter] ?? letter.charCodeAt(0)) : 0x5c;
+  }
+  length += bytes.write(content.slice(at), length);
+  return bytes.toString('utf8', 0, length);
+}

@@ -1,0 +1,22 @@
+/** Short words that are looked up by their bytes. */
+export class Words<T> {
+  readonly #byLength: { bytes: Buffer; value: T }[][] = [];
+  readonly #caseBit: number;
+
+  constructor(entries: readonly (readonly [string, T])[], ignoresCase: boolean) {
+    this.#caseBit = ignoresCase ? 0x20 : 0;
+    for (let length = 0; length <= 16; length++) this.#byLength.push([]);
+    for (const [word, value] of entries) this.#byLength[word.length]!.push({ bytes: Buffer.from(word), value });
+  }
+
+  find(bytes: Uint8Array, start: number, end: number): T | undefined {
+    const length = end - start;
+    if (length >= this.#byLength.length) return undefined;
+    for (const word of this.#byLength[length]!) {
+      let i = 0;
+      while (i < length && (bytes[start + i]! | this.#caseBit) === word.bytes[i]) i++;
+      if (i === length) return word.value;
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,37 @@
+// Loki's push API: https://grafana.com/docs/loki/latest/reference/loki-http-api/#ingest-logs
+
+import { pushToOtlp } from '@signaldb/loki-streams';
+import { decompressSnappy } from '@signaldb/otlp';
+import type { Intake } from '../intake.ts';
+import { Refusal } from '../refusal.ts';
+import { bodyEncodingOf, checkSnappySize, mediaType } from './http-body.ts';
+import type { PushRoute } from './push-route.ts';
+
+/** A push is converted to OTLP before it is logged, so the WAL and its readers know nothing of this protocol. */
+export function lokiPushRoute(intake: Intake, requestBytesMax: number): PushRoute {
+  function uncompress(block: Buffer): Buffer {
+    if (/^\s*\{\s*"/.test(block.toString('latin1', 0, 32)))
+      throw new Refusal('invalid', 'the body seems to be JSON; send it with the header Content-Type: application/json');
+    checkSnappySize(block, requestBytesMax);
+    return decompressSnappy(block);
+  }
+
+  return {
+    paths: ['/loki/api/v1/push'],
+    open(headers) {
+      const type = mediaType(headers['content-type']);
+      const format = type === 'application/json' ? 'json' : 'protobuf';
+      const named = bodyEncodingOf(headers, ['gzip', 'deflate', 'zstd', 'snappy']);
+      // Protobuf is always a snappy block, whether the header says so or not. Another compression lies on top of it.
+      const encoding = named === 'identity' && type.endsWith('protobuf') ? 'snappy' : named;
+      return {
+        encoding,
+        async write(tenant, sent) {
+          const body = pushToOtlp(format === 'json' || encoding === 'snappy' ? sent : uncompress(sent), format);
+          await intake.otlp({ tenant, protocol: 'http', signal: 'logs', encoding: 'protobuf', body });
+          return undefined;
+        },
+      };
+    },
+  };
+}
