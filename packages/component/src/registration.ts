@@ -1,0 +1,54 @@
+import { pause } from '@signaldb/async';
+import { Status } from '@signaldb/grpc';
+import { ControlPlaneService, type ServiceInfo } from '@signaldb/proto/flowctl/arrow';
+import { ClientError, createClient } from 'nice-grpc';
+import { bearer, openChannel } from './channel.ts';
+
+/** A third of the control plane's default lease. */
+const heartbeatIntervalMs = 2000;
+const callTimeoutMs = 5000;
+const refusals: readonly number[] = [
+  Status.INVALID_ARGUMENT,
+  Status.FAILED_PRECONDITION,
+  Status.UNAUTHENTICATED,
+  Status.PERMISSION_DENIED,
+];
+
+interface RegistrationOptions {
+  readonly endpoint: string;
+  readonly token: string | undefined;
+  readonly info: ServiceInfo;
+  readonly metrics: () => Record<string, number>;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Registers, and then sends heartbeats until the signal aborts. Resolves after the first attempt. A control plane that is
+ * away doesn't stop the component, which registers when it is back.
+ * @throws Error if the first attempt is refused
+ */
+export async function register({ endpoint, token, info, metrics, signal }: RegistrationOptions): Promise<void> {
+  const channel = openChannel(endpoint);
+  signal.addEventListener('abort', () => channel.close(), { once: true });
+  const client = createClient(ControlPlaneService, channel);
+  const options = () => ({ metadata: bearer(token), signal: AbortSignal.timeout(callTimeoutMs) });
+  let serviceId: string | undefined;
+
+  async function report(): Promise<void> {
+    if (serviceId === undefined) ({ serviceId } = await client.register(info, options()));
+    else await client.heartbeat({ serviceId, timestamp: undefined, metrics: metrics() }, options());
+  }
+
+  async function keepReporting(): Promise<void> {
+    for (await pause(heartbeatIntervalMs, signal); !signal.aborted; await pause(heartbeatIntervalMs, signal))
+      await report().catch((error) => {
+        if (error instanceof ClientError && error.code === Status.NOT_FOUND) serviceId = undefined;
+      });
+  }
+
+  await report().catch((error) => {
+    if (error instanceof ClientError && refusals.includes(error.code))
+      throw new Error(`the registration was refused: ${error.details}`);
+  });
+  void keepReporting();
+}
