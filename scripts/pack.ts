@@ -16,7 +16,7 @@ declarations. Each tarball contains the SignalDB packages that it needs, so it i
 
 const { positionals } = readArguments(usage, (args) => parseArgs({ args, options: {}, allowPositionals: true }));
 const target = resolve(process.env.SIGNALDB_CALLER_DIR ?? root, positionals[0] ?? join(root, 'dist', 'packages'));
-const libraries = ['proto', 'grpc', 'flight', 'flight-sql', 'protocol', 'client', 'raft'].map(
+const libraries = ['proto', 'grpc', 'flight', 'flight-sql', 'protocol', 'client', 'component', 'raft'].map(
   (name) => `@signaldb/${name}`,
 );
 

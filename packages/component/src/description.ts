@@ -21,7 +21,9 @@ export function describe(component: Component, serviceId: string): ServiceInfo {
     outputEventTypes: Object.keys(outputs),
     metadata: { data_format: 'apache_arrow', schema_evolution: component.schemaEvolution ?? 'none' },
     supportedSchemas: Object.entries({ ...outputs, ...inputs }).flatMap(([eventType, schema]) =>
-      schema ? [{ eventType, schemaFormat: 'arrow_ipc', schemaDefinition: Buffer.from(encodeSchemaBytes(schema)) }] : [],
+      schema
+        ? [{ eventType, schemaFormat: 'arrow_ipc', schemaDefinition: Buffer.from(encodeSchemaBytes(schema)) }]
+        : [],
     ),
   });
 }

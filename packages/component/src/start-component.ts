@@ -1,3 +1,4 @@
+import { networkInterfaces } from 'node:os';
 import { type Compression, IpcError, secretsEqual } from '@signaldb/flight';
 import { createGrpcServer, GrpcError, type Interceptor, Status } from '@signaldb/grpc';
 import { ComponentService, type Delivery, type DeliveryAck } from '@signaldb/proto/flowctl/component';
@@ -49,10 +50,10 @@ export async function startComponent(component: Component, env: Environment = pr
     const { messages, position = '', end = false } = await work(component, delivery, signal);
     const events = messages.map((message) => eventOf(message, compression));
     const [next, ...route] = delivery.route;
-    if (next === undefined || events.length === 0) return { events, position, end };
+    if (next === undefined || events.length === 0) return { events, position, end, hops: 0 };
     const options = { signal, metadata: bearer(env.COMPONENT_TOKEN) };
     const ack = await neighbour(next).deliver({ events, route, position: '', until: '' }, options);
-    return { events: ack.events, position, end };
+    return { events: ack.events, position, end, hops: ack.hops + 1 };
   }
 
   const server = createGrpcServer({ interceptors: env.COMPONENT_TOKEN ? [requireToken(env.COMPONENT_TOKEN)] : [] });
@@ -81,7 +82,7 @@ export async function startComponent(component: Component, env: Environment = pr
 /** Refuses calls that lack the token. */
 export function requireToken(token: string): Interceptor {
   return ({ metadata }) => {
-    if (!secretsEqual(String(metadata.get('authorization') ?? ''), `Bearer ${token}`))
+    if (!secretsEqual(metadata.get('authorization') ?? '', `Bearer ${token}`))
       throw new GrpcError(Status.UNAUTHENTICATED, 'the token is missing or wrong; send "authorization: Bearer TOKEN"');
   };
 }
@@ -119,5 +120,6 @@ function statusOf(error: unknown): GrpcError {
 function listenAddress(text: string): { host: string; port: number } {
   const [, host, port] = /^(?:\[?(.*?)\]?:)?(\d{1,5})$/.exec(text) ?? [];
   if (port === undefined) throw new Error(`PORT is "${text}", but has to be host:port, :port or a port`);
-  return { host: host || '::', port: Number(port) };
+  const hasIpv6 = Object.values(networkInterfaces()).some((list) => list?.some(({ family }) => family === 'IPv6'));
+  return { host: host || (hasIpv6 ? '::' : '0.0.0.0'), port: Number(port) };
 }

@@ -8,5 +8,7 @@ export {
 } from './appender.ts';
 export { ConformError, conformBatch } from './conform/conform-batch.ts';
 export { planColumns } from './conform/plan-columns.ts';
+export { encodeLogs } from './encode/logs.ts';
+export { encodeMetrics } from './encode/metrics.ts';
 export { encodeTraces } from './encode/traces.ts';
 export { type RemoteWriteEncoding, remoteWritePayload } from './remote-write/payload.ts';

@@ -17,8 +17,8 @@ export interface Delivery {
   /** For a source: the position after which it continues. Empty: the beginning. */
   position: string;
   /**
-   * host:port of the components that follow. If there are any, the component delivers its output to the first, with the
-   * rest as the route, and answers with the events of that acknowledgement.
+   * host:port of the components that follow. The component may deliver its output to the first, with the rest as the
+   * route. It then answers with the events of that acknowledgement, and with one more hop.
    */
   route: string[];
   /** For a source that reads a range again: it must not go past this position. */
@@ -32,6 +32,8 @@ export interface DeliveryAck {
   position: string;
   /** For a source: no more events will follow. */
   end: boolean;
+  /** How many components of the route have had the output. The events are from the last of them. */
+  hops: number;
 }
 
 function createBaseDelivery(): Delivery {
@@ -152,7 +154,7 @@ export const Delivery: MessageFns<Delivery> = {
 };
 
 function createBaseDeliveryAck(): DeliveryAck {
-  return { events: [], position: "", end: false };
+  return { events: [], position: "", end: false, hops: 0 };
 }
 
 export const DeliveryAck: MessageFns<DeliveryAck> = {
@@ -165,6 +167,9 @@ export const DeliveryAck: MessageFns<DeliveryAck> = {
     }
     if (message.end !== false) {
       writer.uint32(24).bool(message.end);
+    }
+    if (message.hops !== 0) {
+      writer.uint32(32).uint32(message.hops);
     }
     return writer;
   },
@@ -206,6 +211,14 @@ export const DeliveryAck: MessageFns<DeliveryAck> = {
             message.end = reader.bool();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.hops = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -223,6 +236,7 @@ export const DeliveryAck: MessageFns<DeliveryAck> = {
       events: globalThis.Array.isArray(object?.events) ? object.events.map((e: any) => Event.fromJSON(e)) : [],
       position: isSet(object.position) ? globalThis.String(object.position) : "",
       end: isSet(object.end) ? globalThis.Boolean(object.end) : false,
+      hops: isSet(object.hops) ? globalThis.Number(object.hops) : 0,
     };
   },
 
@@ -237,6 +251,9 @@ export const DeliveryAck: MessageFns<DeliveryAck> = {
     if (message.end !== false) {
       obj.end = message.end;
     }
+    if (message.hops !== 0) {
+      obj.hops = Math.round(message.hops);
+    }
     return obj;
   },
 
@@ -248,6 +265,7 @@ export const DeliveryAck: MessageFns<DeliveryAck> = {
     message.events = object.events?.map((e) => Event.fromPartial(e)) || [];
     message.position = object.position ?? "";
     message.end = object.end ?? false;
+    message.hops = object.hops ?? 0;
     return message;
   },
 };

@@ -3,6 +3,8 @@ import { GrpcError, type ServiceImplementation, Status } from '@signaldb/grpc';
 import { type ComponentInfo, ComponentType, HealthStatus } from '@signaldb/proto/flowctl/v1/common';
 import type { ComponentStatusResponse, ControlPlaneServiceService } from '@signaldb/proto/flowctl/v1/control_plane';
 import { type ServiceInfo, type ServiceStatus, serviceInfo, wire } from '@signaldb/protocol';
+import { LRUCache } from 'lru-cache';
+import { heartbeatIntervalMetadata } from '../membership/leases.ts';
 import type { FlowState, ServiceRecord } from '../state/state.ts';
 
 const componentTypes = new Map<ServiceInfo['type'], ComponentType>([
@@ -10,6 +12,9 @@ const componentTypes = new Map<ServiceInfo['type'], ComponentType>([
   ['processor', ComponentType.COMPONENT_TYPE_PROCESSOR],
   ['sink', ComponentType.COMPONENT_TYPE_CONSUMER],
 ]);
+
+/** The default of flowctl's Go SDK, whose components ignore the lease. */
+const sdkHeartbeatIntervalMs = 30_000;
 
 /** `flowctl.v1.ControlPlaneService`: the same registrations, in the form that clients of flowctl's SDK know. */
 export function componentService(
@@ -19,6 +24,8 @@ export function componentService(
   const components = () => [...state().services.values()];
   /** What components say about themselves. Like their metrics, this is kept in memory. */
   const reported = new Map<string, { readonly epoch: number; readonly status: HealthStatus }>();
+  /** The SDK never registers again, so a heartbeat does that for a component that was removed for its silence. */
+  const known = new LRUCache<string, ServiceInfo>({ max: 256 });
   const healthOf = ({ info, epoch, healthy }: ServiceRecord): HealthStatus => {
     if (!healthy) return HealthStatus.HEALTH_STATUS_UNHEALTHY;
     const last = reported.get(info.serviceId);
@@ -28,11 +35,14 @@ export function componentService(
   return {
     async registerComponent({ component, componentId }) {
       if (!component) throw new GrpcError(Status.INVALID_ARGUMENT, 'component is missing.');
-      const { serviceId } = await controlPlane.register(toServiceInfo(component, componentId || component.id));
+      const info = toServiceInfo(component, componentId || component.id);
+      const { serviceId } = await controlPlane.register(info);
+      known.set(serviceId, { ...info, serviceId });
       return { serviceId, assignedTopics: [], connectionInfo: {} };
     },
     async unregisterComponent({ serviceId }) {
       if (!state().services.has(serviceId)) throw notFound(serviceId);
+      known.delete(serviceId);
       await controlPlane.unregister(serviceId);
       return {};
     },
@@ -51,6 +61,10 @@ export function componentService(
       return { components: found.map(toComponent) };
     },
     async heartbeat({ serviceId, status, metrics }) {
+      const registered = state().services.get(serviceId)?.info;
+      const forgotten = registered ? undefined : known.get(serviceId);
+      if (registered) known.set(serviceId, registered);
+      if (forgotten) await controlPlane.register(forgotten);
       const numbers = Object.entries(metrics).map(([name, text]) => [name, Number(text)] as const);
       await controlPlane.heartbeat({
         serviceId,
@@ -98,12 +112,24 @@ function toServiceInfo(component: ComponentInfo, serviceId: string): ServiceInfo
       component.endpoint && !component.endpoint.includes('://') ? `grpc://${component.endpoint}` : component.endpoint,
     inputEventTypes: component.inputEventTypes,
     outputEventTypes: component.outputEventTypes,
-    metadata: { ...metadata, ...(name && { name }), ...(description && { description }), ...(version && { version }) },
+    metadata: {
+      [heartbeatIntervalMetadata]: String(sdkHeartbeatIntervalMs),
+      ...metadata,
+      ...(name && { name }),
+      ...(description && { description }),
+      ...(version && { version }),
+    },
   });
 }
 
 function toComponent({ info }: ServiceRecord): ComponentInfo {
-  const { name = info.serviceId, description = '', version = '', ...metadata } = info.metadata;
+  const {
+    name = info.serviceId,
+    description = '',
+    version = '',
+    [heartbeatIntervalMetadata]: _,
+    ...metadata
+  } = info.metadata;
   return {
     id: info.serviceId,
     name,

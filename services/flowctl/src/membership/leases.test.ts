@@ -44,6 +44,18 @@ function setUp() {
 const beat = (epoch: number, metrics = {}) => ({ serviceId: 'a', epoch, metrics });
 
 describe('leases', () => {
+  it.each([
+    ['200', 600],
+    ['1', 100],
+    ['often', 100],
+  ])('of a service with the heartbeat interval "%s" last %d ms', async (interval, leaseMs) => {
+    const { leases, at } = setUp();
+    const info = { ...exampleService('a'), metadata: { heartbeat_interval_ms: interval } };
+    expect(await leases.register(info)).toMatchObject({ leaseMs });
+    expect(await at(leaseMs - 1)).toEqual([true]);
+    expect(await at(leaseMs)).toEqual([false]);
+  });
+
   it('make a silent service unhealthy, a heartbeat makes it healthy again', async () => {
     const { leases, at, healthy } = setUp();
     const { epoch } = await leases.register(exampleService('a'));

@@ -38,6 +38,10 @@ interface Beat {
   readonly metrics: Readonly<Record<string, number>>;
 }
 
+/** The key of a service's metadata that says how often it sends heartbeats, if it doesn't follow the lease. */
+export const heartbeatIntervalMetadata = 'heartbeat_interval_ms';
+const ownLeaseMsMax = 900_000;
+
 export function createLeases({ machine, logger, leaseMs, forgetAfterMs, now, elapsedMs }: LeasesOptions): Leases {
   const beats = new Map<string, Beat>();
   const startedAtMs = now();
@@ -51,6 +55,9 @@ export function createLeases({ machine, logger, leaseMs, forgetAfterMs, now, ela
     if (!service) throw new GrpcError(Status.NOT_FOUND, `No service "${serviceId}" is registered.`);
     return service;
   };
+  /** A service that has its own interval may miss two heartbeats, like any other. */
+  const leaseOf = ({ metadata }: ServiceInfo): number =>
+    Math.max(leaseMs, Math.min(ownLeaseMsMax, 3 * Math.round(Number(metadata[heartbeatIntervalMetadata])) || 0));
   const statusOf = ({ info, healthy }: ServiceRecord): ServiceStatus => ({
     serviceId: info.serviceId,
     type: info.type,
@@ -65,7 +72,7 @@ export function createLeases({ machine, logger, leaseMs, forgetAfterMs, now, ela
       beats.set(info.serviceId, { atMs, heardMs: elapsedMs(), metrics: {} });
       const epoch = await proposeOrThrow<number>(machine, { type: 'register', info, atMs });
       logger.info({ serviceId: info.serviceId, role: info.role, location: info.location, epoch }, 'service registered');
-      return { serviceId: info.serviceId, epoch, leaseMs };
+      return { serviceId: info.serviceId, epoch, leaseMs: leaseOf(info) };
     },
     async heartbeat({ serviceId, epoch, metrics }) {
       const service = find(serviceId);
@@ -89,10 +96,10 @@ export function createLeases({ machine, logger, leaseMs, forgetAfterMs, now, ela
       for (const { info, epoch, healthy } of machine.state.services.values()) {
         const { serviceId } = info;
         const silentMs = tickMs - Math.max(beats.get(serviceId)?.heardMs ?? listeningSinceMs, listeningSinceMs);
-        if (silentMs >= leaseMs + forgetAfterMs) {
+        if (silentMs >= leaseOf(info) + forgetAfterMs) {
           await machine.propose({ type: 'unregister', serviceId, epoch });
           logger.warn({ serviceId, silentMs }, 'service forgotten');
-        } else if (healthy && silentMs >= leaseMs) {
+        } else if (healthy && silentMs >= leaseOf(info)) {
           await machine.propose({ type: 'set-health', serviceId, epoch, healthy: false });
           logger.warn({ serviceId, silentMs }, 'service unhealthy: no heartbeat');
         }

@@ -1,11 +1,11 @@
 import { type JsonObject, requests, toJson, WireWriter } from '@signaldb/otlp';
 import type { RecordBatch } from 'apache-arrow';
-import { listAttributes } from '../encode/attributes.ts';
-import { cellsOf } from '../encode/cells.ts';
-import { bytesField, type FieldWriter, integerField } from '../encode/fields.ts';
-import { keyOf, OriginGroups, type ScopeGroup } from '../encode/groups.ts';
-import { originsOf } from '../encode/origin.ts';
-import { pointWriters } from './encode-points.ts';
+import { listAttributes } from './attributes.ts';
+import { cellsOf } from './cells.ts';
+import { bytesField, type FieldWriter, integerField } from './fields.ts';
+import { keyOf, OriginGroups, type ScopeGroup } from './groups.ts';
+import { originsOf } from './origin.ts';
+import { pointWriters } from './points.ts';
 
 /** Rows of one of the metrics' tables. */
 export interface MetricRows {

@@ -1,7 +1,7 @@
 import type { RecordBatch } from 'apache-arrow';
-import { attributesOf, listAttributes } from '../encode/attributes.ts';
-import { type Cells, cellsOf } from '../encode/cells.ts';
-import { type FieldWriter, fixed64Field, fixed64Of, idOf, integerField } from '../encode/fields.ts';
+import { attributesOf, listAttributes } from './attributes.ts';
+import { type Cells, cellsOf } from './cells.ts';
+import { type FieldWriter, fixed64Field, fixed64Of, idOf, integerField } from './fields.ts';
 
 /** The functions that write the points of each table. */
 export const pointWriters: Partial<Record<string, (batch: RecordBatch) => FieldWriter>> = {

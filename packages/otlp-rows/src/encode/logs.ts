@@ -1,10 +1,10 @@
 import { anyValue, type JsonObject, requests, toJson, type WireWriter, writeJson } from '@signaldb/otlp';
 import type { RecordBatch } from 'apache-arrow';
-import { attributesOf } from '../encode/attributes.ts';
-import { cellsOf } from '../encode/cells.ts';
-import { bytesField, type FieldWriter, fixed32Field, fixed64Field, idField, integerField } from '../encode/fields.ts';
-import { OriginGroups } from '../encode/groups.ts';
-import { originsOf } from '../encode/origin.ts';
+import { attributesOf } from './attributes.ts';
+import { cellsOf } from './cells.ts';
+import { bytesField, type FieldWriter, fixed32Field, fixed64Field, idField, integerField } from './fields.ts';
+import { OriginGroups } from './groups.ts';
+import { originsOf } from './origin.ts';
 
 const decoder = new TextDecoder();
 

@@ -1,0 +1,75 @@
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type Database, openDatabase, quoteLiteral } from '@signaldb/duckdb';
+import type { ArrowSettings } from '@signaldb/pipeline';
+import type { RecordBatch } from 'apache-arrow';
+
+/** Reads and writes files with a DuckDB of its own, which is opened on first use. It runs none of the users' SQL. */
+export class FileEngine {
+  readonly #memoryBytes: number;
+  #database: Database | undefined;
+
+  constructor(memoryBytes: number) {
+    this.#memoryBytes = memoryBytes;
+  }
+
+  /** The rows of a table function, in the order of the file. */
+  async *scan(from: string, { skip = 0, batchRows = 65_536 } = {}): AsyncGenerator<RecordBatch> {
+    await using connection = this.#connect();
+    yield* await connection.query(`SELECT * FROM ${from} OFFSET ${skip}`, { batchRows, batchBytesMax: 4 << 20 });
+  }
+
+  /** Writes batches with the same schema to a Parquet file. */
+  async writeParquet(path: string, batches: readonly RecordBatch[], codec: ArrowSettings['compression']) {
+    await using connection = this.#connect();
+    connection.registerBatches('batches', batches);
+    const compression = codec === 'none' ? 'uncompressed' : (codec ?? 'zstd');
+    await connection.run(`COPY batches TO ${quoteLiteral(path)} (FORMAT parquet, COMPRESSION ${compression})`);
+  }
+
+  encodeParquet(batch: RecordBatch, codec: ArrowSettings['compression']): Promise<Buffer> {
+    return withTemporaryFile(async (path) => {
+      await this.writeParquet(path, [batch], codec);
+      return readFile(path);
+    });
+  }
+
+  async decodeParquet(bytes: Uint8Array, use: (batch: RecordBatch) => Promise<void>): Promise<void> {
+    await withTemporaryFile(async (path) => {
+      await writeFile(path, bytes);
+      for await (const batch of this.scan(parquetScan(path))) await use(batch);
+    });
+  }
+
+  /** Each row as a JSON object. */
+  async jsonLines(batch: RecordBatch): Promise<string[]> {
+    await using connection = this.#connect();
+    connection.registerBatches('batches', [batch]);
+    const result = await connection.query('SELECT to_json(signaldb_row)::VARCHAR FROM batches AS signaldb_row');
+    return [...((await result.table()).getChildAt(0) ?? [])];
+  }
+
+  async close(): Promise<void> {
+    await this.#database?.close();
+  }
+
+  #connect() {
+    this.#database ??= openDatabase({ memoryLimit: this.#memoryBytes, threads: 1 });
+    return this.#database.connect();
+  }
+}
+
+/** A path as SQL. DuckDB takes every path as a pattern, so the characters of patterns are escaped. */
+export const pathLiteral = (path: string): string => quoteLiteral(path.replace(/[*?[]/g, '[$&]'));
+
+export const parquetScan = (path: string): string => `read_parquet(${pathLiteral(path)}, hive_partitioning = false)`;
+
+async function withTemporaryFile<T>(use: (path: string) => Promise<T>): Promise<T> {
+  const folder = await mkdtemp(join(tmpdir(), 'signaldb-event-'));
+  try {
+    return await use(join(folder, 'event.parquet'));
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}

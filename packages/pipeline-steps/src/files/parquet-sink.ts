@@ -1,0 +1,66 @@
+import { randomBytes } from 'node:crypto';
+import { mkdir, open, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type ArrowSettings, arrowBatchType, type Batch, type Sink } from '@signaldb/pipeline';
+import { fingerprint } from '@signaldb/schema';
+import type { RecordBatch } from 'apache-arrow';
+import type { FileEngine } from './file-engine.ts';
+
+interface ParquetSinkOptions {
+  readonly folder: string;
+  readonly compression: ArrowSettings['compression'];
+  readonly engine: FileEngine;
+  /** Waiting rows are written early when they reach this size. */
+  readonly bytesMax: number;
+}
+
+/** The sink `parquet`. Each round writes one file for each event type and schema. A file appears only when it is whole. */
+export function parquetSink({ folder, compression, engine, bytesMax }: ParquetSinkOptions): Sink {
+  const waiting = new Map<string, { readonly eventType: string; readonly batches: RecordBatch[] }>();
+  let bytes = 0;
+  let lastMs = 0;
+
+  async function writeFile(eventType: string, batches: readonly RecordBatch[]): Promise<void> {
+    // Components choose their event types, so these can't be trusted as paths.
+    const target = eventType === arrowBatchType ? folder : join(folder, eventType.replace(/^\.|[^\w.-]/g, '-'));
+    // Names rise, so that a file source can follow the folder.
+    lastMs = Math.max(Date.now(), lastMs + 1);
+    const name = `${new Date(lastMs).toISOString().replace(/[-:.]/g, '')}-${randomBytes(4).toString('hex')}.parquet`;
+    const temporary = join(target, `.${name}.tmp`);
+    await mkdir(target, { recursive: true });
+    try {
+      await engine.writeParquet(temporary, batches, compression);
+      await sync(temporary);
+      await rename(temporary, join(target, name));
+    } finally {
+      await rm(temporary, { force: true });
+    }
+    for (const changed of new Set([target, folder])) await sync(changed);
+  }
+
+  async function flush(): Promise<void> {
+    const groups = [...waiting.values()];
+    waiting.clear();
+    bytes = 0;
+    for (const { eventType, batches } of groups) await writeFile(eventType, batches);
+  }
+
+  return {
+    async write({ eventType, rows }: Batch) {
+      if (rows.numRows === 0) return;
+      const key = `${fingerprint(rows.schema)} ${eventType}`;
+      const group = waiting.get(key) ?? { eventType, batches: [] };
+      waiting.set(key, group);
+      group.batches.push(rows);
+      bytes += rows.data.byteLength;
+      if (bytes >= bytesMax) await flush();
+    },
+    flush,
+    close: () => engine.close(),
+  };
+}
+
+async function sync(path: string): Promise<void> {
+  await using handle = await open(path);
+  await handle.sync();
+}

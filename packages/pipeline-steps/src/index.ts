@@ -1,0 +1,2 @@
+export type { StepHost } from './host.ts';
+export { outerStepTypes } from './step-types.ts';
