@@ -17,9 +17,9 @@ export function formatDecimal(value: number): string {
 }
 
 /** The shortest digits that identify the value, with an exponent below 1e-4 and from 1e6, like Go's `%g`. */
-export function formatGeneral(value: number): string {
+export function formatGeneral(value: number, exponentFrom = 1e6): string {
   const size = Math.abs(value);
-  if (size === 0 || !Number.isFinite(size) || (size >= 1e-4 && size < 1e6)) return formatDecimal(value);
+  if (size === 0 || !Number.isFinite(size) || (size >= 1e-4 && size < exponentFrom)) return formatDecimal(value);
   return value.toExponential().replace(/(?<=e[-+])\d$/, '0$&');
 }
 

@@ -12,6 +12,8 @@ export type { Expression, ValueType } from './parse/ast.ts';
 export { parseDuration } from './parse/lexer.ts';
 export type { Matcher } from './parse/matcher.ts';
 export { parseQuery, parseSelector } from './parse/parse.ts';
+export { formatQuery, selectorsIn } from './print/format-query.ts';
+export { syntaxTreeOf } from './print/syntax-tree.ts';
 export { aggregate, aggregateQuantile, aggregateTop, countValues } from './vector/aggregate.ts';
 export { negate, scalarWithScalar, setOperation, vectorWithScalar, vectorWithVector } from './vector/binary.ts';
 export { Frame, type Grid, SampleMemory } from './vector/frame.ts';

@@ -99,7 +99,7 @@ async function evaluateAggregate(scope: Scope, { operator, grouping, parameter, 
       return countValues(frame, label, grouping, vector);
     }
     case 'quantile':
-      return aggregateQuantile(frame, await evaluateScalar(scope, parameter!), grouping, vector);
+      return aggregateQuantile(frame, await evaluateScalar(scope, parameter!), grouping, vector, parameter!.start);
     case 'topk':
     case 'bottomk':
       return aggregateTop(frame, operator, await evaluateScalar(scope, parameter!), grouping, vector);
@@ -113,7 +113,7 @@ const isRangeFunction = (name: string): name is RangeFunctionName => name in ran
 async function evaluateCall(scope: Scope, node: Call): Promise<Vector | Scalar> {
   const { name, args } = node;
   const [first] = args;
-  const frame = scope.session.frame(scope.grid, (first ?? node).start);
+  const frame = scope.session.frame(scope.grid, (args.find(({ type }) => type === 'vector') ?? first ?? node).start);
   if (name === 'timestamp' && first?.kind === 'selector')
     return dropNames(frame, await selectInstant(scope, first, 'times'));
   let vector: Vector = [];

@@ -56,9 +56,9 @@ export class Session {
 
   /** Creates the frame for an operator. Its annotations refer to the given offset in the query. */
   frame(grid: Grid, offset: number): Frame {
-    return new Frame(grid, this.memory, (annotation: Annotation) => {
+    return new Frame(grid, this.memory, (annotation: Annotation, position = offset) => {
       const known = this.#annotations[annotation.startsWith('PromQL info') ? 'info' : 'warning'];
-      if (known.size <= annotationsMax && !known.has(annotation)) known.set(annotation, offset);
+      if (known.size <= annotationsMax && !known.has(annotation)) known.set(annotation, position);
     });
   }
 

@@ -5,7 +5,7 @@ import { hasNanObservations, histogramFraction, histogramQuantile } from '../his
 import type { Histogram } from '../histogram/histogram.ts';
 import { quantileOutOfRange } from '../statistics.ts';
 import { checkQuantiles, compareFloats } from '../vector/aggregate.ts';
-import { annotations } from '../vector/annotations.ts';
+import { annotations, type Repairs } from '../vector/annotations.ts';
 import type { Frame } from '../vector/frame.ts';
 import { labelsKey, labelValue, metricName, withLabel } from '../vector/labels.ts';
 import { dropNames, mergeEqual } from '../vector/relabel.ts';
@@ -73,14 +73,18 @@ function estimate(frame: Frame, vector: Vector, estimator: Estimator): Vector {
   return dropNames(frame, mergeEqual(frame, results));
 }
 
-/** Evaluates `histogram_quantile`. */
-export function estimateQuantile(frame: Frame, quantiles: Scalar, vector: Vector): Vector {
-  checkQuantiles(frame, quantiles);
+/** Evaluates `histogram_quantile`, whose first argument is at `offset` in the query. */
+export function estimateQuantile(frame: Frame, quantiles: Scalar, vector: Vector, offset: number): Vector {
+  checkQuantiles(frame, quantiles, offset);
   const isValid = (step: number) => quantileOutOfRange(quantiles[step]!) === undefined;
-  return estimate(frame, vector, {
+  const repairs = new Map<string, Repairs>();
+  const raised: [bound: number, difference: number][] = [];
+  const onRaised = (bound: number, difference: number) => void raised.push([bound, difference]);
+  const result = estimate(frame, vector, {
     classic(buckets, step, name) {
       const isComplete = buckets.bounds[buckets.length - 1] === Infinity;
-      if (isValid(step) && isComplete && makeMonotonic(buckets)) frame.annotate(annotations.forcedMonotonicity(name));
+      if (isValid(step) && isComplete) makeMonotonic(buckets, onRaised);
+      if (raised.length > 0) repairs.set(name, withRepair(repairs.get(name), frame.timeMs(step), raised.splice(0)));
       return classicQuantile(quantiles[step]!, buckets);
     },
     native(histogram, step, name) {
@@ -90,6 +94,23 @@ export function estimateQuantile(frame: Frame, quantiles: Scalar, vector: Vector
       return value;
     },
   });
+  for (const [name, each] of repairs) frame.annotate(annotations.forcedMonotonicity(name, each));
+  return result;
+}
+
+function withRepair(
+  known: Repairs | undefined,
+  timeMs: number,
+  raised: readonly (readonly [number, number])[],
+): Repairs {
+  return {
+    samples: (known?.samples ?? 0) + 1,
+    firstMs: Math.min(known?.firstMs ?? timeMs, timeMs),
+    lastMs: Math.max(known?.lastMs ?? timeMs, timeMs),
+    boundMin: Math.min(known?.boundMin ?? Infinity, raised[0]![0]),
+    boundMax: Math.max(known?.boundMax ?? -Infinity, raised.at(-1)![0]),
+    differenceMax: raised.reduce((most, [, difference]) => Math.max(most, difference), known?.differenceMax ?? 0),
+  };
 }
 
 /** Evaluates `histogram_fraction`. */

@@ -75,8 +75,8 @@ function clamp(call: InstantCall, min: Scalar | undefined, max: Scalar | undefin
   });
 }
 
-function sort({ frame, vector }: InstantCall, direction: 1 | -1): Vector {
-  if (frame.steps > 1) frame.annotate(annotations.sortInRangeQuery());
+function sort({ frame, node, vector }: InstantCall, direction: 1 | -1): Vector {
+  if (frame.steps > 1) frame.annotate(annotations.sortInRangeQuery(), node.start);
   for (const { kinds, histograms } of vector)
     if (histograms) kinds.set(kinds.map((kind) => (kind === FLOAT ? FLOAT : NONE)));
   const floats = vector.filter(({ kinds }) => kinds.includes(FLOAT));
@@ -152,7 +152,8 @@ export const instantFunctions: Readonly<Record<Exclude<FunctionName, RangeFuncti
   histogram_avg: ofHistogram(({ sum, count }) => sum / count),
   histogram_stdvar: ofHistogram(histogramVariance),
   histogram_stddev: ofHistogram((histogram) => Math.sqrt(histogramVariance(histogram))),
-  histogram_quantile: ({ frame, scalars, vector }) => estimateQuantile(frame, scalars[0]!, vector),
+  histogram_quantile: ({ frame, node, scalars, vector }) =>
+    estimateQuantile(frame, scalars[0]!, vector, node.args[0]!.start),
   histogram_fraction: ({ frame, scalars, vector }) => estimateFraction(frame, scalars[0]!, scalars[1]!, vector),
 
   absent: ({ frame, vector, node }) => absent(frame, vector, node.args[0]!),

@@ -13,18 +13,19 @@ export interface ClassicBuckets {
 /** Neighbouring counts that differ by less than this share of their sum differ only by rounding. */
 const tolerance = 1e-12;
 
-/** Raises each count that is less than the one before it. Returns whether more than rounding was corrected. */
-export function makeMonotonic({ counts, length }: ClassicBuckets): boolean {
-  let isCorrected = false;
+/** Raises each count that is less than the one before it. Reports each bucket that differs by more than rounding. */
+export function makeMonotonic(
+  { bounds, counts, length }: ClassicBuckets,
+  onRaised: (bound: number, difference: number) => void,
+): void {
   let previous = counts[0]!;
   for (let i = 1; i < length; i++) {
     const count = counts[i]!;
     const isRounding = Math.abs(count - previous) < tolerance * (Math.abs(count) + Math.abs(previous));
     if (isRounding || count < previous) counts[i] = previous;
     else previous = count;
-    isCorrected ||= count < previous && !isRounding;
+    if (count < previous && !isRounding) onRaised(bounds[i]!, previous - count);
   }
-  return isCorrected;
 }
 
 /** Estimates a quantile from monotonic buckets. A first bucket with a positive bound begins at zero. */

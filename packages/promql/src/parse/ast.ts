@@ -11,11 +11,15 @@ interface Node<Kind extends string, Type extends ValueType> {
   readonly type: Type;
   /** Where the expression begins in the query's text. */
   readonly start: number;
+  /** The number of parentheses around it, for printing. */
+  readonly parentheses?: number;
 }
 
 /** The modifiers `offset` and `@`. */
 export interface TimeShift {
   readonly offsetMs?: number;
+  /** The durations that are written with arithmetic, for printing. */
+  readonly formulas?: { readonly range?: string; readonly step?: string; readonly offset?: string };
   /** Milliseconds since 1970, or an end of the query's time range. */
   readonly at?: number | 'start' | 'end';
 }

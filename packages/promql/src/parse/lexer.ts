@@ -24,7 +24,8 @@ const numeric = /0x\w*|(?:\d|\.\d)(?:e[-+]|[\w.])*/iy;
 const digits = String.raw`\d+(?:_\d+)*`;
 const decimal = new RegExp(String.raw`^(?:${digits}(?:\.(?:${digits})?)?|\.${digits})(?:e[-+]?${digits})?$`, 'i');
 const duration = /^(?:(\d+)y)?(?:(\d+)w)?(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?(?:(\d+)ms)?$/;
-const unitsMs = [365 * 86_400_000, 7 * 86_400_000, 86_400_000, 3_600_000, 60_000, 1000, 1];
+/** The length of each of the units `y w d h m s ms`. */
+export const unitsMs = [365 * 86_400_000, 7 * 86_400_000, 86_400_000, 3_600_000, 60_000, 1000, 1];
 
 /** The longest duration, about 292 years. Prometheus counts nanoseconds in 64 bits. */
 export const durationMsMax = 2 ** 63 / 1e6;

@@ -52,26 +52,38 @@ export function parseModifiers(tokens: TokenStream, operand: Expression, isInPar
       throw tokens.error(`"${keyword}" must follow a selector or a subquery`);
     if ((keyword === '@' ? node.at : node.offsetMs) !== undefined) throw tokens.error(`"${keyword}" is set twice`);
     tokens.next();
-    node = keyword === '@' ? { ...node, at: parseAt(tokens) } : { ...node, offsetMs: parseOffsetMs(tokens) };
+    if (keyword === '@') node = { ...node, at: parseAt(tokens) };
+    else {
+      const [offsetMs, offset] = tokens.duration(parseOffsetMs);
+      node = { ...node, offsetMs, ...(offset && { formulas: { ...node.formulas, offset } }) };
+    }
   }
 }
 
 function parseBrackets(tokens: TokenStream, operand: Expression, isWrapped: boolean): Expression {
   const bracket = tokens.next().start;
   const { start } = operand;
-  const rangeMs = parseRangeMs(tokens);
+  const [rangeMs, range] = tokens.duration(parseRangeMs);
   if (tokens.accept(':')) {
-    const stepMs = tokens.keyword() === ']' ? undefined : parseRangeMs(tokens);
+    const [stepMs, step] = tokens.keyword() === ']' ? [] : tokens.duration(parseRangeMs);
     tokens.expect(']');
     if (operand.type !== 'vector') throw tokens.error('a subquery needs an instant vector', start);
-    return { kind: 'subquery', type: 'matrix', start, operand, rangeMs, stepMs };
+    const formulas = { ...(range && { range }), ...(step && { step }) };
+    return { kind: 'subquery', type: 'matrix', start, operand, rangeMs, stepMs, formulas };
   }
   if (!tokens.accept(']')) throw tokens.unexpected('":" or "]"');
   if (isWrapped || operand.kind !== 'selector')
     throw tokens.error('a range must follow a selector; for a subquery, add a colon, as in [5m:]', bracket);
   if (operand.offsetMs !== undefined || operand.at !== undefined)
     throw tokens.error('a range must come before "offset" and "@"', bracket);
-  return { kind: 'range', type: 'matrix', start, matchers: operand.matchers, rangeMs };
+  return {
+    kind: 'range',
+    type: 'matrix',
+    start,
+    matchers: operand.matchers,
+    rangeMs,
+    ...(range && { formulas: { range } }),
+  };
 }
 
 function parseAt(tokens: TokenStream): NonNullable<TimeShift['at']> {

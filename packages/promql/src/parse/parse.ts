@@ -109,7 +109,7 @@ function parseUnary(tokens: TokenStream): Expression {
   if (!tokens.accept('(')) return parseModifiers(tokens, parseOperand(tokens), false);
   const inner = parseExpression(tokens, 0);
   tokens.expect(')');
-  return parseModifiers(tokens, inner, true);
+  return parseModifiers(tokens, { ...inner, parentheses: (inner.parentheses ?? 0) + 1 }, true);
 }
 
 function parseOperand(tokens: TokenStream): Expression {

@@ -71,6 +71,20 @@ export class TokenStream {
     return result;
   }
 
+  /** Reads a duration. Returns it with its text if it is more than a number with a sign. */
+  duration(read: (tokens: TokenStream) => number): [ms: number, formula: string | undefined] {
+    const first = this.#index;
+    const ms = read(this);
+    const tokens = this.#tokens.slice(first, this.#index);
+    if (tokens.length === 1 || (tokens.length === 2 && tokens[1]!.kind === 'number')) return [ms, undefined];
+    const spaced = tokens.map(({ kind, text }, i) => {
+      const followsOperand = tokens[i - 1]?.kind === 'number' || tokens[i - 1]?.text === ')';
+      if (text === ',') return ', ';
+      return kind === 'symbol' && text !== ')' && followsOperand ? ` ${text} ` : text;
+    });
+    return [ms, spaced.join('')];
+  }
+
   /** Counts a regular expression before it is compiled. */
   countPattern(size: number, offset: number): void {
     this.#patternSize += size;

@@ -69,16 +69,19 @@ export function checkSeries(
   }
 }
 
-/** Whether a message is the one that follows `msg:`, or matches the pattern that follows `regex:`. */
+/**
+ * Whether a message is the one that follows `msg:`, or matches the pattern that follows `regex:`. Older scripts leave out
+ * the position at its end.
+ */
 export function matchesMessage({ detail }: Expectation, message: string): boolean {
   const [, mode, text] = /^(msg|regex):\s*(.*)$/.exec(detail) ?? [];
-  return mode === undefined || (mode === 'msg' ? message === text : new RegExp(text!).test(message));
+  const forms = [message, message.replace(/ \(\d+:\d+\)$/, '')];
+  return mode === undefined || forms.some((form) => (mode === 'msg' ? form === text : new RegExp(text!).test(form)));
 }
 
 /** @throws Error if an expected annotation is missing, or if there is another one of a level that has expectations */
 export function checkAnnotations({ warnings, infos }: QueryResult, expectations: readonly Expectation[]): void {
-  for (const [level, annotations] of Object.entries({ warn: warnings, info: infos })) {
-    const messages = annotations.map((text) => text.replace(/ \(\d+:\d+\)$/, ''));
+  for (const [level, messages] of Object.entries({ warn: warnings, info: infos })) {
     const wanted = expectations.filter(({ kind }) => kind === level);
     if (wanted.length === 0 && !expectations.some(({ kind }) => kind === `no_${level}`)) continue;
     const isMissing = wanted.some((expectation) => !messages.some((message) => matchesMessage(expectation, message)));

@@ -55,9 +55,9 @@ export function mergeHistograms(
 }
 
 /** Warns about each distinct quantile that isn't between 0 and 1. */
-export function checkQuantiles(frame: Frame, quantiles: Scalar): void {
+export function checkQuantiles(frame: Frame, quantiles: Scalar, offset?: number): void {
   for (const quantile of new Set(quantiles))
-    if (quantileOutOfRange(quantile) !== undefined) frame.annotate(annotations.invalidQuantile(quantile));
+    if (quantileOutOfRange(quantile) !== undefined) frame.annotate(annotations.invalidQuantile(quantile), offset);
 }
 
 /** Gives each group one sample a step, from the first `count` floats and the histograms that its members have there. */
@@ -123,9 +123,15 @@ export function aggregate(frame: Frame, operator: Reduction, grouping: Grouping,
   return results.filter(hasSamples);
 }
 
-/** Evaluates `quantile`. */
-export function aggregateQuantile(frame: Frame, quantiles: Scalar, grouping: Grouping, vector: Vector): Vector {
-  checkQuantiles(frame, quantiles);
+/** Evaluates `quantile`, whose parameter is at `offset` in the query. */
+export function aggregateQuantile(
+  frame: Frame,
+  quantiles: Scalar,
+  grouping: Grouping,
+  vector: Vector,
+  offset?: number,
+): Vector {
+  checkQuantiles(frame, quantiles, offset);
   const results = groupsOf(vector, grouping).map((group) =>
     reduceGroup(frame, group, (floats, count, histograms, step) => {
       if (histograms.length > 0) frame.annotate(annotations.ignoredInGroup('quantile'));

@@ -7,6 +7,20 @@ export type Annotation = `PromQL ${'warning' | 'info'}: ${string}`;
 
 type Operation = 'addition' | 'subtraction' | 'aggregation';
 
+/** The samples of a classic histogram in which a bucket had fewer observations than the one below it. */
+export interface Repairs {
+  readonly samples: number;
+  readonly firstMs: number;
+  readonly lastMs: number;
+  readonly boundMin: number;
+  readonly boundMax: number;
+  readonly differenceMax: number;
+}
+
+/** Like Go's `%.2g`. */
+const twoDigits = (value: number): string => formatGeneral(Number(value.toPrecision(2)), 100);
+const second = (ms: number): string => new Date(ms).toJSON()?.replace(/\.\d+Z$/, 'Z') ?? String(ms);
+
 const warning = (text: string): Annotation => `PromQL warning: ${text}`;
 const info = (text: string): Annotation => `PromQL info: ${text}`;
 const named = (name: string): string => `for metric name ${quote(name)}`;
@@ -31,10 +45,12 @@ export const annotations = {
   sortInRangeQuery: () => warning('sort is ineffective for range queries since results are always ordered by labels'),
   possiblyNotCounter: (name: string) =>
     info(`metric might not be a counter, name does not end in _total/_sum/_count/_bucket: ${quote(name)}`),
-  forcedMonotonicity: (name: string) =>
+  forcedMonotonicity: (name: string, { samples, firstMs, lastMs, boundMin, boundMax, differenceMax }: Repairs) =>
     info(
       'input to histogram_quantile needed to be fixed for monotonicity ' +
-        `(see https://prometheus.io/docs/prometheus/latest/querying/functions/#histogram_quantile)${ifNamed(name)}`,
+        `(see https://prometheus.io/docs/prometheus/latest/querying/functions/#histogram_quantile)${ifNamed(name)}, ` +
+        `from buckets ${formatGeneral(boundMin)} to ${formatGeneral(boundMax)}, with a max diff of ${twoDigits(differenceMax)}, ` +
+        `over ${samples} samples from ${second(firstMs)} to ${second(lastMs)}`,
     ),
   incompatibleTypes: (left: string, operator: string, right: string) =>
     info(`incompatible sample types encountered for binary operator "${operator}": ${left} ${operator} ${right}`),

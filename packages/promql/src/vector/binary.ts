@@ -104,6 +104,16 @@ export function setOperation(
   return operator === 'or' ? mergeEqual(frame, [...left, ...kept]) : kept;
 }
 
+// Users search for these errors, and Prometheus' test scripts compare them, so they begin with its texts.
+function manyToManyError(group: Labels, side: string, rivals: readonly Series[]): PromQLError {
+  const shown = rivals.map(({ labels }) => formatLabels(labels)).sort();
+  return new PromQLError(
+    'EXECUTION',
+    `found duplicate series for the match group ${formatLabels(group)} on the ${side} hand-side of the operation: ` +
+      `[${shown.join(', ')}];many-to-many matching not allowed: matching labels must be unique on one side`,
+  );
+}
+
 /** Returns which member of a group has the sample of each step. Two may not have one while the other side has any. */
 function partnersByStep({ labels, members }: Group, otherSide: Uint8Array, side: string): (Series | undefined)[] {
   const partners = new Array<Series | undefined>(otherSide.length);
@@ -111,12 +121,7 @@ function partnersByStep({ labels, members }: Group, otherSide: Uint8Array, side:
     for (let step = 0; step < partners.length; step++) {
       if (member.kinds[step] === NONE || otherSide[step] === 0) continue;
       const rival = partners[step];
-      if (rival)
-        throw new PromQLError(
-          'EXECUTION',
-          `many-to-many matching not allowed: ${formatLabels(rival.labels)} and ${formatLabels(member.labels)} on the ` +
-            `${side} side both match ${formatLabels(labels)}; match on more labels, or aggregate that side`,
-        );
+      if (rival) throw manyToManyError(labels, side, [rival, member]);
       partners[step] = member;
     }
   }
@@ -130,8 +135,13 @@ function resultLabels(operation: Operation, matching: Matching, own: Labels, par
 }
 
 function multipleMatchesError({ many }: Matching, labels: Labels): PromQLError {
-  const remedy = many ? 'the labels of the results must differ' : 'add group_left or group_right';
-  return new PromQLError('EXECUTION', `multiple matches for labels ${formatLabels(labels)}; ${remedy}`);
+  const rule = many
+    ? 'grouping labels must ensure unique matches'
+    : 'many-to-one matching must be explicit (group_left/group_right)';
+  return new PromQLError(
+    'EXECUTION',
+    `multiple matches for labels: ${rule}; the match group is ${formatLabels(labels)}`,
+  );
 }
 
 /** Applies an operator to the matching series of two vectors. */

@@ -61,9 +61,10 @@ export class Frame {
   readonly grid: Grid;
   readonly steps: number;
   readonly memory: SampleMemory;
-  readonly annotate: (annotation: Annotation) => void;
+  /** `offset` is a position in the query other than that of the operator's operand. */
+  readonly annotate: (annotation: Annotation, offset?: number) => void;
 
-  constructor(grid: Grid, memory: SampleMemory, annotate: (annotation: Annotation) => void) {
+  constructor(grid: Grid, memory: SampleMemory, annotate: (annotation: Annotation, offset?: number) => void) {
     this.grid = grid;
     this.steps = grid.steps;
     this.memory = memory;
