@@ -1155,6 +1155,9 @@ importers:
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../../packages/otlp-rows
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../../packages/promql
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto

@@ -19,6 +19,7 @@ import { acceptorsOf, queriersOf } from './cluster-view.ts';
 import type { RouterConfig } from './config.ts';
 import { createPublicFlight } from './flight/public-flight.ts';
 import { createHttpServer } from './http/http-server.ts';
+import { addPrometheusApi } from './prometheus/http-api.ts';
 import { type QuerierSource, runAction } from './querier-pool.ts';
 import { addTempoApi } from './tempo/http-api.ts';
 import { addStreamingQuerier } from './tempo/streaming-querier.ts';
@@ -74,20 +75,19 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   const removeCheck = readiness.add('router.queries', () => queries.check());
 
   const requests = createRequestMetrics('router', metrics, logger);
-  const api = createHttpServer({
-    access,
-    requests,
-    onError: (err, url) => logger.error({ err, url }, 'request failed'),
-  });
+  const onError = (err: unknown, url: string) => logger.error({ err, url }, 'request failed');
+  const notReady = async () => {
+    const { checks } = await readiness.report();
+    return Object.entries(checks).flatMap(([name, outcome]) => (outcome === 'ok' ? [] : [`${name}: ${outcome}`]));
+  };
+  const api = createHttpServer({ access, requests, onError });
+  addPrometheusApi(api, { config, source, requests, onError, notReady, version: programVersion });
   addTempoApi(api, {
     config,
     source,
     access,
     version: programVersion,
-    notReady: async () => {
-      const { checks } = await readiness.report();
-      return Object.entries(checks).flatMap(([name, outcome]) => (outcome === 'ok' ? [] : [`${name}: ${outcome}`]));
-    },
+    notReady,
     metricsText: () => metrics.text(),
   });
   await api.ready();

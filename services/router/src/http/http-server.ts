@@ -20,9 +20,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const app = fastify({ exposeHeadRoutes: true, routerOptions: { maxParamLength: 4096 } });
   app.setErrorHandler((error, request, reply) => {
     const { status, message } = httpError(error);
-    if (!(error instanceof GrpcError) && status >= 500) options.onError(error, request.url);
-    else if (status >= 500 && status !== 501)
-      options.requests.failed({ route: routeOf(request), status: String(status), reason: message });
+    reportError(options, request, error, { status, message });
     if (status === 401) reply.header('www-authenticate', challenge);
     return reply.code(status).type('text/plain; charset=utf-8').send(message);
   });
@@ -42,6 +40,18 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   );
   admitAccounts(app, options.access);
   return app;
+}
+
+/** Logs an error that isn't the client's. */
+export function reportError(
+  { onError, requests }: Pick<HttpServerOptions, 'onError' | 'requests'>,
+  request: FastifyRequest,
+  error: unknown,
+  { status, message }: { readonly status: number; readonly message: string },
+): void {
+  if (!(error instanceof GrpcError) && status >= 500) onError(error, request.url);
+  else if (status >= 500 && status !== 501)
+    requests.failed({ route: routeOf(request), status: String(status), reason: message });
 }
 
 /** The pattern of the URL. There are only a few of them. */

@@ -16,7 +16,14 @@ export interface QueryRouteOptions {
 const accounts = new WeakMap<FastifyRequest, Account>();
 
 /** Addresses for probes, which send no credentials. */
-const openAddresses: readonly (string | undefined)[] = ['/ready', '/status/version'];
+const openAddresses: readonly (string | undefined)[] = [
+  '/ready',
+  '/status/version',
+  '/-/healthy',
+  '/-/ready',
+  '/prometheus/-/healthy',
+  '/prometheus/-/ready',
+];
 
 /**
  * All other addresses need an account. This includes `/api/echo`, with which Grafana tests a data source and its

@@ -1,0 +1,177 @@
+// The endpoints of Prometheus' API that have parameters.
+import { Readable } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
+import { tenantHeader, tenantOf } from '@signaldb/access';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { formatQuery, PromQLError, selectorsIn, syntaxTreeOf } from '@signaldb/promql';
+import {
+  metricExemplarRows,
+  metricLabelRows,
+  metricMetadataRows,
+  metricSeriesRows,
+  parsePromqlResult,
+  type Ticket,
+  type TicketOf,
+} from '@signaldb/protocol';
+import type { RecordBatch } from 'apache-arrow';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { one, type QueryString, refuse } from '../http/params.ts';
+import { accountOf, checkComplete, clientGone, type QueryRouteOptions } from '../http/request.ts';
+import { collect, runTicket } from '../querier-pool.ts';
+import { invalid, Params, unescapeName } from './params.ts';
+import { answerParts, labelsJson, listParts, resultParts, valueText } from './result-json.ts';
+
+/** One request. */
+class Call {
+  readonly params: Params;
+  readonly notes = { warnings: [] as string[], infos: [] as string[] };
+  readonly request: FastifyRequest;
+  readonly #reply: FastifyReply;
+  readonly #options: QueryRouteOptions;
+
+  constructor(request: FastifyRequest, reply: FastifyReply, options: QueryRouteOptions) {
+    this.params = new Params(request);
+    this.request = request;
+    this.#reply = reply;
+    this.#options = options;
+  }
+
+  get tenant(): string {
+    return tenantOf(accountOf(this.request), one(this.request.headers as QueryString, tenantHeader));
+  }
+
+  /** Returns the rows of a complete answer. */
+  async ask(ticket: Ticket): Promise<readonly RecordBatch[]> {
+    const { source, config } = this.#options;
+    const wantedMs = this.params.durationMs('timeout') ?? Infinity;
+    const timeoutMs = Math.max(1, Math.min(wantedMs, config.queryTimeoutMs));
+    const messages = runTicket(source, ticket, { signal: clientGone(this.#reply), timeoutMs });
+    const { batches, outcome } = await collect(messages).catch((error) => {
+      if (error?.code !== Status.DEADLINE_EXCEEDED || wantedMs >= config.queryTimeoutMs) throw error;
+      throw new GrpcError(error.code, `the query took longer than ${timeoutMs} ms (parameter "timeout")`);
+    });
+    checkComplete(this.request, this.#reply, outcome);
+    if (outcome.status === 'PARTIAL') this.notes.warnings.push(`samples may be missing: ${outcome.reasons.join('; ')}`);
+    if (outcome.isCut && ticket.kind !== 'metric_metadata') this.notes.warnings.push('results truncated due to limit');
+    return batches;
+  }
+
+  async rows<Row>(ticket: Ticket, rows: { parse(batch: RecordBatch): Row[] }): Promise<Row[]> {
+    return (await this.ask(ticket)).flatMap((batch) => rows.parse(batch));
+  }
+
+  get query(): string {
+    return this.params.text('query') ?? invalid('query', 'it is missing; send it in the URL or in a form');
+  }
+
+  /** What the lists of series and labels share. */
+  get listing() {
+    const { tenant, params } = this;
+    return { tenant, match: params.texts('match[]'), ...params.listedRange(), limit: params.limit() };
+  }
+}
+
+async function evaluate(call: Call, times: Pick<TicketOf<'promql'>, 'startMs' | 'endMs' | 'stepMs'>) {
+  const { tenant, query: q, params } = call;
+  const lookbackMs = Math.max(0, params.durationMs('lookback_delta') ?? 0) || undefined;
+  const batches = await call.ask({ kind: 'promql', tenant, q, ...times, lookbackMs, limit: params.limit() });
+  const result = parsePromqlResult(batches);
+  call.notes.warnings.push(...result.warnings);
+  call.notes.infos.push(...result.infos);
+  return resultParts(result, times.endMs);
+}
+
+const missing = (name: string): never => invalid(name, 'it is missing; a range query needs start, end and step');
+const texts = (rows: readonly { text: string }[]) => listParts(rows, ({ text }) => JSON.stringify(text));
+
+/** Each returns `data` of its answer, as parts of JSON. */
+const endpoints = {
+  instant(call) {
+    const timeMs = call.params.timeMs('time') ?? Date.now();
+    return evaluate(call, { startMs: timeMs, endMs: timeMs });
+  },
+
+  range(call) {
+    const startMs = call.params.timeMs('start') ?? missing('start');
+    const endMs = call.params.timeMs('end') ?? missing('end');
+    const stepMs = call.params.durationMs('step') ?? missing('step');
+    if (endMs < startMs) invalid('end', 'end timestamp must not be before start time');
+    if (stepMs <= 0) invalid('step', 'it must be at least 1ms');
+    return evaluate(call, { startMs, endMs, stepMs });
+  },
+
+  async series(call) {
+    const { listing } = call;
+    if (listing.match.length === 0) refuse('no match[] parameter provided; send a selector such as match[]=up');
+    const rows = await call.rows({ kind: 'metric_series', ...listing }, metricSeriesRows);
+    return listParts(rows, ({ labels }) => labelsJson(labels));
+  },
+
+  labels: async (call) => texts(await call.rows({ kind: 'metric_labels', ...call.listing }, metricLabelRows)),
+
+  async labelValues(call) {
+    const label = unescapeName((call.request.params as { name: string }).name) || refuse('the label name is empty');
+    return texts(await call.rows({ kind: 'metric_label_values', ...call.listing, label }, metricLabelRows));
+  },
+
+  async metadata(call) {
+    const { tenant, params } = call;
+    // Here, a negative limit means none, and 0 means no metrics.
+    const limit = params.integer('limit') ?? -1;
+    const perMetric = Math.max(0, params.integer('limit_per_metric') ?? 0) || undefined;
+    const ticket = { tenant, metric: params.text('metric'), limit: limit > 0 ? limit : undefined };
+    const rows = limit === 0 ? [] : await call.rows({ kind: 'metric_metadata', ...ticket }, metricMetadataRows);
+    const families = Array.from(
+      Map.groupBy(rows, ({ name }) => name),
+      ([name, all]) => [name, all.slice(0, perMetric).map(({ type, help, unit }) => ({ type, help, unit }))],
+    );
+    return [JSON.stringify(Object.fromEntries(families))];
+  },
+
+  async exemplars(call) {
+    const range = call.params.listedRange();
+    if (range.endMs! < range.startMs!) invalid('end', 'end timestamp must not be before start timestamp');
+    const match = selectorsIn(call.query);
+    const ticket = { kind: 'metric_exemplars', tenant: call.tenant, match, ...range } as const;
+    return listParts(match.length === 0 ? [] : await call.rows(ticket, metricExemplarRows), (series) => {
+      const exemplars = series.exemplars.map(
+        ({ labels, value, timeMs }) =>
+          `{"labels":${labelsJson(labels)},"value":"${valueText(Number(value))}","timestamp":${timeMs / 1000}}`,
+      );
+      return `{"seriesLabels":${labelsJson(series.labels)},"exemplars":[${exemplars.join(',')}]}`;
+    });
+  },
+
+  format: async (call) => [JSON.stringify(formatQuery(call.query))],
+  parse: async (call) => [JSON.stringify(syntaxTreeOf(call.query))],
+} satisfies Record<string, (call: Call) => Promise<Iterable<string>>>;
+
+export type EndpointName = keyof typeof endpoints;
+
+/** Answers a request. Nothing is sent before the whole result is known, so a failure never looks like a short result. */
+export async function answer(
+  name: EndpointName,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  options: QueryRouteOptions,
+): Promise<FastifyReply> {
+  const call = new Call(request, reply, options);
+  const data = await endpoints[name](call).catch((error) => {
+    const isParseError = error instanceof GrpcError && /^\d+:\d+: parse error/.test(error.details);
+    if (!isParseError && !(error instanceof PromQLError)) throw error;
+    return invalid(call.params.text('query') ? 'query' : 'match[]', isParseError ? error.details : error.message);
+  });
+  const parts = answerParts(data, call.notes);
+  const first = parts.next();
+  return reply.type('application/json').send(first.done ? first.value : Readable.from(paced(first.value, parts)));
+}
+
+/** Lets other requests run between the parts of a large answer. */
+async function* paced(first: string, rest: Generator<string, string>): AsyncGenerator<string> {
+  yield first;
+  for (let isDone = false; !isDone; await setImmediate()) {
+    const { done, value } = rest.next();
+    yield value;
+    isDone = done === true;
+  }
+}

@@ -1,0 +1,116 @@
+// Prometheus' HTTP API: https://prometheus.io/docs/prometheus/latest/querying/api/
+import { challenge } from '@signaldb/access';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { busyHeader } from '@signaldb/protocol';
+import type { FastifyInstance, FastifyReply } from 'fastify';
+import { type HttpServerOptions, reportError } from '../http/http-server.ts';
+import { httpError } from '../http/http-status.ts';
+import type { QueryRouteOptions } from '../http/request.ts';
+import type { EndpointName } from './endpoints.ts';
+
+export interface PrometheusApiOptions extends QueryRouteOptions, Pick<HttpServerOptions, 'requests' | 'onError'> {
+  /** The checks that fail. Empty if the router is ready. */
+  readonly notReady: () => Promise<readonly string[]>;
+  readonly version: string;
+}
+
+/** Clients enable features by Prometheus' version. This is the one whose language and API the router supports. */
+const prometheusVersion = '3.14.0';
+/** The size limit of a form. A query with a variable of some thousand values fits. */
+const formBytesMax = 1 << 20;
+
+const paths: Readonly<Record<EndpointName, string>> = {
+  instant: 'query',
+  range: 'query_range',
+  series: 'series',
+  labels: 'labels',
+  labelValues: 'label/:name/values',
+  metadata: 'metadata',
+  exemplars: 'query_exemplars',
+  format: 'format_query',
+  parse: 'parse_query',
+};
+
+/** Adds the API under `/prometheus`, and the health checks there and at the root. */
+export function addPrometheusApi(app: FastifyInstance, options: PrometheusApiOptions): void {
+  for (const prefix of ['', '/prometheus']) {
+    app.get(`${prefix}/-/healthy`, (_, reply) => sendText(reply, 'SignalDB is healthy.\n'));
+    app.get(`${prefix}/-/ready`, async (_, reply) =>
+      (await options.notReady()).length === 0
+        ? sendText(reply, 'SignalDB is ready.\n')
+        : sendText(reply.code(503), 'SignalDB is not ready; /ready says why.\n'),
+    );
+  }
+  void app.register(async (api) => addRoutes(api, options), { prefix: '/prometheus/api/v1' });
+}
+
+const sendText = (reply: FastifyReply, text: string) => reply.type('text/plain; charset=utf-8').send(text);
+
+function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
+  const asText = { parseAs: 'string', bodyLimit: formBytesMax } as const;
+  api.removeAllContentTypeParsers();
+  api.addContentTypeParser('application/x-www-form-urlencoded', asText, (_, body, done) => done(null, body));
+  // Like Prometheus, ignore other bodies: the parameters may be in the URL.
+  api.addContentTypeParser('*', asText, (_, __, done) => done(null, undefined));
+  api.setErrorHandler((error, request, reply) => {
+    const { status, errorType } = kindOf(error);
+    const { message } = httpError(error);
+    reportError(options, request, error, { status, message });
+    if (status === 401) reply.header('www-authenticate', challenge);
+    return reply.code(status).send({ status: 'error', errorType, error: message });
+  });
+  api.setNotFoundHandler((request, reply) => {
+    const error = `there is no ${request.method} ${request.url.split('?')[0]}; docs/promql.md lists the addresses`;
+    return reply.code(404).send({ status: 'error', errorType: 'not_found', error });
+  });
+
+  const method = ['GET', 'POST'];
+  // The parser is loaded with the first request, because many installations have no metrics.
+  let endpoints: typeof import('./endpoints.ts') | undefined;
+  for (const [name, path] of Object.entries(paths) as [EndpointName, string][]) {
+    api.route({
+      method,
+      url: `/${path}`,
+      async handler(request, reply) {
+        endpoints ??= await import('./endpoints.ts');
+        return endpoints.answer(name, request, reply, options);
+      },
+    });
+  }
+  // With the field `features`, Grafana would take the server for Mimir.
+  const build = { revision: '', branch: '', buildUser: '', buildDate: '', goVersion: '' };
+  const constants = {
+    'status/buildinfo': { version: `${prometheusVersion}+signaldb.${options.version}`, ...build },
+    // SignalDB evaluates no rules.
+    rules: { groups: [] },
+    alerts: { alerts: [] },
+  };
+  for (const [path, data] of Object.entries(constants))
+    api.route({ method, url: `/${path}`, handler: async () => ({ status: 'success', data }) });
+}
+
+/** Grafana shows the text of an error only with the statuses 400, 422 and 503. */
+function kindOf(error: unknown): { status: number; errorType: string } {
+  const { status } = httpError(error);
+  if (!(error instanceof GrpcError)) return { status, errorType: status < 500 ? 'bad_data' : 'internal' };
+  switch (error.code) {
+    case Status.INVALID_ARGUMENT:
+      return { status, errorType: 'bad_data' };
+    case Status.UNAUTHENTICATED:
+    case Status.PERMISSION_DENIED:
+      return { status, errorType: 'unauthorized' };
+    case Status.CANCELLED:
+      return { status, errorType: 'canceled' };
+    case Status.DEADLINE_EXCEEDED:
+      return { status: 503, errorType: 'timeout' };
+    case Status.FAILED_PRECONDITION:
+    case Status.OUT_OF_RANGE:
+      return { status: 422, errorType: 'execution' };
+    case Status.RESOURCE_EXHAUSTED:
+      return error.metadata?.has(busyHeader)
+        ? { status: 503, errorType: 'unavailable' }
+        : { status: 422, errorType: 'execution' };
+    default:
+      return { status, errorType: status === 503 ? 'unavailable' : 'internal' };
+  }
+}

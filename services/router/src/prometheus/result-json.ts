@@ -1,0 +1,116 @@
+// Results of queries in Prometheus' JSON. It is written as text in parts, because a matrix can have millions of samples.
+import { bucketsOf, formatDecimal } from '@signaldb/promql';
+import type { PromqlResult, ResultHistogram, ResultSeries } from '@signaldb/protocol';
+
+/** Writes labels, given as names and values in turn, as a JSON object. */
+export function labelsJson(labels: readonly string[]): string {
+  let text = '';
+  for (let i = 0; i < labels.length; i += 2)
+    text += `${i === 0 ? '' : ','}${JSON.stringify(labels[i])}:${JSON.stringify(labels[i + 1])}`;
+  return `{${text}}`;
+}
+
+/** A sample's value. Like Prometheus, JavaScript uses an exponent below 1e-6 and from 1e21, but with fewer digits. */
+export function valueText(value: number): string {
+  const size = Math.abs(value);
+  if (size >= 1e-6 && size < Infinity) return String(value);
+  return size > 0 && size < 1e-6 ? String(value).replace(/e-(\d)$/, 'e-0$1') : formatDecimal(value);
+}
+
+function histogramJson(histogram: ResultHistogram): string {
+  const buckets = bucketsOf({ ...histogram, hint: 'unknown' }).flatMap(({ lower, upper, count }) => {
+    // Which bounds belong to the bucket: 0 the upper one, 1 the lower one, 3 both.
+    const hasLower = histogram.bounds ? lower === -Infinity : lower < 0 || (lower === 0 && upper === 0);
+    const kind = !hasLower ? 0 : histogram.bounds || upper > 0 || lower === -upper ? 3 : 1;
+    return count === 0 ? [] : [`[${kind},"${valueText(lower)}","${valueText(upper)}","${valueText(count)}"]`];
+  });
+  const totals = `"count":"${valueText(histogram.count)}","sum":"${valueText(histogram.sum)}"`;
+  return buckets.length === 0 ? `{${totals}}` : `{${totals},"buckets":[${buckets.join(',')}]}`;
+}
+
+/** A part of the answer ends when it has this many characters. */
+const partLengthMin = 64 << 10;
+
+function* matrixParts(matrix: readonly ResultSeries[]): Generator<string> {
+  // Most series have the times of the one before, so the beginning of each sample is kept.
+  const knownMs: number[] = [];
+  const beginnings: string[] = [];
+  let text = '';
+  for (const [place, { labels, timesMs, values, histograms }] of matrix.entries()) {
+    text += `${place === 0 ? '' : ','}{"metric":${labelsJson(labels)}`;
+    let isOpen = false;
+    for (let i = 0; i < values.length; i++) {
+      if (histograms?.[i]) continue;
+      const timeMs = timesMs[i]!;
+      const slot = i & 0x3fff;
+      if (knownMs[slot] !== timeMs) {
+        knownMs[slot] = timeMs;
+        beginnings[slot] = `"],[${timeMs / 1000},"`;
+      }
+      text += (isOpen ? beginnings[slot] : `,"values":[[${timeMs / 1000},"`) + valueText(values[i]!);
+      isOpen = true;
+      if (text.length < partLengthMin) continue;
+      yield text;
+      text = '';
+    }
+    if (isOpen) text += '"]]';
+    isOpen = false;
+    for (let i = 0; histograms && i < values.length; i++) {
+      const histogram = histograms[i];
+      if (!histogram) continue;
+      text += `${isOpen ? ',' : ',"histograms":['}[${timesMs[i]! / 1000},${histogramJson(histogram)}]`;
+      isOpen = true;
+      if (text.length < partLengthMin) continue;
+      yield text;
+      text = '';
+    }
+    text += isOpen ? ']}' : '}';
+  }
+  yield text;
+}
+
+function sampleJson({ labels, timesMs, values, histograms }: ResultSeries): string {
+  const [seconds, histogram] = [timesMs[0]! / 1000, histograms?.[0]];
+  const sample = histogram
+    ? `"histogram":[${seconds},${histogramJson(histogram)}]`
+    : `"value":[${seconds},"${valueText(values[0]!)}"]`;
+  return `{"metric":${labelsJson(labels)},${sample}}`;
+}
+
+/** Writes a JSON array in parts. */
+export function* listParts<T>(items: readonly T[], json: (item: T) => string): Generator<string> {
+  yield '[';
+  for (let i = 0; i < items.length; i++) yield (i === 0 ? '' : ',') + json(items[i]!);
+  yield ']';
+}
+
+/** Writes `data` of the answer to a query. A scalar or a string has the time `timeMs`. */
+export function* resultParts(result: PromqlResult, timeMs: number): Generator<string> {
+  yield `{"resultType":"${result.type}","result":`;
+  if (result.type === 'scalar') yield JSON.stringify([timeMs / 1000, formatDecimal(result.value)]);
+  else if (result.type === 'string') yield JSON.stringify([timeMs / 1000, result.value]);
+  else if (result.type === 'vector') yield* listParts(result.series, sampleJson);
+  else {
+    yield '[';
+    yield* matrixParts(result.series);
+    yield ']';
+  }
+  yield '}';
+}
+
+/** Writes a successful answer, in parts of which only the last may be short. */
+export function* answerParts(
+  data: Iterable<string>,
+  notes: { readonly warnings: readonly string[]; readonly infos: readonly string[] },
+): Generator<string, string> {
+  let text = '{"status":"success","data":';
+  for (const part of data) {
+    text += part;
+    if (text.length < partLengthMin) continue;
+    yield text;
+    text = '';
+  }
+  for (const [name, texts] of Object.entries(notes))
+    if (texts.length > 0) text += `,"${name}":${JSON.stringify(texts)}`;
+  return `${text}}`;
+}
