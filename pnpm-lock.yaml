@@ -496,6 +496,19 @@ importers:
         specifier: workspace:*
         version: link:../otlp-rows
 
+  packages/log-index:
+    dependencies:
+      '@signaldb/columns':
+        specifier: workspace:*
+        version: link:../columns
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../parquet
+    devDependencies:
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+
   packages/loki-streams:
     dependencies:
       '@signaldb/otlp':
@@ -768,6 +781,9 @@ importers:
 
   packages/side-files:
     dependencies:
+      '@signaldb/log-index':
+        specifier: workspace:*
+        version: link:../log-index
       '@signaldb/metric-engine':
         specifier: workspace:*
         version: link:../metric-engine

@@ -21,6 +21,10 @@ export interface SideFileKind {
 
 /** By the names that the tables in `@signaldb/tables` give them. */
 export const kinds: Readonly<Record<string, SideFileKind>> = {
+  wordIndex: {
+    build: async (file) => (await import('@signaldb/log-index')).buildWordIndex(file),
+    merge: async (parts) => (await import('@signaldb/log-index')).mergeWordIndexes(parts),
+  },
   seriesIndex: {
     async build(file, table) {
       const { buildSeriesIndex } = await import('@signaldb/metric-engine/index-file');

@@ -1,0 +1,3 @@
+export { buildWordIndex } from './build.ts';
+export { mergeWordIndexes } from './format.ts';
+export { type Needs, type WordIndex, wordIndexKind } from './word-index.ts';
