@@ -488,13 +488,40 @@ importers:
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../columns
+      '@signaldb/logql':
+        specifier: workspace:*
+        version: link:../logql
       '@signaldb/loki-streams':
         specifier: workspace:*
         version: link:../loki-streams
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../promql
+      '@signaldb/scan':
+        specifier: workspace:*
+        version: link:../scan
     devDependencies:
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../otlp-rows
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../parquet
+
+  packages/logql:
+    dependencies:
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../promql
+      '@signaldb/scan':
+        specifier: workspace:*
+        version: link:../scan
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
+      re2js:
+        specifier: 2.10.0
+        version: 2.10.0
 
   packages/log-index:
     dependencies:

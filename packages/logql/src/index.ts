@@ -1,0 +1,30 @@
+export {
+  type Expression,
+  isLogQuery,
+  type LabelFilter,
+  type LineFilter,
+  type LogQuery,
+  type MetricQuery,
+  type RangeAggregation,
+  type Stage,
+} from './ast.ts';
+export { LogQLError, type LogQLErrorCode } from './errors.ts';
+export {
+  asLogQLError,
+  type EvaluateOptions,
+  evaluateQuery,
+  type MetricResult,
+  type RangeRequest,
+  timesRead,
+} from './metric/evaluate.ts';
+export { compileSampler, pipelineError, type Sampling, samplingOf, seriesLabels } from './metric/sampler.ts';
+export { counterRate, quantileOfSorted } from './metric/window-functions.ts';
+export { formatQuery } from './parse/format.ts';
+export { parseLogQuery, parseQuery, parseSelector } from './parse/parse.ts';
+export { compileEntries, type LogEntry, loadLabels, type StoredEntry } from './pipeline/entries.ts';
+export { extractFields } from './pipeline/extract-fields.ts';
+export { type Label, Line } from './pipeline/line.ts';
+export { compileStages, passesLineFilter } from './pipeline/steps.ts';
+export { changesLine, isParser, mayChange, type Names, namesInFilter, namesUsed, readsLine } from './pipeline/usage.ts';
+export { joinNeeds, type Matcher, type Needs } from './values/regexp.ts';
+export { parseBytes, parseDuration, parseGoDuration, parseNumber } from './values/units.ts';

@@ -1,0 +1,129 @@
+// Selectors, line filters and label filters.
+import type { LabelFilter, LineFilter, LineTest } from '../ast.ts';
+import { ArgumentError } from '../errors.ts';
+import { compileIpRange } from '../values/ip.ts';
+import { matchesLinePattern, parseLinePattern } from '../values/line-pattern.ts';
+import { createMatcher, joinNeeds, type Matcher, needsText, Regexp } from '../values/regexp.ts';
+import { parseBytes, parseDuration, parseNumber, type Unit, unitReaders } from '../values/units.ts';
+import type { Tokens } from './tokens.ts';
+
+export const matchOperators = ['=', '!=', '=~', '!~'] as const;
+export const lineOperators = ['|=', '!=', '|~', '!~', '|>', '!>'] as const;
+
+/** Parses the operator and the value that follow a name. */
+export function parseMatcher(tokens: Tokens, name: string): Matcher {
+  const operator = tokens.expect(...matchOperators);
+  return tokens.compiled((text) =>
+    createMatcher(name, operator, operator.endsWith('~') ? tokens.countPattern(text) : text),
+  );
+}
+
+/** Parses `{…}`. Unless `allowEmpty` is set, one matcher has to exclude lines without its label. */
+export function parseMatchers(tokens: Tokens, allowEmpty = false): Matcher[] {
+  const first = tokens.peek();
+  tokens.expect('{');
+  const matchers = tokens.symbol() === '}' ? [] : tokens.list(() => parseMatcher(tokens, tokens.name()));
+  if (!tokens.take('}')) tokens.unexpected('} or ,');
+  if (allowEmpty || matchers.some(({ matches }) => !matches(''))) return matchers;
+  return tokens.fail(
+    'queries require at least one regexp or equality matcher that does not have an empty-compatible value; write app=~".+" instead of app=~".*"',
+    first,
+  );
+}
+
+const isIpNext = (tokens: Tokens, ahead = 0): boolean =>
+  tokens.symbol(ahead) === 'ip' && tokens.symbol(ahead + 1) === '(';
+
+function parseIp(tokens: Tokens, operator: string): { text: string; matches: (text: string) => boolean } {
+  if (!['|=', '=', '!='].includes(operator))
+    tokens.fail(`ip: invalid operation ${operator}; use |= or != for lines, and = or != for labels`);
+  tokens.expect('ip');
+  tokens.expect('(');
+  const range = tokens.compiled((text) => ({ text, matches: compileIpRange(text) }));
+  tokens.expect(')');
+  return range;
+}
+
+function patternTest(text: string): LineTest {
+  const pattern = parseLinePattern(text);
+  if (pattern.captures.some((name) => name !== '_'))
+    throw new ArgumentError('named captures are not allowed in a line filter; write <_>');
+  const needs = joinNeeds(
+    'and',
+    pattern.literals.map((literal) => needsText(literal)),
+  );
+  return { kind: 'pattern', text, matches: (line) => matchesLinePattern(pattern, line), needs };
+}
+
+function parseLineTest(tokens: Tokens, operator: LineFilter['operator']): LineTest {
+  if (isIpNext(tokens)) return { kind: 'ip', needs: undefined, ...parseIp(tokens, operator) };
+  return tokens.compiled((text): LineTest => {
+    if (operator[1] === '=')
+      return { kind: 'text', text, matches: (line) => line.includes(text), needs: needsText(text) };
+    if (operator[1] === '>') return patternTest(text);
+    const { test, needs } = new Regexp(tokens.countPattern(text));
+    return { kind: 'regexp', text, matches: test, needs };
+  });
+}
+
+/** Parses a line filter with its alternatives, such as `|= "a" or "b"`. */
+export function parseLineFilter(tokens: Tokens): LineFilter {
+  const operator = tokens.expect(...lineOperators);
+  const tests = [parseLineTest(tokens, operator)];
+  while (tokens.take('or')) tests.push(parseLineTest(tokens, operator));
+  return { type: 'line-filter', operator, tests };
+}
+
+/** The nanoseconds of a duration in Prometheus' or in Go's syntax. */
+export function durationOf(text: string): number | undefined {
+  const ms = parseDuration(text);
+  const ns = ms === undefined ? unitReaders.duration(text) : ms * 1e6;
+  return typeof ns === 'number' ? ns : undefined;
+}
+
+function parseConstant(tokens: Tokens): { unit: Unit; value: number; text: string } {
+  const sign = tokens.take('-', '+') ?? '';
+  const { kind, text } = tokens.peek();
+  if (kind !== 'number' && kind !== 'quantity') tokens.unexpected('a string, a number, a duration or a size');
+  const unit = kind === 'number' ? 'number' : durationOf(text) === undefined ? 'bytes' : 'duration';
+  const value = { number: parseNumber, duration: durationOf, bytes: parseBytes }[unit](text);
+  if (value === undefined || (sign !== '' && unit === 'bytes'))
+    tokens.fail(`${sign}${text} is not a number, a duration such as 1.5s, or a size such as 20KB`);
+  tokens.next();
+  return { unit, value: sign === '-' ? -value : value, text: sign + text };
+}
+
+function parseCondition(tokens: Tokens): LabelFilter {
+  if (tokens.take('(')) {
+    const filter = parseLabelFilter(tokens);
+    tokens.expect(')');
+    return filter;
+  }
+  const name = tokens.name();
+  if (tokens.symbol().endsWith('~') || (tokens.peek(1).kind === 'string' && ['=', '!='].includes(tokens.symbol())))
+    return { type: 'matcher', matcher: parseMatcher(tokens, name) };
+  const operator = tokens.expect('=', '==', '!=', '<', '<=', '>', '>=');
+  if (isIpNext(tokens))
+    return { type: 'ip', name, operator: operator === '=' ? '=' : '!=', ...parseIp(tokens, operator) };
+  if (tokens.peek().kind === 'string')
+    tokens.unexpected(`a number, a duration or a size after ${operator}; strings are compared with = and !=`);
+  return { type: 'comparison', name, operator: operator === '=' ? '==' : operator, ...parseConstant(tokens) };
+}
+
+/** Parses conditions joined by `and` and `or`. A comma or a space also means `and`. */
+export function parseLabelFilter(tokens: Tokens): LabelFilter {
+  const chain = (type: 'and' | 'or', continues: () => boolean, operand: () => LabelFilter) =>
+    tokens.nested((deepen) => {
+      let left = operand();
+      for (; continues(); deepen()) left = { type, left, right: operand() };
+      return left;
+    });
+  const isConditionNext = () => tokens.symbol() === '(' || (tokens.peek().kind === 'word' && tokens.symbol() !== 'or');
+  const conjunction = () =>
+    chain(
+      'and',
+      () => tokens.take('and', ',') !== undefined || isConditionNext(),
+      () => parseCondition(tokens),
+    );
+  return chain('or', () => tokens.take('or') !== undefined, conjunction);
+}

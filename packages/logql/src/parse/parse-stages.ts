@@ -1,0 +1,120 @@
+import type { Extraction, LabelFormat, NamedLabel, Stage } from '../ast.ts';
+import { ArgumentError } from '../errors.ts';
+import { parseTemplate } from '../template/parse-template.ts';
+import { parseJsonPath } from '../values/json-path.ts';
+import { parseLinePattern } from '../values/line-pattern.ts';
+import { Regexp } from '../values/regexp.ts';
+import { lineOperators, matchOperators, parseLabelFilter, parseLineFilter, parseMatcher } from './parse-filters.ts';
+import type { Tokens } from './tokens.ts';
+
+const isOneOf = (symbols: readonly string[], symbol: string): boolean => symbols.includes(symbol);
+
+function parseExtractions(tokens: Tokens): Extraction[] {
+  if (tokens.peek().kind !== 'word') return [];
+  return tokens.list(() => {
+    const name = tokens.name();
+    return tokens.take('=')
+      ? tokens.compiled((text) => ({ name, text, path: parseJsonPath(text) }))
+      : { name, text: name, path: [name] };
+  });
+}
+
+function parseLogfmt(tokens: Tokens): Stage {
+  const flags = new Set<string>();
+  while (tokens.peek().kind === 'flag') {
+    if (!['--strict', '--keep-empty'].includes(tokens.peek().text)) tokens.unexpected('--strict or --keep-empty');
+    flags.add(tokens.next().text);
+  }
+  return {
+    type: 'logfmt',
+    strict: flags.has('--strict'),
+    keepEmpty: flags.has('--keep-empty'),
+    extractions: parseExtractions(tokens),
+  };
+}
+
+function regexpStage(text: string): Stage {
+  const regexp = new Regexp(text);
+  if (regexp.names.size === 0)
+    throw new ArgumentError('at least one named capture must be supplied, such as (?P<name>\\w+)');
+  return { type: 'regexp', regexp };
+}
+
+function patternStage(text: string): Stage {
+  const pattern = parseLinePattern(text);
+  const names = pattern.captures.filter((name) => name !== '_').sort();
+  if (names.length === 0) throw new ArgumentError('at least one capture is required, such as <name>');
+  const twice = names.find((name, i) => name === names[i + 1]);
+  if (twice) throw new ArgumentError(`duplicate capture name (${twice})`);
+  return { type: 'pattern', text, pattern };
+}
+
+function parseFormats(tokens: Tokens): LabelFormat[] {
+  const names = new Set<string>();
+  return tokens.list(() => {
+    const first = tokens.peek();
+    const name = tokens.name();
+    if (name === '__error__') tokens.fail('__error__ cannot be formatted', first);
+    if (names.has(name))
+      tokens.fail(`multiple label name '${name}' not allowed in a single format operation; use two stages`, first);
+    names.add(name);
+    tokens.expect('=');
+    return tokens.peek().kind === 'word'
+      ? { name, from: tokens.name() }
+      : { name, template: tokens.compiled((text) => parseTemplate('label', text)) };
+  });
+}
+
+function parseNamedLabel(tokens: Tokens): NamedLabel {
+  const name = tokens.name();
+  return isOneOf(matchOperators, tokens.symbol()) ? { name, matcher: parseMatcher(tokens, name) } : { name };
+}
+
+function parseStage(tokens: Tokens): Stage {
+  const type = tokens.take(
+    'json',
+    'logfmt',
+    'regexp',
+    'pattern',
+    'unpack',
+    'decolorize',
+    'line_format',
+    'label_format',
+    'drop',
+    'keep',
+  );
+  switch (type) {
+    case 'json':
+      return { type, extractions: parseExtractions(tokens) };
+    case 'logfmt':
+      return parseLogfmt(tokens);
+    case 'regexp':
+      return tokens.compiled((text) => regexpStage(tokens.countPattern(text)));
+    case 'pattern':
+      return tokens.compiled(patternStage);
+    case 'unpack':
+    case 'decolorize':
+      return { type };
+    case 'line_format':
+      return { type, template: tokens.compiled((text) => parseTemplate('line', text)) };
+    case 'label_format':
+      return { type, formats: parseFormats(tokens) };
+    case 'drop':
+    case 'keep':
+      return { type, labels: tokens.list(() => parseNamedLabel(tokens)) };
+    default:
+      if (tokens.peek().kind !== 'word' && tokens.symbol() !== '(')
+        tokens.unexpected('a stage, such as json or a label filter');
+      return { type: 'label-filter', filter: parseLabelFilter(tokens) };
+  }
+}
+
+/** Parses the stages of a pipeline. It stops before `| unwrap`. */
+export function parseStages(tokens: Tokens): Stage[] {
+  const stages: Stage[] = [];
+  for (;;) {
+    if (isOneOf(lineOperators, tokens.symbol())) stages.push(parseLineFilter(tokens));
+    else if (tokens.symbol(1) !== 'unwrap' && tokens.take('|')) stages.push(parseStage(tokens));
+    else return stages;
+  }
+}

@@ -1,0 +1,225 @@
+// The line that passes through a pipeline. One object serves for all lines of a query, so a line allocates almost nothing.
+import { LabelMap } from '../template/value.ts';
+import { ByteCache } from './byte-cache.ts';
+
+/** Where a label comes from. */
+export type LabelKind = 'stream' | 'metadata' | 'parsed';
+
+/** A name, and its value in the current line. */
+export class Label {
+  readonly name: string;
+  /** Whether the query may use the value. */
+  readonly isWanted: boolean;
+  /** Whether it is one of the labels after which parsers stop. */
+  readonly isAwaited: boolean;
+  value: string | undefined = undefined;
+  kind: LabelKind = 'parsed';
+  /** Whether the line was stored with a stream label of this name. Dropping the label doesn't change that. */
+  isOfStream = false;
+  /** Whether a parser or a format has set it. */
+  isExtracted = false;
+  isListed = false;
+  /** The label with the suffix `_extracted`. */
+  twin: Label | undefined = undefined;
+
+  constructor(name: string, isWanted: boolean, isAwaited: boolean) {
+    this.name = name;
+    this.isWanted = isWanted;
+    this.isAwaited = isAwaited;
+  }
+}
+
+/** A key in a line, with the label that it becomes. */
+export interface Key {
+  readonly id: number;
+  /** Undefined if the query doesn't use it. */
+  readonly label: Label | undefined;
+  readonly name: string;
+  /** Whether the query may use keys that are nested in it. */
+  readonly isPrefix: boolean;
+}
+
+export interface LineOptions {
+  /** The labels that the query uses. Parsers skip the others. Undefined for all. */
+  readonly wanted?: ReadonlySet<string> | undefined;
+  /** Parsers stop when all of these are extracted, and so don't notice later faults of the line. */
+  readonly awaited?: ReadonlySet<string> | undefined;
+  /** The time of the current line. */
+  readonly timeNs: () => bigint;
+  /** The result of the template function `now`. */
+  readonly nowNs: bigint;
+}
+
+/** Lines can have ever new keys. Above this number, those of earlier lines are forgotten. */
+const labelsMax = 10_000;
+/** Nested keys repeat their prefix, so without a limit their names could be far longer than the line. */
+const nameLengthMax = 1024;
+const noBytes = Buffer.alloc(0);
+
+/** Makes a key a valid name: other characters become `_`, and a first digit gets one before it. */
+function nameOf(key: string, prefix: string): string {
+  const name = key.trim().replace(/\W/gu, '_');
+  if (prefix === '') return /^\d/.test(name) ? `_${name}` : name;
+  return name === '' ? prefix : `${prefix}_${name}`;
+}
+
+/** The text and the labels of the current line. */
+export class Line extends LabelMap {
+  /** The text is `bytes` from `start` to `end`, in UTF-8. */
+  bytes: Buffer = noBytes;
+  start = 0;
+  end = 0;
+  storedBytes = 0;
+  /** The number of awaited labels that are still missing. */
+  missing = 0;
+  /** The labels that have had a value in this line. */
+  readonly listed: Label[] = [];
+  readonly error: Label;
+  readonly errorDetails: Label;
+  readonly options: LineOptions;
+  #text: string | undefined;
+  readonly #pinned = new Map<string, Label>();
+  readonly #others = new Map<string, Label>();
+  #keys: ByteCache<Key> | undefined;
+  #values: ByteCache<string> | undefined;
+  #keyCount = 0;
+  readonly #awaitedCount: number;
+
+  constructor(options: LineOptions) {
+    super();
+    this.options = options;
+    this.#awaitedCount = options.awaited?.size ?? 2 ** 30;
+    this.error = this.pin('__error__');
+    this.errorDetails = this.pin('__error_details__');
+  }
+
+  /** Begins the next line, without labels. */
+  reset(bytes: Buffer, start: number, end: number): void {
+    this.bytes = bytes;
+    this.start = start;
+    this.end = end;
+    this.storedBytes = end - start;
+    this.#text = undefined;
+    this.missing = this.#awaitedCount;
+    for (let label = this.listed.pop(); label !== undefined; label = this.listed.pop()) {
+      label.value = undefined;
+      label.isOfStream = label.isExtracted = label.isListed = false;
+    }
+    if (this.#others.size > labelsMax) this.#forget();
+  }
+
+  #forget(): void {
+    this.#others.clear();
+    this.#keys?.clear();
+    for (const label of this.#pinned.values()) label.twin = undefined;
+  }
+
+  get text(): string {
+    this.#text ??= this.bytes.toString('utf8', this.start, this.end);
+    return this.#text;
+  }
+
+  set text(text: string) {
+    this.#text = text;
+    this.bytes = Buffer.from(text);
+    this.start = 0;
+    this.end = this.bytes.length;
+  }
+
+  /** The label of a name. The object is valid until the next line begins. */
+  label(name: string): Label {
+    let label = this.#pinned.get(name) ?? this.#others.get(name);
+    if (label) return label;
+    label = new Label(name, this.options.wanted?.has(name) ?? true, this.options.awaited?.has(name) ?? false);
+    this.#others.set(name, label);
+    return label;
+  }
+
+  /** The label of a name. The object is valid for all lines. */
+  pin(name: string): Label {
+    const label = this.label(name);
+    this.#pinned.set(name, label);
+    return label;
+  }
+
+  get(name: string): string {
+    return (this.#pinned.get(name) ?? this.#others.get(name))?.value ?? '';
+  }
+
+  all(): Map<string, string> {
+    return new Map(this.listed.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value] as const])));
+  }
+
+  /** Sets a label that the line was stored with. */
+  load(label: Label, value: string, kind: LabelKind): void {
+    if (!label.isListed) this.listed.push(label);
+    label.isListed = true;
+    label.value = value;
+    label.kind = kind;
+    if (kind === 'stream') label.isOfStream = true;
+  }
+
+  /** Sets a label, whatever it was before. */
+  set(label: Label, value: string): void {
+    if (label.isAwaited && !label.isExtracted) this.missing--;
+    label.isExtracted = true;
+    this.load(label, value, 'parsed');
+  }
+
+  /** The label in which a parser stores a field. Undefined if the field isn't needed, or has a value already. */
+  target(label: Label): Label | undefined {
+    let target = label;
+    if (label.isOfStream || (label.kind === 'metadata' && label.value !== undefined)) {
+      label.twin ??= this.label(`${label.name}_extracted`);
+      target = label.twin;
+    }
+    return target.isWanted && !target.isExtracted ? target : undefined;
+  }
+
+  /** Stores a field that a parser has found. */
+  extract(label: Label, value: string): void {
+    const target = this.target(label);
+    if (target) this.set(target, value);
+  }
+
+  /** Marks the line as one that a stage has failed for. */
+  fail(error: string, details: string): void {
+    this.load(this.error, error, 'parsed');
+    if (details !== '') this.load(this.errorDetails, details, 'parsed');
+  }
+
+  /** Whether a part of the line equals these bytes. */
+  has(wanted: Uint8Array, start: number, end: number): boolean {
+    if (end - start !== wanted.length) return false;
+    for (let i = 0; i < wanted.length; i++) if (this.bytes[start + i] !== wanted[i]) return false;
+    return true;
+  }
+
+  /** Decodes a part of the line. Short texts that repeat are decoded once. */
+  slice(start: number, end: number): string {
+    this.#values ??= new ByteCache();
+    return this.#values.get(0, this.bytes, start, end) ?? this.#values.put(this.bytes.toString('utf8', start, end));
+  }
+
+  /** The key in a part of the line. */
+  keyAt(parent: Key | undefined, start: number, end: number): Key {
+    this.#keys ??= new ByteCache();
+    return (
+      this.#keys.get(parent?.id ?? 0, this.bytes, start, end) ??
+      this.#keys.put(this.key(parent, this.bytes.toString('utf8', start, end)))
+    );
+  }
+
+  key(parent: Key | undefined, text: string): Key {
+    const name = nameOf(text, parent?.name ?? '');
+    const { wanted } = this.options;
+    const isShort = name.length <= nameLengthMax;
+    const isUsed = isShort && name !== '' && (wanted?.has(name) ?? true);
+    const isPrefix = isShort && (wanted === undefined || [...wanted].some((other) => other.startsWith(name)));
+    this.#keyCount = (this.#keyCount % 2 ** 30) + 1;
+    return { id: this.#keyCount, name, isPrefix, label: isUsed ? this.label(name) : undefined };
+  }
+}
+
+/** Runs a stage on the current line. Returns whether the line is kept. */
+export type Step = () => boolean;

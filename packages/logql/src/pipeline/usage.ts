@@ -1,0 +1,72 @@
+// What stages read and change. An engine uses this to move filters forward, and to skip columns and fields.
+import type { LabelFilter, Stage } from '../ast.ts';
+
+/** Names of labels. Undefined stands for all labels. */
+export type Names = ReadonlySet<string> | undefined;
+
+const errorNames = ['__error__', '__error_details__', '__preserve_error__'];
+
+/** The labels that a filter reads. */
+export function namesInFilter(filter: LabelFilter): string[] {
+  if (filter.type === 'matcher') return [filter.matcher.name];
+  if (filter.type === 'comparison') return [filter.name];
+  return filter.type === 'ip'
+    ? [filter.name, '__error__']
+    : [...namesInFilter(filter.left), ...namesInFilter(filter.right)];
+}
+
+const templatesOf = (stage: Stage) =>
+  stage.type === 'line_format'
+    ? [stage.template]
+    : stage.type === 'label_format'
+      ? stage.formats.flatMap((format) => ('template' in format ? [format.template] : []))
+      : [];
+
+/** The labels that a stage reads. Undefined if it may read all. */
+export function namesRead(stage: Stage): readonly string[] | undefined {
+  if (stage.type === 'label-filter') return namesInFilter(stage.filter);
+  const templates = templatesOf(stage);
+  if (templates.some(({ labels }) => !labels)) return undefined;
+  const renamed =
+    stage.type === 'label_format' ? stage.formats.flatMap((format) => ('from' in format ? [format.from] : [])) : [];
+  return [...renamed, ...templates.flatMap(({ labels }) => [...labels!])];
+}
+
+/** Whether the stage extracts labels from the line. */
+export const isParser = ({ type }: Stage): boolean => ['json', 'logfmt', 'regexp', 'pattern', 'unpack'].includes(type);
+
+export const changesLine = ({ type }: Stage): boolean =>
+  type === 'line_format' || type === 'unpack' || type === 'decolorize';
+
+/** Whether the stage reads the text or the time of the line. */
+export const readsLine = (stage: Stage): boolean =>
+  stage.type === 'line-filter' ||
+  isParser(stage) ||
+  changesLine(stage) ||
+  templatesOf(stage).some((template) => template.readsLine);
+
+/** Whether the stage may set, change or remove a label. */
+export function mayChange(stage: Stage, name: string): boolean {
+  if (errorNames.includes(name)) return stage.type !== 'line-filter';
+  if (stage.type === 'drop') return stage.labels.some((label) => label.name === name);
+  if (stage.type === 'label_format')
+    return stage.formats.some((format) => format.name === name || ('from' in format && format.from === name));
+  return stage.type === 'keep' || isParser(stage);
+}
+
+/** The labels on which the result of stages depends, if only `results` are used after them. */
+export function namesUsed(stages: readonly Stage[], results: Names): Names {
+  const names = new Set(results);
+  let usesAll = results === undefined;
+  for (const stage of stages.toReversed()) {
+    // A parser has to know all stored labels, even dropped ones, to name its fields.
+    if (usesAll && isParser(stage)) return undefined;
+    if (usesAll && stage.type === 'keep') for (const { name } of stage.labels) names.add(name);
+    const read = namesRead(stage);
+    usesAll = read === undefined || (usesAll && stage.type !== 'keep');
+    for (const name of read ?? []) names.add(name);
+  }
+  // A field gets the suffix if a stored label has its name.
+  for (const name of names) if (name.endsWith('_extracted')) names.add(name.slice(0, -'_extracted'.length));
+  return usesAll ? undefined : names;
+}

@@ -1,0 +1,312 @@
+// Runs templates. Loops and functions can make much from little, so all work for a line is counted against a limit.
+import { LogQLError } from '../errors.ts';
+import { templateFunctions } from './functions.ts';
+import type { Branch, Command, Node, Operand, Pipeline, Place, Template } from './nodes.ts';
+import { Time } from './time.ts';
+import { methodOf } from './time-functions.ts';
+import {
+  type Context,
+  entriesOf,
+  Integer,
+  isTrue,
+  LabelMap,
+  show,
+  TemplateFailure,
+  type TemplateFunction,
+  typeOf,
+  type Value,
+} from './value.ts';
+
+/** The work for one line, in characters that are read or written. A longer line allows more. */
+const workMin = 1 << 20;
+const workPerByte = 32;
+/** What a step of a loop or a call counts for, besides its texts. */
+const stepWork = 16;
+const depthMax = 200;
+
+const typeNames: Readonly<Record<string, string>> = {
+  s: 'string',
+  i: 'int',
+  f: 'float64',
+  t: 'time.Time',
+  d: 'time.Duration',
+};
+
+/** The line that a template is run for. */
+export interface TemplateInput extends Pick<Context, 'labels' | 'line' | 'timeNs' | 'nowNs'> {
+  /** The size of the line as it was stored. */
+  storedBytes(): number;
+}
+
+/** The arguments of a function: operands, and the result of the previous command. */
+interface Call {
+  readonly command: Place;
+  readonly operands: readonly Operand[];
+  readonly piped: readonly Value[];
+}
+
+type Jump = 'break' | 'continue' | undefined;
+
+/** Runs one template for many lines. */
+export class TemplateRunner implements Context {
+  readonly labels: LabelMap;
+  readonly line: () => string;
+  readonly timeNs: () => bigint;
+  readonly nowNs: bigint;
+  readonly #input: TemplateInput;
+  readonly #template: Template;
+  #variables: { readonly name: string; value: Value }[] = [];
+  #output = '';
+  #workLeft = 0;
+  #depth = 0;
+  /** The operand that was evaluated last. Go names it in some errors. */
+  #last: Place | undefined;
+
+  constructor(template: Template, input: TemplateInput) {
+    this.#template = template;
+    this.#input = input;
+    ({ labels: this.labels, line: this.line, timeNs: this.timeNs, nowNs: this.nowNs } = input);
+  }
+
+  /**
+   * Returns the text for the current line, or the failure.
+   * @throws LogQLError if the template does too much work
+   */
+  run(): string | TemplateFailure {
+    this.#variables = [{ name: '$', value: this.labels }];
+    this.#output = '';
+    this.#depth = 0;
+    this.#workLeft = workMin + workPerByte * this.#input.storedBytes();
+    try {
+      this.#nodes(this.#template.nodes, this.labels);
+      return this.#output;
+    } catch (error) {
+      if (error instanceof TemplateFailure) return error;
+      throw error;
+    }
+  }
+
+  check(length: number): void {
+    if (length > this.#workLeft)
+      throw new LogQLError(
+        'LIMIT',
+        `a template handles more than ${workMin} characters for one line, and more than ${workPerByte} times the line's size; use fewer loops or shorter texts`,
+      );
+  }
+
+  spend(length: number): void {
+    this.check(length);
+    this.#workLeft -= length;
+  }
+
+  #fail({ at, source }: Place, reason: string): never {
+    const { name } = this.#template;
+    const lines = this.#template.source.slice(0, at).split('\n');
+    throw new TemplateFailure(
+      `template: ${name}:${lines.length}:${Buffer.byteLength(lines.at(-1)!)}: executing "${name}" at <${source}>: ${reason}`,
+    );
+  }
+
+  #write(text: string): void {
+    this.spend(text.length);
+    this.#output += text;
+  }
+
+  #nodes(nodes: readonly Node[], dot: Value): Jump {
+    if (++this.#depth > depthMax) this.check(Infinity);
+    let jump: Jump;
+    for (let i = 0; i < nodes.length && !jump; i++) jump = this.#node(nodes[i]!, dot);
+    this.#depth--;
+    return jump;
+  }
+
+  #node(node: Node, dot: Value): Jump {
+    this.spend(stepWork);
+    switch (node.type) {
+      case 'text':
+        this.#write(node.text);
+        return undefined;
+      case 'action': {
+        const value = this.#pipeline(node.pipeline, dot);
+        if (node.pipeline.variables.length === 0) this.#write(value === undefined ? '<no value>' : show(value));
+        return undefined;
+      }
+      case 'break':
+      case 'continue':
+        return node.type;
+      case 'template': {
+        const nodes =
+          this.#template.definitions.get(node.name) ?? this.#fail(node, `template "${node.name}" not defined`);
+        const value = node.pipeline && this.#pipeline(node.pipeline, dot);
+        const outer = this.#variables;
+        this.#variables = [{ name: '$', value }];
+        this.#nodes(nodes, value);
+        this.#variables = outer;
+        return undefined;
+      }
+      default:
+        return this.#branch(node, dot);
+    }
+  }
+
+  #branch(node: Branch, dot: Value): Jump {
+    const known = this.#variables.length;
+    const value = this.#pipeline(node.pipeline, dot);
+    let jump: Jump;
+    if (node.type === 'range') jump = this.#range(node, value) ? undefined : this.#nodes(node.otherwise, dot);
+    else
+      jump = isTrue(value)
+        ? this.#nodes(node.body, node.type === 'with' ? value : dot)
+        : this.#nodes(node.otherwise, dot);
+    this.#variables.length = known;
+    return jump;
+  }
+
+  /** Returns whether there was any element. */
+  #range({ pipeline: { variables }, body }: Branch, value: Value): boolean {
+    const list = value instanceof Integer ? this.#numbersBelow(value) : value;
+    const items = Array.isArray(list) ? list.map((item, i): [Value, Value] => [new Integer(i), item]) : entriesOf(list);
+    if (!items && value !== undefined) this.#fail(this.#last!, `range can't iterate over ${show(value)}`);
+    this.spend((items?.length ?? 0) * stepWork);
+    const known = this.#variables.length;
+    for (const [key, item] of items ?? []) {
+      for (const [i, name] of variables.entries()) this.#variable(name).value = i === variables.length - 1 ? item : key;
+      const jump = this.#nodes(body, item);
+      this.#variables.length = known;
+      if (jump === 'break') break;
+    }
+    return Boolean(items?.length);
+  }
+
+  #numbersBelow({ value, type }: Integer): Value[] {
+    this.check(Number(value) * stepWork);
+    return Array.from({ length: Number(value) }, (_, i) => new Integer(i, type));
+  }
+
+  #variable(name: string): { value: Value } {
+    return (
+      this.#variables.findLast((variable) => variable.name === name) ??
+      this.#fail(this.#last!, `undefined variable: ${name}`)
+    );
+  }
+
+  #pipeline({ commands, variables, assigns }: Pipeline, dot: Value): Value {
+    let value: Value;
+    for (let i = 0; i < commands.length; i++)
+      value = this.#command(commands[i]!, dot, i === 0 ? [] : [value]) ?? undefined;
+    for (const name of variables) {
+      if (assigns) this.#variable(name).value = value;
+      else this.#variables.push({ name, value });
+    }
+    return value;
+  }
+
+  #command(command: Command, dot: Value, piped: readonly Value[]): Value {
+    const first = command.operands[0]!;
+    if (first.type === 'constant' && first.value === null) this.#fail(first, 'nil is not a command');
+    return this.#operand(first, dot, { command, operands: command.operands.slice(1), piped });
+  }
+
+  /** The arguments belong to the last field of the operand, or to its function if it has no fields. */
+  #operand(operand: Operand, dot: Value, call: Call = { command: operand, operands: [], piped: [] }): Value {
+    this.#last = operand;
+    const { fields } = operand;
+    const bare: Call =
+      fields.length > 1 || (fields.length > 0 && operand.type === 'function')
+        ? { command: operand, operands: [], piped: [] }
+        : call;
+    const hasArguments = call.operands.length + call.piped.length > 0;
+    if (fields.length === 0 && operand.type !== 'function' && hasArguments)
+      this.#fail(operand, `can't give argument to non-function ${operand.source}`);
+    let value = dot;
+    if (operand.type === 'constant') value = operand.value;
+    else if (operand.type === 'variable') value = this.#variable(operand.name).value;
+    else if (operand.type === 'pipeline') value = this.#pipeline(operand.pipeline, dot);
+    else if (operand.type === 'function')
+      value = this.#call(operand.name, templateFunctions.get(operand.name)!, operand, dot, bare);
+    for (let i = 0; i < fields.length && value !== undefined; i++) {
+      const name = fields[i]!;
+      const own = i === fields.length - 1 ? call : bare;
+      if (value instanceof LabelMap || value instanceof Map) {
+        if (own === call && hasArguments) this.#fail(operand, `${name} is not a method but has arguments`);
+        value = value.get(name) ?? null;
+        continue;
+      }
+      if (value === null) this.#fail(this.#last, `nil pointer evaluating interface {}.${name}`);
+      const method =
+        methodOf(value, name) ??
+        this.#fail(
+          this.#last,
+          `can't evaluate field ${name} in type ${i > 0 && dot instanceof Map ? 'interface {}' : typeOf(value)}`,
+        );
+      value = this.#call(name, method, operand, dot, own);
+    }
+    return value;
+  }
+
+  #call(
+    name: string,
+    { parameters, call }: TemplateFunction,
+    place: Place,
+    dot: Value,
+    { command, operands, piped }: Call,
+  ): Value {
+    const isVariadic = parameters.endsWith('*');
+    const fixed = parameters.length - (isVariadic ? 2 : 0);
+    const count = operands.length + piped.length;
+    if (isVariadic ? count < fixed : count !== fixed)
+      this.#fail(
+        place,
+        `wrong number of args for ${name}: want ${isVariadic ? `at least ${fixed} got ${operands.length}` : `${fixed} got ${count}`}`,
+      );
+    const values: unknown[] = [];
+    for (let i = 0; i < count; i++) {
+      const operand = operands[i];
+      const value = operand ? this.#operand(operand, dot) : piped[0];
+      this.spend(stepWork + sizeOf(value));
+      if ((name === 'and' || name === 'or') && isTrue(value) === (name === 'or')) return value;
+      const type = parameters[Math.min(i, fixed)]!;
+      values.push(type === 'a' ? value : this.#convert(value, type, operand));
+    }
+    try {
+      const result = call(this, ...(values as never[]));
+      this.spend(sizeOf(result));
+      return result;
+    } catch (error) {
+      if (error instanceof TemplateFailure) this.#fail(command, `error calling ${name}: ${error.message}`);
+      throw error;
+    }
+  }
+
+  /** A constant takes the type of its parameter if it can. Other values must have that type already. */
+  #convert(value: Value, type: string, operand: Operand | undefined): unknown {
+    const wanted = typeNames[type]!;
+    if (typeOf(value) === wanted) return type === 'i' ? Number((value as Integer).value) : value;
+    if (operand?.type !== 'constant' || value instanceof Time)
+      this.#fail(
+        this.#last!,
+        value === undefined
+          ? `invalid value; expected ${wanted}`
+          : `wrong type for value; expected ${wanted}; got ${value === null ? 'interface {}' : typeOf(value)}`,
+      );
+    const number = value instanceof Integer ? Number(value.value) : value;
+    if (type === 'f' && typeof number === 'number') return number;
+    if (type === 'i' && Number.isInteger(number)) return number;
+    if (type === 'd' && Number.isInteger(number)) return new Integer(number as number, 'time.Duration');
+    if (type === 't') this.#fail(operand, `can't handle ${operand.source} for arg of type time.Time`);
+    return this.#fail(
+      operand,
+      `expected ${type === 's' ? 'string' : type === 'f' ? 'float' : 'integer'}; found ${operand.source}`,
+    );
+  }
+}
+
+/** About the length of a value's text. */
+function sizeOf(value: Value): number {
+  if (typeof value === 'string') return value.length;
+  if (typeof value !== 'object' || value === null || value instanceof Integer || value instanceof Time) return 0;
+  let size = 0;
+  for (const [key, item] of (value instanceof LabelMap ? value.all() : value).entries())
+    size += 1 + sizeOf(key) + sizeOf(item);
+  return size;
+}

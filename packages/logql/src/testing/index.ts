@@ -1,0 +1,9 @@
+export {
+  type Random,
+  type RandomLine,
+  randomLine,
+  randomLogQuery,
+  randomMetricQuery,
+  seededRandom,
+} from './random-logs.ts';
+export { referenceMetric, referenceSearch } from './reference.ts';

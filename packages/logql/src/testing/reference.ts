@@ -1,0 +1,103 @@
+// The reference interpreter. It defines what queries mean: every stage runs on every line, in the order of the query
+// and with all labels, and every window is computed from its samples.
+import { FLOAT, type Labels, labelsKey } from '@signaldb/promql/vector';
+import type { LogQuery, MetricQuery, RangeAggregation } from '../ast.ts';
+import { type EvaluateOptions, evaluateQuery, type MetricResult, type RangeSource } from '../metric/evaluate.ts';
+import { compileSampler, pipelineError, samplingOf, seriesLabels } from '../metric/sampler.ts';
+import { counterRate, quantileOfSorted } from '../metric/window-functions.ts';
+import { compileEntries, type LogEntry, loadLabels, type StoredEntry } from '../pipeline/entries.ts';
+import { Line } from '../pipeline/line.ts';
+
+/** The selected entries, oldest first. */
+const select = ({ matchers }: LogQuery, entries: readonly StoredEntry[]): StoredEntry[] =>
+  entries
+    .filter(({ stream, metadata }) =>
+      matchers.every(({ name, matches }) => matches(stream.get(name) ?? metadata.get(name) ?? '')),
+    )
+    .sort((a, b) => Number(a.timeNs - b.timeNs));
+
+export interface ReferenceSearch {
+  readonly startNs: bigint;
+  readonly endNs: bigint;
+  readonly limit: number;
+  readonly direction: 'backward' | 'forward';
+}
+
+/** Answers a log query. */
+export function referenceSearch(
+  query: LogQuery,
+  entries: readonly StoredEntry[],
+  { startNs, endNs, limit, direction }: ReferenceSearch,
+): LogEntry[] {
+  const run = compileEntries(query.stages, 0n);
+  const found = select(query, entries).flatMap((entry) =>
+    entry.timeNs >= startNs && entry.timeNs < endNs ? (run(entry) ?? []) : [],
+  );
+  return (direction === 'backward' ? found.reverse() : found).slice(0, limit);
+}
+
+function valueOfWindow({ operator, parameter, rangeNs }: RangeAggregation, values: readonly number[]): number {
+  const seconds = Number(rangeNs) / 1e9;
+  const sum = values.reduce((a, b) => a + b);
+  const variance = values.reduce((squares, value) => squares + (value - sum / values.length) ** 2, 0) / values.length;
+  return {
+    count_over_time: sum,
+    absent_over_time: 1,
+    bytes_over_time: sum,
+    sum_over_time: sum,
+    rate: sum / seconds,
+    bytes_rate: sum / seconds,
+    rate_counter: counterRate(Float64Array.from(values), seconds),
+    avg_over_time: sum / values.length,
+    min_over_time: values.reduce((a, b) => (b < a || Number.isNaN(a) ? b : a)),
+    max_over_time: values.reduce((a, b) => (b > a || Number.isNaN(a) ? b : a)),
+    first_over_time: values[0]!,
+    last_over_time: values.at(-1)!,
+    stdvar_over_time: variance,
+    stddev_over_time: Math.sqrt(variance),
+    quantile_over_time: quantileOfSorted(parameter ?? 0, Float64Array.from(values).sort()),
+  }[operator];
+}
+
+const sourceOf =
+  (entries: readonly StoredEntry[]): RangeSource =>
+  async ({ range, timesNs, frame }) => {
+    const sampling = samplingOf(range);
+    let timeNs = 0n;
+    const line = new Line({ awaited: sampling.awaited, timeNs: () => timeNs, nowNs: 0n });
+    const sample = compileSampler(line, sampling);
+    const windows = new Map<string, { labels: Labels; steps: number[][] }>();
+    for (const entry of select(range.logs, entries)) {
+      timeNs = entry.timeNs;
+      const steps = [...timesNs.keys()].filter(
+        (step) => timeNs > timesNs[step]! - range.offsetNs - range.rangeNs && timeNs <= timesNs[step]! - range.offsetNs,
+      );
+      if (steps.length === 0) continue;
+      const bytes = Buffer.from(entry.line);
+      line.reset(bytes, 0, bytes.length);
+      loadLabels(line, entry);
+      const value = sample();
+      if (value === undefined) continue;
+      if (line.error.value !== undefined) throw pipelineError(line);
+      const labels = seriesLabels(line, sampling.grouping);
+      const series = windows.get(labelsKey(labels)) ?? { labels, steps: timesNs.map((): number[] => []) };
+      windows.set(labelsKey(labels), series);
+      for (const step of steps) series.steps[step]!.push(value);
+    }
+    return Array.from(windows.values(), ({ labels, steps }) => {
+      const series = frame.series(labels);
+      for (const [step, values] of steps.entries()) {
+        if (values.length === 0) continue;
+        series.kinds[step] = FLOAT;
+        series.values[step] = valueOfWindow(range, values);
+      }
+      return series;
+    });
+  };
+
+/** Answers a metric query. */
+export const referenceMetric = (
+  query: MetricQuery,
+  entries: readonly StoredEntry[],
+  options: EvaluateOptions,
+): Promise<MetricResult> => evaluateQuery(query, sourceOf(entries), options);

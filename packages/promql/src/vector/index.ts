@@ -1,0 +1,10 @@
+// What another language needs to evaluate operators on vectors, without the parser and the functions of PromQL.
+export { PromQLError } from '../errors.ts';
+export { formatGeneral } from '../format-number.ts';
+export { arithmetic, type Grouping, isComparison, isSetOperator, type Matching } from '../operators.ts';
+export { aggregate, aggregateTop, compareFloats } from './aggregate.ts';
+export { setOperation, vectorWithScalar, vectorWithVector } from './binary.ts';
+export { Frame, SampleMemory } from './frame.ts';
+export { compareLabels, filterLabels, type Labels, labelsFrom, labelsKey, labelValue, withLabel } from './labels.ts';
+export { relabel } from './relabel.ts';
+export { FLOAT, hasSamples, NONE, type Series, type Vector } from './series.ts';
