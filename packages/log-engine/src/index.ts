@@ -1,1 +1,5 @@
 export { GroupLabels, type LabelSet, labelsOfRows } from './labels/index.ts';
+export { evaluateMetric, type MetricOptions } from './metric/evaluate-metric.ts';
+export { type ScanOptions, type SearchOptions, scanLogs, searchLogs } from './search/search-logs.ts';
+export { type LogGroup, logGroup, type RunOptions, Stats } from './select/log-group.ts';
+export { selectRows } from './select/select-rows.ts';

@@ -1,0 +1,46 @@
+import type { LogGroup } from '../select/log-group.ts';
+import type { Part } from '../select/rows.ts';
+
+/** A row that has passed the pipeline. */
+export interface Hit {
+  readonly timeNs: bigint;
+  readonly group: LogGroup;
+  /** The slice in which it was found. */
+  readonly part: Omit<Part, 'rows'>;
+  readonly row: number;
+}
+
+/** Of two rows with the same time, the one that was stored later counts as newer. */
+function compareAge(a: Hit, b: Hit): number {
+  if (a.timeNs !== b.timeNs) return a.timeNs < b.timeNs ? -1 : 1;
+  if (a.group.key !== b.group.key) return a.group.key < b.group.key ? -1 : 1;
+  return a.part.first + a.row - b.part.first - b.row;
+}
+
+/** Keeps the newest or the oldest rows. */
+export class FirstRows {
+  /** Once the limit is reached, the time of the last row that is kept. Rows beyond it are of no use. */
+  cutoffNs: bigint | undefined;
+  readonly #hits: Hit[] = [];
+  readonly #limit: number;
+  readonly #sign: number;
+
+  constructor(limit: number, direction: 'backward' | 'forward') {
+    this.#limit = limit;
+    this.#sign = direction === 'backward' ? -1 : 1;
+  }
+
+  /** Returns whether the cutoff has changed. */
+  add(hit: Hit): boolean {
+    const isFull = this.#hits.push(hit) >= this.#limit * (this.cutoffNs === undefined ? 1 : 2);
+    if (isFull) this.sorted();
+    return isFull;
+  }
+
+  /** The rows so far, in the order of the direction. It also updates the cutoff. */
+  sorted(): readonly Hit[] {
+    this.#hits.sort((a, b) => this.#sign * compareAge(a, b)).splice(this.#limit);
+    this.cutoffNs = this.#hits[this.#limit - 1]?.timeNs;
+    return this.#hits;
+  }
+}

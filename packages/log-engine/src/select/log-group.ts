@@ -1,0 +1,59 @@
+import type { RowGroup, RowRange } from '@signaldb/columns';
+import type { Needs } from '@signaldb/logql';
+
+/** Times in nanoseconds since 1970. Both ends are included. */
+export interface TimeRange {
+  readonly min: bigint;
+  readonly max: bigint;
+}
+
+/** A row group of a file of `logs`, or a batch of recent rows. */
+export interface LogGroup {
+  /** A unique and permanent name for the group. */
+  readonly key: string;
+  readonly rows: RowGroup;
+  /** Its approximate size in storage or memory. */
+  readonly bytes: number;
+  /** Bounds of the rows' times. They may be wider. */
+  readonly times: TimeRange;
+  /** Asks the side file which rows may have what a query needs, in ascending order. Undefined if there is none. */
+  readonly rowsWith?: ((needs: Needs) => Promise<readonly RowRange[] | undefined>) | undefined;
+}
+
+interface LogGroupOptions extends Pick<LogGroup, 'rowsWith'> {
+  readonly bytes?: number;
+  /** Bounds to use if the rows themselves have none. */
+  readonly times?: { readonly min?: bigint | undefined; readonly max?: bigint | undefined };
+}
+
+/** Creates a group of rows. `key` is its unique and permanent name. */
+export function logGroup(key: string, rows: RowGroup, { bytes = 0, times, rowsWith }: LogGroupOptions = {}): LogGroup {
+  return {
+    key,
+    rows,
+    bytes,
+    rowsWith,
+    times: rows.range('time') ?? { min: times?.min ?? -(2n ** 63n), max: times?.max ?? 2n ** 63n - 1n },
+  };
+}
+
+/** What queries have read. */
+export class Stats {
+  /** The lines that the selector has selected. */
+  lines = 0;
+  /** The bytes of the lines that were read. */
+  bytes = 0;
+  groupsRead = 0;
+  /** The groups that the side file has excluded. */
+  groupsSkipped = 0;
+}
+
+/** What every query needs. */
+export interface RunOptions {
+  readonly groups: readonly LogGroup[];
+  readonly signal?: AbortSignal | undefined;
+  /** The memory for the query's lines or series, without the columns that it reads. Default 256 MiB. */
+  readonly memoryBytesMax?: number | undefined;
+  /** The query adds to it. */
+  readonly stats?: Stats | undefined;
+}

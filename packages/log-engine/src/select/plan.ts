@@ -1,0 +1,69 @@
+// Divides a query into the filters that work on whole columns, and the stages that have to run line by line.
+import {
+  changesLine,
+  joinNeeds,
+  type LabelFilter,
+  type LineFilter,
+  type Matcher,
+  mayChange,
+  type Needs,
+  namesInFilter,
+  type Stage,
+} from '@signaldb/logql';
+
+/** Matchers of stored labels, joined by `and` and `or`. */
+export type Condition =
+  | { readonly type: 'matcher'; readonly matcher: Matcher }
+  | { readonly type: 'and' | 'or'; readonly left: Condition; readonly right: Condition };
+
+export interface Plan {
+  /** The selector, and the label filters whose labels no earlier stage can change. */
+  readonly conditions: readonly Condition[];
+  /** The line filters that see the line as it is stored. */
+  readonly lineFilters: readonly LineFilter[];
+  /** The other stages, in their order. */
+  readonly stages: readonly Stage[];
+  /** What the side file is asked for. */
+  readonly textNeeds: Needs | undefined;
+  readonly traceNeeds: Needs | undefined;
+}
+
+const isCondition = (filter: LabelFilter): filter is Condition =>
+  filter.type === 'matcher' ||
+  ((filter.type === 'and' || filter.type === 'or') && isCondition(filter.left) && isCondition(filter.right));
+
+function traceNeedsOf(condition: Condition): Needs | undefined {
+  if (condition.type !== 'matcher')
+    return joinNeeds(condition.type, [condition.left, condition.right].map(traceNeedsOf));
+  const { name, operator, value } = condition.matcher;
+  return name === 'trace_id' && operator === '=' && value !== '' ? { type: 'trace', id: value } : undefined;
+}
+
+export function planOf(matchers: readonly Matcher[], all: readonly Stage[]): Plan {
+  const conditions = matchers.map((matcher): Condition => ({ type: 'matcher', matcher }));
+  const lineFilters: LineFilter[] = [];
+  const stages: Stage[] = [];
+  const isStored = (name: string) => !stages.some((stage) => mayChange(stage, name));
+  for (const stage of all) {
+    if (stage.type === 'line-filter' && !stages.some(changesLine)) lineFilters.push(stage);
+    else if (stage.type === 'label-filter' && isCondition(stage.filter) && namesInFilter(stage.filter).every(isStored))
+      conditions.push(stage.filter);
+    else stages.push(stage);
+  }
+  const positive = lineFilters.filter(({ operator }) => operator[0] === '|');
+  return {
+    conditions,
+    lineFilters,
+    stages,
+    textNeeds: joinNeeds(
+      'and',
+      positive.map(({ tests }) =>
+        joinNeeds(
+          'or',
+          tests.map(({ needs }) => needs),
+        ),
+      ),
+    ),
+    traceNeeds: joinNeeds('and', conditions.map(traceNeedsOf)),
+  };
+}

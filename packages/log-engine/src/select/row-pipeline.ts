@@ -1,0 +1,101 @@
+// Runs stages on single rows. A row gets only the stored labels that the query uses.
+import { isParser, type Label, Line, loadLabels, type Names, readsLine, type Stage } from '@signaldb/logql';
+import { GroupLabels, type LabelColumn } from '../labels/index.ts';
+import type { Run } from './run.ts';
+import type { Selected } from './select-parts.ts';
+import { readTimes, type Times } from './times.ts';
+
+/** A query that uses all labels reads them as columns if a group has at most this many names. Otherwise it goes by row. */
+const columnsMax = 64;
+const noBytes = Buffer.alloc(0);
+
+/** A stored label of a part. */
+interface Source {
+  readonly label: Label;
+  /** Equal values have equal codes. */
+  readonly column: LabelColumn;
+  /** Not 0 in the rows that have it as a stream label. It is read only if a parser may clash with it. */
+  readonly stream: LabelColumn['codes'] | undefined;
+}
+
+/** The rows of one part. */
+export interface OpenRows {
+  /** Makes a row the current line. */
+  readonly load: (row: number) => void;
+  /** All labels that `load` sets. Undefined if they aren't read as columns. */
+  readonly columns: readonly LabelColumn[] | undefined;
+}
+
+/** The line of a query, and the way to fill it from rows. */
+export class RowPipeline {
+  readonly line: Line;
+  /** Whether the stages read the text or the time of the line. Otherwise rows with equal labels have equal results. */
+  readonly readsLines: boolean;
+  /** The greatest number of rows between two pauses. A template may take a millisecond for a line. */
+  readonly chunkMax: number;
+  readonly #wanted: Names;
+  readonly #hasParser: boolean;
+  readonly #hasTemplate: boolean;
+  readonly #run: Run;
+  #times: Times | undefined;
+  #row = 0;
+
+  constructor(
+    stages: readonly Stage[],
+    { wanted, awaited }: { readonly wanted: Names; readonly awaited?: Names },
+    run: Run,
+  ) {
+    this.line = new Line({
+      wanted,
+      awaited,
+      nowNs: run.nowNs,
+      timeNs: () => this.#times!.longs[this.#times!.codes[this.#row]!]!,
+    });
+    this.readsLines = stages.some(readsLine);
+    this.#wanted = wanted;
+    this.#hasParser = stages.some(isParser);
+    this.#hasTemplate = stages.some(({ type }) => type === 'line_format' || type === 'label_format');
+    this.chunkMax = this.#hasTemplate ? 64 : 4096;
+    this.#run = run;
+  }
+
+  /** Reads the labels of a part. The result is valid until the next call. */
+  async open({ slice, lines }: Selected): Promise<OpenRows> {
+    const { line } = this;
+    const labels = new GroupLabels(slice, this.#run.signal);
+    if (this.#hasTemplate && this.readsLines) this.#times = await readTimes(slice, this.#run.signal);
+    const { bytes = noBytes, starts, ends } = lines?.values ?? {};
+    const begin = (row: number) => {
+      this.#row = row;
+      const code = lines ? lines.codes[row]! : 0;
+      line.reset(bytes, code && starts![code]!, code && ends![code]!);
+    };
+    const names = this.#wanted ?? new Set(Object.values(await labels.names()).flat());
+    if (this.#wanted === undefined && names.size > columnsMax) {
+      const labelsOf = await labels.rowReader();
+      const load = (row: number) => {
+        begin(row);
+        loadLabels(line, labelsOf(row));
+      };
+      return { load, columns: undefined };
+    }
+    const sources = (await Promise.all([...names].map((name) => this.#read(labels, name)))).flat();
+    const load = (row: number) => {
+      begin(row);
+      for (let i = 0; i < sources.length; i++) {
+        const { label, column, stream } = sources[i]!;
+        const code = column.codes[row]!;
+        if (code !== 0) line.load(label, column.text(code), stream?.[row] ? 'stream' : 'metadata');
+      }
+    };
+    return { load, columns: sources.map(({ column }) => column) };
+  }
+
+  async #read(labels: GroupLabels, name: string): Promise<Source[]> {
+    const column = await labels.distinctLabel(name);
+    if (!column) return [];
+    return [
+      { label: this.line.pin(name), column, stream: this.#hasParser ? (await labels.stream(name))?.codes : undefined },
+    ];
+  }
+}

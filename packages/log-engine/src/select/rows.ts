@@ -1,0 +1,80 @@
+// Lists of rows, and parts of row groups.
+import type { RowGroup, RowRange } from '@signaldb/columns';
+
+/** Numbers of rows, in ascending order. The array may be shared, so it must not be changed. */
+export type Rows = Uint32Array;
+
+/** The writer starts a new page of `logs` after this many rows. Other files are read correctly too, only with more bytes. */
+const pageRows = 4096;
+
+let counting = new Uint32Array(0);
+
+/** The numbers from 0 to `count` − 1. */
+export function firstRows(count: number): Rows {
+  if (count > counting.length) counting = new Uint32Array(Math.max(count, 1 << 17)).map((_, row) => row);
+  return counting.subarray(0, count);
+}
+
+/** The rows at whose position `marks` has the wanted value. */
+export function rowsMarked(rows: Rows, marks: Uint8Array, wanted = 1): Rows {
+  const kept = new Uint32Array(rows.length);
+  let count = 0;
+  for (let i = 0; i < rows.length; i++) if (marks[i] === wanted) kept[count++] = rows[i]!;
+  return kept.subarray(0, count);
+}
+
+/** Some rows within a slice of a row group. */
+export interface Part {
+  /** The slice. Its columns have only the pages of these rows. */
+  readonly slice: RowGroup;
+  /** The number that the slice's first row has in the whole group. */
+  readonly first: number;
+  /** Numbers within the slice. */
+  readonly rows: Rows;
+}
+
+/** Consecutive rows of a group as a group of their own. */
+export function sliceOf(group: RowGroup, { from, to }: RowRange): RowGroup {
+  if (to - from === group.rows) return group;
+  const prefix = `rows ${from} to ${to}\0`;
+  return {
+    rows: to - from,
+    leaves: group.leaves,
+    range: (path) => group.range(path),
+    read: (paths, signal) => group.readRows(paths, from, to, signal),
+    readRows: (paths, start, end, signal) => group.readRows(paths, from + start, from + end, signal),
+    derived: (key, make) => group.derived(prefix + key, make),
+    known: (key) => group.known(prefix + key),
+  };
+}
+
+/** The position of the first row that isn't below `row`. */
+function positionOf(rows: Rows, row: number): number {
+  let [from, to] = [0, rows.length];
+  while (from < to) {
+    const middle = (from + to) >> 1;
+    if (rows[middle]! < row) from = middle + 1;
+    else to = middle;
+  }
+  return from;
+}
+
+/** Divides a part into the runs of pages that have its rows. It stays whole if most of its pages have some. */
+export function byPages(part: Part): Part[] {
+  const { slice, first, rows } = part;
+  const runs: { from: number; to: number }[] = [];
+  let covered = 0;
+  for (let i = 0; i < rows.length; i = positionOf(rows, runs.at(-1)!.to)) {
+    const from = rows[i]! - (rows[i]! % pageRows);
+    const to = Math.min(slice.rows, from + pageRows);
+    if (runs.at(-1)?.to === from) runs.at(-1)!.to = to;
+    else runs.push({ from, to });
+    covered += to - from;
+  }
+  if (covered > 0.75 * slice.rows) return [part];
+  return runs.map(({ from, to }) => {
+    const own = rows.slice(positionOf(rows, from), positionOf(rows, to));
+    for (let i = 0; i < own.length; i++) own[i]! -= from;
+    return { slice: sliceOf(slice, { from, to }), first: first + from, rows: own };
+  });
+}

@@ -1,0 +1,49 @@
+import { LogQLError } from '@signaldb/logql';
+import { TimeSlice } from '@signaldb/scan';
+import { type LogGroup, type RunOptions, Stats } from './log-group.ts';
+
+/** The number of rows between two looks at the clock is adapted, so that they take about this long. */
+const chunkMs = 2;
+
+/** The limits and counters of one query. */
+export class Run {
+  readonly groups: readonly LogGroup[];
+  readonly signal: AbortSignal | undefined;
+  readonly stats: Stats;
+  readonly memoryBytesMax: number;
+  /** The result of the template function `now`. */
+  readonly nowNs = BigInt(Date.now()) * 1_000_000n;
+  readonly #slice: TimeSlice;
+
+  constructor({ groups, signal, stats = new Stats(), memoryBytesMax = 256 << 20 }: RunOptions) {
+    this.groups = groups;
+    this.signal = signal;
+    this.stats = stats;
+    this.memoryBytesMax = memoryBytesMax;
+    this.#slice = new TimeSlice(signal);
+  }
+
+  /** Lets other tasks run if the query has worked for long. Rejects if the query was cancelled. */
+  pause(): Promise<void> {
+    this.signal?.throwIfAborted();
+    return this.#slice.pause();
+  }
+
+  /** Calls `work` for all numbers below `count`, in chunks of at most `chunkMax`, with pauses between them. */
+  async inChunks(count: number, chunkMax: number, work: (from: number, to: number) => void): Promise<void> {
+    for (let from = 0, size = Math.max(1, chunkMax >> 4); from < count; ) {
+      const to = Math.min(count, from + size);
+      const began = performance.now();
+      work(from, to);
+      size = performance.now() - began < chunkMs ? Math.min(chunkMax, size * 4) : Math.max(1, size >> 1);
+      from = to;
+      await this.pause();
+    }
+  }
+
+  /** @throws LogQLError if the bytes exceed the query's memory */
+  checkMemory(bytes: number, remedy: string): void {
+    if (bytes > this.memoryBytesMax)
+      throw new LogQLError('LIMIT', `the query needs more than ${this.memoryBytesMax} bytes of memory; ${remedy}`);
+  }
+}

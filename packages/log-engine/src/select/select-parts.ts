@@ -1,0 +1,131 @@
+// Finds the rows that pass the filters of a plan, from the cheapest test to the dearest: bounds of times, the side file,
+// labels, times, lines. Each step reads only the pages that have rows left.
+import { pathOf, type RowGroup } from '@signaldb/columns';
+import { joinNeeds } from '@signaldb/logql';
+import { textOf } from '@signaldb/scan';
+import { GroupLabels } from '../labels/index.ts';
+import { scopes, sourcesOf } from '../labels/sources.ts';
+import { filterLines, type Lines } from './line-filter.ts';
+import type { LogGroup, TimeRange } from './log-group.ts';
+import type { Plan } from './plan.ts';
+import { byPages, type Part, sliceOf } from './rows.ts';
+import type { Run } from './run.ts';
+import { matchingRows } from './select-rows.ts';
+import { isWithin, overlaps, readTimes, rowsWithin } from './times.ts';
+
+/** The greatest number of groups that are opened ahead, so that requests to the object store overlap. */
+const aheadMax = 4;
+
+/** The side file knows the column `trace_id`, but an attribute can give the same label. */
+async function mayHaveTraceAttribute(rows: RowGroup, signal: AbortSignal | undefined): Promise<boolean> {
+  if (sourcesOf(rows).some(({ name, scope }) => name === 'trace_id' && scope !== 'field')) return true;
+  for (const { values } of (
+    await rows.read(
+      scopes.map((scope) => pathOf(`${scope}_overflow`, 'key')),
+      signal,
+    )
+  ).values())
+    for (let code = 1; values.kind === 'text' && code <= values.count; code++)
+      if (/^trace(?:.+id)?$/s.test(textOf(values, code))) return true;
+  return false;
+}
+
+/** The parts of a group whose labels match. */
+async function openGroup(
+  group: LogGroup,
+  plan: Plan,
+  paths: readonly string[],
+  { signal, stats }: Run,
+): Promise<Part[]> {
+  const asksForTrace = plan.traceNeeds && group.rowsWith && !(await mayHaveTraceAttribute(group.rows, signal));
+  const needs = joinNeeds('and', [plan.textNeeds, asksForTrace ? plan.traceNeeds : undefined]);
+  const whole = [{ from: 0, to: group.rows.rows }];
+  const ranges = ((needs && (await group.rowsWith?.(needs))) ?? whole).filter(({ from, to }) => from < to);
+  if (ranges.length > 0) stats.groupsRead++;
+  else stats.groupsSkipped++;
+  const isMost = ranges.reduce((sum, { from, to }) => sum + to - from, 0) > 0.75 * group.rows.rows;
+  const found = await Promise.all(
+    (isMost ? whole : ranges).map(async (range) => {
+      const slice = sliceOf(group.rows, range);
+      const rows = await matchingRows(slice, plan.conditions, signal);
+      const parts = rows.length > 0 ? byPages({ slice, first: range.from, rows }) : [];
+      await Promise.all(parts.map((part) => part.slice.read(paths, signal)));
+      return parts;
+    }),
+  );
+  return found.flat();
+}
+
+export interface SelectOptions {
+  readonly plan: Plan;
+  /** The times that are of interest. It is asked again for each part, because a search narrows it. */
+  readonly range: () => TimeRange;
+  readonly direction: 'backward' | 'forward';
+  /** Whether the caller reads the lines of the parts. */
+  readonly readsLines: boolean;
+}
+
+/** Reads the lines of a part, and counts their bytes. */
+export async function readLinesOf({ slice, rows }: Part, run: Run): Promise<Lines> {
+  const lines = await new GroupLabels(slice, run.signal).lines();
+  const {
+    codes,
+    values: { starts, ends },
+  } = lines;
+  let bytes = 0;
+  for (let i = 0; i < rows.length; i++) bytes += ends[codes[rows[i]!]!]! - starts[codes[rows[i]!]!]!;
+  run.stats.bytes += bytes;
+  return lines;
+}
+
+/** Rows that have passed the filters. They have their lines if these were asked for, or were filtered. */
+export interface Selected extends Part {
+  readonly group: LogGroup;
+  readonly lines: Lines | undefined;
+}
+
+async function narrow(
+  group: LogGroup,
+  part: Part,
+  { plan, range, readsLines }: SelectOptions,
+  run: Run,
+): Promise<Selected> {
+  let { rows } = part;
+  if (!isWithin(group.times, range())) rows = rowsWithin(await readTimes(part.slice, run.signal), rows, range());
+  run.stats.lines += rows.length;
+  const lines =
+    rows.length > 0 && (readsLines || plan.lineFilters.length > 0)
+      ? await readLinesOf({ ...part, rows }, run)
+      : undefined;
+  for (const filter of plan.lineFilters) if (rows.length > 0) rows = await filterLines(lines!, rows, filter, run);
+  return { ...part, group, rows, lines };
+}
+
+/** Yields the rows that pass the conditions and line filters of a plan, group by group in the order of the direction. */
+export async function* selectParts(options: SelectOptions, run: Run): AsyncGenerator<Selected> {
+  const { plan, range, direction, readsLines } = options;
+  const isNeeded = ({ times }: LogGroup) => overlaps(times, range());
+  const groups = run.groups
+    .filter(isNeeded)
+    .sort(({ times: a }, { times: b }) => Number(direction === 'backward' ? b.max - a.max : a.min - b.min));
+  const paths = readsLines || plan.lineFilters.length > 0 ? ['body'] : [];
+  const opened = new Map<LogGroup, Promise<Part[]>>();
+  for (const [i, group] of groups.entries()) {
+    if (!isNeeded(group)) continue;
+    // Many searches end in the first group, so the number of groups that are opened ahead grows from 0.
+    for (const next of groups.slice(i, i + 1 + Math.min(aheadMax, i))) {
+      if (opened.has(next) || !isNeeded(next)) continue;
+      const parts = openGroup(next, plan, paths, run);
+      // If this fails, the query learns it when it comes to the group.
+      parts.catch(() => {});
+      opened.set(next, parts);
+    }
+    const parts = await opened.get(group)!;
+    opened.delete(group);
+    for (const part of direction === 'backward' ? parts.reverse() : parts) {
+      const selected = await narrow(group, part, options, run);
+      if (selected.rows.length > 0) yield selected;
+      await run.pause();
+    }
+  }
+}
