@@ -153,6 +153,9 @@ importers:
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../packages/object-store
+      '@signaldb/otlp':
+        specifier: workspace:*
+        version: link:../packages/otlp
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../packages/otlp-rows

@@ -18,6 +18,19 @@ export function cpuOf(pid: number): CpuUsage {
   return { total: statOf(`/proc/${pid}/stat`, false).seconds, byThread };
 }
 
+/** The CPU time of the threads that run now, in milliseconds. It is exact, whereas `cpuOf` counts in steps of 10 ms. */
+export function runTimeMsOf(pid: number): number {
+  let nanoseconds = 0;
+  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+    try {
+      nanoseconds += Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8'), 10);
+    } catch {
+      // The thread has ended in the meantime.
+    }
+  }
+  return nanoseconds / 1e6;
+}
+
 function statOf(path: string, isMain: boolean): { name: string; seconds: number } {
   let text: string;
   try {

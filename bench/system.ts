@@ -12,6 +12,7 @@ export interface System {
   readonly pid: number;
   readonly dir: string;
   readonly otlpGrpcUrl: string;
+  readonly otlpHttpUrl: string;
   readonly tempoUrl: string;
   readonly catalogUrl: string;
   readonly flightLocation: string;
@@ -87,6 +88,7 @@ async function start(dir: string, options: SystemOptions): Promise<System> {
     pid: child.pid!,
     dir,
     otlpGrpcUrl: `http://127.0.0.1:${otlpGrpc}`,
+    otlpHttpUrl: `http://127.0.0.1:${otlpHttp}`,
     tempoUrl,
     catalogUrl: `http://127.0.0.1:${catalog}`,
     flightLocation: `grpc://127.0.0.1:${flight}`,

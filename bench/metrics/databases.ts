@@ -1,0 +1,167 @@
+// The databases of metrics that the benchmark measures. Each takes OTLP over HTTP and has Prometheus' API.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { planFiles, type TableMetadata } from '@signaldb/iceberg';
+import { openStore } from '@signaldb/object-store';
+import { isSortedFile, sideFileOf } from '@signaldb/tables';
+import { waitFor } from '../subjects/wait-for.ts';
+import { committed, folderBytes, freePorts, type System, startSystem } from '../system.ts';
+
+export interface Database {
+  readonly name: string;
+  readonly pid: number;
+  readonly otlpUrl: string;
+  /** The URL in front of `/api/v1`. */
+  readonly apiUrl: string;
+  /** Waits until the acknowledged samples are in its files or in its log, and can be queried. */
+  flush(points: number): Promise<void>;
+  /** Brings the files into their long-term form, and returns their bytes. */
+  compact(): Promise<number>;
+  /** Restarts it with the same data. Use the returned object from then on. */
+  restart(): Promise<Database>;
+  /** Stops it and deletes its data. */
+  stop(): Promise<void>;
+}
+
+const compactionMsMax = 3_600_000;
+const tables = ['metrics_gauge', 'metrics_sum', 'metrics_histogram'];
+
+/** The paths of the data files in the tables' current snapshots. */
+async function dataFiles({ dir, catalogUrl }: System): Promise<string[]> {
+  const store = openStore(join(dir, 'warehouse'));
+  const paths: string[] = [];
+  for (const table of tables) {
+    const response = await fetch(`${catalogUrl}/v1/namespaces/default/tables/${table}`);
+    const { metadata } = (await response.json()) as { metadata: TableMetadata };
+    for (const { file } of (await planFiles({ metadata, store })).files)
+      paths.push(join(dir, 'warehouse', store.keyOf(file['file-path'])));
+  }
+  return paths;
+}
+
+/** Starts the single process. It compacts only after its first restart, so that ingest is measured alone. */
+export async function startSignaldb(memoryBytesMax: string | undefined): Promise<Database> {
+  const env = {
+    SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '0',
+    SIGNALDB_QUERIER_QUERY_TIMEOUT_MS: '5m',
+    ...(memoryBytesMax && { SIGNALDB_MEMORY_BYTES_MAX: memoryBytesMax }),
+  };
+  const databaseOf = (system: System): Database => ({
+    name: 'SignalDB',
+    pid: system.pid,
+    otlpUrl: `${system.otlpHttpUrl}/v1/metrics`,
+    apiUrl: `${system.tempoUrl}/prometheus`,
+    async flush(points) {
+      const rows = async () => (await Promise.all(tables.map((table) => committed(system, table)))).map(({ rows }) => rows);
+      await waitFor('the commits', async () => (await rows()).reduce((a, b) => a + b) >= points, 1000);
+    },
+    async compact() {
+      await waitFor('the compaction', async () => (await dataFiles(system)).every(isSortedFile), 2000, compactionMsMax);
+      const paths = (await dataFiles(system)).flatMap((path) => [path, sideFileOf(path, 'seriesIndex')]);
+      return (await Promise.all(paths.map((path) => stat(path)))).reduce((sum, { size }) => sum + size, 0);
+    },
+    async restart() {
+      // The second restart is for the queries, which run without maintenance.
+      const intervalMs = env.SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS === '0' ? '2000' : '0';
+      Object.assign(env, { SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: intervalMs, SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000' });
+      return databaseOf(await system.restart());
+    },
+    stop: system.stop,
+  });
+  return databaseOf(await startSystem({ env }));
+}
+
+interface Peer {
+  readonly name: string;
+  args(dir: string, address: string): Promise<string[]>;
+  readonly otlpPath: string;
+  flush(url: string): Promise<unknown>;
+  compact(url: string, dir: string): Promise<number>;
+}
+
+async function post(url: string): Promise<string> {
+  const response = await fetch(url, { method: 'POST' });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`${url} answered ${response.status}: ${text}`);
+  return text;
+}
+
+/** Their defaults, except for addresses, the names and labels of OTLP, caches of results, and limits on queries. */
+const peers = {
+  prometheus: {
+    name: 'Prometheus',
+    async args(dir, address) {
+      await writeFile(join(dir, 'config.yaml'), JSON.stringify({ otlp: { promote_all_resource_attributes: true } }));
+      const paths = [`--config.file=${join(dir, 'config.yaml')}`, `--storage.tsdb.path=${join(dir, 'data')}`];
+      return [...paths, `--web.listen-address=${address}`, '--web.enable-otlp-receiver', '--web.enable-admin-api'];
+    },
+    otlpPath: '/api/v1/otlp/v1/metrics',
+    flush: async () => {},
+    // Its newest hours stay in memory. A snapshot writes them as a block.
+    async compact(url, dir) {
+      await post(`${url}/api/v1/admin/tsdb/snapshot`);
+      return folderBytes(join(dir, 'data', 'snapshots'));
+    },
+  },
+  'victoria-metrics': {
+    name: 'VictoriaMetrics',
+    args: async (dir, address) => [
+      ...[`-storageDataPath=${dir}`, `-httpListenAddr=${address}`, '-opentelemetry.usePrometheusNaming'],
+      ...['-search.disableCache', '-search.maxQueryDuration=5m', '-search.maxUniqueTimeseries=10000000'],
+    ],
+    otlpPath: '/opentelemetry/v1/metrics',
+    flush: (url) => post(`${url}/internal/force_flush`),
+    async compact(url) {
+      await post(`${url}/internal/force_merge`);
+      const isIdle = async () => /^vm_active_force_merges 0$/m.test(await (await fetch(`${url}/metrics`)).text());
+      await waitFor('the merges of VictoriaMetrics', isIdle, 1000, compactionMsMax);
+      const sizes = (await (await fetch(`${url}/metrics`)).text()).matchAll(/^vm_data_size_bytes\S* (\S+)$/gm);
+      return [...sizes].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
+    },
+  },
+} satisfies Record<string, Peer>;
+
+export type PeerName = keyof typeof peers;
+export const peerNames = Object.keys(peers) as PeerName[];
+
+/** Starts a peer that only this machine can reach, and waits until it is ready. */
+export async function startPeer(name: PeerName, program: string, folder?: string): Promise<Database> {
+  const peer: Peer = peers[name];
+  const dir = folder ?? (await mkdtemp(join(tmpdir(), `signaldb-bench-${name}-`)));
+  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const apiUrl = `http://${address}`;
+  const child = spawn(program, await peer.args(dir, address), { stdio: ['ignore', 'ignore', 'pipe'] });
+  const exit = once(child, 'exit');
+  let output = '';
+  child.stderr.on('data', (text) => (output = (output + text).slice(-5000)));
+  const stop = async () => {
+    child.kill('SIGKILL');
+    await exit;
+    await rm(dir, { recursive: true, force: true });
+  };
+  const isReady = async () => {
+    if (child.exitCode !== null || child.signalCode !== null) throw new Error(`${peer.name} has ended:\n${output}`);
+    return (await fetch(`${apiUrl}/-/ready`).catch(() => undefined))?.ok === true;
+  };
+  await waitFor(`the start of ${peer.name}`, isReady).catch(async (error) => {
+    await stop();
+    throw error;
+  });
+  return {
+    name: peer.name,
+    pid: child.pid!,
+    otlpUrl: apiUrl + peer.otlpPath,
+    apiUrl,
+    flush: async () => void (await peer.flush(apiUrl)),
+    compact: () => peer.compact(apiUrl, dir),
+    async restart() {
+      child.kill('SIGTERM');
+      await exit;
+      return startPeer(name, program, dir);
+    },
+    stop,
+  };
+}

@@ -1,0 +1,173 @@
+// The metrics of a fleet of pods, as OTLP requests. Each pod has 200 series: 24 counters of requests, 4 histograms of 15
+// buckets with their counts and sums, 48 other counters and 60 gauges. The same options give the same bytes.
+import { WireWriter } from '@signaldb/otlp';
+import { createRandom, type Random } from '../shop/random.ts';
+
+export interface ScrapeOptions {
+  readonly pods: number;
+  /** How often each pod reports. */
+  readonly steps: number;
+  readonly startMs: number;
+  readonly intervalMs: number;
+  /** The share of the pods that is replaced in an hour. */
+  readonly churn: number;
+}
+
+export const seriesPerPod = 200;
+/** A histogram is one point. */
+export const pointsPerPod = 136;
+const podsPerService = 10;
+const podsPerRequest = 10;
+const bounds = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10];
+
+const routes = ['/cart', '/checkout', '/products', '/search'];
+const combinations = (key: string, values: readonly string[], others: readonly string[][] = [[]]): string[][] =>
+  others.flatMap((other) => values.map((value) => [...other, key, value]));
+const byRoute = combinations('http.route', routes);
+const byState = combinations('state', ['active', 'idle', 'waiting', 'failed']);
+const byRequest = combinations('http.response.status_code', ['200', '404', '500'], combinations('http.request.method', ['GET', 'POST'], byRoute));
+
+function attributesOf(field: number, texts: readonly string[]): Uint8Array {
+  const writer = new WireWriter();
+  for (let i = 0; i < texts.length; i += 2) {
+    const entry = writer.open(field);
+    writer.bytes(1, Buffer.from(texts[i]!));
+    const value = writer.open(2);
+    writer.bytes(1, Buffer.from(texts[i + 1]!));
+    writer.close(value);
+    writer.close(entry);
+  }
+  return writer.finish();
+}
+
+interface Family {
+  readonly kind: 'counter' | 'gauge' | 'histogram';
+  readonly head: Uint8Array;
+  readonly attributes: readonly Uint8Array[];
+}
+
+function familyOf(kind: Family['kind'], name: string, unit: string, attributes: readonly string[][]): Family {
+  const writer = new WireWriter();
+  for (const [i, text] of [name, `Measures ${name}`, unit].entries()) writer.bytes(i + 1, Buffer.from(text));
+  return { kind, head: writer.finish(), attributes: attributes.map((texts) => attributesOf(kind === 'histogram' ? 9 : 7, texts)) };
+}
+
+const families = [
+  familyOf('counter', 'http.server.requests', '', byRequest),
+  familyOf('histogram', 'http.server.request.duration', 's', byRoute),
+  ...Array.from({ length: 12 }, (_, i) => familyOf('counter', `worker${i}.tasks`, '', byState)),
+  ...Array.from({ length: 15 }, (_, i) => familyOf('gauge', `pool${i}.usage`, i % 3 === 0 ? 'By' : '', byState)),
+];
+
+export const podName = (pod: number, generation = 0): string =>
+  `service-${Math.floor(pod / podsPerService)}-${(pod * 7919 + 104_729 * (generation + 1)).toString(36)}-${generation}`;
+
+/** One pod with the current values of its series. */
+class Pod {
+  readonly generation: number;
+  readonly #resource: Uint8Array;
+  readonly #startMs: number;
+  readonly #values = new Float64Array(seriesPerPod);
+
+  constructor(pod: number, generation: number, startMs: number) {
+    const name = podName(pod, generation);
+    this.generation = generation;
+    this.#startMs = startMs;
+    this.#resource = attributesOf(1, [
+      ...['service.name', `service-${Math.floor(pod / podsPerService)}`, 'service.instance.id', name],
+      ...['k8s.pod.name', name, 'k8s.namespace.name', 'shop', 'k8s.node.name', `node-${pod % 31}`],
+    ]);
+  }
+
+  write(writer: WireWriter, timeMs: number, random: Random): void {
+    const request = writer.open(1);
+    writer.bytes(1, this.#resource);
+    const scope = writer.open(2);
+    let at = 0;
+    for (const { kind, head, attributes } of families) {
+      const metric = writer.open(2);
+      writer.raw(head);
+      const data = writer.open(kind === 'gauge' ? 5 : kind === 'counter' ? 7 : 9);
+      for (const own of attributes) {
+        const point = writer.open(1);
+        writer.raw(own);
+        if (kind !== 'gauge') writeTime(writer, 2, this.#startMs);
+        writeTime(writer, 3, timeMs);
+        if (kind === 'histogram') this.#writeHistogram(writer, at, random);
+        else writeDouble(writer, 4, this.#nextValue(kind, at, random));
+        at += kind === 'histogram' ? bounds.length + 3 : 1;
+        writer.close(point);
+      }
+      // Cumulative, and monotonic.
+      if (kind !== 'gauge') writer.raw(kind === 'counter' ? cumulativeCounter : cumulativeCounter.subarray(0, 2));
+      writer.close(data);
+      writer.close(metric);
+    }
+    writer.close(scope);
+    writer.close(request);
+  }
+
+  /** A third of the series change in every interval, a third seldom, and a third almost never. */
+  #nextValue(kind: 'counter' | 'gauge', at: number, random: Random): number {
+    const values = this.#values;
+    if (random.chance([1, 0.2, 0.01][at % 3]!))
+      values[at] = Math.abs(values[at]! + (kind === 'counter' ? random.between(0, 60) : random.between(-50, 50)));
+    return values[at]!;
+  }
+
+  #writeHistogram(writer: WireWriter, at: number, random: Random): void {
+    const values = this.#values;
+    const [count, sum] = [at + bounds.length + 1, at + bounds.length + 2];
+    for (let left = random.between(0, 20); left > 0; left--) {
+      const seconds = 0.002 * 2 ** (12.5 * random.next() * random.next());
+      const bucket = bounds.findIndex((bound) => seconds <= bound);
+      values[at + (bucket < 0 ? bounds.length : bucket)]!++;
+      values[count]!++;
+      values[sum]! += seconds;
+    }
+    writer.tag(4, 1);
+    writer.fixed64(values[count]!, 0);
+    writeDouble(writer, 5, values[sum]!);
+    const counts = writer.open(6);
+    for (let i = at; i < count; i++) writer.fixed64(values[i]!, 0);
+    writer.close(counts);
+    writer.bytes(7, boundBytes);
+  }
+}
+
+const cumulativeCounter = Uint8Array.of(0x10, 2, 0x18, 1);
+const boundBytes = new Uint8Array(Float64Array.from(bounds).buffer);
+
+function writeTime(writer: WireWriter, field: number, timeMs: number): void {
+  // A double can't hold the nanoseconds, so the milliseconds are multiplied in two parts.
+  const upper = Math.floor(timeMs / 2 ** 26) * 15_625;
+  const lower = (timeMs % 2 ** 26) * 1e6;
+  writer.tag(field, 1);
+  writer.fixed64((lower % 2 ** 32) | 0, upper + Math.floor(lower / 2 ** 32));
+}
+
+function writeDouble(writer: WireWriter, field: number, value: number): void {
+  writer.tag(field, 1);
+  writer.double(value);
+}
+
+/** Yields the requests of each step. They may be sent together. Each pod reports at its own offset within the interval. */
+export function* scrapes({ pods, steps, startMs, intervalMs, churn }: ScrapeOptions): Generator<Uint8Array[]> {
+  const random = createRandom(26);
+  const fleet: Pod[] = [];
+  const writer = new WireWriter();
+  for (let step = 0; step < steps; step++) {
+    const requests: Uint8Array[] = [];
+    const replacedShare = (churn * step * intervalMs) / 3_600_000;
+    for (let pod = 0; pod < pods; pod++) {
+      const timeMs = startMs + step * intervalMs + ((pod * 7919) % intervalMs);
+      const generation = Math.floor(replacedShare + ((pod * 0.618) % 1));
+      if (fleet[pod]?.generation !== generation) fleet[pod] = new Pod(pod, generation, timeMs - intervalMs);
+      fleet[pod]!.write(writer, timeMs, random);
+      if ((pod + 1) % podsPerRequest > 0 && pod + 1 < pods) continue;
+      requests.push(writer.finish());
+      writer.clear();
+    }
+    yield requests;
+  }
+}

@@ -1,0 +1,132 @@
+import { describe, expect, it } from '@jest/globals';
+import { RemainingRows } from '@signaldb/columns';
+import { labelsFrom, labelValue, parseSelector } from '@signaldb/promql';
+import { listLabelNames, listLabelValues, listSeries } from './lists.ts';
+import type { PointGroup } from './select/point-groups.ts';
+import { otlpMetric, otlpRequest } from './testing/otlp-points.ts';
+import { ask, inBatches, inFiles, storeOf, textOf } from './testing/test-store.ts';
+
+const t0 = Date.UTC(2026, 0, 1);
+const bySeries = ['name', 'service_name', 'resource.pod', 'metric.a', 'metric.pod', 'time'];
+const unchanged = (bytes: Uint8Array) => bytes;
+
+/** Random points as requests, and the samples that they stand for. */
+function randomPoints(seed: number) {
+  let state = seed;
+  const pick = <T>(...choices: T[]): T => {
+    state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0;
+    return choices[(state >>> 16) % choices.length]!;
+  };
+  const series = new Map<string, { labels: readonly string[]; samples: Map<number, number> }>();
+  const requests = Array.from({ length: 240 }, () => {
+    const [job, pod, a, ownPod] = [pick('x', 'y'), pick('p', 'q'), pick('', '1', '2'), pick('', '', '', 'q')];
+    const [timeMs, value] = [t0 + pick(0, 1, 2, 3, 4, 5, 6, 7) * 1000, pick(1, 2, 3, 4)];
+    const add = (name: string, sample: number, le = '') => {
+      const labels = labelsFrom(Object.entries({ __name__: name, job, service_name: job, pod: ownPod || pod, a, le }));
+      const { samples } = series.get(textOf(labels)) ?? series.set(textOf(labels), { labels, samples: new Map() }).get(textOf(labels))!;
+      samples.set(timeMs, Math.max(samples.get(timeMs) ?? 0, sample));
+    };
+    const attributes = { ...(a && { a: pick<string | object>(a, a, { intValue: a }) }), ...(ownPod && { pod: ownPod }) };
+    const kind = pick('gauge', 'upDown', 'histogram' as const);
+    const name = kind === 'histogram' ? 'h' : pick('m', 'n', 'h_count');
+    const fields = kind === 'histogram' ? { count: value + 1, explicitBounds: [1], bucketCounts: [value, 1] } : { asInt: value };
+    if (kind === 'histogram') {
+      add('h_bucket', value, '1');
+      add('h_bucket', value + 1, '+Inf');
+      add('h_count', value + 1);
+    } else add(name, value);
+    const metric = otlpMetric(kind, { name, description: pick('', '', 'text') }, [{ timeMs, attributes, ...fields }]);
+    return otlpRequest({ 'service.name': job, pod }, metric);
+  });
+  return { requests, series: [...series.values()] };
+}
+
+const selectors = [
+  ...['m', 'h_count{a=""}', 'h_bucket{le="1",pod="q"}', '{service_name="x",a!="1"}', '{le=~".+",a=~"1|2"}'],
+  ...['{__name__=~"[hm].*",pod!~"p",le!="1"}', 'n{unknown="",job=~"x.*"}'],
+];
+
+describe.each([1, 2, 3])('random points of seed %d', (seed) => {
+  it('gives the samples and lists of a plain filter, wherever the rows are', async () => {
+    const { requests, series } = randomPoints(seed);
+    const groups = [
+      ...inBatches(...requests.slice(0, 50)),
+      ...(await inFiles(requests.slice(40, 100), { order: ['time'], rowGroupRowsMax: 16 })),
+      ...(await inFiles(requests.slice(100), { order: bySeries, rowGroupRowsMax: 32, sideFile: unchanged })),
+    ];
+    // A low limit makes many batches.
+    const store = storeOf(groups, { samplesMax: 400 });
+    const times = { startMs: t0 + 2000, endMs: t0 + 5000 };
+    for (const selector of selectors) {
+      const matchers = parseSelector(selector);
+      const matching = series.filter(({ labels }) => matchers.every(({ name, matches }) => matches(labelValue(labels, name))));
+      const expected = matching.flatMap(({ labels, samples }) => {
+        const within = [...samples].filter(([timeMs]) => timeMs >= times.startMs && timeMs <= times.endMs);
+        return within.length > 0 ? [[textOf(labels), within.sort(([a], [b]) => a - b).map(([, value]) => value)]] : [];
+      });
+      expect(expected).not.toEqual([]);
+      expect(await ask(store, `${selector}[3001ms]`, times.endMs)).toEqual(Object.fromEntries(expected));
+      const listing = { selectors: [matchers], startMs: -Infinity, endMs: Infinity, seriesMax: 1000 };
+      const distinct = (texts: string[]) => [...new Set(texts)].filter((text) => text !== '').sort();
+      expect((await listSeries(store, listing)).map(textOf).sort()).toEqual(distinct(matching.map(({ labels }) => textOf(labels))));
+      expect(await listLabelNames(store, listing)).toEqual(distinct(matching.flatMap(({ labels }) => labels.filter((_, i) => i % 2 === 0))));
+      for (const name of ['__name__', 'le', 'pod', 'a', 'job'])
+        expect(await listLabelValues(store, listing, name)).toEqual(distinct(matching.map(({ labels }) => labelValue(labels, name))));
+    }
+  });
+});
+
+describe('a file that is sorted by series', () => {
+  const points = Array.from({ length: 40 }, (_, i) => ({ timeMs: t0 + (i % 4), asInt: i, attributes: { a: `${i >> 2}` } }));
+  const requests = [otlpRequest({}, ...['m', 'n', 'o'].map((name) => otlpMetric('gauge', name, points)))];
+  const open = (sideFile: (bytes: Uint8Array) => Uint8Array) => inFiles(requests, { order: bySeries, rowGroupRowsMax: 20, sideFile });
+  const expected = { 'n{a=6}': [24, 25, 26, 27] };
+
+  /** Notes each read of columns in `reads`. */
+  const watched = (groups: PointGroup[], reads: string[]) =>
+    groups.map(({ rows, ...group }, i): PointGroup => ({
+      ...group,
+      rows: {
+        rows: rows.rows,
+        leaves: rows.leaves,
+        range: (path) => rows.range(path),
+        derived: (key, make) => rows.derived(key, make),
+        known: (key) => rows.known(key),
+        read: (paths) => {
+          reads.push(`${i}: ${paths}`);
+          return rows.read(paths);
+        },
+        readRows: (paths, from, to) => {
+          reads.push(`${i}: ${paths} from ${from} to ${to}`);
+          return rows.readRows(paths, from, to);
+        },
+      },
+    }));
+
+  it('is read only where the selected series is, and not at all for lists', async () => {
+    const reads: string[] = [];
+    const store = storeOf(watched(await open(unchanged), reads));
+    expect(await ask(store, 'n{a="6"}[1m]', t0 + 10)).toEqual(expected);
+    const listing = { selectors: [], startMs: 0, endMs: Infinity, seriesMax: 100 };
+    expect(await listLabelValues(store, listing, '__name__')).toEqual(['m', 'n', 'o']);
+    expect(await listLabelNames(store, listing)).toEqual(['__name__', 'a']);
+    expect(reads).toEqual(['3: time,value from 4 to 8']);
+  });
+
+  it.each<[string, (bytes: Uint8Array) => Uint8Array]>([
+    ['is empty', (bytes) => bytes.subarray(0, 0)],
+    ['has a later version', (bytes) => bytes.with(7, 2)],
+    ['has a damaged directory', (bytes) => bytes.with(40, bytes[40]! ^ 1)],
+    ['lacks its second half', (bytes) => bytes.subarray(0, bytes.length >> 1)],
+  ])('gives the same answer if its side file %s', async (_, damage) => {
+    expect(await ask(storeOf(await open(damage)), 'n{a="6"}[1m]', t0 + 10)).toEqual(expected);
+  });
+
+  it('leaves out deleted rows', async () => {
+    const groups = (await inFiles(requests, { order: bySeries, rowGroupRowsMax: 20 })).map((group) => ({
+      ...group,
+      rows: new RemainingRows(group.rows, Uint32Array.of(0, 5), 'deleted'),
+    }));
+    expect(await ask(storeOf(groups), 'n{a="6"}[1m]', t0 + 10)).toEqual({ 'n{a=6}': [24, 26, 27] });
+  });
+});
