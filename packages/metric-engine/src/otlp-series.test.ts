@@ -5,15 +5,22 @@ import { ask, inBatches, storeOf } from './testing/test-store.ts';
 const t0 = Date.UTC(2026, 0, 1);
 const at = (seconds: number) => t0 + seconds * 1000;
 const store = (...metrics: object[]) => storeOf(inBatches(otlpRequest({}, ...metrics)));
-const gauge = (attributes: NonNullable<TestPoint['attributes']>) => otlpMetric('gauge', 'g', [{ timeMs: t0, asInt: 1, attributes }]);
+const gauge = (attributes: NonNullable<TestPoint['attributes']>) =>
+  otlpMetric('gauge', 'g', [{ timeMs: t0, asInt: 1, attributes }]);
 
 describe('labels', () => {
   it.each([
     [{ 'a.b': 'x', a_b: 'y', 'a-b': 'w', aZ: 'z' }, 'g{aZ=z,a_b=w;x;y}'],
     [{ empty: '', none: {}, __name__: 'other', Upper: 'u' }, 'g{Upper=u}'],
-    [{ n: { intValue: '9007199254740993' }, d: { doubleValue: 0.5 }, b: { boolValue: false } }, 'g{b=false,d=0.5,n=9007199254740993}'],
+    [
+      { n: { intValue: '9007199254740993' }, d: { doubleValue: 0.5 }, b: { boolValue: false } },
+      'g{b=false,d=0.5,n=9007199254740993}',
+    ],
     [{ list: { arrayValue: { values: [{ stringValue: 'a"' }, { stringValue: 'b' }] } } }, 'g{list=["a\\"","b"]}'],
-    [{ map: { kvlistValue: { values: [{ key: 'k', value: { intValue: 1 } }] } }, raw: { bytesValue: 'AQI=' } }, 'g{map={"k":1},raw=AQI=}'],
+    [
+      { map: { kvlistValue: { values: [{ key: 'k', value: { intValue: 1 } }] } }, raw: { bytesValue: 'AQI=' } },
+      'g{map={"k":1},raw=AQI=}',
+    ],
   ])('converts the attributes %j', async (attributes, expected) => {
     expect(await ask(store(gauge(attributes)), 'g', t0)).toEqual({ [expected]: [1] });
   });
@@ -21,10 +28,18 @@ describe('labels', () => {
   it('finds one series whether its attribute is in a column or overflows', async () => {
     const codes = ['200', { intValue: 200 }, { doubleValue: 200 }];
     const points = codes.map((code, i) => ({ timeMs: at(i), asInt: i, attributes: { code } }));
-    expect(await ask(store(otlpMetric('gauge', 'g', points)), 'g{code="200"}[1m]', at(5))).toEqual({ 'g{code=200}': [0, 1, 2] });
+    expect(await ask(store(otlpMetric('gauge', 'g', points)), 'g{code="200"}[1m]', at(5))).toEqual({
+      'g{code=200}': [0, 1, 2],
+    });
   });
 
-  const resource = { 'service.namespace': 'shop', 'service.name': 'cart', 'service.instance.id': '7', zone: 'a', pod: 'p' };
+  const resource = {
+    'service.namespace': 'shop',
+    'service.name': 'cart',
+    'service.instance.id': '7',
+    zone: 'a',
+    pod: 'p',
+  };
   const groups = inBatches(otlpRequest(resource, gauge({ job: 'own', zone: 'b' })));
 
   it('adds the resource, whose job wins and whose other attributes lose', async () => {
@@ -43,15 +58,31 @@ describe('labels', () => {
   });
 
   it('has target_info for as long as the resource has points', async () => {
-    const long = storeOf(inBatches(otlpRequest(resource, otlpMetric('gauge', 'g', [0, 3000].map((s) => ({ timeMs: at(s), asInt: 1 }))))));
-    const counts = [-1, 0, 1500, 3299, 3300].map(async (s) => Object.keys(await ask(long, 'target_info', at(s))).length);
+    const long = storeOf(
+      inBatches(
+        otlpRequest(
+          resource,
+          otlpMetric(
+            'gauge',
+            'g',
+            [0, 3000].map((s) => ({ timeMs: at(s), asInt: 1 })),
+          ),
+        ),
+      ),
+    );
+    const counts = [-1, 0, 1500, 3299, 3300].map(
+      async (s) => Object.keys(await ask(long, 'target_info', at(s))).length,
+    );
     expect(await Promise.all(counts)).toEqual([0, 1, 1, 1, 0]);
   });
 });
 
 describe('kinds of metrics', () => {
   it('splits a histogram and a summary', async () => {
-    const quantileValues = [{ quantile: 0.5, value: 3 }, { quantile: 1, value: 9 }];
+    const quantileValues = [
+      { quantile: 0.5, value: 3 },
+      { quantile: 1, value: 9 },
+    ];
     const both = store(
       otlpMetric('histogram', 'h', [{ timeMs: t0, count: 6, explicitBounds: [1e-7, 2], bucketCounts: [1, 2, 3] }]),
       otlpMetric('summary', 's', [{ timeMs: t0, count: 2, sum: 12, quantileValues }]),
@@ -60,32 +91,62 @@ describe('kinds of metrics', () => {
       ...{ 'h_bucket{le=0.0000001}': [1], 'h_bucket{le=2}': [3], 'h_bucket{le=+Inf}': [6], 'h_count{}': [6] },
       ...{ 's{quantile=0.5}': [3], 's{quantile=1}': [9], 's_count{}': [2], 's_sum{}': [12] },
     });
-    expect(await ask(both, 'h_bucket{le="2"} or s{quantile!="0.5"}', t0)).toEqual({ 'h_bucket{le=2}': [3], 's{quantile=1}': [9] });
+    expect(await ask(both, 'h_bucket{le="2"} or s{quantile!="0.5"}', t0)).toEqual({
+      'h_bucket{le=2}': [3],
+      's{quantile=1}': [9],
+    });
   });
 
   it('continues a bucket when other bounds change', async () => {
-    const points = [[1, 2], [2, 3]].map((explicitBounds, i) => ({ timeMs: at(i), count: 3, explicitBounds, bucketCounts: [1, 1, 1] }));
-    expect(await ask(store(otlpMetric('histogram', 'h', points)), 'h_bucket{le="2"}[1m]', at(1))).toEqual({ 'h_bucket{le=2}': [2, 1] });
+    const points = [
+      [1, 2],
+      [2, 3],
+    ].map((explicitBounds, i) => ({ timeMs: at(i), count: 3, explicitBounds, bucketCounts: [1, 1, 1] }));
+    expect(await ask(store(otlpMetric('histogram', 'h', points)), 'h_bucket{le="2"}[1m]', at(1))).toEqual({
+      'h_bucket{le=2}': [2, 1],
+    });
   });
 
   it('shifts exponential buckets by one, and merges them down to schema 8', async () => {
     const positive = { offset: -1, bucketCounts: [1, 2, 3, 0, 0, 4] };
     const point = { timeMs: t0, count: 12, sum: 5, scale: 9, zeroCount: 1, positive, negative: { bucketCounts: [1] } };
     expect((await ask(store(otlpMetric('exponential', 'e', [point])), 'e', t0))['e{}']).toMatchObject([
-      { schema: 8, count: 12, zeroCount: 1, positive: { indexes: [0, 1, 3], counts: [1, 5, 4] }, negative: { indexes: [1] } },
+      {
+        schema: 8,
+        count: 12,
+        zeroCount: 1,
+        positive: { indexes: [0, 1, 3], counts: [1, 5, 4] },
+        negative: { indexes: [1] },
+      },
     ]);
   });
 
-  it.each(['gauge', 'histogram', 'exponential', 'summary', 'deltaCounter'] as const)('ends a series of a %s at its flag', async (kind) => {
-    const flagged = store(otlpMetric(kind, 'm', [{ timeMs: t0, asInt: 1, count: 1 }, { timeMs: at(10), flags: 1 }]));
-    expect(await ask(flagged, '{__name__=~"m.*"}', at(9))).not.toEqual({});
-    expect(await ask(flagged, '{__name__=~"m.*"}', at(10))).toEqual({});
-  });
+  it.each(['gauge', 'histogram', 'exponential', 'summary', 'deltaCounter'] as const)(
+    'ends a series of a %s at its flag',
+    async (kind) => {
+      const flagged = store(
+        otlpMetric(kind, 'm', [
+          { timeMs: t0, asInt: 1, count: 1 },
+          { timeMs: at(10), flags: 1 },
+        ]),
+      );
+      expect(await ask(flagged, '{__name__=~"m.*"}', at(9))).not.toEqual({});
+      expect(await ask(flagged, '{__name__=~"m.*"}', at(10))).toEqual({});
+    },
+  );
 });
 
 describe('deltas', () => {
   const counter = (...points: [seconds: number, value: number, start?: number][]) =>
-    otlpMetric('deltaCounter', 'd', points.map(([s, asDouble, start]) => ({ timeMs: at(s), asDouble, ...(start !== undefined && { startMs: at(start) }) })));
+    otlpMetric(
+      'deltaCounter',
+      'd',
+      points.map(([s, asDouble, start]) => ({
+        timeMs: at(s),
+        asDouble,
+        ...(start !== undefined && { startMs: at(start) }),
+      })),
+    );
   const regular = counter(...[60, 120, 180, 240].map((s): [number, number, number] => [s, 120, s - 60]));
   const sparse = counter([10, 1], [10, 1], [10, 3], [2000, 7, 1985]);
 

@@ -23,13 +23,18 @@ function randomPoints(seed: number) {
     const [timeMs, value] = [t0 + pick(0, 1, 2, 3, 4, 5, 6, 7) * 1000, pick(1, 2, 3, 4)];
     const add = (name: string, sample: number, le = '') => {
       const labels = labelsFrom(Object.entries({ __name__: name, job, service_name: job, pod: ownPod || pod, a, le }));
-      const { samples } = series.get(textOf(labels)) ?? series.set(textOf(labels), { labels, samples: new Map() }).get(textOf(labels))!;
+      const { samples } =
+        series.get(textOf(labels)) ?? series.set(textOf(labels), { labels, samples: new Map() }).get(textOf(labels))!;
       samples.set(timeMs, Math.max(samples.get(timeMs) ?? 0, sample));
     };
-    const attributes = { ...(a && { a: pick<string | object>(a, a, { intValue: a }) }), ...(ownPod && { pod: ownPod }) };
+    const attributes = {
+      ...(a && { a: pick<string | object>(a, a, { intValue: a }) }),
+      ...(ownPod && { pod: ownPod }),
+    };
     const kind = pick('gauge', 'upDown', 'histogram' as const);
     const name = kind === 'histogram' ? 'h' : pick('m', 'n', 'h_count');
-    const fields = kind === 'histogram' ? { count: value + 1, explicitBounds: [1], bucketCounts: [value, 1] } : { asInt: value };
+    const fields =
+      kind === 'histogram' ? { count: value + 1, explicitBounds: [1], bucketCounts: [value, 1] } : { asInt: value };
     if (kind === 'histogram') {
       add('h_bucket', value, '1');
       add('h_bucket', value + 1, '+Inf');
@@ -59,7 +64,9 @@ describe.each([1, 2, 3])('random points of seed %d', (seed) => {
     const times = { startMs: t0 + 2000, endMs: t0 + 5000 };
     for (const selector of selectors) {
       const matchers = parseSelector(selector);
-      const matching = series.filter(({ labels }) => matchers.every(({ name, matches }) => matches(labelValue(labels, name))));
+      const matching = series.filter(({ labels }) =>
+        matchers.every(({ name, matches }) => matches(labelValue(labels, name))),
+      );
       const expected = matching.flatMap(({ labels, samples }) => {
         const within = [...samples].filter(([timeMs]) => timeMs >= times.startMs && timeMs <= times.endMs);
         return within.length > 0 ? [[textOf(labels), within.sort(([a], [b]) => a - b).map(([, value]) => value)]] : [];
@@ -68,40 +75,53 @@ describe.each([1, 2, 3])('random points of seed %d', (seed) => {
       expect(await ask(store, `${selector}[3001ms]`, times.endMs)).toEqual(Object.fromEntries(expected));
       const listing = { selectors: [matchers], startMs: -Infinity, endMs: Infinity, seriesMax: 1000 };
       const distinct = (texts: string[]) => [...new Set(texts)].filter((text) => text !== '').sort();
-      expect((await listSeries(store, listing)).map(textOf).sort()).toEqual(distinct(matching.map(({ labels }) => textOf(labels))));
-      expect(await listLabelNames(store, listing)).toEqual(distinct(matching.flatMap(({ labels }) => labels.filter((_, i) => i % 2 === 0))));
+      expect((await listSeries(store, listing)).map(textOf).sort()).toEqual(
+        distinct(matching.map(({ labels }) => textOf(labels))),
+      );
+      expect(await listLabelNames(store, listing)).toEqual(
+        distinct(matching.flatMap(({ labels }) => labels.filter((_, i) => i % 2 === 0))),
+      );
       for (const name of ['__name__', 'le', 'pod', 'a', 'job'])
-        expect(await listLabelValues(store, listing, name)).toEqual(distinct(matching.map(({ labels }) => labelValue(labels, name))));
+        expect(await listLabelValues(store, listing, name)).toEqual(
+          distinct(matching.map(({ labels }) => labelValue(labels, name))),
+        );
     }
   });
 });
 
 describe('a file that is sorted by series', () => {
-  const points = Array.from({ length: 40 }, (_, i) => ({ timeMs: t0 + (i % 4), asInt: i, attributes: { a: `${i >> 2}` } }));
+  const points = Array.from({ length: 40 }, (_, i) => ({
+    timeMs: t0 + (i % 4),
+    asInt: i,
+    attributes: { a: `${i >> 2}` },
+  }));
   const requests = [otlpRequest({}, ...['m', 'n', 'o'].map((name) => otlpMetric('gauge', name, points)))];
-  const open = (sideFile: (bytes: Uint8Array) => Uint8Array) => inFiles(requests, { order: bySeries, rowGroupRowsMax: 20, sideFile });
+  const open = (sideFile: (bytes: Uint8Array) => Uint8Array) =>
+    inFiles(requests, { order: bySeries, rowGroupRowsMax: 20, sideFile });
   const expected = { 'n{a=6}': [24, 25, 26, 27] };
 
   /** Notes each read of columns in `reads`. */
   const watched = (groups: PointGroup[], reads: string[]) =>
-    groups.map(({ rows, ...group }, i): PointGroup => ({
-      ...group,
-      rows: {
-        rows: rows.rows,
-        leaves: rows.leaves,
-        range: (path) => rows.range(path),
-        derived: (key, make) => rows.derived(key, make),
-        known: (key) => rows.known(key),
-        read: (paths) => {
-          reads.push(`${i}: ${paths}`);
-          return rows.read(paths);
+    groups.map(
+      ({ rows, ...group }, i): PointGroup => ({
+        ...group,
+        rows: {
+          rows: rows.rows,
+          leaves: rows.leaves,
+          range: (path) => rows.range(path),
+          derived: (key, make) => rows.derived(key, make),
+          known: (key) => rows.known(key),
+          read: (paths) => {
+            reads.push(`${i}: ${paths}`);
+            return rows.read(paths);
+          },
+          readRows: (paths, from, to) => {
+            reads.push(`${i}: ${paths} from ${from} to ${to}`);
+            return rows.readRows(paths, from, to);
+          },
         },
-        readRows: (paths, from, to) => {
-          reads.push(`${i}: ${paths} from ${from} to ${to}`);
-          return rows.readRows(paths, from, to);
-        },
-      },
-    }));
+      }),
+    );
 
   it('is read only where the selected series is, and not at all for lists', async () => {
     const reads: string[] = [];

@@ -29,7 +29,10 @@ export interface FileOptions {
 }
 
 /** The requests as one Parquet file for each table. */
-export async function inFiles(requests: readonly object[], { order, rowGroupRowsMax, sideFile }: FileOptions): Promise<PointGroup[]> {
+export async function inFiles(
+  requests: readonly object[],
+  { order, rowGroupRowsMax, sideFile }: FileOptions,
+): Promise<PointGroup[]> {
   const encoder = createEncoder({ workers: 0 });
   const groups: PointGroup[] = [];
   for (const { table, batch } of batchesOf(requests)) {
@@ -61,7 +64,10 @@ export function textOf(labels: Labels): string {
 export async function ask(store: MetricStore, query: string, timeMs: number): Promise<Record<string, unknown[]>> {
   const result = await instantQuery(query, timeMs, { source: seriesSourceOf(store) });
   const series = 'series' in result ? result.series : [];
-  const entries = series.map(({ labels, values, histograms }) => [textOf(labels), [...values].map((value, i) => histograms?.[i] ?? value)]);
+  const entries = series.map(({ labels, values, histograms }) => [
+    textOf(labels),
+    [...values].map((value, i) => histograms?.[i] ?? value),
+  ]);
   if (new Set(entries.map(([text]) => text)).size < entries.length) throw new Error(`${query} has a series twice`);
   return Object.fromEntries(entries);
 }

@@ -5,10 +5,20 @@ import { absent, checkLabelName } from '../functions/label-functions.ts';
 import { constantTimeFunctions, type RangeFunctionName, rangeFunctions } from '../functions/over-time.ts';
 import { type SampledSeries, Windows } from '../functions/range.ts';
 import { isSetOperator } from '../operators.ts';
-import type { Aggregate, Binary, Call, Expression, RangeSelector, StringLiteral, Subquery } from '../parse/ast.ts';
+import type {
+  Aggregate,
+  Binary,
+  Call,
+  Expression,
+  InstantSelector,
+  RangeSelector,
+  StringLiteral,
+  Subquery,
+} from '../parse/ast.ts';
 import { aggregate, aggregateQuantile, aggregateTop, countValues } from '../vector/aggregate.ts';
 import { annotations } from '../vector/annotations.ts';
 import { negate, scalarWithScalar, setOperation, vectorWithScalar, vectorWithVector } from '../vector/binary.ts';
+import { canFold, Fold } from '../vector/fold.ts';
 import { type Frame, type Grid, sizeOf } from '../vector/frame.ts';
 import { metricName } from '../vector/labels.ts';
 import { dropNames, duplicateLabelsError } from '../vector/relabel.ts';
@@ -91,6 +101,13 @@ async function evaluateBinary(scope: Scope, frame: Frame, node: Binary): Promise
 
 async function evaluateAggregate(scope: Scope, { operator, grouping, parameter, operand }: Aggregate): Promise<Vector> {
   const frame = scope.session.frame(scope.grid, operand.start);
+  if (canFold(operator) && yieldsSingly(operand)) {
+    const fold = new Fold(frame, operator, grouping, operand.kind === 'call' && !keepsName(operand.name));
+    await (operand.kind === 'call'
+      ? evaluateCall(scope, operand, fold)
+      : selectInstant(scope, operand, 'values', fold));
+    return fold.finish();
+  }
   const vector = await evaluateVector(scope, operand);
   switch (operator) {
     case 'count_values': {
@@ -110,7 +127,17 @@ async function evaluateAggregate(scope: Scope, { operator, grouping, parameter, 
 
 const isRangeFunction = (name: string): name is RangeFunctionName => name in rangeFunctions;
 
-async function evaluateCall(scope: Scope, node: Call): Promise<Vector | Scalar> {
+const keepsName = (name: string): boolean => name === 'first_over_time' || name === 'last_over_time';
+
+/** Whether each series of an expression can be computed alone. Series of several metrics may be equal without their names. */
+function yieldsSingly(node: Expression): node is InstantSelector | Call {
+  if (node.kind !== 'call') return node.kind === 'selector';
+  const range = node.args.find((arg) => arg.kind === 'range');
+  if (!range || node.name === 'absent_over_time') return false;
+  return keepsName(node.name) || range.matchers.some(({ name, values }) => name === '__name__' && values?.size === 1);
+}
+
+async function evaluateCall(scope: Scope, node: Call, fold?: Fold): Promise<Vector | Scalar> {
   const { name, args } = node;
   const [first] = args;
   const frame = scope.session.frame(scope.grid, (args.find(({ type }) => type === 'vector') ?? first ?? node).start);
@@ -125,7 +152,7 @@ async function evaluateCall(scope: Scope, node: Call): Promise<Vector | Scalar> 
     else if (arg.type === 'vector') vector = await evaluateVector(scope, arg);
   }
   if (!isRangeFunction(name)) return instantFunctions[name]({ frame, node, vector, scalars, strings });
-  return evaluateRangeCall(scope, frame, name, args.find((arg) => arg.type === 'matrix')!, scalars[0]);
+  return evaluateRangeCall(scope, frame, name, args.find((arg) => arg.type === 'matrix')!, scalars[0], fold);
 }
 
 async function evaluateRangeCall(
@@ -134,18 +161,21 @@ async function evaluateRangeCall(
   name: RangeFunctionName,
   range: RangeSelector | Subquery,
   parameter: Scalar | undefined,
+  fold: Fold | undefined,
 ): Promise<Vector> {
   const { session } = scope;
   const windows = new Windows(shiftedGrid(scope, range), range.rangeMs);
   const vector: Vector = [];
+  const checkedNames = new Set(['']);
+  const hasConstantCost = constantTimeFunctions.has(name);
   for await (const batch of evaluateRange(scope, range, name in deltaFunctions)) {
     for (const input of batch) {
       const size = windows.locate(input.timesMs);
       if (size === 0) continue;
-      const result = frame.series(input.labels);
+      const result = (fold ?? frame).series(input.labels);
       const call = { frame, input, windows, parameter, result };
       const compute = input.deltaStartsMs ? deltaFunctions[name]! : rangeFunctions[name];
-      const isCheap = !input.histograms && !input.deltaStartsMs && constantTimeFunctions.has(name);
+      const isCheap = !input.histograms && !input.deltaStartsMs && hasConstantCost;
       if (isCheap || size <= samplesPerPause) compute(call);
       else {
         // Long windows that overlap can take minutes for one series, so it is computed in parts.
@@ -154,25 +184,25 @@ async function evaluateRangeCall(
           await session.pause();
         }
       }
-      if (hasSamples(result)) vector.push(result);
+      if (name === 'rate' || name === 'increase') checkCounterName(frame, result, checkedNames);
+      if (fold) fold.add(result);
+      else if (hasSamples(result)) vector.push(result);
       if (session.recordWork(frame.steps + (isCheap ? input.values.length : size))) await session.pause();
     }
   }
   if (name === 'absent_over_time') return absent(frame, vector, range);
-  if (name === 'first_over_time' || name === 'last_over_time') return vector;
-  if (name === 'rate' || name === 'increase') checkCounterNames(frame, vector);
+  if (keepsName(name)) return vector;
   const unnamed = dropNames(frame, vector);
   // Unlike other operations, these functions refuse equal labels even at different steps.
   if (unnamed.length < vector.length) throw duplicateLabelsError();
   return unnamed;
 }
 
-function checkCounterNames(frame: Frame, vector: Vector): void {
-  const names = new Set<string>();
-  for (const { labels, kinds, histograms } of vector)
-    if (!histograms || kinds.includes(FLOAT)) names.add(metricName(labels));
-  for (const name of names)
-    if (name !== '' && !/_(total|sum|count|bucket)$/.test(name)) frame.annotate(annotations.possiblyNotCounter(name));
+function checkCounterName(frame: Frame, { labels, kinds }: Series, checked: Set<string>): void {
+  const name = metricName(labels);
+  if (checked.has(name) || !kinds.includes(FLOAT)) return;
+  checked.add(name);
+  if (!/_(total|sum|count|bucket)$/.test(name)) frame.annotate(annotations.possiblyNotCounter(name));
 }
 
 /** Yields the series of a range vector in batches, with the samples for the windows of all steps. */

@@ -4,6 +4,7 @@ import { filterSamples, type SampledSeries } from '../functions/range.ts';
 import { type Histogram, noBuckets, type ResetHint } from '../histogram/histogram.ts';
 import { isReset } from '../histogram/layout.ts';
 import type { InstantSelector, RangeSelector, TimeShift } from '../parse/ast.ts';
+import type { Fold } from '../vector/fold.ts';
 import { type Frame, type Grid, sizeOf } from '../vector/frame.ts';
 import { FLOAT, hasSamples, type Series, type Vector } from '../vector/series.ts';
 import type { Session } from './session.ts';
@@ -78,9 +79,15 @@ export function withoutStale(series: StoredSeries): SampledSeries {
   return stale ? filterSamples(series, (i) => stale[i] === 0) : series;
 }
 
-function latestSamples(frame: Frame, input: StoredSeries, ends: Grid, lookbackMs: number, wantsTimes: boolean): Series {
+function setLatest(
+  frame: Frame,
+  input: StoredSeries,
+  result: Series,
+  ends: Grid,
+  lookbackMs: number,
+  wantsTimes: boolean,
+): void {
   const { timesMs, values, histograms, stale } = input;
-  const result = frame.series(input.labels);
   let latest = -1;
   for (let step = 0; step < ends.steps; step++) {
     const timeMs = ends.startMs + step * ends.stepMs;
@@ -93,11 +100,18 @@ function latestSamples(frame: Frame, input: StoredSeries, ends: Grid, lookbackMs
       result.kinds[step] = FLOAT;
     }
   }
-  return result;
 }
 
-/** Evaluates an instant selector: the latest sample within the lookback, or its time, unless it is a stale marker. */
-export async function selectInstant(scope: Scope, node: InstantSelector, wanted: 'values' | 'times'): Promise<Vector> {
+/**
+ * Evaluates an instant selector: the latest sample within the lookback, or its time, unless it is a stale marker.
+ * @param fold takes the series instead of the returned vector
+ */
+export async function selectInstant(
+  scope: Scope,
+  node: InstantSelector,
+  wanted: 'values' | 'times',
+  fold?: Fold,
+): Promise<Vector> {
   const { session, grid } = scope;
   const frame = session.frame(grid, node.start);
   const ends = shiftedGrid(scope, node);
@@ -105,8 +119,10 @@ export async function selectInstant(scope: Scope, node: InstantSelector, wanted:
   const vector: Vector = [];
   for await (const batch of readSeries(scope, node, ends, lookbackMs)) {
     for (const input of batch) {
-      const series = latestSamples(frame, input, ends, lookbackMs, wanted === 'times');
-      if (hasSamples(series)) vector.push(series);
+      const series = (fold ?? frame).series(input.labels);
+      setLatest(frame, input, series, ends, lookbackMs, wanted === 'times');
+      if (fold) fold.add(series);
+      else if (hasSamples(series)) vector.push(series);
       if (session.recordWork(input.values.length + grid.steps)) await session.pause();
     }
   }

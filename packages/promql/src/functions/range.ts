@@ -29,6 +29,9 @@ export class Windows {
   /** A function computes the steps from `firstStep` to `endStep - 1`. */
   firstStep = 0;
   endStep = 0;
+  /** The times for which the windows were found. The buckets of a histogram may share them. */
+  #timesMs: Float64Array | undefined;
+  #size = 0;
 
   constructor(ends: Grid, rangeMs: number) {
     this.ends = ends;
@@ -42,6 +45,9 @@ export class Windows {
     const { startMs, stepMs, steps } = this.ends;
     const { from, to, rangeMs } = this;
     const { length } = timesMs;
+    this.firstStep = 0;
+    this.endStep = steps;
+    if (timesMs === this.#timesMs) return this.#size;
     let first = 0;
     let next = 0;
     let size = 0;
@@ -53,8 +59,8 @@ export class Windows {
       to[step] = next;
       size += next - first;
     }
-    this.firstStep = 0;
-    this.endStep = steps;
+    this.#timesMs = timesMs;
+    this.#size = size;
     return size;
   }
 

@@ -10,9 +10,13 @@ import { eachWindow, histogramsIn, type RangeCall, type RangeFunction, type Samp
 /** Returns the indexes of the samples that follow a counter reset. A change between float and histogram is one too. */
 export function resetsOf({ values, histograms }: SampledSeries): number[] {
   const resets: number[] = [];
+  if (!histograms) {
+    for (let i = 1; i < values.length; i++) if (values[i]! < values[i - 1]!) resets.push(i);
+    return resets;
+  }
   for (let i = 1; i < values.length; i++) {
-    const previous = histograms?.[i - 1];
-    const current = histograms?.[i];
+    const previous = histograms[i - 1];
+    const current = histograms[i];
     if (previous || current ? !previous || !current || isReset(previous, current) : values[i]! < values[i - 1]!)
       resets.push(i);
   }
