@@ -46,7 +46,9 @@ export async function main(args: string[]): Promise<void> {
   const questions = questionsOf(load);
   const results: Result[] = [];
   for (const start of starts) results.push(await run(await start(), load, questions, Number(values.rounds)));
-  console.log(`\n${figure(pods * steps * seriesPerPod)} samples of ${figure(pods * seriesPerPod)} series; ${hardware()}.`);
+  console.log(
+    `\n${figure(pods * steps * seriesPerPod)} samples of ${figure(pods * seriesPerPod)} series; ${hardware()}.`,
+  );
   report(results, questions);
 }
 
@@ -64,7 +66,12 @@ interface Result {
   readonly answers: readonly (Answer | string)[];
 }
 
-async function run(started: Database, load: ScrapeOptions, questions: readonly Question[], rounds: number): Promise<Result> {
+async function run(
+  started: Database,
+  load: ScrapeOptions,
+  questions: readonly Question[],
+  rounds: number,
+): Promise<Result> {
   let database = started;
   try {
     const { name, pid } = database;
@@ -105,14 +112,19 @@ async function sendEach(url: string, requests: Uint8Array[]): Promise<void> {
     const response = await fetch(url, { method: 'POST', headers, body: body as Uint8Array<ArrayBuffer> });
     const text = await response.text();
     if (response.ok) continue;
-    if (response.status !== 429 && response.status !== 503) throw new Error(`${url} answered ${response.status}: ${text}`);
+    if (response.status !== 429 && response.status !== 503)
+      throw new Error(`${url} answered ${response.status}: ${text}`);
     requests.push(body);
     await sleep(200);
   }
 }
 
 /** Asks each question once, and then repeats each. The first half of the repetitions warms the compiler up. */
-async function measure({ apiUrl, pid }: Database, questions: readonly Question[], rounds: number): Promise<(Answer | string)[]> {
+async function measure(
+  { apiUrl, pid }: Database,
+  questions: readonly Question[],
+  rounds: number,
+): Promise<(Answer | string)[]> {
   const timed = async (question: Question, from: number, count: number) => {
     const before = runTimeMsOf(pid);
     let [asked, body] = [0, ''];
@@ -146,7 +158,8 @@ function report(results: readonly Result[], questions: readonly Question[]): voi
     ['', ...results.map(({ name }) => name)],
     ...own.storage.map(([what], i) => [what, ...results.map(({ storage }) => storage[i]![1])]),
   ]);
-  const cells = (answer: Answer | string) => (typeof answer === 'string' ? ['fails', ''] : [answer.firstMs, answer.repeatedMs].map(figure));
+  const cells = (answer: Answer | string) =>
+    typeof answer === 'string' ? ['fails', ''] : [answer.firstMs, answer.repeatedMs].map(figure);
   printTable([
     ['CPU ms', ...results.flatMap(({ name }) => [`${name}: first`, 'repeated'])],
     ...questions.map(({ name }, i) => [name, ...results.flatMap(({ answers }) => cells(answers[i]!))]),

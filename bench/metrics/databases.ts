@@ -55,7 +55,8 @@ export async function startSignaldb(memoryBytesMax: string | undefined): Promise
     otlpUrl: `${system.otlpHttpUrl}/v1/metrics`,
     apiUrl: `${system.tempoUrl}/prometheus`,
     async flush(points) {
-      const rows = async () => (await Promise.all(tables.map((table) => committed(system, table)))).map(({ rows }) => rows);
+      const rows = async () =>
+        (await Promise.all(tables.map((table) => committed(system, table)))).map(({ rows }) => rows);
       await waitFor('the commits', async () => (await rows()).reduce((a, b) => a + b) >= points, 1000);
     },
     async compact() {
@@ -66,7 +67,10 @@ export async function startSignaldb(memoryBytesMax: string | undefined): Promise
     async restart() {
       // The second restart is for the queries, which run without maintenance.
       const intervalMs = env.SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS === '0' ? '2000' : '0';
-      Object.assign(env, { SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: intervalMs, SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000' });
+      Object.assign(env, {
+        SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: intervalMs,
+        SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000',
+      });
       return databaseOf(await system.restart());
     },
     stop: system.stop,

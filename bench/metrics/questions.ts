@@ -19,12 +19,23 @@ export function questionsOf({ pods, steps, startMs, intervalMs }: ScrapeOptions)
   const ofService = (variant: number) => `service_name="${podName(pod(variant)).split('-', 2).join('-')}"`;
   const series = (perPod: number) => (pods * perPod).toLocaleString('en-US');
   const quantile = (matchers: string) =>
-    range(`histogram_quantile(0.99, sum by (service_name, le) (rate(http_server_request_duration_seconds_bucket{${matchers}}[5m])))`);
+    range(
+      `histogram_quantile(0.99, sum by (service_name, le) (rate(http_server_request_duration_seconds_bucket{${matchers}}[5m])))`,
+    );
   return [
-    { name: 'one series', request: (v) => range(`pool${3 * (v % 5) + 1}_usage{k8s_pod_name="${podName(pod(v))}",state="idle"}`) },
-    { name: '`rate` of 240 series', request: (v) => range(`sum by (http_route) (rate(http_server_requests_total{${ofService(v)}}[5m]))`) },
+    {
+      name: 'one series',
+      request: (v) => range(`pool${3 * (v % 5) + 1}_usage{k8s_pod_name="${podName(pod(v))}",state="idle"}`),
+    },
+    {
+      name: '`rate` of 240 series',
+      request: (v) => range(`sum by (http_route) (rate(http_server_requests_total{${ofService(v)}}[5m]))`),
+    },
     { name: 'p99 of 600 series', request: (v) => quantile(ofService(v)) },
-    { name: `\`rate\` of ${series(24)} series by service`, request: () => range('sum by (service_name) (rate(http_server_requests_total[5m]))') },
+    {
+      name: `\`rate\` of ${series(24)} series by service`,
+      request: () => range('sum by (service_name) (rate(http_server_requests_total[5m]))'),
+    },
     { name: `p99 of ${series(60)} series by service`, request: () => quantile('') },
     {
       name: `newest values of ${series(60)} series, by a pattern of names`,

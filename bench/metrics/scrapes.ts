@@ -25,7 +25,11 @@ const combinations = (key: string, values: readonly string[], others: readonly s
   others.flatMap((other) => values.map((value) => [...other, key, value]));
 const byRoute = combinations('http.route', routes);
 const byState = combinations('state', ['active', 'idle', 'waiting', 'failed']);
-const byRequest = combinations('http.response.status_code', ['200', '404', '500'], combinations('http.request.method', ['GET', 'POST'], byRoute));
+const byRequest = combinations(
+  'http.response.status_code',
+  ['200', '404', '500'],
+  combinations('http.request.method', ['GET', 'POST'], byRoute),
+);
 
 function attributesOf(field: number, texts: readonly string[]): Uint8Array {
   const writer = new WireWriter();
@@ -49,7 +53,11 @@ interface Family {
 function familyOf(kind: Family['kind'], name: string, unit: string, attributes: readonly string[][]): Family {
   const writer = new WireWriter();
   for (const [i, text] of [name, `Measures ${name}`, unit].entries()) writer.bytes(i + 1, Buffer.from(text));
-  return { kind, head: writer.finish(), attributes: attributes.map((texts) => attributesOf(kind === 'histogram' ? 9 : 7, texts)) };
+  return {
+    kind,
+    head: writer.finish(),
+    attributes: attributes.map((texts) => attributesOf(kind === 'histogram' ? 9 : 7, texts)),
+  };
 }
 
 const families = [
