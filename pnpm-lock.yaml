@@ -1201,6 +1201,9 @@ importers:
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../../packages/otlp-rows
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../../packages/parquet
       '@signaldb/promql':
         specifier: workspace:*
         version: link:../../packages/promql

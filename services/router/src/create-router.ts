@@ -21,6 +21,7 @@ import { createPublicFlight } from './flight/public-flight.ts';
 import { createHttpServer } from './http/http-server.ts';
 import { addPrometheusApi } from './prometheus/http-api.ts';
 import { type QuerierSource, runAction } from './querier-pool.ts';
+import { addSqlApi } from './sql/http-api.ts';
 import { addTempoApi } from './tempo/http-api.ts';
 import { addStreamingQuerier } from './tempo/streaming-querier.ts';
 
@@ -82,6 +83,8 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   };
   const api = createHttpServer({ access, requests, onError });
   addPrometheusApi(api, { config, source, requests, onError, notReady, version: programVersion });
+  const acceptorFor = acceptorsOf(cluster);
+  addSqlApi(api, { source, acceptorFor });
   addTempoApi(api, {
     config,
     source,
@@ -117,7 +120,6 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     },
   });
   memory.track('router.requests', { bytes: () => httpServer.requestBytes + flightServer.requestBytes });
-  const acceptorFor = acceptorsOf(cluster);
   addFlightService(flightServer, createPublicFlight({ source, acceptorFor, access, config, version: programVersion }));
   for (const server of [httpServer, flightServer]) {
     server.addReflection(fileDescriptorSet);

@@ -12,6 +12,7 @@ import { greeting } from './greeting.ts';
 import { maintain } from './maintain-command.ts';
 import { backup, restore } from './restore-command.ts';
 import { discardSetAside, listSetAside } from './set-aside-commands.ts';
+import { sql } from './sql-command.ts';
 
 await runService({
   name: 'signaldb',
@@ -20,6 +21,7 @@ await runService({
   commands: [
     ...clusterCommands,
     check,
+    sql,
     maintain,
     ...walCommands({ shape: signaldbConfig.shape, folder: 'acceptor' }),
     listSetAside,

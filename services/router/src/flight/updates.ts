@@ -1,7 +1,7 @@
 // Runs statements that write. A querier runs them on temporary tables and returns what has to be done. The router does
 // this through an acceptor.
-import type { FlightMessage } from '@signaldb/flight';
-import type { FlightSqlHandlers, SqlStatement } from '@signaldb/flight-sql';
+import type { CallContext, FlightMessage } from '@signaldb/flight';
+import type { SqlStatement } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { rowsText, type Ticket, type WritePlan, writePlan } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
@@ -24,8 +24,8 @@ export interface UpdateDeps {
  * More rows are written in several steps, each exactly once. Returns the number of written rows, which is 0 for
  * statements that create, change or drop a table or view.
  */
-export function updateHandler({ tenant, source, acceptorFor }: UpdateDeps): NonNullable<FlightSqlHandlers['update']> {
-  return async (statement, context) => {
+export function updateHandler({ tenant, source, acceptorFor }: UpdateDeps) {
+  return async (statement: SqlStatement, context: Pick<CallContext, 'metadata' | 'signal'>): Promise<number> => {
     const { signal } = context;
     const { durability, idempotencyKey } = writeOptions(context);
     const acceptor = acceptorOf(acceptorFor, tenant);

@@ -15,7 +15,7 @@ const keyHeader = 'x-signaldb-idempotency-key';
 const keyBytesMax = idempotencyKeyBytesMax - '/4294967295'.length;
 
 /** Reads how a call wants its rows to be written. @throws GrpcError INVALID_ARGUMENT */
-export function writeOptions({ metadata }: CallContext): {
+export function writeOptions({ metadata }: Pick<CallContext, 'metadata'>): {
   readonly durability: DurabilityLevel;
   readonly idempotencyKey: string;
 } {

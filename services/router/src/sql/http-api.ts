@@ -1,0 +1,123 @@
+// SQL over HTTP, with the rights and limits of Flight SQL. docs/sql.md describes it.
+import { Readable } from 'node:stream';
+import { checkWrite, tenantHeader, tenantOf } from '@signaldb/access';
+import { recordBatchOf } from '@signaldb/flight';
+import type { QueryResult } from '@signaldb/flight-sql';
+import { GrpcError, Metadata, Status } from '@signaldb/grpc';
+import { Field, Int64, makeData, Schema } from 'apache-arrow';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { describe, query } from '../flight/querier-sql.ts';
+import { updateHandler } from '../flight/updates.ts';
+import type { AcceptorFor } from '../flight/writes.ts';
+import { flag, one, type QueryString, refuse, shown } from '../http/params.ts';
+import { accountOf, clientGone, queryOf } from '../http/request.ts';
+import { allowsPartial } from '../partial-answers.ts';
+import type { QuerierSource } from '../querier-pool.ts';
+import type { Chunks, formats } from './result-formats.ts';
+
+export interface SqlApiOptions {
+  readonly source: QuerierSource;
+  readonly acceptorFor: AcceptorFor;
+}
+
+/** The size limit of a request. */
+const bodyBytesMax = 4 << 20;
+/** An answer of up to this size is sent only when it is whole, so that an error gets its own status. */
+const heldBytesMax = 1 << 20;
+/** Errors of a statement that other APIs don't blame on the client. */
+const statuses: Readonly<Record<number, number>> = {
+  [Status.NOT_FOUND]: 400,
+  [Status.FAILED_PRECONDITION]: 400,
+  [Status.ALREADY_EXISTS]: 409,
+  [Status.ABORTED]: 409,
+};
+
+/** Adds `POST /api/sql`. */
+export function addSqlApi(app: FastifyInstance, options: SqlApiOptions): void {
+  void app.register(async (api) => {
+    api.removeAllContentTypeParsers();
+    api.addContentTypeParser('*', { parseAs: 'string', bodyLimit: bodyBytesMax }, (_, body, done) => done(null, body));
+    api.post('/api/sql', (request, reply) =>
+      answer(options, request, reply).catch((error) => {
+        const statusCode = error instanceof GrpcError && statuses[error.code];
+        throw statusCode ? Object.assign(new Error(error.details), { statusCode }) : error;
+      }),
+    );
+  });
+}
+
+async function answer(options: SqlApiOptions, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
+  const { mediaType, write } = formatOf(request, (await import('./result-formats.ts')).formats);
+  const isRaw = flag(queryOf(request), 'raw');
+  const chunks = write(await run(options, request, clientGone(reply)), { isRaw });
+  const held: Uint8Array[] = [];
+  let isWhole = false;
+  for (let bytes = 0; bytes < heldBytesMax && !isWhole; ) {
+    const { value = '', done = false } = await chunks.next();
+    held.push(Buffer.from(value));
+    bytes += held.at(-1)!.length;
+    isWhole = done;
+  }
+  reply.type(mediaType.includes('/vnd.') ? mediaType : `${mediaType}; charset=utf-8`);
+  reply.header('x-content-type-options', 'nosniff');
+  // If the rest fails, the connection is cut, so that no client takes a part for the whole.
+  const first = Buffer.concat(held);
+  return reply.send(isWhole ? first : Readable.from(following(first, chunks), { objectMode: false }));
+}
+
+async function* following(first: Uint8Array, rest: Chunks): Chunks {
+  try {
+    yield first;
+    yield* rest;
+  } finally {
+    await rest.return(undefined);
+  }
+}
+
+function formatOf(request: FastifyRequest, known: typeof formats): (typeof formats)[keyof typeof formats] {
+  const name = one(queryOf(request), 'format');
+  if (name === undefined)
+    return Object.values(known).find(({ mediaType }) => request.headers.accept?.includes(mediaType)) ?? known.json;
+  if (!Object.hasOwn(known, name)) refuse(`invalid format ${shown(name)}: one of ${Object.keys(known).join(', ')}`);
+  return known[name as keyof typeof formats];
+}
+
+/** The body is the statement, or JSON or a form with `sql` or `query`. curl calls every body a form by default. */
+function statementOf({ body }: FastifyRequest): string {
+  const text = typeof body === 'string' ? body.trim() : '';
+  let fields: { readonly sql?: unknown; readonly query?: unknown } = { sql: text };
+  if (/^(sql|query)=/.test(text)) fields = Object.fromEntries(new URLSearchParams(text));
+  else if (text.startsWith('{')) {
+    try {
+      fields = JSON.parse(text);
+    } catch (error) {
+      refuse(`invalid JSON in the body: ${(error as Error).message}`);
+    }
+  }
+  const sql = fields.sql ?? fields.query;
+  if (typeof sql === 'string' && sql !== '') return sql;
+  return refuse('the request has no statement: send it as the body, or as JSON such as {"sql": "SELECT 1"}');
+}
+
+async function run(options: SqlApiOptions, request: FastifyRequest, signal: AbortSignal): Promise<QueryResult> {
+  const { source } = options;
+  const header = (name: string) => one(request.headers as QueryString, name);
+  const account = accountOf(request);
+  const tenant = tenantOf(account, header(tenantHeader));
+  const sql = statementOf(request);
+  // Only a statement that may write has to be described first.
+  if (/^select\s/i.test(sql) || (await describe(source, tenant, sql, signal)).schema)
+    return query(source, tenant, { sql }, { signal, allowPartial: allowsPartial(header) });
+  checkWrite(account);
+  const metadata = new Metadata();
+  for (const name in request.headers) if (name.startsWith('x-signaldb-')) metadata.set(name, header(name) ?? '');
+  return countOf(await updateHandler({ ...options, tenant })({ sql }, { metadata, signal }));
+}
+
+/** The answer to a statement that writes. */
+function countOf(rows: number): QueryResult {
+  const type = new Int64();
+  const schema = new Schema([new Field('count', type)]);
+  const column = makeData({ type, length: 1, data: BigInt64Array.of(BigInt(rows)) });
+  return { schema, batches: Readable.from([recordBatchOf(schema, [column], 1)]) };
+}

@@ -1,0 +1,112 @@
+// Arrow values as JSON, without rounding: apache-arrow's own getters cut times to milliseconds and drop a decimal's scale.
+import { type Data, DataType, type Field, IntervalUnit, util, Vector } from 'apache-arrow';
+
+/** Returns the value of a row as JSON text. */
+export type JsonOfRow = (row: number) => string;
+
+const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
+const quoted = (text: string): string => JSON.stringify(text);
+
+/** docs/sql.md lists the form of each type. */
+export function jsonOfColumn(data: Data, field: Pick<Field, 'metadata'>): JsonOfRow {
+  if (DataType.isNull(data.type)) return () => 'null';
+  const json = jsonOfValid(data, field);
+  return data.nullCount === 0 ? json : (row) => (data.getValid(row) ? json(row) : 'null');
+}
+
+function jsonOfValid(data: Data, field: Pick<Field, 'metadata'>): JsonOfRow {
+  const { type, values, valueOffsets, stride } = data;
+  const vector = new Vector([data]);
+  const child = (i: number) => jsonOfColumn(data.children[i]!, type.children[i]!);
+  if (DataType.isUtf8(type) || DataType.isLargeUtf8(type))
+    return (row) => quoted(utf8.decode(values.subarray(Number(valueOffsets[row]), Number(valueOffsets[row + 1]))));
+  if (DataType.isDictionary(type)) {
+    const words = data.dictionary!.data.flatMap((part) => {
+      const json = jsonOfColumn(part, field);
+      return Array.from({ length: part.length }, (_, row) => json(row));
+    });
+    return (row) => words[Number(values[row])]!;
+  }
+  if (DataType.isTimestamp(type)) return (row) => quoted(timeText(values[row], type.unit) + (type.timezone ? 'Z' : ''));
+  if (DataType.isTime(type)) return (row) => quoted(clockText(BigInt(values[row]), type.unit));
+  if (DataType.isDate(type)) return (row) => quoted(isoText(vector.get(row)).split('T')[0]!);
+  if (DataType.isDecimal(type)) return (row) => decimalText(String(util.BN.decimal(vector.get(row))), type.scale);
+  if (DataType.isInterval(type) && type.unit === IntervalUnit.MONTH_DAY_NANO)
+    return (row) => quoted(intervalText(values.subarray(row * 4, row * 4 + 4)));
+  if (DataType.isStruct(type)) {
+    const members = type.children.map(({ name }, i) => [`${quoted(name)}:`, child(i)] as const);
+    return (row) => `{${members.map(([key, json]) => key + json(row)).join()}}`;
+  }
+  if (DataType.isFixedSizeList(type)) {
+    const item = child(0);
+    return (row) => `[${join(item, row * stride, (row + 1) * stride)}]`;
+  }
+  if (DataType.isMap(type)) {
+    const entries = data.children[0]!;
+    const [key, value] = entries.children.map((part, i) => jsonOfColumn(part, entries.type.children[i]!));
+    const entry = (i: number) => `${asKey(key!(i))}:${value!(i)}`;
+    return (row) => `{${join(entry, valueOffsets[row], valueOffsets[row + 1])}}`;
+  }
+  if (DataType.isList(type) || DataType.isLargeList(type)) {
+    const item = child(0);
+    return (row) => `[${join(item, Number(valueOffsets[row]), Number(valueOffsets[row + 1]))}]`;
+  }
+  if (DataType.isSparseUnion(type)) {
+    const members = type.children.map((_, i) => child(i));
+    return (row) => members[type.typeIdToChildIndex[data.typeIds[row]]!]!(row);
+  }
+  const extension = field.metadata.get('ARROW:extension:name');
+  return (row) => plainJson(vector.get(row), extension);
+}
+
+function plainJson(value: unknown, extension: string | undefined): string {
+  if (value instanceof Uint8Array) {
+    const hex = Buffer.from(value.buffer, value.byteOffset, value.length).toString('hex');
+    return quoted(extension === 'arrow.uuid' ? hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-') : hex);
+  }
+  const isLiteral = typeof value === 'number' ? Number.isFinite(value) : ['bigint', 'boolean'].includes(typeof value);
+  return isLiteral ? String(value) : quoted(String(value));
+}
+
+const asKey = (json: string): string => (json.startsWith('"') ? json : quoted(json));
+
+const join = (json: JsonOfRow, from: number, to: number): string =>
+  Array.from({ length: to - from }, (_, i) => json(from + i)).join();
+
+function decimalText(unscaled: string, scale: number): string {
+  if (scale <= 0) return unscaled;
+  const digits = unscaled.replace('-', '').padStart(scale + 1, '0');
+  return `${unscaled.startsWith('-') ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+}
+
+/** A time to the second, without its zone. SQL's `infinity` is beyond the range of a Date. */
+const isoText = (ms: number): string => new Date(ms).toJSON()?.slice(0, -5) ?? (ms > 0 ? 'infinity' : '-infinity');
+
+/** Whole seconds, rounded down, and the rest as a fraction such as `.25`. Arrow's unit n means 1000^-n seconds. */
+function splitSeconds(count: bigint, unit: number): { seconds: number; fraction: string } {
+  const perSecond = 1000n ** BigInt(unit);
+  const rest = ((count % perSecond) + perSecond) % perSecond;
+  const fraction = rest === 0n ? '' : `.${String(rest + perSecond).slice(1)}`.replace(/0+$/, '');
+  return { seconds: Number((count - rest) / perSecond), fraction };
+}
+
+const longMax = 2n ** 63n - 1n;
+
+function timeText(count: bigint, unit: number): string {
+  if (count >= longMax || count <= -longMax) return count > 0n ? 'infinity' : '-infinity';
+  const { seconds, fraction } = splitSeconds(count, unit);
+  return isoText(seconds * 1000) + fraction;
+}
+
+function clockText(count: bigint, unit: number): string {
+  const { seconds, fraction } = splitSeconds(count, unit);
+  const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60];
+  return parts.map((part) => String(part).padStart(2, '0')).join(':') + fraction;
+}
+
+/** ISO 8601, such as `P1M2DT0.5S`. The words are months, days, and the two halves of the nanoseconds. */
+function intervalText([months, days, low, high]: Int32Array): string {
+  const ns = (BigInt(high!) << 32n) + BigInt(low! >>> 0);
+  const { seconds, fraction } = splitSeconds(ns < 0n ? -ns : ns, 3);
+  return `P${months ? `${months}M` : ''}${days ? `${days}D` : ''}T${ns < 0n ? '-' : ''}${seconds}${fraction}S`;
+}
