@@ -1,10 +1,41 @@
-# Grafana provisioning: SignalDB as a Tempo data source.
+# Grafana provisioning: SignalDB's data sources, with the links between them. Copy this file into provisioning/datasources.
 apiVersion: 1
 datasources:
   - name: SignalDB
+    # Grafana derives this uid from the name if a file has none, and can't change a uid later.
+    uid: PC02973540999B129
     type: tempo
     access: proxy
     url: http://127.0.0.1:3200
     jsonData:
       streamingEnabled: { search: true }
       nodeGraph: { enabled: true }
+      # The service graph and these links need the span metrics: see the setting runner.spanMetrics.
+      serviceMap: { datasourceUid: signaldb-prometheus }
+      tracesToMetrics:
+        datasourceUid: signaldb-prometheus
+        spanStartTimeShift: -15m
+        spanEndTimeShift: 15m
+        tags: [{ key: service.name, value: service }]
+        # Provisioning reads $$ as one dollar sign.
+        queries:
+          - name: Requests
+            query: sum by (span_name) (rate(traces_spanmetrics_calls_total{$$__tags}[5m]))
+          - name: Duration (p90)
+            query: histogram_quantile(0.9, sum by (span_name, le) (rate(traces_spanmetrics_latency_bucket{$$__tags}[5m])))
+  - name: SignalDB metrics
+    uid: signaldb-prometheus
+    type: prometheus
+    access: proxy
+    url: http://127.0.0.1:3200/prometheus
+    jsonData:
+      httpMethod: POST
+      prometheusType: Prometheus
+      prometheusVersion: 3.14.0
+      # OpenTelemetry's SDKs export once a minute. $__rate_interval is at least four times this interval.
+      timeInterval: 60s
+      # SignalDB evaluates no rules. Grafana's own alerts work.
+      manageAlerts: false
+      exemplarTraceIdDestinations:
+        - { name: trace_id, datasourceUid: PC02973540999B129 }
+        - { name: traceID, datasourceUid: PC02973540999B129 }

@@ -34,6 +34,29 @@ data:
         jsonData:
           streamingEnabled: { search: true }
           nodeGraph: { enabled: true }
+          serviceMap: { datasourceUid: signaldb-prometheus }
+          {{- if $.Values.tls.enabled }}
+          tlsAuthWithCACert: true
+          {{- end }}
+      - name: SignalDB metrics
+        uid: signaldb-prometheus
+        type: prometheus
+        access: proxy
+        url: {{ ternary "https" "http" $.Values.tls.enabled }}://{{ include "signaldb.serviceHost" (dict "root" $ "component" "router") }}:3200/prometheus
+        {{- if $.Values.auth.enabled }}
+        basicAuth: true
+        basicAuthUser: admin
+        {{- end }}
+        secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN, tlsCACert: $SIGNALDB_CA }
+        jsonData:
+          prometheusType: Prometheus
+          prometheusVersion: 3.14.0
+          timeInterval: 60s
+          manageAlerts: false
+          # Grafana derives this uid from the name of the data source above.
+          exemplarTraceIdDestinations:
+            - { name: trace_id, datasourceUid: PC02973540999B129 }
+            - { name: traceID, datasourceUid: PC02973540999B129 }
           {{- if $.Values.tls.enabled }}
           tlsAuthWithCACert: true
           {{- end }}
