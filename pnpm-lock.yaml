@@ -1434,6 +1434,12 @@ importers:
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../../packages/object-store
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../packages/otlp-rows
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../../packages/promql
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -1533,6 +1539,9 @@ importers:
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../../packages/object-store
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../packages/otlp-rows
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto

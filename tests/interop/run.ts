@@ -21,6 +21,9 @@ const slowSuites = [
   'ipc-rust',
   'jdbc',
   'opentelemetry',
+  'prometheus',
+  'promql-random',
+  'promql-scripts',
   'signaldb-sql',
   'spark',
   'trino',
@@ -57,7 +60,14 @@ if (unknown.length > 0) {
 }
 await mkdir(cacheDir, { recursive: true });
 let failed = 0;
+let skipped = 0;
 const chosen = suites.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
-for (const suite of chosen) if (!(await runSuite(suite))) failed++;
-console.log(`${chosen.length - failed} passed, ${failed} failed`);
+for (const suite of chosen) {
+  const missing = Object.entries(suite.needs ?? {}).filter(([variable]) => !process.env[variable]);
+  for (const [variable, what] of missing) console.log(`${suite.name}: not run; set ${variable} to the path of ${what}`);
+  // A suite that was asked for by its name must not pass without running.
+  if (missing.length > 0 && !process.argv.includes(suite.name)) skipped++;
+  else if (missing.length > 0 || !(await runSuite(suite))) failed++;
+}
+console.log(`${chosen.length - failed - skipped} passed, ${failed} failed${skipped > 0 ? `, ${skipped} not run` : ''}`);
 process.exit(failed > 0 ? 1 : 0);

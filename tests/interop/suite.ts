@@ -8,6 +8,8 @@ export interface SuiteContext {
 /** The exports of a file in `suites/`. */
 export interface Suite {
   readonly name: string;
+  /** Environment variables with the paths of what the suite can't install, and what each has to name. */
+  readonly needs?: Readonly<Record<string, string>>;
   /** Throws if something is wrong. */
   run(context: SuiteContext): Promise<void>;
 }

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createRestCatalogClient } from '@signaldb/iceberg';
 import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, startCluster } from './cluster.ts';
+import { describePrometheusApi } from './prometheus-api.ts';
 import { type ShopTrace, shopTrace } from './shop-trace.ts';
 import { until } from './until.ts';
 
@@ -42,6 +43,8 @@ export function describeSystem(processes: 'one' | 'five'): void {
       );
       return user.tempo(`/api/search?q=${query}&start=${nowSeconds - 600}&end=${nowSeconds + 600}`);
     };
+
+    describePrometheusApi(() => cluster);
 
     it('refuses foreign web pages on every HTTP port', async () => {
       const { otlpHttp, routerHttp, flowctlHttp, ops } = cluster.ports;

@@ -1,7 +1,5 @@
 // Compares the result of an `eval` with the lines below it.
-import type { QueryResult } from '../engine/query.ts';
-import { type SampledSeries, sampleOf } from '../functions/range.ts';
-import { compact, type Histogram } from '../histogram/histogram.ts';
+import { type Bucket, bucketsOf, compact, type Histogram } from '../histogram/histogram.ts';
 import { formatLabels, type Labels } from '../vector/labels.ts';
 import type { Sample } from '../vector/series.ts';
 import type { WrittenSeries } from './series-notation.ts';
@@ -11,6 +9,29 @@ export interface Expectation {
   readonly kind: string;
   /** The rest of the line. */
   readonly detail: string;
+}
+
+/** A histogram as the HTTP API shows it: with the bounds of the buckets that aren't empty, and without a schema. */
+interface ShownHistogram {
+  readonly count: number;
+  readonly sum: number;
+  readonly buckets: readonly Bucket[];
+}
+
+/** A series of a result. A scalar is one without labels. */
+export interface ResultSeries {
+  readonly labels: Labels;
+  readonly samples: readonly (readonly [timeMs: number, sample: Sample | ShownHistogram])[];
+}
+
+/** The result of a query. */
+export interface ScriptResult {
+  readonly type: 'scalar' | 'string' | 'vector' | 'matrix';
+  readonly series: readonly ResultSeries[];
+  /** The value of a string. */
+  readonly text?: string;
+  readonly warnings: readonly string[];
+  readonly infos: readonly string[];
 }
 
 /** The relative difference that two floats may have. */
@@ -29,13 +50,23 @@ function numbersOf(histogram: Histogram): number[] {
   return [schema, count, sum, zeroThreshold, zeroCount, ...buckets, bounds?.length ?? -1, ...(bounds ?? [])];
 }
 
-function isSameSample(actual: Sample, expected: Sample | 'stale'): boolean {
+const shownNumbers = ({ count, sum }: Histogram | ShownHistogram, buckets: readonly Bucket[]): number[] => [
+  count,
+  sum,
+  ...buckets.flatMap((bucket) => (bucket.count === 0 ? [] : [bucket.lower, bucket.upper, bucket.count])),
+];
+
+const areClose = (a: readonly number[], b: readonly number[]): boolean =>
+  a.length === b.length && a.every((value, i) => isClose(value, b[i]!));
+
+function isSameSample(actual: Sample | ShownHistogram, expected: Sample | 'stale'): boolean {
   if (typeof actual === 'number') return typeof expected === 'number' && isClose(actual, expected);
   if (typeof expected !== 'object') return false;
+  if ('buckets' in actual)
+    return areClose(shownNumbers(actual, actual.buckets), shownNumbers(expected, bucketsOf(expected)));
   // Clients see no hints, and only that of a gauge is independent of the storage.
   if (expected.hint !== 'unknown' && (expected.hint === 'gauge') !== (actual.hint === 'gauge')) return false;
-  const [a, b] = [numbersOf(actual), numbersOf(expected)];
-  return a.length === b.length && a.every((value, i) => isClose(value, b[i]!));
+  return areClose(numbersOf(actual), numbersOf(expected));
 }
 
 const show = (samples: unknown): string =>
@@ -46,7 +77,7 @@ const show = (samples: unknown): string =>
  * @throws Error for the first difference
  */
 export function checkSeries(
-  actual: readonly SampledSeries[],
+  actual: readonly ResultSeries[],
   expected: readonly WrittenSeries[],
   timeOf: (position: number) => number,
   isOrdered: boolean,
@@ -59,8 +90,7 @@ export function checkSeries(
   if (names(actual) !== names(present))
     throw new Error(`expected the series [${names(present)}], got [${names(actual)}]`);
   for (const { labels, samples } of present) {
-    const series = actual.find((other) => formatLabels(other.labels) === formatLabels(labels))!;
-    const got = Array.from(series.timesMs, (timeMs, i) => [timeMs, sampleOf(series, i)] as const);
+    const got = actual.find((other) => formatLabels(other.labels) === formatLabels(labels))!.samples;
     const wanted = samples.flatMap((sample, i) => (sample === undefined ? [] : [[timeOf(i), sample] as const]));
     const isSame = ([timeMs, sample]: (typeof got)[number], i: number) =>
       timeMs === wanted[i]![0] && isSameSample(sample, wanted[i]![1]);
@@ -80,7 +110,7 @@ export function matchesMessage({ detail }: Expectation, message: string): boolea
 }
 
 /** @throws Error if an expected annotation is missing, or if there is another one of a level that has expectations */
-export function checkAnnotations({ warnings, infos }: QueryResult, expectations: readonly Expectation[]): void {
+export function checkAnnotations({ warnings, infos }: ScriptResult, expectations: readonly Expectation[]): void {
   for (const [level, messages] of Object.entries({ warn: warnings, info: infos })) {
     const wanted = expectations.filter(({ kind }) => kind === level);
     if (wanted.length === 0 && !expectations.some(({ kind }) => kind === `no_${level}`)) continue;

@@ -1,20 +1,8 @@
-// The commands `load` and `load_with_nhcb`.
+// The command `load_with_nhcb`.
 import { parseFloatText } from '../format-number.ts';
 import { type Histogram, noBuckets } from '../histogram/histogram.ts';
 import { type Labels, labelsKey, labelValue, metricName, withLabel } from '../vector/labels.ts';
-import type { MemorySource } from './memory-source.ts';
 import type { WrittenSeries } from './series-notation.ts';
-
-/** Stores series from time 0 on. Like Prometheus' storage, it keeps of a hint only whether the histogram is a gauge. */
-export function load(source: MemorySource, stepMs: number, written: readonly WrittenSeries[]): void {
-  for (const { labels, samples } of written) {
-    for (const [step, sample] of samples.entries()) {
-      if (sample === undefined) continue;
-      const isCounter = typeof sample === 'object' && sample.hint !== 'gauge';
-      source.add(labels, step * stepMs, isCounter ? { ...sample, hint: 'unknown' } : sample);
-    }
-  }
-}
 
 /** The parts of a classic histogram at one step. */
 interface Classic {

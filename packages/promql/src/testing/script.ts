@@ -1,11 +1,10 @@
 // Runs scripts in the format of Prometheus' tests: `load`, `eval` and `clear`, each followed by its lines.
-import { instantQuery, type QueryResult, rangeQuery, type TimeRange } from '../engine/query.ts';
+import type { TimeRange } from '../engine/query.ts';
 import { PromQLError } from '../errors.ts';
-import { filterSamples } from '../functions/range.ts';
 import { parseDuration, tokenize } from '../parse/lexer.ts';
-import { checkAnnotations, checkSeries, type Expectation, matchesMessage } from './expectations.ts';
-import { load, nativeFromClassic } from './load.ts';
-import { MemorySource } from './memory-source.ts';
+import { checkAnnotations, checkSeries, type Expectation, matchesMessage, type ScriptResult } from './expectations.ts';
+import { nativeFromClassic } from './load.ts';
+import { memoryTarget, type ScriptTarget } from './script-target.ts';
 import { parseSeries } from './series-notation.ts';
 
 /** The outcome of one `eval`. */
@@ -50,22 +49,18 @@ function parseRange(text: string): { range: TimeRange; rest: string } | undefine
   return { range: { startMs, endMs, stepMs }, rest: match[4]! };
 }
 
-function checkResult(result: QueryResult, range: TimeRange, expectations: Expectation[], lines: string[]): void {
+function checkResult(result: ScriptResult, range: TimeRange, expectations: Expectation[], lines: string[]): void {
   const find = (wanted: string) => expectations.find(({ kind }) => kind === wanted);
   checkAnnotations(result, expectations);
   if (result.type === 'string') {
-    if (result.value !== tokenize(find('string')?.detail ?? '')[0]!.text) throw new Error(`got "${result.value}"`);
+    if (result.text !== tokenize(find('string')?.detail ?? '')[0]!.text) throw new Error(`got "${result.text}"`);
     return;
   }
   const { startMs, stepMs } = parseRange(find('range vector')?.detail ?? '')?.range ?? range;
-  const scalar = (value: number) => {
-    return { labels: [], timesMs: Float64Array.of(startMs), values: Float64Array.of(value), histograms: undefined };
-  };
-  const series = result.type === 'scalar' ? [scalar(result.value)] : result.series;
-  checkSeries(series, lines.map(parseSeries), (step) => startMs + step * stepMs, find('ordered') !== undefined);
+  checkSeries(result.series, lines.map(parseSeries), (step) => startMs + step * stepMs, find('ordered') !== undefined);
 }
 
-async function runEval(source: MemorySource, { command, body }: Command): Promise<void> {
+async function runEval(target: ScriptTarget, { command, body }: Command): Promise<void> {
   const expectations: Expectation[] = command.startsWith('eval_fail') ? [{ kind: 'fail', detail: '' }] : [];
   const lines = body.filter((text) => {
     const match = /^expect\s+(range vector|\w+)\s*(.*)$/.exec(text);
@@ -77,31 +72,24 @@ async function runEval(source: MemorySource, { command, body }: Command): Promis
   if (!instant && !ranged) throw new Error('invalid command');
   const timeMs = instant ? milliseconds(instant[1]!) : 0;
   const failure = expectations.find(({ kind }) => kind === 'fail');
-  let result: QueryResult;
+  let result: ScriptResult;
   try {
-    result = await (ranged
-      ? rangeQuery(ranged.rest, ranged.range, { source })
-      : instantQuery(instant![2]!, timeMs, { source }));
+    result = await (ranged ? target.query(ranged.rest, ranged.range) : target.query(instant![2]!, timeMs));
   } catch (error) {
     if (error instanceof PromQLError && failure && matchesMessage(failure, error.message)) return;
     throw error;
   }
   if (failure) throw new Error('expected the query to fail');
   checkResult(result, ranged?.range ?? { startMs: timeMs, endMs: timeMs, stepMs: 0 }, expectations, lines);
-  if (instant && result.type === 'vector') await checkAsMiddleStep(source, instant[2]!, timeMs, lines);
+  if (instant && result.type === 'vector') await checkAsMiddleStep(target, instant[2]!, timeMs, lines);
 }
 
 /** An instant query has to give the same samples as a step in the middle of a range query. */
-async function checkAsMiddleStep(source: MemorySource, query: string, timeMs: number, lines: string[]): Promise<void> {
+async function checkAsMiddleStep(target: ScriptTarget, query: string, timeMs: number, lines: string[]): Promise<void> {
   if (/\b(start|end|step|range)\(\)/i.test(query)) return;
-  const result = await rangeQuery(
-    query,
-    { startMs: timeMs - 60_000, endMs: timeMs + 60_000, stepMs: 60_000 },
-    { source },
-  );
-  const all = result.type === 'matrix' ? result.series : [];
-  const middle = all.map((series) => filterSamples(series, (i) => series.timesMs[i] === timeMs));
-  const present = middle.filter(({ values }) => values.length > 0);
+  const { series } = await target.query(query, { startMs: timeMs - 60_000, endMs: timeMs + 60_000, stepMs: 60_000 });
+  const middle = series.map(({ labels, samples }) => ({ labels, samples: samples.filter(([ms]) => ms === timeMs) }));
+  const present = middle.filter(({ samples }) => samples.length > 0);
   checkSeries(present, lines.map(parseSeries), () => timeMs, false);
 }
 
@@ -109,18 +97,25 @@ async function checkAsMiddleStep(source: MemorySource, query: string, timeMs: nu
  * Runs a script, and returns the outcome of each `eval`.
  * @throws Error if a `load` is invalid
  */
-export async function runScript(script: string): Promise<Outcome[]> {
+export async function runScript(script: string, emptyTarget: () => ScriptTarget = memoryTarget): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
-  let source = new MemorySource();
+  let target = emptyTarget();
   for (const entry of commandsOf(script)) {
     const { line, command, body } = entry;
     const [verb, step] = command.split(/\s+/);
-    if (verb === 'clear') source = new MemorySource();
+    if (verb === 'clear') target = emptyTarget();
     else if (verb === 'load' || verb === 'load_with_nhcb') {
-      const written = body.map(parseSeries);
-      load(source, milliseconds(step!), verb === 'load' ? written : [...written, ...nativeFromClassic(written)]);
+      // A line with `@st` has start times, which only count with a feature flag.
+      const written = body.filter((text) => !/^\S*(\{.*\})?@st\s/.test(text)).map(parseSeries);
+      const stepMs = milliseconds(step!);
+      await target.load(
+        (verb === 'load' ? written : [...written, ...nativeFromClassic(written)]).map(({ labels, samples }) => ({
+          labels,
+          samples: samples.flatMap((sample, i) => (sample === undefined ? [] : [[i * stepMs, sample] as const])),
+        })),
+      );
     } else {
-      const failed = await runEval(source, entry).catch((error: Error) => ({ failure: error.message }));
+      const failed = await runEval(target, entry).catch((error: Error) => ({ failure: error.message }));
       outcomes.push({ line, command, ...failed });
     }
   }

@@ -1,0 +1,86 @@
+import { deepStrictEqual, doesNotMatch, match, ok } from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { connectPrometheus, prometheusClientOf } from '../../system/prometheus-client.ts';
+import { until } from '../../system/until.ts';
+import { withPrometheus, withSignaldb } from '../prometheus/servers.ts';
+import type { SuiteContext } from '../suite.ts';
+
+/**
+ * A real Prometheus scrapes SignalDB and writes to it, while SignalDB is killed. Then promtool has to read the same samples
+ * from both. `REMOTE_WRITE=2` uses version 2.0, which needs Prometheus 3.
+ */
+export const name = 'prometheus';
+export const needs = { PROMETHEUS: 'the program prometheus, version 2.42 or later, with promtool in the same folder' };
+
+const kills = 3;
+
+async function promtool(...args: string[]): Promise<string> {
+  const program = join(dirname(process.env.PROMETHEUS!), 'promtool');
+  return (await promisify(execFile)(program, args, { maxBuffer: 1 << 30 })).stdout;
+}
+
+/** All samples up to a time, as a line for each series. */
+async function samplesAt(url: string, seconds: number): Promise<string[]> {
+  const text = await promtool('query', 'instant', '-o', 'json', `--time=${seconds}`, url, '{job="signaldb"}[1h]');
+  return (JSON.parse(text) as object[]).map((series) => JSON.stringify(series)).sort();
+}
+
+export async function run({ log }: SuiteContext): Promise<void> {
+  await withSignaldb(['--writer-commit-interval-ms', '2000'], async (cluster) => {
+    const { ports } = cluster;
+    const url = `http://127.0.0.1:${ports.routerHttp}/prometheus`;
+    const config = {
+      global: { scrape_interval: '1s' },
+      scrape_configs: [{ job_name: 'signaldb', static_configs: [{ targets: [`127.0.0.1:${ports.ops.acceptor}`] }] }],
+      remote_write: [
+        {
+          url: `http://127.0.0.1:${ports.otlpHttp}/api/v1/write`,
+          queue_config: { batch_send_deadline: '200ms', max_backoff: '1s' },
+          metadata_config: { send_interval: '2s' },
+          ...(process.env.REMOTE_WRITE === '2' && { protobuf_message: 'io.prometheus.write.v2.Request' }),
+        },
+      ],
+    };
+    await withPrometheus(process.env.PROMETHEUS!, config, async (origin, prometheus) => {
+      const [ours, theirs] = [prometheusClientOf(ports), connectPrometheus(origin, origin)];
+      const numberOf = async (client: typeof ours, query: string) =>
+        Number((await client.ask('query', { query })).data?.result[0]?.value[1] ?? 0);
+      const moreScrapes = async (count: number) => {
+        const scrapes = () => numberOf(ours, 'sum_over_time(up[1h])');
+        const before = await scrapes();
+        await until(scrapes, (now) => now >= before + count, 120_000);
+      };
+      for (let kill = 0; kill < kills; kill++) {
+        await moreScrapes(3);
+        await Promise.all([...cluster.processes.values()].map((each) => each.kill('SIGKILL')));
+        // A scrape that fails ends all series with stale markers.
+        await until(() => numberOf(theirs, '1 - up'), Boolean);
+        for (const each of cluster.processes.values()) each.start();
+        await cluster.ready();
+      }
+      await moreScrapes(2);
+      const seconds = Date.now() / 1000;
+      await until(
+        () => numberOf(ours, 'timestamp(up)'),
+        (last) => last > seconds + 3,
+        120_000,
+      );
+
+      const expected = await samplesAt(origin, seconds);
+      ok(expected.length > 50, 'Prometheus has scraped too few series');
+      deepStrictEqual(await samplesAt(url, seconds), expected);
+      const range = [`--start=${Math.floor(seconds) - 120}`, `--end=${Math.floor(seconds)}`, '--step=1s'];
+      const counted = (server: string) => promtool('query', 'range', ...range, server, 'count({job="signaldb"})');
+      deepStrictEqual(await counted(url), await counted(origin));
+      match(await promtool('query', 'series', '--match=up', url), /__name__="up"/);
+      match(await promtool('query', 'labels', url, 'job'), /^signaldb$/m);
+      const metric = { metric: 'process_cpu_seconds_total' };
+      deepStrictEqual(await ours.ask('metadata', metric, 'GET'), await theirs.ask('metadata', metric, 'GET'));
+      doesNotMatch(prometheus.output, /non-recoverable/);
+      const samples = await numberOf(ours, `sum(count_over_time(up[1h] @ ${seconds}))`);
+      log(`${expected.length} series of ${samples} scrapes are equal after ${kills} kills`);
+    });
+  });
+}
