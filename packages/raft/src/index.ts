@@ -9,7 +9,7 @@ export type { InitialState, Ready, Write } from './core/ready.ts';
 export { readMachine } from './replica/read-machine.ts';
 export { Replica, type ReplicaOptions, type ReplicaStatus } from './replica/replica.ts';
 export type { StateMachine } from './replica/state-machine.ts';
-export type { RaftConfig } from './server/config.ts';
+export type { ListedRaftConfig, RaftConfig } from './server/config.ts';
 export { createRaftServer, type RaftServer, type RaftServerOptions } from './server/raft-server.ts';
 export { openRaftStorage, type RaftStorage, type RaftStorageOptions } from './storage/raft-storage.ts';
 export { type ArrowFlightTransportOptions, createArrowFlightTransport } from './transport/flight-transport.ts';

@@ -113,6 +113,8 @@ export interface Frame {
   /** A part of one large message, encoded as Message. Other frames may come between its parts. */
   part: Buffer;
   isLastPart: boolean;
+  /** Another Frame, compressed with Zstandard. The other fields are then empty. */
+  compressed?: Buffer | undefined;
 }
 
 /** The body of the action "raft_join": a member asks to be added to the cluster, or, without an endpoint, who its members are. */
@@ -1917,7 +1919,15 @@ export const Message: MessageFns<Message> = {
 };
 
 function createBaseFrame(): Frame {
-  return { clusterId: "", from: "", to: "", messages: [], part: Buffer.alloc(0), isLastPart: false };
+  return {
+    clusterId: "",
+    from: "",
+    to: "",
+    messages: [],
+    part: Buffer.alloc(0),
+    isLastPart: false,
+    compressed: undefined,
+  };
 }
 
 export const Frame: MessageFns<Frame> = {
@@ -1939,6 +1949,9 @@ export const Frame: MessageFns<Frame> = {
     }
     if (message.isLastPart !== false) {
       writer.uint32(48).bool(message.isLastPart);
+    }
+    if (message.compressed !== undefined) {
+      writer.uint32(58).bytes(message.compressed);
     }
     return writer;
   },
@@ -2004,6 +2017,14 @@ export const Frame: MessageFns<Frame> = {
             message.isLastPart = reader.bool();
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.compressed = Buffer.from(reader.bytes());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2032,6 +2053,7 @@ export const Frame: MessageFns<Frame> = {
         : isSet(object.is_last_part)
         ? globalThis.Boolean(object.is_last_part)
         : false,
+      compressed: isSet(object.compressed) ? Buffer.from(bytesFromBase64(object.compressed)) : undefined,
     };
   },
 
@@ -2055,6 +2077,9 @@ export const Frame: MessageFns<Frame> = {
     if (message.isLastPart !== false) {
       obj.isLastPart = message.isLastPart;
     }
+    if (message.compressed !== undefined) {
+      obj.compressed = base64FromBytes(message.compressed);
+    }
     return obj;
   },
 
@@ -2069,6 +2094,7 @@ export const Frame: MessageFns<Frame> = {
     message.messages = object.messages?.map((e) => Message.fromPartial(e)) || [];
     message.part = object.part ?? Buffer.alloc(0);
     message.isLastPart = object.isLastPart ?? false;
+    message.compressed = object.compressed ?? undefined;
     return message;
   },
 };

@@ -38,6 +38,36 @@ export interface RaftConfig {
   readonly enable_ssl?: boolean;
 }
 
+/** The settings of a member, with a list of `host:port` as the first members. Each entry is also its member's id. */
+export interface ListedRaftConfig extends Omit<RaftConfig, 'node_id' | 'node_endpoints'> {
+  /** This member's entry of the list. Default: the entry with the host and port of its transport. */
+  readonly node_id?: string;
+  readonly node_endpoints: readonly string[];
+}
+
+/**
+ * Converts a list of members to ids with endpoints.
+ * @throws RaftError INVALID if this member isn't in the list, or an entry is there twice
+ */
+export function withMemberIds(config: RaftConfig | ListedRaftConfig, ownEndpoint = ''): RaftConfig {
+  const { node_endpoints: list, enable_ssl } = config;
+  if (!Array.isArray(list)) return config as RaftConfig;
+  const idOf = (entry: string) => entry.replace(/^[a-z+]+:\/\//, '');
+  const scheme = enable_ssl ? 'grpc+tls' : 'grpc';
+  const node_endpoints = Object.fromEntries(
+    list.map((entry: string) => [idOf(entry), entry.includes('://') ? entry : `${scheme}://${entry}`]),
+  );
+  if (Object.keys(node_endpoints).length < list.length)
+    throw new RaftError('INVALID', `node_endpoints lists a member twice: ${list.join(', ')}`);
+  const node_id = idOf(config.node_id ?? ownEndpoint);
+  if (!Object.hasOwn(node_endpoints, node_id))
+    throw new RaftError(
+      'INVALID',
+      `node_endpoints has no "${node_id}". Set node_id to this member's entry of the list`,
+    );
+  return { ...config, node_id, node_endpoints };
+}
+
 /** @throws RaftError INVALID for invalid settings */
 export function checkConfig({ cluster_id, node_id, node_endpoints, enable_ssl }: RaftConfig): void {
   if (cluster_id === '') throw new RaftError('INVALID', 'cluster_id is empty');

@@ -6,11 +6,11 @@ import { Replica, type ReplicaStatus } from '../replica/replica.ts';
 import type { StateMachine } from '../replica/state-machine.ts';
 import { openRaftStorage, type RaftStorageOptions } from '../storage/raft-storage.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
-import { checkConfig, type RaftConfig } from './config.ts';
+import { checkConfig, type ListedRaftConfig, type RaftConfig, withMemberIds } from './config.ts';
 import { isRemoved, isRemovedByAny, untilRemoved } from './until-removed.ts';
 
 export interface RaftServerOptions<Result> {
-  readonly config: RaftConfig;
+  readonly config: RaftConfig | ListedRaftConfig;
   readonly machine: StateMachine<Result>;
   readonly transport: RaftTransport;
   /**
@@ -83,7 +83,8 @@ const heartbeatTicks = 2;
 
 /** Starts a member. @throws RaftError INVALID, DAMAGED; WalError if the folder can't be used */
 export async function createRaftServer<Result>(options: RaftServerOptions<Result>): Promise<RaftServer<Result>> {
-  const { config, machine, transport, onFatal, onStatus = () => {} } = options;
+  const { machine, transport, onFatal, onStatus = () => {} } = options;
+  const config = withMemberIds(options.config, transport.endpoint);
   checkConfig(config);
   const { node_id: id, node_endpoints, election_timeout_ms = 1000 } = config;
   const tickMs = (config.heartbeat_interval_ms ?? election_timeout_ms / 10) / heartbeatTicks;

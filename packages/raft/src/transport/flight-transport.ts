@@ -17,6 +17,7 @@ import { GrpcError, type GrpcServer, Status } from '@signaldb/grpc';
 import { Join, Membership } from '@signaldb/proto/raft/raft';
 import type { Member, Message } from '../core/messages.ts';
 import { RaftError } from '../core/raft-error.ts';
+import { acceptsCompression } from './frame-compression.ts';
 import { FrameReader } from './frame-reader.ts';
 import { listenAt } from './listen.ts';
 import { PeerStream } from './peer-stream.ts';
@@ -33,7 +34,7 @@ export interface ArrowFlightTransportOptions {
   };
   /** The endpoint of a member that may have moved since it was added. Default: the one with which it was added. */
   readonly endpointOf?: (id: string) => string | undefined;
-  /** The host name or IP address in the certificate of a member. Default: the member's id. */
+  /** The host name or IP address in the certificate of a member. Default: the member's id, without a port. */
   readonly certificateName?: (id: string) => string;
   /** A secret that all members know. Without it and without TLS, anyone who can connect to the port can take part. */
   readonly bearer?: string;
@@ -45,6 +46,8 @@ export interface ArrowFlightTransportOptions {
   readonly waitingBytesMax?: number;
   /** The greatest size of a message, which is usually a snapshot. Default 1 GiB. */
   readonly messageBytesMax?: number;
+  /** Compresses frames of 1 KiB and more, for each peer that can read them. Default `none`. */
+  readonly compression?: 'none' | 'zstd';
 }
 
 /** An action that accepts a single frame, for peers without streams. */
@@ -59,14 +62,18 @@ const joinMsMax = 10_000;
  * alternative.
  * @param endpoint the address of this member: `grpc://host:port`, `grpc+tls://host:port` (mutual TLS: the certificate
  * must name the member), or
- * `inproc://name`. Port 0 means any free port.
+ * `inproc://name`. Port 0 means any free port. `host:port` alone has TLS if the options have certificates.
  */
 export function createArrowFlightTransport(endpoint: string, options: ArrowFlightTransportOptions = {}): RaftTransport {
-  return new ArrowFlightTransport(endpoint, options);
+  const { compression = 'none', tls } = options;
+  if (compression !== 'none' && compression !== 'zstd')
+    throw new RaftError('INVALID', `the compression "${compression}" is unknown; use "zstd" or "none"`);
+  const scheme = endpoint.includes('://') ? '' : `${tls ? 'grpc+tls' : 'grpc'}://`;
+  return new ArrowFlightTransport(scheme + endpoint, options);
 }
 
 class ArrowFlightTransport implements RaftTransport {
-  readonly #endpoint: string;
+  readonly endpoint: string;
   readonly #options: ArrowFlightTransportOptions;
   readonly #peers = new Map<string, PeerStream>();
   readonly #counts = { sent: 0, received: 0, dropped: 0, refused: 0, bytesSent: 0, bytesReceived: 0 };
@@ -79,27 +86,27 @@ class ArrowFlightTransport implements RaftTransport {
   #isClosed = false;
 
   constructor(endpoint: string, options: ArrowFlightTransportOptions) {
-    this.#endpoint = endpoint;
+    this.endpoint = endpoint;
     this.#options = options;
   }
 
   async start(own: OwnIdentity): Promise<{ readonly endpoint: string }> {
     this.#own = own;
     const { server, inproc } = this.#options;
-    const location = parseLocation(this.#endpoint);
+    const location = parseLocation(this.endpoint);
     if (server) {
       addFlightService(server, this.#service);
-      return { endpoint: this.#endpoint };
+      return { endpoint: this.endpoint };
     }
     if (location.transport === 'inproc') {
-      if (!inproc) throw new RaftError('INVALID', `the endpoint ${this.#endpoint} needs the option "inproc"`);
+      if (!inproc) throw new RaftError('INVALID', `the endpoint ${this.endpoint} needs the option "inproc"`);
       const served = inproc.serve(location.name, this.#service);
       this.#stopListening = async () => served.close();
-      return { endpoint: this.#endpoint };
+      return { endpoint: this.endpoint };
     }
     const { tls } = this.#options;
     const mutual = tls && { ...(tls as object), requestCert: true, rejectUnauthorized: true };
-    const listening = await listenAt(this.#endpoint, this.#service, mutual);
+    const listening = await listenAt(this.endpoint, this.#service, mutual);
     this.#stopListening = listening.close;
     return { endpoint: listening.endpoint };
   }
@@ -119,10 +126,12 @@ class ArrowFlightTransport implements RaftTransport {
   async *#receive(messages: AsyncIterable<FlightMessage>, context: CallContext): AsyncGenerator<FlightMessage> {
     const reader = this.#reader();
     let isAccepted = false;
-    for await (const { appMetadata } of messages) {
+    let answer = 'ok';
+    for await (const { descriptor, appMetadata } of messages) {
+      if (descriptor?.path?.[1] === 'zstd') answer = acceptsCompression;
       if (!appMetadata) continue;
       this.#read(reader, appMetadata, context);
-      if (!isAccepted) yield { appMetadata: Buffer.from('ok') };
+      if (!isAccepted) yield { appMetadata: Buffer.from(answer) };
       isAccepted = true;
     }
   }
@@ -226,6 +235,7 @@ class ArrowFlightTransport implements RaftTransport {
       endpoint,
       client: connectFlight(endpoint, this.#clientOptions(id)),
       waitingBytesMax: this.#options.waitingBytesMax ?? 64 * 2 ** 20,
+      wantsCompression: this.#options.compression === 'zstd',
       onSent: (messages, bytes) => {
         this.#counts.sent += messages;
         this.#counts.bytesSent += bytes;
@@ -239,7 +249,10 @@ class ArrowFlightTransport implements RaftTransport {
   }
 
   #certificateName(id: string): string {
-    return this.#options.certificateName?.(id) ?? id;
+    return (
+      this.#options.certificateName?.(id) ??
+      id.replace(/^\[?(.+?)\]?:\d+$/, (whole, host) => (isIP(whole) ? whole : host))
+    );
   }
 
   #clientOptions(peer: string): ConnectOptions {

@@ -2,6 +2,7 @@ import { Frame, Message as WireMessage } from '@signaldb/proto/raft/raft';
 import type { Message } from '../core/messages.ts';
 import { RaftError } from '../core/raft-error.ts';
 import { messageFromWire } from '../wire/message-codec.ts';
+import { decompressFrame } from './frame-compression.ts';
 import type { OwnIdentity } from './raft-transport.ts';
 
 /** Reads the frames of one stream, which must all come from the same member. */
@@ -59,7 +60,8 @@ export class FrameReader {
 
 function decode(bytes: Uint8Array): Frame {
   try {
-    return Frame.decode(bytes);
+    const frame = Frame.decode(bytes);
+    return frame.compressed ? Frame.decode(decompressFrame(frame.compressed)) : frame;
   } catch (error) {
     throw new RaftError('INVALID', `the frame can't be decoded: ${(error as Error).message}`);
   }

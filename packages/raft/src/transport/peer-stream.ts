@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FlightClient, FlightMessage } from '@signaldb/flight';
 import type { Message } from '../core/messages.ts';
+import { acceptsCompression, compressFrame } from './frame-compression.ts';
 import { FrameWriter } from './frame-writer.ts';
 import type { OwnIdentity, PeerHealth } from './raft-transport.ts';
 
@@ -10,6 +11,7 @@ export interface PeerStreamOptions {
   readonly endpoint: string;
   readonly client: FlightClient;
   readonly waitingBytesMax: number;
+  readonly wantsCompression?: boolean;
   readonly onSent: (messages: number, bytes: number) => void;
   readonly onDropped: (messages: number) => void;
   readonly onBroken: () => void;
@@ -26,6 +28,7 @@ export class PeerStream {
   readonly #running: Promise<void>;
   #wake = Promise.withResolvers<void>();
   #isConnected = false;
+  #compresses = false;
   #error: string | undefined;
   /** The number of messages since the last frame. */
   #count = 0;
@@ -64,8 +67,12 @@ export class PeerStream {
     for (let waitMs = retryMs.first; !signal.aborted; waitMs = Math.min(2 * waitMs, retryMs.max)) {
       try {
         // The peer sends a single answer, when it accepts the stream.
-        for await (const _ of this.#options.client.doExchange(this.#frames(this.#attempt), { signal })) {
+        for await (const { appMetadata = new Uint8Array() } of this.#options.client.doExchange(
+          this.#frames(this.#attempt),
+          { signal },
+        )) {
           this.#isConnected = true;
+          this.#compresses = Buffer.from(appMetadata).toString() === acceptsCompression;
           this.#error = undefined;
           waitMs = retryMs.first;
         }
@@ -77,20 +84,23 @@ export class PeerStream {
       this.#wake.resolve();
       if (this.#isConnected) this.#options.onBroken();
       this.#isConnected = false;
+      this.#compresses = false;
       this.#options.onDropped(this.#writer.clear());
       await pause(waitMs, signal);
     }
   }
 
   async *#frames(attempt: number): AsyncGenerator<FlightMessage> {
-    yield { descriptor: { path: ['raft'] }, appMetadata: this.#writer.hello() };
+    const path = this.#options.wantsCompression ? ['raft', 'zstd'] : ['raft'];
+    yield { descriptor: { path }, appMetadata: this.#writer.hello() };
     for (;;) {
       while (this.#writer.isEmpty && attempt === this.#attempt && !this.#closing.signal.aborted) {
         this.#wake = Promise.withResolvers();
         await this.#wake.promise;
       }
       if (attempt !== this.#attempt || this.#closing.signal.aborted) return;
-      const appMetadata = this.#writer.take();
+      const frame = this.#writer.take();
+      const appMetadata = this.#compresses ? compressFrame(frame) : frame;
       this.#options.onSent(this.#count, appMetadata.length);
       this.#count = 0;
       yield { appMetadata };

@@ -29,6 +29,8 @@ export interface OwnIdentity {
 
 /** Sends messages between members. It may lose, duplicate, delay and reorder them. */
 export interface RaftTransport {
+  /** The address at which it listens after `start`, if it is known before. */
+  readonly endpoint?: string;
   /** Starts to receive messages. @returns the address for other members */
   start(own: OwnIdentity): Promise<{ readonly endpoint: string }>;
   /** Never waits. If a message can't be sent, it is dropped. */
