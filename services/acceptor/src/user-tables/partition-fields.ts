@@ -31,7 +31,7 @@ export function newPartitionSpec(columns: StoredColumns, fields: readonly Partit
       'spec-id': 0,
       fields: fields.map((field, i) => ({
         'field-id': 1000 + i,
-        ...namedTerm(columns, field, `partition_spec.fields[${i}]`),
+        ...namedTerm(columns, countedAsFits(columns.schema, field), `partition_spec.fields[${i}]`),
       })),
     };
   } catch (error) {
@@ -39,6 +39,17 @@ export function newPartitionSpec(columns: StoredColumns, fields: readonly Partit
     if (error instanceof SchemaError) throw invalid(`partition_spec: ${error.message}`);
     throw error;
   }
+}
+
+/** A client can't know the ids of a new table. They count from 1, but a number that fits only from 0 is read that way. */
+function countedAsFits({ fields }: IcebergSchema, field: PartitionFieldRequest): PartitionFieldRequest {
+  const { column, sourceId } = field;
+  const transform = transformOf(field.transform);
+  if (column !== undefined || sourceId === undefined || transform === undefined) return field;
+  const fits = (source?: NestedField) => typeof source?.type === 'string' && takesType(transform, source.type);
+  const fromZero = fields[sourceId];
+  if (fits(fields.find(({ id }) => id === sourceId)) || !fits(fromZero)) return field;
+  return { ...field, sourceId: fromZero!.id };
 }
 
 /** The spec after a change. Undefined if it is the same as before. @throws GrpcError INVALID_ARGUMENT */

@@ -153,7 +153,7 @@ describe('user tables', () => {
 
   it('stay when the request to replace them can not be met', async () => {
     await tables.create('a', { name: 'orders', schemaJson });
-    const partitionSpec = { fields: [{ sourceId: 1, transform: 'hour' }] };
+    const partitionSpec = { fields: [{ sourceId: 0, transform: 'hour' }] };
     await expect(
       tables.create('a', { name: 'orders', schemaJson, partitionSpec, orReplace: true }),
     ).rejects.toMatchObject({
@@ -243,10 +243,20 @@ describe('user tables', () => {
     ],
     ['an unknown transform', partitioned({ source_id: 1, transform: 'week' }), 3, /"week" is not known/],
     ['a bucket without a number', partitioned({ source_id: 1, transform: 'bucket' }), 3, /"bucket" is not known/],
-    ['a transform that does not go with the type', partitioned({ source_id: 1, transform: 'hour' }), 3, /./],
+    ['a transform that does not go with the type', partitioned({ source_id: 0, transform: 'hour' }), 3, /./],
   ])('refuse %s', async (_name, json, code, details) => {
     const create = async () => tables.create('a', createTable.request.parse(Buffer.from(JSON.stringify(json))));
     await expect(create()).rejects.toMatchObject({ code, details: expect.stringMatching(details) });
+  });
+
+  it.each([
+    [{ sourceId: 2, transform: 'Day' }, 'at_day'],
+    [{ sourceId: 1, transform: 'Day' }, 'at_day'],
+    [{ sourceId: 1, transform: 'identity' }, 'id_identity'],
+    [{ sourceId: 0, transform: 'identity' }, 'id_identity'],
+  ])('count source_id from 1, or from 0 if only that fits: %j', async (field, name) => {
+    await tables.create('a', { name: 't', schemaJson, partitionSpec: { fields: [field] } });
+    expect(defaultSpec((await catalog.loadTable('a', 't')).metadata).fields[0]?.name).toBe(name);
   });
 
   it('are there at once for whoever knows that they were made anew', async () => {
