@@ -306,9 +306,9 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../runtime
-      '@signaldb/schema':
+      '@signaldb/tables':
         specifier: workspace:*
-        version: link:../schema
+        version: link:../tables
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -608,6 +608,9 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../runtime
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
   packages/otlp:
     devDependencies:
@@ -1195,6 +1198,9 @@ importers:
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../packages/grpc
+      '@signaldb/operations':
+        specifier: workspace:*
+        version: link:../../packages/operations
       '@signaldb/otlp':
         specifier: workspace:*
         version: link:../../packages/otlp

@@ -97,7 +97,7 @@ public class Changes {
       while (exchange.getReader().next()) {
         byte[] answer = new byte[(int) exchange.getReader().getLatestMetadata().readableBytes()];
         exchange.getReader().getLatestMetadata().getBytes(0, answer);
-        String error = new ObjectMapper().readTree(answer).get("error").asText();
+        String error = new ObjectMapper().readTree(answer).get("error").asText("");
         if (!error.isEmpty()) throw new IllegalStateException(error);
       }
     }

@@ -16,7 +16,7 @@ const rowOf = (id: number) => recordBatchOf(schema, [vectorFromArray([BigInt(id)
 
 interface Ack {
   readonly durability_level: string;
-  readonly error: string;
+  readonly error: string | null;
 }
 
 describe('Tables that are changed while rows are on their way to them', () => {
@@ -58,7 +58,7 @@ describe('Tables that are changed while rows are on their way to them', () => {
     for await (const { appMetadata } of flight.doExchange(messages())) {
       const ack = JSON.parse(Buffer.from(appMetadata!).toString()) as Ack;
       acks.push(ack);
-      if (ack.durability_level === 'disk' && ack.error === '') await afterDisk();
+      if (ack.durability_level === 'disk' && ack.error === null) await afterDisk();
     }
     return acks;
   }
@@ -70,7 +70,7 @@ describe('Tables that are changed while rows are on their way to them', () => {
     await catalog.renameTable({ namespace: 'default', name: 'orders' }, { namespace: 'default', name: 'purchases' });
     expect(await ids('purchases')).toEqual([1, 2]);
     const last = (await write('purchases', 3, 'iceberg_committed')).at(-1);
-    expect(last).toMatchObject({ durability_level: 'iceberg_committed', error: '' });
+    expect(last).toMatchObject({ durability_level: 'iceberg_committed', error: null });
     expect(await ids('purchases')).toEqual([1, 2, 3]);
   });
 
@@ -100,7 +100,7 @@ describe('Tables that are changed while rows are on their way to them', () => {
       write('broken', 2, 'iceberg_committed'),
       write('sound', 1, 'iceberg_committed'),
     ]);
-    expect([broken.at(-1)!.error, sound.at(-1)!.error]).toEqual(['', '']);
+    expect([broken.at(-1)!.error, sound.at(-1)!.error]).toEqual([null, null]);
     expect([await ids('broken'), await ids('sound')]).toEqual([[1, 2], [1]]);
   });
 

@@ -75,3 +75,22 @@
   for: 5m
   labels: { severity: warning }
   annotations: { summary: "The clock of {{ $labels.pod }} differs by {{ $value }} s from the control plane's" }
+- alert: SignalDBSchemaCompatibilityFailures
+  expr: sum by (namespace, pod) (increase(arrow_compatibility_check_failures[15m])) > 0 or sum by (namespace, pod) (increase(signaldb_flowctl_schema_refusals_total[15m])) > 0 or min by (namespace, pod) (signaldb_flowctl_schemas_compatible) == 0
+  labels: { severity: warning, check: schema_compatibility_failures }
+  annotations: { summary: "{{ $labels.pod }} has met an incompatible schema" }
+- alert: SignalDBArrowProcessingErrors
+  expr: sum by (namespace, pod, service, pipeline, step) (rate(signaldb_arrow_processing_errors_total[5m])) > 0
+  for: 10m
+  labels: { severity: warning, check: arrow_processing_errors }
+  annotations: { summary: "{{ $labels.pod }} can't process some batches" }
+- alert: SignalDBMemoryUsageThresholdExceeded
+  expr: arrow_memory_usage_bytes / (signaldb_arrow_memory_limit_bytes > 0) > 0.9
+  for: 10m
+  labels: { severity: warning, check: memory_usage_threshold_exceeded }
+  annotations: { summary: "Waiting rows take {{ $value | humanizePercentage }} of their memory in {{ $labels.pod }}" }
+- alert: SignalDBThroughputDegradation
+  expr: sum by (namespace, service, pipeline, step) (arrow_rows_per_second{service!="querier"}) < 0.5 * (avg_over_time(sum by (namespace, service, pipeline, step) (arrow_rows_per_second)[1h:1m] offset 15m) >= 100)
+  for: 15m
+  labels: { severity: warning, check: throughput_degradation }
+  annotations: { summary: "Less than half of the usual rows pass through {{ $labels.service }} {{ $labels.pipeline }} {{ $labels.step }}" }

@@ -96,6 +96,13 @@ export function connectControlPlane(
       const headers = { [wire.schemaFormHeader]: 'text' };
       return schemaFromAnswer(await channel.unary(methods.getSchema, request, timeoutMs, headers));
     },
+    async listSchemas() {
+      const { versions, connections } = await channel.unary(methods.listSchemas, {});
+      return {
+        versions: versions.map((each) => ({ ...each, registeredAtMs: Number(each.registeredAtMs) })),
+        connections,
+      };
+    },
     async close() {
       closed.abort();
       channel.close();

@@ -14,6 +14,7 @@ import type {
   ServiceInfo,
   ServiceStatus,
 } from '@signaldb/protocol';
+import type { SchemaOverview } from './schema-overview.ts';
 
 /**
  * The control plane's interface. In a single process it is the state machine itself, elsewhere a client. Every call
@@ -86,6 +87,8 @@ export interface ControlPlane {
   registerSchema(schema: SchemaInfo, serviceId?: string): Promise<SchemaInfo>;
   /** @throws NOT_FOUND */
   getSchema(query: SchemaQuery): Promise<SchemaInfo>;
+  /** All versions of all event types, and which services can read which. @throws UNIMPLEMENTED by SignalDB 0.1 */
+  listSchemas(): Promise<SchemaOverview>;
   /** Closes the connections and ends all watches. */
   close(): Promise<void>;
 }

@@ -20,3 +20,5 @@ export { type OwnCertificate, ownCertificate } from './own-certificate.ts';
 export { refusesConnections } from './refuses-connections.ts';
 export { rendezvous } from './rendezvous.ts';
 export { type AnsweredRequest, createRequestMetrics, type RequestMetrics } from './request-metrics.ts';
+export type { SchemaConnection, SchemaOverview, SchemaVersion } from './schema-overview.ts';
+export { schemaRefusal, signalEvents } from './signal-events.ts';

@@ -2,6 +2,7 @@ import type { InprocNetwork } from '@signaldb/flight';
 import { type ServiceInfo, serviceInfo, versionMetadata } from '@signaldb/protocol';
 import { type MemoryBudget, type Metrics, programVersion, type Readiness } from '@signaldb/runtime';
 import { advertisedAddress, type ListeningAddress } from './advertised-address.ts';
+import type { ArrowMeter } from './arrow/arrow-meter.ts';
 import type { ClusterKey } from './cluster-key.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { createFlightClients, type FlightClients } from './flight-clients.ts';
@@ -17,6 +18,8 @@ export interface ServiceRegistration {
   readonly flight?: ListeningAddress & { readonly port: number | undefined };
   /** Values for `signaldb status`, sent with each heartbeat. */
   readonly load?: () => Record<string, number>;
+  /** Its figures are sent with each heartbeat. */
+  readonly arrow?: ArrowMeter;
 }
 
 export type JoinAsServiceOptions = ServiceOptions & ServiceRegistration;
@@ -32,7 +35,7 @@ export interface ServiceOptions {
   /** For metrics on the connection to the control plane and the difference between the clocks. */
   readonly metrics?: Metrics;
   /**
-   * The service isn't ready before the control plane has registered it: nobody would find it, and if its version is refused, a rolling upgrade has
+   * The service isn't ready before the control plane has registered it: nobody would find it, and if its version or a schema is refused, a rolling upgrade has
    * to stop at its first pod. Afterwards, it stays ready without the control plane.
    */
   readonly readiness?: Readiness;
@@ -71,8 +74,9 @@ export function prepareService(role: string, options: ServiceOptions): PreparedS
   clusterKey?.useClock(() => membership.clock.now() || Date.now());
   if (options.metrics) addMembershipMetrics(role, options.metrics, membership);
   const unknown = `the control plane does not know this ${role} yet`;
-  const removeCheck = options.readiness?.add(`${role}.accepted`, () =>
-    membership.epoch > 0 ? undefined : (membership.refusal ?? unknown),
+  const removeCheck = options.readiness?.add(
+    `${role}.accepted`,
+    () => membership.refusal ?? (membership.epoch > 0 ? undefined : unknown),
   );
   const clients = createFlightClients({
     membership,
@@ -84,11 +88,15 @@ export function prepareService(role: string, options: ServiceOptions): PreparedS
   return {
     membership,
     clients,
-    register({ info, flight, load }) {
+    register({ info, flight, load, arrow }) {
       const location = flight ? locationOf(role, flight, options) : '';
       const metadata = { ...info.metadata, [versionMetadata]: programVersion };
-      const metrics = () => ({ ...load?.(), ...options.memory?.figuresOf(role) });
-      membership.join({ info: serviceInfo({ ...info, location, metadata }), metrics });
+      const metrics = () => ({ ...load?.(), ...arrow?.figures(), ...options.memory?.figuresOf(role) });
+      membership.join({
+        info: serviceInfo({ ...info, location, metadata }),
+        metrics,
+        onSchemaRefusal: () => arrow?.compatibilityFailed(),
+      });
       return location;
     },
     async close() {

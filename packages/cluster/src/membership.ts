@@ -11,6 +11,7 @@ import {
 import { ClusterClock } from './cluster-clock.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { rendezvous } from './rendezvous.ts';
+import { schemaRefusal } from './signal-events.ts';
 
 /** How long leaving may take if the control plane doesn't answer. */
 const leaveTimeoutMs = 1000;
@@ -26,6 +27,8 @@ interface Member {
   readonly info: ServiceInfo;
   /** Values to send with each heartbeat. */
   readonly metrics?: () => Record<string, number>;
+  /** Called each time that the control plane refuses the service because of its schemas. */
+  readonly onSchemaRefusal?: () => void;
 }
 
 export interface MembershipOptions {
@@ -42,7 +45,10 @@ export interface Membership {
   readonly epoch: number;
   /** Whether the control plane answered the last heartbeat or registration. */
   readonly registered: boolean;
-  /** Why the control plane has refused to register this service so far, for example because of its version. */
+  /**
+   * Why the control plane has refused to register this service so far, for example because of its version. After the
+   * first registration, only a refusal because of its schemas counts.
+   */
   readonly refusal: string | undefined;
   /**
    * How far this machine's clock is ahead of the control plane's, according to the last heartbeat. Undefined before the
@@ -84,6 +90,7 @@ export function createMembership({
   const firstState = Promise.withResolvers<void>();
   let own = serviceInfo({});
   let metrics: Member['metrics'];
+  let onSchemaRefusal: Member['onSchemaRefusal'];
   let running: Promise<unknown> | undefined;
   let registration: Registration | undefined;
   let registered = false;
@@ -139,7 +146,9 @@ export function createMembership({
       : 'cannot reach the control plane, will keep trying';
     if (next !== outage) logger?.warn({ reason: message }, next);
     outage = next;
-    refusal = isRefused && !registration ? details : undefined;
+    const isIncompatible = isRefused && details.includes(schemaRefusal);
+    if (isIncompatible) onSchemaRefusal?.();
+    refusal = isIncompatible || (isRefused && !registration) ? details : undefined;
     registered = false;
   }
 
@@ -192,6 +201,7 @@ export function createMembership({
     join(member) {
       own = member.info;
       metrics = member.metrics;
+      onSchemaRefusal = member.onSchemaRefusal;
       running = Promise.all([keepRegistered(), keepWatching()]);
     },
     get serviceId() {

@@ -67,6 +67,7 @@ export type {
   FlightService,
   HandshakeMessage,
 } from './service.ts';
+export { decodingMsOf, type EncodingCost, whenEncoded } from './stream/codec-costs.ts';
 export { FlightDataDecoder } from './stream/decode.ts';
 export { type EncodedMessage, type EncodeOptions, FlightDataEncoder } from './stream/encode.ts';
 export { fittingBatches } from './stream/fitting-batches.ts';

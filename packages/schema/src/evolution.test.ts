@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { evolutionModes, forbiddenChanges } from './evolution.ts';
+import { evolutionModes, evolutionProblem, forbiddenChanges, readingProblem } from './evolution.ts';
 import { schemaFromJson } from './schema-json.ts';
 
 const id = { name: 'id', type: 'int32' };
@@ -21,4 +21,22 @@ it.each<[string, object[], string]>([
   const [older, newer] = [schemaFromJson([id, note]), schemaFromJson(fields)];
   const allowing = evolutionModes.filter((mode) => forbiddenChanges(older, newer, mode).length === 0);
   expect(allowing.join(' ')).toBe(expected);
+});
+
+it('a refusal names the rule and the column', () => {
+  const [older, newer] = [schemaFromJson([id]), schemaFromJson([id, note])];
+  expect(evolutionProblem(older, newer, 'backward')).toBeUndefined();
+  expect(evolutionProblem(older, newer, 'strict')).toMatch(/no column may be added.*column "note": added as Utf8$/);
+});
+
+it.each<[string, object[], boolean]>([
+  ['fewer columns', [id], true],
+  ['another nullable column', [id, { name: 'more', type: 'bool' }], true],
+  ['a wider type', [{ ...id, type: 'int64' }], true],
+  ['a narrower type', [{ ...id, type: 'int16' }], false],
+  ['a column that must not be null', [{ ...id, nullable: false }], false],
+  ['another column that must not be null', [{ name: 'more', type: 'bool', nullable: false }], false],
+])('a reader with %s', (_what, fields, canRead) => {
+  const sent = schemaFromJson([id, { ...note, nullable: false }]);
+  expect(readingProblem({ sent, read: schemaFromJson(fields) }) === undefined).toBe(canRead);
 });

@@ -57,7 +57,7 @@ const changeCharsMax = 200;
 export function changesText(changes: readonly SchemaChange[]): string {
   const named = changes
     .slice(0, namedChangesMax)
-    .map(({ path, message }) => `column "${path}": ${message}`.slice(0, changeCharsMax));
+    .map(({ path, message }) => (path === '' ? message : `column "${path}": ${message}`).slice(0, changeCharsMax));
   if (changes.length > named.length) named.push(`and ${changes.length - named.length} more`);
   return named.join('; ');
 }

@@ -25,6 +25,8 @@ export interface TableDefinition {
   readonly order: RowOrder;
   /** The columns that identify a row. This isn't enforced: a row that is sent twice is stored twice. */
   readonly primaryKey?: readonly string[];
+  /** Columns that are stored as nullable, but always have a value. Clients are told that they are not null. */
+  readonly alwaysSet?: readonly string[];
   /** Columns with random content, which can't be compressed well. They get the fastest compression. */
   readonly randomColumns?: readonly string[];
   /**
@@ -46,6 +48,7 @@ export function defineTable({ columns: own, attributes, ...rest }: TableDefiniti
   const columns = [hour, ...own, overflow('resource', 'Resource attributes'), overflow('scope', 'Scope attributes')];
   return {
     primaryKey: [],
+    alwaysSet: [],
     randomColumns: [],
     sideFiles: {},
     ...rest,

@@ -282,6 +282,36 @@ export interface ServiceList {
   services: ServiceStatus[];
 }
 
+/** SignalDB */
+export interface SchemaOverview {
+  versions: SchemaVersion[];
+  connections: SchemaConnection[];
+}
+
+/** SignalDB: a version in the registry, without its definition. */
+export interface SchemaVersion {
+  eventType: string;
+  version: number;
+  fingerprint: string;
+  format: string;
+  compatibleVersions: number[];
+  /** Milliseconds since 1970; 0 if unknown. */
+  registeredAtMs: bigint;
+  /** The first differences from the previous version. */
+  changes: string;
+  /** The registered services that support it. */
+  serviceIds: string[];
+}
+
+/** SignalDB: two healthy services, of which one reads event types that the other sends. */
+export interface SchemaConnection {
+  senderId: string;
+  readerId: string;
+  eventTypes: string[];
+  /** Why the reader can't read the sender's data; empty if it can. */
+  problem: string;
+}
+
 /** One version of an event type's schema. Versions count from 1. */
 export interface SchemaInfo {
   eventType: string;
@@ -2075,6 +2105,449 @@ export const ServiceList: MessageFns<ServiceList> = {
   fromPartial(object: DeepPartial<ServiceList>): ServiceList {
     const message = createBaseServiceList();
     message.services = object.services?.map((e) => ServiceStatus.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseSchemaOverview(): SchemaOverview {
+  return { versions: [], connections: [] };
+}
+
+export const SchemaOverview: MessageFns<SchemaOverview> = {
+  encode(message: SchemaOverview, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.versions) {
+      SchemaVersion.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.connections) {
+      SchemaConnection.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SchemaOverview {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSchemaOverview();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.versions.push(SchemaVersion.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.connections.push(SchemaConnection.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SchemaOverview {
+    return {
+      versions: globalThis.Array.isArray(object?.versions)
+        ? object.versions.map((e: any) => SchemaVersion.fromJSON(e))
+        : [],
+      connections: globalThis.Array.isArray(object?.connections)
+        ? object.connections.map((e: any) => SchemaConnection.fromJSON(e))
+        : [],
+    };
+  },
+
+  toJSON(message: SchemaOverview): unknown {
+    const obj: any = {};
+    if (message.versions?.length) {
+      obj.versions = message.versions.map((e) => SchemaVersion.toJSON(e));
+    }
+    if (message.connections?.length) {
+      obj.connections = message.connections.map((e) => SchemaConnection.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SchemaOverview>): SchemaOverview {
+    return SchemaOverview.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SchemaOverview>): SchemaOverview {
+    const message = createBaseSchemaOverview();
+    message.versions = object.versions?.map((e) => SchemaVersion.fromPartial(e)) || [];
+    message.connections = object.connections?.map((e) => SchemaConnection.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseSchemaVersion(): SchemaVersion {
+  return {
+    eventType: "",
+    version: 0,
+    fingerprint: "",
+    format: "",
+    compatibleVersions: [],
+    registeredAtMs: 0n,
+    changes: "",
+    serviceIds: [],
+  };
+}
+
+export const SchemaVersion: MessageFns<SchemaVersion> = {
+  encode(message: SchemaVersion, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.eventType !== "") {
+      writer.uint32(10).string(message.eventType);
+    }
+    if (message.version !== 0) {
+      writer.uint32(16).int32(message.version);
+    }
+    if (message.fingerprint !== "") {
+      writer.uint32(26).string(message.fingerprint);
+    }
+    if (message.format !== "") {
+      writer.uint32(34).string(message.format);
+    }
+    if (message.compatibleVersions.length !== 0) {
+      writer.uint32(42).fork();
+      for (const v of message.compatibleVersions) {
+        writer.int32(v);
+      }
+      writer.join();
+    }
+    if (message.registeredAtMs !== 0n) {
+      if (BigInt.asIntN(64, message.registeredAtMs) !== message.registeredAtMs) {
+        throw new globalThis.Error("value provided for field message.registeredAtMs of type int64 too large");
+      }
+      writer.uint32(48).int64(message.registeredAtMs);
+    }
+    if (message.changes !== "") {
+      writer.uint32(58).string(message.changes);
+    }
+    for (const v of message.serviceIds) {
+      writer.uint32(66).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SchemaVersion {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSchemaVersion();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.eventType = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.version = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.fingerprint = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.format = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag === 40) {
+              message.compatibleVersions.push(reader.int32());
+
+              continue;
+            }
+
+            if (tag === 42) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.compatibleVersions.push(reader.int32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.registeredAtMs = reader.int64() as bigint;
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.changes = reader.string();
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.serviceIds.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SchemaVersion {
+    return {
+      eventType: isSet(object.eventType)
+        ? globalThis.String(object.eventType)
+        : isSet(object.event_type)
+        ? globalThis.String(object.event_type)
+        : "",
+      version: isSet(object.version) ? globalThis.Number(object.version) : 0,
+      fingerprint: isSet(object.fingerprint) ? globalThis.String(object.fingerprint) : "",
+      format: isSet(object.format) ? globalThis.String(object.format) : "",
+      compatibleVersions: globalThis.Array.isArray(object?.compatibleVersions)
+        ? object.compatibleVersions.map((e: any) => globalThis.Number(e))
+        : globalThis.Array.isArray(object?.compatible_versions)
+        ? object.compatible_versions.map((e: any) => globalThis.Number(e))
+        : [],
+      registeredAtMs: isSet(object.registeredAtMs)
+        ? BigInt(object.registeredAtMs)
+        : isSet(object.registered_at_ms)
+        ? BigInt(object.registered_at_ms)
+        : 0n,
+      changes: isSet(object.changes) ? globalThis.String(object.changes) : "",
+      serviceIds: globalThis.Array.isArray(object?.serviceIds)
+        ? object.serviceIds.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.service_ids)
+        ? object.service_ids.map((e: any) => globalThis.String(e))
+        : [],
+    };
+  },
+
+  toJSON(message: SchemaVersion): unknown {
+    const obj: any = {};
+    if (message.eventType !== "") {
+      obj.eventType = message.eventType;
+    }
+    if (message.version !== 0) {
+      obj.version = Math.round(message.version);
+    }
+    if (message.fingerprint !== "") {
+      obj.fingerprint = message.fingerprint;
+    }
+    if (message.format !== "") {
+      obj.format = message.format;
+    }
+    if (message.compatibleVersions?.length) {
+      obj.compatibleVersions = message.compatibleVersions.map((e) => Math.round(e));
+    }
+    if (message.registeredAtMs !== 0n) {
+      obj.registeredAtMs = message.registeredAtMs.toString();
+    }
+    if (message.changes !== "") {
+      obj.changes = message.changes;
+    }
+    if (message.serviceIds?.length) {
+      obj.serviceIds = message.serviceIds;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SchemaVersion>): SchemaVersion {
+    return SchemaVersion.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SchemaVersion>): SchemaVersion {
+    const message = createBaseSchemaVersion();
+    message.eventType = object.eventType ?? "";
+    message.version = object.version ?? 0;
+    message.fingerprint = object.fingerprint ?? "";
+    message.format = object.format ?? "";
+    message.compatibleVersions = object.compatibleVersions?.map((e) => e) || [];
+    message.registeredAtMs = (object.registeredAtMs !== undefined && object.registeredAtMs !== null)
+      ? BigInt(object.registeredAtMs)
+      : 0n;
+    message.changes = object.changes ?? "";
+    message.serviceIds = object.serviceIds?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseSchemaConnection(): SchemaConnection {
+  return { senderId: "", readerId: "", eventTypes: [], problem: "" };
+}
+
+export const SchemaConnection: MessageFns<SchemaConnection> = {
+  encode(message: SchemaConnection, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.senderId !== "") {
+      writer.uint32(10).string(message.senderId);
+    }
+    if (message.readerId !== "") {
+      writer.uint32(18).string(message.readerId);
+    }
+    for (const v of message.eventTypes) {
+      writer.uint32(26).string(v!);
+    }
+    if (message.problem !== "") {
+      writer.uint32(34).string(message.problem);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SchemaConnection {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSchemaConnection();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.senderId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.readerId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.eventTypes.push(reader.string());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.problem = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SchemaConnection {
+    return {
+      senderId: isSet(object.senderId)
+        ? globalThis.String(object.senderId)
+        : isSet(object.sender_id)
+        ? globalThis.String(object.sender_id)
+        : "",
+      readerId: isSet(object.readerId)
+        ? globalThis.String(object.readerId)
+        : isSet(object.reader_id)
+        ? globalThis.String(object.reader_id)
+        : "",
+      eventTypes: globalThis.Array.isArray(object?.eventTypes)
+        ? object.eventTypes.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.event_types)
+        ? object.event_types.map((e: any) => globalThis.String(e))
+        : [],
+      problem: isSet(object.problem) ? globalThis.String(object.problem) : "",
+    };
+  },
+
+  toJSON(message: SchemaConnection): unknown {
+    const obj: any = {};
+    if (message.senderId !== "") {
+      obj.senderId = message.senderId;
+    }
+    if (message.readerId !== "") {
+      obj.readerId = message.readerId;
+    }
+    if (message.eventTypes?.length) {
+      obj.eventTypes = message.eventTypes;
+    }
+    if (message.problem !== "") {
+      obj.problem = message.problem;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SchemaConnection>): SchemaConnection {
+    return SchemaConnection.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SchemaConnection>): SchemaConnection {
+    const message = createBaseSchemaConnection();
+    message.senderId = object.senderId ?? "";
+    message.readerId = object.readerId ?? "";
+    message.eventTypes = object.eventTypes?.map((e) => e) || [];
+    message.problem = object.problem ?? "";
     return message;
   },
 };
@@ -8120,6 +8593,16 @@ export const ControlPlaneService = {
     responseSerialize: (value: TableLocations): Buffer => Buffer.from(TableLocations.encode(value).finish()),
     responseDeserialize: (value: Buffer): TableLocations => TableLocations.decode(value),
   },
+  /** All versions in the schema registry, and which services can read the data of which. */
+  listSchemas: {
+    path: "/flowctl.ControlPlane/ListSchemas" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: Empty): Buffer => Buffer.from(Empty.encode(value).finish()),
+    requestDeserialize: (value: Buffer): Empty => Empty.decode(value),
+    responseSerialize: (value: SchemaOverview): Buffer => Buffer.from(SchemaOverview.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SchemaOverview => SchemaOverview.decode(value),
+  },
   /** Makes a log known before its acceptor accepts writes, and reserves log sequence numbers that were never used. */
   openLog: {
     path: "/flowctl.ControlPlane/OpenLog" as const,
@@ -8225,6 +8708,8 @@ export interface ControlPlaneServer extends UntypedServiceImplementation {
   getClusterState: handleUnaryCall<GetClusterStateRequest, ClusterState>;
   /** The tables and views that a tenant has in the Iceberg catalog, all as they are at one moment. */
   listTableLocations: handleUnaryCall<ListTableLocationsRequest, TableLocations>;
+  /** All versions in the schema registry, and which services can read the data of which. */
+  listSchemas: handleUnaryCall<Empty, SchemaOverview>;
   /** Makes a log known before its acceptor accepts writes, and reserves log sequence numbers that were never used. */
   openLog: handleUnaryCall<OpenLogRequest, OpenedLog>;
   /** Gives a log to a writer. The epoch rises whenever the writer, or the run of the acceptor or writer, is another one. */

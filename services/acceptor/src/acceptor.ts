@@ -6,6 +6,7 @@ import {
   type ControlPlane,
   createRequestMetrics,
   prepareService,
+  signalEvents,
 } from '@signaldb/cluster';
 import type { InprocNetwork } from '@signaldb/flight';
 import type { Catalog } from '@signaldb/iceberg';
@@ -18,7 +19,6 @@ import {
   StartupError,
   type TlsMaterial,
 } from '@signaldb/runtime';
-import { signalNames } from '@signaldb/tables';
 import { createAdmission } from './admission.ts';
 import { logEnds } from './barrier.ts';
 import { type AcceptorConfig, type AcceptorSettings, withMemory } from './config.ts';
@@ -84,7 +84,11 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
   const { dataDir, readiness, controlPlane, inproc, tls, fail = () => {} } = deps;
   const { access = openAccess(new ClusterKey()) } = deps;
   const logger = deps.logger.child({ component: 'acceptor' });
-  const metrics = acceptorMetrics(deps.metrics);
+  let rowBytes = () => 0;
+  const metrics = acceptorMetrics(deps.metrics, {
+    memoryBytes: () => rowBytes(),
+    memoryBytesMax: config.forwardBytesMax,
+  });
   if (config.durability === 'replicated' && (inproc || config.copies === 0)) throw noCopies();
   const opened = createShutdown({ logger });
   const service = prepareService('acceptor', {
@@ -106,7 +110,8 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     const admission = createAdmission({ log, controlPlane, membership, logger });
     const cluster = { membership, clients, admission };
     const limits = batchLimits(config);
-    const live = createLiveBuffer(limits, log);
+    const live = createLiveBuffer(limits, log, metrics.arrow);
+    rowBytes = () => live.waitingBytes;
     const progress = createProgress(log.trimmedLsn);
     const forwarded = { log, live, progress, config, controlPlane, logger };
     const hasCopies = !inproc && config.copies > 0;
@@ -142,6 +147,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       retryAfterMs,
       onRefused,
       waitMsMax,
+      arrow: metrics.arrow,
     });
     const { catalog } = deps;
     const barrier = () => logEnds({ log, live, intake, sender, membership, copies });
@@ -166,7 +172,9 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     memory.track('acceptor.forwarding', { bytes: () => live.waitingBytes });
     if (inproc) opened.add('inproc', inproc.serve('acceptor', flight));
 
+    const events = signalEvents();
     service.register({
+      arrow: metrics.arrow,
       load: reportedLoad({
         log,
         progress,
@@ -181,7 +189,8 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
         serviceId: acceptorIdOf(log.id),
         type: 'source',
         role: 'acceptor',
-        outputEventTypes: [...signalNames.map((name) => `signaldb.${name}`), 'arrow_data.ArrowBatch'],
+        outputEventTypes: [...events.types, 'arrow_data.ArrowBatch'],
+        supportedSchemas: events.schemas,
         metadata: {
           log_id: log.id,
           otlp_grpc: advertisedAddress(config, ports.otlpGrpcPort),

@@ -161,6 +161,12 @@ export function createIntake(options: IntakeOptions): Intake {
       throw new Refusal('no_memory', `${memory.shortage}; try again later`);
   }
 
+  function countedRefusal(error: unknown): unknown {
+    const refusal = toRefusal(error);
+    if (refusal instanceof Refusal && refusal.reason === 'invalid') metrics.arrow.validationFailed();
+    return refusal;
+  }
+
   function append(record: Append, written: () => WrittenRows): Appended {
     if (isClosed) throw new Refusal('closing', 'the acceptor is stopping');
     if (!isOpen)
@@ -236,6 +242,7 @@ export function createIntake(options: IntakeOptions): Intake {
     const { tenant, signal, kind, payload, encoding } = request;
     const tablesOf = ({ tables }: AppendResult) => tables.map(({ table }) => ({ tenant, table }));
     const writeRows = (staged: StagedRows) => {
+      metrics.arrow.deserialized(performance.now() - started);
       const { result } = staged;
       const key = recognisesRepeats && `${request.identity(result)}${after === undefined ? '' : `/${after}`}`;
       const record = { kind, tenant, ...(key && { idempotencyKey: key }), payload, isAwaited: durability !== 'memory' };
@@ -260,7 +267,10 @@ export function createIntake(options: IntakeOptions): Intake {
     metrics.acceptedRequests.inc({ signal });
     metrics.acceptedBytes.inc({ signal }, request.bytes);
     for (const { table, rows } of result.tables) metrics.acceptedRows.inc({ table }, rows);
-    metrics.logSeconds.observe((performance.now() - started) / 1000);
+    const durationMs = performance.now() - started;
+    metrics.logSeconds.observe(durationMs / 1000);
+    metrics.arrow.rows(result.rows, payload.length);
+    metrics.arrow.processed(durationMs);
     return answer;
   }
 
@@ -280,7 +290,7 @@ export function createIntake(options: IntakeOptions): Intake {
       const logged = { kind: otlpKind(signal, 'protobuf'), payload: read.protobuf, encoding: 'protobuf' } as const;
       return await takeRequest({ tenant, signal, ...logged, bytes: body.length, identity, check: read.check }, started);
     } catch (error) {
-      throw toRefusal(read?.explain(error) ?? error);
+      throw countedRefusal(read?.explain(error) ?? error);
     }
   }
 
@@ -296,7 +306,7 @@ export function createIntake(options: IntakeOptions): Intake {
       const check = ({ rejected }: AppendResult) => rejected;
       return await takeRequest({ tenant, signal: 'metrics', kind, payload, encoding, bytes, identity, check }, started);
     } catch (error) {
-      throw toRefusal(error);
+      throw countedRefusal(error);
     }
   }
 
@@ -317,9 +327,12 @@ export function createIntake(options: IntakeOptions): Intake {
         return { lsn: known.lsn, durable: orRefusal(safe(known, () => [table])) };
       }
       try {
-        checkMemory(batch.data.byteLength);
+        const plainBytes = batch.data.byteLength;
+        checkMemory(plainBytes);
+        const beganMs = performance.now();
         const payload = encodeArrowPayload(table, batch);
         const bytes = payload.reduce((sum, part) => sum + part.length, 0);
+        metrics.arrow.serialized(performance.now() - beganMs);
         const isAwaited = durability !== 'memory';
         const write = append({ ...name, payload, isAwaited }, () => ({ tables: [table], rows: batch.numRows, bytes }));
         const { lsn } = write;
@@ -327,6 +340,9 @@ export function createIntake(options: IntakeOptions): Intake {
         acknowledgedInMemory = lsn;
         metrics.acceptedRequests.inc({ signal: 'arrow' });
         metrics.acceptedRows.inc({ table: 'user' }, batch.numRows);
+        metrics.arrow.batch(batch, plainBytes);
+        metrics.arrow.compressed({ encodedBytes: bytes, plainBytes });
+        metrics.arrow.columns(tableUuid, batch.schema.fields);
         return { lsn, durable: orRefusal(safe(write, () => [table])) };
       } catch (error) {
         throw toRefusal(error);

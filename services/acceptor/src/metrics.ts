@@ -1,3 +1,4 @@
+import { type ArrowMeterOptions, createArrowMeter } from '@signaldb/cluster';
 import type { Metrics } from '@signaldb/runtime';
 import type { Log } from '@signaldb/wal';
 import type { CopyGroup } from './copies/copy-group.ts';
@@ -11,7 +12,7 @@ const fsyncBuckets = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025
 /** The acceptor's metrics. Labels have only a few values each, so none of them names tenants. */
 export type AcceptorMetrics = ReturnType<typeof acceptorMetrics>;
 
-export function acceptorMetrics(metrics: Metrics) {
+export function acceptorMetrics(metrics: Metrics, arrow: ArrowMeterOptions = {}) {
   const counter = (name: string, help: string, labels: readonly string[] = []) =>
     metrics.counter({ name: `signaldb_acceptor_${name}`, help, labels });
   const damagedParts = [
@@ -19,6 +20,7 @@ export function acceptorMetrics(metrics: Metrics) {
     counter('log_broken_parts_total', 'An older name of signaldb_acceptor_log_damaged_parts_total'),
   ];
   return {
+    arrow: createArrowMeter(metrics, { service: 'acceptor' }, arrow),
     acceptedRows: counter('accepted_rows_total', 'Rows that were logged and acknowledged', ['table']),
     acceptedBytes: counter('accepted_bytes_total', 'Bytes of requests that were acknowledged', ['signal']),
     acceptedRequests: counter('accepted_requests_total', 'Requests that were acknowledged', ['signal']),

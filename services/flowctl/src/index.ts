@@ -2,4 +2,5 @@ export { type BackupCommandOptions, backupDescription, runBackup } from './backu
 export { restoreCommandLine, restoreDescription, restoreSettings, runRestore } from './backup/run-restore.ts';
 export { type FlowctlConfig, flowctlConfig } from './config.ts';
 export { createFlowctl, type Flowctl, type FlowctlDeps } from './flowctl.ts';
+export { schemaCommands } from './schemas/schema-commands.ts';
 export { tableBackupCommands } from './table-backup/commands.ts';

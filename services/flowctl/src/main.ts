@@ -19,6 +19,7 @@ import { flowctlConfig } from './config.ts';
 import { createFlowctl } from './flowctl.ts';
 import { readNodes } from './replicated/nodes.ts';
 import { createReplicatedFlowctl } from './replicated/replicated-flowctl.ts';
+import { schemaCommands } from './schemas/schema-commands.ts';
 import { tableBackupCommands } from './table-backup/commands.ts';
 
 const settings = {
@@ -46,7 +47,7 @@ await runService({
   name: 'flowctl',
   description: 'the control plane: who is there, which writer has which log, and the Iceberg catalog',
   config: defineConfig(settings),
-  commands: [...clusterCommands, backup, restore, ...tableBackupCommands(defaultWarehouse)],
+  commands: [...clusterCommands, ...schemaCommands, backup, restore, ...tableBackupCommands(defaultWarehouse)],
   async start(context) {
     const { config, logger, metrics, readiness, shutdown, fail } = context;
     requireClusterKey(config.auth);

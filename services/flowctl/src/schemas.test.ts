@@ -3,11 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { MethodDefinition } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { connectControlPlane } from '@signaldb/cluster';
+import { ArrowMeter, connectControlPlane, joinAsService } from '@signaldb/cluster';
 import { decodeSchemaBytes, encodeSchemaBytes } from '@signaldb/flight';
 import { type SchemaElement, writeFooter } from '@signaldb/parquet';
 import * as binary from '@signaldb/proto/flowctl/arrow';
 import * as text from '@signaldb/proto/flowctl/control_plane';
+import { serviceInfo } from '@signaldb/protocol';
+import { createReadiness } from '@signaldb/runtime';
 import { fingerprint, schemaFromJson } from '@signaldb/schema';
 import { type RunningFlowctl, runFlowctl } from './testing/running-flowctl.ts';
 
@@ -186,4 +188,66 @@ it('serves unwrapped requests', async () => {
     schema: older,
   });
   expect(list.services.map(({ serviceId }) => serviceId)).toEqual(['unwrapped']);
+});
+
+describe('neighbours', () => {
+  const join = (serviceId: string, role: string, side: 'input' | 'output', eventType: string, columns: Columns) =>
+    flowctl.controlPlane.register(
+      serviceInfo({
+        serviceId,
+        role,
+        [`${side}EventTypes`]: [eventType],
+        supportedSchemas: [json(eventType, columns)],
+      }),
+    );
+  const refusal = {
+    code: 9,
+    details: expect.stringMatching(/do not fit.*can't read.*column "id": Int64 became Int32/),
+  };
+
+  it('of SignalDB are refused in both directions until the other one is gone', async () => {
+    await join('a1', 'acceptor', 'output', 'own', v2);
+    await expect(join('w1', 'writer', 'input', 'own', v1)).rejects.toMatchObject(refusal);
+    await expect(flowctl.controlPlane.getSchema({ eventType: 'own' })).resolves.toMatchObject({ version: 1 });
+    await join('w2', 'writer', 'input', 'own', { id: 'int64', other: 'utf8' });
+    await flowctl.controlPlane.unregister('a1');
+    await join('w1', 'writer', 'input', 'own', v1);
+    await expect(join('a1', 'acceptor', 'output', 'own', v2)).rejects.toMatchObject(refusal);
+  });
+
+  it('make a refused service unready, with the reason', async () => {
+    await join('a2', 'acceptor', 'output', 'ready', v2);
+    const readiness = createReadiness();
+    const refused = Promise.withResolvers<void>();
+    const arrow = new ArrowMeter();
+    const writer = joinAsService({
+      controlPlane: flowctl.controlPlane,
+      logger: { info() {}, warn: () => refused.resolve() },
+      readiness,
+      arrow,
+      info: { role: 'writer', type: 'sink', inputEventTypes: ['ready'], supportedSchemas: [json('ready', v1)] },
+    });
+    await refused.promise;
+    expect((await readiness.report()).checks['writer.accepted']).toEqual(refusal.details);
+    expect(arrow.figures().arrow_compatibility_check_failures).toBeGreaterThan(0);
+    await flowctl.controlPlane.unregister('a2');
+    await writer.membership.ready;
+    expect((await readiness.report()).ready).toBe(true);
+    await writer.close();
+  });
+
+  it('of users never keep SignalDB out, and their problems are listed', async () => {
+    await join('mine', '', 'input', 'foreign', v1);
+    await join('a3', 'acceptor', 'output', 'foreign', v2);
+    await expect(join('late', '', 'input', 'foreign', v1)).rejects.toMatchObject(refusal);
+    const client = connectControlPlane(`grpc://127.0.0.1:${flowctl.grpcPort}`);
+    const { versions, connections } = await client.listSchemas().finally(() => client.close());
+    expect(connections.filter(({ senderId }) => senderId === 'a3')).toEqual([
+      { senderId: 'a3', readerId: 'mine', eventTypes: ['foreign'], problem: expect.stringContaining('column "id"') },
+    ]);
+    const [, second] = versions.filter(({ eventType }) => eventType === 'foreign');
+    expect(second).toMatchObject({ version: 2, serviceIds: ['a3'], compatibleVersions: [1] });
+    expect(second?.changes).toBe('column "id": Int32 became Int64; column "note": added as Utf8');
+    expect(second?.registeredAtMs).toBeGreaterThan(0);
+  });
 });

@@ -31,6 +31,7 @@ import type { FlowctlConfig } from './config.ts';
 import { createLeases } from './membership/leases.ts';
 import { admitMembers } from './membership/members.ts';
 import { createPipelineRuns } from './pipelines/pipeline-runs.ts';
+import { schemaMetrics } from './schemas/schema-metrics.ts';
 import { createSchemaRegistry } from './schemas/schema-registry.ts';
 import { clusterState } from './state/cluster-state.ts';
 import { type DurableMachine, proposeOrThrow } from './state/machine.ts';
@@ -113,7 +114,8 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
     );
     opened.add('leases', { close: () => clearInterval(ticks) });
 
-    const schemas = createSchemaRegistry(machine);
+    const schemas = createSchemaRegistry(machine, now);
+    opened.add('schema metrics', schemaMetrics(metrics, schemas));
     const controlPlane = createControlPlane({ machine, leases, schemas, watched, now });
     const repairAdvice = `Restore the file from a backup of the object store, or go back to the newest metadata that is there with: ${restoreCommand}`;
     const pointers = createPointerStore(machine);

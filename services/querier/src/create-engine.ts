@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { type ArrowMeter, createArrowMeter } from '@signaldb/cluster';
 import { openDatabase } from '@signaldb/duckdb';
 import type { FlightService } from '@signaldb/flight';
 import type { Catalog } from '@signaldb/iceberg';
@@ -40,6 +41,7 @@ export interface EngineDeps {
 export interface Engine {
   readonly service: Partial<FlightService>;
   readonly probes: QuerierProbes;
+  readonly arrow: ArrowMeter;
   close(): Promise<void>;
 }
 
@@ -75,6 +77,8 @@ export function createEngine(
     onEnd: countSqlProcessEnds(metrics),
   });
   const counted = createQuerierMetrics(metrics, { localFiles, access, sandboxes });
+  // The cache is full in normal operation, so its size isn't reported as a limit.
+  const arrow = createArrowMeter(metrics, { service: 'querier' }, { memoryBytes: () => rowGroups.cache.bytes });
 
   const reader = createTableReader({
     config,
@@ -84,6 +88,7 @@ export function createEngine(
     peers,
     manifestBytesMax: Math.min(64 << 20, memory.bytesMax / 64),
     onBarrier: counted.barrier,
+    onTable: (name, columns) => arrow.columns(name, columns),
   });
   const duck = new DuckPool(
     openDatabase({
@@ -140,6 +145,7 @@ export function createEngine(
   );
   return {
     probes,
+    arrow,
     service: createFlightService({ config, guard, answers, sql, metrics: counted, logger, probes, forClients }),
     async close() {
       await sql.close();

@@ -1,5 +1,5 @@
 import type { Access } from '@signaldb/access';
-import { type ControlPlane, createRequestMetrics, joinAsService } from '@signaldb/cluster';
+import { type ControlPlane, createRequestMetrics, joinAsService, signalEvents } from '@signaldb/cluster';
 import { addFlightService, type FlightService, type InprocNetwork } from '@signaldb/flight';
 import { createGrpcServer, youngGarbageCollector } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
@@ -16,6 +16,7 @@ import {
 } from '@signaldb/runtime';
 import type { QuerierSettings } from './config.ts';
 import { createEngine } from './create-engine.ts';
+import { measuredService } from './measured-service.ts';
 import { Peers } from './peers.ts';
 import { sealedService } from './sealed-service.ts';
 import { createReachableCatalog } from './tables/reachable-catalog.ts';
@@ -63,9 +64,11 @@ export async function createQuerier(deps: QuerierDeps): Promise<Querier> {
     const peers = new Peers();
     const engine = opened.add('engine', createEngine({ ...deps, catalog, memory }, peers));
     const { clusterKey } = access;
-    const flightPort = await serve(sealedService(engine.service, access));
+    const flightPort = await serve(sealedService(measuredService(engine.service, engine.arrow), access));
 
+    const events = signalEvents();
     const cluster = joinAsService({
+      arrow: engine.arrow,
       controlPlane,
       logger,
       metrics,
@@ -78,7 +81,8 @@ export async function createQuerier(deps: QuerierDeps): Promise<Querier> {
       info: {
         type: 'processor',
         role: 'querier',
-        inputEventTypes: ['arrow_data.ParquetFile'],
+        inputEventTypes: [...events.types, 'arrow_data.ParquetFile'],
+        supportedSchemas: events.schemas,
         outputEventTypes: ['arrow_data.ArrowBatch'],
       },
     });

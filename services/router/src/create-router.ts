@@ -17,6 +17,7 @@ import {
 } from '@signaldb/runtime';
 import { acceptorsOf, queriersOf } from './cluster-view.ts';
 import type { RouterConfig } from './config.ts';
+import { adminActions } from './flight/admin-actions.ts';
 import { createPublicFlight } from './flight/public-flight.ts';
 import { createHttpServer } from './http/http-server.ts';
 import { addPrometheusApi } from './prometheus/http-api.ts';
@@ -120,7 +121,9 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     },
   });
   memory.track('router.requests', { bytes: () => httpServer.requestBytes + flightServer.requestBytes });
-  addFlightService(flightServer, createPublicFlight({ source, acceptorFor, access, config, version: programVersion }));
+  const version = programVersion;
+  const ownActions = (tenant: string) => adminActions(tenant, { controlPlane, cluster, source, version });
+  addFlightService(flightServer, createPublicFlight({ source, acceptorFor, access, config, version, ownActions }));
   for (const server of [httpServer, flightServer]) {
     server.addReflection(fileDescriptorSet);
     server.addHealth();

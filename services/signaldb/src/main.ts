@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { walCommands } from '@signaldb/acceptor';
-import { tableBackupCommands } from '@signaldb/flowctl';
+import { schemaCommands, tableBackupCommands } from '@signaldb/flowctl';
 import { clusterCommands } from '@signaldb/operations';
 import { isLoopback, programVersion, runService } from '@signaldb/runtime';
 import { check } from './check/check-command.ts';
@@ -20,6 +20,7 @@ await runService({
   config: signaldbConfig,
   commands: [
     ...clusterCommands,
+    ...schemaCommands,
     check,
     sql,
     maintain,

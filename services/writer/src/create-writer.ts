@@ -8,6 +8,7 @@ import {
   joinAsService,
   type Membership,
   rendezvous,
+  signalEvents,
 } from '@signaldb/cluster';
 import { addFlightService, type FlightService, type InprocNetwork } from '@signaldb/flight';
 import { createGrpcServer, GrpcError, Status, youngGarbageCollector } from '@signaldb/grpc';
@@ -26,7 +27,6 @@ import {
 } from '@signaldb/runtime';
 import { SetAsideFiles } from '@signaldb/set-aside';
 import { signalSideFiles } from '@signaldb/side-files';
-import { signalNames } from '@signaldb/tables';
 import { writerFlightService } from './api/flight-service.ts';
 import { startSchedule } from './commit/schedule.ts';
 import { type WriterSettings, withMemory } from './config.ts';
@@ -146,7 +146,10 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
         disk: createProbe(() => diskProblem(join(dataDir, 'hot'), 'the writer')),
         store: createProbe(() => store.ready().then(() => undefined), { subject: 'the object store' }),
       },
-      metrics: createWriterMetrics(metrics),
+      metrics: createWriterMetrics(metrics, {
+        memoryBytes: () => context.memory.used,
+        memoryBytesMax: config.memoryBytesMax,
+      }),
       logger,
       stopping: stop.signal,
       now: deps.now ?? Date.now,
@@ -181,9 +184,13 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
         ),
     });
 
-    const service = writerFlightService({ context, logs, tables, hasten: (table) => schedule.hasten(table) });
+    const service = writerFlightService({ context, logs, tables, hasten: (table) => schedule.hasten(table) }, () =>
+      maintenance.run(),
+    );
     const flightPort = await serve(service);
+    const events = signalEvents();
     const cluster = joinAsService({
+      arrow: context.metrics.arrow,
       controlPlane,
       logger,
       metrics,
@@ -197,8 +204,9 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
         serviceId: await writerIdentity(dataDir),
         type: 'sink',
         role: 'writer',
-        inputEventTypes: [...signalNames.map((name) => `signaldb.${name}`), 'arrow_data.ArrowBatch'],
-        outputEventTypes: ['arrow_data.ParquetFile'],
+        inputEventTypes: [...events.types, 'arrow_data.ArrowBatch'],
+        outputEventTypes: [...events.types, 'arrow_data.ParquetFile'],
+        supportedSchemas: events.schemas,
       },
     });
     opened.add('cluster', cluster);

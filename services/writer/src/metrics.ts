@@ -1,3 +1,4 @@
+import { type ArrowMeter, type ArrowMeterOptions, createArrowMeter } from '@signaldb/cluster';
 import type { Metrics } from '@signaldb/runtime';
 import { signalTableOf } from '@signaldb/tables';
 import type { HotFiles } from './files/hot-files.ts';
@@ -5,6 +6,7 @@ import type { ByteBudget } from './pacing/byte-budget.ts';
 import type { RecentBatches } from './recent/recent-batches.ts';
 
 export interface WriterMetrics {
+  readonly arrow: ArrowMeter;
   received(table: string, rows: number): void;
   /** Rows that arrived a second time. */
   skipped(rows: number): void;
@@ -19,7 +21,8 @@ export interface WriterMetrics {
 /** Users can create any number of tables, so these share one label. */
 const labelOf = (table: string) => (signalTableOf(table) ? table : 'user');
 
-export function createWriterMetrics(metrics: Metrics): WriterMetrics {
+export function createWriterMetrics(metrics: Metrics, options: ArrowMeterOptions = {}): WriterMetrics {
+  const arrow = createArrowMeter(metrics, { service: 'writer' }, options);
   const rows = metrics.counter({
     name: 'signaldb_writer_rows_total',
     help: 'Rows by what happened to them, such as committed or set_aside',
@@ -55,23 +58,31 @@ export function createWriterMetrics(metrics: Metrics): WriterMetrics {
     buckets: [0.02, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10, 60],
   });
   return {
+    arrow,
     received: (table, n) => rows.inc({ table: labelOf(table), step: 'received' }, n),
     skipped: (n) => skipped.inc(n),
     cut(table, n, seconds) {
       rows.inc({ table: labelOf(table), step: 'hot' }, n);
       cutSeconds.observe(seconds);
+      arrow.processed(seconds * 1000);
     },
     committed(table, n, size, seconds) {
       rows.inc({ table: labelOf(table), step: 'committed' }, n);
       bytes.inc({ table: labelOf(table) }, size);
       commitSeconds.observe(seconds);
     },
-    setAside: (table, n) => rows.inc({ table: labelOf(table), step: 'set_aside' }, n),
+    setAside(table, n) {
+      rows.inc({ table: labelOf(table), step: 'set_aside' }, n);
+      arrow.validationFailed();
+    },
     expired(table, n, size) {
       rows.inc({ table: labelOf(table), step: 'expired' }, n);
       expiredBytes.inc({ table: labelOf(table) }, size);
     },
-    failed: (step) => failures.inc({ step }),
+    failed(step) {
+      failures.inc({ step });
+      if (step !== 'maintenance') arrow.processingFailed();
+    },
   };
 }
 

@@ -142,9 +142,11 @@ function configFaults(manifests: readonly Manifest[], dir: string): string[] {
 /** Alerts and dashboards may use only metrics that exist. */
 function unknownMetrics(): string[] {
   const page = readFileSync(join(root, 'docs', 'metrics.md'), 'utf8');
-  return ['alerts.yaml', 'dashboards/overview.json'].flatMap((file) => {
+  return ['alerts.yaml', 'dashboards/overview.json', 'dashboards/arrow.json'].flatMap((file) => {
     const text = readFileSync(join(chart, 'files', file), 'utf8');
-    const names = [...text.matchAll(/signaldb_\w+/g)].map(([metric]) => metric.replace(/_(bucket|count|sum)$/, ''));
+    const names = [...text.matchAll(/signaldb_\w+|arrow_\w+(?=[{[)]| \/)/g)].map(([metric]) =>
+      metric.replace(/_(bucket|count|sum)$/, ''),
+    );
     return names
       .filter((metric) => !page.includes(`| \`${metric}\` |`))
       .map((metric) => `${file} asks for the unknown metric ${metric}`);

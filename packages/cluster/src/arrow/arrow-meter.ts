@@ -1,6 +1,7 @@
 import type { RecordBatch } from 'apache-arrow';
 import type { ArrowFigures } from './arrow-figures.ts';
 import { RecentSums } from './recent-sums.ts';
+import { type NamedColumn, SeenColumns } from './seen-columns.ts';
 
 export interface ArrowMeterOptions {
   /** The bytes of Arrow data that the component holds now. */
@@ -37,6 +38,7 @@ export class ArrowMeter {
   readonly #divisors: RecentSums<Mean>;
   readonly #lastMeans = new Map<Mean, number>([['compression', 1]]);
   readonly #totals = { changes: 0, invalid: 0, incompatible: 0 };
+  readonly #columns = new SeenColumns();
   #sampledMs = Number.NEGATIVE_INFINITY;
   #waits = 0;
   #waitCountedMs = 0;
@@ -54,6 +56,11 @@ export class ArrowMeter {
   /** Records a batch. Call it once for each: where it enters the component, or for a source where it leaves. */
   batch(batch: RecordBatch, bytes: number = batch.data.byteLength): void {
     this.rows(batch.numRows, bytes);
+    this.sample(batch);
+  }
+
+  /** Offers a batch for counting nulls, if its rows were recorded with `rows`. */
+  sample(batch: RecordBatch): void {
     const nowMs = this.#now();
     if (nowMs - this.#sampledMs < sampleIntervalMs || batch.numRows === 0) return;
     this.#sampledMs = nowMs;
@@ -108,6 +115,11 @@ export class ArrowMeter {
   /** Records that a stream or table got another schema, which was accepted. */
   schemaChanged(): void {
     this.#totals.changes++;
+  }
+
+  /** Records a change of the schema if a table has a new or retyped column. */
+  columns(table: string, columns: readonly NamedColumn[]): void {
+    if (this.#columns.areChanged(table, columns)) this.schemaChanged();
   }
 
   /** Records that data was refused because it didn't fit its schema. */

@@ -104,6 +104,7 @@ export function createFakeControlPlane(leaseMs = 30): FakeControlPlane {
     offerCopy: unused,
     registerSchema: unused,
     getSchema: unused,
+    listSchemas: unused,
     close: async () => {},
   };
   return fake;

@@ -251,7 +251,7 @@ function headersOf(path: string, { metadata = {}, timeoutMs }: CallOptions): Rec
     ':path': path,
     te: 'trailers',
     'content-type': 'application/grpc',
-    'user-agent': 'signaldb-flight',
+    'user-agent': 'signaldb-flight/2',
   };
   const own = new Metadata();
   for (const [key, value] of Object.entries(metadata))

@@ -5,6 +5,7 @@ import { type IpcContent, IpcDecoder } from '../ipc/read/ipc-decoder.ts';
 import { writeSchema } from '../ipc/write/write-schema.ts';
 import { decodeFlightData } from '../wire/flight-data.ts';
 import { decodeDescriptor } from '../wire/messages.ts';
+import { decodingTimes } from './codec-costs.ts';
 import { rememberEncoded } from './encoded-batch.ts';
 
 const EMPTY = new Uint8Array(0);
@@ -27,6 +28,7 @@ export class FlightDataDecoder {
 
   /** Returns undefined for a message without content for the application, such as a dictionary. */
   decode(bytes: Uint8Array): FlightMessage | undefined {
+    const beganMs = performance.now();
     const { descriptor, header, appMetadata, body = EMPTY } = decodeFlightData(bytes);
     const {
       schema,
@@ -35,6 +37,7 @@ export class FlightDataDecoder {
     } = header && header.length > 0 ? this.#ipc.decode(header, body) : ({} as IpcContent);
     if (schema) this.#passesOn = isOurs(schema, header!);
     else if (batch && this.#passesOn) rememberEncoded(batch, { header: header!, body, isCompressed });
+    if (batch) decodingTimes.set(batch, performance.now() - beganMs);
     const message: FlightMessage = {
       ...(descriptor && { descriptor: decodeDescriptor(descriptor) }),
       ...(schema && { schema }),

@@ -3,6 +3,7 @@ import type { FlightMessage } from '../flight-message.ts';
 import { IpcEncoder } from '../ipc/write/ipc-encoder.ts';
 import { encodeFlightData, type FlightFrame } from '../wire/flight-data.ts';
 import { encodeDescriptor } from '../wire/messages.ts';
+import { encodingListeners } from './codec-costs.ts';
 import { type EncodedBatch, encodedForm } from './encoded-batch.ts';
 import { SchemaTracker } from './schema-tracker.ts';
 import { splitMessage } from './split-message.ts';
@@ -38,7 +39,14 @@ export class FlightDataEncoder {
   }
 
   encode(message: FlightMessage): EncodedMessage[] {
-    return splitMessage(message, this.#schemas).flatMap((part) => this.#encodePart(part));
+    const listener = message.batch && encodingListeners.get(message.batch);
+    const beganMs = listener ? performance.now() : 0;
+    const encoded = splitMessage(message, this.#schemas).flatMap((part) => this.#encodePart(part));
+    listener?.({
+      durationMs: performance.now() - beganMs,
+      bytes: encoded.flat().reduce((sum, part) => sum + part.length, 0),
+    });
+    return encoded;
   }
 
   #encodePart(message: FlightMessage): EncodedMessage[] {

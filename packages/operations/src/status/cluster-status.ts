@@ -1,7 +1,10 @@
 import type { ControlPlane } from '@signaldb/cluster';
+import { GrpcError, Status } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
 import { emptyClusterState, versionMetadata } from '@signaldb/protocol';
 import { type LogSummary, summariseLogs } from '../log-summary.ts';
+import { componentsOf } from './components.ts';
+import { type AdviceName, type AlertName, adviceOf, alertsOf, type DataFlow, type Finding } from './findings.ts';
 import { type StoredTableSummary, storageOf } from './storage.ts';
 
 export interface ServiceSummary {
@@ -49,8 +52,8 @@ export interface ProcessMemory {
   }[];
 }
 
-/** The output of `signaldb status`. */
-export interface ClusterStatus {
+/** What the control plane knows about the cluster. */
+export interface ServicesStatus extends DataFlow {
   readonly services: readonly ServiceSummary[];
   readonly writeAheadLogs: readonly WaitingLog[];
   readonly refusedWrites: readonly RefusalCount[];
@@ -58,6 +61,12 @@ export interface ClusterStatus {
   readonly lostRecords: readonly LostRecordCount[];
   /** As of the last heartbeats. */
   readonly memory: readonly ProcessMemory[];
+  readonly alerts: readonly Finding<AlertName>[];
+  readonly advice: readonly Finding<AdviceName>[];
+}
+
+/** The output of `signaldb status`. */
+export interface ClusterStatus extends ServicesStatus {
   readonly storage: readonly StoredTableSummary[];
 }
 
@@ -69,11 +78,21 @@ const figuresOf = (metrics: Readonly<Record<string, number>>, prefix: string) =>
 
 /** Collects the status from the control plane and the catalog. */
 export async function clusterStatus(plane: ControlPlane, catalog: Catalog): Promise<ClusterStatus> {
-  const [state, statuses, storage] = await Promise.all([
+  const [status, storage] = await Promise.all([servicesStatus(plane), storageOf(catalog)]);
+  return { ...status, storage };
+}
+
+/** Collects the status from the control plane alone. */
+export async function servicesStatus(plane: ControlPlane): Promise<ServicesStatus> {
+  const [state, statuses, { connections }] = await Promise.all([
     plane.currentState(emptyClusterState),
     plane.listServices(),
-    storageOf(catalog),
+    plane.listSchemas().catch((error) => {
+      if (error instanceof GrpcError && error.code === Status.UNIMPLEMENTED) return { connections: [] }; // SignalDB 0.1
+      throw error;
+    }),
   ]);
+  const flow = { components: componentsOf(state.services, statuses), connections };
   const heartbeats = new Map(statuses.map((status) => [status.serviceId, status]));
   const figure = (serviceId: string, name: string) => heartbeats.get(serviceId)?.metrics[name] ?? null;
   return {
@@ -99,7 +118,9 @@ export async function clusterStatus(plane: ControlPlane, catalog: Catalog): Prom
       figuresOf(metrics, 'lost_records.').map(([acceptorId, records]) => ({ acceptorId, records })),
     ),
     memory: statuses.flatMap(({ serviceId, metrics }) => memoryOf(serviceId, metrics) ?? []),
-    storage,
+    ...flow,
+    alerts: alertsOf(flow),
+    advice: adviceOf(flow),
   };
 }
 

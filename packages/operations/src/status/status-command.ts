@@ -6,7 +6,8 @@ import { statusText } from './status-text.ts';
 /** `signaldb status`: an overview of the cluster. */
 export const showStatus = defineCommand({
   name: 'status',
-  description: 'shows services, write-ahead logs, refused writes, memory, and storage by tenant and table',
+  description:
+    'shows services, write-ahead logs, refused writes, memory, storage by tenant and table, alerts and advice',
   config: defineConfig({ ...clusterCommandConfig, json: flag('Print JSON') }),
   async run({ config }) {
     const status = await withCluster(config, clusterStatus);

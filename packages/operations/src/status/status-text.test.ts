@@ -13,6 +13,10 @@ it.each([
 
 it('shows what needs an operator', () => {
   const text = statusText({
+    components: [],
+    connections: [],
+    alerts: [],
+    advice: [],
     services: [
       {
         serviceId: 'writer-1',

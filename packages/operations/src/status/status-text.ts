@@ -66,6 +66,27 @@ export function statusText(status: ClusterStatus): string {
         problem ?? lastCommit ?? '-',
       ]),
     ),
+    section(
+      'Arrow data in the last minute',
+      ['COMPONENT', 'ROWS/S', 'BYTES/S', 'BATCH ROWS', 'MEMORY'],
+      status.components.map(({ name, figures }) => [
+        name,
+        (figures.arrow_rows_per_second ?? 0).toFixed(1),
+        bytesText(figures.arrow_bytes_per_second ?? 0),
+        (figures.arrow_batch_size_avg ?? 0).toFixed(0),
+        bytesText(figures.arrow_memory_usage_bytes ?? 0),
+      ]),
+    ),
+    section(
+      'Alerts',
+      ['COMPONENT', 'ALERT', 'REASON'],
+      status.alerts.map(({ component, name, message }) => [component, name, message]),
+    ),
+    section(
+      'Advice',
+      ['COMPONENT', 'ADVICE'],
+      status.advice.map(({ component, message }) => [component, message]),
+    ),
   ].join('\n');
 }
 

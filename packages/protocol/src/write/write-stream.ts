@@ -26,16 +26,41 @@ export const writeRequest = clientMessage(
 );
 export type WriteRequest = Content<typeof writeRequest>;
 
+/** @param noError what the JSON has as `error` if there is none */
+const ackMessage = (noError: null | '') =>
+  answerMessage(
+    'acknowledgement of a write',
+    fields({
+      lsn: count,
+      durabilityLevel: z.enum(durabilityLevels),
+      /** Microseconds since 1970. */
+      timestampUs: count,
+      /** Not empty: the batch could not be stored in its table, and will not reach a higher level. */
+      error: z.codec(z.string().nullable().optional(), z.string(), {
+        decode: (error) => error ?? '',
+        encode: (error) => error || noError,
+      }),
+    }),
+  );
+
 /** An acceptor's answer about a batch: one for each level that it reaches, in the order of the batches. */
-export const writeAck = answerMessage(
-  'acknowledgement of a write',
-  fields({
-    lsn: count,
-    durabilityLevel: z.enum(durabilityLevels),
-    /** Microseconds since 1970. */
-    timestampUs: count,
-    /** Not empty: the batch could not be stored in its table, and will not reach a higher level. */
-    error: z.string().default(''),
-  }),
-);
+export const writeAck = ackMessage(null);
 export type WriteAck = Content<typeof writeAck>;
+
+const textErrorAck = ackMessage('');
+const textErrorHeader = 'signaldb-ack-error';
+
+interface Headers {
+  get(name: string): unknown;
+}
+
+/** The routers and the client library of SignalDB 0.1 refuse `"error": null`. Their user agent has no version. */
+const needsTextError = (headers: Headers): boolean =>
+  headers.get('user-agent') === 'signaldb-flight' || headers.get(textErrorHeader) === 'text';
+
+/** The acknowledgements for the caller with these headers: `writeAck`, or the same with `"error": ""`. */
+export const writeAckFor = (headers: Headers): typeof writeAck => (needsTextError(headers) ? textErrorAck : writeAck);
+
+/** The headers with which a router asks for the acknowledgements that its own caller needs. */
+export const ackHeadersFor = (headers: Headers): Record<string, string> =>
+  needsTextError(headers) ? { [textErrorHeader]: 'text' } : {};

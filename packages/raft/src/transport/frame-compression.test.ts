@@ -13,7 +13,12 @@ it('a member compresses for a peer that has accepted it', async () => {
     await sender.start({ clusterId: 'c', id: 'a' });
     sender.connectToPeer('b', (await receiver.start({ clusterId: 'c', id: 'b' })).endpoint);
     while (!sender.getHealthStatus().get('b')?.isConnected) await new Promise(setImmediate);
-    const message: Message = { from: 'a', to: 'b', term: 1, body: { type: 'propose', commands: [Buffer.alloc(300_000, 'x')] } };
+    const message: Message = {
+      from: 'a',
+      to: 'b',
+      term: 1,
+      body: { type: 'propose', commands: [Buffer.alloc(300_000, 'x')] },
+    };
     sender.sendMessage(message);
     expect(await received.promise).toEqual(message);
     expect(sender.getMetricsCollector().collect().bytes_sent).toBeLessThan(10_000);

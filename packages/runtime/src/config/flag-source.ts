@@ -9,7 +9,7 @@ export interface Arguments {
 }
 
 const leafOf = (name: string, leaves: readonly ConfigLeaf[]) =>
-  leaves.find(({ flag, key }) => flag === name || `--${key}` === name);
+  leaves.find(({ flag, key }) => flag === name || `--${key}` === name || (name === '-o' && flag === '--output'));
 const secretOf = (name: string, leaves: readonly ConfigLeaf[]) =>
   leaves.find(({ flag, secret }) => secret && `${flag}-file` === name);
 

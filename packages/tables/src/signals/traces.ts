@@ -61,6 +61,7 @@ const spans = defineTable({
   timeColumn: 'start_time',
   order: { groupBy: 'trace_id', time: 'start_time' },
   primaryKey: ['trace_id', 'span_id'],
+  alwaysSet: ['name', 'kind', 'duration_ns', 'status_code', 'flags'],
   randomColumns: ['trace_id', 'span_id', 'parent_span_id'],
   sideFiles: { traceIndex: '.trace-index.parquet', traceFilter: '.trace-filter' },
 });

@@ -16,8 +16,8 @@ import {
   type LogEnd,
   listTables,
   logCopyHeader,
-  writeAck,
 } from '@signaldb/protocol';
+import { writeAckFor } from '@signaldb/protocol/write-stream';
 import type { KeptCopies } from '../copies/kept-copies.ts';
 import { alterTable } from '../user-tables/alter-table.ts';
 import { describeTable } from '../user-tables/describe-table.ts';
@@ -57,6 +57,7 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
   const { write, tables, catalog, barrier, copies } = options;
   return {
     async *doPut(messages, context) {
+      const writeAck = writeAckFor(context.metadata);
       for await (const ack of write(messages, context)) yield writeAck.encode(ack);
     },
     async *doExchange(messages, context) {
@@ -69,6 +70,7 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
         yield* copies.serve(messages, context);
         return;
       }
+      const writeAck = writeAckFor(context.metadata);
       for await (const ack of write(messages, context)) yield { appMetadata: writeAck.encode(ack) };
     },
     ...guardedActions([

@@ -58,7 +58,7 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
       { batch: sales(['a', 'b']) },
     ]);
     expect(acks).toEqual(
-      levels.map((level) => ({ lsn: 1, durability_level: level, timestamp_us: expect.any(Number), error: '' })),
+      levels.map((level) => ({ lsn: 1, durability_level: level, timestamp_us: expect.any(Number), error: null })),
     );
     await until('it is committed', () => writer.rows.length === 2);
     expect(writer.rows).toMatchObject([

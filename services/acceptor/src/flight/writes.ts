@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import type { ArrowMeter } from '@signaldb/cluster';
 import { fitRows, MisfitError } from '@signaldb/fit-rows';
-import type { CallContext, FlightDescriptor, FlightMessage } from '@signaldb/flight';
+import { type CallContext, decodingMsOf, type FlightDescriptor, type FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type DurabilityLevel, type WriteAck, writeRequest } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
@@ -27,6 +28,7 @@ export interface WritesOptions {
   readonly waitMsMax: number;
   readonly retryAfterMs: number;
   readonly onRefused: (reason: RefusalReason) => void;
+  readonly arrow: ArrowMeter;
 }
 
 /** The write protocol: batches come in, acknowledgements go out. DoPut and DoExchange both use it. */
@@ -69,7 +71,7 @@ const needsCluster =
   'requested_durability "replicated" needs copies of the write-ahead log on other acceptors: run SignalDB as a cluster with acceptor.copies above 0, or request "disk"';
 
 export function createWriteStream(options: WritesOptions): WriteStream {
-  const { intake, tables, progress, copies, flush, waitMsMax, retryAfterMs, onRefused } = options;
+  const { intake, tables, progress, copies, flush, waitMsMax, retryAfterMs, onRefused, arrow } = options;
 
   /** While the WAL or the memory is full, this waits, and so nothing more is read from the stream. */
   async function admit(attempt: () => AdmittedBatch, signal: AbortSignal): Promise<AdmittedBatch> {
@@ -145,7 +147,16 @@ export function createWriteStream(options: WritesOptions): WriteStream {
         acks.track(last.lsn, last.durable, durability, last.tableUuid);
         continue;
       }
-      const fitted = await fit(columns, batch, tenant, { table, schemaId }).catch(refusalOf(table));
+      const beganMs = performance.now();
+      const decodingMs = decodingMsOf(batch);
+      if (decodingMs !== undefined) arrow.deserialized(decodingMs);
+      const fitted = await fit(columns, batch, tenant, { table, schemaId }).catch(async (error) => {
+        if (!(error instanceof MisfitError)) throw error;
+        arrow.validationFailed();
+        // If even a batch without rows doesn't fit, the cause is its schema and not a value.
+        await fit(columns, batch.slice(0, 0), tenant, { table, schemaId }).catch(() => arrow.compatibilityFailed());
+        throw new GrpcError(Status.INVALID_ARGUMENT, `table "${table}": ${error.message}`, undefined, { cause: error });
+      });
       const { uuid, name } = fitted.table;
       const key =
         idempotencyKey === undefined
@@ -155,6 +166,7 @@ export function createWriteStream(options: WritesOptions): WriteStream {
         () => intake.batch({ tenant, table: name, tableUuid: uuid }, fitted.rows, durability, key),
         acks.failed,
       );
+      arrow.processed(performance.now() - beganMs);
       last = { ...admitted, tableUuid: uuid };
       acks.track(admitted.lsn, admitted.durable, durability, uuid);
       if (progress.isAwaited(uuid, admitted.lsn)) flush();
@@ -212,12 +224,4 @@ function tableOf({ path }: FlightDescriptor, tenant: string): string | undefined
   if (path.length === 1 || (path.length === 2 && path[0] === tenant)) return plainName(tenant, path.at(-1)!);
   const shown = JSON.stringify(path).slice(0, 200);
   throw new GrpcError(Status.INVALID_ARGUMENT, `a write's path is the name of a table, this one has the path ${shown}`);
-}
-
-/** Converts a MisfitError to an error for the client. */
-function refusalOf(table: string): (error: unknown) => never {
-  return (error) => {
-    if (!(error instanceof MisfitError)) throw error;
-    throw new GrpcError(Status.INVALID_ARGUMENT, `table "${table}": ${error.message}`, undefined, { cause: error });
-  };
 }

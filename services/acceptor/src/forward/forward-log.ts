@@ -1,4 +1,4 @@
-import type { ControlPlane, JoinedService } from '@signaldb/cluster';
+import type { ArrowMeter, ControlPlane, JoinedService } from '@signaldb/cluster';
 import type { Logger } from '@signaldb/runtime';
 import type { Log, LogRecord } from '@signaldb/wal';
 import type { Admission } from '../admission.ts';
@@ -7,7 +7,7 @@ import type { AcceptorMetrics } from '../metrics.ts';
 import { type Coverage, createCoverage } from './coverage.ts';
 import { cutsAfter } from './cut-source.ts';
 import { type Forwarder, startForwarder } from './forwarder.ts';
-import type { BatchLimits, LiveBuffer } from './live-buffer.ts';
+import type { BatchLimits, Cut, LiveBuffer } from './live-buffer.ts';
 import type { Progress } from './progress.ts';
 import { waitingForCopies } from './replay.ts';
 import { createUncommitted } from './uncommitted.ts';
@@ -88,11 +88,27 @@ export function forwardLog(
     progress,
     logger,
     rebalanceDelayMs: config.rebalanceDelayMs,
-    cutsAfter: (lsn, signal) => cutsAfter(source, lsn, signal),
+    cutsAfter: (lsn, signal) => countingWaits(cutsAfter(source, lsn, signal), metrics.arrow, signal),
     onBreak: () => metrics.streamBreaks.inc(),
     onSent({ batches }) {
       metrics.sentBatches.inc(batches.length);
       for (const { batch } of batches) metrics.sentRows.inc(batch.numRows);
     },
   });
+}
+
+/** Counts the time that the writer needs to take each cut as blocked. */
+async function* countingWaits(cuts: AsyncIterable<Cut>, arrow: ArrowMeter, signal: AbortSignal): AsyncGenerator<Cut> {
+  let taken = () => {};
+  signal.addEventListener('abort', () => taken(), { once: true }); // A broken stream may never ask for the next cut.
+  for await (const cut of cuts) {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    taken = resolve;
+    if (!signal.aborted) void arrow.blockedBy(promise);
+    try {
+      yield cut;
+    } finally {
+      resolve();
+    }
+  }
 }

@@ -1,3 +1,4 @@
+import type { ArrowMeter } from '@signaldb/cluster';
 import type { RequestEncoding } from '@signaldb/otlp-rows';
 import { WakeUp } from '@signaldb/runtime';
 import type { SignalName } from '@signaldb/tables';
@@ -59,7 +60,8 @@ export interface LiveBuffer {
 /** How often the decoding of a request may start again. After that, it isn't divided any more. */
 const restartsMax = 3;
 
-export function createLiveBuffer(limits: BatchLimits, log: Pick<Log, 'nextLsn'>): LiveBuffer {
+/** @param arrow measures the batches that are built from the requests */
+export function createLiveBuffer(limits: BatchLimits, log: Pick<Log, 'nextLsn'>, arrow?: ArrowMeter): LiveBuffer {
   let gatherer: Gatherer | undefined;
   let checker = createGatherer(limits);
   let queue: Cut[] = [];
@@ -69,6 +71,8 @@ export function createLiveBuffer(limits: BatchLimits, log: Pick<Log, 'nextLsn'>)
   let isDue = false;
   let isAwaited = false;
   let cutLsn = 0;
+  /** The size of the OTLP requests whose rows the gatherer has. */
+  let requestBytes = 0;
   let timer: NodeJS.Timeout | undefined;
   const changed = new WakeUp();
   /** The request that is being decoded in parts. */
@@ -79,12 +83,14 @@ export function createLiveBuffer(limits: BatchLimits, log: Pick<Log, 'nextLsn'>)
     parts?.return(undefined);
   }
 
-  function keep(into: Gatherer, staged: StagedRows): StagedRows {
+  function keep(into: Gatherer, staged: StagedRows, body: Uint8Array): StagedRows {
     return {
       result: staged.result,
       commit: (...record) => {
         staged.commit(...record);
-        if (into === gatherer) grown();
+        if (into !== gatherer) return;
+        requestBytes += body.length;
+        grown();
       },
       rollback: () => staged.rollback(),
     };
@@ -104,7 +110,10 @@ export function createLiveBuffer(limits: BatchLimits, log: Pick<Log, 'nextLsn'>)
     cutLsn = throughLsn;
     interrupt();
     const bytes = gatherer!.bytes;
+    const beganMs = performance.now();
     const made: Cut = { batches: gatherer!.cut(), throughLsn, isAwaited };
+    if (arrow) measure(arrow, made.batches, { durationMs: performance.now() - beganMs, requestBytes });
+    requestBytes = 0;
     isAwaited = false;
     valid.add(made);
     bytesOf.set(made, bytes);
@@ -119,6 +128,7 @@ export function createLiveBuffer(limits: BatchLimits, log: Pick<Log, 'nextLsn'>)
     gatherer = undefined;
     queue = [];
     queueBytes = 0;
+    requestBytes = 0;
     valid = new WeakSet();
     bytesOf = new WeakMap();
     isDue = false;
@@ -149,7 +159,9 @@ export function createLiveBuffer(limits: BatchLimits, log: Pick<Log, 'nextLsn'>)
   return {
     stage: (tenant, ...request) => {
       interrupt();
-      return gatherer ? keep(gatherer, gatherer.stage(tenant, ...request)) : discard(checker.stage('', ...request));
+      return gatherer
+        ? keep(gatherer, gatherer.stage(tenant, ...request), request[1])
+        : discard(checker.stage('', ...request));
     },
     *stageInParts(tenant, ...request) {
       for (let restarts = 0; restarts <= restartsMax; restarts++) {
@@ -161,7 +173,7 @@ export function createLiveBuffer(limits: BatchLimits, log: Pick<Log, 'nextLsn'>)
         } finally {
           parts = undefined; // Even when it has ended, it keeps the request's body.
         }
-        if (staged) return into ? keep(into, staged) : discard(staged);
+        if (staged) return into ? keep(into, staged, request[1]) : discard(staged);
       }
       return this.stage(tenant, ...request);
     },
@@ -209,4 +221,21 @@ export function createLiveBuffer(limits: BatchLimits, log: Pick<Log, 'nextLsn'>)
     },
     isValid: (made) => valid.has(made),
   };
+}
+
+/** Measures the batches of signals. Those of user tables were measured when they arrived. */
+function measure(
+  arrow: ArrowMeter,
+  batches: readonly TableBatch[],
+  { durationMs, requestBytes }: { readonly durationMs: number; readonly requestBytes: number },
+): void {
+  const built = batches.filter(({ tableUuid }) => tableUuid === undefined);
+  let plainBytes = 0;
+  for (const { tenant, table, batch } of built) {
+    arrow.serialized(durationMs / built.length);
+    arrow.sample(batch);
+    arrow.columns(`${tenant}/${table}`, batch.schema.fields);
+    plainBytes += batch.data.byteLength;
+  }
+  arrow.compressed({ encodedBytes: requestBytes, plainBytes });
 }

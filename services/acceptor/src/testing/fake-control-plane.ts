@@ -191,6 +191,7 @@ export function createFakeControlPlane(): FakeControlPlane {
     listServices: async () => [],
     registerSchema: async (schema) => schema,
     getSchema: () => Promise.reject(new GrpcError(Status.NOT_FOUND, 'not here')),
+    listSchemas: () => Promise.reject(new GrpcError(Status.NOT_FOUND, 'not here')),
     close: async () => {},
   };
   return plane;

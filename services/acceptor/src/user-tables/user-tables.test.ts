@@ -153,7 +153,7 @@ describe('user tables', () => {
 
   it('stay when the request to replace them can not be met', async () => {
     await tables.create('a', { name: 'orders', schemaJson });
-    const partitionSpec = { fields: [{ sourceId: 0, transform: 'hour' }] };
+    const partitionSpec = { fields: [{ column: 'id', transform: 'hour' }] };
     await expect(
       tables.create('a', { name: 'orders', schemaJson, partitionSpec, orReplace: true }),
     ).rejects.toMatchObject({
@@ -243,7 +243,7 @@ describe('user tables', () => {
     ],
     ['an unknown transform', partitioned({ source_id: 1, transform: 'week' }), 3, /"week" is not known/],
     ['a bucket without a number', partitioned({ source_id: 1, transform: 'bucket' }), 3, /"bucket" is not known/],
-    ['a transform that does not go with the type', partitioned({ source_id: 0, transform: 'hour' }), 3, /./],
+    ['a transform that does not go with the type', partitioned({ column: 'id', transform: 'hour' }), 3, /./],
   ])('refuse %s', async (_name, json, code, details) => {
     const create = async () => tables.create('a', createTable.request.parse(Buffer.from(JSON.stringify(json))));
     await expect(create()).rejects.toMatchObject({ code, details: expect.stringMatching(details) });

@@ -59,6 +59,18 @@ export function controlPlaneService(
     async listTableLocations({ tenant }) {
       return { locations: Object.fromEntries(await controlPlane.tableLocations(tenant)) };
     },
+    async listSchemas() {
+      const { versions, connections } = await controlPlane.listSchemas();
+      return {
+        versions: versions.map((each) => ({
+          ...each,
+          compatibleVersions: [...each.compatibleVersions],
+          registeredAtMs: BigInt(Math.round(each.registeredAtMs)),
+          serviceIds: [...each.serviceIds],
+        })),
+        connections: connections.map((each) => ({ ...each, eventTypes: [...each.eventTypes] })),
+      };
+    },
     async openLog({ logId, acceptorId, nextLsn }) {
       const opened = await controlPlane.openLog({ logId, acceptorId, nextLsn: Number(nextLsn) });
       return { firstLsn: BigInt(opened.firstLsn), lastLsn: BigInt(opened.lastLsn), epoch: BigInt(opened.epoch) };

@@ -31,13 +31,14 @@ export function createControlPlane({ machine, leases, schemas, watched, now }: C
       checkServiceInfo(info);
       checkServiceVersion(info, machine.state.services.values());
       const named = { ...info, serviceId: info.serviceId || `${info.role || info.type}-${randomUUID()}` };
-      return leases.register({ ...named, supportedSchemas: await schemas.registerSupported(named) });
+      return schemas.registerSupported(named, (checked) => leases.register(checked));
     },
     async heartbeat(beat) {
       // This control plane may be newer than the one with which the service has registered.
       const known = machine.state.services.get(beat.serviceId);
       if (known) checkServiceVersion(known.info, known.healthy ? [] : machine.state.services.values());
-      await leases.heartbeat(beat);
+      const renew = () => leases.heartbeat(beat);
+      await (known?.healthy === false ? schemas.readmit(known.info, renew) : renew());
       return { timeMs: now() };
     },
     async unregister(serviceId) {
@@ -82,6 +83,7 @@ export function createControlPlane({ machine, leases, schemas, watched, now }: C
     },
     registerSchema: async (schema, serviceId) => inTextFormat(await schemas.register(schema, serviceId)),
     getSchema: async (query) => inTextFormat(schemas.get(query)),
+    listSchemas: () => schemas.overview(),
     close: async () => {},
   };
 }

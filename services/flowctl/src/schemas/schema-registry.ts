@@ -1,12 +1,15 @@
 import { Turns } from '@signaldb/async';
+import type { SchemaOverview } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { SchemaInfo, SchemaQuery, ServiceInfo } from '@signaldb/protocol';
 import { CompatibilityLevel, compatibility } from '@signaldb/schema';
 import { checkEventType, evolutionModeOf } from '../membership/validate.ts';
 import type { Machine } from '../state/machine.ts';
-import { schemaReference } from '../state/schemas.ts';
+import { type RegisteredSchema, schemaReference } from '../state/schemas.ts';
 import { checkEvolution } from './check-evolution.ts';
+import { checkNeighbours, type ReadSupported } from './connections.ts';
 import { isBinaryFormat, type ParsedSchema, parseSchema } from './schema-formats.ts';
+import { schemaOverview } from './schema-overview.ts';
 
 /** The versions of each event type's schema. docs/schemas.md has the rules. */
 export interface SchemaRegistry {
@@ -17,10 +20,18 @@ export interface SchemaRegistry {
   register(schema: SchemaInfo, serviceId?: string): Promise<SchemaInfo>;
   /**
    * Registers the supported schemas of a service that is about to register. If one is refused, none is registered.
-   * @returns references to them, for the service's record
+   * @param admit registers the service with references to its schemas. No other service is checked meanwhile
    * @throws GrpcError INVALID_ARGUMENT, FAILED_PRECONDITION
    */
-  registerSupported(service: ServiceInfo): Promise<SchemaInfo[]>;
+  registerSupported<T>(service: ServiceInfo, admit: (checked: ServiceInfo) => Promise<T>): Promise<T>;
+  /**
+   * Checks a registered service that becomes healthy again, because others may have joined without it.
+   * @throws GrpcError FAILED_PRECONDITION
+   */
+  readmit(service: ServiceInfo, admit: () => Promise<void>): Promise<void>;
+  overview(): Promise<SchemaOverview>;
+  /** How many schemas and services were refused as incompatible since the start. */
+  readonly refusals: number;
   /** @throws GrpcError NOT_FOUND */
   get(query: SchemaQuery): SchemaInfo;
   /**
@@ -30,11 +41,19 @@ export interface SchemaRegistry {
   read(schema: SchemaInfo): Promise<ParsedSchema>;
 }
 
-export function createSchemaRegistry(machine: Machine): SchemaRegistry {
+export function createSchemaRegistry(machine: Machine, now: () => number): SchemaRegistry {
   const versionsOf = (eventType: string) => machine.state.schemas.get(eventType) ?? [];
   const parsed = new WeakMap<SchemaInfo, Promise<ParsedSchema>>();
   /** Changes run one after another, so that each is checked against the result of the one before. */
   const changes = new Turns();
+  let refusals = 0;
+
+  function inTurn<T>(change: () => Promise<T>): Promise<T> {
+    return changes.run(change).catch((error) => {
+      if (error instanceof GrpcError && error.code === Status.FAILED_PRECONDITION) refusals++;
+      throw error;
+    });
+  }
 
   function parse(info: SchemaInfo): Promise<ParsedSchema> {
     const result = parsed.get(info) ?? parseSchema(info);
@@ -49,6 +68,19 @@ export function createSchemaRegistry(machine: Machine): SchemaRegistry {
     if (found) return found;
     const which = wanted ? ` with the fingerprint ${wanted}` : version === 0 ? '' : ` of version ${version}`;
     throw new GrpcError(Status.NOT_FOUND, `event type "${eventType}" has no registered schema${which}`);
+  }
+
+  async function read(given: SchemaInfo): Promise<ParsedSchema> {
+    const { eventType, version, schemaFingerprint, schemaDefinition } = given;
+    return parse(schemaDefinition !== '' ? given : get({ eventType, version, fingerprint: schemaFingerprint }));
+  }
+
+  const readSupported: ReadSupported = (schema) =>
+    read(schema.schemaDefinition === '' ? { ...schema, version: 0 } : schema).catch(() => undefined);
+
+  function checkConnections(service: ServiceInfo): Promise<void> {
+    const healthy = [...machine.state.services.values()].filter((other) => other.healthy).map(({ info }) => info);
+    return checkNeighbours(service, healthy, readSupported);
   }
 
   /** Returns the schema with its fingerprint. */
@@ -100,9 +132,15 @@ export function createSchemaRegistry(machine: Machine): SchemaRegistry {
         const { level } = compatibility((await parse(older)).schema, schema);
         if ((level & CompatibilityLevel.backward) !== 0) compatibleVersions.push(older.version);
       }
+      const added: RegisteredSchema = {
+        ...info,
+        version: versions.length + 1,
+        compatibleVersions,
+        registeredAtMs: now(),
+      };
       const outcome = await machine.propose({
         type: 'register-schema',
-        schema: { ...info, version: versions.length + 1, compatibleVersions },
+        schema: added,
         ...(serviceId && { serviceId }),
       });
       if (outcome.ok) return outcome.value as SchemaInfo;
@@ -112,30 +150,36 @@ export function createSchemaRegistry(machine: Machine): SchemaRegistry {
 
   return {
     get,
-    async read(given) {
-      const { eventType, version, schemaFingerprint, schemaDefinition } = given;
-      return parse(schemaDefinition !== '' ? given : get({ eventType, version, fingerprint: schemaFingerprint }));
+    read,
+    overview: () => schemaOverview(machine.state, readSupported),
+    get refusals() {
+      return refusals;
+    },
+    readmit(service, admit) {
+      if (service.supportedSchemas.length === 0) return admit();
+      return changes.run(() => checkConnections(service).then(admit));
     },
     async register(given, serviceId = '') {
       const schema = await identify(given);
-      return changes.run(async () => {
+      return inTurn(async () => {
         const service = machine.state.services.get(serviceId);
         if (service) await checkChanges(service.info, [schema]);
         return add(schema, serviceId);
       });
     },
-    async registerSupported(service) {
-      if (service.supportedSchemas.length === 0) return [];
+    async registerSupported(service, admit) {
+      if (service.supportedSchemas.length === 0) return admit(service);
       const schemas: SchemaInfo[] = [];
       for (const given of service.supportedSchemas)
         schemas.push(given.schemaDefinition === '' ? checkedReference(given) : await identify(given));
-      return changes.run(async () => {
+      return inTurn(async () => {
         await checkChanges(service, schemas);
+        await checkConnections({ ...service, supportedSchemas: schemas });
         for (const schema of schemas) {
           const isRegistered = versionsOf(schema.eventType).some((version) => isSame(version, schema));
           if (schema.schemaDefinition !== '' && !isRegistered) await add(schema);
         }
-        return schemas.map(schemaReference);
+        return admit({ ...service, supportedSchemas: schemas.map(schemaReference) });
       });
     },
   };

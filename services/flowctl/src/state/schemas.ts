@@ -2,6 +2,12 @@ import type { SchemaInfo } from '@signaldb/protocol';
 import { type CommandOf, done, type Outcome, refused } from './command.ts';
 import { type FlowState, withEntry } from './state.ts';
 
+/** A version in the state. */
+export interface RegisteredSchema extends SchemaInfo {
+  /** Milliseconds since 1970. Absent if SignalDB 0.1 registered it. */
+  readonly registeredAtMs?: number;
+}
+
 /**
  * Adds the version that the command names. It is refused unless it is the next one, because the proposer has compared
  * the schema with the versions before it. A schema whose fingerprint is already registered keeps its version.

@@ -17,10 +17,11 @@ export interface ShownColumn extends TableColumn {
  * from the row's time. The end of spans is added, which is calculated.
  */
 export function shownColumns(table: string, stored: readonly TableColumn[]): ShownColumn[] {
-  if (signalTableOf(table) === undefined) return stored.map(shownColumn);
+  const signal = signalTableOf(table);
+  if (signal === undefined) return stored.map(shownColumn);
   return stored
     .filter(({ name }) => name !== hourColumn)
-    .map(shownColumn)
+    .map((column) => shownColumn(signal.alwaysSet.includes(column.name) ? { ...column, isRequired: true } : column))
     .flatMap((column) => (table === 'traces' && column.name === 'start_time' ? [column, endOf(column)] : [column]));
 }
 
@@ -36,7 +37,7 @@ function endOf({ type }: TableColumn): ShownColumn {
     name: 'end_time',
     fieldId: undefined,
     type,
-    isRequired: false,
+    isRequired: true,
     comment: 'When the span ended: nanoseconds since 1970-01-01 UTC',
     expression: endTime,
   };

@@ -8,7 +8,7 @@ import { SharedBarrier } from '../barrier/shared-barrier.ts';
 import type { QuerierConfig } from '../config.ts';
 import type { FileAccess } from '../files/file-access.ts';
 import type { Peers } from '../peers.ts';
-import { TableReader } from './table-reader.ts';
+import { TableReader, type TableReaderOptions } from './table-reader.ts';
 
 /** What a table reader needs. */
 export interface TableReaderDeps {
@@ -22,6 +22,7 @@ export interface TableReaderDeps {
   readonly manifestBytesMax: number;
   /** Called after each barrier with its duration and the number of WALs and services that didn't answer. */
   readonly onBarrier?: (seconds: number, gaps: number) => void;
+  readonly onTable?: TableReaderOptions['onTable'];
 }
 
 /** How long an acceptor that didn't answer isn't asked again, if its WAL is in sync. */
@@ -72,6 +73,7 @@ export function createTableReader(deps: TableReaderDeps): TableReader {
     reader: createManifestReader({ store, cacheBytesMax: deps.manifestBytesMax }),
     access,
     logMoveWaitMsMax,
+    onTable: deps.onTable,
     barrier: new SharedBarrier(ask),
   });
 }

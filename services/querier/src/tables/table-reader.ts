@@ -48,6 +48,8 @@ export interface TableReaderOptions extends SnapshotOptions {
   readonly access: FileAccess;
   /** How long queries wait for a WAL that moves to another writer. */
   readonly logMoveWaitMsMax: number;
+  /** Called for each table that is opened, with `<tenant>/<table>` and its columns. */
+  readonly onTable?: ((name: string, columns: TableSnapshot['columns']) => void) | undefined;
 }
 
 const attemptsMax = 3;
@@ -94,7 +96,9 @@ export class TableReader {
     for (let areMarksStale = false; ; areMarksStale = true) {
       outcome.restart();
       try {
-        return await this.#open({ ...request, areMarksStale }, outcome);
+        const open = await this.#open({ ...request, areMarksStale }, outcome);
+        for (const [name, { columns }] of open.tables) this.#options.onTable?.(`${request.tenant}/${name}`, columns);
+        return open;
       } catch (error) {
         if (!(error instanceof TailMovedError) || performance.now() > until) throw readError(error);
       }

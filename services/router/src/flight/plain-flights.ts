@@ -1,4 +1,5 @@
 // Arrow Flight without Flight SQL: a path names a table, a text command is a query, and a ticket is one of a querier.
+
 import { isUtf8 } from 'node:buffer';
 import {
   type CallContext,
@@ -7,11 +8,13 @@ import {
   type FlightInfo,
   type FlightService,
   fittingBatches,
+  recordBatchOf,
 } from '@signaldb/flight';
 import type { QueryPlan, TicketSeal } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { Field, Schema } from 'apache-arrow';
 import type { QuerierSource } from '../querier-pool.ts';
+import { announcedSchema } from './announced-schema.ts';
 import { checkTicketTenant, tableInPath } from './call-tenant.ts';
 import { fetchOptions, openTicket, sealedEndpoint } from './client-tickets.ts';
 import { describe, rowsOf, sqlTicket, tables } from './querier-sql.ts';
@@ -58,7 +61,8 @@ export function plainFlights(options: PlainFlightsOptions): PlainFlights {
       name === undefined ? undefined : tableOf(name, context),
       plan({ sql, id }, context).then((split) => split ?? whole()),
     ]);
-    return { ...(table && { totalRecords: table.rows, totalBytes: table.bytes }), ...found };
+    const totals = table && { totalRecords: table.rows, totalBytes: table.bytes };
+    return { ...totals, ...found, ...(found.schema && { schema: announcedSchema(name, found.schema) }) };
   };
   const queryOf = async (sql: string, context: CallContext) => {
     const { schema, announcement } = await describe(source, tenant, sql, context.signal);
@@ -79,13 +83,16 @@ export function plainFlights(options: PlainFlightsOptions): PlainFlights {
   return {
     getFlightInfo,
     pollFlightInfo: async (descriptor, context) => ({ info: await getFlightInfo(descriptor, context), progress: 1 }),
-    getSchema: async (descriptor, context) => (await queryOf(statementOf(descriptor), context)).schema,
+    async getSchema(descriptor, context) {
+      const sql = statementOf(descriptor);
+      return announcedSchema(wholeTableOf(sql), (await queryOf(sql, context)).schema);
+    },
     async *listFlights(criteria, context) {
       const wanted = tableFilter(criteria);
       for (const { name, columns, rows, bytes, announcement } of await tables(source, tenant, context.signal)) {
         if (!wanted(name)) continue;
         yield {
-          schema: rowSchema(columns),
+          schema: announcedSchema(name, rowSchema(columns)),
           descriptor: { path: [name] },
           endpoints: [wholeTable(name, announcement)],
           totalRecords: rows,
@@ -97,9 +104,13 @@ export function plainFlights(options: PlainFlightsOptions): PlainFlights {
     async *doGet(bytes, context) {
       const ticket = openTicket(bytes, seal());
       checkTicketTenant(context, ticket.tenant);
-      const { schema, batches } = await rowsOf(source, ticket, fetchOptions(context));
+      const rows = await rowsOf(source, ticket, fetchOptions(context));
+      const schema = announcedSchema('sql' in ticket ? wholeTableOf(ticket.sql) : undefined, rows.schema);
       yield { schema };
-      for await (const whole of batches) for (const batch of fittingBatches(whole)) yield { batch };
+      for await (const given of rows.batches) {
+        const whole = schema === rows.schema ? given : recordBatchOf(schema, given.data.children, given.numRows);
+        for (const batch of fittingBatches(whole)) yield { batch };
+      }
     },
   };
 }

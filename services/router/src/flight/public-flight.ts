@@ -5,7 +5,7 @@ import { type Access, accountOf } from '@signaldb/access';
 import type { CallContext, FlightDescriptor, FlightService } from '@signaldb/flight';
 import { createFlightSqlService, createHmacSeal } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { tableActions } from '@signaldb/protocol';
+import { type ActionHandler, tableActions } from '@signaldb/protocol';
 import { LRUCache } from 'lru-cache';
 import type { RouterConfig } from '../config.ts';
 import type { QuerierSource } from '../querier-pool.ts';
@@ -25,6 +25,8 @@ export interface PublicFlightOptions {
   readonly config: Pick<RouterConfig, 'ticketLifetimeMs' | 'preparedLifetimeMs' | 'directEndpoints'>;
   /** The version of SignalDB. */
   readonly version: string;
+  /** The actions that the router answers itself. */
+  readonly ownActions?: (tenant: string) => readonly ActionHandler[];
 }
 
 /** Services are kept for this many tenants. Those of other tenants are created again when needed. */
@@ -92,16 +94,18 @@ function tenantService(tenant: string, cookies: SessionCookies, options: PublicF
     handleSeal: sealOf('prepared statements', config.preparedLifetimeMs),
     fallback: {
       ...plainFlights({ tenant, source, seal: ticketSeal, plan, queryId: () => randomBytes(12).toString('hex') }),
-      ...writesOf(tenant, acceptorFor),
+      ...writesOf(tenant, acceptorFor, options.ownActions?.(tenant) ?? []),
     },
   });
 }
 
-function writesOf(tenant: string, acceptorFor: AcceptorFor): Partial<FlightService> {
+function writesOf(tenant: string, acceptorFor: AcceptorFor, own: readonly ActionHandler[]): Partial<FlightService> {
   const writes = forwardWrites(tenant, acceptorFor);
   return {
     ...writes,
     doAction(action, context) {
+      const handler = own.find(({ type }) => type.toLowerCase() === action.type.toLowerCase());
+      if (handler) return handler.run(action.body, context);
       if (tableActions.some(({ type }) => type === action.type)) return writes.doAction(action, context);
       throw new GrpcError(
         Status.UNIMPLEMENTED,
@@ -109,7 +113,7 @@ function writesOf(tenant: string, acceptorFor: AcceptorFor): Partial<FlightServi
       );
     },
     async *listActions() {
-      yield* tableActions.map(({ type, description }) => ({ type, description }));
+      yield* [...tableActions, ...own].map(({ type, description }) => ({ type, description }));
     },
   };
 }

@@ -4,6 +4,7 @@ import { accountOf, checkWrite, tenantHeader } from '@signaldb/access';
 import type { CallContext, FlightClient, FlightService } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { tableActions } from '@signaldb/protocol';
+import { ackHeadersFor } from '@signaldb/protocol/write-stream';
 
 /** Returns the acceptor for a tenant's writes. Undefined if none is registered. */
 export type AcceptorFor = (tenant: string) => FlightClient | undefined;
@@ -16,7 +17,8 @@ export function forwardWrites(
   const target = (context: CallContext) => {
     const acceptor = acceptorFor(tenant);
     if (!acceptor) throw new GrpcError(Status.UNAVAILABLE, 'no acceptor is registered yet; try again in a moment');
-    return { acceptor, options: { metadata: { [tenantHeader]: tenant }, signal: context.signal } };
+    const metadata = { [tenantHeader]: tenant, ...ackHeadersFor(context.metadata) };
+    return { acceptor, options: { metadata, signal: context.signal } };
   };
   return {
     doPut(messages, context) {

@@ -1,5 +1,6 @@
 import type { FlightService } from '@signaldb/flight';
 import { actionHandler, actionService, fetchHotFile, hotFiles, recentBatches } from '@signaldb/protocol';
+import { maintenanceAction } from '@signaldb/protocol/admin-actions';
 import { serveWriteStream, type WriteStreams } from '../receive/write-stream.ts';
 import { listHotFiles, type ReadBarrier } from './read-barrier.ts';
 import { readBatches, readHotFile } from './read-recent.ts';
@@ -7,13 +8,17 @@ import { readBatches, readHotFile } from './read-recent.ts';
 /**
  * The writer's Flight service: DoExchange receives WALs, DoGet returns rows in memory, and actions return hot files.
  */
-export function writerFlightService(parts: WriteStreams & ReadBarrier): Partial<FlightService> {
+export function writerFlightService(
+  parts: WriteStreams & ReadBarrier,
+  maintain: () => Promise<void>,
+): Partial<FlightService> {
   return {
     doExchange: (messages, call) => serveWriteStream(parts, messages, call),
     doGet: (ticket) => readBatches(parts.context, recentBatches.parse(ticket)),
     ...actionService([
       actionHandler(hotFiles, (request, call) => listHotFiles(parts, request, call)),
       actionHandler(fetchHotFile, ({ name }) => readHotFile(parts.context, name)),
+      actionHandler(maintenanceAction, () => maintain().then(() => ({ status: 'done' as const, writers: [] }))),
     ]),
   };
 }

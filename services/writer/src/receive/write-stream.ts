@@ -1,5 +1,5 @@
 // The writer's side of a WAL's DoExchange: it receives batches and sends acknowledgements.
-import type { CallContext, FlightMessage } from '@signaldb/flight';
+import { type CallContext, decodingMsOf, type FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
   type BatchHeader,
@@ -107,11 +107,10 @@ async function receive(
   input: AsyncIterator<FlightMessage>,
   signal: AbortSignal,
 ): Promise<void> {
-  const { memory, disk, guard, hasAcceptor } = streams.context;
+  const { memory, disk, guard, hasAcceptor, metrics } = streams.context;
   for (;;) {
     // Messages wait until there is room for their rows. This slows the acceptor down.
-    await memory.room(signal);
-    await disk.room(signal);
+    await metrics.arrow.blockedBy(memory.room(signal).then(() => disk.room(signal)));
     if (!hasAcceptor) await guard.room(signal);
     const next = await input.next();
     if (next.done) return;
@@ -122,7 +121,9 @@ async function receive(
       if (batch) throw new GrpcError(Status.INVALID_ARGUMENT, 'log stream: a batch without app_metadata');
       continue;
     }
+    const beganMs = performance.now();
     const message = logStreamMessage.parse(appMetadata);
+    if (batch) metrics.arrow.deserialized(performance.now() - beganMs + (decodingMsOf(batch) ?? 0));
     if (message.kind === 'through') log.receivedThrough(message.throughLsn);
     else if (message.kind === 'batch' && batch) receiveBatch(streams, log, message, batch);
     else
@@ -138,6 +139,8 @@ function receiveBatch(
 ): void {
   const { tenant, tableName, tableUuid, isAwaited, lastLsn } = header;
   context.metrics.received(tableName, batch.numRows);
+  context.metrics.arrow.batch(batch);
+  context.metrics.arrow.columns(tableUuid ?? `${tenant}/${tableName}`, batch.schema.fields);
   const table = tables.get(tenant, tableName, tableUuid);
   table.receive(log, withVersions(log.logId, receivedRows(header, batch)));
   if (isAwaited && log.hasTableAcks && table.awaitStored(log, lastLsn)) hasten(table);

@@ -42,7 +42,10 @@ export async function makeHotFiles(
   const nothing = { files: [], batches: [] };
   if (!(await learnColumns(context, target, cut, rows))) return nothing;
   const { storable, unfit, layout } = fitAll(table.state, rows);
-  for (const { received, error } of unfit) await refusals.setAside(cut.log, [received], error);
+  for (const { received, error } of unfit) {
+    context.metrics.arrow.compatibilityFailed();
+    await refusals.setAside(cut.log, [received], error);
+  }
   if (storable.length === 0) return nothing;
   const batches = storable.map(({ batch }) => batch);
   try {
@@ -110,9 +113,16 @@ async function encodeAndWrite(
       isUnstorable(error) || table.patience.cut.isOverAfter(error) || (await drops.checkGone()),
     onFailure: () => metrics.failed('cut'),
   };
+  const plainBytes = batches.reduce((sum, batch) => sum + batch.data.byteLength, 0);
+  const beganMs = performance.now();
   const encoded = await keepTrying(async () => layout.encode(encoder, batches, { sourceRows: cut.hasSourceRows }), {
     ...options,
     what: `encoding a hot file of ${table.tenant}.${table.name}`,
+  });
+  metrics.arrow.serialized((performance.now() - beganMs) / batches.length);
+  metrics.arrow.compressed({
+    encodedBytes: encoded.parts.reduce((sum, part) => sum + part.encoded.bytes.length, 0),
+    plainBytes,
   });
   cut.schemas = encoded.schemas;
   const sourceRows = encoded.parts.map((part) => part.encoded.sourceRows ?? new Int32Array());

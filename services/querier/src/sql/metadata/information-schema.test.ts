@@ -52,7 +52,7 @@ describe('information_schema', () => {
     ["SELECT count(*) FROM traces, information_schema.tables WHERE table_name = 'logs'", [[0n]]],
     ['SELECT count(*) FROM (DESCRIBE information_schema.tables)', [[6n]]],
     ['DESCRIBE "it\'s ""odd"""', [["a'b", 'BIGINT', 'NO', 'PRI', null, null], ['ü', 'VARCHAR', 'NO', 'PRI', null, null], ['paid', 'DECIMAL(9,2)', 'YES', null, null, null]]],
-    ["SELECT column_name, \"null\", key FROM (DESCRIBE traces) WHERE column_name IN ('trace_id', 'end_time', 'start_time')", [['trace_id', 'NO', 'PRI'], ['start_time', 'NO', null], ['end_time', 'YES', null]]],
+    ["SELECT column_name, \"null\", key FROM (DESCRIBE traces) WHERE column_name IN ('trace_id', 'end_time', 'start_time')", [['trace_id', 'NO', 'PRI'], ['start_time', 'NO', null], ['end_time', 'NO', null]]],
     ['SELECT column_name, "null" FROM (DESCRIBE SELECT trace_id AS t, kind FROM spans)', [['t', 'NO'], ['kind', 'YES']]],
     ['SELECT current_schema(), current_database(), current_catalog, current_schemas(true)::VARCHAR', [['default', 'signaldb', 'signaldb', '[default]']]],
     ["SELECT table_name FROM information_schema.tables WHERE table_schema = current_schema AND table_name = 'logs'", [['logs']]],

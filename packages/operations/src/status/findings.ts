@@ -1,0 +1,109 @@
+// Alerts and advice, as pure functions of the last heartbeats. helm/signaldb/files/alerts.yaml has the same alerts for
+// Prometheus.
+import type { SchemaConnection } from '@signaldb/cluster';
+import type { ComponentSummary } from './components.ts';
+
+export type AlertName =
+  | 'schema_compatibility_failures'
+  | 'arrow_processing_errors'
+  | 'memory_usage_threshold_exceeded'
+  | 'throughput_degradation';
+
+export type AdviceName = 'small_batches' | 'slow_sink';
+
+/** An alert that fires, or a piece of advice. */
+export interface Finding<Name extends string> {
+  readonly name: Name;
+  readonly component: string;
+  readonly message: string;
+}
+
+/** The part of the status that alerts and advice depend on. */
+export interface DataFlow {
+  readonly components: readonly ComponentSummary[];
+  readonly connections: readonly SchemaConnection[];
+}
+
+const memoryShareMax = 0.9;
+/** Below this rate, a drop is more likely chance than a fault. */
+const usualRowsPerSecondMin = 100;
+const throughputShareMin = 0.5;
+/** Small batches matter only if there are many. */
+const smallBatch = { rowsMax: 100, perSecondMin: 5 };
+const blockedShareMax = 0.5;
+
+type Rules<Name extends string> = Readonly<Record<Name, (component: ComponentSummary) => string | false>>;
+
+const percent = (share: number): string => `${Math.round(share * 100)} %`;
+
+const alertRules: Rules<AlertName> = {
+  schema_compatibility_failures({ figures }) {
+    const count = figures.recent_compatibility_failures ?? figures.arrow_compatibility_check_failures ?? 0;
+    return count > 0 && `Schemas refused as incompatible: ${count}. The sender's error names the columns.`;
+  },
+  arrow_processing_errors({ figures }) {
+    const count = figures.recent_processing_errors ?? figures.arrow_schema_validation_errors ?? 0;
+    return count > 0 && `Batches that could not be processed: ${count}. Its log or the sender's error says why.`;
+  },
+  memory_usage_threshold_exceeded({ figures: { arrow_memory_usage_bytes: used = 0, memory_limit_bytes: limit = 0 } }) {
+    return limit > 0 && used > memoryShareMax * limit && `Waiting rows take ${percent(used / limit)} of their memory.`;
+  },
+  throughput_degradation({ role, figures }) {
+    const { arrow_rows_per_second: rate = 0, usual_rows_per_second: usual = 0 } = figures;
+    // A querier's rate follows the queries.
+    const hasDropped = role !== 'querier' && usual >= usualRowsPerSecondMin && rate < throughputShareMin * usual;
+    return hasDropped && `${Math.round(rate)} rows a second, after ${Math.round(usual)} over the last 15 minutes.`;
+  },
+};
+
+const slowSinkRemedies: Readonly<Record<string, string>> = {
+  acceptor: 'Its writer is too slow: give the writers more CPU, or add writers.',
+  writer: 'Encoding or the object store is too slow: check the store, or raise writer.encoderThreads.',
+};
+
+const adviceRules: Rules<AdviceName> = {
+  small_batches({ role, figures }) {
+    const { arrow_batch_size_avg: rows = 0, arrow_rows_per_second: rowRate = 0 } = figures;
+    const rate = figures.arrow_batches_per_second ?? rowRate / rows;
+    // Writers get what the acceptors got, and a querier's batches are answers.
+    if (role === 'writer' || role === 'querier') return false;
+    if (!(rows > 0 && rows < smallBatch.rowsMax && rate >= smallBatch.perSecondMin)) return false;
+    const remedy =
+      role === 'acceptor'
+        ? 'Let the clients or their collector send 1,000 rows or more at once.'
+        : 'Raise batch_size or batch_accumulation_timeout.';
+    return `Batches are too small: ${Math.round(rate)} a second, with ${Math.round(rows)} rows on average. ${remedy}`;
+  },
+  slow_sink({ role, figures: { blocked_ratio: blocked = 0 } }) {
+    const remedy = Object.hasOwn(slowSinkRemedies, role)
+      ? slowSinkRemedies[role]
+      : 'Speed up the first step after it that does not wait, or give that step larger batches.';
+    return blocked > blockedShareMax && `It waits for a slow sink ${percent(blocked)} of the time. ${remedy}`;
+  },
+};
+
+function findings<Name extends string>(rules: Rules<Name>, { components }: DataFlow): Finding<Name>[] {
+  return (Object.keys(rules) as Name[]).flatMap((name) =>
+    components.flatMap((component) => {
+      const message = rules[name](component);
+      return message === false ? [] : [{ name, component: component.name, message }];
+    }),
+  );
+}
+
+/** The alerts that fire. */
+export function alertsOf(flow: DataFlow): Finding<AlertName>[] {
+  const unreadable = flow.connections
+    .filter(({ problem }) => problem !== '')
+    .map(({ readerId, problem }) => ({
+      name: 'schema_compatibility_failures' as const,
+      component: readerId,
+      message: problem,
+    }));
+  return [...unreadable, ...findings(alertRules, flow)];
+}
+
+/** What would make the data flow faster. */
+export function adviceOf(flow: DataFlow): Finding<AdviceName>[] {
+  return findings(adviceRules, flow);
+}
