@@ -5,9 +5,11 @@ import {
   makeData,
   RecordBatch,
   Schema,
+  SparseUnion,
   Struct,
   tableFromArrays,
   Utf8,
+  Utf8View,
   vectorFromArray,
 } from 'apache-arrow';
 import { type Connection, type Database, openDatabase } from './index.ts';
@@ -40,6 +42,19 @@ describe('registered batches', () => {
     expect(await rowsOf('SELECT * FROM copied ORDER BY i')).toEqual(expected);
     await expect(rowsOf('SELECT * FROM "my table"')).rejects.toThrow(/does not exist/);
     await connection.run('DROP TABLE copied');
+  });
+
+  it('are kept apart on two connections, with large texts and views too', async () => {
+    const other = database.connect();
+    const long = 'a text of more than twelve bytes';
+    const first = connection.registerBatches('r', [batchOf('v', new LargeUtf8(), ['mine'])]);
+    const second = other.registerBatches('r', [batchOf('v', new Utf8View(), ['short', long])]);
+    const read = async (from: Connection) => [...(await (await from.query('FROM r')).table()).getChild('v')!];
+    expect([await read(connection), await read(other)]).toEqual([['mine'], ['short', long]]);
+    first.release();
+    expect(await read(other)).toEqual(['short', long]);
+    second.release();
+    await other.close();
   });
 
   it.each([
@@ -114,7 +129,7 @@ describe('registered batches', () => {
 
   it.each([
     ['no batches', []],
-    ['a type that DuckDB does not take here', [batchOf('v', new LargeUtf8(), ['a'])]],
+    ['a type that DuckDB does not take here', [batchOf('v', new SparseUnion([], []), [])]],
   ])('refuses %s', (_name, batches) => {
     expect(() => connection.registerBatches('bad', batches as RecordBatch[])).toThrow();
     const registration = connection.registerBatches('bad', [batchOf('v', new Utf8(), ['a'])]);

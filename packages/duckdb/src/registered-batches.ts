@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { RecordBatch } from 'apache-arrow';
 import { CExport } from './arrow/c-export.ts';
 import { DuckDbError, parseError } from './error.ts';
@@ -49,8 +50,9 @@ export class RegisteredBatches {
       throw new DuckDbError('Busy', `the batches of ${this.#table.name} are already registered on this connection`);
     if (batches.length === 0) throw new DuckDbError('Parameter', `${name} needs at least one batch`);
     const exported = new CExport();
-    const scans = batches.map((batch, i) => ({
-      name: `signaldb_scan_${i}`,
+    // DuckDB makes a view for each scan, which all connections of the database share.
+    const scans = batches.map((batch) => ({
+      name: `signaldb_scan_${randomUUID()}`,
       columns: batch.schema.fields.map((field) => field.name),
       schema: BigInt(exported.rowSchema(batch.schema)),
       array: BigInt(exported.rows(batch)),

@@ -23,6 +23,10 @@ export function formatOf(type: DataType): string {
   if (DataType.isFloat(type)) return 'efg'[type.precision]!;
   if (DataType.isUtf8(type)) return 'u';
   if (DataType.isBinary(type)) return 'z';
+  if (DataType.isLargeUtf8(type)) return 'U';
+  if (DataType.isLargeBinary(type)) return 'Z';
+  if (DataType.isUtf8View(type)) return 'vu';
+  if (DataType.isBinaryView(type)) return 'vz';
   if (DataType.isFixedSizeBinary(type)) return `w:${type.byteWidth}`;
   if (DataType.isDecimal(type))
     return `d:${type.precision},${type.scale}${type.bitWidth === 128 ? '' : `,${type.bitWidth}`}`;
@@ -32,6 +36,7 @@ export function formatOf(type: DataType): string {
   if (DataType.isDuration(type)) return `tD${unitLetters[type.unit]}`;
   if (DataType.isInterval(type)) return `ti${'MDn'[type.unit]}`;
   if (DataType.isList(type)) return '+l';
+  if (DataType.isLargeList(type)) return '+L';
   if (DataType.isStruct(type)) return '+s';
   if (DataType.isMap(type)) return '+m';
   if (DataType.isFixedSizeList(type)) return `+w:${type.listSize}`;

@@ -93,8 +93,13 @@ export class CExport {
     if (DataType.isNull(type)) return [];
     const validity = data.nullCount > 0 ? this.#keep(alignedBits(data.nullBitmap, data.offset, data.length)) : 0;
     if (DataType.isStruct(type) || DataType.isFixedSizeList(type)) return [validity];
-    if (DataType.isList(type) || DataType.isMap(type)) return [validity, this.#keep(data.valueOffsets)];
-    if (DataType.isUtf8(type) || DataType.isBinary(type))
+    if (DataType.isList(type) || DataType.isLargeList(type) || DataType.isMap(type))
+      return [validity, this.#keep(data.valueOffsets)];
+    if (DataType.isUtf8View(type) || DataType.isBinaryView(type)) {
+      const sizes = BigInt64Array.from(data.variadicBuffers, ({ length }) => BigInt(length));
+      return [validity, ...[data.values, ...data.variadicBuffers, sizes].map((buffer) => this.#keep(buffer))];
+    }
+    if (DataType.isUtf8(type) || DataType.isBinary(type) || DataType.isLargeUtf8(type) || DataType.isLargeBinary(type))
       return [validity, this.#keep(data.valueOffsets), this.#keep(data.values)];
     if (DataType.isBool(type))
       return [validity, this.#keep(alignedBits(data.values as Uint8Array, data.offset, data.length))];
