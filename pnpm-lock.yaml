@@ -652,6 +652,18 @@ importers:
 
   packages/pipeline:
     dependencies:
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../async
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../flight
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../protocol
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../runtime
@@ -1245,6 +1257,54 @@ importers:
         specifier: 1.14.7
         version: 1.14.7
 
+  services/runner:
+    dependencies:
+      '@signaldb/access':
+        specifier: workspace:*
+        version: link:../../packages/access
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../../packages/async
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../../packages/cluster
+      '@signaldb/fit-rows':
+        specifier: workspace:*
+        version: link:../../packages/fit-rows
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../../packages/flight
+      '@signaldb/flight-sql':
+        specifier: workspace:*
+        version: link:../../packages/flight-sql
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../../packages/grpc
+      '@signaldb/iceberg':
+        specifier: workspace:*
+        version: link:../../packages/iceberg
+      '@signaldb/pipeline':
+        specifier: workspace:*
+        version: link:../../packages/pipeline
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../packages/runtime
+      '@signaldb/startup':
+        specifier: workspace:*
+        version: link:../../packages/startup
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../../packages/tables
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+
   services/signaldb:
     dependencies:
       '@signaldb/acceptor':
@@ -1280,6 +1340,9 @@ importers:
       '@signaldb/operations':
         specifier: workspace:*
         version: link:../../packages/operations
+      '@signaldb/pipeline':
+        specifier: workspace:*
+        version: link:../../packages/pipeline
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
@@ -1289,6 +1352,9 @@ importers:
       '@signaldb/router':
         specifier: workspace:*
         version: link:../router
+      '@signaldb/runner':
+        specifier: workspace:*
+        version: link:../runner
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../packages/runtime

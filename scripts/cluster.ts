@@ -1,4 +1,4 @@
-// Starts the five services as processes of this machine: npm run cluster -- --help
+// Starts the services as processes of this machine: npm run cluster -- --help
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type Cluster, type ProcessName, type ServiceName, startCluster } from '../tests/system/cluster.ts';
@@ -6,7 +6,7 @@ import { readArguments } from './arguments.ts';
 
 const usage = `npm run cluster -- [flags]
 
-Starts flowctl, writer, acceptor, querier and router as processes on this machine, and a MinIO server as their object store
+Starts flowctl, writer, acceptor, querier, router and runner as processes on this machine, and a MinIO server as their object store
 where one is installed (on the PATH or in ~/.cache/signaldb/bin), else they share a folder. Ctrl-C stops them in order.
 A process that ends by itself is not started again.
 
@@ -14,6 +14,7 @@ A process that ends by itself is not started again.
   --writers N      the same
   --queriers N     the same
   --routers N      the same
+  --runners N      the same, for pipelines
   --control-planes N  nodes of the control plane, which replicate its state; default 1. Use 3 or 5
   --dir FOLDER     data; default ./data/cluster
   --store KIND     auto, minio or local; default auto
@@ -26,6 +27,7 @@ const options = {
   writers: { type: 'string', default: '1' },
   queriers: { type: 'string', default: '1' },
   routers: { type: 'string', default: '1' },
+  runners: { type: 'string', default: '1' },
   'control-planes': { type: 'string', default: '1' },
   dir: { type: 'string', default: join('data', 'cluster') },
   store: { type: 'string', default: 'auto' },
@@ -39,7 +41,7 @@ if (flags.store !== 'auto' && flags.store !== 'minio' && flags.store !== 'local'
 }
 
 /** The requested number of processes of a service. */
-function countOf(flag: 'acceptors' | 'writers' | 'queriers' | 'routers' | 'control-planes'): number {
+function countOf(flag: 'acceptors' | 'writers' | 'queriers' | 'routers' | 'runners' | 'control-planes'): number {
   const count = Number(flags[flag]);
   if (Number.isSafeInteger(count) && count >= 1 && count <= countMax) return count;
   console.error(`--${flag} is a whole number from 1 to ${countMax}, not "${flags[flag]}".`);
@@ -51,10 +53,11 @@ const counts = {
   writers: countOf('writers'),
   queriers: countOf('queriers'),
   routers: countOf('routers'),
+  runners: countOf('runners'),
   controlPlanes: countOf('control-planes'),
 };
 
-const names: ProcessName[] = ['minio', 'flowctl', 'writer', 'acceptor', 'querier', 'router'];
+const names: ProcessName[] = ['minio', 'flowctl', 'writer', 'acceptor', 'querier', 'router', 'runner'];
 const print = (name: ProcessName, line: string) => console.log(`${name.padEnd(10)} | ${line}`);
 
 let cluster: Cluster;

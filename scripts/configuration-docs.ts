@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { controlPlaneConfig, defineConfig, describeConfig } from '../packages/runtime/src/index.ts';
 import { signaldbConfig } from '../services/signaldb/src/config.ts';
 
-const services = ['acceptor', 'writer', 'querier', 'router', 'flowctl'];
+const services = ['acceptor', 'writer', 'querier', 'router', 'flowctl', 'runner'];
 
 /** The whole page. */
 export function configurationPage(): string {

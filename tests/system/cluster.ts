@@ -3,9 +3,11 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { serverFlags } from '../../scripts/server-flags.ts';
 import { openClusterStore, type StoreKind } from './cluster-store.ts';
+import { freePorts } from './free-ports.ts';
 import {
   type ClusterPorts,
   defaultPorts,
+  defaultRunnerPorts,
   freeClusterPorts,
   freePortsOf,
   type Replicated,
@@ -18,7 +20,14 @@ import { ServiceProcess } from './service-process.ts';
 export type { ClusterPorts, Replicated, ServiceName } from './ports.ts';
 export { ServiceProcess } from './service-process.ts';
 
-export type ProcessName = ServiceName | `${ServiceName}-${number}` | 'signaldb' | 'minio' | 's3';
+export type ProcessName =
+  | ServiceName
+  | `${ServiceName}-${number}`
+  | 'runner'
+  | `runner-${number}`
+  | 'signaldb'
+  | 'minio'
+  | 's3';
 
 /** The addresses of processes, if not all of them are on 127.0.0.1. */
 export interface ClusterNetwork {
@@ -52,6 +61,8 @@ export interface StartClusterOptions {
   readonly writers?: number;
   readonly queriers?: number;
   readonly routers?: number;
+  /** For `five`: the number of runners of pipelines, `runner`, `runner-2` and so on. Default: none. */
+  readonly runners?: number;
   /**
    * For `five`: the nodes of the control plane, `flowctl`, `flowctl-2` and so on. Default: 1, which isn't replicated.
    */
@@ -129,8 +140,13 @@ export async function startCluster(options: StartClusterOptions): Promise<Cluste
   const authFlags = options.auth ? ['--auth-file', writeAuthFile(dir, options.auth)] : [];
   if (options.auth && mode === 'five') authFlags.push('--auth-cluster-key', randomBytes(32).toString('hex'));
 
-  const define = (name: ProcessName, service: ServiceName | 'signaldb', own: ClusterPorts, args: readonly string[]) => {
-    const opsPort = own.ops[service === 'signaldb' ? 'acceptor' : service];
+  const define = (
+    name: ProcessName,
+    service: ServiceName | 'runner' | 'signaldb',
+    own: ClusterPorts,
+    args: readonly string[],
+    opsPort = own.ops[service === 'signaldb' || service === 'runner' ? 'acceptor' : service],
+  ) => {
     const address = addressOf(name);
     const common = ['--ops-host', address, '--ops-port', String(opsPort), '--log-format', 'json', ...authFlags];
     const process = new ServiceProcess({
@@ -189,6 +205,14 @@ export async function startCluster(options: StartClusterOptions): Promise<Cluste
       defineService(service, service, ports);
       for (let n = 2; n <= counts[service]; n++) await defineNext(service);
     }
+    for (let n = 1; n <= (options.runners ?? 0); n++) {
+      const name = n === 1 ? 'runner' : (`runner-${n}` as const);
+      const [flightPort, opsPort] = n === 1 && ports === defaultPorts ? defaultRunnerPorts : await freePorts(2);
+      const controlPlane = nodes.map((node) => ({ ...node.ports, address: addressOf(node.name) }));
+      const known = serviceFlags('runner', { dataDir: dataDirOf(name), controlPlane, storeFlags: [] });
+      const listener = ['--runner-host', addressOf(name), '--runner-flight-port', String(flightPort)];
+      define(name, 'runner', ports, [...known, ...listener], opsPort);
+    }
   }
 
   const find = (name: ProcessName): ServiceProcess => {
@@ -243,7 +267,7 @@ async function controlPlaneNodes(count: number, ports: ClusterPorts): Promise<Co
 
 /** Public services first, the control plane and the object store last, even if processes were added later. */
 function inStopOrder(processes: ReadonlyMap<ProcessName, ServiceProcess>): ServiceProcess[] {
-  const order = (name: ProcessName) => serviceNames.indexOf(name.replace(/-\d+$/, '') as ServiceName);
+  const order = (name: ProcessName) => [...serviceNames, 'runner'].indexOf(name.replace(/-\d+$/, ''));
   return [...processes].sort(([a], [b]) => order(b) - order(a)).map(([, process]) => process);
 }
 

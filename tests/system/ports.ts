@@ -40,6 +40,9 @@ export const defaultPorts: ClusterPorts = {
   ops: { acceptor: 9464, writer: 9465, querier: 9466, router: 9467, flowctl: 9468 },
 };
 
+/** Flight, and metrics and health, of the first runner. */
+export const defaultRunnerPorts = [8818, 9469] as const;
+
 export async function freeClusterPorts(): Promise<ClusterPorts> {
   const names = Object.keys(defaultPorts).filter((name) => name !== 'ops');
   const ports = await freePorts(names.length + serviceNames.length);

@@ -29,7 +29,10 @@ export interface ServiceFlagsOptions {
 }
 
 /** What a service needs to know about the others, and its data folder. */
-export function serviceFlags(name: ServiceName, { dataDir, controlPlane, storeFlags }: ServiceFlagsOptions): string[] {
+export function serviceFlags(
+  name: ServiceName | 'runner',
+  { dataDir, controlPlane, storeFlags }: ServiceFlagsOptions,
+): string[] {
   const flags: string[] = [];
   if (name !== 'router') flags.push('--data-dir', dataDir);
   if (name !== 'flowctl')

@@ -58,6 +58,7 @@ writer.attributeColumnsMax: { default: 200, isInteger: true, minimum: 0, maximum
 writer.maintenanceIntervalMs: { unit: milliseconds, default: 60000, isInteger: true, minimum: 0 }
 writer.allTablesIntervalMs: { unit: milliseconds, default: 300000, isInteger: true, minimum: 0 }
 writer.snapshotAgeMsMax: { unit: milliseconds, default: 3600000, isInteger: true, minimum: 0 }
+writer.snapshotsHeldMax: { default: 5000, isInteger: true, minimum: 0 }
 writer.snapshotsMax: { default: 100, isInteger: true, minimum: 1 }
 writer.snapshotsMin: { default: 10, isInteger: true, minimum: 1 }
 writer.deleteGraceMs: { unit: milliseconds, default: 3600000, isInteger: true, minimum: 0 }
@@ -121,3 +122,4 @@ flowctl.snapshotEveryCommands: { default: 5000, isInteger: true, minimum: 1 }
 flowctl.backupIntervalMs: { unit: milliseconds, default: 300000, isInteger: true, minimum: 1000 }
 flowctl.backupsKept: { default: 24, isInteger: true, minimum: 1 }
 flowctl.catalogRequestBytesMax: { unit: bytes, default: 16777216, isInteger: true, minimum: 1 }
+runner.flightPort: { default: 8818, isInteger: true, minimum: 0, maximum: 65535 }

@@ -1,7 +1,14 @@
 import { createBackoff } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import * as pb from '@signaldb/proto/flowctl/control_plane';
-import { behindInAnyTable, type ClusterState, type SchemaInfo, serviceInfo, wire } from '@signaldb/protocol';
+import {
+  behindInAnyTable,
+  type ClusterState,
+  pipelineStoreMethods,
+  type SchemaInfo,
+  serviceInfo,
+  wire,
+} from '@signaldb/protocol';
 import type { ControlPlane } from './control-plane.ts';
 import { type ChannelOptions, openChannel } from './control-plane-channel.ts';
 
@@ -102,6 +109,11 @@ export function connectControlPlane(
         versions: versions.map((each) => ({ ...each, registeredAtMs: Number(each.registeredAtMs) })),
         connections,
       };
+    },
+    pipelines: {
+      list: (tenant) => channel.unary(pipelineStoreMethods.list, { tenant }),
+      change: (change) => channel.unary(pipelineStoreMethods.change, change),
+      runs: (tenant) => channel.unary(pipelineStoreMethods.runs, { tenant }),
     },
     async close() {
       closed.abort();

@@ -8,6 +8,7 @@ import type {
   LogReport,
   OpenedLog,
   OpenLogRequest,
+  PipelineStore,
   Registration,
   SchemaInfo,
   SchemaQuery,
@@ -89,6 +90,7 @@ export interface ControlPlane {
   getSchema(query: SchemaQuery): Promise<SchemaInfo>;
   /** All versions of all event types, and which services can read which. @throws UNIMPLEMENTED by SignalDB 0.1 */
   listSchemas(): Promise<SchemaOverview>;
+  readonly pipelines: PipelineStore;
   /** Closes the connections and ends all watches. */
   close(): Promise<void>;
 }

@@ -38,6 +38,32 @@ export {
 } from './limits.ts';
 export type { Content, Message } from './message.ts';
 export {
+  type JsonRows,
+  managePipelines,
+  type PipelineCheck,
+  type PipelineProblem,
+  type PipelineRequest,
+  type PipelineStatus,
+  type StepStatus,
+} from './pipelines/pipeline-api.ts';
+export {
+  producerMarkOf,
+  producerProperty,
+  readerPropertyPrefix,
+  type StepQuery,
+  stepQuery,
+  type TablePart,
+  type TransactionMessage,
+  transactionMessage,
+} from './pipelines/pipeline-data.ts';
+export {
+  type PipelineChange,
+  type PipelineRecord,
+  type PipelineRun,
+  type PipelineStore,
+  pipelineStoreMethods,
+} from './pipelines/pipeline-store.ts';
+export {
   metricExemplarRows,
   metricLabelRows,
   metricMetadataRows,

@@ -20,7 +20,7 @@ import { programVersion } from './version.ts';
 export interface CommandDefinition<S extends ConfigSchema> {
   /** One or several words: `logs list`. */
   readonly name: string;
-  /** The parameters after the name, as `--help` shows them: `<log id>`. */
+  /** The parameters after the name, as `--help` shows them: `<log id>`, or `[file]` for an optional one. */
   readonly parameters?: readonly string[];
   /** One line for the help. */
   readonly description: string;
@@ -114,7 +114,8 @@ async function run(
 ): Promise<void> {
   refuseFlagsOfNpm(config, flags, env);
   const settings = loadConfig(config, { env, argv: flags });
-  if (parameters.length !== command.parameters.length) {
+  const required = command.parameters.filter((name) => !name.startsWith('['));
+  if (parameters.length < required.length || parameters.length > command.parameters.length) {
     const hasSpaces = command.parameters.length > 0 && parameters.length > command.parameters.length;
     const advice = hasSpaces ? '. Put a parameter that has spaces in quotes' : '';
     throw new StartupError(

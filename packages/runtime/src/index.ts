@@ -22,6 +22,7 @@ export { editDistance } from './edit-distance.ts';
 export { type FileLock, lockFile } from './file-lock.ts';
 export { InputError } from './input/input-error.ts';
 export { readTextFile } from './input/text-file.ts';
+export { parseAmount } from './input/units.ts';
 export { parseYaml, type YamlNode } from './input/yaml-tree.ts';
 export { hideFolders } from './logging/hide-folders.ts';
 export { createLogger, type Logger, type LoggerOptions } from './logging/logger.ts';

@@ -55,7 +55,7 @@ interface CommonSettings {
 }
 
 /** A process runs the services whose sections its configuration has. */
-const serviceNames = ['acceptor', 'writer', 'querier', 'router', 'flowctl'];
+const serviceNames = ['acceptor', 'writer', 'querier', 'router', 'flowctl', 'runner'];
 /** Kubernetes waits 30 s. People wait less. */
 const defaultShutdownMs = 9000;
 /**

@@ -16,6 +16,8 @@ export interface StatementRun {
 
 /** The work on a query's connection before the query itself. */
 export interface FirstRuns {
+  /** Temporary tables, with their rows as an Arrow IPC stream. They are created before the views. */
+  readonly tables?: readonly { readonly name: string; readonly rows: Uint8Array }[];
   readonly runs: readonly StatementRun[];
   /** A query whose rows are returned as a whole, as JSON. */
   readonly inspect?: string | undefined;

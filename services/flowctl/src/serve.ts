@@ -8,7 +8,7 @@ import { type CatalogOptions, createCatalog } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { ControlPlaneServiceService as ComponentService } from '@signaldb/proto/flowctl/v1/control_plane';
-import type { ClusterState } from '@signaldb/protocol';
+import { type ClusterState, pipelineStoreMethods } from '@signaldb/protocol';
 import {
   createProbe,
   createShutdown,
@@ -31,6 +31,7 @@ import type { FlowctlConfig } from './config.ts';
 import { createLeases } from './membership/leases.ts';
 import { admitMembers } from './membership/members.ts';
 import { createPipelineRuns } from './pipelines/pipeline-runs.ts';
+import { pipelineStoreService } from './pipelines/pipeline-store.ts';
 import { schemaMetrics } from './schemas/schema-metrics.ts';
 import { createSchemaRegistry } from './schemas/schema-registry.ts';
 import { clusterState } from './state/cluster-state.ts';
@@ -165,6 +166,7 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
       ComponentService,
       componentService(controlPlane, () => machine.state),
     );
+    server.addService(pipelineStoreMethods, pipelineStoreService(controlPlane.pipelines));
     server.addHealth();
     server.addReflection(fileDescriptorSet);
     const catalogServer = await createCatalogServer({

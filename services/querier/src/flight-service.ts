@@ -20,6 +20,7 @@ import type { QuerierMetrics, QueryEnd } from './metrics.ts';
 import { Outcome } from './outcome.ts';
 import { type QueryGuard, QueryMemory } from './query-memory.ts';
 import { RunningQueries } from './running-queries.ts';
+import { type ReceivedStep, receiveStep } from './sql/receive-step.ts';
 import type { SqlService } from './sql/sql-service.ts';
 
 export interface FlightServiceOptions {
@@ -43,6 +44,9 @@ export function createFlightService(options: FlightServiceOptions): Partial<Flig
     doGet(bytes, { signal }) {
       const ticket = ticketMessage.parse(bytes);
       return queries.run(ticket, signal, (cancelled) => answer(options, ticket, cancelled));
+    },
+    async *doExchange(messages, { signal }) {
+      yield* answer(options, await receiveStep(messages), signal);
     },
     ...actionService([
       actionHandler(describeStatement, async ({ tenant, sql: text }, { signal }) => {
@@ -73,13 +77,13 @@ export function createFlightService(options: FlightServiceOptions): Partial<Flig
 
 async function* answer(
   options: FlightServiceOptions,
-  ticket: Ticket,
+  ticket: Ticket | ReceivedStep,
   callSignal: AbortSignal,
 ): AsyncGenerator<FlightMessage> {
   const { config, answers, sql, metrics, logger } = options;
   const { sqlTimeoutMs, queryTimeoutMs } = config;
   const limit =
-    ticket.kind === 'sql' || ticket.kind === 'share' || ticket.kind === 'write'
+    ticket.kind === 'sql' || ticket.kind === 'step' || ticket.kind === 'share' || ticket.kind === 'write'
       ? { ms: sqlTimeoutMs, setting: 'querier.sqlTimeoutMs' }
       : { ms: queryTimeoutMs, setting: 'querier.queryTimeoutMs' };
   const timeout = AbortSignal.timeout(limit.ms);
@@ -93,6 +97,7 @@ async function* answer(
   try {
     await memory.admit(run.signal);
     if (ticket.kind === 'sql') yield* sql.query(ticket, run.outcome, run.signal);
+    else if (ticket.kind === 'step') yield* sql.step(ticket, ticket.tables, run.outcome, run.signal);
     else if (ticket.kind === 'share') yield* sql.share(ticket, run.outcome, run.signal);
     else if (ticket.kind === 'write') yield* sql.write(ticket, run.outcome, run.signal);
     else {

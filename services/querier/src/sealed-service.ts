@@ -19,7 +19,7 @@ export function sealedService(service: Partial<FlightService>, access: Access): 
     trust?.();
     return opened;
   };
-  const { doGet, doAction } = service;
+  const { doGet, doExchange, doAction } = service;
   const { listActions } = access.flight(service);
   return {
     handshake: openHandshake(),
@@ -27,6 +27,19 @@ export function sealedService(service: Partial<FlightService>, access: Access): 
       async *doGet(ticket, context) {
         const messages: AsyncIterable<FlightMessage> = doGet.call(service, open(ticket, context), context);
         yield* isOfCluster(context, clusterKey) ? messages : rowsForClients(messages, context);
+      },
+    }),
+    ...(doExchange && {
+      doExchange(messages, context) {
+        async function* withOpenedQuery(): AsyncGenerator<FlightMessage> {
+          let isOpened = false;
+          for await (const message of messages) {
+            const { appMetadata = new Uint8Array() } = message;
+            yield isOpened ? message : { appMetadata: open(appMetadata, context) };
+            isOpened = true;
+          }
+        }
+        return doExchange.call(service, withOpenedQuery(), context);
       },
     }),
     ...(doAction && {

@@ -20,6 +20,7 @@ import type { RouterConfig } from './config.ts';
 import { adminActions } from './flight/admin-actions.ts';
 import { createPublicFlight } from './flight/public-flight.ts';
 import { createHttpServer } from './http/http-server.ts';
+import { addPipelineApi } from './pipelines/http-api.ts';
 import { addPrometheusApi } from './prometheus/http-api.ts';
 import { type QuerierSource, runAction } from './querier-pool.ts';
 import { addSqlApi } from './sql/http-api.ts';
@@ -94,6 +95,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     notReady,
     metricsText: () => metrics.text(),
   });
+  await addPipelineApi(api, cluster);
   await api.ready();
   const common = {
     logger,

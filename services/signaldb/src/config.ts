@@ -3,6 +3,7 @@ import { flowctlConfig } from '@signaldb/flowctl';
 import { storeConfig } from '@signaldb/object-store';
 import { querierConfig } from '@signaldb/querier';
 import { routerConfig } from '@signaldb/router';
+import { runnerConfig } from '@signaldb/runner';
 import { authConfig, commonConfig, defineConfig, path, tlsConfig, type z } from '@signaldb/runtime';
 import { writerConfig } from '@signaldb/writer';
 
@@ -18,6 +19,7 @@ export const signaldbConfig = defineConfig({
   querier: querierConfig,
   router: routerConfig,
   flowctl: flowctlConfig,
+  runner: runnerConfig,
 });
 
 export type SignaldbConfig = z.output<typeof signaldbConfig>;

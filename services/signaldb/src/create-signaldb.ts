@@ -8,6 +8,7 @@ import { localFolders, openConfiguredStore } from '@signaldb/object-store';
 import { ownClusterKey } from '@signaldb/operations';
 import { createQuerier } from '@signaldb/querier';
 import { createRouter, type Router } from '@signaldb/router';
+import { createRunner, type Runner } from '@signaldb/runner';
 import {
   createShutdown,
   hideFolders,
@@ -33,15 +34,16 @@ export interface SignaldbDeps {
   readonly fail: (error: unknown) => void;
 }
 
-/** All five services in one process. They reach each other without sockets. */
+/** All services in one process. They reach each other without sockets. */
 export interface Signaldb {
   readonly acceptor: Acceptor;
   readonly writer: Writer;
   readonly router: Router;
+  readonly runner: Runner;
   readonly flowctl: Flowctl;
   /** The URL of the object store. */
   readonly storeUrl: string;
-  /** Closes the services, public ones first: router, acceptor, writer, querier, flowctl. May be called twice. */
+  /** Closes the services, public ones first: runner, router, acceptor, writer, querier, flowctl. May be called twice. */
   close(): Promise<void>;
 }
 
@@ -103,7 +105,11 @@ export async function createSignaldb({ config, ...common }: SignaldbDeps): Promi
       'router',
       await createRouter({ ...listening, controlPlane, inproc, config: config.router }),
     );
-    return { acceptor, writer, router, flowctl, storeUrl, close: () => opened.run() };
+    const runner = opened.add(
+      'runner',
+      await createRunner({ ...listening, ...cluster, config: config.runner, dataDir: folder.path('runner') }),
+    );
+    return { acceptor, writer, router, runner, flowctl, storeUrl, close: () => opened.run() };
   } catch (error) {
     await opened.run();
     throw error;

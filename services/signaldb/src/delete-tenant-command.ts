@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ControlPlane } from '@signaldb/cluster';
+import { type GrpcError, Status } from '@signaldb/grpc';
 import { type Catalog, checkName, isCatalogError, isKeyOf } from '@signaldb/iceberg';
 import { type ObjectStore, openConfiguredStore } from '@signaldb/object-store';
 import { checkClusterStore, clusterCommandConfig, flag, isConfirmed, withCluster } from '@signaldb/operations';
@@ -27,13 +29,15 @@ export const deleteTenant = defineCommand({
     checkName(tenant, 'namespace'); // The other folders of the object store don't belong to tenants.
     const { store } = openConfiguredStore({ config: config.store, defaultDir: join(config.dataDir, 'warehouse') });
     try {
-      await withCluster(config, async (_plane, catalog) => {
+      await withCluster(config, async (plane, catalog) => {
         await checkClusterStore(store, catalog);
         const found = (await catalog.namespaceExists(tenant)) ? await catalog.listTables(tenant) : [];
         const loss = `This deletes the tenant "${tenant}" for good: ${found.length} tables and everything in the folder ${store.uri(tenant)}.`;
         if (!config.yes && !(await isConfirmed(`${loss} Delete it? [y/N] `)))
           throw new Error(`${loss} Nothing was changed. Add --yes to confirm.`);
+        await deletePipelines(plane, tenant);
         const { tables, files, bytes } = await eraseTenant({ catalog, store, tenant, quietMs: config.quietMs });
+        await deletePipelines(plane, tenant); // `runner.spanMetrics` may have added one meanwhile.
         process.stdout.write(
           `Deleted the tenant "${tenant}": ${tables} tables, ${files} files, ${bytes} bytes. Nothing of it is left in the object store.\n`,
         );
@@ -43,6 +47,16 @@ export const deleteTenant = defineCommand({
     }
   },
 });
+
+/** They would create their tables again. */
+async function deletePipelines({ pipelines }: ControlPlane, tenant: string): Promise<void> {
+  const all = await pipelines.list().catch((error: GrpcError) => {
+    if (error.code === Status.UNIMPLEMENTED) return []; // The control plane has an earlier version.
+    throw error;
+  });
+  for (const { name, epoch } of all.filter((one) => one.tenant === tenant))
+    await pipelines.change({ tenant, name, epoch, change: null });
+}
 
 interface Erased {
   readonly tables: number;

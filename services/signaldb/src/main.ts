@@ -10,6 +10,10 @@ import { deleteTenant } from './delete-tenant-command.ts';
 import { erase } from './erase-command.ts';
 import { greeting } from './greeting.ts';
 import { maintain } from './maintain-command.ts';
+import { fileCommands } from './pipelines/file-commands.ts';
+import { manageCommands } from './pipelines/manage-commands.ts';
+import { withPipelines } from './pipelines/status-command.ts';
+import { testCommand } from './pipelines/test-command.ts';
 import { backup, restore } from './restore-command.ts';
 import { discardSetAside, listSetAside } from './set-aside-commands.ts';
 import { sql } from './sql-command.ts';
@@ -19,8 +23,11 @@ await runService({
   description: 'all of SignalDB in one process',
   config: signaldbConfig,
   commands: [
-    ...clusterCommands,
+    ...clusterCommands.map((command) => (command.name === 'status' ? withPipelines(command) : command)),
     ...schemaCommands,
+    ...fileCommands,
+    testCommand,
+    ...manageCommands,
     check,
     sql,
     maintain,

@@ -138,6 +138,14 @@ export const writerConfig = defineConfig({
       'How long data is kept, as rules for tenants and tables: */logs=14d, acme/*=90d, acme/traces=1y+500GB. Without a rule, data never expires. See docs/retention.md',
     ),
   snapshotAgeMsMax: milliseconds().default(3_600_000).describe('Snapshots expire at this age, in milliseconds'),
+  snapshotsHeldMax: z
+    .number()
+    .int()
+    .min(0)
+    .default(5000)
+    .describe(
+      'Most snapshots that a table keeps for a pipeline that has not read them. A pipeline that falls further behind fails',
+    ),
   snapshotsMax: z
     .number()
     .int()

@@ -105,6 +105,7 @@ export function createFakeControlPlane(leaseMs = 30): FakeControlPlane {
     registerSchema: unused,
     getSchema: unused,
     listSchemas: unused,
+    pipelines: { list: unused, change: unused, runs: unused },
     close: async () => {},
   };
   return fake;

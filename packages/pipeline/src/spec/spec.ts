@@ -65,6 +65,8 @@ export interface StepSpec<Config = unknown> {
   readonly type: string;
   /** Where the step begins in the file, from 1. */
   readonly line: number;
+  /** Its place in its list, from 0. */
+  readonly index?: number;
   readonly image: string | undefined;
   readonly command: readonly string[];
   readonly args: readonly string[];

@@ -8,6 +8,7 @@
 //
 // If a step throws, all steps are closed and opened again, and continue from the last checkpoint. A round that was
 // recorded but not committed everywhere is read again with the same bounds, for the sinks that lack it.
+import type { ArrowMeter } from '@signaldb/cluster';
 import type { Logger } from '@signaldb/runtime';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import type { z } from 'zod';
@@ -65,6 +66,8 @@ export interface Processor extends Closable {
   flush?(emit: Emit): Promise<void>;
   /** Checks a schema of its input before the start, and returns that of its output, if known. */
   describe?(input: Schema): Promise<Schema | undefined>;
+  /** Only for a processor that keeps its state in a table. It commits after the steps that get its output. */
+  readonly transaction?: SinkTransaction;
 }
 
 export interface Sink extends Closable {
@@ -75,6 +78,8 @@ export interface Sink extends Closable {
   readonly transaction?: SinkTransaction;
   /** Checks a schema of its input before the start. */
   describe?(input: Schema): Promise<undefined>;
+  /** Only for the sink of dead letters: reads the letters of some rounds, as it has got them. */
+  readLetters?(rounds: { readonly after: number; readonly through: number }): AsyncIterable<RecordBatch>;
 }
 
 export interface SinkTransaction {
@@ -88,9 +93,9 @@ export interface SinkTransaction {
 export interface Checkpoint {
   /** Changes when the pipeline is reset, or deleted and created again. */
   readonly pipelineId: string;
-  /** Rises with each round, also across a reset. */
+  /** Counts from 1, for each `pipelineId`. */
   readonly round: number;
-  /** The positions of the sources before and after the round, by their ids. */
+  /** The positions of the sources before and after the round, by `<id>/<type>`. */
   readonly from: Readonly<Record<string, Position>>;
   readonly to: Readonly<Record<string, Position>>;
   /** The ids of the transactional sinks that have rows of this round. */
@@ -110,6 +115,10 @@ export interface StepContext {
   /** The folder to which relative paths in the file refer. */
   readonly baseDir: string;
   readonly logger: Logger;
+  /** The runtime counts batches and times. A step adds what it alone knows, such as the time for encoding. */
+  readonly meter: ArrowMeter;
+  /** The pipeline is only being checked, so the step must change nothing. Steps that need a permission aren't opened. */
+  readonly isCheck?: boolean;
   /** Aborts when the run ends, for any reason. */
   readonly signal: AbortSignal;
   /** Sends rows of the step's input to the dead letters. They are committed with the round. */
@@ -148,6 +157,8 @@ export interface ProcessorType<Config = unknown, Host = unknown>
   extends TypeOfRole<'processor', Processor, Config, Host> {
   /** True if it may lose rows although its flush resolves. */
   isBestEffort?(step: StepSpec<Config>): boolean;
+  /** Only for a processor that stores rows itself, and so needs no step after it. */
+  delivery?(step: StepSpec<Config>): Delivery;
 }
 
 export interface SinkType<Config = unknown, Host = unknown> extends TypeOfRole<'sink', Sink, Config, Host> {

@@ -17,6 +17,7 @@ export const topLevelNames: readonly string[] = [
   'querier',
   'router',
   'flowctl',
+  'runner',
 ];
 
 /** The credentials of commands. They may stay in the environment of a shell that also runs other commands or a server. */

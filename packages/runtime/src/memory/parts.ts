@@ -29,6 +29,7 @@ const rules = {
   'querier.queries': { weight: 7, bytesMax: 512 * MiB },
   'querier.sql': { weight: 44 },
   'router.requests': { weight: 1, bytesMax: 256 * MiB },
+  'runner.rows': { weight: 1, bytesMax: 256 * MiB },
 } satisfies Record<string, PartRule>;
 
 export type MemoryPart = keyof typeof rules;
@@ -43,7 +44,9 @@ export function divideBudget(bytesMax: number, services: readonly string[]): Map
   const all = Object.entries(rules) as [MemoryPart, PartRule][];
   const own = all.filter(([name]) => services.includes(name.split('.', 1)[0]!));
   const sizes = new Map(own.map(([name]) => [name, 0]));
-  let bytesLeft = Math.max(bytesMax / 4, bytesMax * dividedShare - processBytes(services.length));
+  // Beside other services, the runner adds little: its SQL runs in the querier, and its files are made by the writer.
+  const ownHeaps = Math.max(1, services.filter((name) => name !== 'runner').length);
+  let bytesLeft = Math.max(bytesMax / 4, bytesMax * dividedShare - processBytes(ownHeaps));
   let weightLeft = own.reduce((sum, [, { weight }]) => sum + weight, 0);
   // Parts that reach their maximum come first, so that the later ones share what they leave.
   const fullAt = ({ weight, bytesMax = Number.MAX_SAFE_INTEGER }: PartRule) => bytesMax / weight;

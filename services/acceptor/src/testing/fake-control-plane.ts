@@ -190,6 +190,11 @@ export function createFakeControlPlane(): FakeControlPlane {
     },
     listServices: async () => [],
     registerSchema: async (schema) => schema,
+    pipelines: {
+      list: async () => [],
+      change: () => Promise.reject(new Error('no pipelines here')),
+      runs: async () => [],
+    },
     getSchema: () => Promise.reject(new GrpcError(Status.NOT_FOUND, 'not here')),
     listSchemas: () => Promise.reject(new GrpcError(Status.NOT_FOUND, 'not here')),
     close: async () => {},

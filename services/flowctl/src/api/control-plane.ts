@@ -9,6 +9,7 @@ import {
   checkServiceInfo,
   checkServiceVersion,
 } from '../membership/validate.ts';
+import { createPipelineStore } from '../pipelines/pipeline-store.ts';
 import { inTextFormat } from '../schemas/schema-formats.ts';
 import type { SchemaRegistry } from '../schemas/schema-registry.ts';
 import { clusterState } from '../state/cluster-state.ts';
@@ -84,6 +85,7 @@ export function createControlPlane({ machine, leases, schemas, watched, now }: C
     registerSchema: async (schema, serviceId) => inTextFormat(await schemas.register(schema, serviceId)),
     getSchema: async (query) => inTextFormat(schemas.get(query)),
     listSchemas: () => schemas.overview(),
+    pipelines: createPipelineStore(machine, now),
     close: async () => {},
   };
 }

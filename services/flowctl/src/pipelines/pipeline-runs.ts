@@ -4,6 +4,7 @@ import * as pb from '@signaldb/proto/flowctl/control_plane';
 import { wire } from '@signaldb/protocol';
 import { type Machine, proposeOrThrow } from '../state/machine.ts';
 import type { RunRecord, RunStatus } from '../state/state.ts';
+import { createPipelineStore } from './pipeline-store.ts';
 
 /** Records the runs of pipelines, as the programs that run them report them. */
 export interface PipelineRuns {
@@ -63,6 +64,11 @@ export function createPipelineRuns(machine: Machine, now: () => number): Pipelin
       return { runs: runs.slice(0, limit > 0 ? limit : listedDefault).map(toWire) };
     },
     async stop(runId) {
+      const pipeline = [...machine.state.pipelines.values()].find((one) => one.runId === runId);
+      if (pipeline?.state === 'running') {
+        const { tenant, name, epoch } = pipeline;
+        await createPipelineStore(machine, now).change({ tenant, name, epoch, change: { state: 'paused' } });
+      }
       const command = {
         type: 'update-run',
         runId,

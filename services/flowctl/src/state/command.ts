@@ -1,4 +1,4 @@
-import type { LogBehind, SchemaInfo, ServiceInfo } from '@signaldb/protocol';
+import type { LogBehind, PipelineChange, SchemaInfo, ServiceInfo } from '@signaldb/protocol';
 import type { RunStatus } from './state.ts';
 
 /**
@@ -72,6 +72,7 @@ export type Command =
   | { readonly type: 'make-cluster-key'; readonly key: string }
   | { readonly type: 'bind-store'; readonly clusterId: string; readonly generation: number }
   | { readonly type: 'swap-pointers'; readonly changes: readonly PointerSwap[] }
+  | ({ readonly type: 'change-pipeline'; readonly atMs: number } & PipelineChange)
   | {
       readonly type: 'create-run';
       readonly runId: string;

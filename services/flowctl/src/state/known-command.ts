@@ -24,6 +24,7 @@ const fields: { readonly [T in Command['type']]: FieldsOf<T> } = {
   'make-cluster-key': { key: true },
   'bind-store': { clusterId: true, generation: true },
   'swap-pointers': { changes: true },
+  'change-pipeline': { tenant: true, name: true, epoch: true, change: true, atMs: true },
   'create-run': { runId: true, pipelineName: true, configYaml: true, componentIds: true, atMs: true },
   'update-run': { runId: true, status: true, error: true, metricsJson: true, atMs: true },
 };

@@ -3,6 +3,7 @@ import { makeClusterKey } from './cluster-key.ts';
 import type { Command, Outcome } from './command.ts';
 import { copyLog, offerCopy } from './copies.ts';
 import { assignLog, drainLog, giveUpLog, openLog, reportLog } from './logs.ts';
+import { changePipeline } from './pipelines.ts';
 import { createRun, updateRun } from './runs.ts';
 import { registerSchema } from './schemas.ts';
 import { register, setHealth, unregister } from './services.ts';
@@ -46,6 +47,8 @@ export function reduce(state: FlowState, command: Command): readonly [state: Flo
       return makeClusterKey(state, command);
     case 'bind-store':
       return bindStore(state, command);
+    case 'change-pipeline':
+      return changePipeline(state, command);
     case 'create-run':
       return createRun(state, command);
     case 'update-run':

@@ -6,7 +6,7 @@ type Step = readonly [state: FlowState, outcome: Outcome<RunRecord>];
 /** How many runs are remembered. Those that ended first are removed first. */
 const runsMax = 1000;
 
-export function createRun(state: FlowState, command: CommandOf<'create-run'>): Step {
+export function createRun(state: FlowState, command: CommandOf<'create-run'>, tenant?: string): Step {
   const { runId, pipelineName, configYaml, componentIds, atMs } = command;
   if (state.runs.has(runId)) return [state, refused('ALREADY_EXISTS', `The run "${runId}" already exists.`)];
   const run: RunRecord = {
@@ -19,6 +19,7 @@ export function createRun(state: FlowState, command: CommandOf<'create-run'>): S
     error: '',
     componentIds,
     metricsJson: '',
+    ...(tenant !== undefined && { tenant }),
   };
   return [{ ...state, runs: withEntry(bounded(state.runs), runId, run) }, done(run)];
 }

@@ -12,6 +12,8 @@ export function stateToJson(state: FlowState): string {
     logs: [...state.logs],
     schemas: [...state.schemas],
     runs: [...state.runs],
+    // Versions without pipelines refuse a snapshot with this field.
+    pipelines: state.pipelines.size > 0 ? [...state.pipelines] : undefined,
     namespaces: [...state.namespaces].map(([name, { properties, tables }]) => [name, [...properties], [...tables]]),
   });
 }
@@ -28,6 +30,7 @@ export function stateFromJson(text: string): FlowState {
     logs: new Map((json.logs as [string, LogRecord][]).map(([id, log]) => [id, { ...olderLog, ...log }])),
     schemas: new Map(json.schemas),
     runs: new Map(json.runs),
+    pipelines: new Map(json.pipelines),
     namespaces: new Map(
       namespaces.map(([name, properties, tables]): [string, NamespaceRecord] => [
         name,

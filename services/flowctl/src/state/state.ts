@@ -1,4 +1,4 @@
-import type { LogCopies, LogEntry, SchemaInfo, ServiceInfo } from '@signaldb/protocol';
+import type { LogCopies, LogEntry, PipelineRecord, SchemaInfo, ServiceInfo } from '@signaldb/protocol';
 
 /** A registered service. What changes with every heartbeat isn't stored here. Leases keep it in memory. */
 export interface ServiceRecord {
@@ -47,6 +47,8 @@ export interface RunRecord {
   readonly componentIds: readonly string[];
   /** The last report, as it was received (JSON). */
   readonly metricsJson: string;
+  /** Only for the run of a pipeline that SignalDB runs itself. */
+  readonly tenant?: string;
 }
 
 /** Everything that the control plane must not forget. Values are replaced, never modified. */
@@ -61,6 +63,8 @@ export interface FlowState {
   readonly namespaces: ReadonlyMap<string, NamespaceRecord>;
   /** Oldest first. */
   readonly runs: ReadonlyMap<string, RunRecord>;
+  /** By `<tenant>/<name>`. */
+  readonly pipelines: ReadonlyMap<string, PipelineRecord>;
   /** The secret that the services of this cluster share, in base64. Empty until it is created. */
   readonly clusterKey: string;
   /** Identifies this cluster in its object store. Empty until the store was reached for the first time. */
@@ -77,6 +81,7 @@ export const initialState: FlowState = {
   schemas: new Map(),
   namespaces: new Map(),
   runs: new Map(),
+  pipelines: new Map(),
   clusterKey: '',
   clusterId: '',
   storeGeneration: 0,

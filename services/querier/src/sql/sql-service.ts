@@ -2,8 +2,8 @@ import type { Parameter } from '@signaldb/duckdb';
 import { type FlightMessage, fittingBatches } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
-import type { PlanRequest, StatementPlan, TableDescription, TicketOf } from '@signaldb/protocol';
-import type { Sandbox, Sandboxes, SandboxResult } from '@signaldb/sql-sandbox';
+import type { PlanRequest, StatementPlan, StepQuery, TableDescription, TablePart, TicketOf } from '@signaldb/protocol';
+import type { FirstRuns, Sandbox, Sandboxes, SandboxResult } from '@signaldb/sql-sandbox';
 import type { Schema } from 'apache-arrow';
 import type { QuerierConfig } from '../config.ts';
 import type { DuckPool } from '../duck-pool.ts';
@@ -89,6 +89,20 @@ export class SqlService {
     const announcement = ticket.announcement === undefined ? undefined : announcementOf(ticket.announcement);
     yield* this.#streamed({ ...ticket, announcement }, outcome, signal, (sandbox, statement, params, at, stop) =>
       this.#start({ sandbox, tenant: ticket.tenant, statement, params, announcement, outcome, signal: stop, at }),
+    );
+  }
+
+  /** Runs the query of a pipeline's step, over its batches or a part of a table. It may read other tables too. */
+  async *step(
+    { tenant, sql, part }: StepQuery,
+    tables: NonNullable<FirstRuns['tables']>,
+    outcome: Outcome,
+    signal: AbortSignal,
+  ): AsyncGenerator<FlightMessage> {
+    const ticket = { tenant, sql, inputs: tables.map(({ name }) => name) };
+    const own = { tenant, outcome, announcement: undefined, part, first: { tables, runs: [] } };
+    yield* this.#streamed(ticket, outcome, signal, (sandbox, statement, params, at, stop) =>
+      this.#start({ ...own, sandbox, statement, params, signal: stop, at }),
     );
   }
 
@@ -193,6 +207,7 @@ export class SqlService {
       readonly sql: string;
       readonly parameters?: string | undefined;
       readonly announcement?: Announcement | undefined;
+      readonly inputs?: readonly string[];
     },
     outcome: Outcome,
     signal: AbortSignal,
@@ -287,19 +302,21 @@ export class SqlService {
 
   /** Opens the tables and starts the query. Tries again if a file was replaced meanwhile. */
   async #start(query: QueryToStart): Promise<Started> {
-    const { sandbox, tenant, statement, params, outcome, signal, at } = query;
+    const { sandbox, tenant, statement, params, outcome, signal, at, part, first } = query;
     const listed = statement.schemaViews.includes('columns')
       ? await this.#listing.of(tenant, (work) => work(sandbox), signal)
       : undefined;
-    const run = async (views: readonly TableView[]) =>
-      sandbox.query(await this.#tables.sessionSql(tenant, statement, views, at, listed), statement.sql, params, signal);
+    const run = async (views: readonly TableView[]) => {
+      const session = await this.#tables.sessionSql(tenant, statement, views, at, listed);
+      return sandbox.query(session, statement.sql, params, signal, first);
+    };
     if (describesOnly(statement))
       return { result: await run((await this.#tables.described(tenant, statement, signal)).views) };
     const bounds = await this.#tables.boundsOf(sandbox, statement, params, signal);
     // The types of a query with parameters aren't announced, because they may depend on the values.
     const rowQuery = { ...query, areTypesKnown: params.length === 0 };
     for (let attempt = 1; ; attempt++) {
-      const open = await this.#tables.open(tenant, statement, bounds, outcome, signal);
+      const open = await this.#tables.open(tenant, { ...statement, part }, bounds, outcome, signal);
       try {
         return { open, result: await run(await this.#tables.rowViews(open, statement, bounds, rowQuery)) };
       } catch (error) {
@@ -327,6 +344,8 @@ interface QueryToStart {
   readonly outcome: Outcome;
   readonly signal: AbortSignal;
   readonly at: StatementAtHand;
+  readonly part?: TablePart | undefined;
+  readonly first?: FirstRuns;
 }
 
 /** A query that runs, and the files that it uses. */

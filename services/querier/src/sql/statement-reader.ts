@@ -8,6 +8,7 @@ import type { Announcement } from './schemas/announcement.ts';
 import { checkStatement } from './statement/check-statement.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { withoutDefaultSchema } from './statement/default-schema.ts';
+import { foldedName } from './syntax/folded-name.ts';
 import { withoutComments } from './syntax/sql-tokens.ts';
 import { agoEdits } from './times/ago-calls.ts';
 import { offsetEdits } from './times/offset-times.ts';
@@ -28,6 +29,8 @@ interface QueryPlace {
   readonly view?: string | undefined;
   /** Its views have the queries that they had then. */
   readonly announcement?: Announcement | undefined;
+  /** Tables that the session has for this statement alone. They hide the tenant's tables of the same names. */
+  readonly inputs?: readonly string[] | undefined;
 }
 
 /** Reads the SQL text of users. Its errors name the place in the text. */
@@ -51,14 +54,15 @@ export class StatementReader {
     sandbox: Sandbox,
     tenant: string,
     sql: string,
-    { view, announcement }: QueryPlace = {},
+    { view, announcement, inputs = [] }: QueryPlace = {},
   ): Promise<CheckedStatement> {
     this.#checkText(sql);
     const { tables, views, config } = this.#options;
-    return checkStatement(withoutDefaultSchema(sql, tenant), {
+    const isOwn = (name: string) => !inputs.includes(foldedName(name));
+    const checked = await checkStatement(withoutDefaultSchema(sql, tenant), {
       tenant,
       tablesMax: config.sqlTablesMax,
-      tables: () => tables.names(tenant),
+      tables: async () => [...inputs, ...(await tables.names(tenant)).filter(isOwn)],
       viewNames: () => views.names(tenant),
       viewQuery: async (name) => {
         const view =
@@ -73,6 +77,7 @@ export class StatementReader {
       parse: (text) => sandbox.parse(text),
       ...(view !== undefined && { within: [view] }),
     });
+    return inputs.length === 0 ? checked : { ...checked, tables: checked.tables.filter(isOwn) };
   }
 
   /** The first of several texts for a query that DuckDB can plan. */

@@ -7,7 +7,7 @@ import { Outcome } from '../outcome.ts';
 import { rowsOf } from '../rows.ts';
 import { KeyIndexes } from '../tables/key-indexes.ts';
 import { type MarkingQuery, RowMarker } from '../tables/row-marker.ts';
-import type { OpenTables, TableReader } from '../tables/table-reader.ts';
+import type { OpenTables, ReadRequest, TableReader } from '../tables/table-reader.ts';
 import { allTime } from '../time-range.ts';
 import { type FunctionFacts, factsOf, functionFactsSql } from './bounds/constants.ts';
 import { type RowBounds, rowBoundsOf } from './bounds/row-bounds.ts';
@@ -85,14 +85,14 @@ export class StatementTables {
   /** The caller closes what is returned. When `signal` aborts, no further file is fetched. */
   open(
     tenant: string,
-    { tables }: Pick<CheckedStatement, 'tables'>,
+    { tables, part }: Pick<CheckedStatement, 'tables'> & Pick<ReadRequest, 'part'>,
     bounds: ReadonlyMap<string, RowBounds>,
     outcome: Outcome,
     signal?: AbortSignal,
   ): Promise<OpenTables> {
     const timesOf = new Map([...bounds].map(([table, { times }]) => [table, times]));
     const request = { tenant, tables, times: allTime, timesOf, reader: 'sandbox', ...(signal && { signal }) } as const;
-    return this.#options.reader.open(request, outcome);
+    return this.#options.reader.open({ ...request, part }, outcome);
   }
 
   /** The tables with the rows that the statement can use. */

@@ -2,6 +2,7 @@ import { createBackoff } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { isCatalogError, MarkError } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
+import type { TablePart } from '@signaldb/protocol';
 import { signalTableOf } from '@signaldb/tables';
 import pMap from 'p-map';
 import type { TailRequest } from '../barrier/ask-logs.ts';
@@ -13,7 +14,14 @@ import { Outcome } from '../outcome.ts';
 import { allTime, nsPerMs, type TimeRange } from '../time-range.ts';
 import { listedRowsOf } from './listed-rows.ts';
 import { type TableOverview, tableOverview } from './table-overview.ts';
-import { loadTable, type SnapshotOptions, type TableSnapshot, TailMovedError, takeSnapshot } from './table-snapshot.ts';
+import {
+  loadTable,
+  type SnapshotOptions,
+  type TableSnapshot,
+  TailMovedError,
+  takePart,
+  takeSnapshot,
+} from './table-snapshot.ts';
 
 /** The tables that a query reads, and the times of the rows that it needs. */
 export interface ReadRequest {
@@ -29,6 +37,8 @@ export interface ReadRequest {
    * `batch`, for `OpenFiles.readBatches`. Otherwise the writers first cut files of them, and the query waits for that.
    */
   readonly batches?: boolean;
+  /** One of the tables is read only in part, without its uncommitted rows. */
+  readonly part?: TablePart | undefined;
   /** When it aborts, no further file is fetched. */
   readonly signal?: AbortSignal;
 }
@@ -156,12 +166,14 @@ export class TableReader {
   }
 
   async #open(request: ReadRequest & Pick<TailRequest, 'areMarksStale'>, outcome: Outcome): Promise<OpenTables> {
-    const { tenant, tables: names, times, timesOf } = request;
-    const tail = await this.#options.barrier.tail(request);
+    const { tenant, tables: names, times, timesOf, part } = request;
+    let tail: ReturnType<SharedBarrier['tail']> | undefined;
     const taken = await Promise.all(
-      names.map((name) => {
+      names.map(async (name) => {
         const table = { tenant, name, times: timesOf?.get(name) ?? times };
-        return takeSnapshot(this.#options, table, tail);
+        if (name === part?.table) return takePart(this.#options, table, part);
+        tail ??= this.#options.barrier.tail(request);
+        return takeSnapshot(this.#options, table, await tail);
       }),
     );
     const tables = new Map<string, TableSnapshot>();

@@ -15,11 +15,12 @@ import {
   markedLogs,
   markOf,
   type PlanFilesOptions,
+  type PlannedFile,
   planFiles,
   type TableMetadata,
 } from '@signaldb/iceberg';
 import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
-import { isBehind } from '@signaldb/protocol';
+import { isBehind, type TablePart } from '@signaldb/protocol';
 import { hourColumn, isKeyedTable, type SignalTable, signalTableOf } from '@signaldb/tables';
 import type { Tail } from '../barrier/ask-logs.ts';
 import type { Gap } from '../barrier/gap.ts';
@@ -103,6 +104,30 @@ export async function takeSnapshot(
   };
 }
 
+/**
+ * The rows in some files of some snapshots, with the table's present columns. The same part always has the same rows.
+ * @throws GrpcError FAILED_PRECONDITION if the table or one of the snapshots is gone
+ */
+export async function takePart(options: SnapshotOptions, table: ReadTable, part: TablePart): Promise<TableSnapshot> {
+  const { tenant, name } = table;
+  const metadata = await loadTable(options.catalog, tenant, name);
+  if (metadata?.['table-uuid'] !== part.tableUuid)
+    throw new GrpcError(Status.FAILED_PRECONDITION, `the table ${name} was dropped`);
+  const planned: PlannedFile[] = [];
+  for (const { id, afterSequence } of part.snapshots) {
+    const snapshotId = metadata.snapshots.find((one) => String(one['snapshot-id']) === id)?.['snapshot-id'];
+    if (snapshotId === undefined)
+      throw new GrpcError(Status.FAILED_PRECONDITION, `the snapshot ${id} of the table ${name} has expired`);
+    const all = supportedFiles(await planFiles({ ...options, metadata, snapshotId, supports: allDeletes }));
+    for (const file of all) if (file.fileSequenceNumber > afterSequence) planned.push(file);
+  }
+  planned.sort((a, b) => a.sequenceNumber - b.sequenceNumber || (a.file['file-path'] < b.file['file-path'] ? -1 : 1));
+  const signal = signalTableOf(name);
+  const files = coldFiles({ ...table, metadata, signal }, planned.slice(part.firstFile, part.endFile));
+  const columns = columnsOf(metadata, signal);
+  return { name, columns, keys: undefined, files, uncommitted: [], reasons: [], setAside: [] };
+}
+
 /** The metadata of a table. Undefined if it doesn't exist. @throws CatalogError */
 export async function loadTable(catalog: Catalog, tenant: string, name: string): Promise<TableMetadata | undefined> {
   try {
@@ -138,17 +163,25 @@ async function plan(
   const { metadata, signal, times } = table;
   const uncommitted = hot.filter((file) => !isCommitted(file, metadata));
   const planned = await readManifests(options, table, signal === undefined ? [] : rangesOf(signal, times));
+  return [coldFiles(table, supportedFiles(planned)), uncommitted];
+}
+
+function supportedFiles(planned: FilePlan): readonly PlannedFile[] {
   if (planned.unsupported.length > 0) {
     throw new GrpcError(
       Status.UNIMPLEMENTED,
       `the table has what can't be read here yet: ${planned.unsupported.join(', ')}`,
     );
   }
+  return planned.files;
+}
+
+function coldFiles({ metadata, signal }: LoadedTable, files: readonly PlannedFile[]): TableFile[] {
   const timeField = signal && currentSchema(metadata).fields.find(({ name }) => name === signal.timeColumn)?.id;
   const durationField = signal && currentSchema(metadata).fields.find(({ name }) => name === 'duration_ns')?.id;
   const hasTraceFilter = signal?.sideFiles.traceFilter !== undefined;
   const deletedRows = deletedRowsOf(metadata, columnsOf(metadata, signal));
-  const cold = planned.files.map(({ file, deletes: all }) => {
+  return files.map(({ file, deletes: all }) => {
     const deletes = all.filter((deletion) => deletion['record-count'] > 0);
     const longest = durationField === undefined ? undefined : file['upper-bounds']?.get(durationField);
     return {
@@ -158,7 +191,6 @@ async function plan(
       ...(deletes.length > 0 && { deletes: deletes.map(deletedRows) }),
     };
   });
-  return [cold, uncommitted];
 }
 
 /** Converts delete files for the reader. Each file becomes one object, even if it applies to several data files. */

@@ -1,12 +1,14 @@
 import type { FlightService } from '@signaldb/flight';
 import { actionHandler, actionService, fetchHotFile, hotFiles, recentBatches } from '@signaldb/protocol';
 import { maintenanceAction } from '@signaldb/protocol/admin-actions';
+import { serveTransaction } from '../receive/transaction.ts';
 import { serveWriteStream, type WriteStreams } from '../receive/write-stream.ts';
 import { listHotFiles, type ReadBarrier } from './read-barrier.ts';
 import { readBatches, readHotFile } from './read-recent.ts';
 
 /**
- * The writer's Flight service: DoExchange receives WALs, DoGet returns rows in memory, and actions return hot files.
+ * The writer's Flight service: DoExchange receives WALs, DoPut commits the rows of pipelines, DoGet returns rows in
+ * memory, and actions return hot files.
  */
 export function writerFlightService(
   parts: WriteStreams & ReadBarrier,
@@ -14,6 +16,7 @@ export function writerFlightService(
 ): Partial<FlightService> {
   return {
     doExchange: (messages, call) => serveWriteStream(parts, messages, call),
+    doPut: (messages, call) => serveTransaction(parts, messages, call),
     doGet: (ticket) => readBatches(parts.context, recentBatches.parse(ticket)),
     ...actionService([
       actionHandler(hotFiles, (request, call) => listHotFiles(parts, request, call)),

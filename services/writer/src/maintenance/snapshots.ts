@@ -1,4 +1,5 @@
 import { expireSnapshots, expiringSnapshots, type SnapshotLimits, type TableMetadata } from '@signaldb/iceberg';
+import { readerPropertyPrefix } from '@signaldb/protocol';
 import type { WriterConfig } from '../config.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
@@ -13,7 +14,9 @@ const snapshotsOfPropertiesMax = 1000;
  * metadata file that each commit writes, so their number is always limited. Their times don't limit it: after a commit from
  * a machine whose clock is ahead, all snapshots have the same time for a while.
  */
-function snapshotLimits({ properties }: TableMetadata, config: WriterConfig, nowMs: number): SnapshotLimits {
+function snapshotLimits(metadata: TableMetadata, config: WriterConfig, nowMs: number): SnapshotLimits {
+  const { properties } = metadata;
+  const held = heldSnapshots(metadata, config.snapshotsHeldMax);
   const ownCount = countOf(properties['history.expire.min-snapshots-to-keep']);
   const ownAgeMs = countOf(properties['history.expire.max-snapshot-age-ms']);
   const wanted = ownAgeMs === undefined ? (ownCount ?? 0) : snapshotsOfPropertiesMax;
@@ -22,10 +25,18 @@ function snapshotLimits({ properties }: TableMetadata, config: WriterConfig, now
     olderThanMs: nowMs - ageMsMax,
     // What another engine has staged isn't part of the table yet, like files that it has written and not committed.
     stagedOlderThanMs: nowMs - Math.max(ageMsMax, config.orphanAgeMsMin),
-    retainLast: ownCount ?? config.snapshotsMin,
-    countMax: Math.max(config.snapshotsMax, config.snapshotsMin, Math.min(wanted, snapshotsOfPropertiesMax)),
+    retainLast: Math.max(ownCount ?? config.snapshotsMin, held),
+    countMax: Math.max(config.snapshotsMax, config.snapshotsMin, Math.min(wanted, snapshotsOfPropertiesMax), held),
     nowMs,
   };
+}
+
+/** How many of the newest snapshots the readers of a table still need. A reader that needs too many holds none. */
+function heldSnapshots({ properties, 'last-sequence-number': last }: TableMetadata, heldMax: number): number {
+  const needs = Object.entries(properties).flatMap(([name, first]) =>
+    name.startsWith(readerPropertyPrefix) ? [last - Number(first) + 1] : [],
+  );
+  return Math.max(0, ...needs.filter((count) => count <= heldMax));
 }
 
 const countOf = (value: string | undefined): number | undefined =>

@@ -1,0 +1,109 @@
+import { pipelineFile, sharedConfig, stepEntry } from './file-schema.ts';
+import type { PipelineSpec, StepRole, StepSpec } from './spec.ts';
+import type { StepType } from './step.ts';
+import { TypedYaml, unknown } from './typed-yaml.ts';
+import { deadLettersType, pathOf, wire } from './wiring.ts';
+
+const roles = ['source', 'processor', 'sink'] as const;
+
+/**
+ * Reads a pipeline's file, and checks everything that can be checked without a server. If `types` has a sink of dead
+ * letters and the file has none, one is added.
+ * @throws PipelineFileError
+ */
+export function readPipeline<Host>(text: string, types: readonly StepType<Host>[]): PipelineSpec {
+  const yaml = new TypedYaml(text);
+  const file = yaml.read([], pipelineFile);
+  yaml.throwProblems();
+  const { metadata, spec } = file!;
+  const steps = roles.flatMap((role) =>
+    spec[`${role}s`].flatMap((_, index) => readStep(yaml, { role, index }, types) ?? []),
+  );
+  yaml.throwProblems();
+  const wired = wire(yaml, steps, types);
+  yaml.throwProblems();
+  const letters = types.find(({ name }) => name === deadLettersType);
+  if (letters && !wired.some(({ type }) => type === deadLettersType)) {
+    const implied = new TypedYaml(`spec: {sinks: [{id: ${deadLettersType}, type: ${deadLettersType}}]}`);
+    wired.push({ ...readStep(implied, { role: 'sink', index: 0 }, types)!, line: 0 });
+  }
+  const { name, namespace, labels, annotations } = metadata;
+  return { name, namespace, labels, annotations, description: spec.description, driver: spec.driver, steps: wired };
+}
+
+function readStep<Host>(
+  yaml: TypedYaml,
+  place: { readonly role: StepRole; readonly index: number },
+  types: readonly StepType<Host>[],
+): StepSpec | undefined {
+  const path = pathOf(place);
+  const entry = yaml.read(path, stepEntry);
+  if (!entry) return undefined;
+  const typeName = entry.image !== undefined || entry.command.length > 0 ? 'component' : entry.type;
+  const type = types.find(({ role, name }) => role === place.role && name === typeName);
+  if (!type) {
+    yaml.report([...path, 'type'], typeProblem(typeName, place.role, types));
+    return undefined;
+  }
+  const config = yaml.read([...path, 'config'], type.config, Object.keys(sharedConfig.shape));
+  if (config === undefined) return undefined;
+  const { arrow, performance, output_schemas: schemas, schema_mapping: mapping } = entry.config;
+  return {
+    ...place,
+    id: entry.id,
+    type: type.name,
+    line: yaml.lineOf(path),
+    image: entry.image,
+    command: entry.command,
+    args: entry.args,
+    inputs: entry.inputs,
+    inputEventTypes: entry.input_event_types,
+    outputEventTypes: entry.output_event_types,
+    config,
+    arrow: {
+      format: arrow.format,
+      compression: arrow.compression,
+      batchSize: arrow.batch_size ?? 0,
+      schemaEvolution: arrow.schema_evolution,
+      inputFormat: arrow.input_format,
+      outputFormat: arrow.output_format,
+      conversionMode: arrow.conversion_mode,
+      memoryOptimization: arrow.memory_optimization,
+    },
+    outputSchemas: schemas.map((one) => ({ eventType: one.event_type, schemaFile: one.schema_file })),
+    schemaMapping: new Map(Object.entries(mapping)),
+    performance: {
+      parallelConversion: performance.parallel_conversion,
+      batchAccumulationTimeoutMs: performance.batch_accumulation_timeout,
+    },
+    env: entry.env,
+    volumes: entry.volumes.map((volume) => ({
+      name: volume.name,
+      hostPath: volume.host_path,
+      mountPath: (volume.mount_path ?? volume.container_path)!,
+      readOnly: volume.read_only ?? volume.readonly ?? false,
+    })),
+    secrets: entry.secrets.map(({ name, key, env, mount_path: mountPath }) => ({ name, key, env, mountPath })),
+    ports: entry.ports.map(({ name, container_port: containerPort, host_port: hostPort, protocol }) => ({
+      name,
+      containerPort,
+      hostPort,
+      protocol,
+    })),
+    healthCheck: entry.health_check,
+    healthPort: entry.health_port,
+    replicas: entry.replicas,
+    resources: entry.resources,
+    dependsOn: entry.depends_on,
+    restartPolicy: entry.restart_policy,
+  };
+}
+
+function typeProblem<Host>(name: string | undefined, role: StepRole, types: readonly StepType<Host>[]): string {
+  const known = types.filter((type) => type.role === role).map((type) => type.name);
+  if (name === undefined) return `this is missing. Add one of ${known.join(', ')}, or an "image" or a "command"`;
+  const other = types.find((type) => type.name === name);
+  return other
+    ? `"${name}" is a ${other.role}. Move the step to spec.${other.role}s`
+    : unknown(`type of ${role}`, name, known);
+}

@@ -1,0 +1,80 @@
+// The HTTP API of pipelines: docs/pipelines.md. The router checks rights, and a runner answers.
+import { checkWrite, tenantHeader, tenantOf } from '@signaldb/access';
+import type { JoinedService } from '@signaldb/cluster';
+import { GrpcError, Status } from '@signaldb/grpc';
+import {
+  callAction,
+  managePipelines,
+  type PipelineCheck,
+  type PipelineRequest,
+  type PipelineStatus,
+} from '@signaldb/protocol';
+import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
+import { one, type QueryString } from '../http/params.ts';
+import { accountOf, clientGone, queryOf } from '../http/request.ts';
+
+type Verb = PipelineRequest['verb'];
+
+/** A file may have secrets, so only those who may write can read it. */
+const routes: readonly (readonly [HTTPMethods, string, Verb, 'read' | 'write'])[] = [
+  ['GET', '/api/pipelines', 'list', 'read'],
+  ['GET', '/api/pipeline-runs', 'runs', 'read'],
+  ['POST', '/api/pipeline-check', 'check', 'read'],
+  ['GET', '/api/pipelines/:name', 'status', 'read'],
+  ['GET', '/api/pipelines/:name/tap', 'tap', 'read'],
+  ['GET', '/api/pipelines/:name/file', 'file', 'write'],
+  ['PUT', '/api/pipelines/:name', 'apply', 'write'],
+  ['DELETE', '/api/pipelines/:name', 'delete', 'write'],
+  ...(['pause', 'resume', 'reset', 'replay'] as const).map(
+    (verb) => ['POST', `/api/pipelines/:name/${verb}`, verb, 'write'] as const,
+  ),
+];
+
+const noRunner = 'no runner is registered: pipelines are turned off (runner.enabled), or the runner is not running';
+const timeoutMs = 60_000;
+
+export async function addPipelineApi(api: FastifyInstance, { membership, clients }: JoinedService): Promise<void> {
+  async function answer(verb: Verb, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
+    const tenant = tenantOf(accountOf(request), one(request.headers as QueryString, tenantHeader));
+    const { name = '' } = request.params as { name?: string };
+    const [step = '', limit = '10', baseDir = ''] = ['step', 'limit', 'base_dir'].map((key) =>
+      one(queryOf(request), key),
+    );
+    const asked = { tenant, verb, name, step, limit: Number(limit), baseDir, yaml: String(request.body ?? '') };
+    const signal = clientGone(reply);
+    const ask = async ({ location }: { location: string }) =>
+      (await callAction(clients.get(location), managePipelines, asked, { signal, timeoutMs }))[0];
+    const runner = membership.pick('runner', `${tenant}/${name}`);
+    if (!runner) throw new GrpcError(Status.UNAVAILABLE, noRunner);
+    if (verb === 'list') return { pipelines: await joined(membership.services('runner').map(ask)) };
+    const result = await ask(runner);
+    if ((result as Partial<PipelineCheck>).problems?.length) reply.code(422);
+    return result;
+  }
+
+  await api.register(async (scope) => {
+    // The body is the pipeline's file, whatever type the client gives it.
+    scope.removeAllContentTypeParsers();
+    scope.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body));
+    for (const [method, url, verb, right] of routes)
+      scope.route({
+        method,
+        url,
+        onRequest: async (request) => (right === 'write' ? checkWrite(accountOf(request)) : undefined),
+        handler: (request, reply) => answer(verb, request, reply),
+      });
+  });
+}
+
+/** Each runner lists all pipelines, but has the live figures of its own only. */
+async function joined(asked: readonly Promise<unknown>[]): Promise<PipelineStatus[]> {
+  const settled = await Promise.allSettled(asked);
+  const answers = settled.flatMap((one) =>
+    one.status === 'fulfilled' ? [one.value as { pipelines: PipelineStatus[] }] : [],
+  );
+  if (answers.length === 0) await asked[0];
+  const byName = new Map<string, PipelineStatus>();
+  for (const pipeline of answers.flatMap(({ pipelines }) => pipelines))
+    if (pipeline.isLive || !byName.has(pipeline.name)) byName.set(pipeline.name, pipeline);
+  return [...byName.values()].sort((a, b) => a.name.localeCompare(b.name));
+}

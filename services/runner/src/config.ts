@@ -1,0 +1,29 @@
+import { permissions } from '@signaldb/pipeline';
+import { advertisedHost, defineConfig, host, path, port, z } from '@signaldb/runtime';
+
+/** The runner's own settings. */
+export const runnerConfig = defineConfig({
+  enabled: z
+    .boolean()
+    .default(true)
+    .describe('Whether pipelines run. If not, they are kept, and continue when it is set again'),
+  host: host().describe('Address that the runner listens on'),
+  flightPort: port().default(8818).describe('Arrow Flight, for routers. The single process does not open it'),
+  advertisedHost: advertisedHost(),
+  files: z
+    .array(path())
+    .default([])
+    .describe(
+      'The operator’s own pipelines: YAML files, or folders of them. They are read at the start, and have all permissions',
+    ),
+  allow: z
+    .array(z.enum(permissions))
+    .default([])
+    .describe('What pipelines that are sent over the network may use: commands, images, files, network'),
+  spanMetrics: z
+    .boolean()
+    .default(false)
+    .describe('Whether span metrics and the service graph are derived from the traces of every tenant'),
+});
+
+export type RunnerConfig = z.output<typeof runnerConfig>;

@@ -1,0 +1,104 @@
+import { hostname } from 'node:os';
+import type { Access } from '@signaldb/access';
+import { type ControlPlane, createRequestMetrics, prepareService } from '@signaldb/cluster';
+import { addFlightService, type FlightService, type InprocNetwork } from '@signaldb/flight';
+import { createGrpcServer } from '@signaldb/grpc';
+import type { Catalog } from '@signaldb/iceberg';
+import { actionHandler, actionService, managePipelines } from '@signaldb/protocol';
+import {
+  createShutdown,
+  type Logger,
+  MemoryBudget,
+  type Metrics,
+  type Readiness,
+  type TlsMaterial,
+  toStartupError,
+} from '@signaldb/runtime';
+import type { RunnerConfig } from './config.ts';
+import type { RunnerHost } from './host.ts';
+import { answer } from './manage/api.ts';
+import { settingsApplier } from './manage/apply-settings.ts';
+import { readOwnPipelines } from './manage/own-pipelines.ts';
+import { Supervisor } from './manage/supervisor.ts';
+import { createRunnerMetrics, heartbeatFigures } from './metrics.ts';
+
+export interface RunnerDeps {
+  readonly config: RunnerConfig;
+  /** A folder for temporary files. */
+  readonly dataDir: string;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly readiness: Readiness;
+  /** Default: a budget for this service alone, which nothing guards. */
+  readonly memory?: MemoryBudget;
+  readonly controlPlane: ControlPlane;
+  readonly catalog: Catalog;
+  /** In the single process, the runner is served as `inproc://runner` and opens no port. */
+  readonly inproc?: InprocNetwork | undefined;
+  readonly tls?: TlsMaterial | undefined;
+  readonly access: Access;
+}
+
+export interface Runner {
+  /** Undefined if pipelines are turned off. */
+  readonly host: RunnerHost | undefined;
+  /** Resolves when the pipelines of the settings are in the control plane's state. */
+  readonly settingsApplied: Promise<void>;
+  /** Stops the pipelines, which continue from their checkpoints wherever they run next. May be called twice. */
+  close(): Promise<void>;
+}
+
+/** Starts a runner. Rejects with a StartupError if it can't open its port, or if a file of `runner.files` is invalid. */
+export async function createRunner(deps: RunnerDeps): Promise<Runner> {
+  const { config, logger, metrics, controlPlane, catalog, inproc, tls, access, dataDir } = deps;
+  const { memory = new MemoryBudget({ services: ['runner'] }) } = deps;
+  const opened = createShutdown({ logger });
+  if (!config.enabled) return { host: undefined, settingsApplied: Promise.resolve(), close: () => opened.run() };
+  try {
+    const own = readOwnPipelines(config);
+    const cluster = opened.add('cluster', prepareService('runner', { ...deps, memory, clusterKey: access.clusterKey }));
+    const { membership, clients } = cluster;
+    const host: RunnerHost = { config, controlPlane, catalog, access, tls, dataDir, membership, clients };
+    const { onFailure } = createRunnerMetrics(metrics, () => supervisor.pipelines.values());
+    const bytesMax = memory.part('runner.rows');
+    const applied = Promise.withResolvers<void>();
+    const apply = settingsApplier(host, own);
+    const applySettings = () => apply().then(applied.resolve);
+    const supervisor = opened.add(
+      'pipelines',
+      new Supervisor({ host, logger, metrics, own, bytesMax, applySettings, onFailure }),
+    );
+    const monitors = () => [...supervisor.pipelines.values()].flatMap((pipeline) => [...pipeline.monitors.values()]);
+    memory.track('runner.rows', { bytes: () => monitors().reduce((sum, { bytes }) => sum + bytes(), 0) });
+    const handler = actionHandler(managePipelines, (request, call) =>
+      answer({ host, supervisor, own, logger }, request, call.signal),
+    );
+    const port = await serve(actionService([handler]));
+    // With the same id, a restarted runner has its pipelines at once, and needn't wait for its former lease to end.
+    const serviceId = inproc ? 'runner' : `runner-${config.advertisedHost ?? hostname()}-${port}`;
+    cluster.register({
+      flight: { ...config, port },
+      info: { serviceId, type: 'pipeline', role: 'runner' },
+      load: () => heartbeatFigures(supervisor.pipelines.values()),
+    });
+    return { host, settingsApplied: applied.promise, close: () => opened.run() };
+  } catch (error) {
+    await opened.run();
+    throw toStartupError(error);
+  }
+
+  async function serve(service: Partial<FlightService>): Promise<number | undefined> {
+    if (inproc) {
+      opened.add('inproc', inproc.serve('runner', service));
+      return undefined;
+    }
+    const { callEnded: onCallEnd } = createRequestMetrics('runner', metrics, logger);
+    const server = createGrpcServer({ logger, onCallEnd, ...(tls && { tls }) });
+    addFlightService(server, access.internalFlight(service));
+    server.addHealth();
+    const { port } = await server.listen({ host: config.host, port: config.flightPort });
+    opened.add('flight', { close: () => server.close({ graceMs: 1000 }) });
+    logger.info({ flightPort: port }, 'the runner is listening');
+    return port;
+  }
+}

@@ -1,0 +1,16 @@
+import type { Access } from '@signaldb/access';
+import type { ControlPlane, JoinedService } from '@signaldb/cluster';
+import type { Catalog } from '@signaldb/iceberg';
+import type { TlsMaterial } from '@signaldb/runtime';
+import type { RunnerConfig } from './config.ts';
+
+/** What the runner gives to all steps. */
+export interface RunnerHost extends Pick<JoinedService, 'membership' | 'clients'> {
+  readonly config: RunnerConfig;
+  readonly controlPlane: ControlPlane;
+  readonly catalog: Catalog;
+  readonly access: Access;
+  readonly tls: TlsMaterial | undefined;
+  /** A folder for temporary files. */
+  readonly dataDir: string;
+}

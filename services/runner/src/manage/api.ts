@@ -1,0 +1,207 @@
+// Answers the requests of users, which routers pass on. The router has checked the user's rights.
+import { orAborted, orAfter } from '@signaldb/async';
+import { ArrowMeter } from '@signaldb/cluster';
+import { GrpcError, Status } from '@signaldb/grpc';
+import {
+  type Batch,
+  checkPipeline,
+  jsonRows,
+  PipelineFileError,
+  type PipelineSpec,
+  readPipeline,
+  StepError,
+  StepMonitor,
+  sliceRows,
+  unknown,
+} from '@signaldb/pipeline';
+import type {
+  PipelineChange,
+  PipelineCheck,
+  PipelineProblem,
+  PipelineRecord,
+  PipelineRequest,
+  PipelineStatus,
+} from '@signaldb/protocol';
+import type { Logger } from '@signaldb/runtime';
+import type { RunnerHost } from '../host.ts';
+import { stepTypes } from '../steps/step-types.ts';
+import { changePipeline, newPipelineId, specOf, withFile } from './changes.ts';
+import { progressOf } from './managed-pipeline.ts';
+import { fieldOf, type OwnPipeline, permissionProblems } from './own-pipelines.ts';
+import { statusOf } from './status.ts';
+import type { Supervisor } from './supervisor.ts';
+
+export interface ApiOptions {
+  readonly host: RunnerHost;
+  readonly supervisor: Supervisor;
+  readonly own: readonly OwnPipeline[];
+  readonly logger: Logger;
+}
+
+/** How long `tap` waits for a batch. */
+const tapMsMax = 10_000;
+
+/** Returns the body of the HTTP answer. @throws GrpcError */
+export async function answer(options: ApiOptions, request: PipelineRequest, signal: AbortSignal): Promise<unknown> {
+  const { pipelines } = options.host.controlPlane;
+  const { tenant, verb } = request;
+  switch (verb) {
+    case 'list':
+      return { pipelines: await Promise.all((await pipelines.list(tenant)).map((record) => status(options, record))) };
+    case 'runs':
+      return { runs: await pipelines.runs(tenant) };
+    case 'file':
+      return { yaml: (await find(options, request)).yaml };
+    case 'check':
+    case 'apply':
+      return checkAndApply(options, request, signal);
+    case 'tap':
+      return tap(options, request, signal);
+    case 'status':
+      return status(options, await find(options, request));
+    default:
+      await find(options, request);
+      await changePipeline(options.host, request, (before) => before && changeOf(options, verb, before));
+      return verb === 'delete' ? {} : status(options, await find(options, request));
+  }
+}
+
+function changeOf(
+  options: ApiOptions,
+  verb: PipelineRequest['verb'],
+  before: PipelineRecord,
+): PipelineChange['change'] | undefined {
+  const running = { state: 'running', error: '' } as const;
+  if (verb === 'pause') return before.state === 'running' ? { state: 'paused' } : undefined;
+  if (verb === 'resume') return running;
+  if (verb === 'reset')
+    return { ...(before.state !== 'paused' && running), id: newPipelineId(), checkpoint: '', replayThrough: 0 };
+  if (verb === 'replay')
+    return { ...(before.state === 'completed' && running), replayThrough: progressOf(before)?.round ?? 0 };
+  refuseIfOwn(options, before);
+  return null;
+}
+
+function refuseIfOwn({ own, host }: ApiOptions, { tenant, name, isFromSettings, baseDir }: PipelineRecord): void {
+  const isFile = own.some((one) => one.tenant === tenant && one.name === name);
+  if (!isFile && !(isFromSettings && baseDir === '' && host.config.spanMetrics)) return;
+  const setting = isFile ? 'runner.files' : 'runner.spanMetrics';
+  throw new GrpcError(
+    Status.PERMISSION_DENIED,
+    `the pipeline "${name}" comes from the setting ${setting}. Pause it, or let an operator change it there`,
+  );
+}
+
+async function find(
+  { host }: ApiOptions,
+  { tenant, name }: Pick<PipelineRecord, 'tenant' | 'name'>,
+): Promise<PipelineRecord> {
+  const all = await host.controlPlane.pipelines.list(tenant);
+  const found = all.find((record) => record.name === name);
+  if (found) return found;
+  const known = all.map((record) => record.name);
+  throw new GrpcError(
+    Status.NOT_FOUND,
+    known.length > 0 ? unknown('pipeline', name, known) : `the tenant "${tenant}" has no pipelines`,
+  );
+}
+
+function status({ host, supervisor }: ApiOptions, record: PipelineRecord): Promise<PipelineStatus> {
+  return statusOf(host, record, {
+    managed: supervisor.pipelines.get(`${record.tenant}/${record.name}`),
+    isLive: supervisor.isOwn(record),
+  });
+}
+
+async function checkAndApply(
+  options: ApiOptions,
+  request: PipelineRequest,
+  signal: AbortSignal,
+): Promise<PipelineCheck> {
+  const { tenant, yaml, baseDir, verb } = request;
+  let spec: PipelineSpec;
+  try {
+    spec = readPipeline(yaml, stepTypes);
+  } catch (error) {
+    if (error instanceof PipelineFileError) return { problems: error.problems };
+    throw error;
+  }
+  const { name } = spec;
+  if (verb === 'apply' && name !== request.name)
+    return {
+      problems: [
+        {
+          line: undefined,
+          field: 'metadata.name',
+          message: `this isn't the name in the address. Send the file to /api/pipelines/${name}`,
+        },
+      ],
+    };
+  const refused = verb === 'apply' ? permissionProblems(spec, options.host.config) : [];
+  const problems = refused.length > 0 ? refused : await stepProblems(options, spec, request, signal);
+  if (problems.length > 0 || verb === 'check') return { problems };
+  await changePipeline(options.host, { tenant, name }, (before) => {
+    if (before) refuseIfOwn(options, before);
+    return withFile(before, { yaml, baseDir, isFromSettings: false });
+  });
+  return { problems, pipeline: await status(options, await find(options, { tenant, name })) };
+}
+
+async function stepProblems(
+  { host, logger }: ApiOptions,
+  spec: PipelineSpec,
+  { tenant, baseDir }: PipelineRequest,
+  signal: AbortSignal,
+): Promise<PipelineProblem[]> {
+  const monitors = new Map(spec.steps.map(({ id }) => [id, new StepMonitor(() => new ArrowMeter())]));
+  try {
+    await checkPipeline({
+      spec,
+      types: stepTypes,
+      host,
+      tenant,
+      baseDir,
+      logger,
+      signal,
+      monitors,
+      pipelineId: '',
+      epoch: 0,
+      stepBytesMax: () => 0,
+    });
+    return [];
+  } catch (error) {
+    if (!(error instanceof StepError)) throw error;
+    if (error.cause instanceof GrpcError && error.cause.code === Status.UNAVAILABLE) throw error.cause;
+    return [
+      {
+        line: error.step.line,
+        field: fieldOf(error.step),
+        message: error.reason.replace(/^line \d+, column \d+/, 'in its SQL, $&'),
+      },
+    ];
+  }
+}
+
+/** The first rows of the next batch that leaves a step, or that enters a sink. */
+async function tap(options: ApiOptions, request: PipelineRequest, signal: AbortSignal): Promise<unknown> {
+  const { tenant, name, step, limit } = request;
+  const record = await find(options, request);
+  const ids = specOf(record)?.steps.map(({ id }) => id) ?? [];
+  if (!ids.includes(step)) throw new GrpcError(Status.NOT_FOUND, unknown('step', step, ids));
+  if (record.state !== 'running')
+    throw new GrpcError(Status.FAILED_PRECONDITION, `the pipeline "${name}" is ${record.state}, so no rows flow`);
+  const taps = options.supervisor.pipelines.get(`${tenant}/${name}`)?.monitors.get(step)?.taps;
+  const { promise, resolve } = Promise.withResolvers<Batch>();
+  taps?.add(resolve);
+  try {
+    const batch = await orAfter(orAborted(promise, signal), taps ? tapMsMax : 200);
+    if (!batch) return { rows: [], batchRows: 0 };
+    return {
+      rows: jsonRows(sliceRows(batch.rows, 0, limit)),
+      batchRows: batch.rows.numRows,
+      eventType: batch.eventType,
+    };
+  } finally {
+    taps?.delete(resolve);
+  }
+}

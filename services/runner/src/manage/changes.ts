@@ -1,0 +1,65 @@
+// Changes of the pipelines in the control plane's state.
+import { randomUUID } from 'node:crypto';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { type PipelineSpec, readPipeline } from '@signaldb/pipeline';
+import type { PipelineChange, PipelineRecord } from '@signaldb/protocol';
+import type { RunnerHost } from '../host.ts';
+import { stepTypes } from '../steps/step-types.ts';
+import type { TableSourceConfig } from '../steps/table-source.ts';
+import { releaseHold } from '../tables/holds.ts';
+
+type Place = Pick<PipelineRecord, 'tenant' | 'name'>;
+
+const attemptsMax = 10;
+
+export const newPipelineId = (): string => randomUUID().replaceAll('-', '').slice(0, 16);
+
+/** Undefined if the file can't be read, for example because a newer version has stored it. */
+export function specOf({ yaml }: Pick<PipelineRecord, 'yaml'>): PipelineSpec | undefined {
+  try {
+    return readPipeline(yaml, stepTypes);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Changes a pipeline, also if its runner does so at the same time. Tables that it doesn't read any more stop keeping
+ * snapshots for it.
+ * @param changeOf returns null to delete the pipeline, and undefined to leave it as it is
+ */
+export async function changePipeline(
+  { controlPlane, catalog }: RunnerHost,
+  { tenant, name }: Place,
+  changeOf: (before: PipelineRecord | undefined) => PipelineChange['change'] | undefined,
+): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    const before = (await controlPlane.pipelines.list(tenant)).find((record) => record.name === name);
+    const change = changeOf(before);
+    if (change === undefined) return;
+    try {
+      await controlPlane.pipelines.change({ tenant, name, epoch: before?.epoch ?? 0, change });
+    } catch (error) {
+      if (error instanceof GrpcError && error.code === Status.ABORTED && attempt < attemptsMax) continue;
+      throw error;
+    }
+    const kept = change === null ? [] : sourcesOf(change.yaml ?? before?.yaml);
+    for (const { table, id } of sourcesOf(before?.yaml))
+      if (!kept.some((other) => other.table === table && other.id === id))
+        await releaseHold(catalog, tenant, table, name, id);
+    return;
+  }
+}
+
+function sourcesOf(yaml = ''): { readonly id: string; readonly table: string }[] {
+  const sources = specOf({ yaml })?.steps.filter(({ role, type }) => role === 'source' && type === 'table') ?? [];
+  return sources.map(({ id, config }) => ({ id, table: (config as TableSourceConfig).table }));
+}
+
+/** The change that gives a pipeline a file and lets it run. It keeps its positions. */
+export function withFile(
+  before: PipelineRecord | undefined,
+  file: Pick<PipelineRecord, 'yaml' | 'baseDir' | 'isFromSettings'>,
+): PipelineChange['change'] {
+  return { ...file, id: before?.id ?? newPipelineId(), state: 'running', error: '' };
+}

@@ -1,0 +1,70 @@
+import { deliveryOf, type PipelineSpec } from '@signaldb/pipeline';
+import type { PipelineRecord, PipelineStatus } from '@signaldb/protocol';
+import type { RunnerHost } from '../host.ts';
+import { deadLetterTableOf } from '../steps/dead-letters.ts';
+import { stepTypes } from '../steps/step-types.ts';
+import { loadTable } from '../tables/load-table.ts';
+import { lagOf, type TablePosition } from '../tables/positions.ts';
+import { specOf } from './changes.ts';
+import { type ManagedPipeline, progressOf } from './managed-pipeline.ts';
+
+/** The state of a pipeline with its graph. `managed` has the live figures, if this runner runs it. */
+export async function statusOf(
+  host: RunnerHost,
+  record: PipelineRecord,
+  { managed, isLive }: { readonly managed: ManagedPipeline | undefined; readonly isLive: boolean },
+): Promise<PipelineStatus> {
+  const spec = specOf(record);
+  const saved = progressOf(record);
+  const isCurrent = managed?.runId === record.runId && record.state === 'running';
+  const error = isCurrent ? managed.error : undefined;
+  const isStarted = isCurrent && managed.state.isStarted;
+  const liveState = error !== undefined ? 'retrying' : isStarted ? 'running' : 'starting';
+  const progress = (isCurrent && managed.state.done) || saved;
+  const lag = isStarted ? managed.state.lagSeconds() : isLive && spec ? await storedLag(host, record, spec) : undefined;
+  return {
+    name: record.name,
+    description: spec?.description ?? '',
+    state: record.state === 'running' ? liveState : record.state,
+    error: error ?? record.error,
+    runId: record.runId,
+    round: progress?.round ?? 0,
+    lagSeconds: lag ?? null,
+    deadLetters: progress?.deadLetters ?? 0,
+    deadLetterTable: spec ? deadLetterTableOf(spec) : '',
+    isLive,
+    steps: (spec?.steps ?? []).map((step) => {
+      const { id, role, type, inputs } = step;
+      const { rowsIn = 0, rowsOut = 0, rowsRejected = 0, meter } = (isCurrent && managed.monitors.get(id)) || {};
+      const rowsPerSecond = meter?.figures().arrow_rows_per_second ?? 0;
+      return {
+        id,
+        role,
+        type,
+        inputs,
+        delivery: deliveryOf(step, spec!, stepTypes),
+        rowsIn,
+        rowsOut,
+        rowsRejected,
+        rowsPerSecond,
+      };
+    }),
+  };
+}
+
+/** The lag of a pipeline that doesn't run, by the positions in its checkpoint. */
+async function storedLag(
+  { catalog, access }: RunnerHost,
+  record: PipelineRecord,
+  { steps }: PipelineSpec,
+): Promise<number | undefined> {
+  const lags: number[] = [];
+  for (const { id } of steps) {
+    const text = progressOf(record)?.to[`${id}/table`];
+    if (text === undefined) continue;
+    const position: TablePosition = JSON.parse(text);
+    const metadata = await loadTable(catalog, record.tenant, position.table).catch(() => undefined);
+    lags.push(lagOf(position, metadata, access.clusterKey.now()));
+  }
+  return lags.length > 0 ? Math.max(...lags) : undefined;
+}

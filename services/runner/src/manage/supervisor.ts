@@ -1,0 +1,81 @@
+import { aborted, orAfter } from '@signaldb/async';
+import type { PipelineRecord } from '@signaldb/protocol';
+import { WakeUp } from '@signaldb/runtime';
+import { type ManagedOptions, ManagedPipeline } from './managed-pipeline.ts';
+
+export interface SupervisorOptions extends Omit<ManagedOptions, 'stepBytesMax'> {
+  /** Memory for the rows that wait in all steps, in bytes. */
+  readonly bytesMax: number;
+  /** Called before each look at the pipelines, once the runner is registered. */
+  readonly applySettings: () => Promise<void>;
+}
+
+/** Changes wake the supervisor. This is for what has failed, and for new tenants. */
+const intervalMs = 5000;
+const stepBytes = { min: 256 << 10, max: 8 << 20 };
+
+/** Runs the pipelines that fall to this runner by rendezvous hashing, and stops the others. */
+export class Supervisor {
+  readonly pipelines = new Map<string, ManagedPipeline>();
+  readonly #options: SupervisorOptions;
+  readonly #closing = new AbortController();
+  readonly #changed = new WakeUp();
+  readonly #running: Promise<void>;
+
+  constructor(options: SupervisorOptions) {
+    this.#options = options;
+    this.#running = this.#keepLooking();
+  }
+
+  isOwn({ tenant, name }: Pick<PipelineRecord, 'tenant' | 'name'>): boolean {
+    const { membership } = this.#options.host;
+    return membership.pick('runner', `${tenant}/${name}`)?.serviceId === membership.serviceId;
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.#running;
+    await Promise.all([...this.pipelines.values()].map((pipeline) => pipeline.stop()));
+  }
+
+  async #keepLooking(): Promise<void> {
+    const { host, logger } = this.#options;
+    const { signal } = this.#closing;
+    const stopWatching = host.membership.onChange(() => this.#changed.wake());
+    signal.addEventListener('abort', () => this.#changed.wake());
+    await Promise.race([host.membership.ready, aborted(signal)]);
+    while (!signal.aborted) {
+      const { next } = this.#changed;
+      await this.#look().catch((err) => logger.debug({ err }, 'the pipelines cannot be listed'));
+      await orAfter(next, intervalMs);
+    }
+    stopWatching();
+  }
+
+  async #look(): Promise<void> {
+    const { host, logger, applySettings } = this.#options;
+    await applySettings().catch((err) => logger.warn({ err }, 'the pipelines of the settings cannot be stored yet'));
+    const records = await host.controlPlane.pipelines.list();
+    const wanted = new Map(
+      records
+        .filter((record) => record.state === 'running' && this.isOwn(record))
+        .map((record) => [`${record.tenant}/${record.name}`, record]),
+    );
+    for (const [key, pipeline] of this.pipelines) if (!wanted.has(key)) void pipeline.stop();
+    for (const [key, record] of wanted) (this.pipelines.get(key) ?? this.#start(record)).notice(record.epoch);
+  }
+
+  #start(record: PipelineRecord): ManagedPipeline {
+    const stepBytesMax = () => {
+      const steps = [...this.pipelines.values()].reduce((sum, { monitors }) => sum + monitors.size, 0);
+      return Math.max(stepBytes.min, Math.min(stepBytes.max, this.#options.bytesMax / steps));
+    };
+    const pipeline = new ManagedPipeline(record, { ...this.#options, stepBytesMax });
+    this.pipelines.set(pipeline.key, pipeline);
+    void pipeline.ended.then(() => {
+      this.pipelines.delete(pipeline.key);
+      this.#changed.wake();
+    });
+    return pipeline;
+  }
+}

@@ -1,0 +1,149 @@
+import type { TableMetadata } from '@signaldb/iceberg';
+import {
+  arrowBatchType,
+  duration,
+  type Emit,
+  type Position,
+  type ReadRange,
+  type Source,
+  type SourceType,
+  type StepContext,
+  type StepSpec,
+} from '@signaldb/pipeline';
+import { signalTableOf } from '@signaldb/tables';
+import type { Schema } from 'apache-arrow';
+import { z } from 'zod';
+import type { RunnerHost } from '../host.ts';
+import { holdProperty } from '../tables/holds.ts';
+import { loadTable } from '../tables/load-table.ts';
+import { firstPosition, lagOf, nextPosition, partBetween, type TablePosition } from '../tables/positions.ts';
+import { Queries, quoteName, quoteText } from '../tables/query.ts';
+
+const config = z.strictObject({
+  table: z.string().min(1),
+  from: z.enum(['now', 'beginning']).default('now'),
+  columns: z.array(z.string().min(1)).default([]),
+  where: z.string().min(1).optional(),
+  delay: duration.default(0),
+});
+export type TableSourceConfig = z.output<typeof config>;
+
+export const tableSource: SourceType<TableSourceConfig, RunnerHost> = {
+  role: 'source',
+  name: 'table',
+  description: 'the rows that are committed to a table, from now or from the beginning',
+  config,
+  canReplay: () => true,
+  outputEventTypes: () => [arrowBatchType],
+  open: async (step, context, host) => new TableSource(step, context, host),
+};
+
+/** The query for a source's rows. `from` is SQL that stands for the table. */
+export function sourceSql({ table, columns, where }: TableSourceConfig, from = quoteName(table)): string {
+  const matches = columns.map((name) => `name ${name.includes('*') ? 'GLOB' : '='} ${quoteText(name)}`);
+  const list = columns.some((name) => name.includes('*'))
+    ? `COLUMNS(lambda name: ${matches.join(' OR ')})`
+    : columns.map(quoteName).join(', ');
+  return `SELECT ${list || '*'} FROM ${from}${where ? ` WHERE\n${where}` : ''}`;
+}
+
+/** Moving a hold is a commit to the table, so it follows the position only now and then. */
+const holdLag = { snapshots: 20, ms: 60_000 };
+
+class TableSource implements Source {
+  readonly #config: TableSourceConfig;
+  readonly #context: StepContext;
+  readonly #host: RunnerHost;
+  readonly #queries: Queries;
+  readonly #hold: string;
+  #known: { readonly location: string | undefined; readonly metadata: TableMetadata | undefined } | undefined;
+  /** Where a new pipeline begins: at the table as it was when this step was opened, however long the others take. */
+  #first: TablePosition | undefined;
+  #heldAt = Number.NEGATIVE_INFINITY;
+
+  constructor({ id, config }: StepSpec<TableSourceConfig>, context: StepContext, host: RunnerHost) {
+    this.#config = config;
+    this.#context = context;
+    this.#host = host;
+    this.#queries = new Queries(host, context);
+    this.#hold = holdProperty(context.pipeline.name, id);
+  }
+
+  async describe(): Promise<Schema> {
+    const metadata = await this.#load();
+    const part = metadata && { table: this.#config.table, tableUuid: metadata['table-uuid'], snapshots: [] };
+    if (part) return (await this.#queries.all({ sql: sourceSql(this.#config), part })).schema;
+    const { table } = this.#config;
+    if (!signalTableOf(table))
+      throw new Error(`there is no table "${table}". Create it, or correct the name and its case`);
+    return (await this.#queries.all({ sql: `FROM (${sourceSql(this.#config)}\n) LIMIT 0` })).schema;
+  }
+
+  async poll(from: Position | undefined): Promise<'ready' | 'idle'> {
+    const position = this.#parse(from);
+    const metadata = await this.#load();
+    if (position?.uuid && metadata) await this.#keepSnapshots(position, metadata);
+    return JSON.stringify(this.#next(position, metadata, 1)) === from ? 'idle' : 'ready';
+  }
+
+  async read(range: ReadRange, emit: Emit): Promise<Position> {
+    const from = this.#parse(range.from);
+    const metadata = await this.#load();
+    const to = range.to === undefined ? this.#next(from, metadata, range.rowsMax) : this.#parse(range.to);
+    const part = from?.uuid && to && partBetween(from, to, this.#existing(metadata));
+    if (part)
+      for await (const rows of this.#queries.rows({ sql: sourceSql(this.#config), part }))
+        await emit({ eventType: arrowBatchType, rows });
+    return range.to ?? JSON.stringify(to);
+  }
+
+  lagSeconds(position: Position | undefined): number {
+    const at = this.#parse(position);
+    return at ? lagOf(at, this.#known?.metadata, this.#host.access.clusterKey.now()) : 0;
+  }
+
+  /** The first round reads nothing. It only fixes where the reading begins. */
+  #next(from: TablePosition | undefined, metadata: TableMetadata | undefined, rowsMax: number): TablePosition {
+    const { table, delay } = this.#config;
+    if (!from) return this.#first!;
+    const untilMs = delay > 0 ? this.#host.access.clusterKey.now() - delay : Number.POSITIVE_INFINITY;
+    if (from.uuid) return nextPosition(from, this.#existing(metadata), rowsMax, untilMs);
+    // A signal's table appears with its first rows, all of which are new.
+    const isWhole = metadata?.snapshots.every((snapshot) => snapshot['sequence-number'] <= metadata.snapshots.length);
+    return isWhole ? { ...from, uuid: metadata!['table-uuid'] } : firstPosition(table, metadata, 'beginning');
+  }
+
+  #existing(metadata: TableMetadata | undefined): TableMetadata {
+    if (!metadata) throw new Error(`the table ${this.#config.table} was dropped or renamed`);
+    return metadata;
+  }
+
+  /** A position in another table, which the step had before its file was changed, counts as none. */
+  #parse(position: Position | undefined): TablePosition | undefined {
+    const parsed: TablePosition | undefined = position === undefined ? undefined : JSON.parse(position);
+    return parsed?.table === this.#config.table ? parsed : undefined;
+  }
+
+  /** The name of the metadata file shows whether the table has changed, and is much smaller. */
+  async #load(): Promise<TableMetadata | undefined> {
+    const { tenant } = this.#context;
+    const { table } = this.#config;
+    const location = (await this.#host.controlPlane.tableLocations(tenant)).get(table);
+    if (!this.#known || this.#known.location !== location)
+      this.#known = { location, metadata: await loadTable(this.#host.catalog, tenant, table) };
+    this.#first ??= firstPosition(table, this.#known.metadata, this.#config.from);
+    return this.#known.metadata;
+  }
+
+  async #keepSnapshots({ sequence, filesDone, uuid }: TablePosition, metadata: TableMetadata): Promise<void> {
+    const first = filesDone === undefined ? sequence + 1 : sequence;
+    const behind = first - Number(metadata.properties[this.#hold]);
+    const mayWait = behind > 0 && behind < holdLag.snapshots && performance.now() - this.#heldAt < holdLag.ms;
+    if (behind === 0 || mayWait || uuid !== metadata['table-uuid']) return;
+    await this.#host.catalog.commitTable(this.#context.tenant, this.#config.table, {
+      requirements: [{ type: 'assert-table-uuid', uuid }],
+      updates: [{ action: 'set-properties', updates: { [this.#hold]: String(first) } }],
+    });
+    this.#heldAt = performance.now();
+  }
+}

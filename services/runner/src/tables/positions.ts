@@ -1,0 +1,135 @@
+// A reader's place in the history of a table, and which files lie between two places.
+import { ancestors, currentSnapshot, type Snapshot, type TableMetadata } from '@signaldb/iceberg';
+import { PermanentError } from '@signaldb/pipeline';
+import type { TablePart } from '@signaldb/protocol';
+
+/** Everything up to a snapshot has been read. */
+export interface TablePosition {
+  readonly table: string;
+  /** Empty if the table didn't exist. */
+  readonly uuid: string;
+  /** Empty if the table had none. */
+  readonly snapshot: string;
+  readonly sequence: number;
+  /** Only while the rows that the table had at the start are read: how many files of the snapshot are done. */
+  readonly filesDone?: number;
+}
+
+export function positionAt(
+  table: string,
+  metadata: TableMetadata | undefined,
+  snapshot: Snapshot | undefined,
+): TablePosition {
+  const uuid = metadata?.['table-uuid'] ?? '';
+  return {
+    table,
+    uuid,
+    snapshot: String(snapshot?.['snapshot-id'] ?? ''),
+    sequence: snapshot?.['sequence-number'] ?? 0,
+  };
+}
+
+/** The position before all rows that the table has now, or after them. */
+export function firstPosition(
+  table: string,
+  metadata: TableMetadata | undefined,
+  from: 'beginning' | 'now',
+): TablePosition {
+  const snapshot = metadata && currentSnapshot(metadata);
+  return { ...positionAt(table, metadata, snapshot), ...(snapshot && from === 'beginning' && { filesDone: 0 }) };
+}
+
+/**
+ * A commit that removes files adds others with rows that the table had before: compaction, retention, an erasure. A commit
+ * to a primary-key table is an `overwrite` that removes none.
+ */
+const addsRows = ({ summary }: Snapshot): boolean =>
+  summary.operation === 'append' ||
+  (summary.operation === 'overwrite' &&
+    !Number(summary['deleted-data-files']) &&
+    Number(summary['added-data-files']) > 0);
+
+function lost(position: TablePosition, what: string): PermanentError {
+  return new PermanentError(
+    `the table ${position.table} ${what}, so its new rows can't be told from the old ones. "signaldb pipelines reset" starts the pipeline anew`,
+  );
+}
+
+/** The snapshots after a position, oldest first. @throws PermanentError if some of them are gone */
+function snapshotsAfter(position: TablePosition, metadata: TableMetadata): Snapshot[] {
+  if (metadata['table-uuid'] !== position.uuid) throw lost(position, 'was dropped and created again');
+  const current = metadata['current-snapshot-id'] ?? undefined;
+  if (String(currentSnapshot(metadata)?.['snapshot-id'] ?? '') === position.snapshot) return [];
+  const found: Snapshot[] = [];
+  for (const snapshot of current === undefined ? [] : ancestors(metadata, current)) {
+    found.push(snapshot);
+    if (String(snapshot['parent-snapshot-id'] ?? '') === position.snapshot) return found.reverse();
+  }
+  throw lost(
+    position,
+    'was rolled back, or has lost snapshots that the pipeline had not read (see writer.snapshotsHeldMax)',
+  );
+}
+
+function snapshotAt(position: TablePosition, metadata: TableMetadata): Snapshot {
+  const found = metadata.snapshots.find((snapshot) => String(snapshot['snapshot-id']) === position.snapshot);
+  if (!found) throw lost(position, 'has lost the snapshot that the pipeline was reading (see writer.snapshotsHeldMax)');
+  return found;
+}
+
+/** The end of a round of about `rowsMax` rows. Rounds consist of whole files, and take no snapshot after `untilMs`. */
+export function nextPosition(
+  from: TablePosition,
+  metadata: TableMetadata,
+  rowsMax: number,
+  untilMs: number,
+): TablePosition {
+  const { filesDone, ...whole } = from;
+  if (filesDone !== undefined) {
+    const { summary } = snapshotAt(from, metadata);
+    const files = Number(summary['total-data-files']);
+    const end = filesDone + Math.max(1, Math.floor((rowsMax * files) / Number(summary['total-records'])));
+    // Other engines may leave the totals out.
+    return end < files ? { ...whole, filesDone: end } : whole;
+  }
+  let last: Snapshot | undefined;
+  let rows = 0;
+  for (const snapshot of snapshotsAfter(from, metadata)) {
+    rows += addsRows(snapshot) ? Number(snapshot.summary['added-records'] ?? 0) : 0;
+    if (snapshot['timestamp-ms'] > untilMs || (last && rows > rowsMax)) break;
+    last = snapshot;
+  }
+  return last ? positionAt(from.table, metadata, last) : from;
+}
+
+/** The files between two positions. Undefined if there are none. */
+export function partBetween(from: TablePosition, to: TablePosition, metadata: TableMetadata): TablePart | undefined {
+  const table = { table: from.table, tableUuid: from.uuid };
+  if (from.filesDone !== undefined) {
+    snapshotAt(from, metadata);
+    return {
+      ...table,
+      snapshots: [{ id: from.snapshot, afterSequence: -1 }],
+      firstFile: from.filesDone,
+      endFile: to.filesDone,
+    };
+  }
+  const snapshots: { id: string; afterSequence: number }[] = [];
+  let afterSequence = from.sequence;
+  for (const snapshot of snapshotsAfter(from, metadata).filter((one) => one['sequence-number'] <= to.sequence)) {
+    // The last snapshot of an unbroken run of additions lists the files of all of them.
+    if (!addsRows(snapshot)) afterSequence = snapshot['sequence-number'];
+    else if (snapshots.at(-1)?.afterSequence === afterSequence) snapshots.at(-1)!.id = String(snapshot['snapshot-id']);
+    else snapshots.push({ id: String(snapshot['snapshot-id']), afterSequence });
+  }
+  return snapshots.length > 0 ? { ...table, snapshots } : undefined;
+}
+
+/** The age of the oldest commit with rows after a position, in seconds. */
+export function lagOf(position: TablePosition, metadata: TableMetadata | undefined, nowMs: number): number {
+  const after = position.filesDone === undefined ? position.sequence : position.sequence - 1;
+  const oldest = metadata?.snapshots.find(
+    (snapshot) => snapshot['sequence-number'] > after && (position.filesDone !== undefined || addsRows(snapshot)),
+  );
+  return oldest ? Math.max(0.001, (nowMs - oldest['timestamp-ms']) / 1000) : 0;
+}

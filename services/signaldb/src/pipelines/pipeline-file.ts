@@ -1,0 +1,26 @@
+import { resolve } from 'node:path';
+import { PipelineFileError, type PipelineSpec, problemText, readPipeline } from '@signaldb/pipeline';
+import type { PipelineProblem } from '@signaldb/protocol';
+import { stepTypes } from '@signaldb/runner';
+import { callerDir, InputError, readTextFile } from '@signaldb/runtime';
+
+/** Prints each problem on a line of its own, and ends the command. */
+export function refuse(file: string, problems: readonly PipelineProblem[]): never {
+  for (const problem of problems) process.stderr.write(`${problemText(problem, file)}\n`);
+  throw new Error(`${file} has ${problems.length === 1 ? 'a problem' : `${problems.length} problems`}.`);
+}
+
+/** Reads a file that the user has named. */
+export function readFileWith<T>(file: string, read: (text: string) => T): { path: string; text: string; content: T } {
+  const path = resolve(callerDir(), file);
+  try {
+    const text = readTextFile(path);
+    return { path, text, content: read(text) };
+  } catch (error) {
+    if (error instanceof PipelineFileError) refuse(file, error.problems);
+    throw error instanceof InputError ? new Error(error.in(file)) : error;
+  }
+}
+
+export const readPipelineFile = (file: string): { path: string; text: string; content: PipelineSpec } =>
+  readFileWith(file, (text) => readPipeline(text, stepTypes));

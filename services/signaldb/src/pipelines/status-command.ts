@@ -1,0 +1,51 @@
+import { pause } from '@signaldb/async';
+import { clusterCommandConfig, flag, withCluster } from '@signaldb/operations';
+import { type Command, defineConfig, z } from '@signaldb/runtime';
+import { apiConfig, print } from './api-client.ts';
+import { listPipelines } from './manage-commands.ts';
+import { pipelinesText } from './status-text.ts';
+
+const added = defineConfig({
+  url: apiConfig.shape.url,
+  watch: flag('Print it again until Ctrl-C'),
+  watchIntervalMs: z.number().int().min(100).default(2000).describe('Time between two views, in milliseconds'),
+});
+const whole = defineConfig({ ...apiConfig.shape, ...clusterCommandConfig, ...added.shape, json: flag('') });
+type Config = z.output<typeof whole>;
+
+/** Adds the pipelines and `--watch` to the command `status`. */
+export function withPipelines(status: Command): Command {
+  return {
+    ...status,
+    config: defineConfig({ ...status.config.shape, ...added.shape }),
+    async run(context) {
+      const config = context.config as Config;
+      const view = async () => {
+        await status.run(context);
+        if (!config.json) await printPipelines(config);
+      };
+      if (!config.watch) return view();
+      for (; process.stdout.writable; await pause(config.watchIntervalMs)) {
+        if (process.stdout.isTTY) process.stdout.write('\x1b[H\x1b[2J');
+        await view().catch((error: Error) => print(error.message));
+      }
+    },
+  };
+}
+
+async function printPipelines(config: Config): Promise<void> {
+  // A control plane of an earlier version has no pipelines.
+  const records = await withCluster(config, (plane) => plane.pipelines.list().catch(() => []));
+  const { address } = config.controlPlane;
+  const host =
+    (address && URL.parse(address.includes('://') ? address.split(',')[0]! : `grpc://${address}`)?.hostname) ||
+    config.router.host;
+  for (const [tenant, own] of Map.groupBy(records, (record) => record.tenant)) {
+    const text = await listPipelines({ ...config, tenant, router: { ...config.router, host } }).then(
+      pipelinesText,
+      (error: Error) =>
+        `${own.map(({ name, state }) => `${name} (${state})`).join(', ')}. No figures: ${error.message}`,
+    );
+    print(`\nPipelines of ${tenant}\n${text}`);
+  }
+}

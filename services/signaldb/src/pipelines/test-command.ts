@@ -1,0 +1,138 @@
+// `signaldb test`: sample rows in, expected rows out. It runs the real steps, in a SignalDB with an empty temporary folder.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { defaultTenant } from '@signaldb/access';
+import { connectFlight } from '@signaldb/flight';
+import { createFlightSqlClient } from '@signaldb/flight-sql';
+import { deadLettersType, type PipelineSpec, TypedYaml, unknown } from '@signaldb/pipeline';
+import type { JsonRows } from '@signaldb/protocol';
+import { runOnSamples } from '@signaldb/runner';
+import { defineCommand, defineConfig, loadConfig, z } from '@signaldb/runtime';
+import { signaldbConfig } from '../config.ts';
+import { print } from './api-client.ts';
+import { withLocalServer } from './local-server.ts';
+import { readFileWith, readPipelineFile } from './pipeline-file.ts';
+
+type Row = JsonRows[number];
+
+const rowsByStep = z.record(z.string(), z.array(z.record(z.string(), z.unknown())));
+const testFile = z.strictObject({
+  setup: z.array(z.string()).default([]),
+  input: rowsByStep,
+  expect: rowsByStep.refine((steps) => Object.keys(steps).length > 0, 'name a step and its rows'),
+});
+
+function readTest(text: string, { steps }: PipelineSpec): z.output<typeof testFile> {
+  const yaml = new TypedYaml(text, { keepsNulls: true });
+  const test = yaml.read([], testFile);
+  const ids = {
+    input: steps.filter(({ role }) => role === 'source').map(({ id }) => id),
+    expect: steps.map(({ id }) => id),
+  };
+  for (const part of ['input', 'expect'] as const)
+    for (const id of Object.keys(test?.[part] ?? {}))
+      if (!ids[part].includes(id))
+        yaml.report([part, id], unknown(part === 'input' ? 'source' : 'step', id, ids[part]));
+  yaml.throwProblems();
+  return test!;
+}
+
+const portFlags = [
+  'acceptor-otlp-grpc',
+  'acceptor-otlp-http',
+  'acceptor-flight',
+  'router-http',
+  'router-flight',
+  'flowctl-grpc',
+  'flowctl-http',
+];
+
+export const testCommand = defineCommand({
+  name: 'test',
+  parameters: ['[file]', '[test file]'],
+  description: 'runs a pipeline on sample rows and compares the result; it needs no server',
+  config: defineConfig({}),
+  shows: [],
+  async run({ parameters: [file = 'pipeline.yaml', samples = `${file.replace(/\.ya?ml$/, '')}.test.yaml`] }) {
+    const { path, content: spec } = readPipelineFile(file);
+    const { setup, input, expect } = readFileWith(samples, (text) => readTest(text, spec)).content;
+    const dataDir = mkdtempSync(join(tmpdir(), 'signaldb-test-'));
+    // The user's settings are left out, because they may name a real object store.
+    const argv = [
+      '--data-dir',
+      dataDir,
+      '--log-level',
+      'error',
+      ...portFlags.flatMap((name) => [`--${name}-port`, '0']),
+    ];
+    let failed: number | undefined;
+    await withLocalServer(loadConfig(signaldbConfig, { env: {}, argv }), async ({ router, runner }, logger) => {
+      await runSetup(router.flightPort, setup);
+      const run = {
+        spec,
+        tenant: defaultTenant,
+        baseDir: dirname(path),
+        logger,
+        input: new Map(Object.entries(input)),
+      };
+      const seen = await runOnSamples(runner.host!, run);
+      // Rejected rows fail the test, unless it expects them.
+      const letters = spec.steps.find(({ type }) => type === deadLettersType)!.id;
+      const checks = Object.entries({ ...(seen.get(letters)!.length > 0 && { [letters]: [] }), ...expect });
+      failed = checks.filter(([id, rows]) => !compare(id, rows, seen.get(id)!)).length;
+    }).finally(() => rmSync(dataDir, { recursive: true, force: true }));
+    if (failed !== 0)
+      throw new Error(
+        failed
+          ? `${samples}: the rows of ${failed === 1 ? 'one step' : `${failed} steps`} differ.`
+          : 'The test was stopped.',
+      );
+  },
+});
+
+async function runSetup(port: number, statements: readonly string[]): Promise<void> {
+  const flight = connectFlight(`grpc://127.0.0.1:${port}`);
+  try {
+    for (const [i, sql] of statements.entries())
+      await createFlightSqlClient(flight)
+        .update(sql)
+        .catch((error: { details: string }) => {
+          throw new Error(`setup[${i}]: ${error.details}`);
+        });
+  } finally {
+    await flight.close();
+  }
+}
+
+/** Rows may come in any order. Only the columns that an expected row names are compared. */
+function compare(id: string, expected: JsonRows, actual: JsonRows): boolean {
+  const left = [...actual];
+  // Rows that name more columns choose first, so that a less exact one can't take their match.
+  const missing = expected
+    .toSorted((a, b) => Object.keys(b).length - Object.keys(a).length)
+    .filter((row) => {
+      const at = left.findIndex((found) =>
+        Object.entries(row).every(([name, value]) => name in found && isSame(value, found[name])),
+      );
+      if (at >= 0) left.splice(at, 1);
+      return at < 0;
+    });
+  const isOk = missing.length + left.length === 0;
+  print(`${isOk ? 'ok  ' : 'FAIL'} ${id}: ${actual.length} ${actual.length === 1 ? 'row' : 'rows'}`);
+  const shown = (row: Row) => JSON.stringify(row, (name, value) => (name === 'payload' ? undefined : value));
+  for (const row of missing) print(`  missing:    ${shown(row)}`);
+  for (const row of left) print(`  unexpected: ${shown(row)}`);
+  return isOk;
+}
+
+function isSame(expected: unknown, actual: unknown): boolean {
+  if (expected === null || actual === null) return expected === actual;
+  if (typeof expected === 'object' || typeof actual === 'object')
+    return JSON.stringify(expected) === JSON.stringify(actual);
+  const [a, b] = [String(expected), String(actual)];
+  if (/^\d{4}-\d\d-\d\dT.*Z$/.test(b))
+    return Date.parse(/(Z|[+-]\d\d:\d\d|^.{10})$/.test(a) ? a : `${a}Z`) === Date.parse(b);
+  const isFraction = /^-?\d*\.\d+(e[+-]?\d+)?$/.test(a) || /^-?\d*\.\d+(e[+-]?\d+)?$/.test(b);
+  return a === b || (isFraction && Math.abs(Number(a) - Number(b)) <= 1e-9 * Math.abs(Number(b)));
+}

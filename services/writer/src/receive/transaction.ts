@@ -1,0 +1,150 @@
+// Commits the rows of a pipeline's round in one snapshot, together with the round's number. These rows need no
+// write-ahead log: until the commit, the pipeline's source can read them again.
+import type { CallContext, FlightMessage } from '@signaldb/flight';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { appendFiles, type TableMetadata } from '@signaldb/iceberg';
+import { producerMarkOf, producerProperty, type TransactionMessage, transactionMessage } from '@signaldb/protocol';
+import type { RecordBatch } from 'apache-arrow';
+import { isUnstorable } from '../columns/table-layout.ts';
+import { type ColdFile, discardColdFiles, storeSources } from '../commit/cold-files.ts';
+import { encodedSource } from '../commit/sources.ts';
+import type { ReceivedRows } from '../rows/runs.ts';
+import { commitRetry } from '../table/table-state.ts';
+import type { TableWriter } from '../table/table-writer.ts';
+import type { WriterContext } from '../writer-context.ts';
+import { withVersions } from './row-versions.ts';
+import type { WriteStreams } from './write-stream.ts';
+
+type Of<Kind> = Extract<TransactionMessage, { kind: Kind }>;
+
+/** Rows are written to files when this many bytes wait, so a transaction may be larger than the memory. */
+const waitingBytesMax = 8 << 20;
+
+/** Serves one transaction. Its only answer means that the table has the round. */
+export async function* serveTransaction(
+  { context, tables }: WriteStreams,
+  messages: AsyncIterable<FlightMessage>,
+  call: CallContext,
+): AsyncGenerator<Uint8Array> {
+  let transaction: Transaction | undefined;
+  try {
+    for await (const { appMetadata, batch } of messages) {
+      const message = appMetadata?.length ? transactionMessage.parse(appMetadata) : undefined;
+      if (message?.kind === 'opening')
+        transaction ??= new Transaction(
+          context,
+          tables.get(message.tenant, message.tableName, message.tableUuid),
+          message,
+        );
+      if (!message && !batch) continue;
+      if (!transaction) throw new GrpcError(Status.INVALID_ARGUMENT, 'transaction: it has to begin with its opening');
+      if (batch) await transaction.add(batch, call.signal);
+      if (message?.kind !== 'commit') continue;
+      await transaction.commit(message);
+      yield Buffer.from('{}');
+      return;
+    }
+  } catch (error) {
+    if (error instanceof GrpcError) throw error;
+    const code = isUnstorable(error) ? Status.INVALID_ARGUMENT : Status.UNAVAILABLE;
+    throw new GrpcError(code, `the rows were not committed: ${(error as Error).message}`);
+  } finally {
+    await transaction?.close();
+  }
+}
+
+/** The table has the round already. */
+class RepeatedRoundError extends Error {}
+
+class Transaction {
+  readonly #context: WriterContext;
+  readonly #table: TableWriter;
+  readonly #producer: string;
+  /** Files that no snapshot can list. */
+  #unused: ColdFile[] = [];
+  #waiting: RecordBatch[] = [];
+  #waitingBytes = 0;
+  #batches = 0;
+  #versionMs = 0;
+  #tableUuid: string | undefined;
+
+  constructor(context: WriterContext, table: TableWriter, { producer }: Of<'opening'>) {
+    this.#context = context;
+    this.#table = table;
+    this.#producer = producer;
+  }
+
+  async add(batch: RecordBatch, signal: AbortSignal): Promise<void> {
+    if (batch.numRows === 0) return;
+    const { state, catalogTurn, drops } = this.#table;
+    if (++this.#batches === 1) {
+      this.#versionMs = Math.ceil(this.#context.now());
+      await drops.discardIfDropped();
+      await catalogTurn.run(() => state.open(this.#received(batch)));
+      this.#tableUuid = state.metadata['table-uuid'];
+      // A later round has to replace the rows of an earlier one, whatever the clocks of the writers say.
+      const before = producerMarkOf(state.metadata.properties, this.#producer);
+      this.#versionMs = Math.max(this.#versionMs, (before?.versionMs ?? 0) + 1);
+    }
+    this.#waiting.push(withVersions(this.#producer, this.#received(batch)).batch);
+    this.#waitingBytes += batch.data.byteLength;
+    if (this.#waitingBytes < waitingBytesMax) return;
+    await this.#store();
+    await this.#context.guard.room(signal);
+  }
+
+  async commit({ round, checkpoint }: Of<'commit'>): Promise<void> {
+    if (this.#batches === 0) return;
+    await this.#store();
+    const { catalog, store, reader, keys, metrics, now, stopping: signal } = this.#context;
+    const { state, catalogTurn, tenant: ns, name } = this.#table;
+    await keys.prepare(state.metadata);
+    const files = this.#unused.map(({ dataFile }) => dataFile);
+    const property = producerProperty(this.#producer);
+    const mark = JSON.stringify({ round, checkpoint, versionMs: this.#versionMs });
+    // The commit succeeds only on the snapshot for which it was prepared, so no other commit of the round can slip in.
+    const updates = async (base: TableMetadata) => {
+      if (base['table-uuid'] !== this.#tableUuid) throw new Error(`the table ${name} was dropped`);
+      if ((producerMarkOf(base.properties, this.#producer)?.round ?? 0) >= round) throw new RepeatedRoundError();
+      return [{ action: 'set-properties' as const, updates: { [property]: mark } }];
+    };
+    // An attempt that fails may have succeeded. Otherwise, its files are deleted as orphans.
+    this.#unused = [];
+    const startedAt = performance.now();
+    try {
+      await catalogTurn.run(async () => {
+        const target = { catalog, store, reader, ns, table: state.name, base: state.base, now, signal };
+        const deletes = keys.deletesOf(state.metadata, files);
+        state.update(await appendFiles({ ...target, files, deletes, updates, retry: commitRetry }));
+      });
+    } catch (error) {
+      if (error instanceof RepeatedRoundError) return;
+      throw error;
+    }
+    const total = (key: 'record-count' | 'file-size-in-bytes') => files.reduce((sum, file) => sum + file[key], 0);
+    metrics.committed(name, total('record-count'), total('file-size-in-bytes'), (performance.now() - startedAt) / 1000);
+  }
+
+  close(): Promise<void> {
+    return discardColdFiles(this.#context, this.#unused.splice(0));
+  }
+
+  #received(batch: RecordBatch): ReceivedRows {
+    const lsn = this.#batches;
+    const runs = [{ lsn, rows: batch.numRows, acceptedMs: this.#versionMs, repeatKeys: [] }];
+    return { batch, firstLsn: lsn, lastLsn: lsn, runs };
+  }
+
+  async #store(): Promise<void> {
+    const batches = this.#waiting.splice(0);
+    this.#waitingBytes = 0;
+    if (batches.length === 0) return;
+    const { state, catalogTurn } = this.#table;
+    const fitted = batches.map((batch) => state.planned.fit(batch));
+    const { parts, schemas } = await state.layout.encode(this.#context.encoder, fitted);
+    await catalogTurn.run(async () => {
+      for (const schema of schemas) await state.evolve(schema, this.#context.stopping);
+    });
+    this.#unused.push(...(await storeSources(this.#context, state.metadata, parts.map(encodedSource), () => true)));
+  }
+}
