@@ -124,9 +124,9 @@ export function listLabelValues(store: MetricStore, listing: Listing, label: str
     }
   };
   const ofStreams: Collector['ofStreams'] = (index) => {
-    const { names, values, resources, attributes, setSizes } = index.data;
+    const { names, labelNames, values, resources, attributes, setSizes } = index.data;
     const name = names.indexOf(label);
-    if (name < 0) return undefined;
+    if (values.every((value, i) => labelNames[i] !== name || texts.has(value))) return undefined;
     const usesResource = isPromoted(store, label);
     const [first, second] = isIdentifying(label) ? [resources, attributes] : [attributes, resources];
     /** For each set: 1 if it lacks the label, 2 if its value was taken. */

@@ -1,7 +1,8 @@
 // The samples of a selector, in batches of whole series. The indexes say which rows each stream has. Then the streams are
 // divided into batches, and each batch copies its rows from the groups that have some.
 import type { Labels, Selection, SeriesSource, StoredSeries } from '@signaldb/promql';
-import { copyOf, mergeSamples } from './select/merge-samples.ts';
+import type { FoundSeries } from './select/found-series.ts';
+import { concatSamples, orderOf, sortSamples } from './select/merge-samples.ts';
 import { type Plan, type PlannedGroup, planReads, tooManySamples } from './select/plan.ts';
 import { fetchAhead, type MetricStore, type Times } from './select/point-groups.ts';
 import { fetchRows } from './select/read-rows.ts';
@@ -101,50 +102,77 @@ function targetSamples(
   return { labels, timesMs, values, histograms: undefined, stale: undefined, deltaStartsMs: undefined };
 }
 
+/** Collects the series of one batch after the other. A series that several streams have waits for the last of them. */
+class Assembly {
+  complete: StoredSeries[] = [];
+  readonly #found: FoundSeries;
+  readonly #samplesMax: number;
+  readonly #waiting = new Map<number, StoredSeries[]>();
+  #waitingSamples = 0;
+
+  constructor(found: FoundSeries, samplesMax: number) {
+    this.#found = found;
+    this.#samplesMax = samplesMax;
+  }
+
+  addStream(stream: StreamSamples, series: readonly number[], numbers: Float64Array): void {
+    const { histograms } = stream;
+    const timesMs = stream.section(numbers, 0);
+    const stale = stream.stale?.subarray(0, stream.length);
+    const deltaStartsMs = stream.selected.metric.isDelta ? stream.section(numbers, series.length + 1) : undefined;
+    const order = stream.isOrdered ? undefined : orderOf(timesMs);
+    for (let i = 0; i < series.length; i++) {
+      const labels = this.#found.labels[series[i]!]!;
+      const part = { labels, timesMs, values: stream.section(numbers, i + 1), histograms, stale, deltaStartsMs };
+      this.add(order ? sortSamples(part, order) : part, series[i]!);
+    }
+  }
+
+  add(part: StoredSeries, number: number): void {
+    let series = part;
+    const earlier = this.#waiting.size > 0 ? this.#waiting.get(number) : undefined;
+    if (--this.#found.sources[number]! > 0) {
+      this.#waitingSamples += part.values.length;
+      if (this.#waitingSamples > this.#samplesMax) throw tooManySamples(this.#samplesMax);
+      // The next batch overwrites the part's arrays.
+      const copy = concatSamples([part]);
+      if (earlier) earlier.push(copy);
+      else this.#waiting.set(number, [copy]);
+      return;
+    }
+    if (earlier) {
+      this.#waiting.delete(number);
+      for (const { values } of earlier) this.#waitingSamples -= values.length;
+      const all = concatSamples([...earlier, part]);
+      series = sortSamples(all, orderOf(all.timesMs));
+    }
+    if (series.values.length > 0) this.complete.push(series);
+  }
+}
+
 async function* select(store: MetricStore, selection: Selection): AsyncGenerator<StoredSeries[]> {
   const { samplesMax } = store;
   const times = { startMs: selection.startMs, endMs: selection.endMs };
   const plan = await planReads(store, new Selector(store, selection.matchers), times, selection.seriesMax);
-  const { streams, labels, sources } = plan.found;
+  const { found, targets } = plan;
   const batches = divide(plan, samplesMax);
   // The evaluator drops each batch before it asks for the next, so all of them use the same array.
   const numbers = new Float64Array(batches.reduce((size, batch) => Math.max(size, batch.size), 0));
-  /** The parts of series that have further streams in later batches. */
-  const incomplete = new Map<number, StoredSeries[]>();
-  let waitingSamples = 0;
+  const assembly = new Assembly(found, samplesMax);
   for (let batch = batches.shift(); batch; batch = batches.shift()) {
     await readBatch(store, batch, numbers, times);
-    const complete: StoredSeries[] = [];
-    const take = (part: StoredSeries, number: number, isOrdered: boolean): void => {
-      let series = part;
-      const earlier = incomplete.size > 0 ? incomplete.get(number) : undefined;
-      if (--sources[number]! > 0) {
-        waitingSamples += part.values.length;
-        if (waitingSamples > samplesMax) throw tooManySamples(samplesMax);
-        if (earlier) earlier.push(copyOf(part));
-        else incomplete.set(number, [copyOf(part)]);
-        return;
-      }
-      if (earlier) {
-        incomplete.delete(number);
-        for (const { values } of earlier) waitingSamples -= values.length;
-        series = mergeSamples([...earlier, part]);
-      } else if (!isOrdered) series = mergeSamples([part]);
-      if (series.values.length > 0) complete.push(series);
-    };
-    for (const [i, stream] of batch.streams.entries()) {
-      const { series } = streams[batch.firstStream + i]!;
-      const spansMs = plan.targets.get(batch.firstStream + i);
-      if (spansMs) take(targetSamples(labels[series[0]!]!, spansMs, times, samplesMax), series[0]!, true);
-      else
-        stream.series(
-          numbers,
-          (output) => labels[series[output]!]!,
-          (part, output) => take(part, series[output]!, stream.isOrdered),
-        );
+    for (let i = 0; i < batch.streams.length; i++) {
+      const { series } = found.streams[batch.firstStream + i]!;
+      const spansMs = targets.get(batch.firstStream + i);
+      if (!spansMs) assembly.addStream(batch.streams[i]!, series, numbers);
+      else assembly.add(targetSamples(found.labels[series[0]!]!, spansMs, times, samplesMax), series[0]!);
       if ((i & 255) === 255) await store.slice.pause();
+      // Streams of target_info have no rows, so the size of a batch doesn't limit them.
+      if (spansMs || i === batch.streams.length - 1) {
+        yield assembly.complete;
+        assembly.complete = [];
+      }
     }
-    if (complete.length > 0) yield complete;
   }
 }
 

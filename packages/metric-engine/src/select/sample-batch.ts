@@ -1,6 +1,6 @@
 // Copies the rows of some streams into flat arrays. The series of one stream share their times.
 import { type Codes, type Column, pathOf, type RowGroup } from '@signaldb/columns';
-import type { Histogram, Labels, StoredSeries } from '@signaldb/promql';
+import type { Histogram } from '@signaldb/promql';
 import { countOf, millisecondsOf, numberAt, timeMsAt } from '../rows/cells.ts';
 import type { Metric } from '../rows/metric.ts';
 import { histogramAt, histogramPaths } from '../rows/native-histogram.ts';
@@ -60,21 +60,9 @@ export class StreamSamples {
     return this.start + section * this.capacity + this.length;
   }
 
-  /** The stream's series, as views into `numbers`. */
-  series(
-    numbers: Float64Array,
-    labelsOf: (output: number) => Labels,
-    take: (series: StoredSeries, output: number) => void,
-  ): void {
-    const { length, capacity, histograms } = this;
-    const { buffer } = numbers;
-    const { outputs, metric } = this.selected;
-    const section = (i: number) => new Float64Array(buffer, 8 * (this.start + i * capacity), length);
-    const timesMs = section(0);
-    const stale = this.stale?.subarray(0, length);
-    const deltaStartsMs = metric.isDelta ? section(outputs.length + 1) : undefined;
-    for (let i = 0; i < outputs.length; i++)
-      take({ labels: labelsOf(i), timesMs, values: section(i + 1), histograms, stale, deltaStartsMs }, i);
+  /** The samples of a section, as a view into `numbers`. */
+  section(numbers: Float64Array, section: number): Float64Array {
+    return new Float64Array(numbers.buffer, 8 * (this.start + section * this.capacity), this.length);
   }
 }
 

@@ -1,9 +1,9 @@
 // Builds the index of a row group from its columns.
-import type { Columns, RowGroup } from '@signaldb/columns';
+import type { Codes, Column, Columns, RowGroup } from '@signaldb/columns';
 import { millisecondsOf } from '../rows/cells.ts';
 import { type Metric, metricAt, metricColumns, metricPaths, targetInfo } from '../rows/metric.ts';
-import { distinctRows } from './distinct-rows.ts';
-import { GroupIndex, narrow, tickOf } from './group-index.ts';
+import { type DistinctRows, distinctRows } from './distinct-rows.ts';
+import { GroupIndex, type GroupSummary, narrow, tickOf } from './group-index.ts';
 import { Numbering } from './hashes.ts';
 import { isAttributePath, LabelSets } from './label-sets.ts';
 
@@ -15,34 +15,8 @@ export function indexedPaths(table: string, { leaves }: Pick<RowGroup, 'leaves'>
   );
 }
 
-/** The streams that were found, before they are sorted by metric. */
-class Streams {
-  readonly metrics: number[] = [];
-  readonly resources: number[] = [];
-  readonly attributes: number[] = [];
-  readonly rowStarts: number[] = [];
-  readonly rowCounts: number[] = [];
-  readonly firstTimesMs: number[] = [];
-  readonly lastTimesMs: number[] = [];
-
-  add(metric: number, resource: number, attributes: number, rowStart: number): number {
-    this.resources.push(resource);
-    this.attributes.push(attributes);
-    this.rowStarts.push(rowStart);
-    this.rowCounts.push(0);
-    this.firstTimesMs.push(Infinity);
-    this.lastTimesMs.push(-Infinity);
-    return this.metrics.push(metric) - 1;
-  }
-
-  cover(stream: number, firstMs: number, lastMs: number): void {
-    if (firstMs < this.firstTimesMs[stream]!) this.firstTimesMs[stream] = firstMs;
-    if (lastMs > this.lastTimesMs[stream]!) this.lastTimesMs[stream] = lastMs;
-  }
-}
-
 /** Sorts the numbers from 0 by their keys, and keeps the order of those with the same key. Key `k` begins at `starts[k]`. */
-export function sortByKey(keys: ArrayLike<number>, keyCount: number): { order: Uint32Array; starts: Uint32Array } {
+export function sortByKey(keys: Uint32Array, keyCount: number): { order: Uint32Array; starts: Uint32Array } {
   const starts = new Uint32Array(keyCount + 1);
   for (let i = 0; i < keys.length; i++) starts[keys[i]! + 1]!++;
   for (let key = 0; key < keyCount; key++) starts[key + 1]! += starts[key]!;
@@ -52,90 +26,162 @@ export function sortByKey(keys: ArrayLike<number>, keyCount: number): { order: U
   return { order, starts };
 }
 
-/** Finds the stream of each row. Returns the rows in the order of their streams, or nothing if they are in that order. */
-function findStreams(table: string, columns: Columns, rows: number, sets: LabelSets, streams: Streams) {
-  const distinctOf = (scope: 'metric' | 'resource') =>
-    distinctRows(
-      [...columns].flatMap(([path, column]) => (isAttributePath(scope, path) ? [column] : [])),
-      rows,
-    );
-  const ofMetrics = distinctRows(metricColumns(table, columns), rows);
-  const metrics = ofMetrics.firstRows.map((row) => metricAt(table, columns, row));
-  const [ofResources, ofPoints] = [distinctOf('resource'), distinctOf('metric')];
-  const resources: ReturnType<LabelSets['addResource']>[] = new Array(ofResources.firstRows.length);
-  const pointSets = new Uint32Array(2 * ofPoints.firstRows.length);
-  const [pairs, triples] = [new Numbering(), new Numbering()];
-  const streamOfRow = new Uint32Array(rows);
-  const time = columns.get('time');
-  const words = time?.values.kind === 'long' ? time.values.words : new Int32Array(2);
-  const timeCodes = time?.values.kind === 'long' ? time.codes : new Uint8Array(rows);
-  let runs = 0;
-  for (let row = 0, stream = 0, metric = -1, resource = -1, point = -1; row < rows; row++) {
-    if (metric !== ofMetrics.numbers[row] || resource !== ofResources.numbers[row] || point !== ofPoints.numbers[row]) {
-      runs++;
-      metric = ofMetrics.numbers[row]!;
-      resource = ofResources.numbers[row]!;
-      point = ofPoints.numbers[row]!;
-      stream = triples.numberOf(pairs.numberOf(metric, resource), point);
-      if (stream === streams.metrics.length) {
-        const { isVerbatim } = metrics[metric]!;
-        const place = 2 * point + Number(isVerbatim);
-        pointSets[place] ||= sets.addPoint(row, isVerbatim);
-        if (!isVerbatim) resources[resource] ??= sets.addResource(row);
-        streams.add(metric, isVerbatim ? 0 : resources[resource]!.resource, pointSets[place]!, row);
-      }
-    }
-    streamOfRow[row] = stream;
-    streams.rowCounts[stream]!++;
-    const timeMs = millisecondsOf(words, timeCodes[row]!);
-    streams.cover(stream, timeMs, timeMs);
+/** The streams of a group, before they are sorted by metric. Those of `target_info` come last. */
+class Streams {
+  readonly metrics: Uint32Array;
+  readonly resources: Uint32Array;
+  readonly attributes: Uint32Array;
+  readonly rowStarts: Uint32Array;
+  readonly rowCounts: Uint32Array;
+  readonly firstTimesMs: Float64Array;
+  readonly lastTimesMs: Float64Array;
+
+  constructor(count: number) {
+    this.metrics = new Uint32Array(count);
+    this.resources = new Uint32Array(count);
+    this.attributes = new Uint32Array(count);
+    this.rowStarts = new Uint32Array(count);
+    this.rowCounts = new Uint32Array(count);
+    this.firstTimesMs = new Float64Array(count).fill(Infinity);
+    this.lastTimesMs = new Float64Array(count).fill(-Infinity);
   }
-  if (runs === streams.metrics.length) return { metrics, resources, order: [] };
-  const { order, starts } = sortByKey(streamOfRow, streams.metrics.length);
-  for (let stream = 0; stream < streams.metrics.length; stream++) streams.rowStarts[stream] = starts[stream]!;
-  return { metrics, resources, order };
+
+  cover(stream: number, firstMs: number, lastMs: number): void {
+    if (firstMs < this.firstTimesMs[stream]!) this.firstTimesMs[stream] = firstMs;
+    if (lastMs > this.lastTimesMs[stream]!) this.lastTimesMs[stream] = lastMs;
+  }
 }
 
-/** Adds a stream of `target_info` for each resource that has one. It lasts as long as the resource's streams. */
-function addTargets(streams: Streams, metrics: Metric[], resources: ReturnType<LabelSets['addResource']>[]): number[] {
-  const count = streams.metrics.length;
-  const targets = new Map<number, number>();
-  resources.forEach(({ resource, target }) => {
-    if (target !== undefined) targets.set(resource, streams.add(metrics.length, 0, target, targets.size));
-  });
-  if (targets.size === 0) return [];
-  metrics.push(targetInfo);
-  for (let stream = 0; stream < count; stream++) {
-    const target = targets.get(streams.resources[stream]!);
-    if (target !== undefined) streams.cover(target, streams.firstTimesMs[stream]!, streams.lastTimesMs[stream]!);
+/** For each row, the numbers of its metric, its resource and its attributes. */
+type RowParts = Readonly<Record<'metrics' | 'resources' | 'points', DistinctRows>>;
+
+/** Numbers the distinct combinations of the parts. `runs` counts the rows that differ from the previous one. */
+function numberStreams(parts: RowParts, rows: number) {
+  const [metrics, resources, points] = [parts.metrics.numbers, parts.resources.numbers, parts.points.numbers];
+  const pairs = new Numbering();
+  const triples = new Numbering();
+  const streamOfRow = new Uint32Array(rows);
+  const firstRows = new Uint32Array(rows);
+  let runs = 0;
+  for (let row = 0, pair = 0, stream = 0, count = 0; row < rows; row++) {
+    const isOtherPair = row === 0 || metrics[row] !== metrics[row - 1] || resources[row] !== resources[row - 1];
+    if (isOtherPair) pair = pairs.numberOf(metrics[row]!, resources[row]!);
+    if (isOtherPair || points[row] !== points[row - 1]) {
+      runs++;
+      stream = triples.numberOf(pair, points[row]!);
+      if (stream === count) firstRows[count++] = row;
+    }
+    streamOfRow[row] = stream;
   }
-  return [...targets.values()].flatMap((target) => [streams.firstTimesMs[target]!, streams.lastTimesMs[target]!]);
+  return { streamOfRow, firstRows: firstRows.subarray(0, triples.size), runs };
+}
+
+/** Gives each stream its metric and its label sets. Returns the set of each resource's `target_info`, by its own set. */
+function addLabels(streams: Streams, firstRows: Uint32Array, parts: RowParts, metrics: readonly Metric[], sets: LabelSets) {
+  const resourceSets = new Uint32Array(parts.resources.firstRows.length);
+  const pointSets = new Uint32Array(2 * parts.points.firstRows.length);
+  const targets = new Map<number, number>();
+  for (let stream = 0; stream < firstRows.length; stream++) {
+    const row = firstRows[stream]!;
+    const metric = parts.metrics.numbers[row]!;
+    const { isVerbatim } = metrics[metric]!;
+    const point = 2 * parts.points.numbers[row]! + (isVerbatim ? 1 : 0);
+    if (pointSets[point] === 0) pointSets[point] = sets.addPoint(row, isVerbatim);
+    streams.metrics[stream] = metric;
+    streams.attributes[stream] = pointSets[point]!;
+    streams.rowStarts[stream] = row;
+    if (isVerbatim) continue;
+    const number = parts.resources.numbers[row]!;
+    if (resourceSets[number] === 0) {
+      const { resource, target } = sets.addResource(row);
+      resourceSets[number] = resource;
+      if (target !== undefined) targets.set(resource, target);
+    }
+    streams.resources[stream] = resourceSets[number]!;
+  }
+  return targets;
+}
+
+function addRows(streams: Streams, streamOfRow: Uint32Array, time: Column | undefined): void {
+  const words = time?.values.kind === 'long' ? time.values.words : new Int32Array(2);
+  const codes = time?.values.kind === 'long' ? time.codes : new Uint8Array(streamOfRow.length);
+  for (let row = 0; row < streamOfRow.length; row++) {
+    const timeMs = millisecondsOf(words, codes[row]!);
+    streams.rowCounts[streamOfRow[row]!]!++;
+    streams.cover(streamOfRow[row]!, timeMs, timeMs);
+  }
+}
+
+/** Adds the streams of `target_info` after `count` others. Each lasts as long as its resource. Returns their times. */
+function addTargets(streams: Streams, count: number, metric: number, targets: ReadonlyMap<number, number>, setCount: number): number[] {
+  const targetOf = new Uint32Array(setCount);
+  for (const [i, [resource, target]] of [...targets].entries()) {
+    targetOf[resource] = count + i;
+    streams.metrics[count + i] = metric;
+    streams.attributes[count + i] = target;
+    streams.rowStarts[count + i] = i;
+  }
+  for (let stream = 0; stream < count; stream++) {
+    const target = targetOf[streams.resources[stream]!]!;
+    if (target > 0) streams.cover(target, streams.firstTimesMs[stream]!, streams.lastTimesMs[stream]!);
+  }
+  return [...targets].flatMap((_, i) => [streams.firstTimesMs[count + i]!, streams.lastTimesMs[count + i]!]);
+}
+
+function summaryOf(metrics: readonly Metric[], { firstTimesMs, lastTimesMs }: Streams): GroupSummary {
+  let minTimeMs = Infinity;
+  let maxTimeMs = -Infinity;
+  for (let i = 0; i < firstTimesMs.length; i++) {
+    minTimeMs = Math.min(minTimeMs, firstTimesMs[i]!);
+    maxTimeMs = Math.max(maxTimeMs, lastTimesMs[i]!);
+  }
+  return { metrics, minTimeMs, maxTimeMs };
+}
+
+function inOrder(numbers: Uint32Array, order: Uint32Array): Codes {
+  const sorted = new Uint32Array(order.length);
+  for (let i = 0; i < order.length; i++) sorted[i] = numbers[order[i]!]!;
+  return narrow(sorted);
+}
+
+function ticksOf(summary: GroupSummary, timesMs: Float64Array, order: Uint32Array): Uint16Array {
+  const ticks = new Uint16Array(order.length);
+  for (let i = 0; i < order.length; i++) ticks[i] = tickOf(summary, timesMs[order[i]!]!);
+  return ticks;
 }
 
 /** Builds the index of a row group that has rows, from the columns that `indexedPaths` names. */
 export function buildIndex(table: string, columns: Columns, rows: number): GroupIndex {
-  const sets = new LabelSets(columns);
-  const streams = new Streams();
-  const { metrics, resources, order } = findStreams(table, columns, rows, sets, streams);
-  const targetTimesMs = addTargets(streams, metrics, resources);
-  const summary = {
-    metrics,
-    minTimeMs: streams.firstTimesMs.reduce((a, b) => Math.min(a, b)),
-    maxTimeMs: streams.lastTimesMs.reduce((a, b) => Math.max(a, b)),
+  const attributesOf = (scope: 'metric' | 'resource') =>
+    [...columns].flatMap(([path, column]) => (isAttributePath(scope, path) ? [column] : []));
+  const parts = {
+    metrics: distinctRows(metricColumns(table, columns), rows),
+    resources: distinctRows(attributesOf('resource'), rows),
+    points: distinctRows(attributesOf('metric'), rows),
   };
-  const byMetric = sortByKey(streams.metrics, metrics.length);
-  const sorted = (numbers: readonly number[]) => narrow(byMetric.order.map((stream) => numbers[stream]!));
-  const ticks = (timesMs: readonly number[]) => narrow(byMetric.order.map((at) => tickOf(summary, timesMs[at]!)));
+  const metrics = parts.metrics.firstRows.map((row) => metricAt(table, columns, row));
+  const { streamOfRow, firstRows, runs } = numberStreams(parts, rows);
+  const count = firstRows.length;
+  const streams = new Streams(count + parts.resources.firstRows.length);
+  const sets = new LabelSets(columns);
+  const targets = addLabels(streams, firstRows, parts, metrics, sets);
+  const labels = sets.finish();
+  addRows(streams, streamOfRow, columns.get('time'));
+  const byStream = runs > count ? sortByKey(streamOfRow, count) : undefined;
+  if (byStream) streams.rowStarts.set(byStream.starts.subarray(0, count));
+  const targetTimesMs = addTargets(streams, count, metrics.length, targets, labels.setSizes.length);
+  const summary = summaryOf(targets.size > 0 ? [...metrics, targetInfo] : metrics, streams);
+  const { order, starts } = sortByKey(streams.metrics.subarray(0, count + targets.size), summary.metrics.length);
   return new GroupIndex(summary, {
-    ...sets.finish(),
+    ...labels,
     targetTimesMs,
-    metricStarts: narrow(byMetric.starts),
-    resources: sorted(streams.resources),
-    attributes: sorted(streams.attributes),
-    rowStarts: sorted(streams.rowStarts),
-    rowCounts: sorted(streams.rowCounts),
-    firstTicks: ticks(streams.firstTimesMs),
-    lastTicks: ticks(streams.lastTimesMs),
-    order: narrow(order),
+    metricStarts: narrow(starts),
+    resources: inOrder(streams.resources, order),
+    attributes: inOrder(streams.attributes, order),
+    rowStarts: inOrder(streams.rowStarts, order),
+    rowCounts: inOrder(streams.rowCounts, order),
+    firstTicks: ticksOf(summary, streams.firstTimesMs, order),
+    lastTicks: ticksOf(summary, streams.lastTimesMs, order),
+    order: narrow(byStream?.order ?? new Uint32Array(0)),
   });
 }

@@ -3,7 +3,7 @@ import type { Column, Values } from '@signaldb/columns';
 import { mix, Numbering, stepHigh, stepLow } from './hashes.ts';
 
 /** A numbering of the distinct combinations of values. */
-interface DistinctRows {
+export interface DistinctRows {
   /** The number of each row's combination. */
   readonly numbers: Uint32Array;
   /** The first row of each combination. */

@@ -44,7 +44,7 @@ export const tickOf = ({ minTimeMs, maxTimeMs }: GroupSummary, timeMs: number): 
   Math.floor(((timeMs - minTimeMs) / (maxTimeMs - minTimeMs + 1)) * ticks);
 
 /** Copies numbers into the smallest array that holds them. */
-export function narrow(numbers: ArrayLike<number>): Codes {
+export function narrow(numbers: Uint32Array): Codes {
   let bits = 0;
   for (let i = 0; i < numbers.length; i++) bits |= numbers[i]!;
   return new (bits >>> 16 ? Uint32Array : bits >>> 8 ? Uint16Array : Uint8Array)(numbers);
@@ -53,7 +53,7 @@ export function narrow(numbers: ArrayLike<number>): Codes {
 /**
  * The streams of a row group. Those of metric `m` have the numbers from `metricStarts[m]` to `metricStarts[m + 1]`. A stream
  * has two sets of labels, `resources[s]` and `attributes[s]`, and `rowCounts[s]` rows from `rowStarts[s]` on. If `order`
- * isn't empty, these are positions in `order`, which has the rows. The same stream may be listed several times.
+ * isn't empty, these are positions in `order`, which has the rows. Two streams may have the same labels.
  */
 export class GroupIndex {
   readonly summary: GroupSummary;

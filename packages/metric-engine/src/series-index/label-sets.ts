@@ -46,14 +46,22 @@ interface LabelColumn {
 }
 
 const identifyingKeys = ['service.name', 'service.namespace', 'service.instance.id'];
+const identifyingNames = identifyingKeys.map(labelNameOf);
+
+function textIn(column: Column, row: number): string {
+  if (column.lists.length > 0) return listTextAt(column, row);
+  return column.codes[row] === 0 ? '' : labelTextOf(column.values, column.codes[row]!);
+}
 
 /** Collects the label sets of a row group. */
 export class LabelSets {
   readonly #columns: Columns;
   readonly #attributes: Readonly<Record<Scope, [key: string, column: Column][]>>;
-  /** The attribute columns of points, sorted by their labels' names: translated, and verbatim. */
+  /** Attribute columns, sorted by their labels' names: of resources, and of points verbatim and translated. */
   readonly #labelColumns: (LabelColumn[] | undefined)[] = [];
+  readonly #identifying: readonly (readonly [key: string, column: Column | undefined])[];
   readonly #names = new Map<string, number>();
+  readonly #nameTexts: string[] = [];
   /** For each name, the numbers of its labels by their values. */
   readonly #labels: Map<string, number>[] = [];
   readonly #labelNames: number[] = [];
@@ -69,44 +77,60 @@ export class LabelSets {
       });
     this.#columns = columns;
     this.#attributes = { metric: of('metric'), resource: of('resource') };
+    this.#identifying = identifyingKeys.map((key) => [key, this.#attributes.resource.find(([own]) => own === key)?.[1]]);
   }
 
   /** Adds the set of a point's attributes, and returns its number. */
   addPoint(row: number, isVerbatim: boolean): number {
-    const start = this.#setLabels.length;
-    const overflow = this.#columns.get(overflowPaths.metric[0])?.lists[0];
-    if (overflow?.[row] === overflow?.[row + 1] && this.#addColumns(row, isVerbatim))
-      return this.#setSizes.push(this.#setLabels.length - start) - 1;
-    this.#setLabels.length = start;
-    return this.#add(labelsOfEntries(this.#entries('metric', row), isVerbatim));
+    return this.#add(this.#labelsAt('metric', row, isVerbatim));
   }
 
   /** Adds the set of a resource, with `job` and `instance`, and that of its `target_info` if it has one. */
   addResource(row: number): { readonly resource: number; readonly target: number | undefined } {
-    const entries = this.#entries('resource', row);
-    const [name, namespace, instance] = identifyingKeys.map((wanted) => entries.find(([key]) => key === wanted)?.[1]);
-    const identity = new Map<string, string>();
-    if (name) identity.set('job', namespace ? `${namespace}/${name}` : name);
-    if (instance) identity.set('instance', instance);
-    const setOf = (own: readonly Entry[]) => this.#add(new Map([...labelsOfEntries(own, false), ...identity]));
-    const others = entries.filter(([key]) => !identifyingKeys.includes(key));
-    return { resource: setOf(entries), target: identity.size > 0 && others.length > 0 ? setOf(others) : undefined };
+    const labels = this.#labelsAt('resource', row, false);
+    const overflow = entriesAt(this.#columns, overflowPaths.resource, row);
+    const [name, namespace, instance] = this.#identifying.map(
+      ([key, column]) => (column && textIn(column, row)) || overflow.find((entry) => entry[0] === key)?.[1],
+    );
+    const job = name && namespace ? `${namespace}/${name}` : name;
+    const identity = [this.#label(this.#name('job'), job ?? ''), this.#label(this.#name('instance'), instance ?? '')].filter((label) => label >= 0);
+    const nameOf = (label: number) => this.#nameTexts[this.#labelNames[label]!]!;
+    const withIdentity = (own: readonly number[]) =>
+      this.#add(
+        own
+          .filter((label) => !identity.some((other) => nameOf(other) === nameOf(label)))
+          .concat(identity)
+          .sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1)),
+      );
+    const others = labels.filter((label) => !identifyingNames.includes(nameOf(label)));
+    return { resource: withIdentity(labels), target: identity.length > 0 && others.length > 0 ? withIdentity(others) : undefined };
   }
 
   finish(): Pick<IndexData, 'names' | 'values' | 'labelNames' | 'setSizes' | 'setLabels'> {
     return {
-      names: [...this.#names.keys()],
+      names: this.#nameTexts,
       values: this.#values,
-      labelNames: narrow(this.#labelNames),
-      setSizes: narrow(this.#setSizes),
-      setLabels: narrow(this.#setLabels),
+      labelNames: narrow(new Uint32Array(this.#labelNames)),
+      setSizes: narrow(new Uint32Array(this.#setSizes)),
+      setLabels: narrow(new Uint32Array(this.#setLabels)),
     };
   }
 
-  /** The common case, without a text for each row. Returns false if two attributes of the row give the same name. */
-  #addColumns(row: number, isVerbatim: boolean): boolean {
+  /** The labels for the attributes of a row, sorted by name. */
+  #labelsAt(scope: Scope, row: number, isVerbatim: boolean): number[] {
+    const overflow = this.#columns.get(overflowPaths[scope][0])?.lists[0];
+    const inColumns = overflow?.[row] === overflow?.[row + 1] && this.#inColumns(this.#columnsOf(scope, isVerbatim), row);
+    if (inColumns) return inColumns;
+    const own = this.#attributes[scope].map(([key, column]): Entry => [key, textIn(column, row)]).filter(([, text]) => text !== '');
+    const labels = labelsOfEntries(own.concat(entriesAt(this.#columns, overflowPaths[scope], row)), isVerbatim);
+    return [...labels].sort(byFirst).map(([name, value]) => this.#label(this.#name(name), value));
+  }
+
+  /** The common case, without a text for each row. Returns nothing if two attributes of the row give the same name. */
+  #inColumns(columns: readonly LabelColumn[], row: number): number[] | undefined {
+    const found: number[] = [];
     let previous = -1;
-    for (const { column, codes, isList, name, labels } of this.#columnsOf(isVerbatim)) {
+    for (const { column, codes, isList, name, labels } of columns) {
       let label: number;
       if (isList) label = this.#label(name, listTextAt(column, row));
       else {
@@ -116,15 +140,16 @@ export class LabelSets {
         label = labels[code]! - 1;
       }
       if (label < 0) continue;
-      if (name === previous) return false;
+      if (name === previous) return undefined;
       previous = name;
-      this.#setLabels.push(label);
+      found.push(label);
     }
-    return true;
+    return found;
   }
 
-  #columnsOf(isVerbatim: boolean): LabelColumn[] {
-    this.#labelColumns[Number(isVerbatim)] ??= this.#attributes.metric
+  #columnsOf(scope: Scope, isVerbatim: boolean): LabelColumn[] {
+    const place = scope === 'resource' ? 0 : isVerbatim ? 1 : 2;
+    this.#labelColumns[place] ??= this.#attributes[scope]
       .map(([key, column]) => [isVerbatim ? key : labelNameOf(key), column] as const)
       .filter(([name]) => name !== '' && name !== '__name__')
       .sort(byFirst)
@@ -135,27 +160,19 @@ export class LabelSets {
         name: this.#name(name),
         labels: new Int32Array(column.values.count + 1),
       }));
-    return this.#labelColumns[Number(isVerbatim)]!;
+    return this.#labelColumns[place];
   }
 
-  #entries(scope: Scope, row: number): Entry[] {
-    const entries: Entry[] = [];
-    for (const [key, column] of this.#attributes[scope]) {
-      if (column.lists.length > 0) {
-        const text = listTextAt(column, row);
-        if (text !== '') entries.push([key, text]);
-      } else if (column.codes[row] !== 0) entries.push([key, labelTextOf(column.values, column.codes[row]!)]);
-    }
-    return entries.concat(entriesAt(this.#columns, overflowPaths[scope], row));
-  }
-
-  #add(labels: ReadonlyMap<string, string>): number {
-    for (const [name, value] of [...labels].sort(byFirst)) this.#setLabels.push(this.#label(this.#name(name), value));
-    return this.#setSizes.push(labels.size) - 1;
+  #add(labels: readonly number[]): number {
+    for (const label of labels) this.#setLabels.push(label);
+    return this.#setSizes.push(labels.length) - 1;
   }
 
   #name(name: string): number {
-    if (!this.#names.has(name)) this.#names.set(name, this.#labels.push(new Map()) - 1);
+    if (!this.#names.has(name)) {
+      this.#names.set(name, this.#nameTexts.push(name) - 1);
+      this.#labels.push(new Map());
+    }
     return this.#names.get(name)!;
   }
 
