@@ -7,7 +7,8 @@ export function orderOf(timesMs: Float64Array): Uint32Array {
   let movesLeft = 8 * order.length;
   for (let i = 0; i < order.length; i++) {
     let to = i;
-    for (; movesLeft > 0 && to > 0 && timesMs[order[to - 1]!]! > timesMs[i]!; to--, movesLeft--) order[to] = order[to - 1]!;
+    for (; movesLeft > 0 && to > 0 && timesMs[order[to - 1]!]! > timesMs[i]!; to--, movesLeft--)
+      order[to] = order[to - 1]!;
     order[to] = i;
   }
   return movesLeft > 0 ? order : order.sort((a, b) => timesMs[a]! - timesMs[b]!);

@@ -33,7 +33,9 @@ function outputsOf({ kind, name, bounds, hasSum }: Metric): Output[] {
   if (kind !== 'classic' && kind !== 'summary') return [{ name, own: '', part: 0 }];
   const partName = kind === 'classic' ? `${name}_bucket` : name;
   return [
-    ...bounds.flatMap((bound, part) => (bound === 'Infinity' ? [] : [{ name: partName, own: formatDecimal(Number(bound)), part }])),
+    ...bounds.flatMap((bound, part) =>
+      bound === 'Infinity' ? [] : [{ name: partName, own: formatDecimal(Number(bound)), part }],
+    ),
     ...(kind === 'classic' ? [{ name: partName, own: '+Inf', part: COUNT }] : []),
     { name: `${name}_count`, own: '', part: COUNT },
     ...(hasSum ? [{ name: `${name}_sum`, own: '', part: SUM }] : []),

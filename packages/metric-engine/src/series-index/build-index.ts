@@ -77,7 +77,13 @@ function numberStreams(parts: RowParts, rows: number) {
 }
 
 /** Gives each stream its metric and its label sets. Returns the set of each resource's `target_info`, by its own set. */
-function addLabels(streams: Streams, firstRows: Uint32Array, parts: RowParts, metrics: readonly Metric[], sets: LabelSets) {
+function addLabels(
+  streams: Streams,
+  firstRows: Uint32Array,
+  parts: RowParts,
+  metrics: readonly Metric[],
+  sets: LabelSets,
+) {
   const resourceSets = new Uint32Array(parts.resources.firstRows.length);
   const pointSets = new Uint32Array(2 * parts.points.firstRows.length);
   const targets = new Map<number, number>();
@@ -113,7 +119,13 @@ function addRows(streams: Streams, streamOfRow: Uint32Array, time: Column | unde
 }
 
 /** Adds the streams of `target_info` after `count` others. Each lasts as long as its resource. Returns their times. */
-function addTargets(streams: Streams, count: number, metric: number, targets: ReadonlyMap<number, number>, setCount: number): number[] {
+function addTargets(
+  streams: Streams,
+  count: number,
+  metric: number,
+  targets: ReadonlyMap<number, number>,
+  setCount: number,
+): number[] {
   const targetOf = new Uint32Array(setCount);
   for (const [i, [resource, target]] of [...targets].entries()) {
     targetOf[resource] = count + i;

@@ -77,7 +77,10 @@ export class LabelSets {
       });
     this.#columns = columns;
     this.#attributes = { metric: of('metric'), resource: of('resource') };
-    this.#identifying = identifyingKeys.map((key) => [key, this.#attributes.resource.find(([own]) => own === key)?.[1]]);
+    this.#identifying = identifyingKeys.map((key) => [
+      key,
+      this.#attributes.resource.find(([own]) => own === key)?.[1],
+    ]);
   }
 
   /** Adds the set of a point's attributes, and returns its number. */
@@ -93,7 +96,10 @@ export class LabelSets {
       ([key, column]) => (column && textIn(column, row)) || overflow.find((entry) => entry[0] === key)?.[1],
     );
     const job = name && namespace ? `${namespace}/${name}` : name;
-    const identity = [this.#label(this.#name('job'), job ?? ''), this.#label(this.#name('instance'), instance ?? '')].filter((label) => label >= 0);
+    const identity = [
+      this.#label(this.#name('job'), job ?? ''),
+      this.#label(this.#name('instance'), instance ?? ''),
+    ].filter((label) => label >= 0);
     const nameOf = (label: number) => this.#nameTexts[this.#labelNames[label]!]!;
     const withIdentity = (own: readonly number[]) =>
       this.#add(
@@ -103,7 +109,10 @@ export class LabelSets {
           .sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1)),
       );
     const others = labels.filter((label) => !identifyingNames.includes(nameOf(label)));
-    return { resource: withIdentity(labels), target: identity.length > 0 && others.length > 0 ? withIdentity(others) : undefined };
+    return {
+      resource: withIdentity(labels),
+      target: identity.length > 0 && others.length > 0 ? withIdentity(others) : undefined,
+    };
   }
 
   finish(): Pick<IndexData, 'names' | 'values' | 'labelNames' | 'setSizes' | 'setLabels'> {
@@ -119,9 +128,12 @@ export class LabelSets {
   /** The labels for the attributes of a row, sorted by name. */
   #labelsAt(scope: Scope, row: number, isVerbatim: boolean): number[] {
     const overflow = this.#columns.get(overflowPaths[scope][0])?.lists[0];
-    const inColumns = overflow?.[row] === overflow?.[row + 1] && this.#inColumns(this.#columnsOf(scope, isVerbatim), row);
+    const inColumns =
+      overflow?.[row] === overflow?.[row + 1] && this.#inColumns(this.#columnsOf(scope, isVerbatim), row);
     if (inColumns) return inColumns;
-    const own = this.#attributes[scope].map(([key, column]): Entry => [key, textIn(column, row)]).filter(([, text]) => text !== '');
+    const own = this.#attributes[scope]
+      .map(([key, column]): Entry => [key, textIn(column, row)])
+      .filter(([, text]) => text !== '');
     const labels = labelsOfEntries(own.concat(entriesAt(this.#columns, overflowPaths[scope], row)), isVerbatim);
     return [...labels].sort(byFirst).map(([name, value]) => this.#label(this.#name(name), value));
   }
