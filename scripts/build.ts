@@ -16,6 +16,7 @@ await build({
   entryPoints: {
     main: join(root, 'services', service, 'src', 'main.ts'),
     'encode-worker': join(root, 'packages', 'side-files', 'src', 'encode-worker.ts'),
+    'job-worker': join(root, 'packages', 'side-files', 'src', 'job-worker.ts'),
     'sql-process': join(root, 'packages', 'sql-sandbox', 'src', 'sql-process.ts'),
     'row-thread': join(root, 'packages', 'sql-sandbox', 'src', 'row-thread.ts'),
   },

@@ -25,3 +25,4 @@ export type {
   SchemaElement,
   Statistics,
 } from './format/format.ts';
+export { whyNotSortable } from './sort-files/runs.ts';

@@ -2,11 +2,14 @@ import { Schema } from 'apache-arrow';
 import { type ColumnDefinition, hour, overflow } from './column-definitions.ts';
 
 /**
- * The sort order of a file's rows. A list sorts by these columns, ascending. Otherwise, rows with the same value of
- * `groupBy` are put together and sorted by `time`. The groups are sorted by the second of their first row, and then by
- * that value.
+ * The sort order of a file's rows. A list sorts by these columns, ascending. With `groupBy`, rows with the same value
+ * of that column are put together and sorted by `time`. The groups are sorted by the second of their first row, and then
+ * by that value. `seriesBy` sorts by all columns whose names begin with these texts, and then by `time`.
  */
-export type RowOrder = readonly string[] | { readonly groupBy: string; readonly time: string };
+export type RowOrder =
+  | readonly string[]
+  | { readonly groupBy: string; readonly time: string }
+  | { readonly seriesBy: readonly string[]; readonly time: string };
 
 /** A table, as defined in a signal's file. */
 export interface TableDefinition {

@@ -25,7 +25,12 @@ describe.each(signalTables)('table $name', (table) => {
   });
 
   it('has the columns that it refers to', () => {
-    const sortColumns = 'groupBy' in order ? [order.groupBy, order.time] : order;
+    const sortColumns =
+      'groupBy' in order
+        ? [order.groupBy, order.time]
+        : 'seriesBy' in order
+          ? [...order.seriesBy.slice(0, 2), order.time]
+          : order;
     for (const column of [...sortColumns, ...primaryKey, ...randomColumns, timeColumn, 'hour'])
       expect(baseSchema.names).toContain(column);
     for (const prefix of Object.keys(attributes)) expect(baseSchema.names).toContain(`${prefix}_overflow`);

@@ -25,8 +25,11 @@ export const newTableOf = ({ name, baseSchema, order, comment, columnComments }:
   columnComments,
 });
 
-const sortTermsOf = (order: RowOrder): readonly string[] =>
-  'groupBy' in order ? [`truncate[1000000000](${order.time})`, order.groupBy, order.time] : order;
+function sortTermsOf(order: RowOrder): readonly string[] {
+  if ('groupBy' in order) return [`truncate[1000000000](${order.time})`, order.groupBy, order.time];
+  // The columns of attributes, which follow these, don't exist yet.
+  return 'seriesBy' in order ? order.seriesBy.slice(0, 2) : order;
+}
 
 const sideFileSuffixes = new Map(signalTables.flatMap(({ sideFiles }) => Object.entries(sideFiles)));
 

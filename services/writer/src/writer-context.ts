@@ -3,6 +3,7 @@ import type { ObjectStore } from '@signaldb/object-store';
 import type { Encoder } from '@signaldb/parquet';
 import type { Logger, MemoryGuard, Probe } from '@signaldb/runtime';
 import type { SetAsideFiles } from '@signaldb/set-aside';
+import type { FileJobs } from '@signaldb/side-files';
 import type { WriterConfig } from './config.ts';
 import type { HotFiles } from './files/hot-files.ts';
 import type { KeyIndexes } from './keys/key-indexes.ts';
@@ -74,4 +75,6 @@ export type FilesContext = Pick<WriterContext, 'config' | 'store' | 'metrics' | 
 
 /** What is needed to maintain tables, in a writer or by command. */
 export type MaintenanceContext = FilesContext &
-  Pick<WriterContext, 'catalog' | 'reader' | 'encoder' | 'keys' | 'setAsideFiles' | 'hasSeveralLogs' | 'now'>;
+  Pick<WriterContext, 'catalog' | 'reader' | 'encoder' | 'keys' | 'setAsideFiles' | 'hasSeveralLogs' | 'now'> & {
+    readonly jobs: FileJobs;
+  };

@@ -75,7 +75,7 @@ export function encodeChunk(
     valueBytes = plainBytes(leaf, values);
   }
   const levelBytes = values.definition ? values.count / 8 : 0;
-  for (const part of pageParts(values, rows, valueBytes + levelBytes, leaf.maxDefinition))
+  for (const part of pageParts(values, rows, valueBytes + levelBytes, leaf.maxDefinition, compression.pageRows))
     pages.push(dataPage(leaf, values, part, encoding, put));
   const chunk = assemble(leaf, values.count, pages, statistics, levelFor(leaf, compression));
   if (used) {
@@ -103,6 +103,8 @@ export interface Compression {
    * the result larger.
    */
   readonly randomColumns: readonly string[];
+  /** The greatest number of rows in a data page, a power of two. Default 4096. */
+  readonly pageRows?: number;
 }
 
 const levelFor = ({ path }: LeafColumn, { zstdLevel, randomColumns }: Compression): number =>
@@ -126,6 +128,8 @@ function entriesOf(dictionary: Dictionary, positions: Int32Array): UsedEntries {
   const { ids } = dictionary;
   const indices = takeInts(positions.length);
   const rows = takeInts(Math.min(dictionary.count, positions.length));
+  if (dictionary.count === 1 && positions.length > 0)
+    return { indices: indices.fill(0), rows: rows.fill(dictionary.rows[0]!) };
   const renumbered = takeInts(dictionary.count).fill(0); // 0 means not used yet.
   let count = 0;
   for (let i = 0; i < positions.length; i++) {

@@ -1,7 +1,7 @@
 // Encodes packed rows as Parquet files: sorts them, splits them by partition and into row groups, and encodes the
 // columns.
 
-import { leafColumns, schemaElements } from '../format/column-tree.ts';
+import { type ColumnNode, leafColumns, schemaElements } from '../format/column-tree.ts';
 import { createdBy } from '../format/doubtful-bounds.ts';
 import { fileHeader, ParquetError, writeFooter } from '../format/footer.ts';
 import { isLess } from '../format/longs.ts';
@@ -91,17 +91,16 @@ export function encodePacked(
 ): EncodedFile[] {
   if (packed.rows === 0) return [];
   const order = options.order ?? [];
-  const { rows, groups } = orderRows(packed, order);
+  const { rows, groups, dictionaries = new Map() } = orderRows(packed, order);
   const plans = split(packed, rows, options).map(
-    ({ rows: fileRows, ...key }): FilePlan => ({ ...key, rowGroups: cut(fileRows, options) }),
+    ({ rows: fileRows, ...key }): FilePlan => ({ ...key, rowGroups: cutRowGroups(fileRows, options) }),
   );
   const { zstdLevel = zstdLevelDefault, randomColumns = [] } = options;
   const compression = { zstdLevel, randomColumns };
-  const known = 'groupBy' in order && groups ? { column: order.groupBy, dictionary: groups } : undefined;
-  const chunks = encodeColumns(packed, plans, compression, known);
+  const chunks = encodeColumns(packed, plans, compression, dictionaries);
   const files = plans.map(
     (plan, i): EncodedFile => ({
-      ...assembleFile(packed, plan, chunks[i]!),
+      ...assembleFile(packed.columns, plan.rowGroups, chunks[i]!),
       ...(plan.hour !== undefined && { hour: plan.hour }),
       ...(plan.partition !== undefined && { partition: plan.partition }),
       ...(options.timeColumn !== undefined && timeRange(packed, options.timeColumn, plan.rowGroups)),
@@ -111,7 +110,7 @@ export function encodePacked(
         buildSideFiles && { sideFiles: buildSideFiles({ packed, groups, rowGroups: plan.rowGroups }) }),
     }),
   );
-  if (groups) releaseDictionary(groups);
+  for (const dictionary of dictionaries.values()) releaseDictionary(dictionary);
   return files;
 }
 
@@ -167,7 +166,11 @@ function divide(rows: Int32Array, keys: Int32Array): [key: number, rows: Int32Ar
   return [...parts].map(([key, part]) => [key, part.rows]);
 }
 
-function cut(rows: Int32Array, { rowGroupRows, rowGroupRowsMax = rowGroupRowsDefault }: EncodeOptions): Int32Array[] {
+/** Divides rows into row groups. */
+export function cutRowGroups(
+  rows: Int32Array,
+  { rowGroupRows, rowGroupRowsMax = rowGroupRowsDefault }: EncodeOptions,
+): Int32Array[] {
   if (rowGroupRows) {
     let end = 0;
     return rowGroupRows
@@ -190,7 +193,7 @@ function encodeColumns(
   packed: PackedRows,
   plans: readonly FilePlan[],
   compression: Compression,
-  known?: { readonly column: string; readonly dictionary: Dictionary },
+  known: ReadonlyMap<PackedColumn, Dictionary>,
 ): EncodedChunk[][][] {
   const chunks: EncodedChunk[][][] = plans.map((plan) => plan.rowGroups.map(() => []));
   const shredders = plans.map((plan) => plan.rowGroups.map(createShredder));
@@ -209,10 +212,10 @@ function encodeColumns(
       return;
     }
     const isRandom = compression.randomColumns.includes(node.name);
-    const dictionaries = leafData(column, node.kind === 'leaf').map((data, i) => {
-      if (node.name === known?.column) return known.dictionary;
-      return isRandom ? undefined : buildDictionary(data, own[i]!.node.leaf!.physical);
-    });
+    const buffers = leafData(column, node.kind === 'leaf');
+    const dictionaries = buffers.map(
+      (data, i) => known.get(data) ?? (isRandom ? undefined : buildDictionary(data, own[i]!.node.leaf!.physical)),
+    );
     plans.forEach((plan, f) => {
       plan.rowGroups.forEach((rows, g) => {
         shredders[f]![g]!(node, column).forEach((values, i) => {
@@ -220,8 +223,8 @@ function encodeColumns(
         });
       });
     });
-    for (const dictionary of dictionaries)
-      if (dictionary && dictionary !== known?.dictionary) releaseDictionary(dictionary);
+    for (const [i, dictionary] of dictionaries.entries())
+      if (dictionary && !known.has(buffers[i]!)) releaseDictionary(dictionary);
   });
   return chunks;
 }
@@ -231,9 +234,10 @@ function leafData(column: PackedColumn, isLeaf: boolean): PackedColumn[] {
   return isLeaf || column.children.length === 0 ? [column] : column.children.flatMap((child) => leafData(child, false));
 }
 
-function assembleFile(
-  packed: PackedRows,
-  plan: FilePlan,
+/** Puts a file together from the chunks of each row group. */
+export function assembleFile(
+  nodes: readonly ColumnNode[],
+  rowsByGroup: readonly Int32Array[],
   chunks: readonly (readonly EncodedChunk[])[],
 ): Pick<EncodedFile, 'bytes' | 'rows' | 'rowGroups'> {
   const parts: Uint8Array[] = [fileHeader];
@@ -256,23 +260,23 @@ function assembleFile(
     return {
       columns: metaData,
       total_byte_size: columns.reduce((sum, c) => sum + c.metaData.total_uncompressed_size, 0),
-      num_rows: plan.rowGroups[g]!.length,
+      num_rows: rowsByGroup[g]!.length,
       file_offset: start,
       total_compressed_size: offset - start,
       ...(g <= 32_767 && { ordinal: g }),
     };
   });
-  const rows = plan.rowGroups.reduce((sum, group) => sum + group.length, 0);
+  const rows = rowsByGroup.reduce((sum, group) => sum + group.length, 0);
   const indexes = writeOffsetIndexes(rowGroups, offset);
   parts.push(
     ...indexes.parts,
     writeFooter({
       version: 2,
-      schema: schemaElements(packed.columns),
+      schema: schemaElements(nodes),
       num_rows: rows,
       row_groups: indexes.rowGroups,
       created_by: createdBy,
-      column_orders: leafColumns(packed.columns).map(() => ({ TYPE_ORDER: {} })),
+      column_orders: leafColumns(nodes).map(() => ({ TYPE_ORDER: {} })),
     }),
   );
   return { bytes: joined(parts), rows, rowGroups: rowGroups.length };

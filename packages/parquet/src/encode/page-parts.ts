@@ -3,7 +3,7 @@
 import type { LeafValues } from './shred.ts';
 
 /** The number of rows in a data page. */
-const pageRowsMax = 4096;
+const pageRowsDefault = 4096;
 /** The approximate limit of a data page before compression. */
 const pageBytesMax = 1 << 20;
 /**
@@ -25,8 +25,14 @@ export interface PagePart {
 const knownParts = new WeakMap<Uint8Array, { readonly rowsMax: number; readonly parts: readonly PagePart[] }>();
 
 /** The data pages for values that take about `bytes` before compression. */
-export function pageParts(values: LeafValues, rows: number, bytes: number, maxDefinition: number): readonly PagePart[] {
-  let rowsMax = pageRowsMax;
+export function pageParts(
+  values: LeafValues,
+  rows: number,
+  bytes: number,
+  maxDefinition: number,
+  pageRows = pageRowsDefault,
+): readonly PagePart[] {
+  let rowsMax = pageRows;
   while (rowsMax > 1 && (bytes / rows) * rowsMax > pageBytesMax) rowsMax /= 2;
   const { count, positions, definition } = values;
   if (rows <= rowsMax || bytes < dividedBytesMin)

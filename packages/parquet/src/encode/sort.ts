@@ -1,17 +1,21 @@
 // Sorts the rows of a file. It works on column buffers with row numbers, so no value becomes a JavaScript string.
+
 import { getBit } from '../format/bits.ts';
+import { leafColumns } from '../format/column-tree.ts';
 import { ParquetError } from '../format/footer.ts';
 import { PhysicalType } from '../format/format.ts';
 import { isLess, orderKeys } from '../format/longs.ts';
 import { buildDictionary, type Dictionary } from './dictionary.ts';
 import type { PackedColumn, PackedRows } from './pack.ts';
+import { compareText, type SeriesOrder, SeriesSort, seriesLeaves, sortByTime } from './series-order.ts';
+import { createShredder, isAllNull } from './shred.ts';
 
 /**
  * The order of rows. A list of columns sorts by their values, ascending, with nulls first. A group order puts rows with
  * the same text in `groupBy` together and sorts them by `time` (in nanoseconds). The groups are sorted by the second of
  * their first row, and then by that text. Rows that compare as equal keep their order.
  */
-export type RowOrder = readonly string[] | GroupOrder;
+export type RowOrder = readonly string[] | GroupOrder | SeriesOrder;
 
 export interface GroupOrder {
   readonly groupBy: string;
@@ -26,10 +30,19 @@ export function columnNamed(packed: PackedRows, name: string): { column: PackedC
   return { column: packed.data[i]!, physical: node.leaf.physical };
 }
 
-/** The row numbers in the requested order. If rows are grouped, `groups` is the dictionary of the grouping column. */
-export function orderRows(packed: PackedRows, order: RowOrder): { rows: Int32Array; groups?: Dictionary } {
+export interface OrderedRows {
+  /** The row numbers in order. */
+  readonly rows: Int32Array;
+  /** If rows are grouped, the dictionary of the grouping column. */
+  readonly groups?: Dictionary;
+  /** The dictionaries that sorting has built, by leaf. The caller releases them. */
+  readonly dictionaries?: ReadonlyMap<PackedColumn, Dictionary>;
+}
+
+export function orderRows(packed: PackedRows, order: RowOrder): OrderedRows {
   if ('groupBy' in order) return orderByGroup(packed, order);
-  const identity = Int32Array.from({ length: packed.rows }, (_, i) => i);
+  if ('seriesBy' in order) return orderBySeries(packed, order);
+  const identity = identityOf(packed);
   if (order.length === 0) return { rows: identity };
   const keys = order.map((name) => sortKeys(packed, name));
   const compare = (a: number, b: number) => {
@@ -100,20 +113,30 @@ function textRanks(column: PackedColumn): Int32Array {
   return ids.map((id) => (id < 0 ? -1 : ranks[id]!));
 }
 
-function compareText(column: PackedColumn, a: number, b: number): number {
-  const { offsets, values } = column;
-  let i = offsets![a]!;
-  let k = offsets![b]!;
-  const endA = offsets![a + 1]!;
-  const endB = offsets![b + 1]!;
-  for (; i < endA && k < endB; i++, k++) {
-    const difference = (values![i] as number) - (values![k] as number);
-    if (difference !== 0) return difference;
+function orderBySeries(packed: PackedRows, order: SeriesOrder): OrderedRows {
+  const shred = createShredder(identityOf(packed));
+  const sort = new SeriesSort(packed.rows);
+  const dictionaries = new Map<PackedColumn, Dictionary>();
+  const places = new Map(packed.columns.map(({ name }, place) => [name, place]));
+  for (const [name, leaves] of Map.groupBy(seriesLeaves(leafColumns(packed.columns), order), ({ path }) => path[0]!)) {
+    const place = places.get(name)!;
+    if (isAllNull(packed.data[place]!)) continue;
+    for (const [i, values] of shred(packed.columns[place]!, packed.data[place]!).entries()) {
+      const dictionary = buildDictionary(values.column, leaves[i]!.node.leaf!.physical, true);
+      sort.add(leaves[i]!, values, dictionary);
+      if (dictionary) dictionaries.set(values.column, dictionary);
+    }
   }
-  return endA - i - (endB - k);
+  return { rows: sort.finish(longKeys(columnNamed(packed, order.time).column)), dictionaries };
 }
 
-function orderByGroup(packed: PackedRows, { groupBy, time }: GroupOrder): { rows: Int32Array; groups: Dictionary } {
+function identityOf({ rows }: PackedRows): Int32Array {
+  const identity = new Int32Array(rows);
+  for (let row = 0; row < rows; row++) identity[row] = row;
+  return identity;
+}
+
+function orderByGroup(packed: PackedRows, { groupBy, time }: GroupOrder): OrderedRows {
   const { column: ids } = columnNamed(packed, groupBy);
   const { column: starts } = columnNamed(packed, time);
   const groups = buildDictionary(ids, PhysicalType.BYTE_ARRAY, true)!;
@@ -132,12 +155,9 @@ function orderByGroup(packed: PackedRows, { groupBy, time }: GroupOrder): { rows
   });
   const ranks = groups.ids.map((id) => (id < 0 ? -1 : rank[id]!));
   const times = longKeys(starts);
-  const { placed, starts: bounds } = countingSort(
-    Int32Array.from({ length: packed.rows }, (_, i) => i),
-    ranks,
-  );
+  const { placed, starts: bounds } = countingSort(identityOf(packed), ranks);
   for (let b = 0; b + 1 < bounds.length; b++) sortByTime(placed, bounds[b]!, bounds[b + 1]!, times);
-  return { rows: placed, groups };
+  return { rows: placed, groups, dictionaries: new Map([[ids, groups]]) };
 }
 
 /**
@@ -146,18 +166,3 @@ function orderByGroup(packed: PackedRows, { groupBy, time }: GroupOrder): { rows
  */
 const secondOf = (pairs: Int32Array, row: number): number =>
   Math.floor((pairs[2 * row + 1]! * 4294967296 + (pairs[2 * row]! >>> 0)) / 1e9);
-
-/** Sorts the rows of a group. Small groups are sorted by insertion. */
-function sortByTime(rows: Int32Array, from: number, to: number, times: Float64Array): void {
-  if (to - from > 64) {
-    rows.subarray(from, to).sort((a, b) => times[a]! - times[b]!);
-    return;
-  }
-  for (let i = from + 1; i < to; i++) {
-    const row = rows[i]!;
-    const time = times[row]!;
-    let k = i - 1;
-    for (; k >= from && times[rows[k]!]! > time; k--) rows[k + 1] = rows[k]!;
-    rows[k + 1] = row;
-  }
-}

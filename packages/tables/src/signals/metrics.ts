@@ -51,6 +51,12 @@ const distribution = [
   optional('max', float64, 'Largest measurement, in the metric’s unit'),
 ];
 
+/**
+ * The series of a service share few scrape times, which compress well only if these series are together. Within a
+ * metric, the same holds for the series of a target. Remote write has its target in `metric.instance`.
+ */
+const seriesBy = ['service_name', 'name', 'metric.instance', 'resource', 'scope', 'metric'];
+
 /** Defines a table of data points. */
 const points = (name: string, kind: string, ...own: ColumnDefinition[]): SignalTable =>
   defineTable({
@@ -70,7 +76,7 @@ const points = (name: string, kind: string, ...own: ColumnDefinition[]): SignalT
     ],
     attributes: { metric: 'data point' },
     timeColumn: 'time',
-    order: ['service_name', 'time'],
+    order: { seriesBy, time: 'time' },
     sideFiles: { seriesIndex: '.series' },
   });
 

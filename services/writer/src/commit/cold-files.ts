@@ -7,7 +7,6 @@ import { currentSchema, hasDefault, type NewDataFile, SchemaError, type TableMet
 import {
   bytesReader,
   type ColumnNode,
-  type ConcatenatedFile,
   type ConcatPart,
   columnsOfIceberg,
   concatFiles,
@@ -30,7 +29,7 @@ import { groupSources, type Source } from './sources.ts';
 /** A file in the object store that no snapshot lists yet. */
 export interface ColdFile {
   readonly dataFile: NewDataFile;
-  /** The size of the file and its side files. */
+  /** The keys of the file and its side files. */
   readonly keys: readonly string[];
 }
 
@@ -59,7 +58,10 @@ export async function storeSources(
 }
 
 /** Deletes files that no snapshot will list. A file that can't be deleted does no harm except for its size. */
-export async function discardColdFiles({ store, logger }: FilesContext, files: readonly ColdFile[]): Promise<void> {
+export async function discardColdFiles(
+  { store, logger }: FilesContext,
+  files: readonly Pick<ColdFile, 'keys'>[],
+): Promise<void> {
   const keys = files.flatMap((file) => file.keys);
   if (keys.length === 0) return;
   await store
@@ -89,13 +91,24 @@ interface OpenedSource {
   readonly close: () => Promise<void>;
 }
 
-async function storeFile(
+interface StoreFileOptions {
+  /** The file's name in its folder. Default: a new UUID. */
+  readonly name?: string;
+  /** Uploads further side files, given the joined file on this machine's disk and its key. Returns their keys. */
+  readonly addSideFiles?: (path: string, key: string) => Promise<string[]>;
+}
+
+/** Joins sources of one partition to one file, and uploads it. Throws ParquetError if their columns don't match. */
+export async function storeFile(
   context: FilesContext,
   metadata: TableMetadata,
   sources: readonly Source[],
   isFinal: IsFinal,
+  { name = `${randomUUID()}.parquet`, addSideFiles }: StoreFileOptions = {},
 ): Promise<ColdFile> {
   const opened: OpenedSource[] = [];
+  const path = context.hotFiles.scratchPath();
+  const keys: string[] = [];
   try {
     for (const source of sources) opened.push(await openSource(source));
     const parts = opened.map(({ part }) => withCurrentColumns(part, metadata));
@@ -103,11 +116,14 @@ async function storeFile(
     const { specId, partition } = sources[0]!;
     const spec = metadata['partition-specs'].find((one) => one['spec-id'] === specId);
     if (!spec) throw new SchemaError('INCOMPATIBLE_CHANGE', `the table has no partition spec ${specId} any more`);
-    const key = newKey(context, partitionPath(spec, partition), metadata);
-    await uploadConcatenated(context, key, file, isFinal);
-    const sideFiles = await storeSideFiles(context, key, sources, file.firstRowGroups, isFinal);
+    const key = newKey(context, partitionPath(spec, partition), metadata, name);
+    await writeFile(path, file.bytes());
+    await upload(context, key, { path }, isFinal);
+    keys.push(key);
+    keys.push(...(await storeSideFiles(context, key, sources, file.firstRowGroups, isFinal)));
+    if (addSideFiles) keys.push(...(await addSideFiles(path, key)));
     return {
-      keys: [key, ...sideFiles],
+      keys,
       dataFile: {
         'file-path': context.store.uri(key),
         'file-size-in-bytes': file.size,
@@ -116,8 +132,12 @@ async function storeFile(
         ...dataFileMetrics(file.footer),
       },
     };
+  } catch (error) {
+    if (!context.stopping.aborted) await discardColdFiles(context, [{ keys }]);
+    throw error;
   } finally {
     for (const { close } of opened) await close();
+    await rm(path, { force: true });
   }
 }
 
@@ -154,24 +174,9 @@ function columnNames(footer: FileMetaData): string[] {
   return footer.row_groups[0]?.columns.map((column) => column.meta_data.path_in_schema[0]!) ?? [];
 }
 
-function newKey({ store }: FilesContext, partitionFolder: string, { location }: TableMetadata): string {
+function newKey({ store }: FilesContext, partitionFolder: string, { location }: TableMetadata, name: string): string {
   const folder = [store.keyOf(location), 'data', partitionFolder].filter((part) => part !== '');
-  return `${folder.join('/')}/${randomUUID()}.parquet`;
-}
-
-async function uploadConcatenated(
-  context: FilesContext,
-  key: string,
-  file: ConcatenatedFile,
-  isFinal: IsFinal,
-): Promise<void> {
-  const path = context.hotFiles.scratchPath();
-  try {
-    await writeFile(path, file.bytes());
-    await upload(context, key, { path }, isFinal);
-  } finally {
-    await rm(path, { force: true });
-  }
+  return `${folder.join('/')}/${name}`;
 }
 
 function upload(

@@ -35,11 +35,11 @@ export interface FileToRead {
   readonly projection?: FileProjection | undefined;
 }
 
-/** Reads the footer of a local copy of a data file. */
-export const openDataFile = async (path: string, metadata: TableMetadata, file: NewDataFile): Promise<FileToRead> => ({
+/** Reads the footer of a local copy of a data file. A file that no manifest lists yet must have field ids. */
+export const openDataFile = async (path: string, metadata: TableMetadata, file?: NewDataFile): Promise<FileToRead> => ({
   path,
   footer: await footerOf(path),
-  projection: new FileProjection(metadata, file),
+  projection: file && new FileProjection(metadata, file),
 });
 
 /** A file has values that a new file with its rows might lack. */

@@ -53,7 +53,7 @@ async function runSteps(options: MaintainOptions, { context, deletions, database
     },
     async compaction(table) {
       const small = await findFilesToCompact(context, table);
-      const notes = newCompactionNotes();
+      const notes = { ...newCompactionNotes(), isByHand: true };
       while (!isDryRun && (await compactTable(context, table, database, notes))) signal.throwIfAborted();
       return { count: small.length, bytes: small.reduce((sum, file) => sum + file['file-size-in-bytes'], 0) };
     },

@@ -36,7 +36,9 @@ export function chooseSmallFiles(
   // If columns were renamed, row groups are copied. This wouldn't give the rows their new partitions, so the same files would be chosen again and again.
   const repartitionedRowsMax = hasRenamedColumns(metadata) ? 0 : sortedRowsMax;
   const possible = files.filter(
-    (file) => !isOfFormerSpec(file, metadata) || file['record-count'] <= repartitionedRowsMax,
+    (file) =>
+      file['file-size-in-bytes'] < config.compactFileBytesMax &&
+      (!isOfFormerSpec(file, metadata) || file['record-count'] <= repartitionedRowsMax),
   );
   const groups = Map.groupBy(possible, (file) => `${partitionKey(file)} ${sizeClass(file)}`);
   const chosen = [...groups.values()]

@@ -1,4 +1,5 @@
-// Compaction: small files of a partition are combined, and files with deleted rows or former column names are rewritten.
+// Compaction: small files of a partition are combined, metrics are sorted by series, files with deleted rows or former
+// column names are rewritten, and missing side files are added.
 
 import { rm } from 'node:fs/promises';
 import type { Database } from '@signaldb/duckdb';
@@ -11,18 +12,23 @@ import {
   type TableMetadata,
   takesRows,
 } from '@signaldb/iceberg';
-import { withSideFiles } from '@signaldb/tables';
+import { timeColumnOf, withSideFiles } from '@signaldb/tables';
+import { isOfFormerSpec } from '../columns/partitioning.ts';
 import { NotRewritableError } from '../files/foreign-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
 import { mayPass } from '../pacing/patience.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
+import { addSideFiles, type CheckedFiles } from './add-side-files.ts';
 import { besideFirst, chooseMisnamedFiles, chooseSmallFiles } from './choose-files.ts';
+import { chooseRuns, type RunPolicy } from './choose-runs.ts';
 import { combineFiles, type LocalFile } from './combine-files.ts';
 import { compactKeys } from './compact-keys.ts';
 import { rewriteFiles } from './rewrite-files.ts';
 import { deletionsKeptMs } from './rewrite-keyed-files.ts';
+import { endOfRows } from './row-times.ts';
 import { findFilesWithDeletes, findRenamedFiles, findSmallFiles, type SmallFiles } from './small-files.ts';
+import { seriesOrderOf, sortSeries } from './sort-series.ts';
 
 /**
  * The settings of the database that reads the rows of files to sort them together. It reads each file once, so a cache
@@ -34,6 +40,11 @@ export const compactionMemory = { memoryLimit: '256MB', threads: 1, settings: { 
 export interface CompactionNotes {
   /** The paths of data files that can't be compacted. They stay as they are. */
   readonly leftAlone: Set<string>;
+  /** The paths of files of metrics that can't be sorted by series. They are compacted like those of other tables. */
+  readonly unsortable: Set<string>;
+  readonly checked: CheckedFiles;
+  /** Whether an operator has asked for the compaction. It then doesn't wait for further rows of metrics. */
+  readonly isByHand?: boolean;
   /** The table's name mapping. With another one, these files are tried again. */
   mapping: string | undefined;
   readonly smallFiles: SmallFiles;
@@ -45,6 +56,8 @@ export interface CompactionNotes {
 
 export const newCompactionNotes = (): CompactionNotes => ({
   leftAlone: new Set(),
+  unsortable: new Set(),
+  checked: { manifests: new Map(), files: new Set() },
   mapping: undefined,
   smallFiles: new Map(),
   keysDone: undefined,
@@ -81,10 +94,59 @@ export async function compactTable(
   const renamed = await findRenamedFiles(context, table);
   const withDeletes = await findFilesWithDeletes(context, table);
   leftAlone.keepOnly([...small, ...[...renamed, ...withDeletes].map(({ file }) => file)]);
+  const unsortable = new FilesLeftAlone(context, table, notes.unsortable, 'files cannot be sorted by series');
+  unsortable.keepOnly(small);
+  const isSortable = sortableTest(table, unsortable);
   return (
     (await applyDeletes(context, table, database, withDeletes, leftAlone)) ||
-    (await combineSome(context, table, database, { small, renamed }, leftAlone))
+    (await sortSome(context, table, small.filter(isSortable), notes, unsortable)) ||
+    (await combineSome(context, table, database, { small: small.filter((f) => !isSortable(f)), renamed }, leftAlone)) ||
+    (await addSideFiles(context, table, notes.checked))
   );
+}
+
+function sortableTest(table: MaintainedTable, unsortable?: FilesLeftAlone): (file: DataFile) => boolean {
+  const hasSeries = seriesOrderOf(table) !== undefined;
+  return (file) => hasSeries && !isOfFormerSpec(file, table.state.metadata) && !unsortable?.has(file);
+}
+
+/** Most samples arrive within this time. */
+const lateMsMax = 300_000;
+
+function runPolicy(
+  { config, now }: Pick<MaintenanceContext, 'config' | 'now'>,
+  { state: { metadata } }: MaintainedTable,
+  isAtRest: boolean,
+): RunPolicy {
+  const column = timeColumnOf(metadata, true);
+  const endOf = (file: DataFile) => (column && endOfRows(file, metadata, column)) ?? Number.POSITIVE_INFINITY;
+  return { runsMin: config.compactFilesMin, isQuiet: (file) => isAtRest || endOf(file) < now() - lateMsMax };
+}
+
+/** Sorts files of one partition by series. Returns false if there are none. */
+async function sortSome(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  files: readonly DataFile[],
+  notes: CompactionNotes,
+  unsortable: FilesLeftAlone,
+): Promise<boolean> {
+  const isAtRest = notes.isByHand || isResting(context, table.state.metadata);
+  for (;;) {
+    const possible = files.filter((file) => !unsortable.has(file));
+    const runs = chooseRuns(possible, runPolicy(context, table, isAtRest));
+    notes.awaitsRest = !isAtRest && chooseRuns(possible, runPolicy(context, table, true)) !== undefined;
+    if (!runs) return false;
+    try {
+      await sortSeries(context, table, runs);
+      return true;
+    } catch (error) {
+      unsortable.add(
+        error,
+        runs.flatMap((run) => run.files),
+      );
+    }
+  }
 }
 
 /** Files that can't be compacted. They aren't tried again. */
@@ -92,8 +154,15 @@ class FilesLeftAlone {
   readonly #context: MaintenanceContext;
   readonly #table: MaintainedTable;
   readonly #paths: Set<string>;
+  readonly #warning: string;
 
-  constructor(context: MaintenanceContext, table: MaintainedTable, paths: Set<string>) {
+  constructor(
+    context: MaintenanceContext,
+    table: MaintainedTable,
+    paths: Set<string>,
+    warning = 'files cannot be compacted and are left as they are',
+  ) {
+    this.#warning = warning;
     this.#context = context;
     this.#table = table;
     this.#paths = paths;
@@ -116,7 +185,7 @@ class FilesLeftAlone {
     const files = error instanceof NotRewritableError ? [error.uri] : some.map((file) => file['file-path']);
     for (const path of files) this.#paths.add(path);
     const { tenant, name } = this.#table;
-    logger.warn({ err: error, tenant, table: name, files }, 'files cannot be compacted and are left as they are');
+    logger.warn({ err: error, tenant, table: name, files }, this.#warning);
   }
 }
 
@@ -213,9 +282,14 @@ export async function findFilesToCompact(
 ): Promise<DataFile[]> {
   const files = takesRows(table.state.metadata) ? await findSmallFiles(context, table, new Map()) : [];
   const found = new Set<DataFile>();
+  const isSortable = sortableTest(table);
   for (;;) {
-    const left = files.filter((file) => !found.has(file));
-    const group = chooseSmallFiles(context, table, left);
+    const { sortable = [], other = [] } = Object.groupBy(
+      files.filter((file) => !found.has(file)),
+      (file) => (isSortable(file) ? 'sortable' : 'other'),
+    );
+    const runs = chooseRuns(sortable, runPolicy(context, table, true));
+    const group = runs?.flatMap((run) => run.files) ?? chooseSmallFiles(context, table, other);
     if (!group) return [...found];
     for (const file of group) found.add(file);
   }

@@ -1,6 +1,7 @@
 // Maintains the tables that this writer is responsible for, in the background: removes old rows, combines small files,
 // expires old snapshots, and deletes files that aren't needed any more.
 import { type Database, openDatabase } from '@signaldb/duckdb';
+import { FileJobs } from '@signaldb/side-files';
 import { mayPass } from '../pacing/patience.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { TableSet } from '../table/table-set.ts';
@@ -45,7 +46,8 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   const { config, logger, metrics } = context;
   const stop = new AbortController();
   const stopping = AbortSignal.any([context.stopping, stop.signal]);
-  const own: WriterContext = { ...context, stopping };
+  const jobs = new FileJobs({ hasThread: config.encoderThreads > 0 });
+  const own = { ...context, stopping, jobs };
   /** By the UUIDs of the tables. */
   const visits = new Map<string, Visits>();
   const failing = new Map<string, Failures>();
@@ -155,7 +157,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
         return;
       }
       if (isPaused || (!isForced && !isDue(table, known))) return;
-      if (context.guard.isShort) await closeDatabase();
+      if (context.guard.isShort) await Promise.all([closeDatabase(), jobs.close()]);
       await context.guard.room(stopping);
       await maintainTable(own, table, known, tools);
       failing.delete(uuid);
@@ -181,7 +183,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
 
   const run = (isWhole: boolean) => {
     running ??= round(isWhole)
-      .finally(closeDatabase)
+      .finally(() => Promise.all([closeDatabase(), jobs.closeIfUnused()]))
       .finally(() => {
         running = undefined;
       });
@@ -206,6 +208,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
       stop.abort(new Error('maintenance was stopped'));
       await next;
       await running;
+      await jobs.close();
     },
   };
 }

@@ -8,7 +8,7 @@ import type { ObjectStore } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
 import { createMetrics, type Logger } from '@signaldb/runtime';
 import { SetAsideFiles } from '@signaldb/set-aside';
-import { signalSideFiles } from '@signaldb/side-files';
+import { FileJobs, signalSideFiles } from '@signaldb/side-files';
 import { type WriterSettings, withMemory } from '../config.ts';
 import { KeyIndexes } from '../keys/key-indexes.ts';
 import { createWriterMetrics } from '../metrics.ts';
@@ -58,6 +58,7 @@ export async function withTools<T>(data: StoredData, use: (tools: Tools) => Prom
     reader,
     hotFiles,
     keys,
+    jobs: new FileJobs({ hasThread: config.encoderThreads > 0 }),
     setAsideFiles: new SetAsideFiles(store),
     hasSeveralLogs: () => true, // It isn't known here.
     metrics: createWriterMetrics(createMetrics()),
@@ -74,6 +75,7 @@ export async function withTools<T>(data: StoredData, use: (tools: Tools) => Prom
     return await use({ context, database, deletions: new Deletions(store, config.deleteGraceMs) });
   } finally {
     await opened?.close();
+    await context.jobs.close();
     await keys.close();
     await encoder.close();
     await rm(folder, { recursive: true, force: true });

@@ -76,7 +76,8 @@ export function spansOf(
   return { ...rows!, ...(tenant !== undefined && { tenant }) };
 }
 
-function sealed(signal: SignalName, lsns: readonly number[], request: (lsn: number) => object): LogRows[] {
+/** The rows of one request of OTLP's JSON for each LSN, by table. */
+export function sealed(signal: SignalName, lsns: readonly number[], request: (lsn: number) => object): LogRows[] {
   const appender = createSignalAppender({ signal });
   for (const lsn of lsns) {
     appender.append(Buffer.from(JSON.stringify(request(lsn))), 'json');

@@ -1,0 +1,17 @@
+// The entry point of the thread of `FileJobs`.
+import { parentPort } from 'node:worker_threads';
+import { type JobReply, type JobRequest, jobs } from './jobs.ts';
+
+async function answer({ name: job, job: options }: JobRequest): Promise<JobReply> {
+  try {
+    return { result: await jobs[job](options) };
+  } catch (error) {
+    const { name, message, code, syscall } = error as NodeJS.ErrnoException;
+    return { error: { name, message, ...(code && { code }), ...(syscall && { syscall }) } };
+  }
+}
+
+parentPort!.on(
+  'message',
+  (request: JobRequest) => void answer(request).then((reply) => parentPort!.postMessage(reply)),
+);

@@ -1,0 +1,135 @@
+// Adds side files to data files that lack them: those of earlier versions and of other engines. The data files stay as
+// they are, so no commit is needed.
+import { rm } from 'node:fs/promises';
+import { currentSchema, currentSnapshot, type DataFile, mayDeleteFiles } from '@signaldb/iceberg';
+import { ObjectStoreError } from '@signaldb/object-store';
+import { bytesReader, ParquetError, selectColumns, writeFooter } from '@signaldb/parquet';
+import { isBuiltFromFile } from '@signaldb/side-files';
+import { isSortedFile, sideFileOf } from '@signaldb/tables';
+import { type FileToRead, openDataFile, storedColumns } from '../files/foreign-files.ts';
+import { mayPass } from '../pacing/patience.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
+
+/** The data files whose side files were checked, by the manifests that list them. */
+export interface CheckedFiles {
+  readonly manifests: Map<string, readonly string[]>;
+  /** All of these files, and those of a manifest that was checked in part. */
+  readonly files: Set<string>;
+}
+
+/** How much is done at a time, so that other work gets its turn. */
+const checksMax = 500;
+const buildsMax = 8;
+
+/** Adds some side files. Returns whether it has added any, or there are further files to check. Throws ObjectStoreError. */
+export async function addSideFiles(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  checked: CheckedFiles,
+): Promise<boolean> {
+  const { reader } = context;
+  const { metadata, signal } = table.state;
+  const names = Object.keys(signal?.sideFiles ?? {}).filter(isBuiltFromFile);
+  const snapshot = currentSnapshot(metadata);
+  // Side files that nobody deletes would outlive their data.
+  if (names.length === 0 || !snapshot || !mayDeleteFiles(metadata)) return false;
+  const needsThem = ({ 'file-path': uri, 'file-format': format, 'key-metadata': key }: DataFile) =>
+    uri.startsWith(`${metadata.location}/data/`) &&
+    format === 'PARQUET' &&
+    !key &&
+    ('seriesBy' in signal!.order ? isSortedFile(uri) : uri.endsWith('.parquet'));
+  const manifests = (await reader.list(snapshot, metadata)).filter(({ content }) => content !== 'deletes');
+  let checks = 0;
+  let builds = 0;
+  for (const manifest of manifests) {
+    if (checked.manifests.has(manifest['manifest-path'])) continue;
+    const entries = await reader.entries(manifest, metadata);
+    const files = entries.flatMap(({ status, file }) => (status !== 'deleted' && needsThem(file) ? [file] : []));
+    for (const file of files.filter((one) => !checked.files.has(one['file-path']))) {
+      if (checks++ >= checksMax || builds >= buildsMax) return true;
+      for (const name of names) if (await addIfMissing(context, table, file, name)) builds++;
+      checked.files.add(file['file-path']);
+    }
+    checked.manifests.set(
+      manifest['manifest-path'],
+      files.map((file) => file['file-path']),
+    );
+  }
+  keepOnly(checked, new Set(manifests.map((manifest) => manifest['manifest-path'])));
+  return builds > 0;
+}
+
+function keepOnly({ manifests, files }: CheckedFiles, listed: ReadonlySet<string>): void {
+  if (manifests.size === listed.size) return;
+  for (const path of manifests.keys()) if (!listed.has(path)) manifests.delete(path);
+  files.clear();
+  for (const uris of manifests.values()) for (const uri of uris) files.add(uri);
+}
+
+/** Returns whether it has added the side file. */
+async function addIfMissing(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  file: DataFile,
+  name: string,
+): Promise<boolean> {
+  const { store, hotFiles, stopping: signal } = context;
+  const key = store.keyOf(file['file-path']);
+  const sideKey = sideFileOf(key, name);
+  if (await isFound(store.stat(sideKey, { signal }))) return false;
+  const path = hotFiles.scratchPath();
+  try {
+    if (!(await isFound(store.download(key, path, { signal })))) return false;
+    const opened = await openDataFile(path, table.state.metadata, file).catch((error) => giveUp(context, table, error));
+    const bytes = opened && (await buildSideFile(context, table, { name, ...opened }));
+    if (!bytes) return false;
+    await store.put(sideKey, bytes, { signal });
+    // The data file may have been erased meanwhile.
+    if (!(await isFound(store.stat(key, { signal })))) await store.delete([sideKey], { signal });
+    return true;
+  } finally {
+    await rm(path, { force: true });
+  }
+}
+
+async function isFound(request: Promise<unknown>): Promise<boolean> {
+  try {
+    await request;
+    return true;
+  } catch (error) {
+    if (error instanceof ObjectStoreError && error.code === 'NOT_FOUND') return false;
+    throw error;
+  }
+}
+
+/** Builds a side file of a data file on this machine's disk. Returns undefined if that is impossible for this file. */
+export async function buildSideFile(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  { name, ...file }: FileToRead & { readonly name: string },
+): Promise<Uint8Array | undefined> {
+  try {
+    const { fields } = currentSchema(table.state.metadata);
+    const stored = storedColumns(file, fields);
+    const constant = fields.find(
+      (field, i) => !stored[i] && (file.projection?.withPartitionValues(field) ?? field)['initial-default'] != null,
+    );
+    if (constant) throw new ParquetError(`the values of the column ${constant.name} aren't in the file`);
+    const names = new Map(stored.map((column, i) => [column?.name, fields[i]!.name]));
+    const { footer } = selectColumns(
+      { footer: file.footer, reader: bytesReader(new Uint8Array()) },
+      (element, isColumn) => (isColumn ? names.get(element.name) : element.name),
+    );
+    const job = { name, table: table.state.signal!.name, path: file.path, footer: writeFooter(footer) };
+    return await context.jobs.run('sideFile', job, context.stopping);
+  } catch (error) {
+    return giveUp(context, table, error);
+  }
+}
+
+/** Throws the error again if it may be temporary. */
+function giveUp({ stopping, logger }: MaintenanceContext, { tenant, name }: MaintainedTable, err: unknown): undefined {
+  if (stopping.aborted || mayPass(err)) throw err;
+  logger.warn({ err, tenant, table: name }, 'a side file cannot be built, so queries read its whole data file');
+}

@@ -1,0 +1,148 @@
+// Replaces files of metrics with files that have the same rows, sorted by series and time.
+import { randomUUID } from 'node:crypto';
+import { mkdir, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  currentSchema,
+  type DataFile,
+  FilesChangedError,
+  hasDefault,
+  replaceFiles,
+  type TableMetadata,
+} from '@signaldb/iceberg';
+import { type ColumnNode, columnsOfIceberg, ParquetError, whyNotSortable } from '@signaldb/parquet';
+import { sideFileOf, sortedFileName, versionFields } from '@signaldb/tables';
+import { type ColdFile, discardColdFiles, storeFile } from '../commit/cold-files.ts';
+import { groupSources, type Source } from '../commit/sources.ts';
+import { expectRewritable, isOwnFile, NotRewritableError, openDataFile } from '../files/foreign-files.ts';
+import type { MaintainedTable } from '../table/maintained-table.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
+import { buildSideFile } from './add-side-files.ts';
+import type { FileRun } from './choose-runs.ts';
+
+/** The order of a table's rows, if compaction sorts them by series. */
+export function seriesOrderOf({ state: { signal, metadata } }: MaintainedTable) {
+  // Files that lack a column with a default value would get nulls.
+  if (!signal || !('seriesBy' in signal.order) || currentSchema(metadata).fields.some(hasDefault)) return undefined;
+  return signal.order;
+}
+
+/** How many of the sort's own files become one file of the table. They are open at the same time. */
+const partsMax = 64;
+
+/**
+ * Sorts runs of one partition into one run. The table changes in a single commit, which fails with FilesChangedError if
+ * one of the files was replaced or rows of it were deleted. Throws NotRewritableError for a file that can't be sorted.
+ */
+export async function sortSeries(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  runs: readonly FileRun[],
+): Promise<void> {
+  const { catalog, store, reader, stopping: signal, now } = context;
+  const { metadata } = table.state;
+  const order = seriesOrderOf(table)!;
+  const remove = runs.flatMap(({ files }) => files);
+  const columns = columnsOfIceberg([...currentSchema(metadata).fields, ...versionFields]);
+  const folder = context.hotFiles.scratchPath();
+  const cold: ColdFile[] = [];
+  await mkdir(folder);
+  try {
+    const pathOf = (file: DataFile) => join(folder, `old-${remove.indexOf(file)}`);
+    for (const file of remove) await download(context, metadata, columns, file, pathOf(file));
+    const sorted = runs.filter((run) => run.isSorted).map(({ files }) => files.map(pathOf));
+    const unsorted = runs.filter((run) => !run.isSorted).flatMap(({ files }) => files.map(pathOf));
+    const job = { folder, sorted, unsorted, columns, order, bytesMax: context.config.rewriteBytesMax };
+    await storeRun(
+      context,
+      table,
+      metadata,
+      await sourcesOf(await context.jobs.run('sort', job, signal), remove[0]!),
+      cold,
+    );
+    const [before, after] = [remove, cold.map(({ dataFile }) => dataFile)].map((files) =>
+      files.reduce((sum, file) => sum + file['record-count'], 0),
+    );
+    if (before !== after) throw new ParquetError(`files that list ${before} rows have ${after}`);
+  } catch (error) {
+    if (!signal.aborted) await discardColdFiles(context, cold);
+    throw error;
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+  try {
+    await table.catalogTurn.run(async () => {
+      const target = {
+        catalog,
+        store,
+        reader,
+        ns: table.tenant,
+        table: table.name,
+        base: table.state.base,
+        signal,
+        now,
+      };
+      table.state.update(await replaceFiles({ ...target, remove, add: cold.map(({ dataFile }) => dataFile) }));
+    });
+  } catch (error) {
+    // Only a definite refusal allows this. After any other error, the new files may be in the table.
+    if (error instanceof FilesChangedError) await discardColdFiles(context, cold);
+    throw error;
+  }
+  const about = { tenant: table.tenant, table: table.name, files: remove.length, into: cold.length };
+  context.logger.debug({ ...about, rows: runs.reduce((sum, { rows }) => sum + rows, 0) }, 'sorted by series');
+}
+
+async function download(
+  { store, stopping }: MaintenanceContext,
+  metadata: TableMetadata,
+  columns: readonly ColumnNode[],
+  file: DataFile,
+  path: string,
+): Promise<void> {
+  await store.download(store.keyOf(file['file-path']), path, { signal: stopping });
+  try {
+    const opened = await openDataFile(path, metadata, file);
+    expectRewritable(opened);
+    const reason = isOwnFile(opened.footer) ? whyNotSortable(opened.footer, columns) : 'another engine has written it';
+    if (reason !== undefined) throw new ParquetError(reason);
+  } catch (error) {
+    const isOfFile = error instanceof ParquetError && !(error instanceof NotRewritableError);
+    throw isOfFile ? new NotRewritableError(file['file-path'], error.message) : error;
+  }
+}
+
+const sourcesOf = (paths: readonly string[], { 'spec-id': specId, partition }: DataFile): Promise<Source[]> =>
+  Promise.all(paths.map(async (path) => ({ path, specId, partition, sideFiles: [], bytes: (await stat(path)).size })));
+
+/** Uploads sources as the files of one run, with their side files. Adds them to `cold`. */
+async function storeRun(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  metadata: TableMetadata,
+  sources: readonly Source[],
+  cold: ColdFile[],
+): Promise<void> {
+  const { config, store, stopping } = context;
+  const uuid = randomUUID();
+  // Compaction finds sorted files again only if they are small.
+  const bytesMax = Math.min(config.coldFileBytesMax, config.compactFileBytesMax * 0.75);
+  const addSideFiles = async (path: string, key: string): Promise<string[]> => {
+    const keys: string[] = [];
+    for (const name of Object.keys(table.state.signal!.sideFiles)) {
+      const bytes = await buildSideFile(context, table, { name, ...(await openDataFile(path, metadata)) });
+      if (!bytes) continue;
+      await store.put(sideFileOf(key, name), bytes, { signal: stopping });
+      keys.push(sideFileOf(key, name));
+    }
+    return keys;
+  };
+  for (const group of groupSources(sources, bytesMax)) {
+    for (let first = 0; first < group.length; first += partsMax) {
+      const name = sortedFileName(uuid, cold.length);
+      cold.push(
+        await storeFile(context, metadata, group.slice(first, first + partsMax), () => true, { name, addSideFiles }),
+      );
+    }
+  }
+}
