@@ -1,5 +1,6 @@
 // Collects samples by series and segment, and computes the value of each window from its segments.
-import { counterRate, quantileOfSorted, type RangeAggregation } from '@signaldb/logql';
+import { counterRate, quantileOf, type RangeAggregation } from '@signaldb/logql';
+import { highOf, lowOf } from '../select/times.ts';
 import type { Segments, Window } from './segments.ts';
 
 export interface Collector {
@@ -143,11 +144,11 @@ const numberBytes = 20;
 /** Keeps every sample. With `needsTimes`, a sample is its value and the two words of its time. */
 class Samples implements Collector {
   readonly needsTimes: boolean;
-  readonly #result: (samples: Float64Array) => number;
+  readonly #result: (samples: Float64Array, endNs: bigint) => number;
   readonly #reserve: Reserve;
   readonly #series: Map<number, number[]>[] = [];
 
-  constructor(needsTimes: boolean, result: (samples: Float64Array) => number, reserve: Reserve) {
+  constructor(needsTimes: boolean, result: (samples: Float64Array, endNs: bigint) => number, reserve: Reserve) {
     this.needsTimes = needsTimes;
     this.#result = result;
     this.#reserve = reserve;
@@ -180,21 +181,25 @@ class Samples implements Collector {
     }
     let [first, end] = [0, 0];
     let value: number | undefined;
-    return ({ from, to }) => {
+    return ({ from, to, endNs }) => {
       const before = first + end;
       while (first < lists.length && lists[first]![0] < from) first++;
       while (end < lists.length && lists[end]![0] < to) end++;
-      if (first + end > before) value = first < end ? this.#result(all.slice(starts[first], starts[end])) : undefined;
+      if (first + end > before || this.needsTimes)
+        value = first < end ? this.#result(all.slice(starts[first], starts[end]), endNs) : undefined;
       return value;
     };
   }
 }
 
-/** The values of samples with times, oldest first. */
-function inOrder(samples: Float64Array): Float64Array {
+/** `rate_counter` of samples with times. */
+function rateOf(samples: Float64Array, endNs: bigint, rangeSeconds: number): number {
   const places = Uint32Array.from({ length: samples.length / 3 }, (_, i) => 3 * i);
   places.sort((a, b) => samples[a + 1]! - samples[b + 1]! || samples[a + 2]! - samples[b + 2]! || a - b);
-  return Float64Array.from(places, (at) => samples[at]!);
+  const ageOf = (at: number) =>
+    ((highOf(endNs) - samples[at + 1]!) * 2 ** 32 + (lowOf(endNs) - samples[at + 2]!)) / 1e9;
+  const values = Float64Array.from(places, (at) => samples[at]!);
+  return counterRate({ values, firstAge: ageOf(places[0]!), lastAge: ageOf(places.at(-1)!), rangeSeconds });
 }
 
 export function collectorOf(
@@ -227,8 +232,8 @@ export function collectorOf(
     case 'stddev_over_time':
       return of(spread, (cell) => Math.sqrt(cell[2]! / cell[0]!));
     case 'quantile_over_time':
-      return new Samples(false, (values) => quantileOfSorted(parameter!, values.sort()), reserve);
+      return new Samples(false, (values) => quantileOf(parameter!, values), reserve);
     case 'rate_counter':
-      return new Samples(true, (samples) => counterRate(inOrder(samples), seconds), reserve);
+      return new Samples(true, (samples, endNs) => rateOf(samples, endNs, seconds), reserve);
   }
 }

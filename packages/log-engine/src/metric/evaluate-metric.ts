@@ -83,7 +83,7 @@ class RangeRun {
   #measure(): number {
     const value = this.#sample();
     if (value === undefined) return -1;
-    if (this.#pipeline.line.error.value !== undefined) throw pipelineError(this.#pipeline.line);
+    if (this.#pipeline.line.isFaulty) throw pipelineError(this.#pipeline.line);
     this.#value = value;
     return this.#series.current();
   }

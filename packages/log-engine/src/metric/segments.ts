@@ -9,6 +9,7 @@ import { highOf, lowOf, type Times } from '../select/times.ts';
 export interface Window {
   readonly from: number;
   readonly to: number;
+  readonly endNs: bigint;
 }
 
 export class Segments {
@@ -33,7 +34,7 @@ export class Segments {
     this.windows = ends.map((ns) => {
       const [first, end] = [places.get(ns - rangeNs)!, places.get(ns)!];
       for (next = Math.max(next, first); next < end; next++) numbers[next] = count++;
-      return { from: count - (end - first), to: count };
+      return { from: count - (end - first), to: count, endNs: ns };
     });
     this.count = count;
     this.range = { min: bounds[0]! + 1n, max: bounds.at(-1)! };

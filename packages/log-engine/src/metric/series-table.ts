@@ -2,7 +2,7 @@ import { type Label, type Line, type Sampling, seriesLabels } from '@signaldb/lo
 import type { Labels } from '@signaldb/promql/vector';
 
 /** A map for each label of the grouping. The last one gives the number of a series. */
-type Tree = Map<string, Tree | number>;
+type Tree = Map<string | undefined, Tree | number>;
 
 /** The memory of a series and of each of its labels, besides their texts. */
 const seriesBytes = 300;
@@ -37,7 +37,7 @@ export class SeriesTable {
     const isFull = this.labels.length >= this.#options.countMax;
     let tree = this.#tree;
     for (let i = 0; by && i < by.length - 1; i++) {
-      const value = by[i]!.value ?? '';
+      const value = by[i]!.value;
       let inner = tree.get(value) as Tree | undefined;
       if (!inner) {
         if (isFull) return -1;
@@ -46,9 +46,7 @@ export class SeriesTable {
       }
       tree = inner;
     }
-    const key = by
-      ? (by[by.length - 1]?.value ?? '')
-      : JSON.stringify(seriesLabels(this.#line, this.#options.grouping));
+    const key = by ? by[by.length - 1]?.value : JSON.stringify(seriesLabels(this.#line, this.#options.grouping));
     const known = tree.get(key) as number | undefined;
     if (known !== undefined || isFull) return known ?? -1;
     const labels = seriesLabels(this.#line, this.#options.grouping);

@@ -14,7 +14,9 @@ export class RowFilter {
     const stages = all.slice(0, all.findLastIndex(({ type }) => type === 'line-filter' || type === 'label-filter') + 1);
     const wanted = namesUsed(stages, new Set());
     // If nothing asks for errors, a parser can stop at the last field that is used.
-    const awaited = wanted && ![...wanted].some((name) => name.startsWith('__')) ? wanted : undefined;
+    // Only `logfmt` with chosen keys can't, because the last of equal keys counts there.
+    const readsToEnd = stages.some((stage) => stage.type === 'logfmt' && stage.extractions.length > 0);
+    const awaited = wanted && !readsToEnd && ![...wanted].some((name) => name.startsWith('__')) ? wanted : undefined;
     this.#pipeline = stages.length > 0 ? new RowPipeline(stages, { wanted, awaited }, run) : undefined;
     this.#passes = this.#pipeline ? compileStages(this.#pipeline.line, stages) : () => true;
     this.readsLines = this.#pipeline?.readsLines ?? false;

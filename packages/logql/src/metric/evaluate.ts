@@ -13,9 +13,9 @@ import {
   type Labels,
   labelsFrom,
   labelValue,
+  mergeEqual,
   NONE,
   PromQLError,
-  relabel,
   SampleMemory,
   setOperation,
   type Vector,
@@ -116,7 +116,11 @@ class Evaluation {
       case 'binary':
         return this.#binary(query);
       case 'label_replace':
-        return relabel(this.#frame, await this.vector(query.operand), (labels) => replaceLabel(query, labels));
+        // Series may become equal, which is fine for an aggregation around this.
+        return (await this.vector(query.operand)).map((series) => ({
+          ...series,
+          labels: replaceLabel(query, series.labels),
+        }));
     }
   }
 
@@ -231,9 +235,10 @@ export async function evaluateQuery(
     (range) => source({ range, timesNs, frame, isResult: range === root }),
     options,
   );
-  const vector = (await evaluation.vector(root).catch((error) => Promise.reject(asLogQLError(error)))).filter(
-    hasSamples,
-  );
+  const vector = await evaluation
+    .vector(root)
+    .then((all) => (stepNs > 0n && root.type !== 'range' ? mergeEqual(frame, all) : all).filter(hasSamples))
+    .catch((error) => Promise.reject(asLogQLError(error)));
   if (stepNs > 0n || !isSorted(query)) vector.sort((a, b) => compareLabels(a.labels, b.labels));
   const excess = `maximum number of series (${seriesMax}) reached for a single query`;
   if (vector.length > seriesMax && !partial)

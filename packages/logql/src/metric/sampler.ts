@@ -5,7 +5,7 @@ import { LogQLError } from '../errors.ts';
 import { converter } from '../pipeline/label-filter.ts';
 import type { Line } from '../pipeline/line.ts';
 import { compileStages } from '../pipeline/steps.ts';
-import { isParser, type Names, namesInFilter, namesRead, namesUsed } from '../pipeline/usage.ts';
+import { isParser, type Names, namesInFilter, namesRead, namesUsed, readsLine } from '../pipeline/usage.ts';
 import { quote } from '../values/quote.ts';
 import { secondsOf } from '../values/units.ts';
 
@@ -34,11 +34,17 @@ export function samplingOf({ operator, logs, unwrap, grouping: own }: RangeAggre
   const results = grouping.without
     ? undefined
     : new Set([...grouping.names, ...(unwrap ? [unwrap.name, ...unwrap.filters.flatMap(namesInFilter)] : [])]);
-  const wanted = namesUsed(logs.stages, results && new Set([...results, '__error__']));
-  const read = logs.stages.map(namesRead);
+  // A count doesn't depend on the text of the lines, so a format that no later stage reads is left out.
+  const lastReader =
+    value === 'bytes'
+      ? Infinity
+      : logs.stages.findLastIndex((stage) => stage.type !== 'line_format' && readsLine(stage));
+  const used = logs.stages.filter(({ type }, i) => type !== 'line_format' || i < lastReader);
+  const wanted = namesUsed(used, results && new Set([...results, '__error__']));
+  const read = used.map(namesRead);
   const awaited =
     results && !read.includes(undefined) ? new Set([...results, ...read.flatMap((names) => names!)]) : undefined;
-  const stages = awaited?.size === 0 ? logs.stages.filter((stage) => !isParser(stage)) : logs.stages;
+  const stages = awaited?.size === 0 ? used.filter((stage) => !isParser(stage)) : used;
   return { stages, value, grouping, wanted: wanted && (unwrap ? new Set([...wanted, unwrap.name]) : wanted), awaited };
 }
 
@@ -67,9 +73,9 @@ export function compileSampler(
   return () => (run() ? measure() : undefined);
 }
 
-/** The labels of the current line's series. */
+/** The labels of the current line's series. Unlike in PromQL, an empty label is not the same as none. */
 export function seriesLabels(line: Line, { without, names }: Grouping): Labels {
-  const kept = line.listed.filter(({ name, value }) => value && names.includes(name) !== without);
+  const kept = line.listed.filter(({ name, value }) => value !== undefined && names.includes(name) !== without);
   return kept.sort((a, b) => (a.name < b.name ? -1 : 1)).flatMap(({ name, value }) => [name, value!]);
 }
 

@@ -1,17 +1,40 @@
 // The functions over a window that need each of its samples.
 
-/** The φ-quantile of sorted values, interpolated between the two nearest. */
-export function quantileOfSorted(quantile: number, sorted: Float64Array): number {
+/** The φ-quantile, interpolated between the two nearest values. NaN counts as the least value. It sorts the array. */
+export function quantileOf(quantile: number, values: Float64Array): number {
   if (quantile > 1) return Infinity;
-  const rank = quantile * (sorted.length - 1);
-  const lower = Math.floor(rank);
-  const weight = rank - lower;
-  return sorted[lower]! * (1 - weight) + sorted[Math.min(lower + 1, sorted.length - 1)]! * weight;
+  // `sort` puts NaN last.
+  const nans = values.length - 1 - values.sort().findLastIndex((value) => !Number.isNaN(value));
+  const at = (rank: number) => values[Math.min(rank, values.length - 1) - nans] ?? NaN;
+  const rank = quantile * (values.length - 1);
+  const weight = rank % 1;
+  return at(Math.floor(rank)) * (1 - weight) + at(Math.floor(rank) + 1) * weight;
 }
 
-/** The increase of a counter per second. A value below the previous one means that the counter began again at 0. */
-export function counterRate(values: Float64Array, rangeSeconds: number): number {
-  let increase = values.at(-1)! - values[0]!;
+/** The samples of a counter in a window. */
+export interface CounterWindow {
+  /** Oldest first. */
+  readonly values: ArrayLike<number>;
+  /** The seconds from the first and from the last sample to the end of the window. */
+  readonly firstAge: number;
+  readonly lastAge: number;
+  readonly rangeSeconds: number;
+}
+
+/**
+ * The increase of a counter per second. A value below the previous one means that the counter began again at 0. As in
+ * Prometheus, the increase is extended to the ends of the window, but by half an interval only where samples are missing.
+ */
+export function counterRate({ values, firstAge, lastAge, rangeSeconds }: CounterWindow): number {
+  const first = values[0]!;
+  let increase = values[values.length - 1]! - first;
   for (let i = 1; i < values.length; i++) if (values[i]! < values[i - 1]!) increase += values[i - 1]!;
-  return increase / rangeSeconds;
+  const sampled = firstAge - lastAge;
+  if (values.length < 2) return 0;
+  if (sampled === 0) return increase / rangeSeconds;
+  const interval = sampled / (values.length - 1);
+  const extension = (gap: number) => (gap < interval * 1.1 ? gap : interval / 2);
+  const sinceZero = increase > 0 && first >= 0 ? sampled * (first / increase) : Infinity;
+  const extended = sampled + extension(Math.min(rangeSeconds - firstAge, sinceZero)) + extension(lastAge);
+  return (increase * (extended / sampled)) / rangeSeconds;
 }

@@ -3,7 +3,7 @@ import type { LabelFilter, LineFilter, LineTest } from '../ast.ts';
 import { ArgumentError } from '../errors.ts';
 import { compileIpRange } from '../values/ip.ts';
 import { matchesLinePattern, parseLinePattern } from '../values/line-pattern.ts';
-import { createMatcher, joinNeeds, type Matcher, needsText, Regexp } from '../values/regexp.ts';
+import { createFilterMatcher, createMatcher, joinNeeds, type Matcher, needsText, Regexp } from '../values/regexp.ts';
 import { parseBytes, parseDuration, parseNumber, type Unit, unitReaders } from '../values/units.ts';
 import type { Tokens } from './tokens.ts';
 
@@ -11,11 +11,9 @@ export const matchOperators = ['=', '!=', '=~', '!~'] as const;
 export const lineOperators = ['|=', '!=', '|~', '!~', '|>', '!>'] as const;
 
 /** Parses the operator and the value that follow a name. */
-export function parseMatcher(tokens: Tokens, name: string): Matcher {
+export function parseMatcher(tokens: Tokens, name: string, create = createMatcher): Matcher {
   const operator = tokens.expect(...matchOperators);
-  return tokens.compiled((text) =>
-    createMatcher(name, operator, operator.endsWith('~') ? tokens.countPattern(text) : text),
-  );
+  return tokens.compiled((text) => create(name, operator, operator.endsWith('~') ? tokens.countPattern(text) : text));
 }
 
 /** Parses `{…}`. Unless `allowEmpty` is set, one matcher has to exclude lines without its label. */
@@ -71,7 +69,9 @@ export function parseLineFilter(tokens: Tokens): LineFilter {
   const operator = tokens.expect(...lineOperators);
   const tests = [parseLineTest(tokens, operator)];
   while (tokens.take('or')) tests.push(parseLineTest(tokens, operator));
-  return { type: 'line-filter', operator, tests };
+  // Loki ignores an empty alternative, such as that of a dashboard's unset variable.
+  const filled = operator === '|=' ? tests.filter(({ text }) => text !== '') : tests;
+  return { type: 'line-filter', operator, tests: filled.length > 0 ? filled : tests };
 }
 
 /** The nanoseconds of a duration in Prometheus' or in Go's syntax. */
@@ -101,7 +101,7 @@ function parseCondition(tokens: Tokens): LabelFilter {
   }
   const name = tokens.name();
   if (tokens.symbol().endsWith('~') || (tokens.peek(1).kind === 'string' && ['=', '!='].includes(tokens.symbol())))
-    return { type: 'matcher', matcher: parseMatcher(tokens, name) };
+    return { type: 'matcher', matcher: parseMatcher(tokens, name, createFilterMatcher) };
   const operator = tokens.expect('=', '==', '!=', '<', '<=', '>', '>=');
   if (isIpNext(tokens))
     return { type: 'ip', name, operator: operator === '=' ? '=' : '!=', ...parseIp(tokens, operator) };
@@ -110,20 +110,21 @@ function parseCondition(tokens: Tokens): LabelFilter {
   return { type: 'comparison', name, operator: operator === '=' ? '==' : operator, ...parseConstant(tokens) };
 }
 
+function parseConjunction(tokens: Tokens): LabelFilter {
+  return tokens.nested((deepen) => {
+    let left = parseCondition(tokens);
+    for (; tokens.take('and'); deepen()) left = { type: 'and', left, right: parseCondition(tokens) };
+    const isConditionNext = tokens.symbol() === '(' || (tokens.peek().kind === 'word' && tokens.symbol() !== 'or');
+    // As in Loki, a comma or a space takes all that follows as its right side: `a, b or c` is `a and (b or c)`.
+    return tokens.take(',') || isConditionNext ? { type: 'and', left, right: parseLabelFilter(tokens) } : left;
+  });
+}
+
 /** Parses conditions joined by `and` and `or`. A comma or a space also means `and`. */
 export function parseLabelFilter(tokens: Tokens): LabelFilter {
-  const chain = (type: 'and' | 'or', continues: () => boolean, operand: () => LabelFilter) =>
-    tokens.nested((deepen) => {
-      let left = operand();
-      for (; continues(); deepen()) left = { type, left, right: operand() };
-      return left;
-    });
-  const isConditionNext = () => tokens.symbol() === '(' || (tokens.peek().kind === 'word' && tokens.symbol() !== 'or');
-  const conjunction = () =>
-    chain(
-      'and',
-      () => tokens.take('and', ',') !== undefined || isConditionNext(),
-      () => parseCondition(tokens),
-    );
-  return chain('or', () => tokens.take('or') !== undefined, conjunction);
+  return tokens.nested((deepen) => {
+    let left = parseConjunction(tokens);
+    for (; tokens.take('or'); deepen()) left = { type: 'or', left, right: parseConjunction(tokens) };
+    return left;
+  });
 }

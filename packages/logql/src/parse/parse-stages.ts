@@ -1,20 +1,32 @@
 import type { Extraction, LabelFormat, NamedLabel, Stage } from '../ast.ts';
 import { ArgumentError } from '../errors.ts';
 import { parseTemplate } from '../template/parse-template.ts';
-import { parseJsonPath } from '../values/json-path.ts';
+import { type JsonPath, parseJsonPath } from '../values/json-path.ts';
 import { parseLinePattern } from '../values/line-pattern.ts';
+import { quote } from '../values/quote.ts';
 import { Regexp } from '../values/regexp.ts';
 import { lineOperators, matchOperators, parseLabelFilter, parseLineFilter, parseMatcher } from './parse-filters.ts';
 import type { Tokens } from './tokens.ts';
 
 const isOneOf = (symbols: readonly string[], symbol: string): boolean => symbols.includes(symbol);
 
-function parseExtractions(tokens: Tokens): Extraction[] {
+/** The key of a field in logfmt: a name, or any text in double quotes. */
+function parseKey(text: string): JsonPath {
+  const [, bare, quoted] = /^(?:([a-zA-Z_]\w*)|"([^"]*)")$/.exec(text.trim()) ?? [];
+  const key = bare ?? quoted;
+  if (key === undefined)
+    throw new ArgumentError(
+      `cannot parse expression ${quote(text)}; write the key as its label is named, such as "user_id" for user.id`,
+    );
+  return [key];
+}
+
+function parseExtractions(tokens: Tokens, parsePath: (text: string) => JsonPath): Extraction[] {
   if (tokens.peek().kind !== 'word') return [];
   return tokens.list(() => {
     const name = tokens.name();
     return tokens.take('=')
-      ? tokens.compiled((text) => ({ name, text, path: parseJsonPath(text) }))
+      ? tokens.compiled((text) => ({ name, text, path: parsePath(text) }))
       : { name, text: name, path: [name] };
   });
 }
@@ -29,7 +41,7 @@ function parseLogfmt(tokens: Tokens): Stage {
     type: 'logfmt',
     strict: flags.has('--strict'),
     keepEmpty: flags.has('--keep-empty'),
-    extractions: parseExtractions(tokens),
+    extractions: parseExtractions(tokens, parseKey),
   };
 }
 
@@ -85,7 +97,7 @@ function parseStage(tokens: Tokens): Stage {
   );
   switch (type) {
     case 'json':
-      return { type, extractions: parseExtractions(tokens) };
+      return { type, extractions: parseExtractions(tokens, parseJsonPath) };
     case 'logfmt':
       return parseLogfmt(tokens);
     case 'regexp':

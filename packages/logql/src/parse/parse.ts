@@ -155,6 +155,8 @@ function parseExpression(tokens: Tokens, levelMin = 0): Expression {
 function parseMetric(tokens: Tokens): MetricQuery {
   const first = tokens.peek();
   const expression = parseExpression(tokens);
+  if (expression.type === 'number')
+    tokens.fail('expected a vector, but got a number; write vector(…) around it', first);
   return expression.type === 'logs'
     ? tokens.fail('expected a metric query, but got a log query; write count_over_time(… [5m]) around it', first)
     : expression;

@@ -47,7 +47,7 @@ export function patternStep(line: Line, { literals, captures }: LinePattern): St
 /** `| regexp`. A group that takes no part in the match gives an empty label. */
 export function regexpStep(line: Line, regexp: Regexp): Step {
   const groups = [...regexp.names]
-    .map(([name, number]) => ({ label: line.pin(name), number }))
+    .map(([name, number]) => ({ label: line.pin(line.key(undefined, name).name), number }))
     .filter(({ label }) => label.isWanted);
   return () => {
     const found = groups.length > 0 && regexp.first(line.text);

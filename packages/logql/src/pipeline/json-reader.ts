@@ -44,7 +44,7 @@ export function unescapeJson(text: string): string | undefined {
     isValid &&= letter in escapes;
     return escapes[letter] ?? '';
   });
-  return isValid ? result.toWellFormed() : undefined;
+  return isValid && result.isWellFormed() ? result : undefined;
 }
 
 /** Steps through the members of one object or the elements of one array. The fields describe the current one. */
@@ -59,6 +59,8 @@ export class JsonReader {
   hasEscapes = false;
   /** Why the reader has stopped before the end. */
   fault: string | undefined;
+  /** Whether the fault is in the current value. Its key and its start are known then. */
+  isValueFaulty = false;
   #bytes: Buffer = Buffer.alloc(0);
   #at = 0;
   #limit = 0;
@@ -70,6 +72,7 @@ export class JsonReader {
     this.#limit = end;
     this.#isFirst = true;
     this.fault = undefined;
+    this.isValueFaulty = false;
     return this;
   }
 
@@ -90,7 +93,9 @@ export class JsonReader {
     this.keyEnd = this.#at - 1;
     this.keyHasEscapes = this.hasEscapes;
     if (this.keyHasEscapes && this.key() === undefined) return this.#fail(jsonFaults.escape);
-    return this.#take() === COLON ? this.#value() : this.#fail(jsonFaults.json);
+    if (this.#take() !== COLON) return this.#fail(jsonFaults.json);
+    this.isValueFaulty = !this.#value();
+    return !this.isValueFaulty;
   }
 
   /** Goes to the next element of the array. Returns false at its end, and at a fault. */

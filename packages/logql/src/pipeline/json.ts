@@ -1,7 +1,7 @@
 // The parsers `json` and `unpack`.
 import type { Extraction } from '../ast.ts';
 import type { JsonPath } from '../values/json-path.ts';
-import { JsonReader, unescapeJson } from './json-reader.ts';
+import { JsonReader, jsonFaults, unescapeJson } from './json-reader.ts';
 import type { Key, Label, Line, Step } from './line.ts';
 
 const jsonError = 'JSONParserErr';
@@ -46,30 +46,32 @@ export function jsonStep(line: Line, onField?: (label: Label, path: string[]) =>
   };
   return () => {
     const fault = walk(line.start, line.end, undefined, 0);
-    if (fault) line.fail(jsonError, fault);
+    if (fault) line.failParser(jsonError, fault);
     return true;
   };
 }
 
-/** Moves the reader to the value at a path. Returns whether there is one. */
+/** Moves the reader to a member of its object. Returns whether there is one, even with a faulty value. */
+function findMember(line: Line, reader: JsonReader, name: string, key: Buffer): boolean {
+  while (!reader.fault && (reader.nextMember() || reader.isValueFaulty))
+    if (reader.keyHasEscapes ? reader.key() === name : line.has(key, reader.keyStart, reader.keyEnd)) return true;
+  return false;
+}
+
+/** Moves the reader to the value at a path. Returns whether there is one. The objects around it may be cut short. */
 function findPath(line: Line, reader: JsonReader, path: JsonPath, keys: readonly Buffer[]): boolean {
-  let { start, end } = line;
   for (let i = 0; i < path.length; i++) {
     const step = path[i]!;
     if (i > 0 && reader.type !== 'object' && reader.type !== 'array') return false;
-    reader.open(line.bytes, start, end);
-    if (typeof step === 'number') {
-      for (let element = 0; element <= step; element++) if (!reader.nextElement()) return false;
-    } else {
-      do if (!reader.nextMember()) return false;
-      while (reader.keyHasEscapes ? reader.key() !== step : !line.has(keys[i]!, reader.keyStart, reader.keyEnd));
-    }
-    ({ start, end } = reader);
+    reader.open(line.bytes, i === 0 ? line.start : reader.start, line.end);
+    if (typeof step === 'string') {
+      if (!findMember(line, reader, step, keys[i]!)) return false;
+    } else for (let element = 0; element <= step; element++) if (!reader.nextElement()) return false;
   }
   return true;
 }
 
-/** `| json a="b.c"`. A path that the line lacks gives an empty label. */
+/** `| json a="b.c"`. It replaces parsed labels. A path that the line lacks gives an empty label. */
 export function jsonPathsStep(line: Line, extractions: readonly Extraction[]): Step {
   const reader = new JsonReader();
   const fields = extractions.map(({ name, path }) => ({
@@ -80,12 +82,14 @@ export function jsonPathsStep(line: Line, extractions: readonly Extraction[]): S
   return () => {
     if (line.start === line.end) return true;
     if (!'{["'.includes(String.fromCharCode(line.bytes[line.start]!))) {
-      line.fail(jsonError, '');
+      line.failParser(jsonError, '');
       return true;
     }
     for (const { label, path, keys } of fields) {
-      const target = line.target(label);
-      if (target) line.set(target, findPath(line, reader, path, keys) ? labelValue(line, reader) : '');
+      const isFound = findPath(line, reader, path, keys);
+      if (isFound && reader.fault) line.failParser(jsonError, reader.fault);
+      if (isFound && !reader.fault) line.set(line.renamed(label), labelValue(line, reader));
+      else if (label.value === undefined) line.set(label, '');
     }
     return true;
   };
@@ -97,20 +101,24 @@ export function unpackStep(line: Line): Step {
   return () => {
     if (line.start === line.end) return true;
     if (line.bytes[line.start] !== 0x7b) {
-      line.fail(jsonError, 'expecting json object(6), but it is not');
+      line.failParser(jsonError, 'expecting json object(6), but it is not');
       return true;
     }
-    const fields: [Label, string][] = [];
+    const fields = new Map<Label, string>();
     let entry: string | undefined;
+    let fault: string | undefined;
     reader.open(line.bytes, line.start, line.end);
-    while (reader.nextMember()) {
+    while (!fault && reader.nextMember()) {
       if (reader.type !== 'string') continue;
       const { label, name } = keyOf(line, reader);
-      if (name === '_entry' && reader.key() === name) entry = unescapeJson(line.slice(reader.start, reader.end)) ?? '';
-      else if (label) fields.push([label, labelValue(line, reader)]);
+      if (name === '_entry' && reader.key() === name) {
+        entry = unescapeJson(line.slice(reader.start, reader.end));
+        if (entry === undefined) fault = jsonFaults.escape;
+      } else if (label) fields.set(label, labelValue(line, reader));
     }
-    if (reader.fault) line.fail(jsonError, reader.fault);
-    if (reader.fault || entry === undefined) return true;
+    fault ??= reader.fault;
+    if (fault) line.failParser(jsonError, fault);
+    if (fault || entry === undefined) return true;
     for (const [label, value] of fields) line.extract(label, value);
     line.text = entry;
     return true;

@@ -28,12 +28,13 @@ export function labelFilterStep(line: Line, filter: LabelFilter): Step {
       const { name, operator, matches } = filter.matcher;
       const label = line.pin(name);
       const test = operator.endsWith('~') ? remembering(matches) : matches;
-      return () => test(label.value ?? '');
+      // Filters can't read the details of an error.
+      return label === line.errorDetails ? () => test('') : () => test(label.value ?? '');
     }
     case 'comparison': {
       const [label, convert, compare] = [line.pin(filter.name), converter(filter.unit), comparisons[filter.operator]];
       return () => {
-        if (label.value === undefined || label === line.error) return false;
+        if (label.value === undefined || line.isOfError(label)) return false;
         const value = convert(label.value);
         if (typeof value === 'number') return compare(value, filter.value);
         if (line.error.value === undefined) line.fail('LabelFilterErr', value);

@@ -76,6 +76,7 @@ export class Line extends LabelMap {
   readonly listed: Label[] = [];
   readonly error: Label;
   readonly errorDetails: Label;
+  readonly errorIsKept: Label;
   readonly options: LineOptions;
   #text: string | undefined;
   readonly #pinned = new Map<string, Label>();
@@ -91,6 +92,7 @@ export class Line extends LabelMap {
     this.#awaitedCount = options.awaited?.size ?? 2 ** 30;
     this.error = this.pin('__error__');
     this.errorDetails = this.pin('__error_details__');
+    this.errorIsKept = this.pin('__preserve_error__');
   }
 
   /** Begins the next line, without labels. */
@@ -166,13 +168,16 @@ export class Line extends LabelMap {
     this.load(label, value, 'parsed');
   }
 
-  /** The label in which a parser stores a field. Undefined if the field isn't needed, or has a value already. */
+  /** The label in which a parser stores a field. It has a suffix if the line has a stored label of the field's name. */
+  renamed(label: Label): Label {
+    if (!label.isOfStream && (label.kind !== 'metadata' || label.value === undefined)) return label;
+    label.twin ??= this.label(`${label.name}_extracted`);
+    return label.twin;
+  }
+
+  /** As `renamed`, but undefined if the field isn't needed, or has a value already. */
   target(label: Label): Label | undefined {
-    let target = label;
-    if (label.isOfStream || (label.kind === 'metadata' && label.value !== undefined)) {
-      label.twin ??= this.label(`${label.name}_extracted`);
-      target = label.twin;
-    }
+    const target = this.renamed(label);
     return target.isWanted && !target.isExtracted ? target : undefined;
   }
 
@@ -186,6 +191,22 @@ export class Line extends LabelMap {
   fail(error: string, details: string): void {
     this.load(this.error, error, 'parsed');
     if (details !== '') this.load(this.errorDetails, details, 'parsed');
+  }
+
+  /** Marks the line as one that a parser has failed for. A metric query that asks for `__error__` accepts such a line. */
+  failParser(error: string, details: string): void {
+    this.fail(error, details);
+    if (this.error.isAwaited) this.load(this.errorIsKept, 'true', 'parsed');
+  }
+
+  /** Whether a metric query fails if the line reaches it. */
+  get isFaulty(): boolean {
+    return this.error.value !== undefined && this.errorIsKept.value === undefined;
+  }
+
+  /** Whether a label is one of the two that describe an error. */
+  isOfError(label: Label): boolean {
+    return label === this.error || label === this.errorDetails;
   }
 
   /** Whether a part of the line equals these bytes. */

@@ -91,12 +91,11 @@ class PairReader {
   }
 
   value(): string {
-    const value = this.unescaped ?? this.#line.slice(this.start, this.end);
-    return value.includes('\ufffd') ? value.replaceAll('\ufffd', ' ') : value;
+    return this.unescaped ?? this.#line.slice(this.start, this.end);
   }
 
   report(): void {
-    this.#line.fail(
+    this.#line.failParser(
       'LogfmtParserErr',
       `logfmt syntax error at pos ${this.faultAt - this.#line.start + 1} : ${this.fault}`,
     );
@@ -118,16 +117,18 @@ export function logfmtStep(line: Line, { strict, keepEmpty }: Pick<Options, 'str
       }
       const { label } = line.keyAt(undefined, reader.keyStart, reader.keyEnd);
       const target = label && line.target(label);
-      if (target && (keepEmpty || reader.start < reader.end)) line.set(target, reader.value());
+      if (!target || (!keepEmpty && reader.start === reader.end)) continue;
+      const value = reader.value();
+      line.set(target, value.includes('\ufffd') ? value.replaceAll('\ufffd', ' ') : value);
     }
     return true;
   };
 }
 
-/** `| logfmt a, b="c"`. A key that the line lacks gives an empty label. */
+/** `| logfmt a, b="c"`. It replaces parsed labels, and the last of equal keys counts. A missing key gives an empty label. */
 export function logfmtKeysStep(line: Line, { strict, extractions }: Options): Step {
   const reader = new PairReader(line);
-  const fields = extractions.map(({ name, path }) => ({ label: line.pin(name), key: String(path[0]) }));
+  const fields = extractions.map(({ name, path }) => ({ label: line.pin(name), key: path[0], isFound: false }));
   return () => {
     reader.at = line.start;
     while (line.missing > 0 && reader.next()) {
@@ -137,9 +138,17 @@ export function logfmtKeysStep(line: Line, { strict, extractions }: Options): St
         break;
       }
       const { name } = line.keyAt(undefined, reader.keyStart, reader.keyEnd);
-      for (const { label, key } of fields) if (key === name) line.extract(label, reader.value());
+      for (const field of fields) {
+        if (field.key !== name) continue;
+        const value = reader.value();
+        line.set(line.renamed(field.label), value.includes('\ufffd') ? '' : value);
+        field.isFound = true;
+      }
     }
-    for (const { label } of fields) if (label.value === undefined) line.set(label, '');
+    for (const field of fields) {
+      if (!field.isFound && line.renamed(field.label) === field.label) line.set(field.label, '');
+      field.isFound = false;
+    }
     return true;
   };
 }

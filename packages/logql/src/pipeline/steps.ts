@@ -2,21 +2,23 @@
 import type { LabelFormat, LineFilter, NamedLabel, Stage } from '../ast.ts';
 import { TemplateRunner } from '../template/execute.ts';
 import type { Template } from '../template/nodes.ts';
+import { LabelMap } from '../template/value.ts';
 import { patternStep, regexpStep } from './captures.ts';
 import { jsonPathsStep, jsonStep, unpackStep } from './json.ts';
 import { labelFilterStep } from './label-filter.ts';
 import type { Line, Step } from './line.ts';
 import { logfmtKeysStep, logfmtStep } from './logfmt.ts';
+import { errorNames } from './usage.ts';
 
 /** Whether a line passes a line filter. */
 export const passesLineFilter = ({ operator, tests }: LineFilter, text: string): boolean =>
   tests.some(({ matches }) => matches(text)) === (operator[0] === '|');
 
 /** Returns a function that gives the template's text. If the template fails, the line gets an error instead. */
-function formatter(line: Line, template: Template): () => string | undefined {
+function formatter(line: Line, template: Template, labels: LabelMap = line): () => string | undefined {
   const { timeNs, nowNs } = line.options;
   const runner = new TemplateRunner(template, {
-    labels: line,
+    labels,
     line: () => line.text,
     timeNs,
     nowNs,
@@ -30,8 +32,28 @@ function formatter(line: Line, template: Template): () => string | undefined {
   };
 }
 
+/** The labels that `line_format` sees. As in Loki, only `label_format` can read an error. */
+class LabelsWithoutError extends LabelMap {
+  readonly #line: Line;
+
+  constructor(line: Line) {
+    super();
+    this.#line = line;
+  }
+
+  get(name: string): string {
+    return errorNames.includes(name) ? '' : this.#line.get(name);
+  }
+
+  all(): Map<string, string> {
+    const labels = this.#line.all();
+    for (const name of errorNames) labels.delete(name);
+    return labels;
+  }
+}
+
 function lineFormatStep(line: Line, template: Template): Step {
-  const format = formatter(line, template);
+  const format = formatter(line, template, new LabelsWithoutError(line));
   return () => {
     const text = format();
     if (text !== undefined) line.text = text;
@@ -50,7 +72,7 @@ function labelFormatStep(line: Line, formats: readonly LabelFormat[]): Step {
     let texts: (string | undefined)[] | undefined;
     for (const [i, { label, from }] of changes.entries()) {
       if (!from) texts ??= changes.map(({ format }) => format?.());
-      const value = from ? (from === line.error ? undefined : from.value) : texts![i];
+      const value = from ? (line.isOfError(from) ? undefined : from.value) : texts![i];
       if (value === undefined) continue;
       line.set(label, value);
       if (from) from.value = undefined;
@@ -69,10 +91,7 @@ function dropStep(line: Line, named: readonly NamedLabel[]): Step {
 }
 
 function keepStep(line: Line, named: readonly NamedLabel[]): Step {
-  const byName = Map.groupBy(
-    [...named, { name: '__error__' }, { name: '__error_details__' }, { name: '__preserve_error__' }],
-    ({ name }) => name,
-  );
+  const byName = Map.groupBy([...named, ...errorNames.map((name) => ({ name }))], ({ name }) => name);
   return () => {
     for (const label of line.listed) {
       const { name, value } = label;

@@ -4,16 +4,17 @@ import type { LabelFilter, Stage } from '../ast.ts';
 /** Names of labels. Undefined stands for all labels. */
 export type Names = ReadonlySet<string> | undefined;
 
-const errorNames = ['__error__', '__error_details__', '__preserve_error__'];
+/** The labels that describe an error. */
+export const errorNames = ['__error__', '__error_details__', '__preserve_error__'];
 
 /** The labels that a filter reads. */
 export function namesInFilter(filter: LabelFilter): string[] {
   if (filter.type === 'matcher') return [filter.matcher.name];
-  if (filter.type === 'comparison') return [filter.name];
-  return filter.type === 'ip'
-    ? [filter.name, '__error__']
-    : [...namesInFilter(filter.left), ...namesInFilter(filter.right)];
+  return 'name' in filter ? [filter.name] : [...namesInFilter(filter.left), ...namesInFilter(filter.right)];
 }
+
+const hasIpFilter = (filter: LabelFilter): boolean =>
+  filter.type === 'ip' || ('left' in filter && (hasIpFilter(filter.left) || hasIpFilter(filter.right)));
 
 const templatesOf = (stage: Stage) =>
   stage.type === 'line_format'
@@ -65,6 +66,7 @@ export function namesUsed(stages: readonly Stage[], results: Names): Names {
     const read = namesRead(stage);
     usesAll = read === undefined || (usesAll && stage.type !== 'keep');
     for (const name of read ?? []) names.add(name);
+    if (stage.type === 'label-filter' && hasIpFilter(stage.filter)) names.add('__error__');
   }
   // A field gets the suffix if a stored label has its name.
   for (const name of names) if (name.endsWith('_extracted')) names.add(name.slice(0, -'_extracted'.length));

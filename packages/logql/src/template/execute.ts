@@ -219,6 +219,7 @@ export class TemplateRunner implements Context {
     if (fields.length === 0 && operand.type !== 'function' && hasArguments)
       this.#fail(operand, `can't give argument to non-function ${operand.source}`);
     let value = dot;
+    let isMember = false;
     if (operand.type === 'constant') value = operand.value;
     else if (operand.type === 'variable') value = this.#variable(operand.name).value;
     else if (operand.type === 'pipeline') value = this.#pipeline(operand.pipeline, dot);
@@ -229,16 +230,14 @@ export class TemplateRunner implements Context {
       const own = i === fields.length - 1 ? call : bare;
       if (value instanceof LabelMap || value instanceof Map) {
         if (own === call && hasArguments) this.#fail(operand, `${name} is not a method but has arguments`);
+        isMember = value instanceof Map;
         value = value.get(name) ?? null;
         continue;
       }
       if (value === null) this.#fail(this.#last, `nil pointer evaluating interface {}.${name}`);
       const method =
         methodOf(value, name) ??
-        this.#fail(
-          this.#last,
-          `can't evaluate field ${name} in type ${i > 0 && dot instanceof Map ? 'interface {}' : typeOf(value)}`,
-        );
+        this.#fail(this.#last, `can't evaluate field ${name} in type ${isMember ? 'interface {}' : typeOf(value)}`);
       value = this.#call(name, method, operand, dot, own);
     }
     return value;

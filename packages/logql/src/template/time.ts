@@ -115,7 +115,7 @@ function formatsOf(timeZone: string): readonly Intl.DateTimeFormat[] {
   let formats = zoneFormats.get(timeZone);
   if (formats) return formats;
   try {
-    const names = ['en-US', 'en-GB', 'en-IN', 'en-AU'].map(
+    const names = ['en-US', 'en-GB', 'en-IN', 'en-AU', 'ja-JP'].map(
       (locale) => new Intl.DateTimeFormat(locale, { timeZone, timeZoneName: 'short' }),
     );
     formats = [new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' }), ...names];
@@ -132,7 +132,10 @@ function zoneAt(location: string, ms: number): { offsetSeconds: number; zone: st
     (format) => format.formatToParts(ms).find(({ type }) => type === 'timeZoneName')!.value,
   );
   if (offset === undefined) return { offsetSeconds: 0, zone: 'UTC' };
-  return { offsetSeconds: readOffset(offset.slice(3)), zone: names.find((name) => /^[A-Z]+$/.test(name)) ?? '' };
+  return {
+    offsetSeconds: readOffset(offset.slice(3)),
+    zone: names.find((name) => /^[A-Z]+$/.test(name)) ?? offset.slice(3).replace(/:(?:00)?/, ''),
+  };
 }
 
 function readOffset(text: string): number {

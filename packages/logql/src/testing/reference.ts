@@ -4,7 +4,7 @@ import { FLOAT, type Labels, labelsKey } from '@signaldb/promql/vector';
 import type { LogQuery, MetricQuery, RangeAggregation } from '../ast.ts';
 import { type EvaluateOptions, evaluateQuery, type MetricResult, type RangeSource } from '../metric/evaluate.ts';
 import { compileSampler, pipelineError, samplingOf, seriesLabels } from '../metric/sampler.ts';
-import { counterRate, quantileOfSorted } from '../metric/window-functions.ts';
+import { counterRate, quantileOf } from '../metric/window-functions.ts';
 import { compileEntries, type LogEntry, loadLabels, type StoredEntry } from '../pipeline/entries.ts';
 import { Line } from '../pipeline/line.ts';
 
@@ -36,7 +36,14 @@ export function referenceSearch(
   return (direction === 'backward' ? found.reverse() : found).slice(0, limit);
 }
 
-function valueOfWindow({ operator, parameter, rangeNs }: RangeAggregation, values: readonly number[]): number {
+/** `age` is the seconds from the sample to the end of its window. */
+interface Sample {
+  readonly value: number;
+  readonly age: number;
+}
+
+function valueOfWindow({ operator, parameter, rangeNs }: RangeAggregation, samples: readonly Sample[]): number {
+  const values = samples.map(({ value }) => value);
   const seconds = Number(rangeNs) / 1e9;
   const sum = values.reduce((a, b) => a + b);
   const variance = values.reduce((squares, value) => squares + (value - sum / values.length) ** 2, 0) / values.length;
@@ -47,7 +54,12 @@ function valueOfWindow({ operator, parameter, rangeNs }: RangeAggregation, value
     sum_over_time: sum,
     rate: sum / seconds,
     bytes_rate: sum / seconds,
-    rate_counter: counterRate(Float64Array.from(values), seconds),
+    rate_counter: counterRate({
+      values,
+      firstAge: samples[0]!.age,
+      lastAge: samples.at(-1)!.age,
+      rangeSeconds: seconds,
+    }),
     avg_over_time: sum / values.length,
     min_over_time: values.reduce((a, b) => (b < a || Number.isNaN(a) ? b : a)),
     max_over_time: values.reduce((a, b) => (b > a || Number.isNaN(a) ? b : a)),
@@ -55,7 +67,7 @@ function valueOfWindow({ operator, parameter, rangeNs }: RangeAggregation, value
     last_over_time: values.at(-1)!,
     stdvar_over_time: variance,
     stddev_over_time: Math.sqrt(variance),
-    quantile_over_time: quantileOfSorted(parameter ?? 0, Float64Array.from(values).sort()),
+    quantile_over_time: quantileOf(parameter ?? 0, Float64Array.from(values)),
   }[operator];
 }
 
@@ -66,7 +78,7 @@ const sourceOf =
     let timeNs = 0n;
     const line = new Line({ awaited: sampling.awaited, timeNs: () => timeNs, nowNs: 0n });
     const sample = compileSampler(line, sampling);
-    const windows = new Map<string, { labels: Labels; steps: number[][] }>();
+    const windows = new Map<string, { labels: Labels; steps: Sample[][] }>();
     for (const entry of select(range.logs, entries)) {
       timeNs = entry.timeNs;
       const steps = [...timesNs.keys()].filter(
@@ -78,11 +90,12 @@ const sourceOf =
       loadLabels(line, entry);
       const value = sample();
       if (value === undefined) continue;
-      if (line.error.value !== undefined) throw pipelineError(line);
+      if (line.isFaulty) throw pipelineError(line);
       const labels = seriesLabels(line, sampling.grouping);
-      const series = windows.get(labelsKey(labels)) ?? { labels, steps: timesNs.map((): number[] => []) };
+      const series = windows.get(labelsKey(labels)) ?? { labels, steps: timesNs.map((): Sample[] => []) };
       windows.set(labelsKey(labels), series);
-      for (const step of steps) series.steps[step]!.push(value);
+      for (const step of steps)
+        series.steps[step]!.push({ value, age: Number(timesNs[step]! - range.offsetNs - timeNs) / 1e9 });
     }
     return Array.from(windows.values(), ({ labels, steps }) => {
       const series = frame.series(labels);

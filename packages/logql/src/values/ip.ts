@@ -45,7 +45,9 @@ export function compileIpRange(text: string): (text: string) => boolean {
       `ip: invalid pattern: ${quote(text)}; write an address, a range such as 10.0.0.1-10.0.0.9, or a network such as 10.0.0.0/8`,
     );
   const [first, last] = range;
-  const candidates = first < firstIpv6 ? /\d[\d.]*/g : /[\da-fA-F:][\da-fA-F:.]*/g;
+  const isIpv4 = first < firstIpv6;
+  // An IPv4 address at the end of an IPv6 address is part of that address.
+  const candidates = isIpv4 ? /(?:::ffff:)?\d[\d.]*/gi : /(?:::|[\da-f])[\da-f:.]*/gi;
   return (line) => {
     for (const [candidate] of line.matchAll(candidates)) {
       const address = addressOf(candidate);

@@ -143,3 +143,14 @@ export function createMatcher(name: string, operator: MatchOperator, value: stri
   const test = operator.endsWith('~') ? wholeMatch(value) : (text: string) => text === value;
   return { name, operator, value, matches: operator.startsWith('!') ? (text) => !test(text) : test };
 }
+
+/**
+ * Creates the matcher of a label filter. As in Loki, it differs from that of a selector in two ways: the empty expression
+ * matches every value, and `.` matches a line break only in `.+` alone and in a `.*` at either end.
+ */
+export function createFilterMatcher(name: string, operator: MatchOperator, value: string): Matcher {
+  if (!operator.endsWith('~')) return createMatcher(name, operator, value);
+  const inner = value.replace(/^(?:\(\?i\))?\.\*|\\.|\.\*$/gs, '');
+  const source = value === '' ? '.*' : inner.includes('.') && value !== '.+' ? `(?-s)${value}` : value;
+  return { ...createMatcher(name, operator, source), value };
+}

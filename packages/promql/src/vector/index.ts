@@ -6,5 +6,5 @@ export { aggregate, aggregateTop, compareFloats } from './aggregate.ts';
 export { setOperation, vectorWithScalar, vectorWithVector } from './binary.ts';
 export { Frame, SampleMemory } from './frame.ts';
 export { compareLabels, filterLabels, type Labels, labelsFrom, labelsKey, labelValue, withLabel } from './labels.ts';
-export { relabel } from './relabel.ts';
+export { mergeEqual } from './relabel.ts';
 export { FLOAT, hasSamples, NONE, type Series, type Vector } from './series.ts';
