@@ -99,7 +99,8 @@ const nothing: Remainder = { count: 0, value: 0 };
 function trimBucket(histogram: Histogram, bucket: Bucket, limit: number, keep: 'below' | 'above'): Remainder {
   const { lower, upper, count } = bucket;
   const isBelow = keep === 'below';
-  const isWhole = isBelow ? upper <= limit : lower >= limit;
+  // A zero bucket without a width counts as above its own bound.
+  const isWhole = isBelow ? upper <= limit && lower < limit : lower >= limit;
   if (!isWhole && !(isBelow ? lower < limit : upper > limit)) return nothing;
   // The observations of an unbounded bucket are assumed to be infinitely far away, unless the bucket can begin at zero.
   if (upper === Infinity) {

@@ -39,13 +39,23 @@ export interface Bucket {
 /** A side without buckets. */
 export const noBuckets: Buckets = { indexes: [], counts: [] };
 
+/** The square root of 2, its square root and so on, rounded as in Prometheus. */
+const roots = [
+  1.414213562373095, 1.189207115002721, 1.0905077326652577, 1.0442737824274138, 1.0218971486541166, 1.0108892860517005,
+  1.0054299011128027, 1.0027112750502025,
+];
+/** The bounds from 1 to 2 at the finest schema. As products of the roots, they have the same last digit as in Prometheus. */
+const finestBounds = Array.from({ length: 256 }, (_, index) =>
+  roots.reduce((bound, root, bit) => (index & (128 >> bit) ? bound * root : bound), 1),
+);
+
 /** The upper bound of a positive exponential bucket. */
 export function exponentialBound(index: number, schema: number): number {
   const exponent = index / 2 ** schema;
   // The last bucket of finite values ends at the greatest float. The next one is for infinite observations.
   if (exponent === 1024) return Number.MAX_VALUE;
   const whole = Math.floor(exponent);
-  return 2 ** (exponent - whole) * 2 ** whole;
+  return (finestBounds[(exponent - whole) * 256] ?? 2 ** (exponent - whole)) * 2 ** whole;
 }
 
 /** The buckets of one side, in the order of their indexes. */
@@ -62,7 +72,7 @@ export function sideBuckets(histogram: Histogram, side: 'positive' | 'negative')
 }
 
 /** All buckets in ascending order. The zero bucket is included if it has observations, and no other one overlaps it. */
-export function bucketsOf(histogram: Histogram): Bucket[] {
+export function bucketsOf(histogram: Histogram, hasZero = histogram.zeroCount > 0): Bucket[] {
   const { zeroThreshold: edge, zeroCount } = histogram;
   const negative = sideBuckets(histogram, 'negative').map((bucket) =>
     bucket.upper > -edge ? { ...bucket, upper: -edge } : bucket,
@@ -70,7 +80,7 @@ export function bucketsOf(histogram: Histogram): Bucket[] {
   const positive = sideBuckets(histogram, 'positive').map((bucket) =>
     bucket.lower > 0 && bucket.lower < edge ? { ...bucket, lower: edge } : bucket,
   );
-  const zero = zeroCount > 0 ? [{ lower: -edge, upper: edge, count: zeroCount }] : [];
+  const zero = hasZero ? [{ lower: -edge, upper: edge, count: zeroCount }] : [];
   return [...negative.reverse(), ...zero, ...positive];
 }
 
@@ -105,7 +115,7 @@ export const histogramSize = ({ positive, negative }: Histogram): number =>
 
 /** Writes a histogram as a label's value, as in `{count:3, sum:4, (0.5,1]:1, (1,2]:2}`. */
 export function formatHistogram(histogram: Histogram): string {
-  const buckets = bucketsOf(histogram).flatMap(({ lower, upper, count }) => {
+  const buckets = bucketsOf(histogram, histogram.zeroCount !== 0).flatMap(({ lower, upper, count }) => {
     const open = (histogram.bounds ? lower === -Infinity : lower <= 0) ? '[' : '(';
     const close = histogram.bounds || upper >= 0 ? ']' : ')';
     return count === 0

@@ -2,6 +2,7 @@
 import type { TimeRange } from '../engine/query.ts';
 import { PromQLError } from '../errors.ts';
 import { parseDuration, tokenize } from '../parse/lexer.ts';
+import { labelsKey } from '../vector/labels.ts';
 import { checkAnnotations, checkSeries, type Expectation, matchesMessage, type ScriptResult } from './expectations.ts';
 import { nativeFromClassic } from './load.ts';
 import { memoryTarget, type ScriptTarget } from './script-target.ts';
@@ -106,7 +107,9 @@ export async function runScript(script: string, emptyTarget: () => ScriptTarget 
     if (verb === 'clear') target = emptyTarget();
     else if (verb === 'load' || verb === 'load_with_nhcb') {
       // A line with `@st` has start times, which only count with a feature flag.
-      const written = body.filter((text) => !/^\S*(\{.*\})?@st\s/.test(text)).map(parseSeries);
+      const lines = body.filter((text) => !/^\S*(\{.*\})?@st\s/.test(text)).map(parseSeries);
+      // Of two lines for one series, the later one counts.
+      const written = [...new Map(lines.map((series) => [labelsKey(series.labels), series])).values()];
       const stepMs = milliseconds(step!);
       await target.load(
         (verb === 'load' ? written : [...written, ...nativeFromClassic(written)]).map(({ labels, samples }) => ({
