@@ -113,7 +113,8 @@ export class RandomQueries {
       () => `${this.#word('topk bottomk')} ${grouping} (2, ${this.#exact(['temperature'], 0)})`,
       () => `count_values ${grouping} ("value", ${this.#exact(floats, 1)})`,
       () => `${this.#word('deriv stddev_over_time stdvar_over_time')}(${range()})`,
-      () => `predict_linear(${range()}, 600)`,
+      // Prometheus finds no samples in a subquery with `@` here.
+      () => `predict_linear(${this.#range(floats, 0)}, 600)`,
       () => `quantile_over_time(${this.#quantile()}, ${range()})`,
       () => `${this.#word('sqrt ln log2 log10 exp atan tanh deg')}(${exact()})`,
       () => `${exact()} ${this.#word('/ ^ atan2')} ${this.#oneOf('2', '0', '-0.5', 'scalar(count({"special"}))')}`,

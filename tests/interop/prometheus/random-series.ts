@@ -93,6 +93,9 @@ function scrapes(random: Random): [names: Record<string, string>[], scrape: Scra
   ];
 }
 
+const staleMarker = (value: Value): Value | 'stale' =>
+  typeof value === 'number' ? 'stale' : { schema: 0, count: 0, sum: 'stale', asFloats: value.asFloats ?? false };
+
 /** Returns series with samples between two times, in the order of time. */
 export function randomSeries(random: Random, startMs: number, endMs: number): SentSeries[] {
   const targets = ['api', 'web'].flatMap((job) =>
@@ -110,7 +113,7 @@ export function randomSeries(random: Random, startMs: number, endMs: number): Se
       for (let timeMs = startMs; timeMs < endMs; timeMs += intervalMs) {
         const isStale = random.next() < 0.01;
         const at = timeMs + (hasJitter ? Math.floor(random.next() * 2000) : 0);
-        for (const [i, value] of scrape().entries()) samples[i]!.push([at, isStale ? 'stale' : value]);
+        for (const [i, value] of scrape().entries()) samples[i]!.push([at, isStale ? staleMarker(value) : value]);
         if (isStale || random.next() < 0.01) timeMs += intervalMs * random.pick([1, 5, 25]);
       }
       const sorted = (labels: object) => Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1));

@@ -36,6 +36,10 @@ const between = (series: readonly SentSeries[], startMs: number, endMs: number):
     .map(({ labels, samples }) => ({ labels, samples: samples!.filter(([ms]) => ms >= startMs && ms < endMs) }))
     .filter(({ samples }) => samples.length > 0);
 
+/** Prometheus stores the floats of an entry before its histograms, and drops what is then out of order. */
+const oneSampleEach = (series: readonly SentSeries[]): SentSeries[] =>
+  series.flatMap(({ labels, samples }) => samples!.map((sample) => ({ labels, samples: [sample] })));
+
 function randomTimes(random: Random, startMs: number, endMs: number): QueryTimes {
   const unitMs = random.pick([1, 15_000]);
   const timeMs = Math.floor((startMs + random.next() * (endMs - startMs + 300_000)) / unitMs) * unitMs;
@@ -81,7 +85,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
         const [fromMs, endMs] = [startMs + round * roundMs, startMs + (round + 1) * roundMs];
         if (round === rounds - 2) await until(operations, (all) => all.includes('replace'), 120_000);
         const middleMs = fromMs + random.next() * roundMs;
-        await theirs.write(between(series, fromMs, endMs));
+        await theirs.write(oneSampleEach(between(series, fromMs, endMs)));
         await ours.write(between(series, middleMs, endMs), 2);
         await ours.write(between(series, fromMs - random.next() * roundMs, middleMs), 1);
         const queries = new RandomQueries(random, middleMs);
@@ -89,8 +93,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
           const [query, when] = [queries.query(), randomTimes(random, random.pick([startMs, fromMs]), endMs)];
           const [a, b] = await Promise.all([askQuery(ours, query, when), askQuery(theirs, query, when)]);
           const difference = differenceOf(a, b);
-          if (difference && differences++ < 100)
-            log(`${query} at ${JSON.stringify(when)}: ${difference.slice(0, 700)}`);
+          if (difference && differences++ < 50) log(`${query} at ${JSON.stringify(when)}: ${difference.slice(0, 700)}`);
           if (b.data?.result.length > 0) withSeries++;
         }
         await compareLists(ours, theirs, queries);

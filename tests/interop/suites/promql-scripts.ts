@@ -25,7 +25,15 @@ const needsFlag = (file: string, { command, failure }: Outcome): boolean =>
 
 function httpTarget(client: PrometheusClient, version: 1 | 2): ScriptTarget {
   return {
-    load: (series) => client.write(series, version),
+    // The histograms of scripts have floats, so their counts needn't add up.
+    load: (series) =>
+      client.write(
+        series.map(({ labels, samples }) => ({
+          labels,
+          samples: samples.map(([ms, value]) => [ms, typeof value === 'object' ? { ...value, asFloats: true } : value]),
+        })),
+        version,
+      ),
     async query(query, when) {
       const answer = await askQuery(client, query, when);
       if (answer.code === 200) return resultOf(answer);
