@@ -29,7 +29,7 @@ const memoryShareMax = 0.9;
 const usualRowsPerSecondMin = 100;
 const throughputShareMin = 0.5;
 /** Small batches matter only if there are many. */
-const smallBatch = { rowsMax: 100, perSecondMin: 5 };
+const smallBatch = { rowsMax: 100, perSecondMin: 2 };
 const blockedShareMax = 0.5;
 
 type Rules<Name extends string> = Readonly<Record<Name, (component: ComponentSummary) => string | false>>;
