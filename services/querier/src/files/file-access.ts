@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { orAborted } from '@signaldb/async';
+import type { RowRange } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { openTraceFilter, type TraceFilter } from '@signaldb/trace-index';
 import type { RecordBatch } from 'apache-arrow';
@@ -22,6 +23,8 @@ export interface LocalFile {
    */
   readonly path: string;
   readonly info: FileInfo;
+  /** Other rows may be left out. Rows are numbered from the start of the file. */
+  readonly wanted?: readonly RowRange[] | undefined;
 }
 
 export interface FileAccessOptions {

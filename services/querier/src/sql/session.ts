@@ -1,4 +1,6 @@
+import type { RowRange } from '@signaldb/columns';
 import type { TableColumn } from '../columns/table-columns.ts';
+import type { TableFile } from '../files/table-file.ts';
 import { localDeletes } from '../files/local-deletes.ts';
 import type { Outcome } from '../outcome.ts';
 import type { RowMarks, TableRows } from '../tables/current-rows.ts';
@@ -7,7 +9,8 @@ import type { OpenTables } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { allTime, intersection } from '../time-range.ts';
 import { filesOfTraces } from '../traces/span-files.ts';
-import { allRows, type RowBounds } from './bounds/row-bounds.ts';
+import { filesOfLogs } from './bounds/log-files.ts';
+import { allRows, isTraceId, type RowBounds } from './bounds/row-bounds.ts';
 import { createFunctions } from './builtins/builtins.ts';
 import { createPlaceFunctions } from './builtins/current-place.ts';
 import { createBuiltinView } from './builtins/views.ts';
@@ -69,9 +72,9 @@ export function rowViews(
 ): Promise<TableView[]> {
   return Promise.all(
     [...open.tables.values()].map(async (table) => {
-      const { files, times } = await wantedFiles(open, table, bounds.get(table.name) ?? allRows);
+      const { files, times, ranges } = await wantedFiles(open, table, bounds.get(table.name) ?? allRows);
       outcome.addFiles(files);
-      const local = await open.files.local(files);
+      const local = (await open.files.local(files)).map((one) => ({ ...one, wanted: ranges?.get(one.file) }));
       const newer = await open.files.local(table.uncommitted);
       const columns = allColumns(table.columns, [...newer, ...local]);
       const rows = { keys: table.keys, deletes: await localDeletes(open.files, files) };
@@ -81,17 +84,19 @@ export function rowViews(
   );
 }
 
-const hexId = /^[0-9a-f]{32}$/;
+interface WantedFiles extends Pick<TableSnapshot, 'files'>, Pick<TableView, 'times'> {
+  /** For some of the files, the rows that are needed. */
+  readonly ranges?: ReadonlyMap<TableFile, readonly RowRange[]>;
+}
 
 /** The files that may have rows within the bounds, and the range of these rows' times. */
 export async function wantedFiles(
   open: OpenTables,
-  { files }: TableSnapshot,
-  { times, traceIds }: RowBounds,
-): Promise<Pick<TableSnapshot, 'files'> & Pick<TableView, 'times'>> {
-  if (traceIds === undefined || !files.some((file) => file.hasTraceFilter)) return { files, times };
-  // No filter contains an invalid id. But DuckDB decides what such a value equals, so all files are needed.
-  if (!traceIds.every((id) => hexId.test(id))) return { files, times };
+  { name, files }: TableSnapshot,
+  { times, traceIds, needs }: RowBounds,
+): Promise<WantedFiles> {
+  if (name === 'logs' && needs) return { ...(await filesOfLogs(open.files, files, needs)), times };
+  if (!traceIds?.every(isTraceId) || !files.some((file) => file.hasTraceFilter)) return { files, times };
   const found = await filesOfTraces(open.files, files, traceIds);
   return { files: found.files, times: intersection(times, found.times) };
 }

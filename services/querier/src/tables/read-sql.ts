@@ -45,6 +45,7 @@ function groupFiles(files: readonly LocalFile[], columns: readonly TableColumn[]
       [...found].map(([name, { name: own, type, isDoubtful, projected }]) => [name, own, type, isDoubtful, projected]),
       // Files of all partitions are read together if the scan can tell which file a row is from.
       constants.size > 0 && hidesOwnColumns(file) ? [...constants] : [...constants.keys()],
+      file.wanted && file.path,
     ]),
   );
   return [...groups.values()].map((group) => ({
@@ -143,10 +144,17 @@ export function readSql(
     .map((group) => {
       const { places, options } = withPlaces ? placesIn(group, first) : { places: '', options: '' };
       first += group.files.length;
-      const condition = where === undefined ? '' : ` WHERE ${where}`;
+      const conditions = [...(where === undefined ? [] : [where]), ...wantedRows(group).map((sql) => `(${sql})`)];
+      const condition = conditions.length === 0 ? '' : ` WHERE ${conditions.join(' AND ')}`;
       return `SELECT ${list(columns.map((column) => columnOf(group, column)))}${places} FROM ${scanOf(group, options)}${condition}`;
     })
     .join(' UNION ALL ');
+}
+
+/** A condition by which DuckDB skips row groups and pages. A file with wanted rows is alone in its group. */
+function wantedRows({ files: [file] }: FileGroup): string[] {
+  if (!file?.wanted || hidesOwnColumns(file)) return [];
+  return [file.wanted.map(({ from, to }) => `file_row_number BETWEEN ${from} AND ${to - 1}`).join(' OR ')];
 }
 
 /** Columns that DuckDB adds to each scan. If a file has a column with the same name, it hides them. */

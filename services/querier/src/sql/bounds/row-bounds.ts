@@ -1,4 +1,5 @@
 import { type Parameter, quoteLiteral } from '@signaldb/duckdb';
+import type { Needs } from '@signaldb/log-index';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { RecordBatch } from 'apache-arrow';
 import { rowsOf } from '../../rows.ts';
@@ -13,6 +14,8 @@ export interface RowBounds {
   readonly times: TimeRange;
   /** If absent, rows with any id. */
   readonly traceIds?: readonly string[];
+  /** What a log record has. If absent, any records. */
+  readonly needs?: Needs;
 }
 
 export const allRows: RowBounds = { times: allTime };
@@ -51,18 +54,26 @@ export async function rowBoundsOf(
 function boundsOf(place: readonly RowCondition[], values: Values, facts: FunctionFacts): RowBounds {
   let times: TimeRange = allTime;
   let traceIds: readonly string[] | undefined;
+  const needs: Needs[] = [];
   for (const condition of place) {
     if (condition.kind === 'trace') {
       const ids = condition.values.map((node) => values.get(node));
       const known = ids.filter((id) => id !== undefined).map((id) => (condition.isFolded ? folded(id) : id));
       if (known.length === ids.length && (traceIds === undefined || known.length < traceIds.length)) traceIds = known;
-    } else times = intersection(times, timesOf(condition, values, facts));
+    } else if (condition.kind === 'words') needs.push(...wordsOf(values.get(condition.value) ?? ''));
+    else times = intersection(times, timesOf(condition, values, facts));
   }
-  return traceIds === undefined ? { times } : { times, traceIds };
+  if (traceIds?.every(isTraceId)) needs.push({ type: 'or', of: traceIds.map((id) => ({ type: 'trace', id })) });
+  return { times, ...(traceIds && { traceIds }), ...(needs.length > 0 && { needs: { type: 'and', of: needs } }) };
 }
 
+/** No filter contains an invalid id. But DuckDB decides what such a value equals, so all files are needed for it. */
+export const isTraceId = (id: string): boolean => /^[0-9a-f]{32}$/.test(id);
+
+const wordsOf = (words: string): Needs[] => words.split(/[\s\p{Z}]+/u).map((text) => ({ type: 'text', text }));
+
 function timesOf(
-  { kind, value }: Exclude<RowCondition, { kind: 'trace' }>,
+  { kind, value }: Extract<RowCondition, { kind: 'min' | 'max' }>,
   values: Values,
   facts: FunctionFacts,
 ): TimeRange {
@@ -81,10 +92,11 @@ const limited = (ns: bigint): bigint => (ns > timeMax ? timeMax : ns < -timeMax 
 
 /** The rows that are in either of them. */
 function either(a: RowBounds, b: RowBounds): RowBounds {
-  const times = hull(a.times, b.times);
-  return a.traceIds === undefined || b.traceIds === undefined
-    ? { times }
-    : { times, traceIds: [...new Set([...a.traceIds, ...b.traceIds])] };
+  return {
+    times: hull(a.times, b.times),
+    ...(a.traceIds && b.traceIds && { traceIds: [...new Set([...a.traceIds, ...b.traceIds])] }),
+    ...(a.needs && b.needs && { needs: { type: 'or', of: [a.needs, b.needs] } }),
+  };
 }
 
 /** The form in which SignalDB's own functions accept ids. */
@@ -98,7 +110,7 @@ async function evaluate(conditions: readonly RowCondition[], options: Evaluation
   const calculated: { readonly node: TreeNode; readonly wrap: (sql: string) => string }[] = [];
   for (const condition of conditions) {
     for (const node of condition.kind === 'trace' ? condition.values : [condition.value]) {
-      const known = condition.kind === 'trace' ? textOf(node) : condition.as === 'ns' ? integerOf(node) : undefined;
+      const known = !('as' in condition) ? textOf(node) : condition.as === 'ns' ? integerOf(node) : undefined;
       if (known !== undefined) values.set(node, String(known));
       else if (stabilityOf(node, options.facts) !== undefined && hasExactNumbers(node))
         calculated.push({ node, wrap: asText(condition) });
@@ -119,7 +131,7 @@ async function evaluate(conditions: readonly RowCondition[], options: Evaluation
 }
 
 function asText(condition: RowCondition): (sql: string) => string {
-  if (condition.kind === 'trace') return (sql) => `CAST((${sql}) AS VARCHAR)`;
+  if (!('as' in condition)) return (sql) => `CAST((${sql}) AS VARCHAR)`;
   if (condition.as === 'ns') return (sql) => `CAST(TRY_CAST((${sql}) AS HUGEINT) AS VARCHAR)`;
   // The offset of a text counts or not, depending on the types of the other operands. The bound allows for both.
   const wider = condition.kind === 'min' ? 'least' : 'greatest';

@@ -12,7 +12,9 @@ export type Comparand = 'ns' | 'timestamp' | 'trace';
 export type RowCondition =
   | { readonly kind: 'min' | 'max'; readonly as: 'ns' | 'timestamp'; readonly value: TreeNode }
   /** The trace id is one of these. */
-  | { readonly kind: 'trace'; readonly values: readonly TreeNode[]; readonly isFolded: boolean };
+  | { readonly kind: 'trace'; readonly values: readonly TreeNode[]; readonly isFolded: boolean }
+  /** The body of a log record has each of the words in this text, in any case. */
+  | { readonly kind: 'words'; readonly value: TreeNode };
 
 /** For each table that a statement reads, the conditions of each place that uses it. */
 export type RowConditions = ReadonlyMap<string, readonly (readonly RowCondition[])[]>;
@@ -176,6 +178,7 @@ function conditionsOfCall(call: TreeNode): RowCondition[] {
       (given[position]?.alias ? undefined : given[position]);
     if (value === undefined) return [];
     if (meaning === 'trace') return [{ kind: 'trace', values: [value], isFolded: true }];
+    if (meaning === 'words') return [{ kind: 'words', value }];
     return [{ kind: meaning === 'since' ? 'min' : 'max', as: 'ns', value }];
   });
 }

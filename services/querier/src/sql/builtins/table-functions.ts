@@ -4,7 +4,7 @@ import { content } from './log-content.ts';
 export interface ArgumentMeaning {
   readonly position: number;
   readonly name: string;
-  readonly meaning: 'trace' | 'since' | 'until';
+  readonly meaning: 'trace' | 'words' | 'since' | 'until';
 }
 
 /** A function for FROM that exists in every session. */
@@ -92,7 +92,7 @@ export const tableFunctions: readonly TableFunction[] = [
   {
     name: 'logs_of_trace',
     reads: 'logs',
-    arguments: [],
+    arguments: [traceArgument],
     definition: `(trace VARCHAR) AS TABLE
       SELECT make_timestamp(time // 1000) AS moment, service_name, severity_text, severity_number, coalesce(body, body_value) AS body, span_id, time
       FROM temp.main.logs WHERE trace_id = ${traceId} ORDER BY time`,
@@ -100,7 +100,7 @@ export const tableFunctions: readonly TableFunction[] = [
   {
     name: 'search_logs',
     reads: 'logs',
-    arguments: rangeArguments(1),
+    arguments: [{ position: 0, name: 'words', meaning: 'words' }, ...rangeArguments(1)],
     definition: `(words VARCHAR, ${rangeParameters}) AS TABLE
       SELECT make_timestamp(time // 1000) AS moment, service_name, severity_text, severity_number, coalesce(body, body_value) AS body, trace_id, span_id, time
       FROM (SELECT service_name, severity_text, severity_number, body, body_value, trace_id, span_id, time, lower(${content}) AS content FROM temp.main.logs)
