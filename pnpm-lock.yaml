@@ -511,6 +511,19 @@ importers:
         specifier: workspace:*
         version: link:../parquet
 
+  packages/log-index:
+    dependencies:
+      '@signaldb/columns':
+        specifier: workspace:*
+        version: link:../columns
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../parquet
+    devDependencies:
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+
   packages/logql:
     dependencies:
       '@signaldb/promql':
@@ -525,19 +538,6 @@ importers:
       re2js:
         specifier: 2.10.0
         version: 2.10.0
-
-  packages/log-index:
-    dependencies:
-      '@signaldb/columns':
-        specifier: workspace:*
-        version: link:../columns
-      '@signaldb/parquet':
-        specifier: workspace:*
-        version: link:../parquet
-    devDependencies:
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
 
   packages/loki-streams:
     dependencies:
@@ -1134,6 +1134,9 @@ importers:
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
         version: link:../../packages/iceberg-catalog
+      '@signaldb/log-index':
+        specifier: workspace:*
+        version: link:../../packages/log-index
       '@signaldb/metric-engine':
         specifier: workspace:*
         version: link:../../packages/metric-engine

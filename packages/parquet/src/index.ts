@@ -25,4 +25,4 @@ export type {
   SchemaElement,
   Statistics,
 } from './format/format.ts';
-export { whyNotSortable } from './sort-files/runs.ts';
+export { hasOtherEncodings, whyNotSortable } from './sort-files/runs.ts';

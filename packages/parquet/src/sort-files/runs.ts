@@ -121,6 +121,9 @@ export function whyNotSortable(footer: FileMetaData, columns: readonly ColumnNod
       if (physical === PhysicalType.FIXED_LEN_BYTE_ARRAY) return `the column ${column.name} has fixed binary values`;
     }
   }
-  const used = footer.row_groups.flatMap((group) => group.columns.flatMap(({ meta_data: meta }) => meta.encodings));
-  return used.every((encoding) => encodings.includes(encoding)) ? undefined : 'a column has an unsupported encoding';
+  return hasOtherEncodings(footer) ? 'a column has an unsupported encoding' : undefined;
 }
+
+/** Whether a file has encodings that this package doesn't write, such as the delta encodings of its first version. */
+export const hasOtherEncodings = ({ row_groups: groups }: FileMetaData): boolean =>
+  groups.some(({ columns }) => columns.some(({ meta_data: meta }) => meta.encodings.some((one) => !encodings.includes(one))));

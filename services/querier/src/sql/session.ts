@@ -1,7 +1,7 @@
 import type { RowRange } from '@signaldb/columns';
 import type { TableColumn } from '../columns/table-columns.ts';
-import type { TableFile } from '../files/table-file.ts';
 import { localDeletes } from '../files/local-deletes.ts';
+import type { TableFile } from '../files/table-file.ts';
 import type { Outcome } from '../outcome.ts';
 import type { RowMarks, TableRows } from '../tables/current-rows.ts';
 import { allColumns } from '../tables/read-sql.ts';

@@ -66,7 +66,7 @@ export function chooseMisnamedFiles(table: MaintainedTable, planned: readonly Pl
 }
 
 /** The first file, and others of its partition, as many as are rewritten at a time. */
-export function besideFirst(planned: readonly PlannedFile[]): PlannedFile[] {
+export function besideFirst<T extends Pick<PlannedFile, 'file'>>(planned: readonly T[]): T[] {
   return atOnce(
     planned.filter(({ file }) => partitionKey(file) === partitionKey(planned[0]!.file)),
     ({ file }) => file,

@@ -24,11 +24,11 @@ import { besideFirst, chooseMisnamedFiles, chooseSmallFiles } from './choose-fil
 import { chooseRuns, type RunPolicy } from './choose-runs.ts';
 import { combineFiles, type LocalFile } from './combine-files.ts';
 import { compactKeys } from './compact-keys.ts';
-import { rewriteFiles } from './rewrite-files.ts';
+import { type FileWithDeletes, rewriteFiles } from './rewrite-files.ts';
 import { deletionsKeptMs } from './rewrite-keyed-files.ts';
 import { endOfRows } from './row-times.ts';
 import { findFilesWithDeletes, findRenamedFiles, findSmallFiles, type SmallFiles } from './small-files.ts';
-import { seriesOrderOf, sortSeries } from './sort-series.ts';
+import { FormerEncodingError, seriesOrderOf, sortSeries } from './sort-series.ts';
 
 /**
  * The settings of the database that reads the rows of files to sort them together. It reads each file once, so a cache
@@ -44,7 +44,7 @@ export interface CompactionNotes {
   readonly unsortable: Set<string>;
   readonly checked: CheckedFiles;
   /** Whether an operator has asked for the compaction. It then doesn't wait for further rows of metrics. */
-  readonly isByHand?: boolean;
+  isByHand: boolean;
   /** The table's name mapping. With another one, these files are tried again. */
   mapping: string | undefined;
   readonly smallFiles: SmallFiles;
@@ -62,6 +62,7 @@ export const newCompactionNotes = (): CompactionNotes => ({
   smallFiles: new Map(),
   keysDone: undefined,
   awaitsRest: false,
+  isByHand: false,
 });
 
 /**
@@ -98,8 +99,8 @@ export async function compactTable(
   unsortable.keepOnly(small);
   const isSortable = sortableTest(table, unsortable);
   return (
-    (await applyDeletes(context, table, database, withDeletes, leftAlone)) ||
-    (await sortSome(context, table, small.filter(isSortable), notes, unsortable)) ||
+    (await rewriteSome(context, table, database, withDeletes, leftAlone)) ||
+    (await sortSome(context, table, database, small.filter(isSortable), notes, unsortable)) ||
     (await combineSome(context, table, database, { small: small.filter((f) => !isSortable(f)), renamed }, leftAlone)) ||
     (await addSideFiles(context, table, notes.checked))
   );
@@ -127,6 +128,7 @@ function runPolicy(
 async function sortSome(
   context: MaintenanceContext,
   table: MaintainedTable,
+  database: () => Database,
   files: readonly DataFile[],
   notes: CompactionNotes,
   unsortable: FilesLeftAlone,
@@ -141,10 +143,8 @@ async function sortSome(
       await sortSeries(context, table, runs);
       return true;
     } catch (error) {
-      unsortable.add(
-        error,
-        runs.flatMap((run) => run.files),
-      );
+      if (!(error instanceof FormerEncodingError)) unsortable.add(error, runs.flatMap((run) => run.files));
+      else if (await rewriteSome(context, table, database, [{ file: error.file, deletes: [] }], unsortable)) return true;
     }
   }
 }
@@ -206,12 +206,12 @@ async function compactKeyed(
   }
 }
 
-/** Rewrites files of one partition without the rows that other engines have deleted. Returns false if there are none. */
-async function applyDeletes(
+/** Rewrites files of one partition row by row, without those that other engines have deleted. Returns false if there are none. */
+async function rewriteSome(
   context: MaintenanceContext,
   table: MaintainedTable,
   database: () => Database,
-  planned: readonly PlannedFile[],
+  planned: readonly FileWithDeletes[],
   leftAlone: FilesLeftAlone,
 ): Promise<boolean> {
   for (;;) {

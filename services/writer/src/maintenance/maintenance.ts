@@ -159,6 +159,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
       if (isPaused || (!isForced && !isDue(table, known))) return;
       if (context.guard.isShort) await Promise.all([closeDatabase(), jobs.close()]);
       await context.guard.room(stopping);
+      known.compaction.isByHand = isForced;
       await maintainTable(own, table, known, tools);
       failing.delete(uuid);
     } catch (error) {

@@ -30,6 +30,9 @@ import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { encodeRows } from './encode-rows.ts';
 
+/** A data file with the delete files that apply to it. */
+export type FileWithDeletes = Pick<PlannedFile, 'file' | 'deletes'>;
+
 /**
  * Rewrites files of a table without a primary key. Throws FilesChangedError if others have replaced one of them or
  * deleted rows of it, NotRewritableError.
@@ -39,7 +42,7 @@ export async function rewriteFiles(
   context: MaintenanceContext,
   table: MaintainedTable,
   connection: Connection,
-  files: readonly PlannedFile[],
+  files: readonly FileWithDeletes[],
   erased?: string,
 ): Promise<void> {
   const { catalog, store, reader, stopping: signal, now } = context;
@@ -86,7 +89,7 @@ export async function rewriteFiles(
 async function remainingRowsSql(
   context: MaintenanceContext,
   metadata: TableMetadata,
-  { file, deletes }: PlannedFile,
+  { file, deletes }: FileWithDeletes,
   local: FileToRead,
   paths: string[],
 ): Promise<string> {

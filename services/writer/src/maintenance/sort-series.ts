@@ -10,7 +10,7 @@ import {
   replaceFiles,
   type TableMetadata,
 } from '@signaldb/iceberg';
-import { type ColumnNode, columnsOfIceberg, ParquetError, whyNotSortable } from '@signaldb/parquet';
+import { type ColumnNode, columnsOfIceberg, hasOtherEncodings, ParquetError, whyNotSortable } from '@signaldb/parquet';
 import { sideFileOf, sortedFileName, versionFields } from '@signaldb/tables';
 import { type ColdFile, discardColdFiles, storeFile } from '../commit/cold-files.ts';
 import { groupSources, type Source } from '../commit/sources.ts';
@@ -27,12 +27,23 @@ export function seriesOrderOf({ state: { signal, metadata } }: MaintainedTable) 
   return signal.order;
 }
 
+/** A file of version 0.1. It can be sorted after its rows were written anew. */
+export class FormerEncodingError extends Error {
+  readonly file: DataFile;
+
+  constructor(file: DataFile) {
+    super(`the file ${file['file-path']} has encodings that can't be sorted`);
+    this.file = file;
+  }
+}
+
 /** How many of the sort's own files become one file of the table. They are open at the same time. */
 const partsMax = 64;
 
 /**
  * Sorts runs of one partition into one run. The table changes in a single commit, which fails with FilesChangedError if
- * one of the files was replaced or rows of it were deleted. Throws NotRewritableError for a file that can't be sorted.
+ * one of the files was replaced or rows of it were deleted. Throws NotRewritableError or FormerEncodingError for a
+ * file that can't be sorted.
  */
 export async function sortSeries(
   context: MaintenanceContext,
@@ -104,6 +115,7 @@ async function download(
   try {
     const opened = await openDataFile(path, metadata, file);
     expectRewritable(opened);
+    if (isOwnFile(opened.footer) && hasOtherEncodings(opened.footer)) throw new FormerEncodingError(file);
     const reason = isOwnFile(opened.footer) ? whyNotSortable(opened.footer, columns) : 'another engine has written it';
     if (reason !== undefined) throw new ParquetError(reason);
   } catch (error) {

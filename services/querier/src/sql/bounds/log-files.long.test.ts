@@ -1,5 +1,4 @@
 // Statements on logs read only the files and rows that the word indexes name, and their results lack no row.
-import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { epochNs, traceIdOf } from '../../testing/spans.ts';
 import { TestQuerier } from '../../testing/test-querier.ts';
@@ -14,7 +13,7 @@ const write = (records: readonly object[]) => {
 };
 const line = (stringValue: string, trace?: string) => ({ body: { stringValue }, traceId: trace && traceIdOf(trace) });
 
-/** A committed file of three blocks, an uncommitted one, and one without an index. */
+/** A committed file of three blocks, one without an index, and an uncommitted one. */
 beforeAll(async () => {
   world = await TestWorld.open();
   querier = new TestQuerier(world);
@@ -22,10 +21,12 @@ beforeAll(async () => {
   many[0] = many[4095] = many[8192] = line('Message QUARANTINED', 'a1');
   many[4096] = many[8191] = line('İstanbul ΟΔΟΣ', 'b2');
   await write(many);
-  await world.commit();
-  await write([{ body: { bytesValue: Buffer.from('payment declined').toString('base64') }, traceId: traceIdOf('a1') }]);
   await write([line('unindexed and quarantined')]);
-  await rm(`${world.hotFiles('default').at(-1)!.path}.words`);
+  await world.commit();
+  const sideFiles = [];
+  for await (const object of world.store.list('')) if (object.key.endsWith('.words')) sideFiles.push(object);
+  await world.store.delete([sideFiles.reduce((a, b) => (a.size < b.size ? a : b)).key]);
+  await write([{ body: { bytesValue: Buffer.from('payment declined').toString('base64') }, traceId: traceIdOf('a1') }]);
 });
 afterAll(async () => {
   await querier.close();
@@ -42,7 +43,7 @@ it.each<[sql: string, files: number, rows: number]>([
   [`FROM search_logs(NULL)`, 3, 0],
   [`FROM search_logs('declined') UNION ALL FROM search_logs('istanbul')`, 3, 3],
   [`SELECT time FROM search_logs('absent') UNION ALL SELECT time FROM logs`, 3, 8202],
-  [`FROM (VALUES ('declined')) t(word), search_logs(word)`, 3, 1],
+  [`FROM search_logs(CASE WHEN random() < 2 THEN 'declined' END)`, 3, 1],
   [`FROM logs_of_trace('A1')`, 3, 4],
   [`FROM logs_of_trace('b2')`, 2, 2],
   [`FROM logs WHERE trace_id IN ('${traceIdOf('b2')}', '${traceIdOf('c3')}')`, 2, 2],

@@ -37,7 +37,7 @@ const editOf = ({ offset }: Call): TextEdit => ({ offset, length: timestampAgo.l
 /** Most calls are compared with the time of a signal's table, whose type is known without trying. */
 function* comparedWithTime(statement: CheckedStatement): Generator<[TreeNode, 'ns' | 'timestamp']> {
   for (const condition of [...rowConditionsOf(statement).values()].flat(2))
-    if (condition.kind !== 'trace') yield [condition.value, condition.as];
+    if ('as' in condition) yield [condition.value, condition.as];
 }
 
 /** A cast of nanoseconds to a time fails only when it runs, so trying wouldn't find it. */
