@@ -62,7 +62,7 @@ export function rowsIn(mask: Mask): Uint32Array {
 }
 
 /** The elements of a column whose values are marked with 1 in `hits`, by value number. */
-export function elementsWith(column: Column, hits: Uint8Array): Mask {
+export function elementsWith(column: Pick<Column, 'codes' | 'length' | 'isIdentity'>, hits: Uint8Array): Mask {
   if (column.isIdentity) return hits.slice(1, column.length + 1);
   const { codes } = column;
   const mask = new Uint8Array(column.length);

@@ -13,11 +13,16 @@ import { readSentMetadata, readStreamLabel } from './stored-labels.ts';
 /** The level of every row. Equal levels have equal codes. */
 export function readLevels(rows: RowGroup, signal?: AbortSignal): Promise<LabelColumn> {
   return cached(rows, 'levels', async () => {
-    const found = new FoundLevels(rows.rows);
     const overflows = await Promise.all(scopes.map((scope) => readOverflow(rows, scope, signal)));
     const stored = new Set(sourcesOf(rows).map(({ name }) => name));
     const isStored = (name: string) => stored.has(name) || overflows.some((overflow) => overflow?.names.has(name));
     const names = levelNames.filter(isStored);
+    const first =
+      names[0] !== undefined && names.length === 1 && !isStored(levelLabel)
+        ? await onlySource(rows, names[0], signal)
+        : undefined;
+    if (first) return { value: first, bytes: first.codes.byteLength };
+    const found = new FoundLevels(rows.rows);
     if (isStored(levelLabel)) found.addNamed(await readSentMetadata(rows, levelLabel, signal));
     for (const read of [readStreamLabel, readSentMetadata])
       for (const name of names) if (!found.isComplete) found.addNamed(await read(rows, name, signal));
@@ -28,6 +33,14 @@ export function readLevels(rows: RowGroup, signal?: AbortSignal): Promise<LabelC
     codes.set(found.codes);
     return { value: columnOfTexts(codes, texts), bytes: codes.byteLength + bytesOfTexts(texts) };
   });
+}
+
+/** In the usual case, all rows have one name for their level, and its codes can serve as they are. */
+async function onlySource(rows: RowGroup, name: string, signal?: AbortSignal): Promise<LabelColumn | undefined> {
+  const label = (await readStreamLabel(rows, name, signal)) ?? (await readSentMetadata(rows, name, signal));
+  if (!label || label.count > fewValues || label.codes.includes(0)) return undefined;
+  const texts = Array.from({ length: label.count + 1 }, (_, code) => levelOfText(label.text(code)) ?? label.text(code));
+  return new Set(texts).size === texts.length ? columnOfTexts(label.codes, texts) : undefined;
 }
 
 /** The levels that are known so far. A row keeps the first one that it gets. */

@@ -9,6 +9,8 @@ export interface Collector {
   /** Makes room for the next series. They are numbered from 0. */
   addSeries(): void;
   add(series: number, segment: number, value: number, high: number, low: number): void;
+  /** Adds equal samples at once. Only collectors of sums have it. */
+  readonly addEqual?: ((series: number, segment: number, value: number, count: number) => void) | undefined;
   /** Returns a function that gives the value of a window, if it has samples. It has to be asked in the order of the steps. */
   windowsOf(series: number): (window: Window) => number | undefined;
 }
@@ -64,6 +66,7 @@ const spread: Summary = {
 /** Keeps a summary of fixed size for each segment. */
 class Summaries implements Collector {
   readonly needsTimes: boolean;
+  readonly addEqual: Collector['addEqual'];
   readonly #summary: Summary;
   readonly #result: (summary: Float64Array) => number;
   readonly #segments: number;
@@ -74,6 +77,7 @@ class Summaries implements Collector {
 
   constructor(summary: Summary, result: (summary: Float64Array) => number, segments: number, reserve: Reserve) {
     this.needsTimes = summary.width === 4;
+    this.addEqual = summary === sum ? (...sample) => this.#addToSum(...sample) : undefined;
     this.#summary = summary;
     this.#result = result;
     this.#segments = segments;
@@ -90,13 +94,18 @@ class Summaries implements Collector {
     this.#cells = cells;
   }
 
+  #addToSum(series: number, segment: number, value: number, count: number): void {
+    const at = (series * this.#segments + segment) * sum.width;
+    this.#cells[at]! += count;
+    this.#cells[at + 1]! += count * value;
+  }
+
   add(series: number, segment: number, value: number, high: number, low: number): void {
-    const at = (series * this.#segments + segment) * this.#summary.width;
     if (this.#summary === sum) {
-      this.#cells[at]!++;
-      this.#cells[at + 1]! += value;
+      this.#addToSum(series, segment, value, 1);
       return;
     }
+    const at = (series * this.#segments + segment) * this.#summary.width;
     const one = this.#one;
     one[1] = value;
     one[2] = this.needsTimes ? high : value - value;

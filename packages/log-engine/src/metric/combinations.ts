@@ -34,3 +34,21 @@ export function combinationsOf(all: readonly LabelColumn[], rows: Rows): { numbe
   }
   return { numbers, count };
 }
+
+/** A run of rows in one segment is counted at once if it has this many rows for each combination. */
+const rowsPerCombination = 4;
+
+/**
+ * Counts the rows from `from` on that are in the same segment, by their combination. Returns the end of these rows, or
+ * `from` if they are too few to gain from it.
+ */
+export function countRun(numbers: Codes, segments: Int16Array, from: number, counts: Uint32Array): number {
+  const segment = segments[from];
+  const enough = from + rowsPerCombination * counts.length;
+  // The probes only save time. The loop below finds the true end.
+  if (segments[enough] !== segment || segments[from + 1] !== segment) return from;
+  counts.fill(0);
+  let to = from;
+  for (; to < segments.length && segments[to] === segment; to++) counts[numbers[to]!]!++;
+  return to;
+}

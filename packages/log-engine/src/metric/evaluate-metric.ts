@@ -17,7 +17,7 @@ import { Run } from '../select/run.ts';
 import { type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
 import { readTimes } from '../select/times.ts';
 import { type Collector, collectorOf } from './collectors.ts';
-import { combinationsOf } from './combinations.ts';
+import { combinationsOf, countRun } from './combinations.ts';
 import { Segments } from './segments.ts';
 import { SeriesTable } from './series-table.ts';
 
@@ -27,6 +27,9 @@ export interface MetricOptions extends RunOptions, Omit<EvaluateOptions, 'sample
 const sampleBytes = 9;
 /** In place of a series: the pipeline hasn't run for these labels yet. */
 const unknown = -2;
+
+/** With more combinations than this, rows are added one by one. */
+const countedMax = 512;
 
 /** One range aggregation. */
 class RangeRun {
@@ -119,17 +122,37 @@ class RangeRun {
         }
       });
     const { numbers, count } = combinations;
-    const [seriesOf, values] = [new Int32Array(count).fill(unknown), new Float64Array(count)];
-    return this.#run.inChunks(rows.length, this.#pipeline.chunkMax * 16, (from, to) => {
-      for (let i = from; i < to; i++) {
-        if (segments[i]! < 0) continue;
-        const number = numbers[i]!;
-        if (seriesOf[number] === unknown) {
-          load(rows[i]!);
-          seriesOf[number] = this.#measure();
-          values[number] = this.#value;
+    const [seriesOf, values, counts] = [
+      new Int32Array(count).fill(unknown),
+      new Float64Array(count),
+      new Uint32Array(count),
+    ];
+    const measure = (i: number) => {
+      load(rows[i]!);
+      seriesOf[numbers[i]!] = this.#measure();
+      values[numbers[i]!] = this.#value;
+    };
+    let next = 0;
+    return this.#run.inChunks(rows.length, this.#pipeline.chunkMax * 16, (_, to) => {
+      while (next < to) {
+        const from = next;
+        const segment = segments[from]!;
+        next = Math.max(
+          from + 1,
+          collector.addEqual && segment >= 0 && count <= countedMax ? countRun(numbers, segments, from, counts) : 0,
+        );
+        if (segment < 0) continue;
+        if (next === from + 1) {
+          const number = numbers[from]!;
+          if (seriesOf[number] === unknown) measure(from);
+          if (seriesOf[number]! >= 0) add(from, seriesOf[number]!, values[number]!);
+          continue;
         }
-        if (seriesOf[number]! >= 0) add(i, seriesOf[number]!, values[number]!);
+        for (let number = 0; number < count; number++) {
+          if (counts[number] === 0) continue;
+          if (seriesOf[number] === unknown) measure(numbers.indexOf(number, from));
+          if (seriesOf[number]! >= 0) collector.addEqual!(seriesOf[number]!, segment, values[number]!, counts[number]!);
+        }
       }
     });
   }

@@ -22,6 +22,8 @@ export class Segments {
   readonly #bounds: readonly bigint[];
   readonly #highs: Float64Array;
   readonly #lows: Float64Array;
+  /** For each interval, the words of its first and of its last time. */
+  readonly #extents: Int32Array;
   /** For each interval, the number of its segment, or -1. */
   readonly #numbers: Int32Array;
 
@@ -39,8 +41,13 @@ export class Segments {
     this.count = count;
     this.range = { min: bounds[0]! + 1n, max: bounds.at(-1)! };
     this.#bounds = bounds;
-    this.#highs = Float64Array.from([-Infinity, ...bounds.map(highOf), Infinity]);
-    this.#lows = Float64Array.from([0, ...bounds.map(lowOf), 0]);
+    this.#highs = Float64Array.from(bounds, highOf);
+    this.#lows = Float64Array.from(bounds, lowOf);
+    this.#extents = Int32Array.from([
+      ...wordsOf(earliest),
+      ...bounds.flatMap((ns) => [...wordsOf(ns), ...wordsOf(ns + 1n)]),
+      ...wordsOf(latest),
+    ]);
     this.#numbers = numbers;
   }
 
@@ -48,7 +55,7 @@ export class Segments {
     let [from, to] = [0, this.#bounds.length];
     while (from < to) {
       const middle = (from + to) >> 1;
-      if ((high - this.#highs[middle + 1]! || low - this.#lows[middle + 1]!) > 0) from = middle + 1;
+      if ((high - this.#highs[middle]! || low - this.#lows[middle]!) > 0) from = middle + 1;
       else to = middle;
     }
     return from;
@@ -61,29 +68,43 @@ export class Segments {
   }
 
   /** For each of the rows, its segment, or -1 if it is in no window. */
-  ofRows({ codes, words }: Times, rows: Rows): Int16Array {
+  ofRows(times: Times, rows: Rows): Int16Array {
     const segments = new Int16Array(rows.length);
-    // Most rows are in the interval of the row before them.
-    let [afterHigh, afterLow, lastHigh, lastLow, segment] = [Infinity, 0, 0, 0, -1];
-    for (let i = 0; i < rows.length; i++) {
-      const at = 2 * codes[rows[i]!]!;
-      const high = words[at + 1]!;
-      const low = words[at]! >>> 0;
-      if (
-        high < afterHigh ||
-        high > lastHigh ||
-        (high === afterHigh && low <= afterLow) ||
-        (high === lastHigh && low > lastLow)
-      ) {
-        const interval = this.#intervalOf(high, low);
-        afterHigh = this.#highs[interval]!;
-        afterLow = this.#lows[interval]!;
-        lastHigh = this.#highs[interval + 1]!;
-        lastLow = this.#lows[interval + 1]!;
-        segment = this.#numbers[interval]!;
-      }
-      segments[i] = segment;
+    for (let from = 0; from < rows.length; ) {
+      const at = 2 * times.codes[rows[from]!]!;
+      const interval = this.#intervalOf(times.words[at + 1]!, times.words[at]! >>> 0);
+      // Most rows are in the interval of the row before them.
+      const to = endOfRun(times, rows, from + 1, this.#extents, 4 * interval);
+      segments.fill(this.#numbers[interval]!, from, to);
+      from = to;
     }
     return segments;
   }
+}
+
+/** With this bit flipped, lower words compare correctly as signed integers, which is faster. */
+const signBit = 1 << 31;
+const [earliest, latest] = [-(2n ** 63n), 2n ** 63n - 1n];
+
+/** The upper and the flipped lower word of the nearest time that a row can have. */
+function wordsOf(ns: bigint): number[] {
+  const nearest = ns < earliest ? earliest : ns > latest ? latest : ns;
+  return [highOf(nearest), lowOf(nearest) ^ signBit];
+}
+
+/** The position of the first row whose time is outside the extent at `at`. */
+function endOfRun({ codes, words }: Times, rows: Rows, from: number, extents: Int32Array, at: number): number {
+  const minHigh = extents[at]!;
+  const minLow = extents[at + 1]!;
+  const maxHigh = extents[at + 2]!;
+  const maxLow = extents[at + 3]!;
+  for (let i = from; i < rows.length; i++) {
+    const word = 2 * codes[rows[i]!]!;
+    const high = words[word + 1]!;
+    if (high > minHigh && high < maxHigh) continue;
+    const low = words[word]! ^ signBit;
+    if (high < minHigh || high > maxHigh || (high === minHigh && low < minLow) || (high === maxHigh && low > maxLow))
+      return i;
+  }
+  return rows.length;
 }

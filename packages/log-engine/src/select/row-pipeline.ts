@@ -7,15 +7,22 @@ import { readTimes, type Times } from './times.ts';
 
 /** A query that uses all labels reads them as columns if a group has at most this many names. Otherwise it goes by row. */
 const columnsMax = 64;
+/** A column with more values probably has no dictionary, and repeats them. */
+const fewValues = 64;
 const noBytes = Buffer.alloc(0);
 
 /** A stored label of a part. */
 interface Source {
   readonly label: Label;
-  /** Equal values have equal codes. */
+  /** Its texts are decoded, and few of them are equal. */
   readonly column: LabelColumn;
   /** Not 0 in the rows that have it as a stream label. It is read only if a parser may clash with it. */
   readonly stream: LabelColumn['codes'] | undefined;
+}
+
+function decoded({ codes, count, text }: LabelColumn): LabelColumn {
+  const texts = Array.from({ length: count + 1 }, (_, code) => text(code));
+  return { codes, count, text: (code) => texts[code]! };
 }
 
 /** The rows of one part. */
@@ -92,8 +99,9 @@ export class RowPipeline {
   }
 
   async #read(labels: GroupLabels, name: string): Promise<Source[]> {
-    const column = await labels.distinctLabel(name);
-    if (!column) return [];
+    const stored = await labels.label(name);
+    if (!stored) return [];
+    const column = stored.count <= fewValues ? decoded(stored) : (await labels.distinctLabel(name))!;
     return [
       { label: this.line.pin(name), column, stream: this.#hasParser ? (await labels.stream(name))?.codes : undefined },
     ];

@@ -1,7 +1,7 @@
 // Evaluates conditions on stored labels, once for each distinct value.
 import type { RowGroup } from '@signaldb/columns';
 import type { Matcher } from '@signaldb/logql';
-import { and, isEmpty, type Mask, markEqual, not, or, rowsIn } from '@signaldb/scan';
+import { and, elementsWith, isEmpty, type Mask, markEqual, not, or, rowsIn } from '@signaldb/scan';
 import { GroupLabels } from '../labels/index.ts';
 import type { TimeRange } from './log-group.ts';
 import { type Condition, planOf } from './plan.ts';
@@ -23,8 +23,7 @@ async function matchLabel(labels: GroupLabels, { name, operator, value, matches 
   else for (let code = 0; code <= count; code++) hits[code] = Number(matches(column.text(code)));
   if (stored && operator === '!=') not(hits);
   if (!hits.includes(1 - hits[count]!, 1) && (hits[0] === hits[count] || !codes.includes(0))) return hits[count] === 1;
-  const mask = new Uint8Array(codes.length);
-  for (let row = 0; row < mask.length; row++) mask[row] = hits[codes[row]!]!;
+  const mask = elementsWith({ codes, length: codes.length, isIdentity: false }, hits);
   return isEmpty(mask) ? false : mask;
 }
 

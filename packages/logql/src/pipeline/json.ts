@@ -28,6 +28,8 @@ export function jsonStep(line: Line, onField?: (label: Label, path: string[]) =>
     while (line.missing > 0 && reader.nextMember()) {
       const { type } = reader;
       if (type === 'null' || type === 'array') continue;
+      if (type !== 'object' && !reader.keyHasEscapes && !line.mayWant(depth > 0, reader.keyStart, reader.keyEnd))
+        continue;
       const key = keyOf(line, reader, parent);
       if (type === 'object') {
         const fault = key.isPrefix && depth < depthMax ? walk(reader.start, reader.end, key, depth + 1) : undefined;

@@ -63,6 +63,21 @@ function nameOf(key: string, prefix: string): string {
   return name === '' ? prefix : `${prefix}_${name}`;
 }
 
+const FIRST = 1;
+const LAST = 2;
+
+/** For each byte, whether the key of a wanted label can have it first or last. Only letters stay as they are in a name. */
+function endsOf(wanted: ReadonlySet<string> | undefined): Uint8Array {
+  const ends = new Uint8Array(256).fill(FIRST | LAST);
+  if (!wanted) return ends;
+  ends.fill(0, 0x41, 0x5b).fill(0, 0x61, 0x7b);
+  for (const name of wanted) {
+    ends[name.charCodeAt(0) & 0xff]! |= FIRST;
+    ends[name.charCodeAt(name.length - 1) & 0xff]! |= LAST;
+  }
+  return ends;
+}
+
 /** The text and the labels of the current line. */
 export class Line extends LabelMap {
   /** The text is `bytes` from `start` to `end`, in UTF-8. */
@@ -85,11 +100,13 @@ export class Line extends LabelMap {
   #values: ByteCache<string> | undefined;
   #keyCount = 0;
   readonly #awaitedCount: number;
+  readonly #wantedEnds: Uint8Array;
 
   constructor(options: LineOptions) {
     super();
     this.options = options;
     this.#awaitedCount = options.awaited?.size ?? 2 ** 30;
+    this.#wantedEnds = endsOf(options.wanted);
     this.error = this.pin('__error__');
     this.errorDetails = this.pin('__error_details__');
     this.errorIsKept = this.pin('__preserve_error__');
@@ -220,6 +237,12 @@ export class Line extends LabelMap {
   slice(start: number, end: number): string {
     this.#values ??= new ByteCache();
     return this.#values.get(0, this.bytes, start, end) ?? this.#values.put(this.bytes.toString('utf8', start, end));
+  }
+
+  /** Says without a look-up whether the query may use the value of a key, by the letters at its ends. */
+  mayWant(isNested: boolean, start: number, end: number): boolean {
+    const ends = this.#wantedEnds;
+    return (ends[this.bytes[end - 1]!]! & LAST) !== 0 && (isNested || (ends[this.bytes[start]!]! & FIRST) !== 0);
   }
 
   /** The key in a part of the line. */

@@ -107,14 +107,17 @@ type Options = Extract<Stage, { type: 'logfmt' }>;
 /** `| logfmt`. Invalid pairs are skipped. With `strict`, the first one is an error and ends the line. */
 export function logfmtStep(line: Line, { strict, keepEmpty }: Pick<Options, 'strict' | 'keepEmpty'>): Step {
   const reader = new PairReader(line);
+  // Without `strict` there is no error to wait for.
+  const neverFound = !strict && line.error.isAwaited ? 1 : 0;
   return () => {
     reader.at = line.start;
-    while (line.missing > 0 && reader.next()) {
+    while (line.missing > neverFound && reader.next()) {
       if (reader.fault !== undefined) {
         if (!strict) continue;
         reader.report();
         break;
       }
+      if (!line.mayWant(false, reader.keyStart, reader.keyEnd)) continue;
       const { label } = line.keyAt(undefined, reader.keyStart, reader.keyEnd);
       const target = label && line.target(label);
       if (!target || (!keepEmpty && reader.start === reader.end)) continue;
@@ -141,7 +144,8 @@ export function logfmtKeysStep(line: Line, { strict, extractions }: Options): St
       for (const field of fields) {
         if (field.key !== name) continue;
         const value = reader.value();
-        line.set(line.renamed(field.label), value.includes('\ufffd') ? '' : value);
+        const target = line.renamed(field.label);
+        if (target === field.label || !target.isExtracted) line.set(target, value.includes('\ufffd') ? '' : value);
         field.isFound = true;
       }
     }
