@@ -1,0 +1,152 @@
+// The databases of logs that the benchmark measures. Both take OTLP over HTTP.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { planFiles, type TableMetadata } from '@signaldb/iceberg';
+import { openStore } from '@signaldb/object-store';
+import { sideFileOf } from '@signaldb/tables';
+import { runTimeMsOf } from '../process-usage.ts';
+import { waitFor } from '../subjects/wait-for.ts';
+import { committed, freePorts, pause, type System, startSystem } from '../system.ts';
+import type { Request } from './questions.ts';
+
+/** Seconds since 1970, at whole minutes. All lines are between them. */
+export interface Period {
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface Database {
+  readonly name: string;
+  readonly pid: number;
+  readonly otlpUrl: string;
+  /** Waits until the acknowledged lines are in its files. */
+  flush(lines: number): Promise<void>;
+  /** Brings the files into their long-term form, and returns their bytes. */
+  compact(): Promise<number>;
+  /** Returns the number of lines that the answer has or counts. */
+  ask(request: Request, period: Period): Promise<number>;
+  /** Restarts it with the same data. Use the returned object from then on. */
+  restart(): Promise<Database>;
+  /** Stops it and deletes its data. */
+  stop(): Promise<void>;
+}
+
+const sum = (numbers: readonly (number | string)[]): number =>
+  numbers.reduce<number>((total, n) => total + Number(n), 0);
+
+async function get(url: string, parameters: Record<string, string | number> = {}): Promise<string> {
+  const query = new URLSearchParams(Object.entries(parameters).map(([name, value]) => [name, String(value)]));
+  const response = await fetch(`${url}?${query}`, { headers: { 'accept-encoding': 'identity' } });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`${url} answered ${response.status}: ${text.slice(0, 300)}`);
+  return text;
+}
+
+/** Waits until a process has had almost nothing to do for five seconds. */
+async function untilIdle(pid: number): Promise<void> {
+  for (let before = -Infinity; Math.abs(runTimeMsOf(pid) - before) > 150; await pause(5000)) before = runTimeMsOf(pid);
+}
+
+async function storedBytes({ dir, catalogUrl }: System): Promise<number> {
+  const store = openStore(join(dir, 'warehouse'));
+  const { metadata } = JSON.parse(await get(`${catalogUrl}/v1/namespaces/default/tables/logs`)) as {
+    metadata: TableMetadata;
+  };
+  const paths = (await planFiles({ metadata, store })).files.map(({ file }) =>
+    join(dir, 'warehouse', store.keyOf(file['file-path'])),
+  );
+  const sizes = await Promise.all(paths.flatMap((path) => [stat(path), stat(sideFileOf(path, 'wordIndex'))]));
+  return sum(sizes.map(({ size }) => size));
+}
+
+async function askSignaldb(url: string, { query, kind }: Request, { start, end }: Period): Promise<number> {
+  const text =
+    kind === 'total'
+      ? await get(`${url}/query`, { query: query.replace('$range', `${end - start}s`), time: end })
+      : await get(`${url}/query_range`, { query, start, end, step: 60, limit: 100 });
+  const { result } = JSON.parse(text).data as { result: { value?: string[]; values?: string[][] }[] };
+  const values = result.flatMap(({ value, values }) => values ?? [value!]);
+  return kind === 'lines' ? values.length : sum(values.map(([, count]) => count!));
+}
+
+/** Starts the single process. It compacts only after its first restart, so that ingest is measured alone. */
+export async function startSignaldb(memoryBytesMax: string | undefined): Promise<Database> {
+  const env = {
+    SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '0',
+    SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000',
+    SIGNALDB_QUERIER_QUERY_TIMEOUT_MS: '5m',
+    ...(memoryBytesMax && { SIGNALDB_MEMORY_BYTES_MAX: memoryBytesMax }),
+  };
+  const databaseOf = (system: System, restarts: number): Database => ({
+    name: 'SignalDB',
+    pid: system.pid,
+    otlpUrl: `${system.otlpHttpUrl}/v1/logs`,
+    flush: (lines) => waitFor('the commits', async () => (await committed(system, 'logs')).rows >= lines, 1000),
+    async compact() {
+      await untilIdle(system.pid);
+      return storedBytes(system);
+    },
+    ask: (request, period) => askSignaldb(`${system.tempoUrl}/loki/api/v1`, request, period),
+    async restart() {
+      env.SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS = restarts === 0 ? '2000' : '0';
+      return databaseOf(await system.restart(), restarts + 1);
+    },
+    stop: system.stop,
+  });
+  return databaseOf(await startSystem({ env }), 0);
+}
+
+/** Starts VictoriaLogs with its defaults, so that only this machine can reach it. */
+export async function startVictoriaLogs(program: string, folder?: string): Promise<Database> {
+  const dir = folder ?? (await mkdtemp(join(tmpdir(), 'signaldb-bench-victoria-logs-')));
+  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const url = `http://${address}`;
+  const child = spawn(
+    program,
+    [`-storageDataPath=${dir}`, `-httpListenAddr=${address}`, '-search.maxQueryDuration=5m', '-loggerLevel=ERROR'],
+    { stdio: ['ignore', 'ignore', 'inherit'] },
+  );
+  const exit = once(child, 'exit');
+  const stop = async () => {
+    child.kill('SIGKILL');
+    await exit;
+    await rm(dir, { recursive: true, force: true });
+  };
+  const isReady = async () => {
+    if (child.exitCode !== null) throw new Error(`VictoriaLogs has ended with the status ${child.exitCode}`);
+    return (await fetch(`${url}/health`).catch(() => undefined))?.ok === true;
+  };
+  await waitFor('the start of VictoriaLogs', isReady).catch((error) => stop().then(() => Promise.reject(error)));
+  const ask: Database['ask'] = async ({ logsql, kind }, period) => {
+    const rows = (
+      await get(`${url}/select/logsql/query`, { query: logsql, ...period, ...(kind === 'lines' && { limit: 100 }) })
+    )
+      .split('\n')
+      .filter(Boolean);
+    return kind === 'lines' ? rows.length : sum(rows.map((row) => JSON.parse(row).n));
+  };
+  return {
+    name: 'VictoriaLogs',
+    pid: child.pid!,
+    otlpUrl: `${url}/insert/opentelemetry/v1/logs`,
+    // It writes its parts from memory every five seconds.
+    flush: () => untilIdle(child.pid!),
+    async compact() {
+      await get(`${url}/internal/force_merge`);
+      await untilIdle(child.pid!);
+      return sum(
+        [...(await get(`${url}/metrics`)).matchAll(/^vl_data_size_bytes\S* (\S+)$/gm)].map(([, bytes]) => bytes!),
+      );
+    },
+    ask,
+    async restart() {
+      child.kill('SIGTERM');
+      await exit;
+      return startVictoriaLogs(program, dir);
+    },
+    stop,
+  };
+}
