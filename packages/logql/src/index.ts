@@ -24,7 +24,7 @@ export { parseLogQuery, parseQuery, parseSelector } from './parse/parse.ts';
 export { compileEntries, type LogEntry, loadLabels, type StoredEntry } from './pipeline/entries.ts';
 export { extractFields } from './pipeline/extract-fields.ts';
 export { type Label, Line } from './pipeline/line.ts';
-export { compileStages, passesLineFilter } from './pipeline/steps.ts';
+export { compileStages } from './pipeline/steps.ts';
 export { changesLine, isParser, mayChange, type Names, namesInFilter, namesUsed, readsLine } from './pipeline/usage.ts';
 export { joinNeeds, type Matcher, type Needs } from './values/regexp.ts';
 export { parseBytes, parseDuration, parseGoDuration, parseNumber } from './values/units.ts';

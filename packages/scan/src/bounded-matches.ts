@@ -57,3 +57,14 @@ export function boundedMatches<T>(
     return timed(value);
   };
 }
+
+/** Returns a function to call between many searches in one text. It throws SlowPatternError if they take too long together. */
+export function timeLimitFor(text: string, { nowMs, cpuMs }: Times = realTimes): () => void {
+  const began = nowMs();
+  let cpuBegan: number | undefined;
+  return () => {
+    if (nowMs() - began < spentMsMin / 4) return;
+    cpuBegan ??= cpuMs();
+    if (cpuMs() - cpuBegan > spentMsMin / 4 + text.length * msPerCharacterMax) throw new SlowPatternError();
+  };
+}

@@ -1,4 +1,4 @@
-export { boundedMatches, SlowPatternError } from './bounded-matches.ts';
+export { boundedMatches, SlowPatternError, timeLimitFor } from './bounded-matches.ts';
 export {
   allRows,
   and,

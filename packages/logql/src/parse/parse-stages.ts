@@ -8,6 +8,9 @@ import { Regexp } from '../values/regexp.ts';
 import { lineOperators, matchOperators, parseLabelFilter, parseLineFilter, parseMatcher } from './parse-filters.ts';
 import type { Tokens } from './tokens.ts';
 
+/** Each stage and each chosen field may read the whole line. */
+const stagesMax = 256;
+
 const isOneOf = (symbols: readonly string[], symbol: string): boolean => symbols.includes(symbol);
 
 /** The key of a field in logfmt: a name, or any text in double quotes. */
@@ -23,7 +26,9 @@ function parseKey(text: string): JsonPath {
 
 function parseExtractions(tokens: Tokens, parsePath: (text: string) => JsonPath): Extraction[] {
   if (tokens.peek().kind !== 'word') return [];
+  let count = 0;
   return tokens.list(() => {
+    if (++count > stagesMax) tokens.fail(`a parser has more than ${stagesMax} fields, which is the limit`);
     const name = tokens.name();
     return tokens.take('=')
       ? tokens.compiled((text) => ({ name, text, path: parsePath(text) }))
@@ -125,6 +130,7 @@ function parseStage(tokens: Tokens): Stage {
 export function parseStages(tokens: Tokens): Stage[] {
   const stages: Stage[] = [];
   for (;;) {
+    if (stages.length > stagesMax) tokens.fail(`a pipeline has more than ${stagesMax} stages, which is the limit`);
     if (isOneOf(lineOperators, tokens.symbol())) stages.push(parseLineFilter(tokens));
     else if (tokens.symbol(1) !== 'unwrap' && tokens.take('|')) stages.push(parseStage(tokens));
     else return stages;

@@ -1,4 +1,5 @@
 // The line that passes through a pipeline. One object serves for all lines of a query, so a line allocates almost nothing.
+import { LogQLError } from '../errors.ts';
 import { LabelMap } from '../template/value.ts';
 import { ByteCache } from './byte-cache.ts';
 
@@ -54,6 +55,9 @@ export interface LineOptions {
 const labelsMax = 10_000;
 /** Nested keys repeat their prefix, so without a limit their names could be far longer than the line. */
 const nameLengthMax = 1024;
+/** The work for one line, in characters that templates read or write and that labels get. A longer line allows more. */
+const workMin = 1 << 20;
+const workPerByte = 32;
 const noBytes = Buffer.alloc(0);
 
 /** Makes a key a valid name: other characters become `_`, and a first digit gets one before it. */
@@ -84,7 +88,7 @@ export class Line extends LabelMap {
   bytes: Buffer = noBytes;
   start = 0;
   end = 0;
-  storedBytes = 0;
+
   /** The number of awaited labels that are still missing. */
   missing = 0;
   /** The labels that have had a value in this line. */
@@ -99,6 +103,7 @@ export class Line extends LabelMap {
   #keys: ByteCache<Key> | undefined;
   #values: ByteCache<string> | undefined;
   #keyCount = 0;
+  #workLeft = 0;
   readonly #awaitedCount: number;
   readonly #wantedEnds: Uint8Array;
 
@@ -117,7 +122,7 @@ export class Line extends LabelMap {
     this.bytes = bytes;
     this.start = start;
     this.end = end;
-    this.storedBytes = end - start;
+    this.#workLeft = workMin + workPerByte * (end - start);
     this.#text = undefined;
     this.missing = this.#awaitedCount;
     for (let label = this.listed.pop(); label !== undefined; label = this.listed.pop()) {
@@ -178,8 +183,24 @@ export class Line extends LabelMap {
     if (kind === 'stream') label.isOfStream = true;
   }
 
+  /** @throws LogQLError if this much more work would exceed the limit for the line */
+  check(length: number): void {
+    if (length > this.#workLeft)
+      throw new LogQLError(
+        'LIMIT',
+        `the pipeline handles more than ${workMin} characters for one line, plus ${workPerByte} for each of its bytes; use fewer loops, labels or repetitions`,
+      );
+  }
+
+  /** Counts work for the line. */
+  spend(length: number): void {
+    this.check(length);
+    this.#workLeft -= length;
+  }
+
   /** Sets a label, whatever it was before. */
   set(label: Label, value: string): void {
+    this.spend(value.length);
     if (label.isAwaited && !label.isExtracted) this.missing--;
     label.isExtracted = true;
     this.load(label, value, 'parsed');

@@ -11,7 +11,7 @@ import { logfmtKeysStep, logfmtStep } from './logfmt.ts';
 import { errorNames } from './usage.ts';
 
 /** Whether a line passes a line filter. */
-export const passesLineFilter = ({ operator, tests }: LineFilter, text: string): boolean =>
+const passesLineFilter = ({ operator, tests }: LineFilter, text: string): boolean =>
   tests.some(({ matches }) => matches(text)) === (operator[0] === '|');
 
 /** Returns a function that gives the template's text. If the template fails, the line gets an error instead. */
@@ -19,10 +19,11 @@ function formatter(line: Line, template: Template, labels: LabelMap = line): () 
   const { timeNs, nowNs } = line.options;
   const runner = new TemplateRunner(template, {
     labels,
-    line: () => line.text,
     timeNs,
     nowNs,
-    storedBytes: () => line.storedBytes,
+    line: () => line.text,
+    check: (length) => line.check(length),
+    spend: (length) => line.spend(length),
   });
   return () => {
     const result = runner.run();

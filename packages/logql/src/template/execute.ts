@@ -1,5 +1,4 @@
 // Runs templates. Loops and functions can make much from little, so all work for a line is counted against a limit.
-import { LogQLError } from '../errors.ts';
 import { templateFunctions } from './functions.ts';
 import type { Branch, Command, Node, Operand, Pipeline, Place, Template } from './nodes.ts';
 import { Time } from './time.ts';
@@ -17,9 +16,6 @@ import {
   type Value,
 } from './value.ts';
 
-/** The work for one line, in characters that are read or written. A longer line allows more. */
-const workMin = 1 << 20;
-const workPerByte = 32;
 /** What a step of a loop or a call counts for, besides its texts. */
 const stepWork = 16;
 const depthMax = 200;
@@ -32,12 +28,6 @@ const typeNames: Readonly<Record<string, string>> = {
   d: 'time.Duration',
 };
 
-/** The line that a template is run for. */
-export interface TemplateInput extends Pick<Context, 'labels' | 'line' | 'timeNs' | 'nowNs'> {
-  /** The size of the line as it was stored. */
-  storedBytes(): number;
-}
-
 /** The arguments of a function: operands, and the result of the previous command. */
 interface Call {
   readonly command: Place;
@@ -48,24 +38,19 @@ interface Call {
 type Jump = 'break' | 'continue' | undefined;
 
 /** Runs one template for many lines. */
-export class TemplateRunner implements Context {
-  readonly labels: LabelMap;
-  readonly line: () => string;
-  readonly timeNs: () => bigint;
-  readonly nowNs: bigint;
-  readonly #input: TemplateInput;
+export class TemplateRunner {
+  readonly #context: Context;
   readonly #template: Template;
   #variables: { readonly name: string; value: Value }[] = [];
   #output = '';
-  #workLeft = 0;
+
   #depth = 0;
   /** The operand that was evaluated last. Go names it in some errors. */
   #last: Place | undefined;
 
-  constructor(template: Template, input: TemplateInput) {
+  constructor(template: Template, context: Context) {
     this.#template = template;
-    this.#input = input;
-    ({ labels: this.labels, line: this.line, timeNs: this.timeNs, nowNs: this.nowNs } = input);
+    this.#context = context;
   }
 
   /**
@@ -73,30 +58,16 @@ export class TemplateRunner implements Context {
    * @throws LogQLError if the template does too much work
    */
   run(): string | TemplateFailure {
-    this.#variables = [{ name: '$', value: this.labels }];
+    this.#variables = [{ name: '$', value: this.#context.labels }];
     this.#output = '';
     this.#depth = 0;
-    this.#workLeft = workMin + workPerByte * this.#input.storedBytes();
     try {
-      this.#nodes(this.#template.nodes, this.labels);
+      this.#nodes(this.#template.nodes, this.#context.labels);
       return this.#output;
     } catch (error) {
       if (error instanceof TemplateFailure) return error;
       throw error;
     }
-  }
-
-  check(length: number): void {
-    if (length > this.#workLeft)
-      throw new LogQLError(
-        'LIMIT',
-        `a template handles more than ${workMin} characters for one line, and more than ${workPerByte} times the line's size; use fewer loops or shorter texts`,
-      );
-  }
-
-  spend(length: number): void {
-    this.check(length);
-    this.#workLeft -= length;
   }
 
   #fail({ at, source }: Place, reason: string): never {
@@ -108,12 +79,12 @@ export class TemplateRunner implements Context {
   }
 
   #write(text: string): void {
-    this.spend(text.length);
+    this.#context.spend(text.length);
     this.#output += text;
   }
 
   #nodes(nodes: readonly Node[], dot: Value): Jump {
-    if (++this.#depth > depthMax) this.check(Infinity);
+    if (++this.#depth > depthMax) this.#context.check(Infinity);
     let jump: Jump;
     for (let i = 0; i < nodes.length && !jump; i++) jump = this.#node(nodes[i]!, dot);
     this.#depth--;
@@ -121,7 +92,7 @@ export class TemplateRunner implements Context {
   }
 
   #node(node: Node, dot: Value): Jump {
-    this.spend(stepWork);
+    this.#context.spend(stepWork);
     switch (node.type) {
       case 'text':
         this.#write(node.text);
@@ -167,7 +138,7 @@ export class TemplateRunner implements Context {
     const list = value instanceof Integer ? this.#numbersBelow(value) : value;
     const items = Array.isArray(list) ? list.map((item, i): [Value, Value] => [new Integer(i), item]) : entriesOf(list);
     if (!items && value !== undefined) this.#fail(this.#last!, `range can't iterate over ${show(value)}`);
-    this.spend((items?.length ?? 0) * stepWork);
+    this.#context.spend((items?.length ?? 0) * stepWork);
     const known = this.#variables.length;
     for (const [key, item] of items ?? []) {
       for (const [i, name] of variables.entries()) this.#variable(name).value = i === variables.length - 1 ? item : key;
@@ -179,7 +150,7 @@ export class TemplateRunner implements Context {
   }
 
   #numbersBelow({ value, type }: Integer): Value[] {
-    this.check(Number(value) * stepWork);
+    this.#context.check(Number(value) * stepWork);
     return Array.from({ length: Number(value) }, (_, i) => new Integer(i, type));
   }
 
@@ -262,14 +233,14 @@ export class TemplateRunner implements Context {
     for (let i = 0; i < count; i++) {
       const operand = operands[i];
       const value = operand ? this.#operand(operand, dot) : piped[0];
-      this.spend(stepWork + sizeOf(value));
+      this.#context.spend(stepWork + sizeOf(value));
       if ((name === 'and' || name === 'or') && isTrue(value) === (name === 'or')) return value;
       const type = parameters[Math.min(i, fixed)]!;
       values.push(type === 'a' ? value : this.#convert(value, type, operand));
     }
     try {
-      const result = call(this, ...(values as never[]));
-      this.spend(sizeOf(result));
+      const result = call(this.#context, ...(values as never[]));
+      this.#context.spend(sizeOf(result));
       return result;
     } catch (error) {
       if (error instanceof TemplateFailure) this.#fail(command, `error calling ${name}: ${error.message}`);

@@ -1,3 +1,4 @@
+import { costOf } from '@signaldb/scan';
 import { LRUCache } from 'lru-cache';
 import { ArgumentError } from '../errors.ts';
 import { quote } from '../values/quote.ts';
@@ -123,7 +124,7 @@ function regexpOf(context: Context, source: string): Regexp {
   const regexps = regexpsOfQueries.get(context) ?? new LRUCache<string, Regexp>({ max: 16 });
   regexpsOfQueries.set(context, regexps);
   if (regexps.has(source)) return regexps.get(source)!;
-  context.spend(10_000 + source.length * compileCost);
+  context.spend(10_000 + Math.max(source.length, costOf(source)) * compileCost);
   try {
     regexps.set(source, new Regexp(source));
   } catch (error) {

@@ -22,6 +22,9 @@ function unixToTime(text: string): Time {
   return new Time(BigInt(text) * unit);
 }
 
+/** Looking up a time zone takes about as long as copying this many characters. */
+const zoneWork = 20_000;
+
 const since1970 = ({ ns }: Time, unit: bigint): Integer => new Integer(floorDivide(ns, unit), 'int64');
 
 /** The functions for dates and times. */
@@ -33,7 +36,10 @@ export const timeFunctions: Readonly<Record<string, TemplateFunction>> = {
     return formatTime(new Time(ns), layout);
   }),
   toDate: define('ss', (_, layout: string, text: string) => parseTime(layout, text, 'UTC')),
-  toDateInZone: define('sss', (_, layout: string, zone: string, text: string) => parseTime(layout, text, zone)),
+  toDateInZone: define('sss', (context, layout: string, zone: string, text: string) => {
+    context.spend(zoneWork);
+    return parseTime(layout, text, zone);
+  }),
   unixEpoch: define('t', (_, time: Time) => show(since1970(time, nsPerSecond))),
   unixEpochMillis: define('t', (_, time: Time) => show(since1970(time, 1_000_000n))),
   unixEpochNanos: define('t', (_, time: Time) => show(since1970(time, 1n))),

@@ -1,5 +1,5 @@
 // Regular expressions in RE2's syntax. A match takes time proportional to the length of the text.
-import { boundedMatches, compilePattern, costOf, patternCostMax } from '@signaldb/scan';
+import { boundedMatches, compilePattern, costOf, patternCostMax, timeLimitFor } from '@signaldb/scan';
 import { RE2JS, RE2JSSyntaxException } from 're2js';
 import { ArgumentError } from '../errors.ts';
 
@@ -102,10 +102,13 @@ export class Regexp {
   }
 }
 
+/** Each search may read to the end of the text, as that for `a*b|a` does. So all of them together have a limit of time. */
 function allMatches(compiled: RE2JS, text: string): Match[] {
+  const checkTime = timeLimitFor(text);
   const matches: Match[] = [];
   const matcher = compiled.matcher(text);
   while (matcher.find()) {
+    checkTime();
     const [start, end] = [matcher.start(), matcher.end()];
     // Go ignores an empty match directly after another match.
     if (start === end && start === matches.at(-1)?.end) continue;
