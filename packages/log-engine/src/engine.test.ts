@@ -1,0 +1,152 @@
+// What queries read, and their limits. `random-queries.test.ts` checks their answers.
+import { beforeAll, expect, test } from '@jest/globals';
+import type { RowGroup } from '@signaldb/columns';
+import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
+import { evaluateMetric, type MetricOptions } from './metric/evaluate-metric.ts';
+import { type SearchOptions, searchLogs } from './search/search-logs.ts';
+import { type LogGroup, Stats } from './select/log-group.ts';
+import { storeLines } from './testing/store-lines.ts';
+
+const epochNs = 1_767_225_600_000_000_000n;
+const ms = 1_000_000n;
+const range = { startNs: epochNs, endNs: epochNs + 60_000n * ms };
+const instant = { startNs: range.endNs, endNs: range.endNs, stepNs: 0n };
+let [older, newer] = [] as LogGroup[];
+
+const linesOf = (app: string, from: number, count: number) => ({
+  labels: { app },
+  entries: Array.from(
+    { length: count },
+    (_, i) => [epochNs + BigInt(from + i) * ms, `level=info n=${from + i}`] as const,
+  ),
+});
+
+beforeAll(async () => {
+  // Three pages: the first and the start of the second have the app "a".
+  [older] = await storeLines([linesOf('a', 1, 4200), linesOf('b', 4201, 4200)], 'file');
+  [newer] = await storeLines([linesOf('a', 10_000, 10)]);
+});
+
+/** Notes the rows whose lines are read. */
+function watched(group: LogGroup, reads: string[]): LogGroup {
+  const { rows } = group;
+  const note = (paths: readonly string[], from: number, to: number) =>
+    paths.includes('body') && !reads.includes(`${from}-${to}`) && reads.push(`${from}-${to}`);
+  const own: RowGroup = {
+    rows: rows.rows,
+    leaves: rows.leaves,
+    range: (path) => rows.range(path),
+    known: () => undefined,
+    derived: (_, make) => make().value,
+    read(paths) {
+      note(paths, 0, rows.rows);
+      return rows.read(paths);
+    },
+    readRows(paths, from, to) {
+      note(paths, from, to);
+      return rows.readRows(paths, from, to);
+    },
+  };
+  return { ...group, rows: own };
+}
+
+async function search(query: string, options: Partial<SearchOptions> = {}): Promise<number[]> {
+  const entries = await searchLogs(parseLogQuery(query), {
+    groups: [older!, newer!],
+    ...range,
+    limit: 3,
+    direction: 'backward',
+    ...options,
+  });
+  return entries.map(({ timeNs }) => Number((timeNs - epochNs) / ms));
+}
+
+const metric = (query: string, options: Partial<MetricOptions> = {}) =>
+  evaluateMetric(parseQuery(query) as MetricQuery, { groups: [older!, newer!], ...instant, ...options });
+
+test('a search stops at its limit, without opening older groups', async () => {
+  const stats = new Stats();
+  expect(await search('{app="a"}', { stats })).toEqual([10_009, 10_008, 10_007]);
+  expect(stats.groupsRead).toBe(1);
+});
+
+test('a search without a filter reads the lines of the found rows alone', async () => {
+  const reads: string[] = [];
+  expect(await search('{app=~".+"} | logfmt', { groups: [watched(older!, reads)] })).toEqual([8400, 8399, 8398]);
+  expect(reads).toEqual(['8192-8400']);
+});
+
+test('a filter reads the pages of the selected rows alone', async () => {
+  const reads: string[] = [];
+  expect(
+    await search('{app="b"} |= "n=42" | logfmt | n > 4250', { groups: [watched(older!, reads)], direction: 'forward' }),
+  ).toEqual([4251, 4252, 4253]);
+  expect(reads[0]).toBe('4096-8400');
+});
+
+test('the side file limits the rows that are read', async () => {
+  const [reads, stats] = [[] as string[], new Stats()];
+  const groups = [
+    { ...watched(older!, reads), rowsWith: async () => [{ from: 8192, to: 8400 }] },
+    { ...newer!, rowsWith: async () => [] },
+  ];
+  expect(await search('{app=~".+"} | json |~ "(?i)N=8300"', { groups, stats })).toEqual([8300]);
+  expect([reads, stats.groupsSkipped]).toEqual([['8192-8400'], 1]);
+});
+
+test('the side file is not asked for a trace id that an attribute has', async () => {
+  const [group] = await storeLines(
+    [{ labels: { app: 'a' }, entries: [[epochNs, 'line', { trace_id: 'abc' }]] }],
+    'file',
+  );
+  expect(await search('{app="a"} | trace_id="abc"', { groups: [{ ...group!, rowsWith: async () => [] }] })).toEqual([
+    0,
+  ]);
+});
+
+test('counts by level read no lines', async () => {
+  const reads: string[] = [];
+  const options = {
+    groups: [watched(older!, reads)],
+    startNs: epochNs,
+    endNs: epochNs + 9000n * ms,
+    stepNs: 3000n * ms,
+  };
+  const { series } = await metric(
+    'sum by (level, detected_level) (count_over_time({app=~".+"} | drop __error__ [3s]))',
+    options,
+  );
+  expect(series.map(({ labels, values }) => [labels, [...values]])).toEqual([
+    [
+      ['detected_level', 'info'],
+      [3000, 3000, 2400],
+    ],
+  ]);
+  expect(reads).toEqual([]);
+});
+
+test('an interval leaves out lines', async () => {
+  expect(await search('{app=~".+"}', { intervalNs: 6000n * ms, direction: 'forward' })).toEqual([1, 6001]);
+});
+
+test('too many series are an error, or a partial result with a warning', async () => {
+  const query = 'count_over_time({app="a"} | logfmt [55s])';
+  await expect(metric(query, { seriesMax: 4 })).rejects.toThrow('maximum number of series (4)');
+  const { series, warnings } = await metric(query, { seriesMax: 4, partial: true });
+  expect([series.length, warnings.length]).toEqual([4, 1]);
+});
+
+test('series, samples and lines count against the memory', async () => {
+  const options = { memoryBytesMax: 50_000 };
+  await expect(metric('topk(1, count_over_time({app="a"} | logfmt [1m]))', options)).rejects.toThrow(
+    'more than 50000 bytes',
+  );
+  await expect(metric('quantile_over_time(0.5, {app="a"} | logfmt | unwrap n [1m]) by ()', options)).rejects.toThrow(
+    'more than 50000 bytes',
+  );
+  await expect(search('{app="a"}', { ...options, limit: 1000 })).rejects.toThrow('ask for fewer lines');
+});
+
+test('a cancelled query ends', async () => {
+  await expect(search('{app="a"}', { signal: AbortSignal.abort(new Error('cancelled')) })).rejects.toThrow('cancelled');
+});
