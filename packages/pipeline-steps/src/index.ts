@@ -1,2 +1,3 @@
 export type { StepHost } from './host.ts';
+export { removeLeftWorkloads } from './launch/left-workloads.ts';
 export { outerStepTypes } from './step-types.ts';

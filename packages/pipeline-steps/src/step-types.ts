@@ -24,7 +24,7 @@ async function fileEngine({ fileBytesMax }: StepHost) {
 const file: SourceType<FileSourceConfig, StepHost> = {
   role: 'source',
   name: 'file',
-  description: 'Reads Parquet, Arrow, JSON lines or CSV files, once or as they arrive',
+  description: 'reads Parquet, Arrow, JSON lines or CSV files, once or as they arrive',
   config: fileSourceConfig,
   needs: () => ['files'],
   canReplay: () => true,
@@ -38,7 +38,7 @@ const file: SourceType<FileSourceConfig, StepHost> = {
 const protobuf: ProcessorType<ProtobufConfig, StepHost> = {
   role: 'processor',
   name: 'protobuf',
-  description: 'Converts protobuf events to Arrow rows, by the messages of a .proto file',
+  description: 'converts protobuf events to Arrow rows, by the messages of a .proto file',
   config: z.strictObject({ proto_file: z.string().min(1), message: z.string().min(1).optional() }),
   needs: () => ['files'],
   open: async (step, context) => (await import('./protobuf/protobuf-step.ts')).protobufStep(step, context),
@@ -47,22 +47,22 @@ const protobuf: ProcessorType<ProtobufConfig, StepHost> = {
 const parquet: SinkType<{ path: string }, StepHost> = {
   role: 'sink',
   name: 'parquet',
-  description: 'Writes Parquet files into a folder',
+  description: 'writes Parquet files into a folder',
   config: z.strictObject({ path: z.string().min(1) }),
   needs: () => ['files'],
   delivery: () => 'at least once',
-  async open({ config, arrow }, { baseDir }, host) {
+  async open({ config, arrow }, { baseDir, meter }, host) {
     const { parquetSink } = await import('./files/parquet-sink.ts');
     const bytesMax = host.fileBytesMax / (arrow.memoryOptimization ? 16 : 4);
     const folder = resolve(baseDir, config.path);
-    return parquetSink({ folder, compression: arrow.compression, engine: await fileEngine(host), bytesMax });
+    return parquetSink({ folder, compression: arrow.compression, engine: await fileEngine(host), meter, bytesMax });
   },
 };
 
 const otlp: SinkType<OtlpSinkConfig, StepHost> = {
   role: 'sink',
   name: 'otlp',
-  description: 'Sends spans, logs or metrics to an OTLP endpoint',
+  description: 'sends spans, logs or metrics to an OTLP endpoint',
   config: otlpSinkConfig,
   needs: () => ['network'],
   delivery: () => 'at least once',
@@ -71,7 +71,7 @@ const otlp: SinkType<OtlpSinkConfig, StepHost> = {
 
 const component = {
   name: 'component',
-  description: 'Your own program: a step with a command, an image or config.endpoint',
+  description: 'your own program: a step with a command, an image or config.endpoint',
   config: componentConfig,
   /** A step with both may run as either, depending on the driver. */
   needs({ config, image, command }: StepSpec<ComponentConfig>): Permission[] {

@@ -25,7 +25,7 @@ export function componentProcessor(
   step: StepSpec,
   context: StepContext,
   component: RunningComponent,
-): Required<Processor> {
+): Required<Omit<Processor, 'transaction'>> {
   const pending: Promise<DeliveryAck[]>[] = [];
 
   async function deliver(batch: Batch, budget: { halvings: number }): Promise<DeliveryAck[]> {
@@ -69,9 +69,11 @@ export function componentProcessor(
     },
     async describe(input) {
       const { inputs, outputs } = component.described;
-      const [eventType, other] = Object.keys(inputs);
-      const problem = eventType !== undefined && other === undefined && inputProblem(inputs, eventType, input);
-      if (problem) throw new PermanentError(`the connection is refused: ${problem}`);
+      // The runtime doesn't say which event type has this schema.
+      const eventTypes = step.inputEventTypes.length > 0 ? step.inputEventTypes : Object.keys(inputs);
+      const problems = eventTypes.map((eventType) => inputProblem(inputs, eventType, input));
+      if (problems.length > 0 && problems.every(Boolean))
+        throw new PermanentError(`the connection is refused: ${problems[0]}`);
       return onlySchema(outputs);
     },
     close: () => component.close(),

@@ -2,6 +2,7 @@ import { pause } from '@signaldb/async';
 import { PermanentError, type Position, type Source, type StepContext, type StepSpec } from '@signaldb/pipeline';
 import type { DeliveryAck } from '@signaldb/proto/flowctl/component';
 import type { ComponentConfig } from './component-config.ts';
+import { payloadBytes } from './event-codec.ts';
 import type { RunningComponent } from './running-component.ts';
 
 const idleMs = 200;
@@ -61,27 +62,22 @@ export function componentSource(
       return next.isSettled ? 'ready' : 'idle';
     },
     async read({ from = '', to, rowsMax }, emit) {
-      const isExact = to !== undefined && step.config.replayable === true;
       const endMs = performance.now() + roundMsMax;
       let [position, rows, bytes] = [from, 0, 0];
-      const fetched = next?.position === from && next.isSettled && to === undefined ? next.answer : undefined;
+      const fetched = next?.position === from && to === undefined ? next.answer : undefined;
       next = undefined;
-      if (isExact && to === from) return to;
       for (let ack = await (fetched ?? ask(position, to)); ; ack = await ask(position, to)) {
         await component.accept(ack, (batch) => {
           rows += batch.rows.numRows;
           return emit(batch);
         });
-        bytes += ack.events.reduce((sum, { payload }) => sum + payload.length, 0);
+        bytes += payloadBytes(ack.events);
         const isDry = ack.end || !hasNews(ack, position);
         position = ack.position;
         if (ack.end) endPosition = position;
-        if (to && position === to) return to;
-        if (isExact && isDry)
-          throw new PermanentError(`the source didn't reach the position "${to}" again. Reset the pipeline`);
-        // A source that can't replay continues from `to`, since other sinks have everything up to there.
-        const isFull = rows >= rowsMax || (to === undefined && (bytes >= roundBytesMax || performance.now() >= endMs));
-        if (!isExact && (isDry || isFull)) return to ?? position;
+        const isFull = rows >= rowsMax || bytes >= roundBytesMax || performance.now() >= endMs;
+        if (to === undefined ? isDry || isFull : position === to) return position;
+        if (isDry) throw new PermanentError(`the source didn't reach the position "${to}" again. Reset the pipeline`);
       }
     },
     describe: async () => onlySchema(component.described.outputs),

@@ -1,7 +1,14 @@
 import { columnOf } from '@signaldb/client/columns';
 import { arrowFormatOf, eventOf, messagesOf } from '@signaldb/component/wire';
 import { recordBatchOf } from '@signaldb/flight';
-import { type ArrowSettings, arrowBatchType, type Batch, type Emit, PermanentError } from '@signaldb/pipeline';
+import {
+  type ArrowSettings,
+  arrowBatchType,
+  type Batch,
+  type Emit,
+  PermanentError,
+  type StepContext,
+} from '@signaldb/pipeline';
 import { Event } from '@signaldb/proto/flowctl/arrow';
 import {
   Binary,
@@ -33,15 +40,35 @@ const eventSchema = new Schema([
 export class EventCodec {
   readonly #arrow: ArrowSettings;
   readonly #engine: FileEngine;
+  readonly #meter: StepContext['meter'];
   readonly #isParquet: boolean;
 
-  constructor(arrow: ArrowSettings, engine: FileEngine) {
+  constructor(arrow: ArrowSettings, engine: FileEngine, meter: StepContext['meter']) {
+    this.#meter = meter;
     this.#arrow = arrow;
     this.#engine = engine;
     this.#isParquet = arrow.inputFormat ? arrow.inputFormat === 'parquet' : arrow.format === 'parquet';
   }
 
-  async encode({ eventType, rows }: Batch): Promise<Event[]> {
+  async encode(batch: Batch): Promise<Event[]> {
+    const startMs = performance.now();
+    const events = await this.#encode(batch);
+    this.#meter.serialized(performance.now() - startMs);
+    this.#meter.compressed({ encodedBytes: payloadBytes(events), plainBytes: batch.rows.data.byteLength });
+    return events;
+  }
+
+  /** Events of one type keep their order. Those that aren't Arrow data share a batch. */
+  async decode(events: readonly Event[], emit: Emit): Promise<void> {
+    let startMs = performance.now();
+    await this.#decode(events, async (batch) => {
+      this.#meter.deserialized(performance.now() - startMs);
+      await emit(batch);
+      startMs = performance.now();
+    });
+  }
+
+  async #encode({ eventType, rows }: Batch): Promise<Event[]> {
     const { inputFormat, compression } = this.#arrow;
     if (holdsEvents(eventType, rows) && inputFormat !== 'arrow_ipc' && inputFormat !== 'parquet')
       return eventsOfRows(eventType, rows);
@@ -69,8 +96,7 @@ export class EventCodec {
     ];
   }
 
-  /** Events of one type keep their order. Those that aren't Arrow data share a batch. */
-  async decode(events: readonly Event[], emit: Emit): Promise<void> {
+  async #decode(events: readonly Event[], emit: Emit): Promise<void> {
     const { outputFormat } = this.#arrow;
     const isOpaque = (event: Event) => outputFormat === 'protobuf' || outputFormat === 'json' || !arrowFormatOf(event);
     const opaque = new Map<string, Event[]>();
@@ -90,6 +116,9 @@ export class EventCodec {
     for (const [eventType, group] of opaque) await emit({ eventType, rows: rowsOfEvents(group) });
   }
 }
+
+export const payloadBytes = (events: readonly Event[]): number =>
+  events.reduce((sum, { payload }) => sum + payload.length, 0);
 
 function holdsEvents(eventType: string, { schema }: RecordBatch): boolean {
   const fits = ({ name, type }: Field) =>

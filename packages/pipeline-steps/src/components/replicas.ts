@@ -84,7 +84,7 @@ export class Replicas {
         if (hasCode(error, Status.INVALID_ARGUMENT)) throw error;
         const reason = late.signal.aborted ? 'no acknowledgement within 5 minutes' : reasonOf(error);
         if (attempt >= attemptsMax) throw new Error(`the component failed ${attempt} times: ${reason}`);
-        this.#context.logger.warn({ step: this.#step.id, attempt, reason }, 'a delivery failed; repeating it');
+        this.#context.logger.warn({ attempt, reason }, 'a delivery failed; repeating it');
         this.#reconnect(link);
         await pause(Math.min(2000, 25 * 2 ** attempt), this.#context.signal);
       } finally {
@@ -136,7 +136,7 @@ export class Replicas {
   async #probe(instance: Instance, peer: Peer): Promise<void> {
     const { address, healthUrl } = instance;
     const signal = AbortSignal.timeout(probeTimeoutMs);
-    const fields = { step: this.#step.id, address };
+    const fields = { address };
     peer.isProbing = true;
     try {
       if (peer.link) await peer.link.probe(signal);

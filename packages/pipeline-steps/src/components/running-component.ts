@@ -50,7 +50,7 @@ export class RunningComponent {
       await engine.close();
     };
     try {
-      const codec = new EventCodec(step.arrow, engine);
+      const codec = new EventCodec(step.arrow, engine, context.meter);
       const component = new RunningComponent(step, { replicas, codec, described: await replicas.healthy() }, release);
       const readers = context.pipeline.steps.filter(({ inputs }) => inputs.includes(step.id));
       for (const { id } of readers) component.#connectTo(run.components.get(id), readers.length === 1);

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { mkdir, open, rename, rm } from 'node:fs/promises';
+import { mkdir, open, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ArrowSettings, arrowBatchType, type Batch, type Sink } from '@signaldb/pipeline';
+import { type ArrowSettings, arrowBatchType, type Batch, type Sink, type StepContext } from '@signaldb/pipeline';
 import { fingerprint } from '@signaldb/schema';
 import type { RecordBatch } from 'apache-arrow';
 import type { FileEngine } from './file-engine.ts';
@@ -10,12 +10,13 @@ interface ParquetSinkOptions {
   readonly folder: string;
   readonly compression: ArrowSettings['compression'];
   readonly engine: FileEngine;
+  readonly meter: StepContext['meter'];
   /** Waiting rows are written early when they reach this size. */
   readonly bytesMax: number;
 }
 
 /** The sink `parquet`. Each round writes one file for each event type and schema. A file appears only when it is whole. */
-export function parquetSink({ folder, compression, engine, bytesMax }: ParquetSinkOptions): Sink {
+export function parquetSink({ folder, compression, engine, meter, bytesMax }: ParquetSinkOptions): Sink {
   const waiting = new Map<string, { readonly eventType: string; readonly batches: RecordBatch[] }>();
   let bytes = 0;
   let lastMs = 0;
@@ -29,7 +30,11 @@ export function parquetSink({ folder, compression, engine, bytesMax }: ParquetSi
     const temporary = join(target, `.${name}.tmp`);
     await mkdir(target, { recursive: true });
     try {
+      const startMs = performance.now();
       await engine.writeParquet(temporary, batches, compression);
+      meter.serialized(performance.now() - startMs);
+      const plainBytes = batches.reduce((sum, { data }) => sum + data.byteLength, 0);
+      meter.compressed({ encodedBytes: (await stat(temporary)).size, plainBytes });
       await sync(temporary);
       await rename(temporary, join(target, name));
     } finally {

@@ -29,13 +29,41 @@ export async function* readFileRows(path: string, { engine, config, skip }: Read
   if (!format) throw new PermanentError(`its name shows no format. Set config.format to ${fileFormats.join(', ')}`);
   if (format !== 'arrow') {
     const scans = { parquet: parquetScan, jsonl: jsonScan, csv: csvScan };
-    return yield* engine.scan(await scans[format](path, config), { skip });
+    for await (const batch of engine.scan(await scans[format](path, config), { skip })) {
+      if (format === 'csv' && !config.delimiter) refuseUnsplit(batch);
+      if (format === 'csv' && config.header) refuseTitle(batch);
+      yield batch;
+    }
+    return;
   }
   let left = skip;
   for await (const batch of readArrowFile(path)) {
     if (left < batch.numRows) yield left === 0 ? batch : batch.slice(left);
     left = Math.max(0, left - batch.numRows);
   }
+}
+
+/** If no delimiter gives all lines the same number of fields, DuckDB reads each line as one field. */
+function refuseUnsplit(batch: RecordBatch): void {
+  if (
+    batch.numCols > 1 ||
+    ![...batch.schema.names, ...(batch.getChildAt(0) ?? [])].some((text) => /[,;|\t]/.test(String(text)))
+  )
+    return;
+  throw new PermanentError(
+    'its lines have different numbers of fields. Correct them, or set config.skip_lines for a title, or config.delimiter if it has one column',
+  );
+}
+
+/** A spreadsheet pads a title with empty fields, which DuckDB names by their numbers. */
+function refuseTitle({ schema: { names } }: RecordBatch): void {
+  const unnamed = names.filter(
+    (name, i) => /^column\d+$/.test(String(name)) && Number(String(name).slice(6)) === i,
+  ).length;
+  if (unnamed > 1 && 2 * unnamed >= names.length)
+    throw new PermanentError(
+      'most fields of its header are empty. Set config.skip_lines to the number of lines above the names',
+    );
 }
 
 /** Types are found from the whole file. Only ISO dates are recognized, since 01/02/2024 has two meanings. */

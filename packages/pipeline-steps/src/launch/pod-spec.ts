@@ -16,6 +16,14 @@ export const dnsLabel = (text: string, charsMax = 63): string =>
 /** Kubernetes replaces `$(NAME)` in values and arguments, unless the dollar sign is doubled. */
 const verbatim = (text: string): string => text.replace(/\$(?=[$(])/g, '$$$$');
 
+export const podSecurity = {
+  runAsNonRoot: true,
+  runAsUser: 1000,
+  runAsGroup: 1000,
+  fsGroup: 1000,
+  seccompProfile: { type: 'RuntimeDefault' },
+};
+
 /** The pod of a step with an `image`. It meets the Pod Security Standard "restricted", and has no access to the API. */
 export function podSpecOf(step: StepSpec, env: Readonly<Record<string, string>>): V1PodSpec {
   const port = containerPortOf(step);
@@ -32,13 +40,7 @@ export function podSpecOf(step: StepSpec, env: Readonly<Record<string, string>>)
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     terminationGracePeriodSeconds: 5,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: 1000,
-      runAsGroup: 1000,
-      fsGroup: 1000,
-      seccompProfile: { type: 'RuntimeDefault' },
-    },
+    securityContext: podSecurity,
     containers: [
       {
         name: 'component',
@@ -49,6 +51,13 @@ export function podSpecOf(step: StepSpec, env: Readonly<Record<string, string>>)
         ports: [...new Set([port, ...step.ports.map(({ containerPort }) => containerPort)])].map((containerPort) => ({
           containerPort,
         })),
+        ...(step.healthCheck && {
+          livenessProbe: {
+            httpGet: { path: step.healthCheck, port: step.healthPort ?? defaultHealthPort },
+            initialDelaySeconds: 30,
+            timeoutSeconds: 5,
+          },
+        }),
         resources: { requests: { ...step.resources.requests }, limits: { ...step.resources.limits } },
         securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
         volumeMounts: mounts.map(({ mount }) => mount),

@@ -27,7 +27,7 @@ export async function launchProcesses(step: StepSpec, context: StepContext, cont
     throw new PermanentError('replicas on one machine need ports of their own. Remove ports, health_port and env.PORT');
   const limits = { ...step.resources.requests, ...step.resources.limits };
   if (step.volumes.length > 0 || Object.keys(limits).length > 0 || step.secrets.some(({ mountPath }) => mountPath))
-    context.logger.warn({ step: step.id }, 'volumes, mounted secrets and resources apply only to containers');
+    context.logger.warn({}, 'volumes, mounted secrets and resources apply only to containers');
   const env = {
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => inherited.test(name))),
     ...componentEnv(step, contact),
@@ -63,14 +63,14 @@ export async function launchProcesses(step: StepSpec, context: StepContext, cont
     const lastLines: string[] = [];
     for (const stream of [child.stdout, child.stderr])
       forEachLine(stream, (line) => {
-        context.logger.info({ step: step.id, replica, output: line }, 'output of a component');
+        context.logger.info({ replica, output: line }, 'output of a component');
         if (lastLines.push(line.slice(0, 200)) > lastLinesMax) lastLines.shift();
       });
     const [exited, closed] = [once(child, 'exit'), once(child, 'close')];
     const kill = () => signalGroup(pid, 'SIGKILL');
     const instance = { address: own.PORT, healthUrl: healthUrlOf(step, host, healthPort), kill };
     running.add(instance);
-    context.logger.info({ step: step.id, replica, componentPid: pid }, 'component started');
+    context.logger.info({ replica, componentPid: pid }, 'component started');
 
     await Promise.race([exited, aborted(AbortSignal.any([stop.signal]))]);
     running.delete(instance);
@@ -94,7 +94,7 @@ export async function launchProcesses(step: StepSpec, context: StepContext, cont
       if (wasSteady) backoff.reset();
       crashes = wasSteady || code === null ? 0 : crashes + 1;
       if (step.restartPolicy === 'never' || crashes === crashesMax) throw new Error(problem);
-      context.logger.warn({ step: step.id, replica, reason: problem }, 'component ended; starting it again');
+      context.logger.warn({ replica, reason: problem }, 'component ended; starting it again');
     }
   }
 

@@ -80,19 +80,17 @@ export async function launchWorkload(step: StepSpec, options: WorkloadOptions): 
   // A runner that has lost the pipeline may have left this step's workload.
   await call(() => apps.deleteCollectionNamespacedDeployment(selecting(stepLabel)));
   await call(() => apps.createNamespacedDeployment({ namespace, body }));
-  context.logger.info({ step: step.id, deployment: name }, 'workload created');
+  context.logger.info({ deployment: name }, 'workload created');
 
   const stop = new AbortController();
   let instances = new Map<string, Instance>();
   let problem: string | undefined;
   let failure: Error | undefined;
 
-  function instanceOf(podName: string, ip: string): Instance {
-    const remove = () => core.deleteNamespacedPod({ namespace, name: podName });
+  function instanceOf(ip: string): Instance {
     return {
       address: hostPort(ip, containerPortOf(step)),
       healthUrl: healthUrlOf(step, ip, step.healthPort ?? defaultHealthPort),
-      kill: () => void call(remove).catch(() => {}),
     };
   }
 
@@ -101,9 +99,9 @@ export async function launchWorkload(step: StepSpec, options: WorkloadOptions): 
     const found = new Map<string, Instance>();
     for (const { metadata, status } of items) {
       const [container] = status?.containerStatuses ?? [];
-      if (!metadata?.name || metadata.deletionTimestamp || !status?.podIP || !container?.state?.running) continue;
+      if (!metadata || metadata.deletionTimestamp || !status?.podIP || !container?.state?.running) continue;
       const key = `${metadata.uid} ${container.restartCount}`;
-      found.set(key, instances.get(key) ?? instanceOf(metadata.name, status.podIP));
+      found.set(key, instances.get(key) ?? instanceOf(status.podIP));
     }
     if (step.restartPolicy === 'never' && [...instances.keys()].some((key) => !found.has(key)))
       failure = new Error(`a pod of the Deployment ${name} has ended`);

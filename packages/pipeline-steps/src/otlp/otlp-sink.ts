@@ -15,7 +15,7 @@ const attemptsMax = 8;
 const requiredColumns = { traces: ['trace_id', 'span_id', 'start_time'], logs: ['time'], metrics: ['name', 'time'] };
 
 /** The sink `otlp`. It converts rows of a signal's table back to OTLP, and returns when the endpoint has accepted them. */
-export function otlpSink({ id, config }: StepSpec<OtlpSinkConfig>, context: StepContext): Sink {
+export function otlpSink({ config }: StepSpec<OtlpSinkConfig>, context: StepContext): Sink {
   const table = config.signal;
   const name = table === 'traces' || table === 'logs' ? table : 'metrics';
   const exporter = (config.protocol === 'grpc' ? grpcExporter : httpExporter)(config, signals[name].service);
@@ -54,7 +54,7 @@ export function otlpSink({ id, config }: StepSpec<OtlpSinkConfig>, context: Step
       context.signal.throwIfAborted();
       if (result.outcome === 'accepted') {
         const partial = partialSuccessOf(result.response);
-        if (partial) context.logger.warn({ step: id, ...partial }, 'the OTLP endpoint accepted only part of a request');
+        if (partial) context.logger.warn({ ...partial }, 'the OTLP endpoint accepted only part of a request');
         return;
       }
       if (result.outcome === 'too large' && rows.numRows > 1) return sendHalves();

@@ -55,7 +55,6 @@ const timestamp: Mapping = {
   type: new TimestampMicrosecond('UTC'),
   convert: ({ seconds, nanos }) => BigInt(seconds.toString()) * 1_000_000n + BigInt(Math.floor(nanos / 1000)),
 };
-const jsonOptions = { longs: String, enums: String, bytes: String, json: true };
 
 /**
  * A column for each field. With `isFlat`, lists, maps and messages become JSON text. A message that contains itself
@@ -71,7 +70,7 @@ export function messageColumns(
     const isNested =
       field.repeated || field.map || (field.resolvedType instanceof protobuf.Type && !isTimestamp(field));
     const { type: arrowType, convert } =
-      isFlat && isNested ? asJson(type, name) : fieldMapping(field, [...outer, type]);
+      isFlat && isNested ? asJson((value) => fieldJson(field, value)) : fieldMapping(field, [...outer, type]);
     const canBeUnset = field.resolvedType instanceof protobuf.Type || field.hasPresence;
     const isUnset = (message: Decoded) => canBeUnset && !(Object.hasOwn(message, name) && message[name] !== null);
     return {
@@ -84,13 +83,36 @@ export function messageColumns(
 
 const isTimestamp = (field: protobuf.Field): boolean => field.resolvedType?.fullName === '.google.protobuf.Timestamp';
 
-const asJson = (owner: protobuf.Type, name: string): Mapping => ({
+const asJson = (convert: (value: Decoded) => unknown): Mapping => ({
   type: new Utf8(),
-  convert: (value) => {
-    const object = owner.toObject({ [name]: value } as Decoded, { ...jsonOptions, arrays: true, objects: true });
-    return JSON.stringify(object[name]);
-  },
+  convert: (value) => JSON.stringify(convert(value)),
 });
+
+/** The decoder keeps keys of 64 bits as their eight bytes. */
+const keyOf = ({ keyType }: protobuf.MapField, key: string): string =>
+  keyType.endsWith('64') ? protobuf.util.longFromHash(key, /^(uint|fixed)/.test(keyType)).toString() : key;
+
+/** The fields that a message has, with 64-bit integers as text, bytes in base64, and times in ISO 8601. */
+function messageJson(type: protobuf.Type, message: Decoded): object {
+  const isSet = ({ name, repeated, map }: protobuf.Field) =>
+    Object.hasOwn(message, name) && (!(repeated || map) || Object.keys(message[name]).length > 0);
+  return Object.fromEntries(
+    type.fieldsArray.filter(isSet).map((field) => [field.name, fieldJson(field, message[field.name])]),
+  );
+}
+
+function fieldJson(field: protobuf.Field, value: Decoded): unknown {
+  const type = field.resolvedType;
+  const itemJson = (item: Decoded) => {
+    if (item === null) return null;
+    if (isTimestamp(field)) return new Date(Number(item.seconds) * 1000 + item.nanos / 1e6).toISOString();
+    if (type) return type instanceof protobuf.Type ? messageJson(type, item) : (type.valuesById[item] ?? item);
+    if (field.type === 'bytes') return Buffer.from(item).toString('base64');
+    return field.long || (typeof item === 'number' && !Number.isFinite(item)) ? String(item) : item;
+  };
+  if (!(field instanceof protobuf.MapField)) return field.repeated ? value.map(itemJson) : itemJson(value);
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [keyOf(field, key), itemJson(item)]));
+}
 
 function fieldMapping(field: protobuf.Field, outer: readonly protobuf.Type[]): Mapping {
   const { type, convert } = valueMapping(field, outer);
@@ -101,15 +123,10 @@ function fieldMapping(field: protobuf.Field, outer: readonly protobuf.Type[]): M
     };
   if (!(field instanceof protobuf.MapField)) return { type, convert };
   const entries = new Struct<Decoded>([new Field('key', new Utf8(), false), new Field('value', type, true)]);
-  // The decoder keeps keys of 64 bits as their eight bytes.
-  const keyOf = (key: string) =>
-    field.keyType.endsWith('64')
-      ? protobuf.util.longFromHash(key, /^(uint|fixed)/.test(field.keyType)).toString()
-      : key;
   return {
     type: new Map_(new Field('entries', entries, false)),
     convert: (map) =>
-      new Map(Object.entries(map).map(([key, value]) => [keyOf(key), value === null ? null : convert(value)])),
+      new Map(Object.entries(map).map(([key, value]) => [keyOf(field, key), value === null ? null : convert(value)])),
   };
 }
 
@@ -119,8 +136,7 @@ function valueMapping(field: protobuf.Field, outer: readonly protobuf.Type[]): M
   if (type instanceof protobuf.Enum) return { type: new Utf8(), convert: (id) => type.valuesById[id] ?? String(id) };
   if (isTimestamp(field)) return timestamp;
   // Parquet has no struct without fields.
-  if (outer.includes(type) || type.fieldsArray.length === 0)
-    return { type: new Utf8(), convert: (message) => JSON.stringify(type.toObject(message, jsonOptions)) };
+  if (outer.includes(type) || type.fieldsArray.length === 0) return asJson((message) => messageJson(type, message));
   const columns = messageColumns(type, false, outer);
   return {
     type: new Struct(columns.map((column) => column.field)),

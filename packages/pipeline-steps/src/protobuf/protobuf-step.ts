@@ -64,6 +64,7 @@ export function protobufStep(step: StepSpec<ProtobufConfig>, context: StepContex
       const payloads = rows.getChild('payload');
       if (!payloads || !/Binary/.test(String(payloads.type)))
         throw new PermanentError(`${eventType} has no binary column "payload", so it isn't a stream of events`);
+      const startMs = performance.now();
       const decoded: unknown[][] = [];
       for (let row = 0; row < rows.numRows; row++) {
         try {
@@ -82,6 +83,7 @@ export function protobufStep(step: StepSpec<ProtobufConfig>, context: StepContex
           name,
         ),
       );
+      context.meter.deserialized(performance.now() - startMs);
       await emit({
         eventType: step.schemaMapping.get(eventType) ?? arrowBatchType,
         rows: recordBatchOf(schema, columns, decoded.length),
