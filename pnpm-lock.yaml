@@ -211,6 +211,24 @@ importers:
         specifier: 3.1.0
         version: 3.1.0(@opentelemetry/api@1.10.0)
 
+  examples/components:
+    dependencies:
+      '@signaldb/component':
+        specifier: workspace:*
+        version: link:../../packages/component
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+
+  examples/ledgers:
+    dependencies:
+      '@signaldb/component':
+        specifier: workspace:*
+        version: link:../../packages/component
+      protobufjs:
+        specifier: 7.6.6
+        version: 7.6.6
+
   examples/raft:
     dependencies:
       '@signaldb/raft':
@@ -733,9 +751,16 @@ importers:
       protobufjs:
         specifier: 7.6.6
         version: 7.6.6
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
       zod:
         specifier: 4.6.7
         version: 4.6.7
+    devDependencies:
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../runtime
 
   packages/promql:
     dependencies:
@@ -1289,6 +1314,9 @@ importers:
       '@signaldb/pipeline':
         specifier: workspace:*
         version: link:../../packages/pipeline
+      '@signaldb/pipeline-steps':
+        specifier: workspace:*
+        version: link:../../packages/pipeline-steps
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
@@ -1346,6 +1374,9 @@ importers:
       '@signaldb/pipeline':
         specifier: workspace:*
         version: link:../../packages/pipeline
+      '@signaldb/pipeline-steps':
+        specifier: workspace:*
+        version: link:../../packages/pipeline-steps
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
@@ -1367,6 +1398,9 @@ importers:
       '@signaldb/writer':
         specifier: workspace:*
         version: link:../writer
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
   services/writer:
     dependencies:
@@ -1461,6 +1495,9 @@ importers:
 
   tests/cluster:
     dependencies:
+      '@signaldb/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../packages/grpc
@@ -1491,6 +1528,9 @@ importers:
       '@bufbuild/protobuf':
         specifier: 2.17.0
         version: 2.17.0
+      '@signaldb/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight

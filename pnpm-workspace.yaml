@@ -6,6 +6,8 @@ packages:
   - tests/*
   - deploy/demo
   - examples/typescript
+  - examples/components
+  - examples/ledgers
   - examples/raft
   - examples/write-protocol
 onlyBuiltDependencies:

@@ -24,6 +24,7 @@ const slowSuites = [
   'prometheus',
   'promql-random',
   'promql-scripts',
+  'pipeline-examples',
   'signaldb-sql',
   'spark',
   'trino',

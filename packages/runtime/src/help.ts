@@ -52,7 +52,8 @@ export function programHelp({ name, description, config, commands }: ProgramHelp
   ];
   return paragraphs(
     `${name}: ${description}`,
-    commands.length > 0 && `Commands (without one, the server starts):\n${commandList(name, commands)}`,
+    commands.length > 0 &&
+      `Commands (without one, or with "server", the server starts):\n${commandList(name, commands)}`,
     `Common flags:\n${flagLines(common, { before: [configFlag], isBrief: true })}`,
     `More:\n${columns(more)}`,
   );

@@ -70,7 +70,7 @@ const sameSignalMs = 1000;
  * this function reads the environment and the arguments of the process.
  */
 export async function runService<S extends ConfigSchema>(definition: ServiceDefinition<S>): Promise<void> {
-  const argv = process.argv.slice(2);
+  const argv = process.argv.slice(process.argv[2] === 'server' ? 3 : 2);
   if (await runCommand({ commands: [], ...definition }, argv, process.env)) return;
 
   let config: z.output<S> | undefined;

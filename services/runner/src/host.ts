@@ -1,11 +1,12 @@
 import type { Access } from '@signaldb/access';
 import type { ControlPlane, JoinedService } from '@signaldb/cluster';
 import type { Catalog } from '@signaldb/iceberg';
+import type { StepHost } from '@signaldb/pipeline-steps';
 import type { TlsMaterial } from '@signaldb/runtime';
 import type { RunnerConfig } from './config.ts';
 
 /** What the runner gives to all steps. */
-export interface RunnerHost extends Pick<JoinedService, 'membership' | 'clients'> {
+export interface RunnerHost extends Pick<JoinedService, 'membership' | 'clients'>, Pick<StepHost, 'fileBytesMax'> {
   readonly config: RunnerConfig;
   readonly controlPlane: ControlPlane;
   readonly catalog: Catalog;

@@ -6,14 +6,17 @@ import { isLoopback, programVersion, runService } from '@signaldb/runtime';
 import { check } from './check/check-command.ts';
 import { signaldbConfig } from './config.ts';
 import { createSignaldb } from './create-signaldb.ts';
+import { dashboard } from './dashboard-command.ts';
 import { deleteTenant } from './delete-tenant-command.ts';
 import { erase } from './erase-command.ts';
 import { greeting } from './greeting.ts';
 import { maintain } from './maintain-command.ts';
 import { fileCommands } from './pipelines/file-commands.ts';
 import { manageCommands } from './pipelines/manage-commands.ts';
+import { processorCommands } from './pipelines/processor-commands.ts';
 import { withPipelines } from './pipelines/status-command.ts';
 import { testCommand } from './pipelines/test-command.ts';
+import { translate } from './pipelines/translate-command.ts';
 import { backup, restore } from './restore-command.ts';
 import { discardSetAside, listSetAside } from './set-aside-commands.ts';
 import { sql } from './sql-command.ts';
@@ -28,6 +31,9 @@ await runService({
     ...fileCommands,
     testCommand,
     ...manageCommands,
+    ...processorCommands,
+    translate,
+    dashboard,
     check,
     sql,
     maintain,

@@ -1,4 +1,5 @@
 import type { StepType } from '@signaldb/pipeline';
+import { outerStepTypes } from '@signaldb/pipeline-steps';
 import type { RunnerHost } from '../host.ts';
 import { deadLetterSink } from './dead-letters.ts';
 import { rollupProcessor } from './rollup.ts';
@@ -13,4 +14,5 @@ export const stepTypes: readonly StepType<RunnerHost>[] = [
   rollupProcessor,
   tableSink,
   deadLetterSink,
+  ...outerStepTypes,
 ];
