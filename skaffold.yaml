@@ -1,8 +1,8 @@
 # Builds the images, installs the Helm chart into the current cluster, and does both again after each change:
 #   skaffold dev -p dev             one pod with everything
-#   skaffold dev -p seaweedfs       the five services, with an object store in the cluster
+#   skaffold dev -p seaweedfs       a pod for each service, with an object store in the cluster
 #   skaffold dev -p minio           the same with MinIO, whose image is archived
-#   skaffold dev -p distributed     the five services, with yours: set STORE_URL=s3://bucket/prefix and create the Secret `signaldb-store`
+#   skaffold dev -p distributed     a pod for each service, with yours: set STORE_URL=s3://bucket/prefix and create the Secret `signaldb-store`
 apiVersion: skaffold/v4beta11
 kind: Config
 metadata: { name: signaldb }
@@ -13,6 +13,7 @@ build:
     - { image: signaldb/writer, docker: { dockerfile: deploy/Dockerfile, target: writer } }
     - { image: signaldb/querier, docker: { dockerfile: deploy/Dockerfile, target: querier } }
     - { image: signaldb/router, docker: { dockerfile: deploy/Dockerfile, target: router } }
+    - { image: signaldb/runner, docker: { dockerfile: deploy/Dockerfile, target: runner } }
     - { image: signaldb/flowctl, docker: { dockerfile: deploy/Dockerfile, target: flowctl } }
 profiles:
   - name: dev
@@ -43,6 +44,7 @@ profiles:
               image.overrides.writer: "{{.IMAGE_FULLY_QUALIFIED_signaldb_writer}}"
               image.overrides.querier: "{{.IMAGE_FULLY_QUALIFIED_signaldb_querier}}"
               image.overrides.router: "{{.IMAGE_FULLY_QUALIFIED_signaldb_router}}"
+              image.overrides.runner: "{{.IMAGE_FULLY_QUALIFIED_signaldb_runner}}"
               image.overrides.flowctl: "{{.IMAGE_FULLY_QUALIFIED_signaldb_flowctl}}"
   - name: minio
     deploy:

@@ -1,5 +1,5 @@
 # All images, by target: docker build -f deploy/Dockerfile --target router -t signaldb/router .
-# The targets are acceptor, writer, querier, router, flowctl, and signaldb, which has all of them in one process.
+# The targets are acceptor, writer, querier, router, runner, flowctl, and signaldb, which has all of them in one process.
 # `npm run images` builds them all.
 FROM node:24-bookworm-slim AS sources
 WORKDIR /src
@@ -32,7 +32,7 @@ RUN mkdir -p /system/data /system/tmp /system/usr/local/bin /system/etc \
       | awk '$1 ~ /^\/lib/ { print $1 } $3 ~ /^\/(usr\/)?lib/ { print $3 }' | sort -u \
       | xargs cp --parents --dereference --target-directory=/system
 COPY --from=sources /src ./
-RUN for service in signaldb acceptor writer querier router flowctl; do \
+RUN for service in signaldb acceptor writer querier router runner flowctl; do \
       node scripts/build.ts $service /compiled/$service || exit 1; \
     done
 
@@ -64,6 +64,10 @@ LABEL org.opencontainers.image.title="SignalDB querier"
 FROM runtime AS router
 COPY --from=build /compiled/router /app
 LABEL org.opencontainers.image.title="SignalDB router"
+
+FROM runtime AS runner
+COPY --from=build /compiled/runner /app
+LABEL org.opencontainers.image.title="SignalDB runner"
 
 FROM runtime AS flowctl
 COPY --from=build /compiled/flowctl /app

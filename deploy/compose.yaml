@@ -1,4 +1,4 @@
-# The five services as containers of one machine: docker compose -f deploy/compose.yaml up --build
+# The services as containers of one machine: docker compose -f deploy/compose.yaml up --build
 # They share one volume, which also holds the tables. For several machines, use the Helm chart and S3.
 # Only programs of this machine can connect. To open the ports, turn on authentication first (docs/authentication.md).
 x-service: &service
@@ -34,4 +34,8 @@ services:
     image: signaldb/router
     build: { context: .., dockerfile: deploy/Dockerfile, target: router }
     ports: ["127.0.0.1:3200:3200", "127.0.0.1:8082:8082"] # Tempo API, Flight SQL
+  runner:
+    <<: *service
+    image: signaldb/runner
+    build: { context: .., dockerfile: deploy/Dockerfile, target: runner }
 volumes: { data: }

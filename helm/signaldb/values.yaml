@@ -1,6 +1,6 @@
 # docs/operations/install.md shows which values a first installation needs.
 
-# `distributed` runs the five services. `single` runs all of them in one pod, with one volume.
+# `distributed` runs each service in pods of its own. `single` runs all of them in one pod, with one volume.
 mode: distributed
 
 nameOverride: ""
@@ -27,6 +27,17 @@ store:
 # How long traces, logs and metrics are kept. Empty: nothing ever expires, and the store keeps growing.
 # An age or a size for each table, such as 30d or 30d+500GB, or rules as in docs/retention.md: "*=30d, */logs=14d, acme/*=90d".
 retention: ""
+
+# docs/pipeline-deploy.md describes these.
+pipelines:
+  enabled: true
+  # Your own pipelines by file name, as text or as YAML, and files that they need, such as a .proto file. They have all permissions.
+  files: {}
+  binaryFiles: {} # in base64, such as Arrow schemas
+  # What pipelines that users send may use: commands, images, files, network.
+  allow: []
+  # Lets the runner create Deployments in this namespace, for steps that have an image.
+  workloads: false
 
 # An object store inside the cluster, for trials: one pod, one volume, no backups.
 seaweedfs:
@@ -131,6 +142,18 @@ router:
   resources: { requests: { cpu: 200m, memory: 256Mi }, limits: { memory: 768Mi } }
   autoscaling: { enabled: false, minReplicas: 2, maxReplicas: 6, cpuPercent: 70 }
   service: { type: ClusterIP, annotations: {} }
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  priorityClassName: ""
+
+# Runs pipelines. Each pipeline runs in one of the pods, and moves to another if that is lost.
+runner:
+  replicas: 1
+  # Temporary files. By default, they have 5Gi on the node's disk.
+  persistence: { size: "", storageClass: "" }
+  resources: { requests: { cpu: 100m, memory: 256Mi }, limits: { memory: 1Gi } }
   podAnnotations: {}
   nodeSelector: {}
   tolerations: []

@@ -16,6 +16,9 @@
 {{- $config = mergeOverwrite $config (include "signaldb.fileLimits" (dict "root" $ "component" $component "settings" $settings) | fromYaml) }}
 {{- end }}
 {{- $config = mergeOverwrite $config $settings }}
+{{- range $name, $value := include "signaldb.runnerSettings" . | fromYaml }}
+{{- $_ := set $config "runner" (set (dig "runner" dict $config) $name $value) }}
+{{- end }}
 {{- $_ := set $config "controlPlane" (dict
   "address" (printf "%s://%s:8080" (ternary "grpc+tls" "grpc" .Values.tls.enabled) $flowctl)
   "catalogUri" (printf "%s://%s:8181" (ternary "https" "http" .Values.tls.enabled) $flowctl)) }}
@@ -45,8 +48,8 @@
 {{- define "signaldb.configOf" -}}
 {{- $own := deepCopy .config }}
 {{- if ne .component "single" }}
-{{- range without (list "acceptor" "writer" "querier" "router" "flowctl") .component }}{{ $_ := unset $own . }}{{ end }}
-{{- if has .component (list "acceptor" "router") }}{{ $_ := unset $own "store" }}{{ end }}
+{{- range without (list "acceptor" "writer" "querier" "router" "flowctl" "runner") .component }}{{ $_ := unset $own . }}{{ end }}
+{{- if has .component (list "acceptor" "router" "runner") }}{{ $_ := unset $own "store" }}{{ end }}
 {{- end }}
 {{- toYaml $own }}
 {{- end }}
@@ -69,13 +72,13 @@
 - name: SIGNALDB_AUTH_CLUSTER_KEY_FILE
   value: /etc/signaldb/auth/cluster-key
 {{- end }}
-{{- with and (not (has .component (list "acceptor" "router"))) (include "signaldb.storeSecret" .root) }}
+{{- with and (not (has .component (list "acceptor" "router" "runner"))) (include "signaldb.storeSecret" .root) }}
 - name: SIGNALDB_STORE_ACCESS_KEY
   valueFrom: { secretKeyRef: { name: {{ . }}, key: access-key } }
 - name: SIGNALDB_STORE_SECRET_KEY
   valueFrom: { secretKeyRef: { name: {{ . }}, key: secret-key } }
 {{- end }}
-{{- if has .component (list "acceptor" "writer" "querier") }}
+{{- if has .component (list "acceptor" "writer" "querier" "runner") }}
 - name: POD_NAME
   valueFrom: { fieldRef: { fieldPath: metadata.name } }
 - name: POD_IP
@@ -87,7 +90,15 @@
   value: $(POD_IP)
   {{- end }}
 {{- end }}
-{{- if and .root.Values.tls.enabled (has .component (list "writer" "querier" "flowctl")) }}
+{{- if include "signaldb.startsWorkloads" . }}
+{{- range $name, $field := dict "NAME" "metadata.name" "NAMESPACE" "metadata.namespace" "UID" "metadata.uid" "IP" "status.podIP" }}
+- name: RUNNER_POD_{{ $name }}
+  valueFrom: { fieldRef: { fieldPath: {{ $field }} } }
+{{- end }}
+- name: RUNNER_RELEASE
+  value: {{ quote .root.Release.Name }}
+{{- end }}
+{{- if and .root.Values.tls.enabled (has .component (list "writer" "querier" "flowctl" "runner")) }}
 - name: SIGNALDB_TLS_CLIENT_CA_FILE
   value: /etc/signaldb/tls/ca.crt
 {{- end }}

@@ -59,7 +59,7 @@ app.kubernetes.io/managed-by: {{ .root.Release.Service }}
 
 {{/* The components that run in this mode, separated by spaces. */}}
 {{- define "signaldb.components" -}}
-{{- if eq .Values.mode "single" }}single{{ else }}acceptor writer querier router flowctl{{ end }}
+{{- if eq .Values.mode "single" }}single{{ else }}acceptor writer querier router flowctl{{ if .Values.pipelines.enabled }} runner{{ end }}{{ end }}
 {{- end }}
 
 {{- define "signaldb.authSecret" -}}

@@ -9,6 +9,7 @@
   "flowctl" $flowctl
   "writer" (dict "grpc-writer" 8816)
   "querier" (dict "grpc-querier" 8817)
+  "runner" (dict "grpc-runner" 8818)
   "single" (merge (dict) $acceptor $router $flowctl) }}
 {{- toYaml (index $all .) }}
 {{- end }}

@@ -41,6 +41,9 @@
 {{- fail (printf "config.%s would put a secret into a ConfigMap: use store.existingSecret or auth.existingSecret" $path) }}
 {{- end }}
 {{- end }}
+{{- if and .Values.pipelines.enabled (has "images" .Values.pipelines.allow) (not .Values.pipelines.workloads) }}
+{{- fail "pipelines.allow has images, but the runner has no rights to start them: set pipelines.workloads=true" }}
+{{- end }}
 {{- include "signaldb.validateSettings" . }}
 {{- if and .Values.gateway.enabled (not .Values.gateway.parentRefs) }}
 {{- fail "gateway.enabled needs a gateway: set gateway.parentRefs, for example [{ name: my-gateway }]" }}

@@ -1,6 +1,6 @@
 {{/* The size of a component's volume if neither the values nor the cluster say another one. */}}
 {{- define "signaldb.defaultVolumeSize" -}}
-{{- get (dict "acceptor" "35Gi" "writer" "20Gi" "querier" "40Gi" "flowctl" "5Gi" "single" "50Gi") . }}
+{{- get (dict "acceptor" "35Gi" "writer" "20Gi" "querier" "40Gi" "flowctl" "5Gi" "runner" "5Gi" "single" "50Gi") . }}
 {{- end }}
 
 {{/*
@@ -29,7 +29,7 @@ Without `persistence.enabled`, a size or a class asks for a volume.
 {{- $values := (index .root.Values .component).persistence }}
 {{- $isEnabled := kindIs "bool" $values.enabled | ternary $values.enabled (or $values.size $values.storageClass) }}
 {{- if not $isEnabled }}node
-{{- else if has .component (list "writer" "querier") }}
+{{- else if has .component (list "writer" "querier" "runner") }}
 {{- $now := lookup "apps/v1" "StatefulSet" .root.Release.Namespace (include "signaldb.name" .) }}
 {{- if and $now (not $now.spec.volumeClaimTemplates) }}ephemeral{{ else }}claim{{ end }}
 {{- else }}claim

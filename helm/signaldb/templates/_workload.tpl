@@ -24,6 +24,9 @@ capabilities: { drop: [ALL] }
 {{- if .root.Values.tls.enabled }}
 - { name: tls, mountPath: /etc/signaldb/tls, readOnly: true }
 {{- end }}
+{{- if include "signaldb.readsPipelineFiles" . }}
+- { name: pipelines, mountPath: /etc/signaldb/pipelines, readOnly: true }
+{{- end }}
 - { name: tmp, mountPath: /tmp }
 {{- if ne .component "router" }}
 - { name: data, mountPath: /data }
@@ -54,10 +57,13 @@ metadata:
   labels: {{- include "signaldb.podLabels" . | nindent 4 }}
   annotations:
     checksum/config: {{ include "signaldb.configOf" (dict "config" $config "component" .component) | sha256sum }}
+    {{- if include "signaldb.readsPipelineFiles" . }}
+    checksum/pipelines: {{ pick $root.Values.pipelines "files" "binaryFiles" | toJson | sha256sum }}
+    {{- end }}
     {{- with $values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
-  serviceAccountName: {{ include "signaldb.serviceAccountName" $root }}
-  automountServiceAccountToken: false
+  serviceAccountName: {{ include "signaldb.podServiceAccount" . }}
+  automountServiceAccountToken: {{ include "signaldb.startsWorkloads" . | default "false" }}
   # Kubernetes' variables for Services would be taken for settings.
   enableServiceLinks: false
   {{- with $root.Values.image.pullSecrets }}
@@ -121,6 +127,10 @@ spec:
     {{- if $root.Values.tls.enabled }}
     - name: tls
       secret: { secretName: {{ include "signaldb.tlsSecret" $root }}, defaultMode: 0440 }
+    {{- end }}
+    {{- if include "signaldb.readsPipelineFiles" . }}
+    - name: pipelines
+      configMap: { name: {{ include "signaldb.fullname" $root }}-pipelines }
     {{- end }}
     - name: tmp
       emptyDir: {}

@@ -12,6 +12,7 @@ export const trials = [
   'upgrade',
   'scale',
   'rollback',
+  'pipeline',
 ] as const;
 export type Trial = (typeof trials)[number];
 
@@ -81,24 +82,24 @@ export const modes: Readonly<Record<string, Mode>> = {
     fitsOlder: true,
     values: ['--set', 'mode=single', ...smallRequests, ...routes],
     controlPlanePod: 'signaldb-0',
-    services: { acceptor: 1, querier: 1, router: 1, writer: 1 },
+    services: { acceptor: 1, querier: 1, router: 1, runner: 1, writer: 1 },
     pods: [pod('single', 'statefulset/signaldb')],
     changes: [],
     tls: false,
   },
   'single-s3': {
-    trials: ['store'],
+    trials: ['store', 'pipeline'],
     store: 'seaweedfs',
     values: ['--set', 'mode=single', ...seaweedfs, ...smallRequests],
     controlPlanePod: 'signaldb-0',
-    services: { acceptor: 1, querier: 1, router: 1, writer: 1 },
+    services: { acceptor: 1, querier: 1, router: 1, runner: 1, writer: 1 },
     pods: [],
     changes: [],
     tls: false,
   },
   // The chart's default numbers of pods.
   distributed: {
-    trials: ['pods', 'nodes', 'volume', 'control-plane', 'store', 'setting', 'upgrade', 'scale'],
+    trials: ['pods', 'nodes', 'volume', 'control-plane', 'store', 'setting', 'upgrade', 'scale', 'pipeline'],
     hasRoutes: true,
     fitsOlder: true,
     store: 'minio',
@@ -111,7 +112,7 @@ export const modes: Readonly<Record<string, Mode>> = {
       ...routes,
     ],
     controlPlanePod: 'signaldb-flowctl-0',
-    services: { acceptor: 2, querier: 2, router: 2, writer: 2 },
+    services: { acceptor: 2, querier: 2, router: 2, runner: 1, writer: 2 },
     pods: [
       pod('acceptor'),
       pod('writer'),
@@ -146,7 +147,7 @@ export const modes: Readonly<Record<string, Mode>> = {
       ...smallRequests,
     ],
     controlPlanePod: 'signaldb-flowctl-0',
-    services: { acceptor: 3, querier: 1, router: 1, writer: 1 },
+    services: { acceptor: 3, querier: 1, router: 1, runner: 1, writer: 1 },
     pods: [pod('flowctl')],
     changes: [],
     tls: true,

@@ -8,6 +8,7 @@ import { checkGateway } from './gateway.ts';
 import { startLoad } from './load.ts';
 import type { Mode, Trial } from './modes.ts';
 import { checkIngress, checkNetworkPolicies } from './network.ts';
+import { tryPipeline } from './pipeline.ts';
 import { install, type Release } from './release.ts';
 import { step } from './report.ts';
 import { changeWriterSetting, rollBackAutoscaled, stopStore } from './steadiness.ts';
@@ -106,6 +107,9 @@ export async function tryMode(name: string, mode: Mode, options: TryOptions): Pr
     await showsStatus();
   }
   console.log(`  ${await step('everything acknowledged is there', () => load.verify())}`);
+  // A certificate of an older chart lacks the runner's name.
+  if (trials.includes('pipeline') && !older)
+    console.log(`  ${await step('a pipeline is exact while its pods are killed', () => tryPipeline(release, mode))}`);
   await step('helm uninstall leaves only volumes', () => release.uninstall());
 }
 
@@ -148,7 +152,12 @@ async function isComplete({ kubectl }: Release, workload: string): Promise<void>
 }
 
 /** Waits until there are as many healthy services as expected, all of them with this version. */
-async function showsServices(release: Release, services: Mode['services'], { number }: Version): Promise<void> {
+async function showsServices(
+  release: Release,
+  services: Mode['services'],
+  { number, isOlder }: Version,
+): Promise<void> {
+  const expected = Object.entries(services).filter(([role]) => !isOlder || role !== 'runner');
   const healthy = async () => {
     const status = await release.status();
     const kinds = Map.groupBy(
@@ -157,8 +166,6 @@ async function showsServices(release: Release, services: Mode['services'], { num
     );
     return Object.fromEntries([...kinds].map(([kind, all]) => [kind, all.length]).sort());
   };
-  const wanted = JSON.stringify(
-    Object.fromEntries(Object.entries(services).map(([role, count]) => [`${role} ${number}`, count])),
-  );
+  const wanted = JSON.stringify(Object.fromEntries(expected.map(([role, count]) => [`${role} ${number}`, count])));
   await until(healthy, (found) => JSON.stringify(found) === wanted, registeredMsMax);
 }

@@ -1,6 +1,6 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -17,8 +17,6 @@ export const images = {
   seaweedfs: 'docker.io/signaldb-test/seaweedfs:test',
 } as const;
 
-const services = ['signaldb', 'acceptor', 'writer', 'querier', 'router', 'flowctl'];
-
 export interface BuildOptions {
   readonly cacheDir: string;
   /** The archive that all images are written to. */
@@ -28,7 +26,8 @@ export interface BuildOptions {
   readonly older?: Version | undefined;
 }
 
-const imagesOf = ({ tag }: Version): string[] => services.map((service) => `docker.io/signaldb/${service}:${tag}`);
+const imagesOf = ({ tag, sources }: Version): string[] =>
+  readdirSync(join(sources, 'services')).map((service) => `docker.io/signaldb/${service}:${tag}`);
 
 /** Builds all images that the cluster runs. */
 export async function buildImages({ cacheDir, archive, log, older }: BuildOptions): Promise<void> {

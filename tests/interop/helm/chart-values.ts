@@ -70,6 +70,11 @@ export const combinations: readonly ChartValues[] = choices.reduce<ChartValues[]
 /** The chart's own files with values, used as in the documentation, and values that the combinations lack. */
 export const valueFiles: readonly ChartValues[] = [
   { name: 'minio', set: ['minio.enabled=true'] },
+  { name: 'no-pipelines', set: ['seaweedfs.enabled=true', 'pipelines.enabled=false'] },
+  ...['mode=single', 'seaweedfs.enabled=true'].map((mode, i) => ({
+    name: `workloads-${i}`,
+    set: [mode, 'pipelines.workloads=true', 'pipelines.allow={images}', 'pipelines.files.a\\.yaml.kind=Pipeline'],
+  })),
   {
     name: 'small-volumes',
     set: [
@@ -92,6 +97,7 @@ export const valueFiles: readonly ChartValues[] = [
 /** Values that the chart must refuse, each with a part of the expected error message. */
 export const refused: readonly (readonly [set: readonly string[], sentence: string])[] = [
   [[], 'set store.url to s3://BUCKET/PREFIX, or seaweedfs.enabled=true'],
+  [['mode=single', 'pipelines.allow={images}'], 'set pipelines.workloads=true'],
   [['store.url=/data'], 'it has to begin with s3://'],
   [['minio.enabled=true', 'acceptor.replicsa=3'], "additional properties 'replicsa' not allowed"],
   [['minio.enabled=true', 'acceptor.replicas=many'], 'got string, want integer'],

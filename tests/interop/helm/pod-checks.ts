@@ -35,7 +35,8 @@ function* securityFaults({ spec, containers, initContainers }: Pod): Generator<s
 }
 
 function* practiceFaults({ spec, containers, isTest }: Pod): Generator<string> {
-  if (spec.automountServiceAccountToken !== false) yield 'gets a token for the Kubernetes API';
+  const startsWorkloads = JSON.stringify(containers).includes('RUNNER_POD_UID');
+  if (spec.automountServiceAccountToken !== false && !startsWorkloads) yield 'gets a token for the Kubernetes API';
   if (spec.enableServiceLinks !== false) yield 'gets variables of Services, which are taken for settings';
   for (const { name, resources, readinessProbe, livenessProbe } of containers) {
     if (!resources?.requests || !resources.limits?.memory) yield `${name} has no requests or no memory limit`;

@@ -79,7 +79,9 @@ const restarts: Readonly<Record<string, readonly string[]>> = {
   'store.existingSecret=keys': ['flowctl', 'querier', 'writer'],
   'flowctl.replicas=3': ['flowctl'],
   'acceptor.replicas=4': [],
-  'config.log.level=debug': ['acceptor', 'flowctl', 'querier', 'router', 'writer'],
+  'config.log.level=debug': ['acceptor', 'flowctl', 'querier', 'router', 'runner', 'writer'],
+  'pipelines.allow={files}': ['runner'],
+  'pipelines.files.a\\.yaml=text': ['runner'],
 };
 
 /** A change of values replaces only the pods that it concerns. Returns one line for each fault. */

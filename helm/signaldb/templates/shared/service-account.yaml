@@ -1,5 +1,5 @@
 {{- if .Values.serviceAccount.create }}
-# It has no rights in Kubernetes, and pods get no token for it.
+# It has no rights in Kubernetes, and pods get no token for it, except the single pod with pipelines.workloads.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
