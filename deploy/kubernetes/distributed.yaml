@@ -113,6 +113,32 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
+  name: signaldb-runner
+  labels:
+    app.kubernetes.io/name: signaldb
+    app.kubernetes.io/instance: signaldb
+    app.kubernetes.io/component: runner
+    app.kubernetes.io/version: "0.2.0"
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: signaldb
+      app.kubernetes.io/instance: signaldb
+      app.kubernetes.io/component: runner
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: signaldb
+              app.kubernetes.io/instance: signaldb
+    - from:
+        - podSelector: {}
+      ports: [{ port: http-ops }]
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
   name: signaldb-writer
   labels:
     app.kubernetes.io/name: signaldb
@@ -215,6 +241,25 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
+  name: signaldb-runner
+  labels:
+    app.kubernetes.io/name: signaldb
+    app.kubernetes.io/instance: signaldb
+    app.kubernetes.io/component: runner
+    app.kubernetes.io/version: "0.2.0"
+spec:
+  maxUnavailable: 1
+  # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: signaldb
+      app.kubernetes.io/instance: signaldb
+      app.kubernetes.io/component: runner
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
   name: signaldb-writer
   labels:
     app.kubernetes.io/name: signaldb
@@ -231,7 +276,7 @@ spec:
       app.kubernetes.io/instance: signaldb
       app.kubernetes.io/component: writer
 ---
-# It has no rights in Kubernetes, and pods get no token for it.
+# It has no rights in Kubernetes, and pods get no token for it, except the single pod with pipelines.workloads.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -470,6 +515,31 @@ spec:
       port: 3200
       targetPort: http-tempo
       appProtocol: kubernetes.io/h2c
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: signaldb-runner-headless
+  labels:
+    app.kubernetes.io/name: signaldb
+    app.kubernetes.io/instance: signaldb
+    app.kubernetes.io/component: runner
+    app.kubernetes.io/version: "0.2.0"
+    signaldb/metrics: "true"
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: signaldb
+    app.kubernetes.io/instance: signaldb
+    app.kubernetes.io/component: runner
+  ports:
+    - name: grpc-runner
+      port: 8818
+      targetPort: grpc-runner
+    - name: http-ops
+      port: 9464
+      targetPort: http-ops
 ---
 ---
 apiVersion: v1
@@ -947,6 +1017,116 @@ spec:
               app.kubernetes.io/name: signaldb
               app.kubernetes.io/instance: signaldb
               app.kubernetes.io/component: querier
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: signaldb-runner
+  labels:
+    app.kubernetes.io/name: signaldb
+    app.kubernetes.io/instance: signaldb
+    app.kubernetes.io/component: runner
+    app.kubernetes.io/version: "0.2.0"
+spec:
+  replicas: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: signaldb
+      app.kubernetes.io/instance: signaldb
+      app.kubernetes.io/component: runner
+  serviceName: signaldb-runner-headless
+  podManagementPolicy: Parallel
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: signaldb
+        app.kubernetes.io/instance: signaldb
+        app.kubernetes.io/component: runner
+        app.kubernetes.io/version: "0.2.0"
+      annotations:
+        checksum/config: 7b3b06505851a8f6c8f1c5529ecce4b9cd538a2f961c4e213d84a62b8ebf9a43
+    spec:
+      serviceAccountName: signaldb
+      automountServiceAccountToken: false
+      # Kubernetes' variables for Services would be taken for settings.
+      enableServiceLinks: false
+      # An acceptor waits until its rows are committed.
+      terminationGracePeriodSeconds: 30
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      containers:
+        - name: runner
+          image: signaldb/runner:0.2.0
+          imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          env:
+            - name: SIGNALDB_CONFIG
+              value: /etc/signaldb/config/config.yaml
+            - name: SIGNALDB_AUTH_CLUSTER_KEY_FILE
+              value: /etc/signaldb/auth/cluster-key
+            - name: POD_NAME
+              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: POD_IP
+              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+            - name: SIGNALDB_RUNNER_ADVERTISED_HOST
+              value: $(POD_IP)
+          ports:
+            - { name: grpc-runner, containerPort: 8818 }
+            - { name: http-ops, containerPort: 9464 }
+          # /healthz answers while a long write-ahead log is read. Before that, a busy node may take minutes to start the process,
+          # and a restart would only begin again.
+          startupProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 300 }
+          livenessProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
+          readinessProbe:
+            httpGet: { path: "/readyz", port: http-ops }
+            periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 2
+          resources:
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 256Mi
+          volumeMounts:
+            - { name: config, mountPath: /etc/signaldb/config, readOnly: true }
+            - { name: auth, mountPath: /etc/signaldb/auth, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
+            - { name: data, mountPath: /data }
+      volumes:
+        - name: config
+          configMap: { name: signaldb-config }
+        - name: auth
+          secret: { secretName: signaldb-auth, defaultMode: 0440 }
+        - name: tmp
+          emptyDir: {}
+        - name: data
+          emptyDir: { sizeLimit: 5Gi }
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: signaldb
+              app.kubernetes.io/instance: signaldb
+              app.kubernetes.io/component: runner
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: signaldb
+              app.kubernetes.io/instance: signaldb
+              app.kubernetes.io/component: runner
 ---
 apiVersion: apps/v1
 kind: StatefulSet

@@ -50,7 +50,7 @@ spec:
       app.kubernetes.io/instance: signaldb
       app.kubernetes.io/component: single
 ---
-# It has no rights in Kubernetes, and pods get no token for it.
+# It has no rights in Kubernetes, and pods get no token for it, except the single pod with pipelines.workloads.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
