@@ -10,6 +10,7 @@ import { Status } from '@signaldb/grpc';
 import { createRestCatalogClient } from '@signaldb/iceberg';
 import { createSystemClient } from './client.ts';
 import { type Cluster, startCluster } from './cluster.ts';
+import { connectPrometheus } from './prometheus-client.ts';
 import { shopTrace } from './shop-trace.ts';
 import { runSignaldb } from './signaldb-command.ts';
 import { until } from './until.ts';
@@ -80,6 +81,27 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
     expect((await reader.tempo(`/api/traces/${trace.traceId}`)).status).toBe(200);
     expect((await other.tempo(`/api/traces/${trace.traceId}`)).status).toBe(404);
     for (const client of [collector, reader, other]) await client.close();
+  });
+
+  it('takes and shows a tenant’s samples, by token', async () => {
+    const [writeOrigin, origin] = [cluster.ports.otlpHttp, cluster.ports.routerHttp].map(
+      (port) => `http://127.0.0.1:${port}`,
+    );
+    const as = (token: string, headers = {}) =>
+      connectPrometheus(writeOrigin!, `${origin}/prometheus`, { authorization: bearer(token), ...headers });
+    const series = [{ labels: { __name__: 'up' }, samples: [[1000, 1]] }] as const;
+    await expect(as('wrong').write(series)).rejects.toThrow(/: 401 /);
+    await expect(as(secrets.reader).write(series)).rejects.toThrow(/: 403 /);
+    await as(secrets.collector).write(series);
+    const names = 'label/__name__/values';
+    expect(await as(secrets.reader).ask(names)).toMatchObject({ data: ['up'] });
+    expect(await as(secrets.other).ask(names)).toMatchObject({ data: [] });
+    expect(await as(secrets.other, { 'x-scope-orgid': 'acme' }).ask(names)).toMatchObject({
+      code: 403,
+      status: 'error',
+    });
+    expect(await as('wrong').ask('rules')).toMatchObject({ code: 401, status: 'error' });
+    expect((await fetch(`${origin}/-/healthy`)).status).toBe(200);
   });
 
   it('refuses strangers, and writes of who may only read', async () => {

@@ -58,6 +58,8 @@ async function compareLists(ours: PrometheusClient, theirs: PrometheusClient, qu
     ['label/__name__/values', {}],
     ['label/U__k8s_2e_zone/values', selectors],
     ['format_query', { query }],
+    // The tree has computed durations.
+    ['parse_query', { query: query.replaceAll('1m+30s', '90s') }],
   ] as const) {
     const [a, b] = await Promise.all([ours.ask(path, parameters, 'GET'), theirs.ask(path, parameters, 'GET')]);
     deepStrictEqual({ path, parameters, ...a }, { path, parameters, ...b });

@@ -41,6 +41,7 @@ export const noBuckets: Buckets = { indexes: [], counts: [] };
 
 /** The square root of 2, its square root and so on, rounded as in Prometheus. */
 const roots = [
+  // biome-ignore lint/suspicious/noApproximativeNumericConstant: `Math.SQRT2` has another last digit
   1.414213562373095, 1.189207115002721, 1.0905077326652577, 1.0442737824274138, 1.0218971486541166, 1.0108892860517005,
   1.0054299011128027, 1.0027112750502025,
 ];
