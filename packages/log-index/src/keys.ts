@@ -37,10 +37,12 @@ const smallLetters = Uint8Array.from({ length: 256 }, (_, byte) => (byte >= 0x41
 /** For each byte, its small letter and, in the lower eight bits, its class. */
 const entries = Int32Array.from(classes, (own, byte) => (smallLetters[byte]! << 8) | own);
 
+const shortFolded = new Uint8Array(16 << 10);
+
 /** Adds the keys of the UTF-8 text from `start` to `end`. */
 export function addTextKeys(keys: TextKeys, bytes: Uint8Array, start: number, end: number): void {
   if (addKeys(keys, bytes, start, end, isBeyondAscii)) return;
-  const folded = new Uint8Array(end - start);
+  const folded = end - start <= shortFolded.length ? shortFolded : new Uint8Array(end - start);
   let length = 0;
   let previous = 0;
   visitSymbols(bytes, start, end, (symbol) => {

@@ -36,9 +36,15 @@ export const kinds: Readonly<Record<string, SideFileKind>> = {
 /** Whether a side file can be built from a stored data file. Those of spans are built only from rows in memory. */
 export const isBuiltFromFile = (name: string): boolean => name in kinds;
 
-/** Builds those of the named side files that hot files have. */
+/**
+ * Builds those of the named side files that hot files have. One that can't be built is left out, because rows must be
+ * stored without it too. Compaction then tries again, and logs the reason.
+ */
 export async function buildForHotFile(file: ByteReader, table: string, names: readonly string[]): Promise<SideFiles> {
   const built: Record<string, Uint8Array> = {};
-  for (const name of names) if (kinds[name]?.merge) built[name] = await kinds[name].build(file, table);
+  for (const name of names) {
+    const bytes = kinds[name]?.merge && (await kinds[name].build(file, table).catch(() => undefined));
+    if (bytes) built[name] = bytes;
+  }
   return built;
 }

@@ -1,0 +1,28 @@
+import { expect, it } from '@jest/globals';
+import { bytesReader, ParquetError } from '@signaldb/parquet';
+import { FileJobs, mergeSideFiles } from './index.ts';
+import { buildForHotFile } from './kinds.ts';
+
+it('leaves out a side file that cannot be built, or that a part lacks or has damaged', async () => {
+  const junk = new Uint8Array(20);
+  expect(await buildForHotFile(bytesReader(junk), 'logs', ['wordIndex'])).toEqual({});
+  expect(await mergeSideFiles([{ sideFiles: {}, firstRowGroup: 0 }])).toEqual({});
+  expect(await mergeSideFiles([{ sideFiles: { wordIndex: junk }, firstRowGroup: 0 }])).toEqual({});
+});
+
+it('passes on the errors of jobs, and runs another one after an aborted one', async () => {
+  const jobs = new FileJobs({ hasThread: true });
+  const order = { seriesBy: [], time: 'time' };
+  const sort = (path: string, signal = new AbortController().signal) =>
+    jobs.run('sort', { folder: '', sorted: [], unsorted: [path], columns: [], order, bytesMax: 1 }, signal);
+  try {
+    const abort = new AbortController();
+    const aborted = sort(import.meta.filename, abort.signal);
+    abort.abort(new Error('stopped'));
+    await expect(aborted).rejects.toThrow('stopped');
+    await expect(sort(import.meta.filename)).rejects.toThrow(ParquetError);
+    await expect(sort(`${import.meta.filename}.missing`)).rejects.toMatchObject({ code: 'ENOENT', syscall: 'stat' });
+  } finally {
+    await jobs.close();
+  }
+});
