@@ -11,7 +11,8 @@ import {
 import { createSignalAppender, encodeTraces } from '@signaldb/otlp-rows';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
-import { openTraceFilter, traceSideFiles } from '@signaldb/trace-index';
+import { signalSideFiles } from '@signaldb/side-files';
+import { openTraceFilter } from '@signaldb/trace-index';
 import type { RecordBatch } from 'apache-arrow';
 import { makeTraceRequests } from './spans.ts';
 
@@ -37,7 +38,7 @@ export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({ args, options });
   const rounds = Number(values.rounds);
   const batch = makeBatch(Number(values.rows));
-  const encoder = createEncoder({ workers: 0, sideFiles: traceSideFiles });
+  const encoder = createEncoder({ workers: 0, sideFiles: signalSideFiles });
   const [file] = await encoder.encode([batch], encodeOptionsOf(signalTableOf('traces')!));
   const { bytes, sideFiles } = file!;
   console.log(

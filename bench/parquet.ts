@@ -8,7 +8,7 @@ import { openDatabase } from '@signaldb/duckdb';
 import { createSignalAppender } from '@signaldb/otlp-rows';
 import { createEncoder } from '@signaldb/parquet';
 import { encodeOptionsOf, hourColumn, signalTableOf } from '@signaldb/tables';
-import { traceSideFiles } from '@signaldb/trace-index';
+import { signalSideFiles } from '@signaldb/side-files';
 import { type RecordBatch, Table, tableToIPC } from 'apache-arrow';
 import { Compression, Table as WasmTable, WriterPropertiesBuilder, writeParquet } from 'parquet-wasm';
 import { makeTraceRequests } from './spans.ts';
@@ -91,7 +91,7 @@ function* variants(dir: string): Generator<Variant> {
 }
 
 function own(name: string, options: Parameters<ReturnType<typeof createEncoder>['encode']>[1]): Variant {
-  const encoder = createEncoder({ sideFiles: traceSideFiles });
+  const encoder = createEncoder({ sideFiles: signalSideFiles });
   return {
     name,
     async encode(batches) {

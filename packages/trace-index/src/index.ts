@@ -1,3 +1,2 @@
 export { mergeSideFiles, type SideFilesPart } from './merge-side-files.ts';
 export { openTraceFilter, type TraceFilter, type TraceMatch, traceFingerprint } from './trace-filter.ts';
-export { traceSideFiles } from './trace-side-files.ts';

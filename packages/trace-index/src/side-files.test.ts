@@ -3,7 +3,8 @@ import { createEncoder, type EncodedFile } from '@signaldb/parquet';
 import { batchOf } from '@signaldb/parquet/testing/batches';
 import { type DuckDbReader, openDuckDbReader } from '@signaldb/parquet/testing/duckdb-reader';
 import { Binary, Int32, Int64, Utf8 } from 'apache-arrow';
-import { mergeSideFiles, openTraceFilter, traceSideFiles } from './index.ts';
+import { buildSideFiles } from './build-side-files.ts';
+import { mergeSideFiles, openTraceFilter } from './index.ts';
 import { traceFingerprint, writeTraceFilter } from './trace-filter.ts';
 
 let reader: DuckDbReader;
@@ -35,7 +36,7 @@ const spans = (rows: readonly Span[]) =>
   });
 
 const t0 = 1_763_700_000_000_000_000n;
-const encoder = createEncoder({ workers: 0, sideFiles: traceSideFiles });
+const encoder = createEncoder({ workers: 0, sideFiles: { build: buildSideFiles } });
 const order = { groupBy: 'trace_id', time: 'start_time' };
 
 async function encodeSpans(rows: readonly Span[], rowGroupRowsMax = 1000) {

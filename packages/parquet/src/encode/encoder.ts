@@ -15,8 +15,8 @@ export interface EncoderOptions {
 }
 
 export interface SideFileBuilder extends SideFileFunctions {
-  /** The module for the threads. It must call `serveEncoder` with the same functions. */
-  readonly worker: URL;
+  /** The module for the threads. It must call `serveEncoder` with the same functions. Not needed without threads. */
+  readonly worker?: URL;
 }
 
 /**
