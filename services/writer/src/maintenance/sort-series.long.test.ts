@@ -1,10 +1,11 @@
 // Compaction sorts metrics by series and adds side files. Each row stays in its table once, whatever happens meanwhile.
-import { readdir, readFile, rm } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeEach, expect, it } from '@jest/globals';
 import { openDatabase } from '@signaldb/duckdb';
 import { columnByName, currentSchema } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
+import { type FileMetaData, readFooter, writeFooter } from '@signaldb/parquet';
 import { isSortedFile } from '@signaldb/tables';
 import type { WriterConfig } from '../config.ts';
 import { openStream, sealed, timeOfSpans } from '../testing/acceptor.ts';
@@ -158,6 +159,30 @@ it('leaves the table as it is if an upload fails, and sorts it later', async () 
   expect(await storedSorted()).toBe(0);
   await writer.maintain();
   expect(await rows()).toEqual(rowsOf(1, 2));
+});
+
+/** Gives a stored file another footer. */
+async function changeFooter(path: string, change: (footer: FileMetaData) => FileMetaData): Promise<void> {
+  const bytes = await readFile(path);
+  await writeFile(path, Buffer.concat([bytes, writeFooter(change(await readFooter(bytes)))]));
+}
+
+it('sorts a file with the encodings of version 0.1, and leaves one of another engine', async () => {
+  const { writer, write } = await start();
+  await write([1]);
+  const [foreign] = await files();
+  await changeFooter(foreign!, (footer) => ({ ...footer, created_by: 'parquet-mr' }));
+  await write([2]);
+  const former = (await files()).find((path) => path !== foreign)!;
+  const deltaBinaryPacked = 5;
+  await changeFooter(former, (footer) => {
+    (footer.row_groups[0]!.columns[0]!.meta_data.encodings as number[]).push(deltaBinaryPacked);
+    return footer;
+  });
+  await write([3]);
+  await writer.maintain();
+  expect((await files()).filter((path) => !isSortedFile(path))).toEqual([foreign]);
+  expect((await rows()).sort()).toEqual(rowsOf(1, 2, 3));
 });
 
 it('adds the word index to a file of logs that lacks it, and deletes it with the file', async () => {
