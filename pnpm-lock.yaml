@@ -171,6 +171,9 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../packages/runtime
+      '@signaldb/side-files':
+        specifier: workspace:*
+        version: link:../packages/side-files
       '@signaldb/tables':
         specifier: workspace:*
         version: link:../packages/tables

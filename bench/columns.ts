@@ -10,8 +10,8 @@ import {
 } from '@signaldb/columns';
 import { createSignalAppender, encodeTraces } from '@signaldb/otlp-rows';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
-import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
 import { signalSideFiles } from '@signaldb/side-files';
+import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
 import { openTraceFilter } from '@signaldb/trace-index';
 import type { RecordBatch } from 'apache-arrow';
 import { makeTraceRequests } from './spans.ts';
