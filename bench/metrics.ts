@@ -45,7 +45,7 @@ export async function main(args: string[]): Promise<void> {
   }
   const questions = questionsOf(load);
   const results: Result[] = [];
-  for (const start of starts) results.push(await run(await start(), load, questions, Number(values.rounds)));
+  for (const start of starts.toReversed()) results.unshift(await run(await start(), load, questions, Number(values.rounds)));
   console.log(
     `\n${figure(pods * steps * seriesPerPod)} samples of ${figure(pods * seriesPerPod)} series; ${hardware()}.`,
   );

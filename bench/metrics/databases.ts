@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { planFiles, type TableMetadata } from '@signaldb/iceberg';
 import { openStore } from '@signaldb/object-store';
-import { isSortedFile, sideFileOf } from '@signaldb/tables';
+import { sideFileOf, sortedRunOf } from '@signaldb/tables';
 import { waitFor } from '../subjects/wait-for.ts';
 import { committed, folderBytes, freePorts, type System, startSystem } from '../system.ts';
 
@@ -27,6 +27,7 @@ export interface Database {
 }
 
 const compactionMsMax = 3_600_000;
+const unchangedMsMax = 600_000;
 const tables = ['metrics_gauge', 'metrics_sum', 'metrics_histogram'];
 
 /** The paths of the data files in the tables' current snapshots. */
@@ -60,7 +61,16 @@ export async function startSignaldb(memoryBytesMax: string | undefined): Promise
       await waitFor('the commits', async () => (await rows()).reduce((a, b) => a + b) >= points, 1000);
     },
     async compact() {
-      await waitFor('the compaction', async () => (await dataFiles(system)).every(isSortedFile), 2000, compactionMsMax);
+      let [listed, listedAt] = ['', 0];
+      const isCompacted = async () => {
+        const files = await dataFiles(system);
+        if (listed !== String(files)) [listed, listedAt] = [String(files), performance.now()];
+        const runs = new Set(files.map((path) => sortedRunOf(path)?.uuid));
+        const hours = new Set(files.map((path) => dirname(path)));
+        // Compaction doesn't rewrite a large run for a few further rows.
+        return !runs.has(undefined) && (runs.size === hours.size || performance.now() - listedAt > unchangedMsMax);
+      };
+      await waitFor('the compaction', isCompacted, 2000, compactionMsMax);
       const paths = (await dataFiles(system)).flatMap((path) => [path, sideFileOf(path, 'seriesIndex')]);
       return (await Promise.all(paths.map((path) => stat(path)))).reduce((sum, { size }) => sum + size, 0);
     },

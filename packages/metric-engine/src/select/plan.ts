@@ -4,7 +4,7 @@ import { FoundSeries } from './found-series.ts';
 import { type MetricStore, type PointGroup, type Times, visitIndexes } from './point-groups.ts';
 import type { Selector } from './selector.ts';
 
-/** A group that has rows of selected streams. */
+/** A group, or a range of its rows, that has rows of selected streams. */
 export interface PlannedGroup {
   readonly group: PointGroup;
   /** Three numbers for each selected stream: its number in `found`, its row start and its row count. */
@@ -32,6 +32,41 @@ export const tooManySamples = (samplesMax: number): PromQLError =>
     'samplesMax',
   );
 
+/** Selected rows with fewer others between them are read together. */
+const gapRowsMax = 8192;
+/** If the ranges have more than this share of a group's rows, the whole columns are read, which other queries can use too. */
+const pagedShareMax = 0.5;
+
+function sortedByRow(pieces: Uint32Array): Uint32Array {
+  let isSorted = true;
+  for (let at = 4; isSorted && at < pieces.length; at += 3) isSorted = pieces[at - 3]! < pieces[at]!;
+  if (isSorted) return pieces;
+  const places = Array.from({ length: pieces.length / 3 }, (_, i) => 3 * i).sort((a, b) => pieces[a + 1]! - pieces[b + 1]!);
+  const sorted = new Uint32Array(pieces.length);
+  for (let i = 0; i < sorted.length; i++) sorted[i] = pieces[places[Math.floor(i / 3)]! + (i % 3)]!;
+  return sorted;
+}
+
+/** Narrows a group to the ranges that have its selected rows, if that saves enough. */
+function inRanges(whole: PlannedGroup): PlannedGroup[] {
+  const rowsMax = whole.toRow * pagedShareMax;
+  let selectedRows = 0;
+  for (let at = 2; at < whole.pieces.length; at += 3) selectedRows += whole.pieces[at]!;
+  if (whole.hasOrder || selectedRows > rowsMax) return [whole];
+  const pieces = sortedByRow(whole.pieces);
+  const ranges: PlannedGroup[] = [];
+  let rows = 0;
+  for (let at = 0, first = 0; at < pieces.length; at += 3) {
+    const toRow = pieces[at + 1]! + pieces[at + 2]!;
+    if (at + 3 < pieces.length && pieces[at + 4]! - toRow < gapRowsMax) continue;
+    const fromRow = pieces[first + 1]!;
+    ranges.push({ ...whole, pieces: pieces.subarray(first, at + 3), fromRow, toRow });
+    rows += toRow - fromRow;
+    first = at + 3;
+  }
+  return rows > rowsMax ? [whole] : ranges;
+}
+
 /** Plans the reads for a selector. @throws PromQLError if it exceeds a limit */
 export async function planReads(
   store: MetricStore,
@@ -50,8 +85,6 @@ export async function planReads(
     (summary) => selector.mayMatch(summary),
     (index, group) => {
       const { rowStarts, rowCounts, order, targetTimesMs } = index.data;
-      const hasOrder = order.length > 0;
-      let [fromRow, toRow] = hasOrder ? [0, group.rows.rows] : [group.rows.rows, 0];
       let length = 0;
       selector.visitStreams(index, times, (stream, selected) => {
         const number = found.add(index, stream, selected);
@@ -76,13 +109,12 @@ export async function planReads(
         scratch[length++] = number;
         scratch[length++] = start;
         scratch[length++] = rowCounts[stream]!;
-        fromRow = Math.min(fromRow, start);
-        toRow = Math.max(toRow, start + rowCounts[stream]!);
       });
       pieceCount += length / 3;
       if (pieceCount > store.samplesMax) throw tooManySamples(store.samplesMax);
-      const { minTimeMs } = index.summary;
-      if (length > 0) groups.push({ group, pieces: scratch.slice(0, length), hasOrder, fromRow, toRow, minTimeMs });
+      if (length === 0) return;
+      const whole = { group, pieces: scratch.slice(0, length), hasOrder: order.length > 0, fromRow: 0, toRow: group.rows.rows, minTimeMs: index.summary.minTimeMs };
+      groups.push(...inRanges(whole));
     },
   );
   return { found, groups: groups.sort((a, b) => a.minTimeMs - b.minTimeMs), targets };

@@ -12,16 +12,13 @@ export interface FetchedRows {
   readonly order: Codes | undefined;
 }
 
-/** If the selected rows span less than this share of a group, only their pages are read. */
-const pagedShareMax = 0.5;
-
 export async function fetchRows(
   { group, hasOrder, fromRow, toRow }: PlannedGroup,
   paths: readonly string[],
   signal: AbortSignal | undefined,
 ): Promise<FetchedRows> {
   const { rows } = group;
-  if (toRow - fromRow < rows.rows * pagedShareMax)
+  if (toRow - fromRow < rows.rows)
     return { columns: await rows.readRows(paths, fromRow, toRow, signal), firstRow: fromRow, order: undefined };
   const order = hasOrder ? (await indexOf(group, signal)).data.order : undefined;
   return { columns: await rows.read(paths, signal), firstRow: 0, order };
