@@ -13,7 +13,7 @@ import { figure, hardware, printTable } from './report.ts';
 const hourMs = 3_600_000;
 const requestsAtOnce = 4;
 /** A question is repeated until it has used this much CPU time, or `--rounds` times. */
-const repeatedCpuMsMax = 3000;
+const repeatedCpuMsMax = 2000;
 /** VictoriaMetrics computes rates in its own way. */
 const meanTolerance = 0.03;
 
@@ -45,7 +45,8 @@ export async function main(args: string[]): Promise<void> {
   }
   const questions = questionsOf(load);
   const results: Result[] = [];
-  for (const start of starts.toReversed()) results.unshift(await run(await start(), load, questions, Number(values.rounds)));
+  for (const start of starts.toReversed())
+    results.unshift(await run(await start(), load, questions, Number(values.rounds)));
   console.log(
     `\n${figure(pods * steps * seriesPerPod)} samples of ${figure(pods * seriesPerPod)} series; ${hardware()}.`,
   );

@@ -11,8 +11,9 @@ const stepSeconds = 30;
 
 export function questionsOf({ pods, steps, startMs, intervalMs }: ScrapeOptions): Question[] {
   const end = (startMs + steps * intervalMs) / 1000;
+  const windowSeconds = Math.max(300, intervalMs / 500);
   // The first windows would be incomplete, where the databases extrapolate differently.
-  const times = { start: String(startMs / 1000 + 300), end: String(end) };
+  const times = { start: String(startMs / 1000 + windowSeconds), end: String(end) };
   const request = (path: string, parameters: Record<string, string>) => `${path}?${new URLSearchParams(parameters)}`;
   const range = (query: string) => request('query_range', { query, ...times, step: String(stepSeconds) });
   const pod = (variant: number) => (variant * 37) % pods;
@@ -20,7 +21,7 @@ export function questionsOf({ pods, steps, startMs, intervalMs }: ScrapeOptions)
   const series = (perPod: number) => (pods * perPod).toLocaleString('en-US');
   const quantile = (matchers: string) =>
     range(
-      `histogram_quantile(0.99, sum by (service_name, le) (rate(http_server_request_duration_seconds_bucket{${matchers}}[5m])))`,
+      `histogram_quantile(0.99, sum by (service_name, le) (rate(http_server_request_duration_seconds_bucket{${matchers}}[${windowSeconds}s])))`,
     );
   return [
     {
@@ -29,17 +30,23 @@ export function questionsOf({ pods, steps, startMs, intervalMs }: ScrapeOptions)
     },
     {
       name: '`rate` of 240 series',
-      request: (v) => range(`sum by (http_route) (rate(http_server_requests_total{${ofService(v)}}[5m]))`),
+      request: (v) =>
+        range(`sum by (http_route) (rate(http_server_requests_total{${ofService(v)}}[${windowSeconds}s]))`),
     },
     { name: 'p99 of 600 series', request: (v) => quantile(ofService(v)) },
     {
       name: `\`rate\` of ${series(24)} series by service`,
-      request: () => range('sum by (service_name) (rate(http_server_requests_total[5m]))'),
+      request: () => range(`sum by (service_name) (rate(http_server_requests_total[${windowSeconds}s]))`),
     },
     { name: `p99 of ${series(60)} series by service`, request: () => quantile('') },
     {
       name: `newest values of ${series(60)} series, by a pattern of names`,
-      request: () => request('query', { query: 'count by (__name__) ({__name__=~"pool.*"})', time: String(end) }),
+      request: () =>
+        request('query', {
+          query: 'count by (__name__) ({__name__=~"pool.*"})',
+          time: String(end),
+          lookback_delta: String(windowSeconds),
+        }),
     },
     { name: 'names of all metrics', request: () => request('label/__name__/values', times) },
     { name: 'values of a label', request: () => request('label/k8s_pod_name/values', times) },

@@ -89,6 +89,12 @@ describe.each([1, 2, 3])('random points of seed %d', (seed) => {
   });
 });
 
+it.each([true, false])('finds the ends of a range in a long series (in order: %s)', async (isOrdered) => {
+  const points = Array.from({ length: 100 }, (_, i) => ({ timeMs: t0 + (i >> 1), asInt: i }));
+  const groups = inBatches(otlpRequest({}, otlpMetric('gauge', 'm', isOrdered ? points : points.toReversed())));
+  expect(await ask(storeOf(groups), 'm[3ms]', t0 + 20)).toEqual({ 'm{}': [37, 39, 41] });
+});
+
 describe('a file that is sorted by series', () => {
   const points = Array.from({ length: 40 }, (_, i) => ({
     timeMs: t0 + (i % 4),

@@ -102,6 +102,12 @@ function targetSamples(
   return { labels, timesMs, values, histograms: undefined, stale: undefined, deltaStartsMs: undefined };
 }
 
+function areEqual(a: Float64Array, b: Float64Array): boolean {
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return true;
+}
+
 /** Collects the series of one batch after the other. A series that several streams have waits for the last of them. */
 class Assembly {
   complete: StoredSeries[] = [];
@@ -109,6 +115,7 @@ class Assembly {
   readonly #samplesMax: number;
   readonly #waiting = new Map<number, StoredSeries[]>();
   #waitingSamples = 0;
+  #lastTimesMs: Float64Array = new Float64Array(0);
 
   constructor(found: FoundSeries, samplesMax: number) {
     this.#found = found;
@@ -117,7 +124,10 @@ class Assembly {
 
   addStream(stream: StreamSamples, series: readonly number[], numbers: Float64Array): void {
     const { histograms } = stream;
-    const timesMs = stream.section(numbers, 0);
+    const own = stream.section(numbers, 0);
+    // The series of one target usually have the same times. The evaluator then finds their windows once.
+    const timesMs = this.complete.length > 0 && areEqual(own, this.#lastTimesMs) ? this.#lastTimesMs : own;
+    this.#lastTimesMs = timesMs;
     const stale = stream.stale?.subarray(0, stream.length);
     const deltaStartsMs = stream.selected.metric.isDelta ? stream.section(numbers, series.length + 1) : undefined;
     const order = stream.isOrdered ? undefined : orderOf(timesMs);

@@ -19,7 +19,7 @@ export interface FoundStream {
  */
 export function mergeSets(
   store: Pick<MetricStore, 'resourceLabels'>,
-  { data, setStarts }: GroupIndex,
+  { data, setStarts, nameRanks }: GroupIndex,
   stream: number,
   ownLabel: string | undefined,
   into: number[],
@@ -31,18 +31,18 @@ export function mergeSets(
   const attributesEnd = setStarts[data.attributes[stream]! + 1]!;
   let count = 0;
   while (r < resourceEnd || a < attributesEnd) {
-    const ofResource = r < resourceEnd ? names[labelNames[setLabels[r]!]!] : undefined;
-    const ofPoint = a < attributesEnd ? names[labelNames[setLabels[a]!]!] : undefined;
+    const ofResource = r < resourceEnd ? nameRanks[labelNames[setLabels[r]!]!]! : names.length;
+    const ofPoint = a < attributesEnd ? nameRanks[labelNames[setLabels[a]!]!]! : names.length;
+    const label = ofResource < ofPoint ? setLabels[r]! : setLabels[a]!;
+    const name = names[labelNames[label]!]!;
     if (ofResource === ofPoint) {
-      if (isIdentifying(ofPoint!)) a++;
+      if (isIdentifying(name)) a++;
       else r++;
-    } else if (ofPoint === undefined || (ofResource !== undefined && ofResource < ofPoint)) {
-      if (ofResource !== ownLabel && isPromoted(store, ofResource!)) into[count++] = setLabels[r]!;
-      r++;
-    } else {
-      if (ofPoint !== ownLabel) into[count++] = setLabels[a]!;
-      a++;
+      continue;
     }
+    if (name !== ownLabel && (ofPoint < ofResource || isPromoted(store, name))) into[count++] = label;
+    if (ofResource < ofPoint) r++;
+    else a++;
   }
   return count;
 }
@@ -120,7 +120,7 @@ export class FoundSeries {
     for (let i = 0, at = 0; i < count; i++) {
       const label = merged[i]!;
       const name = names[labelNames[label]!]!;
-      if (nameAt < 0 && name > '__name__') {
+      if (nameAt < 0 && index.nameRanks[labelNames[label]!]! >= index.metricNameRank) {
         nameAt = at;
         at += 2;
       }
@@ -133,6 +133,8 @@ export class FoundSeries {
     shared[nameAt] = '__name__';
     shared[nameAt + 1] = outputs[0]!.name;
     const ownAt = ownLabel === undefined ? 0 : placeOf(shared, ownLabel);
+    // `le` and `quantile` come after `__name__`.
+    const withOwn = ownLabel === undefined ? shared : shared.toSpliced(ownAt, 0, ownLabel, '');
     const { hashes } = this.#hashesOf(selected);
     const series: number[] = new Array(outputs.length);
     for (let i = 0; i < outputs.length; i++) {
@@ -146,9 +148,8 @@ export class FoundSeries {
         continue;
       }
       const { name, own } = outputs[i]!;
-      // `le` and `quantile` come after `__name__`.
-      const labels =
-        own !== '' ? shared.toSpliced(ownAt, 0, ownLabel!, own) : outputs.length > 1 ? shared.slice() : shared;
+      const labels = own !== '' ? withOwn.slice() : outputs.length > 1 ? shared.slice() : shared;
+      if (own !== '') labels[ownAt + 1] = own;
       labels[nameAt + 1] = name;
       this.labels.push(labels);
       this.sources.push(1);

@@ -15,6 +15,8 @@ export interface PlannedGroup {
   readonly fromRow: number;
   readonly toRow: number;
   readonly minTimeMs: number;
+  /** Whether the rows of each piece are in the order of time. */
+  readonly isAscending: boolean;
 }
 
 export interface Plan {
@@ -41,7 +43,9 @@ function sortedByRow(pieces: Uint32Array): Uint32Array {
   let isSorted = true;
   for (let at = 4; isSorted && at < pieces.length; at += 3) isSorted = pieces[at - 3]! < pieces[at]!;
   if (isSorted) return pieces;
-  const places = Array.from({ length: pieces.length / 3 }, (_, i) => 3 * i).sort((a, b) => pieces[a + 1]! - pieces[b + 1]!);
+  const places = Array.from({ length: pieces.length / 3 }, (_, i) => 3 * i).sort(
+    (a, b) => pieces[a + 1]! - pieces[b + 1]!,
+  );
   const sorted = new Uint32Array(pieces.length);
   for (let i = 0; i < sorted.length; i++) sorted[i] = pieces[places[Math.floor(i / 3)]! + (i % 3)]!;
   return sorted;
@@ -113,7 +117,15 @@ export async function planReads(
       pieceCount += length / 3;
       if (pieceCount > store.samplesMax) throw tooManySamples(store.samplesMax);
       if (length === 0) return;
-      const whole = { group, pieces: scratch.slice(0, length), hasOrder: order.length > 0, fromRow: 0, toRow: group.rows.rows, minTimeMs: index.summary.minTimeMs };
+      const whole = {
+        group,
+        pieces: scratch.slice(0, length),
+        hasOrder: order.length > 0,
+        fromRow: 0,
+        toRow: group.rows.rows,
+        minTimeMs: index.summary.minTimeMs,
+        isAscending: index.data.isAscending,
+      };
       groups.push(...inRanges(whole));
     },
   );

@@ -1,5 +1,5 @@
 // Copies the rows of some streams into flat arrays. The series of one stream share their times.
-import { type Codes, type Column, pathOf, type RowGroup } from '@signaldb/columns';
+import { type Codes, type Column, pathOf, type RowGroup, type Values } from '@signaldb/columns';
 import type { Histogram } from '@signaldb/promql';
 import { countOf, millisecondsOf, numberAt, timeMsAt } from '../rows/cells.ts';
 import type { Metric } from '../rows/metric.ts';
@@ -69,6 +69,22 @@ export class StreamSamples {
 /** Rows of one stream that are copied together. */
 const chunk = new Uint32Array(1024);
 const noCodes = new Uint8Array(0);
+/** In a piece with more rows, those of the query's times are found by bisection. */
+const searchedRowsMin = 16;
+/** The milliseconds of a dictionary of times are computed once if it has at most this many. */
+const tableSizeMax = 16_384;
+/** Such a table lives as long as its dictionary, and has the same size. */
+const timeTables = new WeakMap<Values, Float64Array>();
+
+function timeTableOf(values: Values | undefined): Float64Array | undefined {
+  if (values?.kind !== 'long' || values.count > tableSizeMax) return undefined;
+  let table = timeTables.get(values);
+  if (table) return table;
+  table = new Float64Array(values.count + 1);
+  for (let code = 1; code < table.length; code++) table[code] = millisecondsOf(values.words, code);
+  timeTables.set(values, table);
+  return table;
+}
 
 /** Copies rows of one group. */
 export class GroupCopier {
@@ -77,6 +93,7 @@ export class GroupCopier {
   readonly #times: Times;
   readonly #timeCodes: Codes;
   readonly #timeWords: Int32Array;
+  readonly #timeTable: Float64Array | undefined;
   readonly #flags: Column | undefined;
   readonly #value: Column | undefined;
 
@@ -87,6 +104,7 @@ export class GroupCopier {
     this.#times = times;
     this.#timeCodes = time?.values.kind === 'long' ? time.codes : noCodes;
     this.#timeWords = time?.values.kind === 'long' ? time.values.words : new Int32Array(0);
+    this.#timeTable = timeTableOf(time?.values);
     this.#flags = fetched.columns.get('flags');
     this.#value = fetched.columns.get('value');
   }
@@ -94,8 +112,15 @@ export class GroupCopier {
   /** Appends the rows of a piece that are within the query's times. */
   copy(stream: StreamSamples, rowStart: number, rowCount: number): void {
     const { metric, outputs } = stream.selected;
-    for (let done = 0; done < rowCount; done += chunk.length) {
-      const count = this.#copyTimes(stream, rowStart + done, Math.min(chunk.length, rowCount - done));
+    if (this.#timeCodes.length === 0) return;
+    let from = rowStart;
+    let to = rowStart + rowCount;
+    if (this.#fetched.isAscending && rowCount > searchedRowsMin) {
+      from = this.#firstAfter(from, to, this.#times.startMs - 1);
+      to = this.#firstAfter(from, to, this.#times.endMs);
+    }
+    for (; from < to; from += chunk.length) {
+      const count = this.#copyTimes(stream, from, Math.min(chunk.length, to - from));
       if (count === 0) continue;
       if (this.#flags) this.#markStale(stream, count);
       if (metric.isDelta) this.#copyStarts(stream, count);
@@ -104,6 +129,19 @@ export class GroupCopier {
       else this.#copyParts(stream, count, outputs.length);
       stream.length += count;
     }
+  }
+
+  /** The first of some positions in the order of time whose time is after `timeMs`, or `end`. */
+  #firstAfter(start: number, end: number, timeMs: number): number {
+    const { order, firstRow } = this.#fetched;
+    let from = start;
+    for (let to = end; from < to; ) {
+      const middle = (from + to) >>> 1;
+      const row = order === undefined ? middle - firstRow : order[middle]!;
+      if (millisecondsOf(this.#timeWords, this.#timeCodes[row]!) > timeMs) to = middle;
+      else from = middle + 1;
+    }
+    return from;
   }
 
   /** Puts the rows that are within the query's times into `chunk`, and returns how many there are. */
@@ -116,10 +154,10 @@ export class GroupCopier {
     const to = stream.next(0);
     let previous = stream.length > 0 ? numbers[to - 1]! : -Infinity;
     let count = 0;
-    if (codes.length === 0) return 0;
+    const table = this.#timeTable;
     for (let at = rowStart, end = rowStart + rowCount; at < end; at++) {
       const row = order === undefined ? at - firstRow : order[at]!;
-      const timeMs = millisecondsOf(words, codes[row]!);
+      const timeMs = table === undefined ? millisecondsOf(words, codes[row]!) : table[codes[row]!]!;
       if (timeMs < startMs || timeMs > endMs) continue;
       if (timeMs <= previous) stream.isOrdered = false;
       previous = timeMs;
@@ -208,10 +246,18 @@ export class GroupCopier {
     const { codes } = column;
     const { words } = column.values;
     const offsets = column.lists[0]!;
+    const hasAllBuckets = outputs[listed - 1]!.part === listed - 1;
     for (let i = 0; i < count; i++) {
       const start = offsets[chunk[i]!]!;
       const end = offsets[chunk[i]! + 1]!;
       let total = 0;
+      if (hasAllBuckets && end - start >= listed) {
+        for (let element = start, to = first + i; element < start + listed; element++, to += capacity) {
+          total += countOf(words, codes[element]!);
+          numbers[to] = total;
+        }
+        continue;
+      }
       for (let output = 0, element = start; output < listed; output++) {
         const last = Math.min(end, start + outputs[output]!.part + 1);
         while (element < last) total += countOf(words, codes[element++]!);

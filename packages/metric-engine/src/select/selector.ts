@@ -51,7 +51,7 @@ export const isIdentifying = (name: string): boolean => name === 'job' || name =
 export const isPromoted = ({ resourceLabels }: Pick<MetricStore, 'resourceLabels'>, name: string): boolean =>
   resourceLabels === undefined || resourceLabels.has(name) || isIdentifying(name);
 
-/** The number of results of a regular expression that are remembered. */
+/** The number of results of a regular expression, and of metrics, that are remembered. */
 const rememberedMax = 100_000;
 
 function remembering(matcher: Matcher): Matcher {
@@ -118,6 +118,7 @@ export class Selector {
   /** The names of the metrics that can match, if they are known. */
   readonly #candidates: ReadonlySet<string> | undefined;
   readonly #metrics = new Map<string, SelectedMetric | undefined>();
+  readonly #recent = new Map<Metric, SelectedMetric | null>();
 
   constructor(store: Pick<MetricStore, 'resourceLabels'>, matchers: readonly Matcher[], isWanted = isSample) {
     const all = matchers.map(remembering);
@@ -143,6 +144,16 @@ export class Selector {
   /** A metric with its outputs that match, if there are any. */
   selected(metric: Metric): SelectedMetric | undefined {
     if (this.#candidates?.has(metric.name) === false || !this.#isWanted(metric)) return undefined;
+    // The groups of a file share their metrics.
+    const known = this.#recent.get(metric);
+    if (known !== undefined) return known ?? undefined;
+    const selected = this.#select(metric);
+    if (this.#recent.size >= rememberedMax) this.#recent.clear();
+    this.#recent.set(metric, selected ?? null);
+    return selected;
+  }
+
+  #select(metric: Metric): SelectedMetric | undefined {
     const { kind, name, isVerbatim, isDelta, hasSum, bounds } = metric;
     const ownLabel = ownLabelOf(metric);
     const isNamed = (text: string) => this.#ofName.every(({ matches }) => matches(text));

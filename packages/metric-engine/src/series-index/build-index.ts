@@ -108,14 +108,18 @@ function addLabels(
   return targets;
 }
 
-function addRows(streams: Streams, streamOfRow: Uint32Array, time: Column | undefined): void {
+/** Returns whether the rows of each stream are in the order of time. */
+function addRows(streams: Streams, streamOfRow: Uint32Array, time: Column | undefined): boolean {
+  let isAscending = true;
   const words = time?.values.kind === 'long' ? time.values.words : new Int32Array(2);
   const codes = time?.values.kind === 'long' ? time.codes : new Uint8Array(streamOfRow.length);
   for (let row = 0; row < streamOfRow.length; row++) {
     const timeMs = millisecondsOf(words, codes[row]!);
     streams.rowCounts[streamOfRow[row]!]!++;
+    if (timeMs < streams.lastTimesMs[streamOfRow[row]!]!) isAscending = false;
     streams.cover(streamOfRow[row]!, timeMs, timeMs);
   }
+  return isAscending;
 }
 
 /** Adds the streams of `target_info` after `count` others. Each lasts as long as its resource. Returns their times. */
@@ -178,7 +182,7 @@ export function buildIndex(table: string, columns: Columns, rows: number): Group
   const sets = new LabelSets(columns);
   const targets = addLabels(streams, firstRows, parts, metrics, sets);
   const labels = sets.finish();
-  addRows(streams, streamOfRow, columns.get('time'));
+  const isAscending = addRows(streams, streamOfRow, columns.get('time'));
   const byStream = runs > count ? sortByKey(streamOfRow, count) : undefined;
   if (byStream) streams.rowStarts.set(byStream.starts.subarray(0, count));
   const targetTimesMs = addTargets(streams, count, metrics.length, targets, labels.setSizes.length);
@@ -187,6 +191,7 @@ export function buildIndex(table: string, columns: Columns, rows: number): Group
   return new GroupIndex(summary, {
     ...labels,
     targetTimesMs,
+    isAscending,
     metricStarts: narrow(starts),
     resources: inOrder(streams.resources, order),
     attributes: inOrder(streams.attributes, order),

@@ -34,6 +34,8 @@ export interface IndexData extends Readonly<Record<(typeof arrayNames)[number], 
   readonly values: readonly string[];
   /** The first and the last time of each stream of `target_info`, at twice its row start. */
   readonly targetTimesMs: readonly number[];
+  /** Whether the rows of each stream are in the order of time. */
+  readonly isAscending: boolean;
 }
 
 /** The times of a stream are kept as ticks: this many equal parts of the group's time range. */
@@ -65,12 +67,21 @@ export class GroupIndex {
   /** At twice the number of a set, after `hashSet`. They are equal for equal sets of all groups. */
   readonly setHashes: Int32Array;
 
+  /** For each name, its position among the sorted names. */
+  readonly nameRanks: Uint32Array;
+  /** The number of names that come before `__name__`. */
+  readonly metricNameRank: number;
+
   constructor(summary: GroupSummary, data: IndexData) {
-    const { setSizes, values } = data;
+    const { setSizes, names, values } = data;
     this.summary = summary;
     this.data = data;
     this.setStarts = new Uint32Array(setSizes.length + 1);
     for (let set = 0; set < setSizes.length; set++) this.setStarts[set + 1] = this.setStarts[set]! + setSizes[set]!;
+    this.nameRanks = new Uint32Array(names.length);
+    for (const [rank, name] of [...names.keys()].sort((a, b) => (names[a]! < names[b]! ? -1 : 1)).entries())
+      this.nameRanks[name] = rank;
+    this.metricNameRank = names.filter((name) => name < '__name__').length;
     this.labelHashes = new Int32Array(2 * values.length);
     this.setHashes = new Int32Array(2 * setSizes.length);
   }

@@ -49,10 +49,10 @@ function withLength(json: Buffer): Buffer[] {
 }
 
 function encodeSection(data: IndexData): Uint8Array {
-  const { names, values, targetTimesMs } = data;
+  const { names, values, targetTimesMs, isAscending } = data;
   const arrays = arrayNames.map((name) => data[name]);
   const shapes = arrays.map((array) => [array.BYTES_PER_ELEMENT, array.length]);
-  const head = withLength(Buffer.from(JSON.stringify({ names, values, targetTimesMs, shapes })));
+  const head = withLength(Buffer.from(JSON.stringify({ names, values, targetTimesMs, isAscending, shapes })));
   return compress(Buffer.concat([...head, ...arrays.map((a) => new Uint8Array(a.buffer, a.byteOffset, a.byteLength))]));
 }
 

@@ -32,7 +32,7 @@ import {
   shiftedGrid,
   withoutStale,
 } from './select.ts';
-import { samplesPerPause } from './session.ts';
+import { samplesPerPause, workOf, workPerHistogram } from './session.ts';
 
 const subqueryStepMsDefault = 60_000;
 
@@ -176,10 +176,12 @@ async function evaluateRangeCall(
       const call = { frame, input, windows, parameter, result };
       const compute = input.deltaStartsMs ? deltaFunctions[name]! : rangeFunctions[name];
       const isCheap = !input.histograms && !input.deltaStartsMs && hasConstantCost;
-      if (isCheap || size <= samplesPerPause) compute(call);
+      if (isCheap || workOf(input, size) <= samplesPerPause) compute(call);
       else {
         // Long windows that overlap can take minutes for one series, so it is computed in parts.
-        for (const _ of windows.runs(Math.max(samplesPerPause, input.values.length))) {
+        for (const _ of windows.runs(
+          Math.max(samplesPerPause / (input.histograms ? workPerHistogram : 1), input.values.length),
+        )) {
           compute(call);
           await session.pause();
         }
@@ -187,7 +189,8 @@ async function evaluateRangeCall(
       if (name === 'rate' || name === 'increase') checkCounterName(frame, result, checkedNames);
       if (fold) fold.add(result);
       else if (hasSamples(result)) vector.push(result);
-      if (session.recordWork(frame.steps + (isCheap ? input.values.length : size))) await session.pause();
+      if (session.recordWork(workOf(input, frame.steps + (isCheap ? input.values.length : size))))
+        await session.pause();
     }
   }
   if (name === 'absent_over_time') return absent(frame, vector, range);

@@ -7,7 +7,7 @@ import type { InstantSelector, RangeSelector, TimeShift } from '../parse/ast.ts'
 import type { Fold } from '../vector/fold.ts';
 import { type Frame, type Grid, sizeOf } from '../vector/frame.ts';
 import { FLOAT, hasSamples, type Series, type Vector } from '../vector/series.ts';
-import type { Session } from './session.ts';
+import { type Session, workOf } from './session.ts';
 import type { StoredSeries } from './source.ts';
 
 /** What the operators above an expression use of its histograms: only counts and sums, or also buckets. */
@@ -123,7 +123,7 @@ export async function selectInstant(
       setLatest(frame, input, series, ends, lookbackMs, wanted === 'times');
       if (fold) fold.add(series);
       else if (hasSamples(series)) vector.push(series);
-      if (session.recordWork(input.values.length + grid.steps)) await session.pause();
+      if (session.recordWork(workOf(input, input.values.length + grid.steps))) await session.pause();
     }
   }
   return vector;

@@ -5,7 +5,15 @@ import { areCompatible, haveDifferentBounds, isReset } from '../histogram/layout
 import { annotations } from '../vector/annotations.ts';
 import { metricName } from '../vector/labels.ts';
 import { FLOAT, type Sample } from '../vector/series.ts';
-import { eachWindow, histogramsIn, type RangeCall, type RangeFunction, type SampledSeries, sampleOf } from './range.ts';
+import {
+  eachWindow,
+  histogramsIn,
+  type RangeCall,
+  type RangeFunction,
+  type SampledSeries,
+  sampleOf,
+  type Windows,
+} from './range.ts';
 
 /** Returns the indexes of the samples that follow a counter reset. A change between float and histogram is one too. */
 export function resetsOf({ values, histograms }: SampledSeries): number[] {
@@ -23,37 +31,66 @@ export function resetsOf({ values, histograms }: SampledSeries): number[] {
   return resets;
 }
 
+/** How the change between the first and the last sample of each window is extended to the whole window, in seconds. */
+interface Extensions {
+  readonly sampled: Float64Array;
+  readonly before: Float64Array;
+  readonly after: Float64Array;
+  /** The result of `extrapolation` without a limit, divided by the length of the result's unit. */
+  readonly factors: Float64Array;
+  /** They depend only on the times, which many series share. */
+  timesMs: Float64Array | undefined;
+}
+
+const knownExtensions = new WeakMap<Windows, Extensions>();
+
+/** A series that begins or ends within a window is extended by half an interval only. */
+function extensionsOf({ windows, input: { timesMs } }: RangeCall, seconds: number): Extensions {
+  const { from: froms, to: tos, rangeMs } = windows;
+  const { startMs, stepMs, steps } = windows.ends;
+  let known = knownExtensions.get(windows);
+  if (!known) {
+    const column = () => new Float64Array(steps);
+    known = { sampled: column(), before: column(), after: column(), factors: column(), timesMs: undefined };
+    knownExtensions.set(windows, known);
+  }
+  if (known.timesMs === timesMs) return known;
+  known.timesMs = timesMs;
+  for (let step = 0; step < steps; step++) {
+    const from = froms[step]!;
+    const to = tos[step]!;
+    if (to - from < 2) continue;
+    const endMs = startMs + step * stepMs;
+    const sampled = (timesMs[to - 1]! - timesMs[from]!) / 1000;
+    const interval = sampled / (to - 1 - from);
+    let before = (timesMs[from]! - (endMs - rangeMs)) / 1000;
+    let after = (endMs - timesMs[to - 1]!) / 1000;
+    if (before >= interval * 1.1) before = interval / 2;
+    if (after >= interval * 1.1) after = interval / 2;
+    known.sampled[step] = sampled;
+    known.before[step] = before;
+    known.after[step] = after;
+    known.factors[step] = (sampled + before + after) / sampled / seconds;
+  }
+  return known;
+}
+
 /**
- * The factor that extends the change between the first and the last sample to the whole window. A series that begins or
- * ends within the window is extended by half an interval only, and a counter not beyond the time at which it was zero.
+ * The factor that extends the change of a step to its window. A counter isn't extended beyond the time at which it was zero.
  * @param shareToZero the counter's first value divided by its increase, or Infinity if that sets no limit
  */
-function extrapolation(
-  timesMs: Float64Array,
-  from: number,
-  to: number,
-  endMs: number,
-  rangeMs: number,
-  shareToZero: number,
-): number {
-  const firstMs = timesMs[from]!;
-  const lastMs = timesMs[to - 1]!;
-  const sampled = (lastMs - firstMs) / 1000;
-  const interval = sampled / (to - 1 - from);
-  let before = (firstMs - (endMs - rangeMs)) / 1000;
-  let after = (endMs - lastMs) / 1000;
-  if (before >= interval * 1.1) before = interval / 2;
-  if (after >= interval * 1.1) after = interval / 2;
-  if (sampled * shareToZero < before) before = sampled * shareToZero;
-  return (sampled + before + after) / sampled;
+function extrapolation({ sampled, before, after }: Extensions, step: number, shareToZero: number): number {
+  const toZero = sampled[step]! * shareToZero;
+  return (sampled[step]! + (toZero < before[step]! ? toZero : before[step]!) + after[step]!) / sampled[step]!;
 }
 
 /** Sets the steps whose window has two or more floats and no histogram. The cost of a step doesn't grow with its window. */
 function floatChanges(call: RangeCall, isCounter: boolean, resets: readonly number[], seconds: number): void {
-  const { timesMs, values } = call.input;
-  const { from: froms, to: tos, firstStep, endStep, rangeMs } = call.windows;
-  const { startMs, stepMs } = call.windows.ends;
+  const { values } = call.input;
+  const { from: froms, to: tos, firstStep, endStep } = call.windows;
   const { values: results, kinds } = call.result;
+  const extensions = extensionsOf(call, seconds);
+  const { sampled, before, factors } = extensions;
   let firstReset = 0;
   for (let step = firstStep; step < endStep; step++) {
     const from = froms[step]!;
@@ -63,9 +100,9 @@ function floatChanges(call: RangeCall, isCounter: boolean, resets: readonly numb
     let change = values[to - 1]! - first;
     while (firstReset < resets.length && resets[firstReset]! <= from) firstReset++;
     for (let i = firstReset; i < resets.length && resets[i]! < to; i++) change += values[resets[i]! - 1]!;
-    const shareToZero = isCounter && change > 0 && first >= 0 ? first / change : Infinity;
-    const factor = extrapolation(timesMs, from, to, startMs + step * stepMs, rangeMs, shareToZero);
-    results[step] = change * (factor / seconds);
+    // Most counters are far from zero, and need no division. The factor 2 is a margin for rounding.
+    const isNearZero = isCounter && sampled[step]! * first <= 2 * before[step]! * change && change > 0 && first >= 0;
+    results[step] = change * (isNearZero ? extrapolation(extensions, step, first / change) / seconds : factors[step]!);
     kinds[step] = FLOAT;
   }
 }
@@ -125,8 +162,7 @@ export function extrapolatedChange(kind: 'rate' | 'increase' | 'delta'): RangeFu
       const change = histogramChange(call, window, isCounter, positions);
       if (!change) return undefined;
       const shareToZero = isCounter && change.count > 0 && firstCount >= 0 ? firstCount / change.count : Infinity;
-      const endMs = windows.ends.startMs + step * windows.ends.stepMs;
-      return multiply(change, extrapolation(input.timesMs, from, to, endMs, windows.rangeMs, shareToZero) / seconds);
+      return multiply(change, extrapolation(extensionsOf(call, seconds), step, shareToZero) / seconds);
     });
   };
 }

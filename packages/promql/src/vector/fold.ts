@@ -1,6 +1,5 @@
 // Aggregations that take one series at a time. Their memory grows with the groups, not with the series.
 import type { Aggregation, Grouping } from '../operators.ts';
-import { roundingError } from '../statistics.ts';
 import { aggregate } from './aggregate.ts';
 import type { Frame } from './frame.ts';
 import { groupLabels, type Labels, labelsKey, labelValue, withoutName } from './labels.ts';
@@ -34,7 +33,9 @@ function addSums({ kinds, values }: Series, { result, errors }: Accumulator): vo
   for (let step = 0; step < kinds.length; step++) {
     if (kinds[step] !== FLOAT) continue;
     const sum = sums[step]! + values[step]!;
-    errors![step]! += roundingError(sums[step]!, values[step]!, sum);
+    // Knuth's two-sum needs no branch. It gives NaN only if the sum isn't finite.
+    const added = sum - sums[step]!;
+    errors![step]! += sums[step]! - (sum - added) + (values[step]! - added);
     sums[step] = sum;
     present[step] = FLOAT;
   }
@@ -124,7 +125,7 @@ export class Fold {
       const { values } = result;
       if (this.#operator === 'group') values.fill(1);
       for (let step = 0; errors && step < values.length; step++) {
-        const sum = values[step]! + errors[step]!;
+        const sum = values[step]! + (errors[step]! || 0);
         if (!counts) values[step] = sum;
         else values[step] = Number.isFinite(sum) ? sum / counts[step]! : (scaledSums![step]! / counts[step]!) * scale;
       }

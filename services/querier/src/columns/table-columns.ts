@@ -63,10 +63,18 @@ function findColumns(metadata: TableMetadata, signal: SignalTable | undefined): 
 export const formerColumns = (metadata: TableMetadata): TableColumn[] =>
   columnsOfSchema({ type: 'struct', 'schema-id': 0, fields: droppedColumns(metadata) }, undefined, {});
 
+const knownBases = new Map<SignalTable, readonly TableColumn[]>();
+
 /** The columns that a signal's table will have when it is created. */
-export function baseColumns(signal: SignalTable): TableColumn[] {
-  const columns = columnsOfSchema(arrowToIcebergSchema(signal.baseSchema), signal, {});
-  return columns.map(({ field: _, ...column }) => ({ ...column, fieldId: undefined }));
+export function baseColumns(signal: SignalTable): readonly TableColumn[] {
+  if (!knownBases.has(signal)) {
+    const columns = columnsOfSchema(arrowToIcebergSchema(signal.baseSchema), signal, {});
+    knownBases.set(
+      signal,
+      columns.map(({ field: _, ...column }) => ({ ...column, fieldId: undefined })),
+    );
+  }
+  return knownBases.get(signal)!;
 }
 
 function columnsOfSchema(
