@@ -30,6 +30,11 @@ import { Status } from './wire/status.ts';
 export interface GrpcServerOptions {
   /** Serves HTTP/1.1 requests on the same port. Without it, they are refused. */
   readonly http1?: HttpHandler;
+  /**
+   * Whether `http1` may take over the socket of a request that asks for a WebSocket. If it answers such a request in the
+   * usual way, the connection is closed afterwards. Needs Node 24.9.
+   */
+  readonly webSockets?: boolean;
   /** Serves HTTP/2 requests that aren't gRPC. Without it, `http1` serves them through Node's compatibility layer. */
   readonly http2Other?: Http2Other;
   /** Refuses HTTP requests of foreign web pages with 403, before they reach `http1` or `http2Other`. */
@@ -140,6 +145,7 @@ class Http2GrpcServer implements GrpcServer {
       logger,
       pacer: this.#context.pacer,
       http1: options.http1 && this.#guarded(options.http1),
+      webSockets: options.webSockets,
       tls: options.tls,
       keepAlive: { ...defaultKeepAlive, ...options.keepAlive },
       onStream: (stream, headers, rawHeaders, connection) => this.#onStream(stream, headers, rawHeaders, connection),

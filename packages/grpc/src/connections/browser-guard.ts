@@ -25,6 +25,8 @@ const localNames = ['localhost', '*.localhost', 'localhost.localdomain', 'host.*
 
 const readMethods: readonly string[] = ['GET', 'HEAD', 'OPTIONS'];
 
+export const asksForWebSocket = ({ upgrade }: IncomingHttpHeaders): boolean => upgrade?.toLowerCase() === 'websocket';
+
 /** Returns why an HTTP request is refused, or undefined if it may pass. */
 export function browserRefusal(
   { origins, hosts }: BrowserGuard,
@@ -38,12 +40,14 @@ export function browserRefusal(
       return `The host ${quoted(name)} is not allowed: without authentication, this port answers only to names of its own machine. If the name is yours, add it to the setting ${hosts.setting}.`;
   }
   const { origin } = headers;
-  if (origin === undefined || readMethods.includes(method)) return undefined;
+  // Browsers hide the answers to a foreign page's requests from it, but not the messages of a WebSocket.
+  const isWebSocket = asksForWebSocket(headers);
+  if (origin === undefined || (readMethods.includes(method) && !isWebSocket)) return undefined;
   // Behind a proxy that changes `Host`, only the browser knows that the page has the same origin.
   if (headers['sec-fetch-site'] === 'same-origin' || origin.split('://')[1] === authority) return undefined;
   if (origins?.allowed.some((pattern) => matchesPattern(pattern, origin))) return undefined;
   const advice = origins ? ` If the page is yours, add its origin to the setting ${origins.setting}.` : '';
-  return `Web pages of the origin ${quoted(origin)} may not write to this port.${advice}`;
+  return `Web pages of the origin ${quoted(origin)} may not ${isWebSocket ? 'open a WebSocket' : 'write'} to this port.${advice}`;
 }
 
 /** Whether a host or an origin matches a pattern, in which each `*` stands for any characters. */

@@ -1,6 +1,7 @@
 import http from 'node:http';
 import type { Socket } from 'node:net';
 import type { GrpcLimits } from '../limits.ts';
+import { asksForWebSocket } from './browser-guard.ts';
 import type { HttpHandler } from './http2-other.ts';
 import { requestTurns } from './request-turns.ts';
 
@@ -19,7 +20,7 @@ export class Http1Server {
   /** How many requests each connection has. Those that have none are in the order in which they became idle. */
   readonly #requests = new Map<Socket, number>();
 
-  constructor(handler: HttpHandler, limits: GrpcLimits) {
+  constructor(handler: HttpHandler, limits: GrpcLimits, webSockets = false) {
     this.#server = http.createServer(
       {
         maxHeaderSize: limits.headerBytesMax,
@@ -27,6 +28,8 @@ export class Http1Server {
         requestTimeout: 300_000,
         keepAliveTimeout: keepAliveMs,
         connectionsCheckingInterval: Math.min(limits.handshakeTimeoutMs, 30_000),
+        // Other upgrades are ignored. Java's client asks for HTTP/2 with every request.
+        ...(webSockets && { shouldUpgradeCallback: ({ headers }: http.IncomingMessage) => asksForWebSocket(headers) }),
       },
       (request, response) => {
         const { socket } = request;
@@ -41,6 +44,7 @@ export class Http1Server {
         if (requestTurns.take(socket, start) > waitingMax) socket.destroy();
       },
     );
+    if (webSockets) this.#server.on('upgrade', (request, _, head) => this.#upgrade(handler, request, head));
     this.#server.maxHeadersCount = limits.headersMax;
     // Node starts to check for slow connections when a server emits this event.
     this.#server.emit('listening');
@@ -55,6 +59,21 @@ export class Http1Server {
     });
     this.#server.emit('connection', socket);
     socket.resume();
+  }
+
+  /** Node has let go of the socket. The handler gets a response all the same, so that it can refuse as usual. */
+  #upgrade(handler: HttpHandler, request: http.IncomingMessage, head: Buffer): void {
+    const { socket } = request;
+    socket.on('error', () => socket.destroy());
+    // An answer to an earlier request is still being written.
+    if (this.#requests.get(socket) !== 0) return void socket.destroy();
+    this.#requests.set(socket, 1);
+    if (head.length > 0) socket.unshift(head);
+    const response = new http.ServerResponse(request);
+    response.shouldKeepAlive = false;
+    response.assignSocket(socket);
+    response.once('finish', () => socket.destroySoon());
+    handler(request, response);
   }
 
   #onAnswered(socket: Socket): void {
@@ -87,6 +106,6 @@ export class Http1Server {
 
   /** Closes all connections at once. */
   destroy(): void {
-    this.#server.closeAllConnections();
+    for (const socket of this.#requests.keys()) socket.destroy();
   }
 }

@@ -22,6 +22,7 @@ export interface TlsOptions extends Omit<tls.TlsOptions, 'ALPNProtocols' | 'ALPN
 export interface ListenerOptions extends ConnectionOptions {
   readonly pacer: BytePacer | undefined;
   readonly http1: HttpHandler | undefined;
+  readonly webSockets?: boolean | undefined;
   readonly tls: TlsOptions | undefined;
 }
 
@@ -62,7 +63,7 @@ export class Listener {
 
   constructor(options: Omit<ListenerOptions, 'onFlood'>) {
     this.#options = { ...options, onFlood: (socket) => this.#ignore(socket) };
-    this.#http1 = options.http1 && new Http1Server(options.http1, options.limits);
+    this.#http1 = options.http1 && new Http1Server(options.http1, options.limits, options.webSockets);
     this.#server = options.tls
       ? this.#tlsServer(options.tls)
       : net.createServer(tcpKeepAlive, (socket) => this.#detect(socket));

@@ -23,6 +23,7 @@ const chunkBytesMax = 1 << 20;
 
 const gunzip = promisify<Buffer, zlib.ZlibOptions, Buffer>(zlib.gunzip);
 const inflate = promisify<Buffer, zlib.ZlibOptions, Buffer>(zlib.inflate);
+const inflateRaw = promisify<Buffer, zlib.ZlibOptions, Buffer>(zlib.inflateRaw);
 const readZstdFrame = promisify<Buffer, zlib.ZstdOptions, unknown>(zlib.zstdDecompress);
 const gzip = promisify<Uint8Array, Buffer>(zlib.gzip);
 const deflate = promisify<Uint8Array, Buffer>(zlib.deflate);
@@ -35,7 +36,7 @@ async function zstdDecompress(body: Buffer, options: zlib.ZstdOptions): Promise<
   return buffer;
 }
 
-const decoders = { gzip: gunzip, deflate: inflate, zstd: zstdDecompress };
+const decoders = { gzip: gunzip, deflate: inflate, 'deflate-raw': inflateRaw, zstd: zstdDecompress };
 
 /** The encoding in a `grpc-encoding` header; undefined for identity. Throws UNIMPLEMENTED for unknown encodings. */
 export function parseEncoding(header: string | undefined): RequestEncoding | undefined {
@@ -71,12 +72,16 @@ export class Decompressor {
   }
 
   /** @param bytesMax the limit for this message, if it is lower than the server's */
-  async decompress(body: Buffer, encoding: RequestEncoding, bytesMax = this.#bytesMax): Promise<Buffer> {
+  async decompress(
+    body: Buffer,
+    encoding: RequestEncoding | 'deflate-raw',
+    bytesMax = this.#bytesMax,
+  ): Promise<Buffer> {
     // zlib requires at least 1, and Node can't create buffers that are larger than this.
     const maxOutputLength = Math.max(1, Math.min(bytesMax, this.#bytesMax, 2 ** 32));
     try {
       // A few bytes of zstd can expand by a factor of a hundred thousand.
-      if (body.length <= syncBytesMax && encoding !== 'zstd') {
+      if (body.length <= syncBytesMax && (encoding === 'gzip' || encoding === 'deflate')) {
         return encoding === 'gzip'
           ? zlib.gunzipSync(body, { maxOutputLength })
           : zlib.inflateSync(body, { maxOutputLength });
