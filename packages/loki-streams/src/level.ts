@@ -8,7 +8,7 @@ export type Level = (typeof levels)[number];
 
 /** The labels, metadata and keys of lines that name a level. The first one that a line has counts. */
 export const levelNames: readonly string[] = [
-  ...['level', 'LEVEL', 'Level', 'log_level', 'severity', 'SEVERITY', 'Severity', 'SeverityText'],
+  ...['level', 'LEVEL', 'Level', 'severity', 'SEVERITY', 'Severity', 'SeverityText'],
   ...['lvl', 'LVL', 'Lvl', 'severity_text', 'Severity_Text', 'SEVERITY_TEXT'],
 ];
 

@@ -12,6 +12,8 @@ test.each([
   ['2026-01-01 [CRITICAL] no error', 'critical'],
   ['ERROR: failed', 'error'],
   ['GET /debug/vars trace_id=1 errors 200', 'unknown'],
+  ['severity=info lEVEL=err', 'error'],
+  ['x:error x,warn (debug)', 'debug'],
   ['level=', 'unknown'],
   ['{"level":"', 'unknown'],
   ['', 'unknown'],

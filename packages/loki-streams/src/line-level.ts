@@ -3,19 +3,8 @@
 import { type Level, levelNames, levelOfText } from './level.ts';
 import { Words } from './words.ts';
 
-const [space, quote, colon, equals, backslash, openBrace, closeBrace, openBracket, closeBracket] = [
-  ...' ":=\\{}[]',
-].map((character) => character.charCodeAt(0)) as [
-  number,
-  number,
-  number,
-  number,
-  number,
-  number,
-  number,
-  number,
-  number,
-];
+const [space, quote, colon, equals, backslash] = [0x20, 0x22, 0x3a, 0x3d, 0x5c];
+const [openBrace, closeBrace, openBracket, closeBracket] = [0x7b, 0x7d, 0x5b, 0x5d];
 
 /** Keys of a JSON line count up to this depth. */
 const depthMax = 2;
@@ -26,9 +15,14 @@ const levelWords = (words: string) =>
     true,
   );
 
-const keys = new Words(
+const jsonKeys = new Words(
   [...levelNames, 'log.level'].map((name) => [name, true] as const),
   false,
+);
+/** With their ranks. Of several keys, the one with the least counts. */
+const logfmtKeys = new Words(
+  ['level', 'log.level', 'severity', 'severitytext', 'lvl', 'severity_text'].map((name, rank) => [name, rank] as const),
+  true,
 );
 const values = levelWords('trace trc debug dbg info inf information warn wrn warning error err critical fatal');
 const wordsInText = levelWords('trace debug info warn warning error err critical fatal');
@@ -61,7 +55,7 @@ function levelOfJson(bytes: Uint8Array, start: number, end: number): Level | und
     else if (byte === quote) {
       const key = at + 1;
       at = stringEnd(bytes, key, end);
-      if (depth > depthMax || !keys.find(bytes, key, at)) continue;
+      if (depth > depthMax || !jsonKeys.find(bytes, key, at)) continue;
       let value = at + 1;
       while (value < end && bytes[value]! <= space) value++;
       if (bytes[value++] !== colon) continue;
@@ -74,33 +68,43 @@ function levelOfJson(bytes: Uint8Array, start: number, end: number): Level | und
 
 function levelOfLogfmt(bytes: Uint8Array, start: number, end: number): Level | undefined {
   let key = start;
+  let level: Level | undefined;
+  let rankOfLevel = Number.POSITIVE_INFINITY;
   for (let at = start; at < end; at++) {
     const byte = bytes[at]!;
     if (byte <= space) key = at + 1;
     else if (byte === equals) {
       const isQuoted = bytes[at + 1] === quote;
       const value = Math.min(end, at + (isQuoted ? 2 : 1));
-      const isLevel = keys.find(bytes, key, at);
+      const rank = logfmtKeys.find(bytes, key, at);
       if (isQuoted) at = stringEnd(bytes, value, end);
       else while (at < end && bytes[at]! > space) at++;
-      if (isLevel) return values.find(bytes, value, at);
+      if (rank !== undefined && rank < rankOfLevel) [level, rankOfLevel] = [values.find(bytes, value, at), rank];
+      if (rank === 0) break;
       key = at + 1;
     }
   }
-  return undefined;
+  return level;
 }
 
-/** The characters that end a word. A word in a path or a name, such as `/debug/vars` or `trace_id`, is no level. */
-const isSeparator = new Uint8Array(256);
-for (const character of ' \t\n\r[](){}:,!"=') isSeparator[character.charCodeAt(0)] = 1;
+/**
+ * The characters around a word, as Loki has them. A word in a path or a name, such as `/debug/vars` or `trace_id`, is no
+ * level.
+ */
+const [endsWord, mayPrecedeWord] = [1, 2];
+const separators = new Uint8Array(256);
+for (const character of ')]}:,!') separators[character.charCodeAt(0)] = endsWord;
+for (const character of ' \t\n\r[({"=') separators[character.charCodeAt(0)] = mayPrecedeWord;
 
 function firstLevelWord(bytes: Uint8Array, start: number, end: number): Level | undefined {
-  let word = start;
+  let [word, mayBeLevel] = [start, true];
   for (let at = start; at <= end; at++) {
-    if (at < end && isSeparator[bytes[at]!] === 0) continue;
-    const level = at - word >= 3 ? wordsInText.find(bytes, word, at) : undefined;
+    const separator = at < end ? separators[bytes[at]!] : endsWord;
+    if (separator === 0) continue;
+    const level = mayBeLevel && at - word >= 3 ? wordsInText.find(bytes, word, at) : undefined;
     if (level !== undefined) return level;
     word = at + 1;
+    mayBeLevel = separator === mayPrecedeWord;
   }
   return undefined;
 }

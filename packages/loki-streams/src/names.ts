@@ -23,6 +23,6 @@ export const streamAttributes: ReadonlySet<string> = new Set([
 
 /** The label of an attribute. Characters that LogQL can't have in a name become `_`, and no name begins with a digit. */
 export function labelName(key: string): string {
-  const name = key.replace(/[^a-zA-Z0-9_]/gu, '_');
+  const name = /^\w*$/.test(key) ? key : key.replace(/[^a-zA-Z0-9]+/g, '_');
   return /^\d/.test(name) ? `key_${name}` : name;
 }

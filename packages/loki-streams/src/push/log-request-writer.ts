@@ -1,7 +1,7 @@
 // Writes streams as an ExportLogsServiceRequest of OTLP. docs/formats/loki-streams.md states the rules.
 
 import { OtlpDecodeError, WireWriter } from '@signaldb/otlp';
-import { type Level, levelLabel, levelNames, levelOfText, severityOf } from '../level.ts';
+import { type Level, levelLabel, levelNames, levelOfSeverity, levelOfText, severityOf } from '../level.ts';
 import { levelOfLine } from '../line-level.ts';
 import { labelName, pushScope, unknownService } from '../names.ts';
 import { Words } from '../words.ts';
@@ -22,8 +22,16 @@ const ids = new Words(
   false,
 );
 
+const rankOfSeverity = levelNames.length + 2;
 /** The names that give a level, by rank. The stream's labels rank between the first name and the others. */
-const levelRanks = new Words([[levelLabel, 0] as const, ...levelNames.map((name, i) => [name, i + 2] as const)], false);
+const levelRanks = new Words(
+  [
+    [levelLabel, 0] as const,
+    ...levelNames.map((name, i) => [name, i + 2] as const),
+    ['severity_number', rankOfSeverity],
+  ],
+  false,
+);
 const rankOfStream = 1;
 const noRank = Number.POSITIVE_INFINITY;
 
@@ -106,7 +114,8 @@ export class LogRequestWriter {
     if (id !== undefined && this.#addId(id.field, id.bytes, value)) return;
     const rank = levelRanks.find(name.bytes, name.start, name.end);
     if (rank !== undefined && rank < this.#levelRank) {
-      this.#level = levelOfText(value.toString()) ?? 'unknown';
+      const text = value.toString();
+      this.#level = rank === rankOfSeverity ? levelOfSeverity(Number(text), false) : (levelOfText(text) ?? 'unknown');
       this.#levelRank = rank;
     }
     this.#attribute(6, name, value);

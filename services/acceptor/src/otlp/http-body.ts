@@ -60,6 +60,10 @@ const reasons: Readonly<Record<number, RefusalReason>> = {
   [Status.RESOURCE_EXHAUSTED]: 'busy',
 };
 
+/** HTTP's `deflate` is the zlib format (RFC 1950), but Loki's senders leave out its header. */
+const hasZlibHeader = (body: Buffer): boolean =>
+  body.length >= 2 && (body[0]! & 0x0f) === 8 && body.readUInt16BE(0) % 31 === 0;
+
 const limitName = 'acceptor.requestBytesMax';
 
 const tooLarge = (bytesMax: number) =>
@@ -87,7 +91,10 @@ export function createBodyReader({ requestBytesMax, inflightBytesMax, requestSta
       return decompressSnappy(raw);
     }
     try {
-      return await decompressor.decompress(raw, encoding);
+      return await decompressor.decompress(
+        raw,
+        encoding === 'deflate' && !hasZlibHeader(raw) ? 'deflate-raw' : encoding,
+      );
     } catch (error) {
       const { code, cause } = error as GrpcError;
       if (code === Status.RESOURCE_EXHAUSTED) throw tooLarge(requestBytesMax);
