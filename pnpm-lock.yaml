@@ -71,6 +71,9 @@ importers:
       snappyjs:
         specifier: 0.7.0
         version: 0.7.0
+      ws:
+        specifier: 8.23.4
+        version: 8.23.4
       yaml:
         specifier: 2.9.1
         version: 2.9.1
@@ -96,6 +99,9 @@ importers:
       '@types/node':
         specifier: 24.19.2
         version: 24.19.2
+      '@types/ws':
+        specifier: 8.18.2
+        version: 8.18.2
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
@@ -1162,9 +1168,15 @@ importers:
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
         version: link:../../packages/iceberg-catalog
+      '@signaldb/log-engine':
+        specifier: workspace:*
+        version: link:../../packages/log-engine
       '@signaldb/log-index':
         specifier: workspace:*
         version: link:../../packages/log-index
+      '@signaldb/logql':
+        specifier: workspace:*
+        version: link:../../packages/logql
       '@signaldb/metric-engine':
         specifier: workspace:*
         version: link:../../packages/metric-engine
@@ -1241,6 +1253,9 @@ importers:
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../packages/grpc
+      '@signaldb/logql':
+        specifier: workspace:*
+        version: link:../../packages/logql
       '@signaldb/operations':
         specifier: workspace:*
         version: link:../../packages/operations
@@ -1283,6 +1298,9 @@ importers:
       lru-cache:
         specifier: 11.5.3
         version: 11.5.3
+      ws:
+        specifier: 8.23.4
+        version: 8.23.4
     devDependencies:
       '@grpc/grpc-js':
         specifier: 1.14.7
@@ -1654,6 +1672,9 @@ importers:
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../../packages/iceberg
+      '@signaldb/loki-streams':
+        specifier: workspace:*
+        version: link:../../packages/loki-streams
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../../packages/object-store
@@ -1678,6 +1699,9 @@ importers:
       minio:
         specifier: 8.0.7
         version: 8.0.7
+      ws:
+        specifier: 8.23.4
+        version: 8.23.4
 
   tests/verify:
     dependencies:
@@ -2778,6 +2802,9 @@ packages:
 
   '@types/stream-buffers@3.0.8':
     resolution: {integrity: sha512-J+7VaHKNvlNPJPEJXX/fKa9DZtR/xPMwuIbe+yNOwp1YB+ApUOBv2aUpEoBJEi8nJgbgs1x8e73ttg0r1rSUdw==}
+
+  '@types/ws@8.18.2':
+    resolution: {integrity: sha512-67MQl+fpWKVTT1NYdnmo3U4sc/xPo/zQBncVnI74qmQa0z/b+1g6iYqNmGCPbxO+zz2aklb08a0oHfegiVd0/w==}
 
   '@types/yargs-parser@21.0.3':
     resolution: {integrity: sha512-I4q9QU9MQv4oEOz4tAHJtNz1cwuLxn2F3xcc2iV5WdqLPpUnj30aUuxt1mAxYTG+oe8CZMV/+6rU4S4gRDzqtQ==}
@@ -5566,6 +5593,10 @@ snapshots:
   '@types/stack-utils@2.0.3': {}
 
   '@types/stream-buffers@3.0.8':
+    dependencies:
+      '@types/node': 24.19.2
+
+  '@types/ws@8.18.2':
     dependencies:
       '@types/node': 24.19.2
 

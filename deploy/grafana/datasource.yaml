@@ -10,6 +10,12 @@ datasources:
     jsonData:
       streamingEnabled: { search: true }
       nodeGraph: { enabled: true }
+      tracesToLogsV2:
+        datasourceUid: signaldb-loki
+        spanStartTimeShift: -1m
+        spanEndTimeShift: 1m
+        tags: [{ key: service.name, value: service_name }]
+        filterByTraceID: true
       # The service graph and these links need the span metrics: see the setting runner.spanMetrics.
       serviceMap: { datasourceUid: signaldb-prometheus }
       tracesToMetrics:
@@ -39,3 +45,24 @@ datasources:
       exemplarTraceIdDestinations:
         - { name: trace_id, datasourceUid: PC02973540999B129 }
         - { name: traceID, datasourceUid: PC02973540999B129 }
+  - name: SignalDB logs
+    uid: signaldb-loki
+    type: loki
+    access: proxy
+    url: http://127.0.0.1:3200
+    jsonData:
+      manageAlerts: false
+      # Links from a line to its trace, whose id is in the line's metadata or in its text.
+      derivedFields:
+        - name: trace_id
+          matcherType: label
+          matcherRegex: trace_id
+          datasourceUid: PC02973540999B129
+          url: $${__value.raw}
+          urlDisplayLabel: View trace
+        - name: Trace id in the line
+          matcherType: regex
+          matcherRegex: '[tT]race[_.-]?[iI][dD]"?[=:] ?"?([0-9a-f]{16,32})'
+          datasourceUid: PC02973540999B129
+          url: $${__value.raw}
+          urlDisplayLabel: View trace

@@ -109,6 +109,9 @@ router.spansPerSpanSetMax: { default: 100, isInteger: true, minimum: 1 }
 router.tagsMax: { default: 10000, isInteger: true, minimum: 1 }
 router.seriesMax: { default: 1000, isInteger: true, minimum: 1 }
 router.exemplarsMax: { default: 100, isInteger: true, minimum: 0 }
+router.logLinesMax: { default: 5000, isInteger: true, minimum: 1 }
+router.logSeriesMax: { default: 500, isInteger: true, minimum: 1 }
+router.tailsMax: { default: 20, isInteger: true, minimum: 1 }
 router.flightMessageBytesMax: { unit: bytes, default: 67108864, isInteger: true, minimum: 1 }
 router.ticketLifetimeMs: { unit: milliseconds, default: 3600000, isInteger: true, minimum: 1 }
 router.preparedLifetimeMs: { unit: milliseconds, default: 604800000, isInteger: true, minimum: 1 }

@@ -1,5 +1,16 @@
+export {
+  countLogs,
+  detectFields,
+  detectFieldValues,
+  detectPatterns,
+  listLabels,
+  listLabelValues,
+  listStreams,
+  measureVolume,
+} from './explore/index.ts';
 export { GroupLabels, type LabelSet, labelsOfRows } from './labels/index.ts';
 export { evaluateMetric, type MetricOptions } from './metric/evaluate-metric.ts';
 export { type ScanOptions, type SearchOptions, scanLogs, searchLogs } from './search/search-logs.ts';
 export { type LogGroup, logGroup, type RunOptions, Stats } from './select/log-group.ts';
 export { selectRows } from './select/select-rows.ts';
+export { LogTail, type TailFile } from './tail/log-tail.ts';

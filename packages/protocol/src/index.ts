@@ -64,6 +64,17 @@ export {
   pipelineStoreMethods,
 } from './pipelines/pipeline-store.ts';
 export {
+  type LabelPairs,
+  type LogEntryRow,
+  logEntryRows,
+  logFieldRows,
+  logLabelRows,
+  logPatternRows,
+  logStatsRows,
+  logStreamRows,
+  logValueRows,
+} from './query/logs/log-answers.ts';
+export {
   metricExemplarRows,
   metricLabelRows,
   metricMetadataRows,

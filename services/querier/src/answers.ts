@@ -9,8 +9,8 @@ export interface QueryRun {
   readonly signal: AbortSignal;
 }
 
-/** The kinds of tickets whose answers are complete before they are sent. SQL streams its rows. */
-type AnsweredKind = Exclude<Ticket['kind'], 'sql' | 'share' | 'write'>;
+/** The kinds of tickets whose answers are complete before they are sent. SQL and tails stream their rows. */
+type AnsweredKind = Exclude<Ticket['kind'], 'sql' | 'share' | 'write' | 'log_tail'>;
 
 export type Answers<Kinds extends AnsweredKind = AnsweredKind> = {
   readonly [Kind in Kinds]: (ticket: TicketOf<Kind>, run: QueryRun) => Promise<readonly RecordBatch[]>;
@@ -24,3 +24,12 @@ export function answerTicket(
   // TypeScript can't tell that the function which a ticket's kind selects takes that ticket.
   return answers[ticket.kind](ticket as never, run);
 }
+
+/** A tail has no time limit. It holds memory for queries only while it works. */
+export interface TailRun {
+  readonly signal: AbortSignal;
+  /** Runs one step of the tail with the limits of a query. */
+  asQuery<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T>;
+}
+
+export type Tail = (ticket: TicketOf<'log_tail'>, run: TailRun) => AsyncIterable<RecordBatch>;

@@ -13,6 +13,7 @@ import { FileAccess } from './files/file-access.ts';
 import { LocalFiles } from './files/local-files.ts';
 import { createFlightService } from './flight-service.ts';
 import { createQuerierProbes, type QuerierProbes } from './health.ts';
+import { logAnswers, logTail } from './logs/log-answers.ts';
 import { metricAnswers } from './metrics/metric-answers.ts';
 import { countSqlProcessEnds, createQuerierMetrics } from './metrics.ts';
 import type { Peers } from './peers.ts';
@@ -122,7 +123,9 @@ export function createEngine(
     limitChildren: (bytes) => sandboxes.limitGrowth(bytes),
   });
   memory.track('querier.trace-places', spans.placesMemory);
+  const logs = { reader, rowGroups, access, queryBytesMax: config.traceMemoryBytesMax };
   const answers = {
+    ...logAnswers(logs),
     ...traceAnswers({ config, reader, spans }),
     ...metricAnswers({ config, reader, rowGroups, store }),
   };
@@ -146,7 +149,17 @@ export function createEngine(
   return {
     probes,
     arrow,
-    service: createFlightService({ config, guard, answers, sql, metrics: counted, logger, probes, forClients }),
+    service: createFlightService({
+      config,
+      guard,
+      answers,
+      tail: logTail(logs),
+      sql,
+      metrics: counted,
+      logger,
+      probes,
+      forClients,
+    }),
     async close() {
       await sql.close();
       await duck.close();

@@ -10,10 +10,11 @@ import {
   planStatement,
   schemaText,
   type Ticket,
+  type TicketOf,
   ticketMessage,
 } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
-import { type Answers, answerTicket } from './answers.ts';
+import { type Answers, answerTicket, type Tail } from './answers.ts';
 import type { QuerierConfig } from './config.ts';
 import { problemsOf, type QuerierProbes } from './health.ts';
 import type { QuerierMetrics, QueryEnd } from './metrics.ts';
@@ -27,6 +28,7 @@ export interface FlightServiceOptions {
   readonly config: QuerierConfig;
   /** Answers the tickets of all query languages but SQL. */
   readonly answers: Answers;
+  readonly tail: Tail;
   readonly sql: SqlService;
   readonly guard: QueryGuard;
   readonly metrics: QuerierMetrics;
@@ -43,6 +45,7 @@ export function createFlightService(options: FlightServiceOptions): Partial<Flig
   return {
     doGet(bytes, { signal }) {
       const ticket = ticketMessage.parse(bytes);
+      if (ticket.kind === 'log_tail') return follow(options, ticket, signal);
       return queries.run(ticket, signal, (cancelled) => answer(options, ticket, cancelled));
     },
     async *doExchange(messages, { signal }) {
@@ -77,7 +80,7 @@ export function createFlightService(options: FlightServiceOptions): Partial<Flig
 
 async function* answer(
   options: FlightServiceOptions,
-  ticket: Ticket | ReceivedStep,
+  ticket: Exclude<Ticket, { kind: 'log_tail' }> | ReceivedStep,
   callSignal: AbortSignal,
 ): AsyncGenerator<FlightMessage> {
   const { config, answers, sql, metrics, logger } = options;
@@ -120,6 +123,41 @@ async function* answer(
   } finally {
     memory.close();
     ended(end);
+  }
+}
+
+async function* follow(
+  options: FlightServiceOptions,
+  ticket: TicketOf<'log_tail'>,
+  signal: AbortSignal,
+): AsyncGenerator<FlightMessage> {
+  const limit = { ms: options.config.queryTimeoutMs, setting: 'querier.queryTimeoutMs' };
+  async function asQuery<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const memory = new QueryMemory(options.guard);
+    const stop = new AbortController();
+    const abort = () => stop.abort();
+    const timer = setTimeout(() => stop.abort(tooLong(limit)), limit.ms);
+    signal.addEventListener('abort', abort);
+    try {
+      signal.throwIfAborted();
+      await memory.admit(stop.signal);
+      memory.allowEnding();
+      return await work(AbortSignal.any([stop.signal, memory.signal]));
+    } catch (error) {
+      throw memory.signal.reason ?? stop.signal.reason ?? error;
+    } finally {
+      signal.removeEventListener('abort', abort);
+      clearTimeout(timer);
+      memory.close();
+    }
+  }
+  try {
+    for await (const batch of options.tail(ticket, { signal, asQuery })) yield { schema: batch.schema, batch };
+  } catch (error) {
+    const told = toldError(options, error, signal);
+    if (told instanceof GrpcError) throw told;
+    options.logger.error({ err: error, kind: ticket.kind, tenant: ticket.tenant }, 'a query failed');
+    throw new GrpcError(Status.INTERNAL, failed);
   }
 }
 

@@ -56,6 +56,26 @@ export const routerConfig = defineConfig({
     .min(0)
     .default(100)
     .describe('Most exemplars of a series that a metrics query may ask for'),
+  logLinesMax: z
+    .number()
+    .int()
+    .positive()
+    .default(5000)
+    .describe('Largest number of lines that a LogQL query may ask for'),
+  logSeriesMax: z
+    .number()
+    .int()
+    .positive()
+    .default(500)
+    .describe(
+      'Most series in the answer to a LogQL metric query. A query with more is refused; Logs Drilldown gets some of them and a warning',
+    ),
+  tailsMax: z
+    .number()
+    .int()
+    .positive()
+    .default(20)
+    .describe('Most live tails of logs that a tenant may have on one router'),
   flightMessageBytesMax: z
     .number()
     .int()

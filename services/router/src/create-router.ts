@@ -20,6 +20,7 @@ import type { RouterConfig } from './config.ts';
 import { adminActions } from './flight/admin-actions.ts';
 import { createPublicFlight } from './flight/public-flight.ts';
 import { createHttpServer } from './http/http-server.ts';
+import { addLokiApi } from './loki/http-api.ts';
 import { addPipelineApi } from './pipelines/http-api.ts';
 import { addPrometheusApi } from './prometheus/http-api.ts';
 import { type QuerierSource, runAction } from './querier-pool.ts';
@@ -87,6 +88,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   addPrometheusApi(api, { config, source, requests, onError, notReady, version: programVersion });
   const acceptorFor = acceptorsOf(cluster);
   addSqlApi(api, { source, acceptorFor });
+  const loki = addLokiApi(api, { config, source, onError, version: programVersion });
   addTempoApi(api, {
     config,
     source,
@@ -108,6 +110,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     ...common,
     limits: { receiveMessageBytesMax: searchBytesMax, requestBytesMax: 64 * searchBytesMax },
     browserGuard: access.browserGuard,
+    webSockets: true,
     http1: (request, response) => api.routing(request, response),
   });
   addStreamingQuerier(httpServer, { config, source, access });
@@ -133,6 +136,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
 
   const close = async () => {
     removeCheck();
+    await loki.close();
     await Promise.all([httpServer.close(), flightServer.close()]);
     await cluster.close();
     await api.close();

@@ -34,6 +34,12 @@ data:
         jsonData:
           streamingEnabled: { search: true }
           nodeGraph: { enabled: true }
+          tracesToLogsV2:
+            datasourceUid: signaldb-loki
+            spanStartTimeShift: -1m
+            spanEndTimeShift: 1m
+            tags: [{ key: service.name, value: service_name }]
+            filterByTraceID: true
           serviceMap: { datasourceUid: signaldb-prometheus }
           {{- if $.Values.tls.enabled }}
           tlsAuthWithCACert: true
@@ -57,6 +63,35 @@ data:
           exemplarTraceIdDestinations:
             - { name: trace_id, datasourceUid: PC02973540999B129 }
             - { name: traceID, datasourceUid: PC02973540999B129 }
+          {{- if $.Values.tls.enabled }}
+          tlsAuthWithCACert: true
+          {{- end }}
+      - name: SignalDB logs
+        uid: signaldb-loki
+        type: loki
+        access: proxy
+        url: {{ ternary "https" "http" $.Values.tls.enabled }}://{{ include "signaldb.serviceHost" (dict "root" $ "component" "router") }}:3200
+        {{- if $.Values.auth.enabled }}
+        basicAuth: true
+        basicAuthUser: admin
+        {{- end }}
+        secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN, tlsCACert: $SIGNALDB_CA }
+        jsonData:
+          manageAlerts: false
+          # Links from a line to its trace, whose id is in the line's metadata or in its text.
+          derivedFields:
+            - name: trace_id
+              matcherType: label
+              matcherRegex: trace_id
+              datasourceUid: PC02973540999B129
+              url: $${__value.raw}
+              urlDisplayLabel: View trace
+            - name: Trace id in the line
+              matcherType: regex
+              matcherRegex: '[tT]race[_.-]?[iI][dD]"?[=:] ?"?([0-9a-f]{16,32})'
+              datasourceUid: PC02973540999B129
+              url: $${__value.raw}
+              urlDisplayLabel: View trace
           {{- if $.Values.tls.enabled }}
           tlsAuthWithCACert: true
           {{- end }}

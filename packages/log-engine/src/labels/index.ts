@@ -1,3 +1,4 @@
+export { cached } from './cached.ts';
 export { GroupLabels, labelsOfRows } from './group-labels.ts';
 export type { LabelColumn, LabelSet } from './label-column.ts';
 export type { RowLabels } from './row-labels.ts';

@@ -1,5 +1,6 @@
 // What a ticket of DoGet asks a querier for.
 import { type Content, requestMessage, variants } from '../message.ts';
+import { logTickets } from './logs/log-tickets.ts';
 import { metricTickets } from './metrics/metric-tickets.ts';
 import { sqlTickets } from './sql/sql-tickets.ts';
 import { traceTickets } from './traces/trace-tickets.ts';
@@ -8,6 +9,9 @@ import { traceTickets } from './traces/trace-tickets.ts';
 export const ticketKeyPurpose = 'querier tickets';
 
 /** Times are in nanoseconds since 1970. */
-export const ticketMessage = requestMessage('ticket', variants({ ...sqlTickets, ...traceTickets, ...metricTickets }));
+export const ticketMessage = requestMessage(
+  'ticket',
+  variants({ ...sqlTickets, ...traceTickets, ...metricTickets, ...logTickets }),
+);
 export type Ticket = Content<typeof ticketMessage>;
 export type TicketOf<K extends Ticket['kind']> = Extract<Ticket, { kind: K }>;

@@ -1,0 +1,184 @@
+// The fields of lines, for Logs Drilldown. Structured metadata comes from the columns, so none is missed. The fields
+// within lines come from a sample, because all lines would have to be parsed whole.
+
+import {
+  extractFields,
+  type LogEntry,
+  LogQLError,
+  type LogQuery,
+  mayChange,
+  parseBytes,
+  parseGoDuration,
+  parseLogQuery,
+  type RangeAggregation,
+} from '@signaldb/logql';
+import { GroupLabels, type LabelColumn } from '../labels/index.ts';
+import { evaluateMetric } from '../metric/evaluate-metric.ts';
+import { type ScanOptions, scanLogs, searchLogs } from '../search/search-logs.ts';
+import { ListMemory } from './list-memory.ts';
+
+export interface FieldOptions extends ScanOptions {
+  /** How many of the newest lines are parsed. */
+  readonly lineLimit: number;
+  /** The greatest number of fields, or of values. */
+  readonly limit: number;
+}
+
+export interface DetectedField {
+  readonly label: string;
+  readonly type: 'string' | 'int' | 'float' | 'boolean' | 'duration' | 'bytes';
+  readonly cardinality: number;
+  /** Empty for structured metadata. */
+  readonly parsers: readonly string[];
+  readonly jsonPath: readonly string[] | undefined;
+}
+
+/** Beyond this, the values of a field aren't counted, and its column isn't read any further. */
+const cardinalityMax = 1000;
+
+interface Field {
+  readonly values: Set<string>;
+  readonly parsers: Set<string>;
+  jsonPath?: readonly string[] | undefined;
+}
+
+/** The fields that were found, each with up to `valuesMax` values. */
+class Fields {
+  readonly byName = new Map<string, Field>();
+  readonly #valuesMax: number;
+  readonly #memory: ListMemory;
+
+  constructor(valuesMax: number, options: ScanOptions) {
+    this.#valuesMax = valuesMax;
+    this.#memory = new ListMemory(options);
+  }
+
+  isFull(name: string): boolean {
+    return (this.byName.get(name)?.values.size ?? 0) >= this.#valuesMax;
+  }
+
+  add(name: string, value: string): Field | undefined {
+    if (value === '' || name.startsWith('__error')) return undefined;
+    const field = this.byName.get(name) ?? { values: new Set(), parsers: new Set() };
+    this.byName.set(name, field);
+    if (!this.isFull(name) && !field.values.has(value)) {
+      this.#memory.add(value.length >> 2);
+      field.values.add(value);
+    }
+    return field;
+  }
+
+  addColumn(name: string, column: LabelColumn | undefined, rows: Uint32Array): void {
+    if (column === undefined) return;
+    const isSeen = new Uint8Array(column.count + 1);
+    for (const row of rows) {
+      const code = column.codes[row]!;
+      if (code === 0 || isSeen[code] === 1) continue;
+      isSeen[code] = 1;
+      this.add(name, column.text(code));
+      if (this.isFull(name)) return;
+    }
+  }
+
+  addEntry({ line, stream, metadata, parsed }: LogEntry): void {
+    for (const [name, value] of metadata) this.add(name, value);
+    const { parser, fields = [] } = extractFields(line) ?? {};
+    const extracted = new Set<string>();
+    for (const { name: key, value, path } of fields) {
+      const name = stream.has(key) || metadata.has(key) ? `${key}_extracted` : key;
+      extracted.add(name);
+      const field = this.add(name, parsed.get(name) ?? value);
+      field?.parsers.add(parser!);
+      if (field) field.jsonPath ??= path;
+    }
+    // The query's own stages have set the others.
+    for (const [name, value] of parsed)
+      if (!extracted.has(name)) this.add(name, value)?.parsers.add(parser ?? 'logfmt');
+  }
+}
+
+/** Whether the pipeline leaves structured metadata as it is stored. Parsers do. */
+const keepsMetadata = ({ stages }: LogQuery, name: string): boolean =>
+  !stages.some((stage) => ['drop', 'keep', 'label_format'].includes(stage.type) && mayChange(stage, name));
+
+async function sampleFields(query: LogQuery, valuesMax: number, options: FieldOptions): Promise<Fields> {
+  const fields = new Fields(valuesMax, options);
+  for (const entry of await searchLogs(query, { ...options, limit: options.lineLimit, direction: 'backward' }))
+    fields.addEntry(entry);
+  return fields;
+}
+
+/** The fields of the lines that pass a query, sorted by name. */
+export async function detectFields(query: LogQuery, options: FieldOptions): Promise<DetectedField[]> {
+  const fields = await sampleFields(query, cardinalityMax, options);
+  for await (const { group, rows } of scanLogs(query, options)) {
+    const labels = new GroupLabels(group.rows, options.signal);
+    for (const name of (await labels.names()).metadata) {
+      const hasRoom = fields.byName.has(name) ? !fields.isFull(name) : fields.byName.size < options.limit;
+      if (hasRoom && keepsMetadata(query, name)) fields.addColumn(name, await labels.metadata(name), rows);
+    }
+  }
+  return [...fields.byName]
+    .slice(0, options.limit)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([label, { values, parsers, jsonPath }]) => {
+      return { label, type: typeOf([...values]), cardinality: values.size, parsers: [...parsers].sort(), jsonPath };
+    });
+}
+
+const types: readonly (readonly [DetectedField['type'], (value: string) => boolean])[] = [
+  ['int', (value) => /^[+-]?\d{1,19}$/.test(value)],
+  ['float', (value) => /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d{1,3})?$/i.test(value)],
+  ['boolean', (value) => /^(?:true|false)$/i.test(value)],
+  ['duration', (value) => parseGoDuration(value) !== undefined],
+  ['bytes', (value) => parseBytes(value) !== undefined],
+];
+
+/** The first type that all values have. */
+const typeOf = (values: readonly string[]) => types.find(([, fits]) => values.every(fits))?.[0] ?? 'string';
+
+/** The values of a field in all lines that pass a query, sorted. Of more than `limit`, some are returned. */
+export async function detectFieldValues(query: LogQuery, name: string, options: FieldOptions): Promise<string[]> {
+  const fields = await sampleFields(query, options.limit, options);
+  const isParsed = (fields.byName.get(name)?.parsers.size ?? 0) > 0;
+  let isStored = false;
+  if (!isParsed && keepsMetadata(query, name)) {
+    for await (const { group, rows } of scanLogs(query, options)) {
+      const column = await new GroupLabels(group.rows, options.signal).label(name);
+      isStored ||= column !== undefined;
+      fields.addColumn(name, column, rows);
+      if (fields.isFull(name)) break;
+    }
+  }
+  if (!isStored && !fields.isFull(name))
+    for (const value of await parsedValues(query, name, options)) fields.add(name, value);
+  return [...(fields.byName.get(name)?.values ?? [])].sort();
+}
+
+/** Counts the lines by the field, which extracts nothing else from them. Empty if there are too many values for that. */
+async function parsedValues(query: LogQuery, name: string, options: FieldOptions): Promise<string[]> {
+  const { stages } = parseLogQuery('{a="b"} | json | logfmt | drop __error__, __error_details__');
+  const operand: RangeAggregation = {
+    ...{ type: 'range', operator: 'count_over_time', parameter: undefined, unwrap: undefined, grouping: undefined },
+    logs: { ...query, stages: [...query.stages, ...stages] },
+    rangeNs: options.endNs - options.startNs,
+    offsetNs: 0n,
+  };
+  const timeNs = options.endNs - 1n;
+  try {
+    const { series } = await evaluateMetric(
+      {
+        type: 'aggregation',
+        operator: 'sum',
+        parameter: undefined,
+        grouping: { without: false, names: [name] },
+        operand,
+      },
+      { ...options, startNs: timeNs, endNs: timeNs, stepNs: 0n, seriesMax: options.limit + 1, partial: true },
+    );
+    return series.map(({ labels }) => labels[1] ?? '');
+  } catch (error) {
+    if (error instanceof LogQLError && error.code === 'LIMIT') return [];
+    throw error;
+  }
+}

@@ -1,0 +1,38 @@
+// Sums by step, for volumes and patterns.
+
+import type { RowGroup } from '@signaldb/columns';
+
+/** For each row, the number of its step, counted from 1970. Steps are whole milliseconds. */
+export async function readSteps(
+  rows: RowGroup,
+  stepMs: number,
+  signal?: AbortSignal,
+): Promise<(row: number) => number> {
+  const { values, codes } = (await rows.read(['time'], signal)).get('time')!;
+  if (values.kind !== 'long') throw new Error('the column time of logs has no integers');
+  const { words } = values;
+  return (row) => {
+    const [low, high] = [words[2 * codes[row]!]! >>> 0, words[2 * codes[row]! + 1]!];
+    // 2^32 ns are 4294 ms and 967,296 ns. In two parts, the products are exact.
+    return Math.floor((high * 4294 + Math.floor((high * 967_296 + low) / 1e6)) / stepMs);
+  };
+}
+
+/** A sum for each step that has one. */
+export class Totals {
+  readonly #byStep = new Map<number, number>();
+  total = 0;
+
+  /** Returns whether the step is new. */
+  add(step: number, amount: number): boolean {
+    const before = this.#byStep.get(step);
+    this.#byStep.set(step, (before ?? 0) + amount);
+    this.total += amount;
+    return before === undefined;
+  }
+
+  samples(timeMsOf: (step: number) => number): { timesMs: Float64Array; values: Float64Array } {
+    const steps = Float64Array.from(this.#byStep.keys()).sort();
+    return { timesMs: steps.map(timeMsOf), values: steps.map((step) => this.#byStep.get(step)!) };
+  }
+}

@@ -1,0 +1,66 @@
+import { expect, test } from '@jest/globals';
+import { parseLogQuery } from '@signaldb/logql';
+import type { LogGroup } from '../select/log-group.ts';
+import { storeLines } from '../testing/store-lines.ts';
+import { LogTail, type TailFile } from './log-tail.ts';
+
+type File = TailFile & { readonly groups: readonly LogGroup[] };
+const { signal } = new AbortController();
+let files = 0;
+
+/** Lines such as `b7` have the time 7. Without a partition, the file isn't committed. */
+async function fileOf(lines: string, partition?: string): Promise<File> {
+  const entries = lines.split(' ').map((line) => [BigInt(line.slice(1)), line] as const);
+  const groups = await storeLines([{ labels: { app: 'shop' }, entries }], partition ? 'file' : 'batch');
+  return { id: `file ${++files}`, rows: entries.length, partition, groups };
+}
+
+function startTail(memoryBytesMax = 1 << 20) {
+  const tail = new LogTail<File>(parseLogQuery('{app="shop"} != "x"'), { memoryBytesMax });
+  const opened: File[] = [];
+  async function next(listing: File[], fails = false): Promise<string> {
+    opened.length = 0;
+    const found = await tail.advance(listing, signal, async (wanted) => {
+      if (fails) throw new Error('gone');
+      opened.push(...wanted);
+      return new Map(wanted.map((file) => [file, file.groups]));
+    });
+    const lines: string[] = [];
+    for (const rows of found)
+      for await (const entries of tail.entriesOf(rows, signal)) lines.push(...entries.map(({ line }) => line));
+    return lines.join(' ');
+  }
+  return { next, opened };
+}
+
+test('each line comes once while it moves from a batch to a compacted file, also if it is late or equal to another', async () => {
+  const { next, opened } = startTail();
+  const [old, first] = [await fileOf('a1 a2', 'h'), await fileOf('a5 x6')];
+  expect(await next([old, first])).toBe('');
+  expect(opened).toEqual([first]);
+  expect(await next([old, first, await fileOf('b7 b3 a5 x8')])).toBe('b3 a5 b7');
+  // The batches were joined with one that no listing had.
+  expect(await next([old, await fileOf('a5 x6 b7 b3 a5 x8 c4')])).toBe('c4');
+  const committed = await fileOf('a5 x6 b7 b3 a5 x8 c4 a5', 'h');
+  expect(await next([old, committed])).toBe('a5');
+  const compacted = await fileOf('a1 a2 a5 x6 b7 b3 a5 x8 c4 a5', 'h');
+  expect(await next([compacted])).toBe('');
+  expect(opened).toEqual([]);
+  // A line was committed and compacted between two listings.
+  expect(await next([await fileOf('a1 a2 a5 x6 b7 b3 a5 x8 c4 a5 d1', 'h')])).toBe('d1');
+  expect(await next([])).toBe('');
+});
+
+test('a listing that fails loses nothing, and lines that leave and return are not repeated', async () => {
+  const { next } = startTail();
+  await next([]);
+  const batch = await fileOf('a1');
+  await expect(next([batch], true)).rejects.toThrow('gone');
+  expect(await next([batch])).toBe('a1');
+  expect(await next([])).toBe('');
+  expect(await next([await fileOf('a1 a2')])).toBe('a2');
+});
+
+test('a tail that needs too much memory fails', async () => {
+  await expect(startTail(30).next([await fileOf('a1 a2')])).rejects.toMatchObject({ code: 'LIMIT' });
+});

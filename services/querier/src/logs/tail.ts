@@ -1,0 +1,105 @@
+// A tail lists the table again and again, behind the read barrier, and sends the lines that each listing adds.
+
+import { setTimeout } from 'node:timers/promises';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { LogTail, searchLogs, type TailFile } from '@signaldb/log-engine';
+import { parseLogQuery } from '@signaldb/logql';
+import type { TicketOf } from '@signaldb/protocol';
+import type { RecordBatch } from 'apache-arrow';
+import type { TailRun } from '../answers.ts';
+import { fileId, type TableFile } from '../files/table-file.ts';
+import { Outcome } from '../outcome.ts';
+import type { OpenTables } from '../tables/table-reader.ts';
+import { allTime, overlaps } from '../time-range.ts';
+import { entryBatches, toldError } from './answer-batches.ts';
+import type { LogContext } from './context.ts';
+import { openLogFiles } from './log-groups.ts';
+
+const pauseMsMin = 250;
+const pauseMsMax = 5000;
+/** A tail pauses this many times as long as it has worked, so that it takes a small share of the querier. */
+const pauseFactor = 4;
+/** A tail fails if it can't read all rows for this long, for example while a writer restarts. */
+const failureMsMax = 60_000;
+const passingFaults: readonly number[] = [Status.UNAVAILABLE, Status.NOT_FOUND, Status.RESOURCE_EXHAUSTED];
+
+const hourNs = 3_600_000_000_000n;
+const [firstHour, lastHour] = [2000, 2100].map((year) => BigInt(Date.UTC(year) / 3_600_000)) as [bigint, bigint];
+
+type ListedFile = TailFile & { readonly file: TableFile };
+
+function listedFile(file: TableFile): ListedFile {
+  const hour = (file.times.min ?? 0n) / hourNs;
+  const partition = hour >= firstHour && hour < lastHour ? String(hour) : 'other times';
+  return {
+    file,
+    id: fileId(file.source),
+    rows: file.rows,
+    partition: file.source.kind === 'object' ? partition : undefined,
+  };
+}
+
+/** Yields the answer to a tail, until the caller stops reading or the signal aborts. */
+export async function* tailLogs(
+  context: LogContext,
+  ticket: TicketOf<'log_tail'>,
+  run: TailRun,
+): AsyncIterable<RecordBatch> {
+  try {
+    yield* follow(context, ticket, run);
+  } catch (error) {
+    throw toldError(error);
+  }
+}
+
+async function* follow(
+  context: LogContext,
+  ticket: TicketOf<'log_tail'>,
+  { signal, asQuery }: TailRun,
+): AsyncIterable<RecordBatch> {
+  const { tenant, start: startNs, limit } = ticket;
+  const { reader, queryBytesMax: memoryBytesMax } = context;
+  const query = parseLogQuery(ticket.q);
+  const tail = new LogTail<ListedFile>(query, { memoryBytesMax });
+
+  /** Set-aside rows don't stop a tail: they count as new when they are put back. */
+  const withTable = <T>(work: (open: OpenTables, files: readonly TableFile[], signal: AbortSignal) => Promise<T>) =>
+    asQuery((signal) =>
+      reader.use({ tenant, tables: ['logs'], times: allTime, batches: true }, new Outcome(), (open) => {
+        const { files, reasons } = open.tables.get('logs')!;
+        if (reasons.length > 0)
+          throw new GrpcError(Status.UNAVAILABLE, `the tail would miss lines: ${reasons.join('; ')}`);
+        return work(open, files, signal);
+      }),
+    );
+
+  const advance = (open: OpenTables, files: readonly TableFile[], signal: AbortSignal) =>
+    tail.advance(files.map(listedFile), signal, async (listed) => {
+      const opened = await openLogFiles(context, open, { tenant, files: listed.map(({ file }) => file), signal });
+      return new Map(listed.map((each) => [each, opened.get(each.file)!]));
+    });
+
+  // The first lines and the start of the tail come from one listing, so that no line falls between them.
+  const newest = await withTable(async (open, files, signal) => {
+    const recent = files.filter(({ times }) => overlaps(times, { min: startNs }));
+    const groups = [...(await openLogFiles(context, open, { tenant, files: recent, signal })).values()].flat();
+    const range = { startNs, endNs: 2n ** 63n - 1n };
+    const entries = await searchLogs(query, { ...range, groups, signal, memoryBytesMax, limit, direction: 'backward' });
+    await advance(open, files, signal);
+    return entries;
+  });
+  yield* entryBatches(newest.reverse());
+
+  for (let workedMs = 0, succeededAt = performance.now(); ; ) {
+    await setTimeout(Math.min(pauseMsMax, Math.max(pauseMsMin, pauseFactor * workedMs)), undefined, { signal });
+    const began = performance.now();
+    const found = await withTable(advance).catch((error: unknown) => {
+      const mayPass = error instanceof GrpcError && passingFaults.includes(error.code);
+      if (!mayPass || performance.now() - succeededAt > failureMsMax) throw error;
+    });
+    workedMs = performance.now() - began;
+    if (found === undefined) continue;
+    for (const rows of found) for await (const entries of tail.entriesOf(rows, signal)) yield* entryBatches(entries);
+    succeededAt = performance.now();
+  }
+}

@@ -1,0 +1,101 @@
+// Loki's HTTP API, for Grafana's data source, Logs Drilldown and logcli.
+import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { QueryRouteOptions } from '../http/request.ts';
+import type { endpoints } from './endpoints.ts';
+import type { Tails } from './tails.ts';
+
+export interface LokiApiOptions extends QueryRouteOptions {
+  readonly version: string;
+  /** Called with internal errors, whose messages clients don't get. */
+  readonly onError: (error: unknown, url: string) => void;
+}
+
+/** Clients enable features by Loki's version. This is the one whose language and API the router supports. */
+const lokiVersion = '3.7.0';
+/** The size limit of a form. A query with a variable of some thousand values fits. */
+const formBytesMax = 1 << 20;
+
+const paths: readonly (keyof typeof endpoints)[] = [
+  ...(['query', 'query_range', 'labels', 'label', 'label/:name/values', 'series', 'format_query', 'patterns'] as const),
+  ...(['index/stats', 'index/volume', 'index/volume_range'] as const),
+  ...(['detected_labels', 'detected_fields', 'detected_field/:name/values'] as const),
+];
+
+const sendText = (reply: FastifyReply, status: number, text: string) =>
+  reply.code(status).type('text/plain; charset=utf-8').send(text);
+
+/** Adds the API under `/loki/api/v1`. The result ends the tails, which would keep the server from closing. */
+export function addLokiApi(app: FastifyInstance, options: LokiApiOptions): { close(): Promise<void> } {
+  let tails: Promise<Tails> | undefined;
+  for (const url of ['/loki/api/v1/push', '/otlp/v1/logs']) {
+    const advice = `this is the port for queries. Send lines to ${url} on the acceptor's port for OTLP over HTTP (4318 by default)`;
+    // The hook answers before the body is read, whatever its type and size are.
+    const refuse = async (_: unknown, reply: FastifyReply) => sendText(reply, 404, advice);
+    app.post(url, { onRequest: refuse }, refuse);
+  }
+  void app.register(
+    async (api) => {
+      addQueries(api, options);
+      addFacts(api, options);
+      api.get('/tail', async (request, reply) => {
+        tails ??= import('./tails.ts').then(({ Tails }) => new Tails(options));
+        await (await tails).serve(request, reply);
+      });
+      api.setNotFoundHandler((request, reply) =>
+        sendText(
+          reply,
+          404,
+          `there is no ${request.method} ${request.url.split('?')[0]}; docs/loki-api.md lists the addresses`,
+        ),
+      );
+    },
+    { prefix: '/loki/api/v1' },
+  );
+  return { close: async () => (await tails)?.close() };
+}
+
+function addQueries(api: FastifyInstance, options: QueryRouteOptions): void {
+  const asText = { parseAs: 'string', bodyLimit: formBytesMax } as const;
+  api.removeAllContentTypeParsers();
+  api.addContentTypeParser('application/x-www-form-urlencoded', asText, (_, body, done) => done(null, body));
+  // Like Loki, ignore other bodies: the parameters may be in the URL.
+  api.addContentTypeParser('*', asText, (_, __, done) => done(null, undefined));
+  // The parser is loaded with the first request, because many installations have no logs.
+  let loaded: typeof import('./endpoints.ts') | undefined;
+  for (const path of paths) {
+    api.route({
+      method: ['GET', 'POST'],
+      url: `/${path}`,
+      async handler(request, reply) {
+        loaded ??= await import('./endpoints.ts');
+        const json = await loaded.endpoints[path](new loaded.Call(request, reply, options));
+        return reply.type('application/json; charset=utf-8').send(json);
+      },
+    });
+  }
+}
+
+function addFacts(api: FastifyInstance, { config, version: own }: LokiApiOptions): void {
+  const version = `${lokiVersion}+signaldb.${own}`;
+  api.get('/status/buildinfo', async () => ({
+    version,
+    revision: '',
+    branch: '',
+    buildUser: '',
+    buildDate: '',
+    goVersion: '',
+  }));
+  // A duration of 0 is no limit. Drilldown uses the retention only to refuse older ranges, and queries of those work here.
+  const limits = {
+    ...{
+      volume_enabled: true,
+      discover_log_levels: true,
+      pattern_persistence_enabled: true,
+      metric_aggregation_enabled: false,
+    },
+    ...{ max_entries_limit_per_query: config.logLinesMax, max_query_series: config.logSeriesMax },
+    ...{ query_timeout: `${Math.ceil(config.queryTimeoutMs / 1000)}s`, max_query_bytes_read: '0B' },
+    ...{ max_query_length: '0s', max_query_lookback: '0s', max_query_range: '0s', retention_period: '0s' },
+  };
+  api.get('/drilldown-limits', async () => ({ limits, pattern_ingester_enabled: true, version }));
+}
