@@ -18,13 +18,14 @@ const idLengthMin = 16;
 const idGramLength = 8;
 const idWindow = idLengthMin - idGramLength + 1;
 
+// The classes of a byte are bits in different bytes of a number, so that it can hold the classes of eight bytes.
 const isId = 1;
-const isLetter = 2;
+const isLetter = 1 << 8;
 /** A letter that isn't a hexadecimal digit. Four letters need one of them, or else ids would fill the filter of words. */
-const isBeyondHex = 4;
-const isBeyondAscii = 8;
+const isBeyondHex = 1 << 16;
+const isBeyondAscii = 1 << 24;
 
-const classes = Uint8Array.from({ length: 256 }, (_, byte) => {
+const classes = Int32Array.from({ length: 256 }, (_, byte) => {
   const character = String.fromCharCode(byte);
   if (byte >= 0x80) return isLetter | isBeyondHex | isBeyondAscii;
   if (/[g-z]/i.test(character)) return isId | isLetter | isBeyondHex;
@@ -33,9 +34,6 @@ const classes = Uint8Array.from({ length: 256 }, (_, byte) => {
 });
 
 const smallLetters = Uint8Array.from({ length: 256 }, (_, byte) => (byte >= 0x41 && byte <= 0x5a ? byte | 0x20 : byte));
-
-/** For each byte, its small letter and, in the lower eight bits, its class. */
-const entries = Int32Array.from(classes, (own, byte) => (smallLetters[byte]! << 8) | own);
 
 const shortFolded = new Uint8Array(16 << 10);
 
@@ -53,32 +51,63 @@ export function addTextKeys(keys: TextKeys, bytes: Uint8Array, start: number, en
   addKeys(keys, folded, 0, length, 0);
 }
 
-/** Text is taken in pieces of this size. */
-const grams = new Int32Array(4096);
+/** The classes of up to eight bytes. The bits of the first byte are the lowest. */
+function classesAt(bytes: Uint8Array, at: number, end: number): number {
+  if (at + 8 <= end)
+    return (
+      classes[bytes[at]!]! |
+      (classes[bytes[at + 1]!]! << 1) |
+      (classes[bytes[at + 2]!]! << 2) |
+      (classes[bytes[at + 3]!]! << 3) |
+      (classes[bytes[at + 4]!]! << 4) |
+      (classes[bytes[at + 5]!]! << 5) |
+      (classes[bytes[at + 6]!]! << 6) |
+      (classes[bytes[at + 7]!]! << 7)
+    );
+  let all = 0;
+  for (let i = 0; at + i < end; i++) all |= classes[bytes[at + i]!]! << i;
+  return all;
+}
 
-/** Adds the keys of text with one byte for each character. Returns false if a byte has the class `stopAt`. */
+const lowestBit = (bits: number): number => 31 - Math.clz32(bits & (0 - bits));
+
+/**
+ * Adds the keys of text with one byte for each character. Returns false if a byte has the class `stopAt`. It takes eight
+ * bytes at a time, because this is a large part of the CPU time of ingest.
+ */
 function addKeys({ words, ids }: TextKeys, bytes: Uint8Array, start: number, end: number, stopAt: number): boolean {
-  let gram = 0;
-  /** The classes of the last four bytes. */
-  let recent = 0;
-  let seen = 0;
+  const stopBits = Math.imul(stopAt, 255);
+  // A bit for each of these eight bytes, above three bits for those before them.
+  let letters = 0;
+  let beyondHex = 0;
   let idLength = 0;
-  for (let from = start; from < end; from += grams.length) {
-    const to = Math.min(end, from + grams.length);
-    let count = 0;
-    for (let at = from; at < to; at++) {
-      const entry = entries[bytes[at]!]!;
-      gram = (gram << 8) | (entry >> 8);
-      recent = (recent << 8) | (entry & 255);
-      seen |= entry;
-      // Counts four letters of which one is beyond hex. A branch would be mispredicted at each word.
-      grams[count] = gram;
-      count += (((~recent & 0x02020202) - 1) & (0 - (recent & 0x04040404))) >>> 31;
-      if (idLength >= idLengthMin && (entry & isId) === 0) addIdKeys(ids, bytes, at - idLength, at);
-      idLength = (idLength + 1) & (0 - (entry & isId));
+  for (let at = start; at < end; at += 8) {
+    const all = classesAt(bytes, at, end);
+    if ((all & stopBits) !== 0) return false;
+    letters = (letters >> 8) | (((all >> 8) & 255) << 3);
+    beyondHex = (beyondHex >> 8) | (((all >> 16) & 255) << 3);
+    const pairs = letters & (letters >> 1);
+    const inPairs = beyondHex | (beyondHex >> 1);
+    let starts = pairs & (pairs >> 2) & (inPairs | (inPairs >> 2));
+    for (let gram = 0, next = -1; starts !== 0; starts &= starts - 1) {
+      const first = at - 3 + lowestBit(starts);
+      if (first !== next)
+        gram =
+          (smallLetters[bytes[first]!]! << 16) |
+          (smallLetters[bytes[first + 1]!]! << 8) |
+          smallLetters[bytes[first + 2]!]!;
+      gram = (gram << 8) | smallLetters[bytes[first + 3]!]!;
+      next = first + 1;
+      words.add(gram);
     }
-    if ((seen & stopAt) !== 0) return false;
-    for (let i = 0; i < count; i++) words.add(grams[i]!);
+    const others = ~all & 255;
+    if (others === 0) {
+      idLength += 8;
+      continue;
+    }
+    const idEnd = at + lowestBit(others);
+    if (idEnd - at + idLength >= idLengthMin) addIdKeys(ids, bytes, at - idLength, idEnd);
+    idLength = Math.clz32(others) - 24;
   }
   if (idLength >= idLengthMin) addIdKeys(ids, bytes, end - idLength, end);
   return true;

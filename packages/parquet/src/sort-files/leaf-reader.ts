@@ -71,18 +71,19 @@ export class LeafReader {
       return { column, count: rows.length, positions: pick(all, rows, this.#gathered.subarray(0, rows.length)) };
     }
     this.#starts ??= this.#findStarts();
+    if (!isInList) return this.#gatherNullable(rows, this.#starts.values);
     const { levels, values } = this.#starts;
     let count = 0;
     for (let i = 0; i < rows.length; i++) count += levels[rows[i]! + 1]! - levels[rows[i]!]!;
     const definition = new Uint8Array(count);
-    const repetition = new Uint8Array(isInList ? count : 0);
+    const repetition = new Uint8Array(count);
     const positions = new Int32Array(count);
     let present = 0;
     for (let i = 0, to = 0; i < rows.length; i++) {
       const row = rows[i]!;
       for (let level = levels[row]!; level < levels[row + 1]!; level++, to++) {
         definition[to] = this.#definition[level]!;
-        if (isInList) repetition[to] = this.#repetition[level]!;
+        repetition[to] = this.#repetition[level]!;
       }
       for (let value = values[row]!; value < values[row + 1]!; value++) positions[present++] = all[value]!;
     }
@@ -90,7 +91,28 @@ export class LeafReader {
       column,
       count,
       ...(present < count && { definition }),
-      ...(isInList && { repetition }),
+      repetition,
+      positions: positions.subarray(0, present),
+    };
+  }
+
+  #gatherNullable(rows: Int32Array, values: Int32Array): LeafValues {
+    const { maxDefinition } = this.#leaf;
+    const levels = this.#definition;
+    const all = this.#positions;
+    const definition = new Uint8Array(rows.length);
+    this.#gathered = withRoom(this.#gathered, rows.length);
+    const positions = this.#gathered;
+    let present = 0;
+    for (let i = 0; i < rows.length; i++) {
+      const row = rows[i]!;
+      definition[i] = levels[row]!;
+      if (levels[row] === maxDefinition) positions[present++] = all[values[row]!]!;
+    }
+    return {
+      column: this.#pool.column,
+      count: rows.length,
+      ...(present < rows.length && { definition }),
       positions: positions.subarray(0, present),
     };
   }
