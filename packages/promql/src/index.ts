@@ -14,7 +14,7 @@ export type { Matcher } from './parse/matcher.ts';
 export { parseQuery, parseSelector } from './parse/parse.ts';
 export { formatQuery, selectorsIn } from './print/format-query.ts';
 export { syntaxTreeOf } from './print/syntax-tree.ts';
-export { aggregate, aggregateQuantile, aggregateTop, countValues } from './vector/aggregate.ts';
+export { aggregate, aggregateTop, countValues } from './vector/aggregate.ts';
 export { negate, scalarWithScalar, setOperation, vectorWithScalar, vectorWithVector } from './vector/binary.ts';
 export { Frame, type Grid, SampleMemory } from './vector/frame.ts';
 export { compareLabels, type Labels, labelsFrom, labelValue, withLabel } from './vector/labels.ts';

@@ -15,14 +15,15 @@ import type {
   StringLiteral,
   Subquery,
 } from '../parse/ast.ts';
-import { aggregate, aggregateQuantile, aggregateTop, countValues } from '../vector/aggregate.ts';
+import { aggregateInParts, countValues, quantileInParts, topInParts } from '../vector/aggregate.ts';
 import { annotations } from '../vector/annotations.ts';
-import { negate, scalarWithScalar, setOperation, vectorWithScalar, vectorWithVector } from '../vector/binary.ts';
+import { negate, scalarWithScalar, setOperation, withScalarInParts, withVectorInParts } from '../vector/binary.ts';
 import { canFold, Fold } from '../vector/fold.ts';
 import { type Frame, type Grid, sizeOf } from '../vector/frame.ts';
 import { metricName } from '../vector/labels.ts';
 import { dropNames, duplicateLabelsError } from '../vector/relabel.ts';
 import { FLOAT, HISTOGRAM, hasSamples, NONE, type Scalar, type Series, type Vector } from '../vector/series.ts';
+import { workOf, workPerHistogram } from '../vector/work.ts';
 import {
   type HistogramUse,
   lastTimeMs,
@@ -32,7 +33,7 @@ import {
   shiftedGrid,
   withoutStale,
 } from './select.ts';
-import { samplesPerPause, workOf, workPerHistogram } from './session.ts';
+import { samplesPerPause } from './session.ts';
 
 const subqueryStepMsDefault = 60_000;
 
@@ -92,10 +93,10 @@ async function evaluateBinary(scope: Scope, frame: Frame, node: Binary): Promise
   if (isSetOperator(operator)) return setOperation(frame, operator, matching, left as Vector, right as Vector);
   const operation = { operator, bool };
   if (Array.isArray(left)) {
-    if (Array.isArray(right)) return vectorWithVector(frame, operation, matching, left, right);
-    return vectorWithScalar(frame, operation, left, right, 'right');
+    if (Array.isArray(right)) return scope.session.run(withVectorInParts(frame, operation, matching, left, right));
+    return scope.session.run(withScalarInParts(frame, operation, left, right, 'right'));
   }
-  if (Array.isArray(right)) return vectorWithScalar(frame, operation, right, left, 'left');
+  if (Array.isArray(right)) return scope.session.run(withScalarInParts(frame, operation, right, left, 'left'));
   return scalarWithScalar(frame, operator, left, right);
 }
 
@@ -106,7 +107,7 @@ async function evaluateAggregate(scope: Scope, { operator, grouping, parameter, 
     await (operand.kind === 'call'
       ? evaluateCall(scope, operand, fold)
       : selectInstant(scope, operand, 'values', fold));
-    return fold.finish();
+    return scope.session.run(fold.finish());
   }
   const vector = await evaluateVector(scope, operand);
   switch (operator) {
@@ -116,12 +117,14 @@ async function evaluateAggregate(scope: Scope, { operator, grouping, parameter, 
       return countValues(frame, label, grouping, vector);
     }
     case 'quantile':
-      return aggregateQuantile(frame, await evaluateScalar(scope, parameter!), grouping, vector, parameter!.start);
+      return scope.session.run(
+        quantileInParts(frame, await evaluateScalar(scope, parameter!), grouping, vector, parameter!.start),
+      );
     case 'topk':
     case 'bottomk':
-      return aggregateTop(frame, operator, await evaluateScalar(scope, parameter!), grouping, vector);
+      return scope.session.run(topInParts(frame, operator, await evaluateScalar(scope, parameter!), grouping, vector));
     default:
-      return aggregate(frame, operator, grouping, vector);
+      return scope.session.run(aggregateInParts(frame, operator, grouping, vector));
   }
 }
 

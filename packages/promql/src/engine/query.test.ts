@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import type { SampledSeries } from '../functions/range.ts';
 import { MemorySource } from '../testing/memory-source.ts';
 import { instantQuery, rangeQuery } from './query.ts';
 
@@ -100,5 +101,29 @@ describe('a long computation on one series', () => {
     const pause = async () => controller.abort(new Error('too slow'));
     const options = { source: new MemorySource(), pause, signal: controller.signal };
     await expect(rangeQuery(query, seconds, options)).rejects.toThrow('too slow');
+  });
+});
+
+describe('an aggregation', () => {
+  it.each(['sum', 'avg', 'min', 'max', 'count', 'group'])(
+    '%s holds only its groups, not its series',
+    async (operator) => {
+      const source = createSource();
+      const limits = { samplesMax: 80 };
+      // The multiplication makes the evaluator compute all series first.
+      const whole = `${operator} by (__name__) (rate(load[1m]) * 1)`;
+      await expect(rangeQuery(whole, range, { source, limits })).rejects.toMatchObject({ limit: 'samplesMax' });
+      const { series } = (await rangeQuery(whole, range, { source })) as { series: readonly SampledSeries[] };
+      const folded = await rangeQuery(`${operator} by (__name__) (rate(load[1m]))`, range, { source, limits });
+      expect(folded).toMatchObject({ series: [{ labels: [], values: series[0]!.values }] });
+    },
+  );
+
+  it.each(['quantile(0.5, load)', 'topk(1, load)', 'stddev(load)'])('%s pauses between its steps', async (query) => {
+    let pauses = 0;
+    const pause = async () => void pauses++;
+    await rangeQuery(query, { ...range, stepMs: 10 }, { source: createSource(), pause });
+    // Reading the series alone is too little work for a pause.
+    expect(pauses).toBeGreaterThan(0);
   });
 });

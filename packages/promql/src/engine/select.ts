@@ -7,7 +7,8 @@ import type { InstantSelector, RangeSelector, TimeShift } from '../parse/ast.ts'
 import type { Fold } from '../vector/fold.ts';
 import { type Frame, type Grid, sizeOf } from '../vector/frame.ts';
 import { FLOAT, hasSamples, type Series, type Vector } from '../vector/series.ts';
-import { type Session, workOf } from './session.ts';
+import { workOf } from '../vector/work.ts';
+import type { Session } from './session.ts';
 import type { StoredSeries } from './source.ts';
 
 /** What the operators above an expression use of its histograms: only counts and sums, or also buckets. */

@@ -2,7 +2,8 @@
 import { PromQLError, positionIn } from '../errors.ts';
 import type { Annotation } from '../vector/annotations.ts';
 import { Frame, type Grid, SampleMemory } from '../vector/frame.ts';
-import type { SeriesSource, StoredSeries } from './source.ts';
+import type { Work } from '../vector/work.ts';
+import type { SeriesSource } from './source.ts';
 
 /** The limits of one query. */
 export interface Limits {
@@ -31,15 +32,6 @@ export interface QueryOptions {
 const defaultLimits: Limits = { samplesMax: 50_000_000, seriesMax: 1_000_000, stepsMax: 11_000 };
 /** The number of samples that are processed between two pauses. */
 export const samplesPerPause = 1_000_000;
-/** A histogram takes about as long as this many floats. */
-export const workPerHistogram = 32;
-/** The same for the labels and arrays of a series. */
-const workPerSeries = 100;
-
-/** What processing some samples of a series counts for. */
-export const workOf = ({ histograms }: Pick<StoredSeries, 'histograms'>, samples: number): number =>
-  workPerSeries + samples * (histograms ? workPerHistogram : 1);
-
 /** The greatest number of warnings in a result, and of infos. */
 const annotationsMax = 10;
 
@@ -97,6 +89,15 @@ export class Session {
   recordWork(samples: number): boolean {
     this.#work += samples;
     return this.#work >= samplesPerPause;
+  }
+
+  /** Runs a computation, with pauses. */
+  async run<Result>(work: Work<Result>): Promise<Result> {
+    for (;;) {
+      const { done, value } = work.next();
+      if (done) return value;
+      if (this.recordWork(value)) await this.pause();
+    }
   }
 
   /** Lets other work run, and throws if the query was aborted. */

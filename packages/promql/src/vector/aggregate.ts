@@ -33,8 +33,12 @@ import {
   sampleAt,
   type Vector,
 } from './series.ts';
+import { atOnce, type Work, workPerHistogram } from './work.ts';
 
 const statistics = { sum: sumOf, avg: meanOf, min: minOf, max: maxOf, stddev: deviationOf, stdvar: varianceOf };
+
+/** Reading one step of many series misses the processor's cache, and quantiles sort the values. */
+const workPerMember = 8;
 
 const groupsOf = (vector: Vector, grouping: Grouping): Group[] => [...groupBy(vector, groupLabels(grouping)).values()];
 
@@ -61,11 +65,11 @@ export function checkQuantiles(frame: Frame, quantiles: Scalar, offset?: number)
 }
 
 /** Gives each group one sample a step, from the first `count` floats and the histograms that its members have there. */
-function reduceGroup(
+function* reduceGroup(
   frame: Frame,
   { labels, members }: Group,
   reduce: (floats: Float64Array, count: number, histograms: Histogram[], step: number) => Sample | undefined,
-): Series {
+): Work<Series> {
   const result = frame.series(labels);
   const floats = new Float64Array(members.length);
   for (let step = 0; step < frame.steps; step++) {
@@ -77,12 +81,13 @@ function reduceGroup(
       else if (kind === HISTOGRAM) histograms.push(member.histograms![step]!);
     }
     if (count + histograms.length > 0) frame.set(result, step, reduce(floats, count, histograms, step));
+    yield workPerMember * members.length + workPerHistogram * histograms.length;
   }
   return result;
 }
 
 /** The most common aggregation. It reads one series after the other, which suits the processor's cache. */
-function sumFloats(frame: Frame, { labels, members }: Group, errors: Float64Array): Series {
+function* sumFloats(frame: Frame, { labels, members }: Group, errors: Float64Array): Work<Series> {
   const result = frame.series(labels);
   const { kinds: present, values: sums } = result;
   errors.fill(0);
@@ -96,13 +101,20 @@ function sumFloats(frame: Frame, { labels, members }: Group, errors: Float64Arra
     }
   }
   for (let step = 0; step < sums.length; step++) sums[step]! += errors[step]!;
+  yield members.length * frame.steps;
   return result;
 }
 
+function* mapGroups(groups: readonly Group[], compute: (group: Group) => Work<Series>): Work<Vector> {
+  const results: Vector = [];
+  for (const group of groups) results.push(yield* compute(group));
+  return results.filter(hasSamples);
+}
+
 /** Evaluates an aggregation without a parameter, such as `sum`. */
-export function aggregate(frame: Frame, operator: Reduction, grouping: Grouping, vector: Vector): Vector {
+export function aggregateInParts(frame: Frame, operator: Reduction, grouping: Grouping, vector: Vector): Work<Vector> {
   const errors = new Float64Array(frame.steps);
-  const results = groupsOf(vector, grouping).map((group) => {
+  return mapGroups(groupsOf(vector, grouping), (group) => {
     if (operator === 'sum' && !group.members.some(({ histograms }) => histograms))
       return sumFloats(frame, group, errors);
     if (operator === 'group') return reduceGroup(frame, group, () => 1);
@@ -120,25 +132,23 @@ export function aggregate(frame: Frame, operator: Reduction, grouping: Grouping,
       return undefined;
     });
   });
-  return results.filter(hasSamples);
 }
 
 /** Evaluates `quantile`, whose parameter is at `offset` in the query. */
-export function aggregateQuantile(
+export function quantileInParts(
   frame: Frame,
   quantiles: Scalar,
   grouping: Grouping,
   vector: Vector,
   offset?: number,
-): Vector {
+): Work<Vector> {
   checkQuantiles(frame, quantiles, offset);
-  const results = groupsOf(vector, grouping).map((group) =>
+  return mapGroups(groupsOf(vector, grouping), (group) =>
     reduceGroup(frame, group, (floats, count, histograms, step) => {
       if (histograms.length > 0) frame.annotate(annotations.ignoredInGroup('quantile'));
       return count > 0 ? quantileOf(quantiles[step]!, floats, 0, count) : undefined;
     }),
   );
-  return results.filter(hasSamples);
 }
 
 /** Orders floats, ascending for the direction 1 and descending for -1. NaN is always last. */
@@ -166,13 +176,13 @@ function keepFirst(members: Series[], step: number, size: number, direction: 1 |
 }
 
 /** Evaluates `topk` and `bottomk`. With a single step, each group's series are in the order of their values. */
-export function aggregateTop(
+export function* topInParts(
   frame: Frame,
   operator: 'topk' | 'bottomk',
   sizes: Scalar,
   grouping: Grouping,
   vector: Vector,
-): Vector {
+): Work<Vector> {
   if (sizes.every((size) => size < 1)) return [];
   if (sizes.some(Number.isNaN)) throw new PromQLError('EXECUTION', 'Parameter value is NaN');
   if (sizes.some((size) => Math.abs(size) >= 2 ** 63))
@@ -183,6 +193,7 @@ export function aggregateTop(
     for (let step = 0; step < frame.steps; step++) {
       const size = Math.max(0, Math.trunc(sizes[step]!));
       for (const series of keepFirst(members, step, size, operator === 'topk' ? -1 : 1)) results.add(series);
+      yield workPerMember * members.length;
     }
   }
   return [...results];
@@ -211,3 +222,8 @@ export function countValues(frame: Frame, label: string, grouping: Grouping, vec
   }
   return [...results.values()];
 }
+
+/** `aggregateInParts` without pauses. */
+export const aggregate = atOnce(aggregateInParts);
+/** `topInParts` without pauses. */
+export const aggregateTop = atOnce(topInParts);

@@ -28,6 +28,7 @@ import {
   stepsWithSamples,
   type Vector,
 } from './series.ts';
+import { atOnce, type Work, workOf } from './work.ts';
 
 /** An operator with its modifier `bool`. */
 export interface Operation {
@@ -64,13 +65,13 @@ export function scalarWithScalar(frame: Frame, operator: SampleOperator, left: S
 }
 
 /** Applies an operator to a vector and a scalar, which is on the given side. */
-export function vectorWithScalar(
+export function* withScalarInParts(
   frame: Frame,
   operation: Operation,
   vector: Vector,
   scalar: Scalar,
   scalarSide: 'left' | 'right',
-): Vector {
+): Work<Vector> {
   const apply = sampleOperation(frame, operation.operator);
   for (const series of vector) {
     for (let step = 0; step < frame.steps; step++) {
@@ -79,6 +80,7 @@ export function vectorWithScalar(
       const outcome = scalarSide === 'left' ? apply(scalar[step]!, sample) : apply(sample, scalar[step]!);
       frame.set(series, step, resultOf(outcome, operation.bool, sample));
     }
+    yield workOf(series, frame.steps);
   }
   return dropsName(operation) ? dropNames(frame, vector) : vector.filter(hasSamples);
 }
@@ -145,13 +147,13 @@ function multipleMatchesError({ many }: Matching, labels: Labels): PromQLError {
 }
 
 /** Applies an operator to the matching series of two vectors. */
-export function vectorWithVector(
+export function* withVectorInParts(
   frame: Frame,
   operation: Operation,
   matching: Matching,
   left: Vector,
   right: Vector,
-): Vector {
+): Work<Vector> {
   const isSwapped = matching.many === 'right';
   const [many, one] = isSwapped ? [right, left] : [left, right];
   const apply = sampleOperation(frame, operation.operator);
@@ -160,7 +162,7 @@ export function vectorWithVector(
   const manySteps = stepsWithSamples(many, frame.steps);
   const resultsOf = new Map<Series, Map<string, Series>>();
 
-  const pair = ({ labels, members }: Group, partners: readonly (Series | undefined)[]): void => {
+  function* pair({ labels, members }: Group, partners: readonly (Series | undefined)[]): Work<void> {
     // The steps that already have a match, for each label set of the result, or for the whole group if it is one to one.
     const matchedSteps = new Map<string, Uint8Array>();
     for (const series of members) {
@@ -189,14 +191,20 @@ export function vectorWithVector(
         if (matched && matched[step]!++ > 0) throw multipleMatchesError(matching, labels);
         frame.set(result, step, resultOf(outcome, operation.bool, first));
       }
+      yield workOf(series, frame.steps);
     }
-  };
+  }
 
   for (const [key, group] of groupBy(one, labelsOf)) {
     const partners = partnersByStep(group, manySteps, isSwapped ? 'left' : 'right');
     const matches = manyGroups.get(key);
-    if (matches) pair(matches, partners);
+    if (matches) yield* pair(matches, partners);
   }
   // The results keep the order of their series, which `sort` or `topk` may have set.
   return mergeEqual(frame, many.flatMap((series) => [...(resultsOf.get(series)?.values() ?? [])]).filter(hasSamples));
 }
+
+/** `withScalarInParts` without pauses. */
+export const vectorWithScalar = atOnce(withScalarInParts);
+/** `withVectorInParts` without pauses. */
+export const vectorWithVector = atOnce(withVectorInParts);

@@ -1,9 +1,10 @@
 // Aggregations that take one series at a time. Their memory grows with the groups, not with the series.
 import type { Aggregation, Grouping } from '../operators.ts';
-import { aggregate } from './aggregate.ts';
+import { aggregateInParts } from './aggregate.ts';
 import type { Frame } from './frame.ts';
 import { groupLabels, type Labels, labelsKey, labelValue, withoutName } from './labels.ts';
 import { FLOAT, hasSamples, NONE, type Series, type Vector } from './series.ts';
+import type { Work } from './work.ts';
 
 const operators = ['sum', 'avg', 'min', 'max', 'count', 'group'] as const;
 type FoldedOperator = (typeof operators)[number];
@@ -120,7 +121,7 @@ export class Fold {
     this.#spare = undefined;
   }
 
-  finish(): Vector {
+  *finish(): Work<Vector> {
     for (const { result, errors, counts, scaledSums } of this.#groups) {
       const { values } = result;
       if (this.#operator === 'group') values.fill(1);
@@ -132,7 +133,7 @@ export class Fold {
     }
     const floats = this.#groups.map(({ result }) => result).filter(hasSamples);
     if (this.#histograms.length === 0) return floats;
-    return aggregate(this.#frame, this.#operator, this.#grouping, [...floats, ...this.#histograms]);
+    return yield* aggregateInParts(this.#frame, this.#operator, this.#grouping, [...floats, ...this.#histograms]);
   }
 
   #groupOf(labels: Labels): Accumulator {
