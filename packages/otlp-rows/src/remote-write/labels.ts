@@ -3,6 +3,8 @@ import { validUtf8, type WireReader } from '@signaldb/otlp';
 /** The labels of one series or exemplar are read without a pause. */
 const labelsMax = 10_000;
 const labelBytesMax = 1 << 20;
+/** So many short labels stay below both limits. */
+const shortPlacesMax = 4096;
 const LABEL_FIELDS = 0b110;
 const shownBytesMax = 100;
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -56,6 +58,38 @@ export class Labels {
     this.places[this.end++] = pos;
     this.places[this.end++] = length;
     this.bytes += length;
+  }
+
+  /**
+   * Reads the labels at the beginning of a series of version 1.0, as long as they have the usual form: a short name, a
+   * short value, and nothing else. `readLabel` reads any others.
+   */
+  readShortLabels(wire: WireReader, end: number): void {
+    const { bytes } = wire;
+    const { places } = this;
+    const start = wire.pos | 0;
+    const roomEnd = Math.min(places.length, shortPlacesMax);
+    let pos = start;
+    let at = 0;
+    while (at < roomEnd && bytes[pos] === 0x0a && bytes[(pos + 2) | 0] === 0x0a) {
+      const size = bytes[(pos + 1) | 0]!;
+      const nameLength = bytes[(pos + 3) | 0]!;
+      const valuePos = (pos + nameLength + 6) | 0;
+      const next = (pos + size + 2) | 0;
+      const valueLength = (next - valuePos) | 0;
+      if (size >= 0x80 || next > end || bytes[valuePos - 2] !== 0x12 || bytes[valuePos - 1] !== valueLength) break;
+      places[at] = (pos + 4) | 0;
+      places[at + 1] = nameLength;
+      places[at + 2] = valuePos;
+      places[at + 3] = valueLength;
+      at = (at + 4) | 0;
+      pos = next;
+    }
+    // The tags and lengths are ASCII too, so no character reaches from one text into the next.
+    this.#isUtf8 = isUtf8(wire, start, (pos - start) | 0);
+    this.end = at;
+    this.bytes = pos - start - 6 * (at >> 2);
+    wire.pos = pos;
   }
 
   /** Reads a `Label` of version 1.0. `wire` is at its length. */

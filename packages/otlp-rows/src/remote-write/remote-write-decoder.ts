@@ -173,6 +173,7 @@ class RequestWalk {
     let firstOther = end;
     let fault: string | undefined;
     series.clear();
+    if (!symbols) labels.readShortLabels(wire, end);
     while (wire.pos < end) {
       const start = wire.pos;
       const tag = wire.tag(end);
