@@ -60,7 +60,11 @@ export function createTelemetry(service: string, version: string, endpoint: stri
     tracer: tracers.getTracer('shop', version),
     logger: loggers.getLogger('shop', version),
     requests: meter.createCounter('shop.requests', { unit: '{request}', description: 'requests handled' }),
-    requestSeconds: meter.createHistogram('http.server.request.duration', { unit: 's' }),
+    requestSeconds: meter.createHistogram('http.server.request.duration', {
+      unit: 's',
+      // The SDK's default bounds are meant for milliseconds.
+      advice: { explicitBucketBoundaries: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10] },
+    }),
     orderAmount: meter.createHistogram('shop.order.amount', { unit: 'EUR' }),
     openCarts: meter.createUpDownCounter('shop.carts.open', { unit: '{cart}' }),
     async flush() {
