@@ -189,6 +189,11 @@ export function describePrometheusApi(running: () => Cluster): void {
       expect([data.result[0].values.length, data.result[0].values.at(-1)]).toEqual([11_001, [11_000, '11000']]);
     });
 
+    it('names the limit of a form', async () => {
+      const answer = await client.ask('query', { query: '1'.repeat(1 << 20) });
+      expect(answer).toMatchObject({ code: 400, error: expect.stringContaining('larger than 1048576 bytes') });
+    });
+
     it('says that it is healthy', async () => {
       for (const path of ['/-/healthy', '/prometheus/-/ready']) expect((await fetch(origin + path)).status).toBe(200);
     });

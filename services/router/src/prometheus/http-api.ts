@@ -52,7 +52,8 @@ function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
   api.addContentTypeParser('application/x-www-form-urlencoded', asText, (_, body, done) => done(null, body));
   // Like Prometheus, ignore other bodies: the parameters may be in the URL.
   api.addContentTypeParser('*', asText, (_, __, done) => done(null, undefined));
-  api.setErrorHandler((error, request, reply) => {
+  api.setErrorHandler((thrown, request, reply) => {
+    const error = httpError(thrown).status === 413 ? formTooLarge() : thrown;
     const { status, errorType } = kindOf(error);
     const { message } = httpError(error);
     reportError(options, request, error, { status, message });
@@ -88,6 +89,9 @@ function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
   for (const [path, data] of Object.entries(constants))
     api.route({ method, url: `/${path}`, handler: async () => ({ status: 'success', data }) });
 }
+
+const formTooLarge = () =>
+  new GrpcError(Status.INVALID_ARGUMENT, `the form is larger than ${formBytesMax} bytes; send a shorter query`);
 
 /** Grafana shows the text of an error only with the statuses 400, 422 and 503. */
 function kindOf(error: unknown): { status: number; errorType: string } {
