@@ -75,12 +75,20 @@ def event_of(event_type: str, table: pa.Table) -> bytes:
         writer.write_table(table)
     names = [(3, name) for name in table.column_names]
     arrow_metadata = encode((2, table.num_rows), *names)
-    return encode((1, event_type), (2, stream.getvalue().to_pybytes()), (6, arrow_metadata))
+    return encode(
+        (1, event_type), (2, stream.getvalue().to_pybytes()), (6, arrow_metadata)
+    )
 
 
-def call(channel: grpc.Channel, method: str, request: bytes, token: str, timeout: float) -> defaultdict[int, list]:
+def call(
+    channel: grpc.Channel, method: str, request: bytes, token: str, timeout: float
+) -> defaultdict[int, list]:
     metadata = [("authorization", f"Bearer {token}")] if token else []
-    return decode(channel.unary_unary(f"/flowctl.{method}")(request, metadata=metadata, timeout=timeout))
+    return decode(
+        channel.unary_unary(f"/flowctl.{method}")(
+            request, metadata=metadata, timeout=timeout
+        )
+    )
 
 
 def keep_registered(info: bytes) -> None:
@@ -91,14 +99,23 @@ def keep_registered(info: bytes) -> None:
     while True:
         try:
             if service_id is None:
-                service_id = call(channel, "ControlPlane/Register", info, token, 5)[1][0]
+                service_id = call(channel, "ControlPlane/Register", info, token, 5)[1][
+                    0
+                ]
             else:
-                call(channel, "ControlPlane/Heartbeat", encode((1, service_id)), token, 5)
+                call(
+                    channel, "ControlPlane/Heartbeat", encode((1, service_id)), token, 5
+                )
         except grpc.RpcError as error:
             if error.code() == grpc.StatusCode.NOT_FOUND:
                 service_id = None
-            elif error.code() in (grpc.StatusCode.FAILED_PRECONDITION, grpc.StatusCode.INVALID_ARGUMENT):
-                raise SystemExit(f"the registration was refused: {error.details()}") from None
+            elif error.code() in (
+                grpc.StatusCode.FAILED_PRECONDITION,
+                grpc.StatusCode.INVALID_ARGUMENT,
+            ):
+                raise SystemExit(
+                    f"the registration was refused: {error.details()}"
+                ) from None
         time.sleep(2)
 
 
@@ -109,17 +126,25 @@ def serve(
     event_type: str = "arrow_data.ArrowBatch",
 ) -> None:
     """Serves a processor or a sink that needs the columns of `schema`. It never returns."""
-    schema_info = encode((1, event_type), (2, "arrow_ipc"), (4, schema.serialize().to_pybytes()))
+    schema_info = encode(
+        (1, event_type), (2, "arrow_ipc"), (4, schema.serialize().to_pybytes())
+    )
     outputs = [(4, event_type)] if service_type == PROCESSOR else []
     info = encode(
-        (1, os.environ.get("COMPONENT_ID", "")), (2, service_type), (3, event_type), *outputs, (8, schema_info)
+        (1, os.environ.get("COMPONENT_ID", "")),
+        (2, service_type),
+        (3, event_type),
+        *outputs,
+        (8, schema_info),
     )
     token = os.environ.get("COMPONENT_TOKEN", "")
 
     def admit(context: grpc.ServicerContext) -> None:
         given = dict(context.invocation_metadata()).get("authorization", "")
         if token and not hmac.compare_digest(given, f"Bearer {token}"):
-            context.abort(grpc.StatusCode.UNAUTHENTICATED, "the token is missing or wrong")
+            context.abort(
+                grpc.StatusCode.UNAUTHENTICATED, "the token is missing or wrong"
+            )
 
     def describe(_request: bytes, context: grpc.ServicerContext) -> bytes:
         admit(context)
@@ -134,7 +159,10 @@ def serve(
                 elif not field.nullable:
                     raise ValueError("it is missing")
             except (ValueError, pa.ArrowException) as error:
-                context.abort(grpc.StatusCode.FAILED_PRECONDITION, f'column "{field.name}": {error}')
+                context.abort(
+                    grpc.StatusCode.FAILED_PRECONDITION,
+                    f'column "{field.name}": {error}',
+                )
         return table
 
     def deliver(request: bytes, context: grpc.ServicerContext) -> bytes:
@@ -144,18 +172,31 @@ def serve(
             results = [handle(read(event, context)) for event in delivery[1]]
         except RejectedError as error:
             context.abort(grpc.StatusCode.INVALID_ARGUMENT, str(error))
-        events = [(1, event_of(event_type, table)) for table in results if table is not None]
+        events = [
+            (1, event_of(event_type, table)) for table in results if table is not None
+        ]
         if not events or not delivery[3]:
             return encode(*events)
         neighbour, *route = delivery[3]
         with grpc.insecure_channel(neighbour.decode(), OPTIONS) as channel:
-            ack = call(channel, "Component/Deliver", encode(*events, *[(3, hop) for hop in route]), token, 300)
+            ack = call(
+                channel,
+                "Component/Deliver",
+                encode(*events, *[(3, hop) for hop in route]),
+                token,
+                300,
+            )
         return encode(*[(1, event) for event in ack[1]], (4, sum(ack[4]) + 1))
 
     methods = {"Describe": describe, "Deliver": deliver}
-    handlers = {name: grpc.unary_unary_rpc_method_handler(method) for name, method in methods.items()}
+    handlers = {
+        name: grpc.unary_unary_rpc_method_handler(method)
+        for name, method in methods.items()
+    }
     server = grpc.server(ThreadPoolExecutor(8), options=OPTIONS)
-    server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler("flowctl.Component", handlers)])
+    server.add_generic_rpc_handlers(
+        [grpc.method_handlers_generic_handler("flowctl.Component", handlers)]
+    )
     address = os.environ.get("PORT", "127.0.0.1:50051")
     server.add_insecure_port(f"[::]{address}" if address.startswith(":") else address)
     server.start()

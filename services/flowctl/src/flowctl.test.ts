@@ -278,6 +278,14 @@ describe('flowctl.v1.ControlPlaneService', () => {
     expect(await client.listServices()).toEqual([]);
   });
 
+  it('takes a heartbeat of a component that was removed as its registration', async () => {
+    const serviceId = 'silent';
+    await flowctl.call(ComponentService.registerComponent, { component: component(serviceId), componentId: '' });
+    await client.unregister(serviceId);
+    await flowctl.call(ComponentService.heartbeat, { serviceId, status: 0, metrics: {} });
+    expect(await client.serviceStatus(serviceId)).toMatchObject({ healthy: true });
+  });
+
   it('shows the health that components report, until they register again', async () => {
     const serviceId = 'own';
     const register = () =>

@@ -46,7 +46,7 @@ describe('the file source', () => {
     expect((await readAll(bench, { path: 'out' })).ids).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('continues with appended lines and later files, and refuses an earlier one', async () => {
+  it('continues with appended lines and later files, and refuses a replaced or an earlier one', async () => {
     await using bench = new StepBench();
     bench.write('in/part-9.csv', 'id\n1\n');
     const position = (await readAll(bench, { path: 'in' })).positions.at(-1);
@@ -54,6 +54,9 @@ describe('the file source', () => {
     bench.write('in/part-10.csv', 'id\n3\n');
     bench.write('in/_part-11.csv', 'id\n4\n');
     expect((await readAll(bench, { path: 'in' }, position)).ids).toEqual([2, 3]);
+    bench.write('in/part-9.csv', 'id\n7\n8\n');
+    await expect(readAll(bench, { path: 'in' }, position)).rejects.toThrow('in/part-9.csv has changed');
+    bench.write('in/part-9.csv', 'id\n1\n');
     bench.write('in/part-1.csv', 'id\n0\n');
     await expect(readAll(bench, { path: 'in' }, position)).rejects.toThrow(
       'a new file has a name before in/part-9.csv',

@@ -1,4 +1,5 @@
-import { glob, stat } from 'node:fs/promises';
+import { createHash } from 'node:crypto';
+import { glob, open, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import { DuckDbError } from '@signaldb/duckdb';
 import { IpcError } from '@signaldb/flight';
@@ -21,6 +22,8 @@ import { formatOfName, readFileRows } from './read-file.ts';
 interface Place {
   readonly name: string;
   readonly bytes: number;
+  /** Of the first and the last of these bytes. It shows whether a file was appended to or replaced. */
+  readonly hash: string;
   readonly rows: number;
   readonly isAtEnd: boolean;
   /** The number of files with earlier names. If it rises, a file has arrived out of order. */
@@ -31,9 +34,13 @@ interface FileEntry {
   readonly name: string;
   readonly bytes: number;
   readonly modifiedMs: number;
+  readonly isSettled: boolean;
 }
 
 const listingIntervalMs = 1000;
+/** A watched file that has changed within this time may end in the middle of a line. */
+const settleMs = 1000;
+const hashedBytes = 16_384;
 const roundBytesMax = 32 << 20;
 const { compare: compareNumbered } = new Intl.Collator('en', { numeric: true });
 /** `part-9` comes before `part-10`. */
@@ -57,8 +64,10 @@ export class FileSource implements Source {
   }
 
   async poll(from: Position | undefined) {
-    if (performance.now() - this.#listedMs >= listingIntervalMs) await this.#list();
-    if (this.#next(placeOf(from))) return 'ready';
+    const place = placeOf(from);
+    if (performance.now() - this.#listedMs >= listingIntervalMs) await this.#list(place);
+    const next = this.#next(place);
+    if (next) return this.#config.watch && !next.isSettled ? 'idle' : 'ready';
     if (this.#config.watch) return 'idle';
     if (from === undefined)
       throw new PermanentError(
@@ -71,7 +80,7 @@ export class FileSource implements Source {
   async read({ from, to, rowsMax }: ReadRange, emit: Emit): Promise<Position> {
     const [before, target] = [placeOf(from), placeOf(to)];
     if (to !== undefined && to === from) return to;
-    if (target) await this.#list();
+    if (target) await this.#list(target);
     const file = target ? this.#files.find(({ name }) => name === target.name) : this.#next(before);
     if (!file && !target) return from ?? '';
     if (!file || (target && file.bytes < target.bytes))
@@ -83,6 +92,7 @@ export class FileSource implements Source {
     const place: Place = {
       name: file.name,
       bytes: file.bytes,
+      hash: await this.#hashOf(file),
       rows: skip + rows,
       isAtEnd,
       earlier: this.#files.indexOf(file),
@@ -98,6 +108,7 @@ export class FileSource implements Source {
 
   async describe() {
     await this.#list();
+    this.#listedMs = Number.NEGATIVE_INFINITY;
     const [first] = this.#files;
     if (first) for await (const batch of this.#rows(first.name, 0)) return batch.schema;
     return undefined;
@@ -156,7 +167,15 @@ export class FileSource implements Source {
     return this.#files.find((file) => hasRowsAfter(file, place));
   }
 
-  async #list(): Promise<void> {
+  async #hashOf({ name, bytes }: Pick<Place, 'name' | 'bytes'>): Promise<string> {
+    await using file = await open(resolve(this.#baseDir, name));
+    const [hash, length] = [createHash('sha256'), Math.min(bytes, hashedBytes)];
+    for (const start of [0, bytes - length]) hash.update((await file.read(Buffer.alloc(length), 0, length, start)).buffer);
+    return hash.digest('base64url').slice(0, 12);
+  }
+
+  /** Finds the files, and checks that the one of a place is still the same. */
+  async #list(place?: Place): Promise<void> {
     const path = resolve(this.#baseDir, this.#config.path);
     const found = await stat(path).catch(() => undefined);
     const paths = found?.isFile() ? [path] : await this.#match(found ? path : undefined);
@@ -164,8 +183,10 @@ export class FileSource implements Source {
     for (const each of paths) {
       const info = await stat(each).catch(() => undefined);
       if (info?.isFile() && info.size > 0)
-        files.push({ name: relative(this.#baseDir, each), bytes: info.size, modifiedMs: info.mtimeMs });
+        files.push({ name: relative(this.#baseDir, each), bytes: info.size, modifiedMs: info.mtimeMs, isSettled: Math.abs(Date.now() - info.mtimeMs) >= settleMs });
     }
+    if (place && files.some(({ name }) => name === place.name) && (await this.#hashOf(place)) !== place.hash)
+      throw new PermanentError(`${place.name} has changed since it was read. Give new files later names, or reset the pipeline`);
     this.#files = files.sort((a, b) => compareNames(a.name, b.name));
     this.#listedMs = performance.now();
   }

@@ -13,7 +13,7 @@ const leafOf = (name: string, leaves: readonly ConfigLeaf[]) =>
 const secretOf = (name: string, leaves: readonly ConfigLeaf[]) =>
   leaves.find(({ flag, secret }) => secret && `${flag}-file` === name);
 
-/** Splits a command line. An unknown flag takes no value. `-o` is short for `--output`. Everything after `--` is a word. */
+/** Splits a command line. An unknown flag takes no value. Everything after `--` is a word. */
 export function splitArguments(args: readonly string[], leaves: readonly ConfigLeaf[]): Arguments {
   const flags: { name: string; text: string | undefined }[] = [];
   const words: string[] = [];
@@ -24,7 +24,7 @@ export function splitArguments(args: readonly string[], leaves: readonly ConfigL
       ? parseBoolean(next) !== undefined
       : isKnown(name) && next !== '--help' && !isKnown(nameOf(next));
   for (let i = 0; i < args.length; i++) {
-    const arg = leafOf('--output', leaves) ? args[i]!.replace(/^-o(?==|$)/, '--output') : args[i]!;
+    const arg = args[i]!;
     const name = nameOf(arg);
     if (arg === '--') return { flags, words: [...words, ...args.slice(i + 1)] };
     // Word processors turn two hyphens into a dash.
