@@ -6,6 +6,7 @@ import { newProject, type Project, root } from './project.ts';
 /** An entry of each library, and a value that it exports. */
 const libraries = {
   client: ['@signaldb/client', 'connect'],
+  component: ['@signaldb/component', 'startComponent'],
   flight: ['@signaldb/flight', 'connectFlight'],
   'flight-sql': ['@signaldb/flight-sql', 'createFlightSqlClient'],
   grpc: ['@signaldb/grpc', 'createGrpcServer'],
