@@ -13,7 +13,10 @@ it('registers components under their step, whatever they say they are', async ()
   const gateway = await openGateway(context.pipeline.steps[0]!, options);
   const channel = openChannel(gateway.endpoint);
   const { register } = createClient(ControlPlaneService, channel);
-  const writer = ServiceInfo.fromPartial({ serviceId: 'writer-1', metadata: { role: 'writer', location: 'grpc://x:1' } });
+  const writer = ServiceInfo.fromPartial({
+    serviceId: 'writer-1',
+    metadata: { role: 'writer', location: 'grpc://x:1' },
+  });
   await expect(register(writer)).rejects.toThrow('UNAUTHENTICATED');
   expect((await register(writer, { metadata: bearer('secret') })).connectionInfo).toEqual({});
   const sdk = createClient(ControlPlaneServiceService, channel);

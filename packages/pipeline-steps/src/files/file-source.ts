@@ -170,7 +170,8 @@ export class FileSource implements Source {
   async #hashOf({ name, bytes }: Pick<Place, 'name' | 'bytes'>): Promise<string> {
     await using file = await open(resolve(this.#baseDir, name));
     const [hash, length] = [createHash('sha256'), Math.min(bytes, hashedBytes)];
-    for (const start of [0, bytes - length]) hash.update((await file.read(Buffer.alloc(length), 0, length, start)).buffer);
+    for (const start of [0, bytes - length])
+      hash.update((await file.read(Buffer.alloc(length), 0, length, start)).buffer);
     return hash.digest('base64url').slice(0, 12);
   }
 
@@ -183,10 +184,17 @@ export class FileSource implements Source {
     for (const each of paths) {
       const info = await stat(each).catch(() => undefined);
       if (info?.isFile() && info.size > 0)
-        files.push({ name: relative(this.#baseDir, each), bytes: info.size, modifiedMs: info.mtimeMs, isSettled: Math.abs(Date.now() - info.mtimeMs) >= settleMs });
+        files.push({
+          name: relative(this.#baseDir, each),
+          bytes: info.size,
+          modifiedMs: info.mtimeMs,
+          isSettled: Math.abs(Date.now() - info.mtimeMs) >= settleMs,
+        });
     }
     if (place && files.some(({ name }) => name === place.name) && (await this.#hashOf(place)) !== place.hash)
-      throw new PermanentError(`${place.name} has changed since it was read. Give new files later names, or reset the pipeline`);
+      throw new PermanentError(
+        `${place.name} has changed since it was read. Give new files later names, or reset the pipeline`,
+      );
     this.#files = files.sort((a, b) => compareNames(a.name, b.name));
     this.#listedMs = performance.now();
   }
