@@ -67,22 +67,22 @@ function levelOfJson(bytes: Uint8Array, start: number, end: number): Level | und
 }
 
 function levelOfLogfmt(bytes: Uint8Array, start: number, end: number): Level | undefined {
-  let key = start;
   let level: Level | undefined;
   let rankOfLevel = Number.POSITIVE_INFINITY;
-  for (let at = start; at < end; at++) {
-    const byte = bytes[at]!;
-    if (byte <= space) key = at + 1;
-    else if (byte === equals) {
-      const isQuoted = bytes[at + 1] === quote;
-      const value = Math.min(end, at + (isQuoted ? 2 : 1));
-      const rank = logfmtKeys.find(bytes, key, at);
-      if (isQuoted) at = stringEnd(bytes, value, end);
-      else while (at < end && bytes[at]! > space) at++;
-      if (rank !== undefined && rank < rankOfLevel) [level, rankOfLevel] = [values.find(bytes, value, at), rank];
-      if (rank === 0) break;
-      key = at + 1;
-    }
+  for (let at = start; at < end && rankOfLevel > 0; at++) {
+    const first = at;
+    while (at < end && bytes[at] !== equals) at++;
+    if (at === end) break;
+    let key = at;
+    while (key > first && bytes[key - 1]! > space) key--;
+    const rank = logfmtKeys.find(bytes, key, at);
+    const isQuoted = bytes[at + 1] === quote;
+    const value = Math.min(end, at + (isQuoted ? 2 : 1));
+    if (isQuoted) at = stringEnd(bytes, value, end);
+    else while (at < end && bytes[at]! > space) at++;
+    if (rank === undefined || rank >= rankOfLevel) continue;
+    level = values.find(bytes, value, at);
+    rankOfLevel = rank;
   }
   return level;
 }
@@ -97,14 +97,13 @@ for (const character of ')]}:,!') separators[character.charCodeAt(0)] = endsWord
 for (const character of ' \t\n\r[({"=') separators[character.charCodeAt(0)] = mayPrecedeWord;
 
 function firstLevelWord(bytes: Uint8Array, start: number, end: number): Level | undefined {
-  let [word, mayBeLevel] = [start, true];
-  for (let at = start; at <= end; at++) {
-    const separator = at < end ? separators[bytes[at]!] : endsWord;
-    if (separator === 0) continue;
+  let mayBeLevel = true;
+  for (let at = start; at < end; at++) {
+    const word = at;
+    while (at < end && separators[bytes[at]!] === 0) at++;
     const level = mayBeLevel && at - word >= 3 ? wordsInText.find(bytes, word, at) : undefined;
     if (level !== undefined) return level;
-    word = at + 1;
-    mayBeLevel = separator === mayPrecedeWord;
+    mayBeLevel = at < end && separators[bytes[at]!] === mayPrecedeWord;
   }
   return undefined;
 }

@@ -1,7 +1,7 @@
 // Groups similar lines into patterns, in the manner of Drain (He et al., ICWS 2017).
 //
 // A line is cut into words and the delimiters between them. Words with a digit vary from the start. Lines join a pattern
-// if they have its delimiters and keys, and at least half of its other words. The words that differ then vary too.
+// if they have its delimiters and keys, and at least half of its free text. The words that differ then vary too.
 // A varying word has no delimiter and is followed by one, so the filter `|>` finds every line of the pattern.
 
 const varying = '<_>';
@@ -38,15 +38,14 @@ export class Pattern<T> {
     return this.#parts.join('');
   }
 
-  /** The share of equal words among those that aren't keys and don't vary on both sides. */
+  /** The share of equal words in the free text of a line. A word that varies already counts half. */
   similarity(parts: readonly string[]): number {
     let [equal, compared] = [0, 0];
     for (let i = 1; i < parts.length; i += 2) {
-      if (isKey(parts, i) || (parts[i] === varying && this.#parts[i] === varying)) continue;
+      if (isKey(parts, i) || isValue(parts, i) || (parts[i] === varying && this.#parts[i] === varying)) continue;
       compared++;
-      // The value of a key is expected to vary.
       if (parts[i] === this.#parts[i]) equal++;
-      else if (this.#parts[i] === varying || (i > 1 && isKey(parts, i - 2) && isLast(parts, i))) equal += 0.5;
+      else if (this.#parts[i] === varying) equal += 0.5;
     }
     return compared === 0 ? 1 : equal / compared;
   }
@@ -57,8 +56,12 @@ export class Pattern<T> {
 }
 
 const isKey = (parts: readonly string[], i: number): boolean => /^(?:=|":)/.test(parts[i + 1] ?? '');
-/** Whether a word is the last one before the next key. */
-const isLast = (parts: readonly string[], i: number): boolean => i + 2 >= parts.length || isKey(parts, i + 2);
+/** Whether a word is the whole value of a key other than the message. */
+const isValue = (parts: readonly string[], i: number): boolean =>
+  i > 1 &&
+  isKey(parts, i - 2) &&
+  !/^(?:msg|message)$/i.test(parts[i - 2]!) &&
+  (i + 2 >= parts.length || isKey(parts, i + 2));
 
 export class PatternMiner<T> {
   readonly patterns: Pattern<T>[] = [];

@@ -50,7 +50,7 @@ function rangeOf(text: string): ByteRange {
 
 /** Call `beginStream`, then for each entry `beginEntry`, `addMetadata` and `endEntry`, then `endStream`. */
 export class LogRequestWriter {
-  readonly #wire = new WireWriter();
+  readonly #wire: WireWriter;
   readonly #bytesMax: number;
   readonly #id = new Uint8Array(16);
   #resourceLogs = 0;
@@ -64,6 +64,7 @@ export class LogRequestWriter {
 
   /** @param pushBytes the size of the push request. An empty stream takes a few bytes there, and many more here */
   constructor(pushBytes: number) {
+    this.#wire = new WireWriter(pushBytes + (pushBytes >> 3) + 256);
     this.#bytesMax = 2 * pushBytes + (32 << 20);
   }
 

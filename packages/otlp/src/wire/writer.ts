@@ -2,9 +2,15 @@ const BYTES_MIN = 256;
 
 /** Writes protobuf. Nested messages are written in place, and their length is inserted afterwards. */
 export class WireWriter {
-  #bytes = new Uint8Array(BYTES_MIN);
-  #view = new DataView(this.#bytes.buffer);
+  #bytes: Uint8Array<ArrayBuffer>;
+  #view: DataView;
   length = 0;
+
+  /** @param expectedBytes the first size of the buffer, which grows as needed */
+  constructor(expectedBytes = BYTES_MIN) {
+    this.#bytes = new Uint8Array(expectedBytes);
+    this.#view = new DataView(this.#bytes.buffer);
+  }
 
   /** The written bytes without a copy. Valid until the next write. */
   get written(): Uint8Array {

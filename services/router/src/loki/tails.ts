@@ -19,7 +19,7 @@ export interface TailsOptions extends QueryRouteOptions {
   readonly onError: (error: unknown, url: string) => void;
 }
 
-const pingEveryMs = 5000;
+const pingEveryMs = 1000;
 /** How long a client may take to accept a message. */
 const stallMsMax = 30_000;
 /** WebSocket allows no longer reason for closing. */
