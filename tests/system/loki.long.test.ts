@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,6 +18,10 @@ const grafana = { 'x-loki-response-encoding-flags': 'categorize-labels' };
 const drilldown = { ...grafana, 'x-query-tags': 'Source=grafana-lokiexplore-app' };
 const token = 'a-token-of-this-test-0123456789abcdef';
 const limitedToken = 'another-token-of-this-test-0123456789';
+const tokens = [
+  { name: 'all', token, tenants: '*', write: true },
+  { name: 'limited', token: limitedToken, tenants: ['other'] },
+];
 const traceId = '0af7651916cd43dd8448eb211c80319c';
 
 const cartLines = [
@@ -40,10 +44,6 @@ describe('Loki’s API', () => {
 
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-loki-'));
-    const tokens = [
-      { name: 'all', token, tenants: '*', write: true },
-      { name: 'limited', token: limitedToken, tenants: ['other'] },
-    ];
     const flags = {
       signaldb: ['--router-log-series-max', '3', '--router-tails-max', '2', '--writer-commit-interval-ms', '300'],
     };
@@ -377,6 +377,14 @@ describe('Loki’s API', () => {
     expect(JSON.parse(message!)).toEqual({ encodingFlags: ['categorize-labels'], streams: [{ stream: cart, values }] });
     for (const { socket } of [second, third!]) socket.terminate();
   });
+
+  it('ends a tail whose account is removed', async () => {
+    const tail = await clientOf('other', limitedToken).tail({ query: '{app="mail"}' });
+    const file = join(dir, 'auth.json');
+    writeFileSync(`${file}.new`, JSON.stringify({ tokens: tokens.slice(0, 1) }), { mode: 0o600 });
+    renameSync(`${file}.new`, file);
+    expect(await tail.closed).toBe(1006);
+  }, 30_000);
 
   it('tails each line once, also late and equal ones, for a client that pauses; and stops with tails open', async () => {
     const live = clientOf('live');

@@ -81,6 +81,8 @@ test('similar lines share a pattern, whose filter finds them', async () => {
       ['ann', 'bob', 'cy'].map((user, i) => JSON.stringify({ msg: 'paid', user, cents: i })),
     ],
     ['Exception in <_>\n<_>', ['Exception in <init>\n\tat a.b(c)', 'Exception in <clinit>\n\tat d\n\tat e']],
+    ['level=info msg="slow query" db=main', ['level=info msg="slow query" db=main']],
+    ['level=info msg="no rows" db=main', ['level=info msg="no rows" db=main']],
     ['cache was emptied by the timer', ['cache was emptied by the timer']],
   ];
   const long = ['x', 'y'].map((end) => `${'word '.repeat(70)}${end}`);
