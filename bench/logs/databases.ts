@@ -106,7 +106,7 @@ export async function startVictoriaLogs(program: string, folder?: string): Promi
   const url = `http://${address}`;
   const child = spawn(
     program,
-    [`-storageDataPath=${dir}`, `-httpListenAddr=${address}`, '-search.maxQueryDuration=5m', '-loggerLevel=ERROR'],
+    [`-storageDataPath=${dir}`, `-httpListenAddr=${address}`, '-search.maxQueryDuration=5m', '-loggerLevel=FATAL'],
     { stdio: ['ignore', 'ignore', 'inherit'] },
   );
   const exit = once(child, 'exit');

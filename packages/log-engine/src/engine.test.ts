@@ -1,4 +1,4 @@
-// What queries read, and their limits. `random-queries.test.ts` checks their answers.
+// What queries read, and their limits. `random-queries.long.test.ts` checks their answers.
 import { beforeAll, expect, test } from '@jest/globals';
 import type { RowGroup } from '@signaldb/columns';
 import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';

@@ -12,5 +12,4 @@ export { GroupLabels, type LabelSet, labelsOfRows } from './labels/index.ts';
 export { evaluateMetric, type MetricOptions } from './metric/evaluate-metric.ts';
 export { type ScanOptions, type SearchOptions, scanLogs, searchLogs } from './search/search-logs.ts';
 export { type LogGroup, logGroup, type RunOptions, Stats } from './select/log-group.ts';
-export { selectRows } from './select/select-rows.ts';
 export { LogTail, type TailFile } from './tail/log-tail.ts';

@@ -3,10 +3,8 @@ import type { RowGroup } from '@signaldb/columns';
 import type { Matcher } from '@signaldb/logql';
 import { and, elementsWith, isEmpty, type Mask, markEqual, not, or, rowsIn } from '@signaldb/scan';
 import { GroupLabels } from '../labels/index.ts';
-import type { TimeRange } from './log-group.ts';
-import { type Condition, planOf } from './plan.ts';
+import type { Condition } from './plan.ts';
 import { firstRows, type Rows } from './rows.ts';
-import { isWithin, readTimes, rowsWithin } from './times.ts';
 
 /** Up to this number, all values of a column are decoded and tested, even if some repeat. */
 const fewValues = 256;
@@ -54,18 +52,4 @@ export async function matchingRows(
   let found: Mask | boolean = true;
   for (const condition of conditions) found = await join('and', found, () => match(labels, condition));
   return typeof found === 'boolean' ? firstRows(found ? group.rows : 0) : rowsIn(found);
-}
-
-/** The rows of a group that a selector selects within a range of times, in ascending order. They must not be changed. */
-export async function selectRows(
-  group: RowGroup,
-  matchers: readonly Matcher[],
-  range: TimeRange,
-  signal?: AbortSignal,
-): Promise<Rows> {
-  const rows = await matchingRows(group, planOf(matchers, []).conditions, signal);
-  const bounds = group.range('time');
-  return rows.length === 0 || (bounds && isWithin(bounds, range))
-    ? rows
-    : rowsWithin(await readTimes(group, signal), rows, range);
 }

@@ -25,8 +25,8 @@ import { entriesOf, storeLines } from './testing/store-lines.ts';
 
 const [seed, rounds, lineCount] = [
   Number(process.env.SEED ?? 1),
-  Number(process.env.ROUNDS ?? 80),
-  Number(process.env.LINES ?? 180),
+  Number(process.env.ROUNDS ?? 200),
+  Number(process.env.LINES ?? 540),
 ];
 const epochNs = 1_767_225_600_000_000_000n;
 const second = 1_000_000_000n;
