@@ -116,7 +116,13 @@ export function randomLogQuery(random: Random): string {
     pick(random, ['app=~".+"', 'app=~".+"', 'app="x"', 'service_name=~"x|y"']),
     ...(random(4) === 0 ? [randomMatcher(random)] : []),
   ];
-  return [`{${matchers.join(', ')}}`, ...some(random, 4, () => randomStage(random))].join(' ');
+  const stages = some(random, 4, () => randomStage(random));
+  // After a name in `drop` or `keep`, a negative line filter would be read as the name's matcher.
+  const isAmbiguous = (stage: string, i: number) => stage[0] === '!' && /^\| (?:drop|keep)/.test(stages[i - 1] ?? '');
+  return [
+    `{${matchers.join(', ')}}`,
+    ...stages.map((stage, i) => (isAmbiguous(stage, i) ? `|= "" ${stage}` : stage)),
+  ].join(' ');
 }
 
 export function randomMetricQuery(random: Random): string {
