@@ -1684,6 +1684,9 @@ importers:
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
+      '@signaldb/runner':
+        specifier: workspace:*
+        version: link:../../services/runner
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../packages/runtime

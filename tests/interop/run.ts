@@ -21,6 +21,7 @@ const slowSuites = [
   'ipc-rust',
   'jdbc',
   'opentelemetry',
+  'pipeline-kills',
   'prometheus',
   'promql-random',
   'promql-scripts',

@@ -16,8 +16,8 @@ export interface StatementRun {
 
 /** The work on a query's connection before the query itself. */
 export interface FirstRuns {
-  /** Temporary tables, with their rows as an Arrow IPC stream. They are created before the views. */
-  readonly tables?: readonly { readonly name: string; readonly rows: Uint8Array }[];
+  /** Temporary tables, with their rows as the parts of an Arrow IPC stream. They are created before the views. */
+  readonly tables?: readonly { readonly name: string; readonly rows: readonly Uint8Array[] }[];
   readonly runs: readonly StatementRun[];
   /** A query whose rows are returned as a whole, as JSON. */
   readonly inspect?: string | undefined;
@@ -36,7 +36,9 @@ export type ToProcess =
       readonly params: readonly Parameter[];
       /** The query's lane in the file of rows. No other query uses it meanwhile. */
       readonly lane: number;
-      readonly first?: FirstRuns | undefined;
+      readonly first?: Omit<FirstRuns, 'tables'> | undefined;
+      /** The rows of these tables are in the first slot of the lane. */
+      readonly tables: readonly { readonly name: string; readonly bytes: number }[];
     }
   | {
       readonly type: 'describe';

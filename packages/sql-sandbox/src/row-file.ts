@@ -2,7 +2,8 @@ import { closeSync, fstatSync, ftruncateSync, openSync, read, unlinkSync } from 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BytePacer, GrpcError, Status, youngGarbageCollector } from '@signaldb/grpc';
-import { layout, slotOffset, slotsPerLane } from './row-slots.ts';
+import type { FirstRuns } from './process-messages.ts';
+import { layout, slotOffset, slotsPerLane, writeSlot } from './row-slots.ts';
 
 /** The messages in a slot of a lane, as reported by the process. */
 export interface SlotContent {
@@ -69,6 +70,21 @@ export class RowFile {
     this.#lanes[lane] = false;
     if (this.lanes === 0 && !this.#isClosed) ftruncateSync(this.fd, 0);
     for (const wake of this.#waiting.splice(0)) wake();
+  }
+
+  /** Puts a query's own tables into the first slot of its lane, and returns their sizes. If that fails, the lane is released. */
+  writeTables(lane: number, tables: NonNullable<FirstRuns['tables']>): { name: string; bytes: number }[] {
+    try {
+      const sizes = writeSlot(
+        this.fd,
+        tables.map(({ rows }) => rows),
+        slotOffset(lane, 0),
+      );
+      return tables.map(({ name }, i) => ({ name, bytes: sizes[i]! }));
+    } catch (error) {
+      this.give(lane);
+      throw error;
+    }
   }
 
   /** Copies the messages of a slot. @throws GrpcError INTERNAL if they are missing */

@@ -1,16 +1,15 @@
 // A thread of the SQL process that runs queries and writes their rows, as Flight messages, to the file that the querier
 // reads. DuckDB returns results in chunks of 2048 rows. Reading them synchronously on a separate thread is twice as
 // fast.
-import { writevSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { parentPort } from 'node:worker_threads';
 import { borrowConnection, type Parameter } from '@signaldb/duckdb';
-import { type EncodedMessage, FlightDataEncoder, recordBatchOf } from '@signaldb/flight/codec';
+import { FlightDataEncoder, recordBatchOf } from '@signaldb/flight/codec';
 import { withDigits } from './column-digits.ts';
 import { enumTexts, withEnumTexts } from './enum-texts.ts';
 import { type ErrorParts, errorParts, queryTypes, rowsFd } from './process-messages.ts';
 import { RowGate } from './row-gate.ts';
-import { layout, slotOffset, slotsPerLane } from './row-slots.ts';
+import { slotOffset, slotsPerLane, writeSlot } from './row-slots.ts';
 
 /** The query to run. */
 export interface RowJob {
@@ -70,34 +69,9 @@ async function run({ connection: address, sql, sqlBytesMax, params, gate: shared
     if (!gate.enter()) break;
     const columns = batch.data.children.map((data, i) => enumTexts(data, schema.fields[i]!.type));
     const messages = encoder.encode({ batch: recordBatchOf(schema, columns, batch.numRows) });
-    post({ type: 'batch', slot, lengths: write(messages, slotOffset(lane, slot)) });
+    post({ type: 'batch', slot, lengths: writeSlot(rowsFd, messages, slotOffset(lane, slot)) });
     slot = (slot + 1) % slotsPerLane;
   }
-}
-
-/** Writes messages at a position of the file. Returns their lengths. */
-function write(messages: readonly EncodedMessage[], position: number): number[] {
-  const lengths = messages.map((parts) => parts.reduce((sum, part) => sum + part.length, 0));
-  const { starts } = layout(lengths);
-  messages.forEach((parts, i) => {
-    writeAll(parts, position + starts[i]!);
-  });
-  return lengths;
-}
-
-function writeAll(parts: readonly Uint8Array[], position: number): void {
-  for (let rest = parts; rest.length > 0; ) {
-    const written = writevSync(rowsFd, rest, position);
-    position += written;
-    rest = after(rest, written);
-  }
-}
-
-/** The parts without their first bytes. */
-function after(parts: readonly Uint8Array[], bytes: number): readonly Uint8Array[] {
-  let i = 0;
-  for (; i < parts.length && bytes >= parts[i]!.length; i++) bytes -= parts[i]!.length;
-  return i === parts.length ? [] : [parts[i]!.subarray(bytes), ...parts.slice(i + 1)];
 }
 
 flushCompileCache(); // As in sql-process.ts.

@@ -166,9 +166,19 @@ export class Sandbox {
     const inbox = new Inbox();
     if (this.#end !== undefined) throw this.#end;
     const lane = this.#rows.take();
+    const tables = this.#rows.writeTables(lane, first?.tables ?? []);
     this.#open(id, { onMessage: (message) => inbox.put(message), onEnd: (error) => inbox.fail(error) });
     const stop = this.#stopper(id, lane, inbox, signal);
-    this.#send({ type: 'query', id, lane, views, sql, params, first });
+    this.#send({
+      type: 'query',
+      id,
+      lane,
+      views,
+      sql,
+      params,
+      tables,
+      first: first && { runs: first.runs, inspect: first.inspect },
+    });
     try {
       let message = await inbox.take();
       const inspected = message.type === 'inspected' ? message.rows : [];

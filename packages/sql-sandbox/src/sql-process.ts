@@ -3,12 +3,13 @@
 
 import { writeFileSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
-import { type Connection, type Database, DuckDbError, openDatabase, quoteIdentifier } from '@signaldb/duckdb';
-import { decodeIpcStream, encodeSchemaBytes } from '@signaldb/flight/codec';
+import { type Connection, type Database, DuckDbError, openDatabase } from '@signaldb/duckdb';
+import { encodeSchemaBytes } from '@signaldb/flight/codec';
 import { privateBytes } from '@signaldb/runtime/private-bytes';
 import { DataType, type Schema } from 'apache-arrow';
 import { withDigits } from './column-digits.ts';
 import { withEnumTexts } from './enum-texts.ts';
+import { createTables } from './input-tables.ts';
 import {
   type DescriptionParts,
   type ErrorParts,
@@ -149,12 +150,12 @@ async function parse({ id, sql }: Of<'parse'>): Promise<void> {
   send({ type: 'parsed', id, tree });
 }
 
-async function query({ id, lane, views, sql, params, first }: Of<'query'>): Promise<void> {
+async function query({ id, lane, views, sql, params, first, tables }: Of<'query'>): Promise<void> {
   const self: Running = { abort: new AbortController(), gate: new RowGate(slotsPerLane) };
   running.set(id, self);
   try {
     await withConnection(async (connection) => {
-      for (const { name, rows } of first?.tables ?? []) await createTable(connection, name, rows, self.abort.signal);
+      if (tables.length > 0) await createTables(connection, { lane, tables }, self.abort.signal);
       for (const view of views) await connection.run(view, { signal: self.abort.signal });
       if (first !== undefined) await runFirst(connection, id, first, self.abort.signal);
       await sendRows(connection, { id, lane, sql, params }, self);
@@ -162,18 +163,6 @@ async function query({ id, lane, views, sql, params, first }: Of<'query'>): Prom
     send({ type: 'end', id });
   } finally {
     running.delete(id);
-  }
-}
-
-/** The rows are copied, because a statement can scan registered batches only once. */
-async function createTable(connection: Connection, name: string, rows: Uint8Array, signal: AbortSignal): Promise<void> {
-  // Arrow's buffers have to be aligned, and the bytes of a message may not be.
-  const { batches } = decodeIpcStream(rows.byteOffset % 8 === 0 ? rows : new Uint8Array(rows));
-  const registered = connection.registerBatches('signaldb rows', batches);
-  try {
-    await connection.run(`CREATE TEMP TABLE ${quoteIdentifier(name)} AS FROM "signaldb rows"`, { signal });
-  } finally {
-    registered.release();
   }
 }
 

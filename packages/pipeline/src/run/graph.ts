@@ -9,12 +9,21 @@ import {
   type Emit,
   PermanentError,
   type Processor,
+  type Shortcut,
   type Sink,
   type Source,
   type StepContext,
   type StepType,
 } from '../spec/step.ts';
-import { acceptedTypes, deadLettersType, declaredOutputs, inOrder, permissionsOf, typeOf } from '../spec/wiring.ts';
+import {
+  acceptedTypes,
+  deadLettersType,
+  declaredOutputs,
+  defaultBatchSize,
+  inOrder,
+  permissionsOf,
+  typeOf,
+} from '../spec/wiring.ts';
 import { Inbox } from './inbox.ts';
 import { lettersOf, type Rejection } from './letters.ts';
 import type { StepMonitor } from './monitor.ts';
@@ -151,6 +160,20 @@ export class Graph<Host> {
       }
     };
     return (batch) => this.call(node, () => send(batch));
+  }
+
+  shortcutOf({ step, monitor }: Node): Shortcut | undefined {
+    const [next, other] = this.nodes.filter((node) => node.step.inputs.includes(step.id));
+    if (!next || other || next.step.role !== 'processor' || next.step.inputs.length > 1) return undefined;
+    const isChecked =
+      step.arrow.schemaEvolution !== 'none' || declaredOutputs(step).length + acceptedTypes(next.step).length > 0;
+    if (isChecked || monitor.taps.size > 0 || next.step.arrow.batchSize !== defaultBatchSize) return undefined;
+    const count = (rows: number) => {
+      monitor.rowsOut += rows;
+      next.monitor.rowsIn += rows;
+      for (const { meter } of [monitor, next.monitor]) meter.rows(rows, 0);
+    };
+    return { step: next.step, emit: this.emitOf(next, arrowBatchType), count };
   }
 
   /** Gives a batch to a processor or sink. Resolves when it has room for more. */

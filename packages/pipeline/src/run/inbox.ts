@@ -55,7 +55,7 @@ export class Inbox {
       this.#filling.rows += part.numRows;
       this.#filling.bytes += partBytes;
       this.#bytes += partBytes;
-      if (this.#filling.rows >= batchSize || this.#filling.bytes >= bytesMax() / 2) this.#cut();
+      if (this.#filling.rows >= batchSize || this.#filling.bytes >= bytesMax() / 3) this.#cut();
     }
     while (this.#bytes > bytesMax()) await orAborted(this.#room.next, signal);
   }

@@ -191,7 +191,12 @@ class Rounds<Host> {
   }
 
   #read(node: Node, from: Checkpoint['from'], to: Position | undefined): Promise<Position> {
-    const range = { from: from[keyOf(node)], to, rowsMax: this.#options.state.rowsMax };
+    const range = {
+      from: from[keyOf(node)],
+      to,
+      rowsMax: this.#options.state.rowsMax,
+      shortcut: this.#graph.shortcutOf(node),
+    };
     return this.#graph.call(node, () => sourceOf(node).read(range, this.#graph.emitOf(node)));
   }
 

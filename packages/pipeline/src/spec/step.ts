@@ -39,6 +39,17 @@ export interface ReadRange {
   readonly to: Position | undefined;
   /** About how many rows a new round should have at most. */
   readonly rowsMax: number;
+  /** Set if one processor gets all rows, and nothing checks or watches them on their way to it. */
+  readonly shortcut?: Shortcut | undefined;
+}
+
+/** Lets a source do the work of the processor after it, where the data is, for a whole range. */
+export interface Shortcut {
+  readonly step: StepSpec;
+  /** Passes on the processor's output. */
+  readonly emit: Emit;
+  /** Records how many rows the source would have sent. */
+  count(rows: number): void;
 }
 
 interface Closable {

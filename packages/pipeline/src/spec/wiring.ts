@@ -6,7 +6,7 @@ import { type Path, type TypedYaml, unknown } from './typed-yaml.ts';
 /** The type of the sink that gets the rows which other steps reject. */
 export const deadLettersType = 'dead_letters';
 
-const defaultBatchSize = 100_000;
+export const defaultBatchSize = 100_000;
 
 /** Where a step is in the file. */
 export const pathOf = ({ role, index = 0 }: Pick<StepSpec, 'role' | 'index'>): Path => ['spec', `${role}s`, index];

@@ -12,11 +12,11 @@ export interface ReceivedStep extends StepQuery {
 /** Reads the messages that `stepQuery` describes. @throws GrpcError INVALID_ARGUMENT */
 export async function receiveStep(messages: AsyncIterable<FlightMessage>): Promise<ReceivedStep> {
   let query: StepQuery | undefined;
-  const tables: { name: string; rows: Uint8Array }[] = [];
+  const tables: { name: string; rows: Uint8Array[] }[] = [];
   for await (const { appMetadata = new Uint8Array(), batch } of messages) {
     query ??= stepQuery.parse(appMetadata);
     if (!batch) continue;
-    const rows = Buffer.concat(encodeIpcStream({ schema: batch.schema, batches: [batch] }));
+    const rows = encodeIpcStream({ schema: batch.schema, batches: [batch] });
     tables.push({ name: Buffer.from(appMetadata).toString(), rows });
   }
   if (!query) throw new GrpcError(Status.INVALID_ARGUMENT, 'the exchange has no query');

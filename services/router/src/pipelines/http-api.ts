@@ -31,6 +31,11 @@ const routes: readonly (readonly [HTTPMethods, string, Verb, 'read' | 'write'])[
 ];
 
 const noRunner = 'no runner is registered: pipelines are turned off (runner.enabled), or the runner is not running';
+const ownStatuses: Readonly<Record<number, number>> = {
+  [Status.NOT_FOUND]: 404,
+  [Status.FAILED_PRECONDITION]: 409,
+  [Status.ABORTED]: 409,
+};
 const timeoutMs = 60_000;
 
 export async function addPipelineApi(api: FastifyInstance, { membership, clients }: JoinedService): Promise<void> {
@@ -44,9 +49,13 @@ export async function addPipelineApi(api: FastifyInstance, { membership, clients
     const signal = clientGone(reply);
     const ask = async ({ location }: { location: string }) =>
       (await callAction(clients.get(location), managePipelines, asked, { signal, timeoutMs }))[0];
-    const runner = membership.pick('runner', `${tenant}/${name}`);
+    // A runner whose heartbeat is late may still answer.
+    const runner =
+      membership.pick('runner', `${tenant}/${name}`) ??
+      membership.state.services.findLast(({ role }) => role === 'runner');
     if (!runner) throw new GrpcError(Status.UNAVAILABLE, noRunner);
-    if (verb === 'list') return { pipelines: await joined(membership.services('runner').map(ask)) };
+    if (verb === 'list')
+      return { pipelines: await joined([...new Set([runner, ...membership.services('runner')])].map(ask)) };
     const result = await ask(runner);
     if ((result as Partial<PipelineCheck>).problems?.length) reply.code(422);
     return result;
@@ -56,6 +65,11 @@ export async function addPipelineApi(api: FastifyInstance, { membership, clients
     // The body is the pipeline's file, whatever type the client gives it.
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body));
+    scope.setErrorHandler((error, _request, reply) => {
+      const status = error instanceof GrpcError && ownStatuses[error.code];
+      if (!status) throw error;
+      return reply.code(status).type('text/plain; charset=utf-8').send(error.details);
+    });
     for (const [method, url, verb, right] of routes)
       scope.route({
         method,

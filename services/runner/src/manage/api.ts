@@ -107,8 +107,9 @@ async function find(
 }
 
 function status({ host, supervisor }: ApiOptions, record: PipelineRecord): Promise<PipelineStatus> {
+  const key = `${record.tenant}/${record.name}`;
   return statusOf(host, record, {
-    managed: supervisor.pipelines.get(`${record.tenant}/${record.name}`),
+    managed: supervisor.pipelines.get(key) ?? supervisor.ended.get(key),
     isLive: supervisor.isOwn(record),
   });
 }

@@ -35,8 +35,13 @@ export async function statusOf(
     isLive,
     steps: (spec?.steps ?? []).map((step) => {
       const { id, role, type, inputs } = step;
-      const { rowsIn = 0, rowsOut = 0, rowsRejected = 0, meter } = (isCurrent && managed.monitors.get(id)) || {};
-      const rowsPerSecond = meter?.figures().arrow_rows_per_second ?? 0;
+      const {
+        rowsIn = 0,
+        rowsOut = 0,
+        rowsRejected = 0,
+        meter,
+      } = (managed?.runId === record.runId && managed.monitors.get(id)) || {};
+      const rowsPerSecond = (isCurrent && meter?.figures().arrow_rows_per_second) || 0;
       return {
         id,
         role,

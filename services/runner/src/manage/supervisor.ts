@@ -17,6 +17,8 @@ const stepBytes = { min: 256 << 10, max: 8 << 20 };
 /** Runs the pipelines that fall to this runner by rendezvous hashing, and stops the others. */
 export class Supervisor {
   readonly pipelines = new Map<string, ManagedPipeline>();
+  /** Those that have run here until they ended, for their last figures. */
+  readonly ended = new Map<string, ManagedPipeline>();
   readonly #options: SupervisorOptions;
   readonly #closing = new AbortController();
   readonly #changed = new WakeUp();
@@ -29,7 +31,8 @@ export class Supervisor {
 
   isOwn({ tenant, name }: Pick<PipelineRecord, 'tenant' | 'name'>): boolean {
     const { membership } = this.#options.host;
-    return membership.pick('runner', `${tenant}/${name}`)?.serviceId === membership.serviceId;
+    // A late heartbeat stops nothing if no other runner could take over.
+    return (membership.pick('runner', `${tenant}/${name}`) ?? membership).serviceId === membership.serviceId;
   }
 
   async close(): Promise<void> {
@@ -61,6 +64,8 @@ export class Supervisor {
         .filter((record) => record.state === 'running' && this.isOwn(record))
         .map((record) => [`${record.tenant}/${record.name}`, record]),
     );
+    for (const [key, { runId }] of this.ended)
+      if (!records.some((record) => record.runId === runId)) this.ended.delete(key);
     for (const [key, pipeline] of this.pipelines) if (!wanted.has(key)) void pipeline.stop();
     for (const [key, record] of wanted) (this.pipelines.get(key) ?? this.#start(record)).notice(record.epoch);
   }
@@ -74,6 +79,7 @@ export class Supervisor {
     this.pipelines.set(pipeline.key, pipeline);
     void pipeline.ended.then(() => {
       this.pipelines.delete(pipeline.key);
+      this.ended.set(pipeline.key, pipeline);
       this.#changed.wake();
     });
     return pipeline;

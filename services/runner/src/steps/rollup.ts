@@ -58,7 +58,18 @@ export const rollupProcessor: ProcessorType<Config, RunnerHost> = {
   config,
   delivery: () => 'exactly once',
   outputEventTypes: () => [arrowBatchType],
-  open: async (step, context, host) => new Rollup(step, context, host),
+  async open(step, context, host) {
+    const above = new Set(step.inputs);
+    for (const { id, type, inputs } of context.pipeline.steps.toReversed()) {
+      if (!above.has(id)) continue;
+      if (type === 'rollup')
+        throw new PermanentError(
+          `"${id}" sends totals again and again, which this step would add up. Give both rollups the same input`,
+        );
+      for (const input of inputs) above.add(input);
+    }
+    return new Rollup(step, context, host);
+  },
 };
 
 /** The groups of a round are merged when they reach the first size, and must stay below the second. */

@@ -1,4 +1,4 @@
-import { noRows, PermanentError, type ProcessorType } from '@signaldb/pipeline';
+import { noRows, PermanentError, type ProcessorType, type StepSpec } from '@signaldb/pipeline';
 import { DataType, type RecordBatch } from 'apache-arrow';
 import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
@@ -28,6 +28,18 @@ export const sqlProcessor: ProcessorType<z.output<typeof config>, RunnerHost> = 
     };
   },
 };
+
+/** Words by which a query may read another table, or treat the rows of a batch as a whole. */
+const beyondRows =
+  /\b(JOIN|TABLE|PIVOT|UNPIVOT|DESCRIBE|SHOW|SUMMARIZE|WITH|GROUP|OVER|ORDER|LIMIT|DISTINCT|SAMPLE|count|sum|min|max|avg)\b|--|\/\*|\$/i;
+
+/** The query of a step with other SQL in the place of `input`, if it plainly works row by row. Undefined in doubt. */
+export function queryOn({ type, config: given }: StepSpec, input: string): string | undefined {
+  const { query } = given as z.output<typeof config>;
+  if (type !== sqlProcessor.name || beyondRows.test(query) || query.match(/\bFROM\b/gi)?.length !== 1) return undefined;
+  const [from] = /\bFROM\s+input\b(?=\s*(WHERE\b|SELECT\b|;?\s*$))/i.exec(query) ?? [];
+  return from && query.replace(from, () => `FROM ${input} AS input`);
+}
 
 /** Writes a column's least and greatest value for `$min` and `$max`. Only constants let a look-up skip files. */
 function withBounds(query: string, { schema, data, numRows }: RecordBatch, name: string): string {

@@ -5,11 +5,13 @@ import {
   type Emit,
   type Position,
   type ReadRange,
+  type Shortcut,
   type Source,
   type SourceType,
   type StepContext,
   type StepSpec,
 } from '@signaldb/pipeline';
+import type { TablePart } from '@signaldb/protocol';
 import { signalTableOf } from '@signaldb/tables';
 import type { Schema } from 'apache-arrow';
 import { z } from 'zod';
@@ -17,7 +19,8 @@ import type { RunnerHost } from '../host.ts';
 import { holdProperty } from '../tables/holds.ts';
 import { loadTable } from '../tables/load-table.ts';
 import { firstPosition, lagOf, nextPosition, partBetween, type TablePosition } from '../tables/positions.ts';
-import { Queries, quoteName, quoteText } from '../tables/query.ts';
+import { isQueryFault, Queries, quoteName, quoteText } from '../tables/query.ts';
+import { queryOn } from './sql.ts';
 
 const config = z.strictObject({
   table: z.string().min(1),
@@ -91,7 +94,7 @@ class TableSource implements Source {
     const metadata = await this.#load();
     const to = range.to === undefined ? this.#next(from, metadata, range.rowsMax) : this.#parse(range.to);
     const part = from?.uuid && to && partBetween(from, to, this.#existing(metadata));
-    if (part)
+    if (part && !(range.shortcut && (await this.#readThrough(range.shortcut, part))))
       for await (const rows of this.#queries.rows({ sql: sourceSql(this.#config), part }))
         await emit({ eventType: arrowBatchType, rows });
     return range.to ?? JSON.stringify(to);
@@ -100,6 +103,29 @@ class TableSource implements Source {
   lagSeconds(position: Position | undefined): number {
     const at = this.#parse(position);
     return at ? lagOf(at, this.#known?.metadata, this.#host.access.clusterKey.now()) : 0;
+  }
+
+  /**
+   * Runs the query of the next step on the files themselves, which saves moving the rows to the runner and back. Returns
+   * false if that isn't possible. If the query fails, the step has to find the rows that cause it.
+   */
+  async #readThrough({ step, emit, count }: Shortcut, part: TablePart): Promise<boolean> {
+    const input = `(${sourceSql(this.#config)}\n)`;
+    const sql = queryOn(step, input);
+    if (sql === undefined) return false;
+    const batches = this.#queries.rowsIfComplete({ sql, part });
+    try {
+      let next = await batches.next().catch((error: unknown) => {
+        if (!isQueryFault(error)) throw error;
+      });
+      if (!next) return false;
+      for (; !next.done; next = await batches.next()) await emit({ eventType: arrowBatchType, rows: next.value });
+    } finally {
+      await batches.return(undefined);
+    }
+    const { batches: counted } = await this.#queries.all({ sql: `SELECT count(*) FROM ${input}`, part });
+    count(Number(counted[0]!.getChildAt(0)!.get(0)));
+    return true;
   }
 
   /** The first round reads nothing. It only fixes where the reading begins. */

@@ -77,6 +77,9 @@ function snapshotAt(position: TablePosition, metadata: TableMetadata): Snapshot 
   return found;
 }
 
+/** Wide rows count several times, so that the size of a round is limited too. */
+const weightOf = (rows: string | undefined, bytes = '0'): number => Math.max(Number(rows), Number(bytes) / 16);
+
 /** The end of a round of about `rowsMax` rows. Rounds consist of whole files, and take no snapshot after `untilMs`. */
 export function nextPosition(
   from: TablePosition,
@@ -88,14 +91,18 @@ export function nextPosition(
   if (filesDone !== undefined) {
     const { summary } = snapshotAt(from, metadata);
     const files = Number(summary['total-data-files']);
-    const end = filesDone + Math.max(1, Math.floor((rowsMax * files) / Number(summary['total-records'])));
+    const end =
+      filesDone +
+      Math.max(1, Math.floor((rowsMax * files) / weightOf(summary['total-records'], summary['total-files-size'])));
     // Other engines may leave the totals out.
     return end < files ? { ...whole, filesDone: end } : whole;
   }
   let last: Snapshot | undefined;
   let rows = 0;
   for (const snapshot of snapshotsAfter(from, metadata)) {
-    rows += addsRows(snapshot) ? Number(snapshot.summary['added-records'] ?? 0) : 0;
+    rows += addsRows(snapshot)
+      ? weightOf(snapshot.summary['added-records'], snapshot.summary['added-files-size']) || 0
+      : 0;
     if (snapshot['timestamp-ms'] > untilMs || (last && rows > rowsMax)) break;
     last = snapshot;
   }

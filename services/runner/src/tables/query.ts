@@ -7,6 +7,7 @@ import type { StepContext } from '@signaldb/pipeline';
 import { queryOutcome, stepQuery, type TablePart, ticketKeyPurpose } from '@signaldb/protocol';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import type { RunnerHost } from '../host.ts';
+import { spooled, whole } from './spool.ts';
 
 export interface Query {
   readonly sql: string;
@@ -32,7 +33,16 @@ export class Queries {
     this.#context = context;
   }
 
-  async *rows(query: Query): AsyncGenerator<RecordBatch> {
+  rows(query: Query): AsyncGenerator<RecordBatch> {
+    return spooled(this.#batches(query), this.#host.dataDir);
+  }
+
+  /** If the query fails, this rejects before the first batch. */
+  rowsIfComplete(query: Query): AsyncGenerator<RecordBatch> {
+    return whole(this.#batches(query), this.#host.dataDir);
+  }
+
+  async *#batches(query: Query): AsyncGenerator<RecordBatch> {
     for await (const { batch } of this.#messages(query)) if (batch?.numRows) yield batch;
   }
 

@@ -40,8 +40,10 @@ export function runLocally(
   file: string,
   follow: (reached: Pick<ApiConfig, 'router' | 'url'>) => Promise<void>,
 ): Promise<void> {
+  // The pipeline's state would be lost among the services' notes.
+  const log = config.log.level === 'info' ? { ...config.log, level: 'warn' } : config.log;
   const runner = { ...config.runner, files: [...new Set([...config.runner.files, file])] };
-  return withLocalServer({ ...config, runner } as SignaldbConfig, async (signaldb) => {
+  return withLocalServer({ ...config, runner, log } as SignaldbConfig, async (signaldb) => {
     await signaldb.runner.settingsApplied;
     const { httpPort, flightPort } = signaldb.router;
     print(

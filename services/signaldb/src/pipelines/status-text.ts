@@ -2,6 +2,8 @@ import { textTable } from '@signaldb/operations';
 import type { PipelineRun, PipelineStatus } from '@signaldb/protocol';
 
 const number = (value: number): string => Math.round(value).toLocaleString('en-US');
+/** An error may quote a row, whose control characters could command a terminal. */
+const printable = (text: string): string => text.replace(/\p{Cc}+/gu, ' ');
 const lag = ({ lagSeconds }: PipelineStatus): string => (lagSeconds === null ? '-' : `${lagSeconds.toFixed(1)} s`);
 const time = (ms: number): string => (ms === 0 ? '-' : new Date(ms).toISOString().replace(/\.\d+/, ''));
 
@@ -17,7 +19,7 @@ export function pipelinesText(pipelines: readonly PipelineStatus[]): string {
     number(one.deadLetters),
     one.runId,
   ]);
-  const errors = pipelines.flatMap(({ name, error }) => (error ? [`${name}: ${error}\n`] : []));
+  const errors = pipelines.flatMap(({ name, error }) => (error ? [`${name}: ${printable(error)}\n`] : []));
   return textTable(['PIPELINE', 'STATE', 'LAG', 'ROWS/S', 'DEAD LETTERS', 'RUN'], rows) + errors.join('');
 }
 
@@ -43,7 +45,7 @@ export function runsText(runs: readonly PipelineRun[]): string {
     run.status,
     time(run.startedAtMs),
     time(run.endedAtMs),
-    run.error,
+    printable(run.error),
   ]);
   return textTable(['RUN', 'PIPELINE', 'STATUS', 'STARTED', 'ENDED', 'ERROR'], rows);
 }

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { readerPropertyPrefix } from '@signaldb/protocol';
 import { cutBytes, notesBytes } from '../rows/cut.ts';
 import type { TableSet } from '../table/table-set.ts';
 import type { TableWriter } from '../table/table-writer.ts';
@@ -6,6 +7,8 @@ import type { WriterContext } from '../writer-context.ts';
 import { commitTable } from './commit.ts';
 
 const tickMs = 50;
+/** About how long a pipeline takes for a small round. */
+const pipelineMs = 500;
 
 /** Cuts and commits rows when it is time. Commits take turns, see `CommitSlots`. */
 export interface Schedule {
@@ -32,10 +35,18 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
   const { config, hotFiles, recentBatches } = context;
   const running = new Map<TableWriter, Promise<boolean>>();
 
+  /** The rows of a table that pipelines read are due in their sinks after the interval, so they are committed earlier. */
+  function intervalMsOf({ state }: TableWriter): number {
+    const { commitIntervalMs, cutIntervalMs } = config;
+    const isRead =
+      state.isOpen && Object.keys(state.metadata.properties).some((name) => name.startsWith(readerPropertyPrefix));
+    return isRead ? Math.max(commitIntervalMs / 2, commitIntervalMs - cutIntervalMs - pipelineMs) : commitIntervalMs;
+  }
+
   function isDue(table: TableWriter, now: number, isEarly: boolean): boolean {
     let bytes = 0;
     for (const { cuts } of table.parts) {
-      if (cuts[0] && (isEarly || now - cuts[0].madeAt >= config.commitIntervalMs)) return true;
+      if (cuts[0] && (isEarly || now - cuts[0].madeAt >= intervalMsOf(table))) return true;
       for (const cut of cuts) bytes += cutBytes(cut);
     }
     return bytes >= config.commitBytesMin;

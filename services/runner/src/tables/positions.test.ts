@@ -1,0 +1,63 @@
+import { describe, expect, it } from '@jest/globals';
+import type { TableMetadata } from '@signaldb/iceberg';
+import { firstPosition, lagOf, nextPosition, partBetween } from './positions.ts';
+
+const summaries = {
+  a: { operation: 'append', 'added-records': '10', 'total-records': '40', 'total-data-files': '4' },
+  k: { operation: 'overwrite', 'added-records': '10', 'added-data-files': '1' },
+  c: { operation: 'replace', 'added-records': '99', 'added-data-files': '1', 'deleted-data-files': '2' },
+  e: { operation: 'overwrite', 'added-records': '99', 'added-data-files': '1', 'deleted-data-files': '1' },
+};
+
+/** A letter for each commit: append, upsert by key, compaction, erasure, or `-` for an expired snapshot. */
+function table(history: string, uuid = 'u'): TableMetadata {
+  const snapshots = [...history].flatMap((letter, i) => {
+    const summary = summaries[letter as keyof typeof summaries];
+    const parent = i > 0 && { 'parent-snapshot-id': i };
+    return summary
+      ? [{ 'snapshot-id': i + 1, 'sequence-number': i + 1, 'timestamp-ms': 1000 * (i + 1), summary, ...parent }]
+      : [];
+  });
+  const refs = { main: { type: 'branch', 'snapshot-id': history.length } };
+  return { 'table-uuid': uuid, 'current-snapshot-id': history.length, snapshots, refs } as unknown as TableMetadata;
+}
+
+const never = Number.POSITIVE_INFINITY;
+const start = firstPosition('t', table('a'), 'now');
+
+describe('positions in a table', () => {
+  it('leave out the files that compaction and erasure have added', () => {
+    const now = table('-akcaeca');
+    expect(partBetween(start, nextPosition(start, now, 1000, never), now)?.snapshots).toEqual([
+      { id: '3', afterSequence: 1 },
+      { id: '5', afterSequence: 4 },
+      { id: '8', afterSequence: 7 },
+    ]);
+  });
+
+  it('keep the bounds of a round when the table has grown', () => {
+    const to = nextPosition(start, table('aaaaa'), 25, never);
+    expect(partBetween(start, to, table('aaaaacaa'))?.snapshots).toEqual([{ id: '3', afterSequence: 1 }]);
+  });
+
+  it('wait for a delay, and tell the lag by rows alone', () => {
+    expect(nextPosition(start, table('aaaa'), 1000, 2500).sequence).toBe(2);
+    expect([lagOf(start, table('aca'), 10_000), lagOf(start, table('ac'), 10_000)]).toEqual([7, 0]);
+  });
+
+  it('read the first snapshot in parts', () => {
+    const first = firstPosition('t', table('a'), 'beginning');
+    const second = nextPosition(first, table('ac'), 30, never);
+    const third = nextPosition(second, table('ac'), 30, never);
+    expect(partBetween(first, second, table('ac'))).toMatchObject({ firstFile: 0, endFile: 3 });
+    expect(partBetween(second, third, table('ac'))).toMatchObject({ firstFile: 3, endFile: undefined });
+    expect(third).toEqual(start);
+  });
+
+  it.each([
+    [table('--aa'), 'has lost snapshots'],
+    [table('aa', 'other'), 'was dropped and created again'],
+  ])('fail instead of skipping or repeating rows: %#', (now, message) => {
+    expect(() => nextPosition(start, now, 1000, never)).toThrow(message);
+  });
+});

@@ -1,0 +1,216 @@
+// Pipelines in the single process, with the examples of docs/pipelines.md and the presets.
+import { createHash } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { presets } from '@signaldb/runner';
+import { type Cluster, startCluster } from './cluster.ts';
+import { pipelineClient, pipelineFile } from './pipeline-client.ts';
+import { runSignaldb } from './signaldb-command.ts';
+import { until } from './until.ts';
+
+const page = readFileSync(join(import.meta.dirname, '../../docs/pipelines.md'), 'utf8');
+const blocks = (language: string) =>
+  [...page.matchAll(new RegExp(`\`\`\`${language}\n([^]*?)\`\`\``, 'g'))].map(([, text]) => text!);
+const [example, exampleTest] = blocks('yaml') as [string, string];
+const timeoutMs = 300_000;
+
+const dir = mkdtempSync(join(tmpdir(), 'signaldb-pipelines-'));
+let cluster: Cluster;
+let url: string;
+let client: ReturnType<typeof pipelineClient>;
+const as = (token: string) => pipelineClient(url, { authorization: `Bearer ${token}` });
+const rowsAre = (sql: string, rows: object[]) =>
+  until(
+    () => client.sql(sql).catch(String),
+    (found) => JSON.stringify(found) === JSON.stringify(rows),
+    120_000,
+  );
+
+beforeAll(async () => {
+  const account = (name: string, tenant: string, write: boolean) => ({
+    name,
+    sha256: createHash('sha256').update(name).digest('hex'),
+    tenants: [tenant],
+    write,
+  });
+  const auth = {
+    tokens: [account('owner', 'default', true), account('reader', 'default', false), account('other', 'other', true)],
+  };
+  const flags = { signaldb: ['--writer-commit-interval-ms=100'] };
+  cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth, flags });
+  await cluster.ready();
+  url = `http://127.0.0.1:${cluster.ports.routerHttp}`;
+  client = as('owner');
+}, timeoutMs);
+
+afterAll(async () => {
+  await cluster.stop();
+  rmSync(dir, { recursive: true, force: true });
+}, timeoutMs);
+
+it(
+  'runs the example: late rows, a pause, dead letters and their replay',
+  async () => {
+    const [setup, letters] = blocks('sql') as [string, string];
+    for (const statement of setup.trim().split('\n')) await client.sql(statement);
+    const pay = (id: number, time: string, amount: string) =>
+      client.sql(`INSERT INTO payments VALUES (${id}, '2026-01-01 ${time}', 1, '41111234', '${amount}')`);
+    const totalsAre = (...hours: [number, number][]) =>
+      rowsAre(
+        'SELECT payments, total::DOUBLE AS total FROM payments_by_hour ORDER BY window_start',
+        hours.map(([payments, total]) => ({ payments, total })),
+      );
+    await pay(1, '10:00', '1.5');
+    await pay(2, '11:00', '2');
+    await client.start('payments', example);
+    await totalsAre([1, 1.5], [1, 2]);
+
+    await client.json('POST', 'pipelines/payments/pause');
+    await pay(3, '10:59', '4');
+    await pay(4, '11:30', '8 EUR');
+    await until(
+      () => client.status('payments'),
+      ({ state, lagSeconds }) => state === 'paused' && lagSeconds! > 0,
+    );
+    await client.json('POST', 'pipelines/payments/resume');
+    await totalsAre([2, 5.5], [1, 2]);
+    expect(await client.sql(letters)).toMatchObject([
+      { step: 'clean', reason: expect.stringContaining('8 EUR'), row: expect.stringContaining('"id":4') },
+    ]);
+
+    await client.start('payments', example.replace('amount::', "replace(amount, ' EUR', '')::"));
+    for (let twice = 0; twice < 2; twice++) await client.json('POST', 'pipelines/payments/replay');
+    await totalsAre([2, 5.5], [2, 10]);
+    await until(
+      () => client.status('payments'),
+      ({ deadLetters }) => deadLetters === 0,
+    );
+    await rowsAre('SELECT count(*) AS n, any_value(card) AS card FROM clean_payments', [{ n: 4, card: '****1234' }]);
+  },
+  timeoutMs,
+);
+
+it(
+  'keeps a pipeline within its tenant, its rights and the sandbox',
+  async () => {
+    const statusOf = async (token: string, method: string, path: string) => (await as(token).call(method, path)).status;
+    expect(await statusOf('reader', 'GET', 'pipelines/payments')).toBe(200);
+    expect(await statusOf('reader', 'GET', 'pipelines/payments/file')).toBe(403);
+    expect(await statusOf('reader', 'POST', 'pipelines/payments/pause')).toBe(403);
+    expect(await statusOf('other', 'GET', 'pipelines/payments')).toBe(404);
+    expect(await statusOf('nobody', 'GET', 'pipelines')).toBe(401);
+    const refusal = async (config: object) => {
+      const file = pipelineFile('spy', {
+        sources: [{ id: 'in', type: 'table', config: { table: 'logs' } }],
+        processors: [{ id: 'query', type: 'sql', inputs: ['in'], config }],
+        sinks: [{ id: 'out', type: 'table', inputs: ['query'], config: { table: 'found' } }],
+      });
+      const response = await as('other').call('PUT', 'pipelines/spy', file);
+      expect(response.status).toBe(422);
+      return response.text();
+    };
+    expect(await refusal({ query: 'FROM payments' })).toContain('there is no table payments');
+    expect(await refusal({ query: `FROM read_text('${join(dir, 'auth.json')}')` })).toContain(
+      'read_text is not available',
+    );
+    expect(
+      await refusal({ query: 'FROM input', output_schemas: [{ event_type: 'a', schema_file: 'auth.json' }] }),
+    ).toContain('runner.allow');
+    expect(await as('other').json('GET', 'pipelines')).toEqual({ pipelines: [] });
+  },
+  timeoutMs,
+);
+
+it(
+  'derives tables and metrics with the presets',
+  async () => {
+    const start = BigInt(Date.now() - 60_000) * 1_000_000n;
+    const span = (trace: string, id: string, parent: string, kind: number, more = {}) => ({
+      ...{ traceId: trace.repeat(32), spanId: id.repeat(16), parentSpanId: parent.repeat(16), name: 'GET /', kind },
+      ...{ startTimeUnixNano: String(start), endTimeUnixNano: String(start + 50_000_000n), ...more },
+    });
+    const send = async (signal: string, body: object) => {
+      const headers = { authorization: 'Bearer owner', 'content-type': 'application/json' };
+      const response = await fetch(`http://127.0.0.1:${cluster.ports.otlpHttp}/v1/${signal}`, {
+        method: 'POST',
+        headers,
+        body: JSON.stringify(body),
+      });
+      expect(response.status).toBe(200);
+    };
+    const of = (service: string, ...spans: object[]) => ({
+      resource: { attributes: [{ key: 'service.name', value: { stringValue: service } }] },
+      scopeSpans: [{ spans }],
+    });
+    for (const name of ['keep-traces', 'parse-logs', 'span-metrics'])
+      await client.start(name, presets.get(name)!.yaml.replace('delay: 15s', 'delay: 0'));
+    await send('traces', {
+      resourceSpans: [
+        of('shop', span('a', '1', '', 2), span('a', '2', '1', 3), span('b', '4', '', 2)),
+        of('stock', span('a', '3', '2', 2, { status: { code: 2 } })),
+      ],
+    });
+    const bodies = [
+      '{"level": "INFO", "msg": "paid", "status": 200}',
+      'level=warn msg="not found" status=404',
+      'plain',
+    ];
+    await send('logs', {
+      resourceLogs: [{ scopeLogs: [{ logRecords: bodies.map((stringValue) => ({ body: { stringValue } })) }] }],
+    });
+
+    const file = join(dir, 'pipeline.yaml');
+    await runSignaldb('init', '--output', file);
+    expect(await runSignaldb('run', file, '--url', url, '--token', 'owner')).toMatch(/requests +running/);
+    await rowsAre(
+      'SELECT service_name, requests, errors, duration_ms_avg::INTEGER AS ms FROM requests_by_minute ORDER BY 1',
+      [
+        { service_name: 'shop', requests: 2, errors: 0, ms: 50 },
+        { service_name: 'stock', requests: 1, errors: 1, ms: 50 },
+      ],
+    );
+    await rowsAre('SELECT left(trace_id, 1) AS trace, count(*) AS spans FROM kept_traces GROUP BY 1', [
+      { trace: 'a', spans: 3 },
+    ]);
+    await rowsAre('SELECT level, message, status FROM parsed_logs ORDER BY status', [
+      { level: 'info', message: 'paid', status: 200 },
+      { level: 'warn', message: 'not found', status: 404 },
+      { level: null, message: 'plain', status: null },
+    ]);
+    const valueIs = (query: string, value: string) =>
+      until(
+        async () =>
+          (
+            await fetch(`${url}/prometheus/api/v1/query?${new URLSearchParams({ query })}`, {
+              headers: { authorization: 'Bearer owner' },
+            })
+          ).text(),
+        (text) => text.includes(`,"${value}"]`),
+      );
+    await valueIs('sum(increase(traces_spanmetrics_calls_total{span_kind="SPAN_KIND_SERVER"}[10m]))', '3');
+    await valueIs('sum(increase(traces_spanmetrics_latency_bucket{le="0.064"}[10m]))', '4');
+    await valueIs('increase(traces_service_graph_request_failed_total{client="shop", server="stock"}[10m])', '1');
+    await valueIs(
+      'increase(traces_service_graph_request_server_seconds_count{client="user", connection_type="virtual_node"}[10m])',
+      '2',
+    );
+  },
+  timeoutMs,
+);
+
+it(
+  'tests the example with its sample rows',
+  async () => {
+    writeFileSync(join(dir, 'example.yaml'), example);
+    writeFileSync(join(dir, 'example.test.yaml'), exampleTest.replace('total: 19.75', 'total: 19.76'));
+    await expect(runSignaldb('test', join(dir, 'example.yaml'))).rejects.toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(
+        /ok +dead_letters.*\nok +store: 2 rows\nFAIL totals: 1 row\n +missing: .*19.76.*\n +unexpected: .*19.75/,
+      ),
+    });
+  },
+  timeoutMs,
+);
