@@ -20,6 +20,7 @@ const slowSuites = [
   'ipc-pyarrow',
   'ipc-rust',
   'jdbc',
+  'loki-senders',
   'opentelemetry',
   'pipeline-kills',
   'prometheus',

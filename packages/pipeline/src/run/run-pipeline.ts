@@ -20,7 +20,7 @@ export interface RunState {
   /** The last round that all sinks have. */
   done: Checkpoint | undefined;
   lagSeconds: () => number | undefined;
-  /** The size of the next round. It grows while rounds are quick. */
+  /** The size of the next round. It grows while the pipeline is behind, and shrinks when a round fails. */
   rowsMax: number;
 }
 
@@ -28,7 +28,7 @@ export const newRunState = (): RunState => ({
   isStarted: false,
   done: undefined,
   lagSeconds: () => undefined,
-  rowsMax: 250_000,
+  rowsMax: 100_000,
 });
 
 export interface RunOptions<Host> extends GraphOptions<Host> {
@@ -43,7 +43,7 @@ export interface RunOptions<Host> extends GraphOptions<Host> {
 const pollMs = 200;
 /** Each round adds a snapshot to its tables, so small rounds follow each other no faster than this. */
 const smallRoundMs = 500;
-const quickRoundMs = 2000;
+const longRoundMs = 20_000;
 const roundRows = { min: 1000, max: 4_000_000 };
 /** The key of the position up to which dead letters were replayed. */
 const lettersKey = 'replayed';
@@ -55,10 +55,6 @@ export async function runPipeline<Host>(options: RunOptions<Host>): Promise<void
   try {
     await graph.open();
     await new Rounds(graph, options).run();
-  } catch (error) {
-    // A step that fails often still gets through short rounds.
-    state.rowsMax = Math.max(roundRows.min, state.rowsMax >> 1);
-    throw error;
   } finally {
     state.isStarted = false;
     await graph.close();
@@ -116,7 +112,13 @@ class Rounds<Host> {
       const hasLetters = Number(to[lettersKey] ?? 0) < replayThrough;
       state.isStarted ||= ready.every((node) => to[keyOf(node)] !== undefined);
       if (ready.length > 0 || hasLetters) {
-        await this.#nextRound(ready, hasLetters);
+        const rowsBefore = this.#rowsRead();
+        await this.#nextRound(ready, hasLetters).catch((error: unknown) => {
+          // A step that fails often still gets through short rounds.
+          const rows = Math.min(state.rowsMax, this.#rowsRead() - rowsBefore);
+          if (rows > 0) state.rowsMax = Math.max(roundRows.min, rows >> 1);
+          throw error;
+        });
         continue;
       }
       // From now on, the round isn't read again, even if a table of its sinks is dropped.
@@ -164,8 +166,7 @@ class Rounds<Host> {
     const graph = this.#graph;
     const { state, replayThrough } = this.#options;
     const { round, to: from, deadLetters } = this.#last;
-    const rowsRead = () => this.#sources.reduce((sum, { monitor }) => sum + monitor.rowsOut, 0);
-    const [startedAt, rowsBefore] = [performance.now(), rowsRead()];
+    const [startedAt, rowsBefore] = [performance.now(), this.#rowsRead()];
     graph.round = { number: round + 1, rejected: 0 };
     const reached = await Promise.all(
       ready.map(async (node) => [keyOf(node), await this.#read(node, from, undefined)]),
@@ -183,11 +184,15 @@ class Rounds<Host> {
         (hasLetters && replayThrough >= round ? 0 : Math.max(0, deadLetters - replayed)) + graph.round.rejected,
     });
     await this.#commit();
-    const [ms, rows] = [performance.now() - startedAt, rowsRead() - rowsBefore];
-    if (ms > 4 * quickRoundMs) state.rowsMax = Math.max(roundRows.min, Math.min(rows, state.rowsMax) >> 1);
-    else if (rows >= state.rowsMax / 2)
-      state.rowsMax = Math.min(roundRows.max, state.rowsMax * (ms < quickRoundMs ? 2 : 1));
-    else if (rows > 0 && (state.lagSeconds() ?? 0) === 0) await pause(Math.max(0, smallRoundMs - ms), graph.signal);
+    const [ms, rows] = [performance.now() - startedAt, this.#rowsRead() - rowsBefore];
+    const isBehind = rows >= state.rowsMax / 2 || (state.lagSeconds() ?? 0) > 0;
+    // A slow round never makes the next one smaller: its time may be that of the commits, which more rounds would multiply.
+    if (isBehind && ms < longRoundMs) state.rowsMax = Math.min(roundRows.max, state.rowsMax * 2);
+    if (!isBehind && rows > 0) await pause(Math.max(0, smallRoundMs - ms), graph.signal);
+  }
+
+  #rowsRead(): number {
+    return this.#sources.reduce((sum, { monitor }) => sum + monitor.rowsOut, 0);
   }
 
   #read(node: Node, from: Checkpoint['from'], to: Position | undefined): Promise<Position> {
