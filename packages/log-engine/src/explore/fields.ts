@@ -158,9 +158,12 @@ export async function detectFieldValues(query: LogQuery, name: string, options: 
 /** Counts the lines by the field, which extracts nothing else from them. Empty if there are too many values for that. */
 async function parsedValues(query: LogQuery, name: string, options: FieldOptions): Promise<string[]> {
   const { stages } = parseLogQuery('{a="b"} | json | logfmt | drop __error__, __error_details__');
+  // Logs Drilldown's queries have both parsers already.
+  const parsers = query.stages.filter((stage) => 'extractions' in stage && stage.extractions.length === 0);
+  const missing = stages.filter(({ type }) => !parsers.some((parser) => parser.type === type));
   const operand: RangeAggregation = {
     ...{ type: 'range', operator: 'count_over_time', parameter: undefined, unwrap: undefined, grouping: undefined },
-    logs: { ...query, stages: [...query.stages, ...stages] },
+    logs: { ...query, stages: [...query.stages, ...missing] },
     rangeNs: options.endNs - options.startNs,
     offsetNs: 0n,
   };
