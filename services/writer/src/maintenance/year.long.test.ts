@@ -1,7 +1,7 @@
 // A year in which rows are committed all the time, with a clock that runs fast.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { createManifestReader } from '@signaldb/iceberg';
-import { withSideFiles } from '@signaldb/tables';
+import { sideFileOf } from '@signaldb/tables';
 import { openStream, spansOf } from '../testing/acceptor.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
@@ -47,6 +47,8 @@ async function measure(): Promise<Size> {
   return { objects, bytes, snapshots: metadata.snapshots.length, manifests: manifests.length, metadataBytes };
 }
 
+const withTraceFiles = (uri: string) => [uri, sideFileOf(uri, 'traceIndex'), sideFileOf(uri, 'traceFilter')];
+
 /** The keys of all files that the table refers to. */
 async function referenced(): Promise<Set<string>> {
   const { metadata, 'metadata-location': location } = await harness.catalog.loadTable('default', 'traces');
@@ -57,7 +59,7 @@ async function referenced(): Promise<Set<string>> {
     for (const manifest of await reader.list(snapshot, metadata)) {
       uris.add(manifest['manifest-path']);
       for (const { file, status } of await reader.entries(manifest, metadata))
-        if (status !== 'deleted') for (const uri of withSideFiles(file['file-path'])) uris.add(uri);
+        if (status !== 'deleted') for (const uri of withTraceFiles(file['file-path'])) uris.add(uri);
     }
   }
   return new Set([...uris].map((uri) => harness.store.keyOf(uri)));
