@@ -148,6 +148,7 @@ describe('deltas', () => {
       })),
     );
   const regular = counter(...[60, 120, 180, 240].map((s): [number, number, number] => [s, 120, s - 60]));
+  const sameStart = counter([60, 120, 0], [120, 120, 0], [180, 120, 0], [240, 120, 0]);
   const sparse = counter([10, 1], [10, 1], [10, 3], [2000, 7, 1985]);
 
   it.each([
@@ -159,6 +160,8 @@ describe('deltas', () => {
     ['increase(d_total[1h])', 250, regular, 480],
     ['resets(d_total[1h])', 250, regular, 0],
     ['sum(d_total)', 250, regular, 480],
+    ['rate(d_total[2m])', 250, sameStart, 2],
+    ['irate(d_total[2m])', 250, sameStart, 2],
     ['increase(d_total[1m])', 30, sparse, 5],
     ['increase(d_total[1h])', 2005, sparse, 12],
     ['increase(d_total[5m])', 2005, sparse, 7],

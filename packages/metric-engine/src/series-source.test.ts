@@ -1,5 +1,4 @@
 import { describe, expect, it } from '@jest/globals';
-import { RemainingRows } from '@signaldb/columns';
 import { labelsFrom, labelValue, parseSelector } from '@signaldb/promql';
 import { listLabelNames, listLabelValues, listSeries } from './lists.ts';
 import type { PointGroup } from './select/point-groups.ts';
@@ -148,11 +147,9 @@ describe('a file that is sorted by series', () => {
     expect(await ask(storeOf(await open(damage)), 'n{a="6"}[1m]', t0 + 10)).toEqual(expected);
   });
 
-  it('leaves out deleted rows', async () => {
-    const groups = (await inFiles(requests, { order: bySeries, rowGroupRowsMax: 20 })).map((group) => ({
-      ...group,
-      rows: new RemainingRows(group.rows, Uint32Array.of(0, 5), 'deleted'),
-    }));
+  it('leaves out deleted rows, which its side file still lists', async () => {
+    const deleted = Uint32Array.of(0, 5);
+    const groups = await inFiles(requests, { order: bySeries, rowGroupRowsMax: 20, sideFile: unchanged, deleted });
     expect(await ask(storeOf(groups), 'n{a="6"}[1m]', t0 + 10)).toEqual({ 'n{a=6}': [24, 26, 27] });
   });
 });

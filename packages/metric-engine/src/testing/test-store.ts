@@ -1,5 +1,5 @@
 // Stores of OTLP requests in memory, for tests.
-import { ColumnCache, openRowGroups, rowGroupOfBatch } from '@signaldb/columns';
+import { ColumnCache, openRowGroups, RemainingRows, rowGroupOfBatch } from '@signaldb/columns';
 import { createSignalAppender } from '@signaldb/otlp-rows';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { instantQuery, type Labels } from '@signaldb/promql';
@@ -26,12 +26,14 @@ export interface FileOptions {
   readonly rowGroupRowsMax: number;
   /** Returns the side file as it is stored. Default: there is none. */
   readonly sideFile?: ((bytes: Uint8Array) => Uint8Array) | undefined;
+  /** Rows that were deleted from each row group. */
+  readonly deleted?: Uint32Array;
 }
 
 /** The requests as one Parquet file for each table. */
 export async function inFiles(
   requests: readonly object[],
-  { order, rowGroupRowsMax, sideFile }: FileOptions,
+  { order, rowGroupRowsMax, sideFile, deleted }: FileOptions,
 ): Promise<PointGroup[]> {
   const encoder = createEncoder({ workers: 0 });
   const groups: PointGroup[] = [];
@@ -39,7 +41,8 @@ export async function inFiles(
     const present = order.filter((name) => batch.getChild(name));
     const [encoded] = await encoder.encode([batch], { order: present, rowGroupRowsMax });
     const file = bytesReader(encoded!.bytes);
-    const opened = await openRowGroups(file, { cache: new ColumnCache({ bytesMax: Infinity }), key: table });
+    const whole = await openRowGroups(file, { cache: new ColumnCache({ bytesMax: Infinity }), key: table });
+    const opened = whole.map((rows) => (deleted ? new RemainingRows(rows, deleted, 'deleted') : rows));
     const bytes = sideFile?.(await buildSeriesIndex(file, table));
     const index = bytes && (await openSeriesIndex(async (start, end) => bytes.subarray(start, end), table, opened));
     groups.push(...opened.map((rows, i) => ({ table, rows, stored: index?.groups[i] })));

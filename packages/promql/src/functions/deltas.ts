@@ -44,6 +44,10 @@ function scaledSum({ frame, input }: RangeCall, from: number, to: number, factor
   return undefined;
 }
 
+/** Start times mean nothing then: the series has several senders, or its sender gives all deltas the same start. */
+const overlapsNeighbour = ({ timesMs, deltaStartsMs }: SampledSeries, i: number): boolean =>
+  (i > 0 && deltaStartsMs![i]! < timesMs[i - 1]!) || (i + 1 < timesMs.length && deltaStartsMs![i + 1]! < timesMs[i]!);
+
 /**
  * `increase` is the sum of the deltas in the window. If the series reports at both ends of the window, the deltas may
  * cover up to one interval more or less than the window, and their sum is scaled to its length.
@@ -57,7 +61,7 @@ function windowSum(isRate: boolean): RangeFunction {
       const firstStartMs = startsMs![from]!;
       const lastMs = timesMs[to - 1]!;
       const spansWindow = firstStartMs <= endMs - rangeMs && endMs - lastMs < lastMs - startsMs![to - 1]!;
-      const coveredMs = spansWindow ? lastMs - firstStartMs : rangeMs;
+      const coveredMs = spansWindow && !overlapsNeighbour(call.input, from) ? lastMs - firstStartMs : rangeMs;
       return scaledSum(call, from, to, (isRate ? 1000 : rangeMs) / coveredMs);
     });
   };
@@ -68,7 +72,8 @@ const lastRate: RangeFunction = (call) => {
   const { timesMs, deltaStartsMs: startsMs } = call.input;
   eachWindow(call, (from, to) => {
     const last = to - 1;
-    const coveredMs = timesMs[last]! - startsMs![last]! || (last > from ? timesMs[last]! - timesMs[last - 1]! : 0);
+    const ownMs = overlapsNeighbour(call.input, last) ? 0 : timesMs[last]! - startsMs![last]!;
+    const coveredMs = ownMs || (last > from ? timesMs[last]! - timesMs[last - 1]! : 0);
     return coveredMs > 0 ? scaledSum(call, last, to, 1000 / coveredMs) : undefined;
   });
 };
