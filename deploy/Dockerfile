@@ -31,6 +31,9 @@ RUN mkdir -p /system/data /system/tmp /system/usr/local/bin /system/etc \
  && { echo /usr/local/bin/node; find /packages -name '*.node' -o -name '*.so*'; } | xargs ldd 2>/dev/null \
       | awk '$1 ~ /^\/lib/ { print $1 } $3 ~ /^\/(usr\/)?lib/ { print $3 }' | sort -u \
       | xargs cp --parents --dereference --target-directory=/system
+# The console's libraries are compiled into its files, so they are installed after /packages was copied.
+RUN CI=true npx --yes "$(node -p 'require("./package.json").packageManager')" \
+      install --frozen-lockfile --ignore-scripts --config.node-linker=hoisted --filter '@signaldb/signaldb...'
 COPY --from=sources /src ./
 RUN for service in signaldb acceptor writer querier router runner flowctl; do \
       node scripts/build.ts $service /compiled/$service || exit 1; \

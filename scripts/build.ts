@@ -1,8 +1,10 @@
 // Compiles one service to JavaScript: `node scripts/build.ts <service> <folder>`. SignalDB's own packages become one
 // file. Packages from npm stay separate, because native libraries and WebAssembly can't be bundled.
-import { readdirSync } from 'node:fs';
+// A service with the router also gets the console's files.
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import { buildConsole } from '../packages/console/src/web-build/build.ts';
 
 const root = join(import.meta.dirname, '..');
 const services = readdirSync(join(root, 'services'));
@@ -39,3 +41,8 @@ await build({
     },
   ],
 });
+
+if (service === 'router' || service === 'signaldb') {
+  mkdirSync(join(target, 'console'), { recursive: true });
+  for (const [name, bytes] of await buildConsole()) writeFileSync(join(target, 'console', name), bytes);
+}

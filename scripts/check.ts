@@ -34,6 +34,7 @@ const results = [
   run('lint and format', bin('biome'), ['check', '--error-on-warnings', ...(fix ? ['--write'] : [])]),
   checkImports(),
   run('types', bin('tsc'), ['--incremental', '--tsBuildInfoFile', checkedTypes()]),
+  run('types of the console', bin('tsc'), ['--project', 'packages/console/src/web']),
   run('generated code', process.execPath, ['scripts/gen.ts', '--check']),
   run('Python, Go and shell', process.execPath, ['scripts/lint/main.ts']),
 ];

@@ -111,7 +111,7 @@ function sourcesBelow(folder: string): Source[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) return skippedFolders.has(entry.name) ? [] : sourcesBelow(path);
-    if (!entry.isFile() || !/\.(ts|mjs)$/.test(entry.name)) return [];
+    if (!entry.isFile() || !/\.(tsx?|mjs)$/.test(entry.name)) return [];
     const text = readFileSync(path, 'utf8');
     return [{ path, text, imports: [...text.matchAll(importPattern)].map((match) => (match[1] ?? match[2])!) }];
   });
@@ -146,13 +146,16 @@ function sourceFaults(
     if (other?.layer === services && own.layer === services && own.name !== singleProcess)
       faults.push(`${where}: a service may not import another one (${name}); put what both need into a package`);
     if (!own.dependencies.has(name)) faults.push(`${where}: "${name}" is not in ${own.folder}/package.json`);
-    if (own.devDependencies.has(name) && own.layer < firstToolLayer && !isForDevelopment(where))
+    if (own.devDependencies.has(name) && own.layer < firstToolLayer && !isForDevelopment(where) && !isBuiltAhead(where))
       faults.push(`${where}: "${name}" is in the devDependencies of ${own.folder}/package.json, which the images lack`);
     return faults;
   });
 }
 
 const isForDevelopment = (path: string): boolean => /\.test\.ts$|[\\/](testing|bench)[\\/]/.test(path);
+
+/** The console's code for the browser is compiled with its libraries before the images are made. */
+const isBuiltAhead = (path: string): boolean => /^packages[\\/]console[\\/]src[\\/]web(-build)?[\\/]/.test(path);
 
 const packageNameOf = (specifier: string): string =>
   specifier

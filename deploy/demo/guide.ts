@@ -9,7 +9,11 @@ const SQL =
  */
 export function guide(visit: Visit, http: string, flight: string): string {
   return `
-The shop is open. Some of what it sent:
+The shop is open, and some of its orders fail. Find out why in the console:
+
+  ${http}/
+
+Some of what it sent:
 
   A trace (${visit.name}${visit.failed ? ', which failed' : ''}):
     curl -s ${http}/api/v2/traces/${visit.traceId}

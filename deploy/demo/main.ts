@@ -6,18 +6,30 @@ import { untilReachable } from './reachable.ts';
 import { createShop, type Visit } from './shop.ts';
 
 const REPORT_INTERVAL_MS = 10_000;
+const BACKFILL_STEP_MS = 30_000;
+/** The fault began this long before the demo, or with the first visit if that is later. */
+const FAULT_AGE_MS = 6 * 60_000;
 
 const usage = `npm run demo -- [flags]
 
 Sends the traces, logs and metrics of a small shop to SignalDB until it is stopped. deploy/demo/README.md has more settings.
 
-  --visits-per-second N   default 5`;
+  --visits-per-second N   default 5
+  --backfill-minutes N    how much of the past is sent first; default 15`;
 
-const visitsPerSecond = readArguments(usage, (args) => {
-  const { values } = parseArgs({ args, options: { 'visits-per-second': { type: 'string', default: '5' } } });
+const { visitsPerSecond, backfillMs } = readArguments(usage, (args) => {
+  const { values } = parseArgs({
+    args,
+    options: {
+      'visits-per-second': { type: 'string', default: '5' },
+      'backfill-minutes': { type: 'string', default: '15' },
+    },
+  });
   const visits = Number(values['visits-per-second']);
-  if (visits > 0 && visits <= 1000) return visits;
-  throw new Error('--visits-per-second must be a number above 0 and up to 1000');
+  if (!(visits > 0 && visits <= 1000)) throw new Error('--visits-per-second must be a number above 0 and up to 1000');
+  const minutes = Number(values['backfill-minutes']);
+  if (!(minutes >= 0 && minutes <= 1440)) throw new Error('--backfill-minutes must be a number from 0 to 1440');
+  return { visitsPerSecond: visits, backfillMs: minutes * 60_000 };
 });
 const endpoint = process.env.OTEL_EXPORTER_OTLP_ENDPOINT || 'http://127.0.0.1:4317';
 const http = process.env.SIGNALDB_HTTP ?? 'http://127.0.0.1:3200';
@@ -31,7 +43,9 @@ const ignore = (): void => {};
 diag.setLogger({ error: note, warn: note, info: ignore, debug: ignore, verbose: ignore }, DiagLogLevel.WARN);
 
 await untilReachable(endpoint);
-const shop = createShop(endpoint);
+/** The shop's time while the past is sent. */
+let pastMs: number | undefined = Date.now() - backfillMs;
+const shop = createShop(endpoint, () => pastMs ?? Date.now(), Date.now() - Math.min(FAULT_AGE_MS, backfillMs));
 let visits = 0;
 let failures = 0;
 let last: Visit | undefined;
@@ -50,8 +64,24 @@ function report(): void {
   refused = '';
 }
 
+const flush = () => shop.flush().catch((error: Error) => note(error.message));
+
+/** The past has at most 5 visits a second, so that each step fits into the SDK's queues. */
+async function backfill(startMs: number): Promise<void> {
+  let flushedMs = startMs;
+  for (pastMs = startMs; pastMs < Date.now() && !refused; pastMs += 1000 / Math.min(visitsPerSecond, 5)) {
+    visit();
+    if (pastMs - flushedMs < BACKFILL_STEP_MS) continue;
+    flushedMs = pastMs;
+    await flush();
+  }
+  pastMs = undefined;
+}
+
+if (backfillMs > 0) console.log(`Sending the last ${backfillMs / 60_000} minutes of the shop …`);
+await backfill(pastMs);
 visit();
-await shop.flush().catch((error: Error) => note(error.message));
+await flush();
 if (refused) report();
 else console.log(guide(last!, http, flight));
 

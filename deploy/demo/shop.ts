@@ -30,17 +30,36 @@ function pick<T>(list: readonly T[]): T {
   return list[Math.floor(Math.random() * list.length)]!;
 }
 
+/** The fault takes this long to reach its full effect. */
+const FAULT_GROWTH_MS = 4 * 60_000;
+const CONNECTION_TIMEOUT_MS = 800;
+
 /**
- * The shop's services, all in this process. Times are simulated: a visit ends now, and began as long ago as it took.
+ * The shop's services, all in this process. Times are simulated: a visit happens just before `now`. At `faultAtMs`, the
+ * payment service gets too few database connections, and more and more of its requests fail.
  */
-export function createShop(endpoint: string): Shop {
+export function createShop(endpoint: string, now: () => number, faultAtMs: number): Shop {
   const services: Record<string, Telemetry> = {};
   for (const name of ['web', 'catalog', 'cart', 'checkout', 'payment', 'mailer']) {
-    services[name] = createTelemetry(name, '1.4.2', endpoint);
+    services[name] = createTelemetry(name, '1.4.2', endpoint, now);
   }
   const all = Object.values(services);
+  let hasFault = false;
   return {
-    visit: () => pick([browse, browse, addToCart, placeOrder])(new Journey(services)),
+    visit() {
+      if (!hasFault && now() >= faultAtMs) {
+        hasFault = true;
+        const body = 'configuration reloaded: db.pool.size changed from 50 to 5';
+        services.payment!.logger.emit({
+          severityNumber: SeverityNumber.WARN,
+          severityText: 'WARN',
+          body,
+          timestamp: now(),
+        });
+      }
+      const faultShare = 0.6 * Math.min(1, (now() - faultAtMs) / FAULT_GROWTH_MS);
+      return pick([browse, browse, addToCart, placeOrder])(new Journey(services, now(), faultShare));
+    },
     async flush() {
       await Promise.all(all.map((service) => service.flush()));
     },
@@ -86,16 +105,16 @@ function placeOrder(journey: Journey): Visit {
         journey.call(checkout, 'cart', 'GetCart', {}, (cart) =>
           journey.query(cart, 'cart', 'HGETALL', 'HGETALL cart:42'),
         );
-        journey.call(checkout, 'payment', 'Charge', { 'shop.order.amount': amount, 'shop.card': 'visa' }, (payment) => {
-          if (Math.random() < 0.15) journey.fail('payment', payment, 'the card was declined');
-        });
+        journey.call(checkout, 'payment', 'Charge', { 'shop.order.amount': amount, 'shop.card': 'visa' }, (payment) =>
+          charge(journey, payment),
+        );
         if (!journey.failed)
           journey.call(checkout, 'mailer', 'SendConfirmation', { 'shop.mail.template': 'order' }, () => {});
         journey.services.checkout!.orderAmount.record(amount, { currency: 'EUR' });
         journey.log(
           'checkout',
           checkout,
-          SeverityNumber.INFO,
+          journey.failed ? SeverityNumber.WARN : SeverityNumber.INFO,
           `order of ${amount} EUR ${journey.failed ? 'refused' : 'placed'}`,
         );
       },
@@ -103,15 +122,34 @@ function placeOrder(journey: Journey): Visit {
   });
 }
 
+function charge(journey: Journey, payment: Context): void {
+  if (Math.random() >= journey.faultShare) {
+    journey.query(payment, 'payment', 'INSERT charges', 'INSERT INTO charges (order_id, amount) VALUES ($1, $2)');
+    journey.log('payment', payment, SeverityNumber.INFO, 'card charged');
+    return;
+  }
+  journey.wait(CONNECTION_TIMEOUT_MS);
+  const waiting = 10 + Math.floor(Math.random() * 30);
+  const cause = `connection pool exhausted: 5 of 5 connections in use, ${waiting} requests waiting (db.pool.size=5)`;
+  journey.fail('payment', payment, `no database connection after ${CONNECTION_TIMEOUT_MS} ms`, cause);
+}
+
 /** A trace that is being created. Its clock runs from its beginning to now. */
 class Journey {
   readonly services: Readonly<Record<string, Telemetry>>;
+  /** The share of payments that fail. */
+  readonly faultShare: number;
   failed = false;
   #clockMs: number;
 
-  constructor(services: Readonly<Record<string, Telemetry>>) {
+  constructor(services: Readonly<Record<string, Telemetry>>, nowMs: number, faultShare: number) {
     this.services = services;
-    this.#clockMs = Date.now() - 400;
+    this.faultShare = faultShare;
+    this.#clockMs = nowMs - 1000;
+  }
+
+  wait(ms: number): void {
+    this.#clockMs += ms;
   }
 
   run(name: string, attributes: Attributes, work: (context: Context) => void): Visit {
@@ -142,16 +180,16 @@ class Journey {
   }
 
   log(service: string, context: Context, severityNumber: SeverityNumber, body: string): void {
-    const severityText = severityNumber >= SeverityNumber.ERROR ? 'ERROR' : 'INFO';
+    const severityText = SeverityNumber[severityNumber];
     this.services[service]!.logger.emit({ severityNumber, severityText, body, context, timestamp: this.#clockMs });
   }
 
-  fail(service: string, context: Context, message: string): void {
+  fail(service: string, context: Context, message: string, cause: string): void {
     this.failed = true;
     const span = trace.getSpan(context)!;
     span.setStatus({ code: SpanStatusCode.ERROR, message });
     span.recordException(new Error(message), this.#clockMs);
-    this.log(service, context, SeverityNumber.ERROR, message);
+    this.log(service, context, SeverityNumber.ERROR, cause);
   }
 
   #span(
@@ -167,7 +205,7 @@ class Journey {
     this.#clockMs += 1 + Math.random() * 15;
     work(trace.setSpan(parent, span));
     this.#clockMs += Math.random() * 10;
-    if (kind === SpanKind.SERVER && service === 'web' && this.failed) span.setStatus({ code: SpanStatusCode.ERROR });
+    if ((service === 'web' || service === 'checkout') && this.failed) span.setStatus({ code: SpanStatusCode.ERROR });
     span.end(this.#clockMs);
     return span;
   }

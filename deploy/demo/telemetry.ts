@@ -21,9 +21,29 @@ export interface Telemetry {
   shutdown(): Promise<void>;
 }
 
-/** Sends OTLP over gRPC to `endpoint`. */
-export function createTelemetry(service: string, version: string, endpoint: string): Telemetry {
-  const pod = `${service}-7d9f6c5b48-x2k4${service.length % 10}`;
+/** Gives points the time of the shop's clock, which begins in the past. */
+class ClockedMetricExporter extends OTLPMetricExporter {
+  readonly #now: () => number;
+  readonly #startMs: number;
+
+  constructor(url: string, now: () => number) {
+    super({ url });
+    this.#now = now;
+    this.#startMs = now();
+  }
+
+  override export(...[metrics, done]: Parameters<OTLPMetricExporter['export']>): void {
+    const timeOf = (ms: number) => [Math.floor(ms / 1000), Math.floor(ms % 1000) * 1e6];
+    const times = { startTime: timeOf(this.#startMs), endTime: timeOf(this.#now()) };
+    for (const metric of metrics.scopeMetrics.flatMap((scope) => scope.metrics))
+      for (const point of metric.dataPoints) Object.assign(point, times);
+    super.export(metrics, done);
+  }
+}
+
+/** Sends OTLP over gRPC to `endpoint`. `now` is the shop's clock, in milliseconds since 1970. */
+export function createTelemetry(service: string, version: string, endpoint: string, now: () => number): Telemetry {
+  const pod = `${service}-7d9f6c5b48-${Math.random().toString(36).slice(2, 7)}`;
   const resource = resourceFromAttributes({
     'service.name': service,
     'service.namespace': 'shop',
@@ -42,7 +62,7 @@ export function createTelemetry(service: string, version: string, endpoint: stri
     scheduledDelayMillis: EXPORT_INTERVAL_MS / 2,
   });
   const reader = new PeriodicExportingMetricReader({
-    exporter: new OTLPMetricExporter({ url: endpoint }),
+    exporter: new ClockedMetricExporter(endpoint, now),
     exportIntervalMillis: EXPORT_INTERVAL_MS,
     exportTimeoutMillis: EXPORT_INTERVAL_MS,
   });

@@ -8,6 +8,7 @@ import type { Suite } from './suite.ts';
 /** Suites that take long, mostly to download or compile their clients. `npm run test:release` runs them. */
 const slowSuites = [
   'adbc-go',
+  'console',
   'examples',
   'grpc',
   'iceberg-java',

@@ -27,3 +27,6 @@ export function accountOf(context: { readonly principal?: unknown }): Account {
 export function mayName(account: Account, tenant: string): boolean {
   return account.tenants === '*' || account.tenants.includes(tenant);
 }
+
+/** Whether the account may see and change the whole cluster. The control plane asks for the same rights. */
+export const isOperator = ({ tenants, write }: Account): boolean => tenants === '*' && write;

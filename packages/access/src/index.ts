@@ -11,7 +11,7 @@ export {
   openRequest,
 } from './access.ts';
 export { tokenDigest } from './access-file.ts';
-export { type Account, accountOf, everyone, mayName, theCluster } from './account.ts';
+export { type Account, accountOf, everyone, isOperator, mayName, theCluster } from './account.ts';
 export type { OpenCall } from './grant.ts';
 export { hashPassword } from './password-hash.ts';
 export { requireClusterKey } from './require-cluster-key.ts';

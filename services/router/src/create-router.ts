@@ -17,6 +17,8 @@ import {
 } from '@signaldb/runtime';
 import { acceptorsOf, queriersOf } from './cluster-view.ts';
 import type { RouterConfig } from './config.ts';
+import { addConsoleApi } from './console/http-api.ts';
+import { addConsolePages } from './console/pages.ts';
 import { adminActions } from './flight/admin-actions.ts';
 import { createPublicFlight } from './flight/public-flight.ts';
 import { createHttpServer } from './http/http-server.ts';
@@ -98,6 +100,8 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     metricsText: () => metrics.text(),
   });
   await addPipelineApi(api, cluster);
+  addConsolePages(api);
+  addConsoleApi(api, { access, controlPlane, cluster, source, version: programVersion });
   await api.ready();
   const common = {
     logger,

@@ -53,6 +53,7 @@ export function greeting(facts: GreetingFacts, nowMs = Date.now(), traceId = ran
   return `
 SignalDB ${facts.version} is ready. Data in ${facts.dataDir}, tables in ${facts.storeUrl}.
 
+  Console                 ${http}://localhost:${facts.tempoPort}/
   OTLP                    gRPC localhost:${facts.otlpGrpcPort}, HTTP ${http}://localhost:${facts.otlpHttpPort}
   Grafana (Tempo API)     ${http}://localhost:${facts.tempoPort}
   Flight and Flight SQL   ${grpc}://localhost:${facts.flightPort}

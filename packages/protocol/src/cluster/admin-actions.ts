@@ -1,7 +1,7 @@
 // The router's actions for operators.
 import { z } from 'zod';
 import type { Action } from '../action.ts';
-import { answerMessage, emptyRequest, fields } from '../message.ts';
+import { answerMessage, type Content, emptyRequest, fields } from '../message.ts';
 
 /** The result has the same names as the JSON of `signaldb status`. docs/flight.md lists them. */
 export const statusAction: Action<object, object> = {
@@ -18,4 +18,38 @@ export const maintenanceAction: Action<object, { readonly status: 'done'; readon
   description: 'runs retention, compaction and snapshot expiry on all tables now; needs an account with all tenants',
   request: emptyRequest,
   result: answerMessage('answer to Maintenance', fields({ status: z.literal('done'), writers: z.array(z.string()) })),
+};
+
+/** Writers answer it for routers. Each result is one tenant. */
+export const tenantsAction: Action<object, string> = {
+  type: 'tenants',
+  description: 'lists the tenants that have tables',
+  request: emptyRequest,
+  result: answerMessage('answer to tenants', z.string()),
+};
+
+/** `null` if it is unknown. */
+const total = z.number().nullable();
+const storedTable = answerMessage(
+  'answer to storage',
+  fields({
+    tenant: z.string(),
+    table: z.string(),
+    rows: total,
+    files: total,
+    bytes: total,
+    lastCommit: z.string().nullable(),
+    retention: fields({ ageMsMax: z.number().optional(), bytesMax: z.number().optional() }),
+    /** Why the table's metadata or its retention can't be read. */
+    problem: z.string().optional(),
+  }),
+);
+export type StoredTable = Content<typeof storedTable>;
+
+/** Writers answer it for routers, because they have the rules of retention. Each result is one table. */
+export const storageAction: Action<object, StoredTable> = {
+  type: 'storage',
+  description: 'lists the tables of all tenants with their size and retention',
+  request: emptyRequest,
+  result: storedTable,
 };

@@ -1,5 +1,5 @@
 // Actions for operators on the Flight endpoint for clients.
-import { type Account, accountOf, checkWrite } from '@signaldb/access';
+import { accountOf, checkWrite, isOperator } from '@signaldb/access';
 import type { ControlPlane, JoinedService } from '@signaldb/cluster';
 import type { CallContext } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
@@ -14,9 +14,6 @@ export interface AdminOptions {
   readonly source: QuerierSource;
   readonly version: string;
 }
-
-/** The control plane asks for the same rights. */
-const isOperator = ({ tenants, write }: Account): boolean => tenants === '*' && write;
 
 /** The actions `Status` and `Maintenance`, for the calls of one tenant. */
 export function adminActions(

@@ -4,6 +4,7 @@ import { type Access, challenge } from '@signaldb/access';
 import type { RequestMetrics } from '@signaldb/cluster';
 import { GrpcError } from '@signaldb/grpc';
 import fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
+import { acceptBrowserCredentials } from './browser-credentials.ts';
 import { httpError } from './http-status.ts';
 import { admitAccounts } from './request.ts';
 
@@ -38,6 +39,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
       seconds: reply.elapsedTime / 1000,
     }),
   );
+  acceptBrowserCredentials(app);
   admitAccounts(app, options.access);
   return app;
 }

@@ -15,8 +15,11 @@ export interface QueryRouteOptions {
 
 const accounts = new WeakMap<FastifyRequest, Account>();
 
-/** Addresses for probes, which send no credentials. */
+/** Addresses for probes, which send no credentials, and those that the console needs before its user signs in. */
 const openAddresses: readonly (string | undefined)[] = [
+  '/',
+  '/console/:name',
+  '/api/session',
   '/ready',
   '/status/version',
   '/-/healthy',

@@ -1,10 +1,11 @@
 import type { FlightService } from '@signaldb/flight';
 import { actionHandler, actionService, fetchHotFile, hotFiles, recentBatches } from '@signaldb/protocol';
-import { maintenanceAction } from '@signaldb/protocol/admin-actions';
+import { maintenanceAction, storageAction, tenantsAction } from '@signaldb/protocol/admin-actions';
 import { serveTransaction } from '../receive/transaction.ts';
 import { serveWriteStream, type WriteStreams } from '../receive/write-stream.ts';
 import { listHotFiles, type ReadBarrier } from './read-barrier.ts';
 import { readBatches, readHotFile } from './read-recent.ts';
+import { storedTables } from './storage.ts';
 
 /**
  * The writer's Flight service: DoExchange receives WALs, DoPut commits the rows of pipelines, DoGet returns rows in
@@ -22,6 +23,10 @@ export function writerFlightService(
       actionHandler(hotFiles, (request, call) => listHotFiles(parts, request, call)),
       actionHandler(fetchHotFile, ({ name }) => readHotFile(parts.context, name)),
       actionHandler(maintenanceAction, () => maintain().then(() => ({ status: 'done' as const, writers: [] }))),
+      actionHandler(tenantsAction, async function* () {
+        yield* await parts.context.catalog.listNamespaces();
+      }),
+      actionHandler(storageAction, () => storedTables(parts.context.catalog, parts.context.config.retention)),
     ]),
   };
 }

@@ -1,0 +1,2 @@
+export { consoleFile } from './files.ts';
+export { consolePage } from './page.ts';

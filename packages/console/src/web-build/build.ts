@@ -1,0 +1,38 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+
+const web = join(import.meta.dirname, '..', 'web');
+
+/** Compiles the browser's code. Returns the files by their names. Needs the development dependencies. */
+export async function buildConsole(): Promise<Map<string, Uint8Array>> {
+  const { build, stop } = await import('esbuild');
+  const { outputFiles, metafile } = await build({
+    absWorkingDir: web,
+    entryPoints: ['main.tsx', 'icon.svg'],
+    loader: { '.svg': 'copy' },
+    outdir: 'console',
+    write: false,
+    metafile: true,
+    bundle: true,
+    splitting: true,
+    minify: true,
+    format: 'esm',
+    target: 'es2023',
+    jsx: 'automatic',
+    jsxImportSource: 'preact',
+  }).finally(stop);
+  const files = new Map(outputFiles.map(({ path, contents }) => [basename(path), contents]));
+  return files.set('licenses.txt', Buffer.from(licensesOf(Object.keys(metafile.inputs))));
+}
+
+/** The licences of the bundled libraries ask that their texts go with every copy. */
+function licensesOf(inputs: readonly string[]): string {
+  const libraries = new Set(inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []));
+  const sections = [...libraries].map((library) => {
+    const read = (name: string) => readFileSync(join(web, library, name), 'utf8');
+    const { name, version, license } = JSON.parse(read('package.json'));
+    const texts = readdirSync(join(web, library)).filter((file) => /^(licen[cs]e|notice)/i.test(file));
+    return [`${name} ${version} (${license})`, ...texts.map(read)].join('\n\n');
+  });
+  return sections.sort().join('\n\n');
+}

@@ -1,0 +1,97 @@
+import { type Params, param, searchOf } from './view.ts';
+
+export interface Session {
+  readonly version: string;
+  /** Whether the server asks for credentials. */
+  readonly authentication: boolean;
+  readonly account: {
+    readonly name: string;
+    readonly tenants: readonly string[] | '*';
+    readonly write: boolean;
+    readonly operator: boolean;
+  } | null;
+}
+
+const tokenKey = 'signaldb.token';
+const storedToken = () => sessionStorage.getItem(tokenKey) ?? localStorage.getItem(tokenKey);
+
+export let session: Session | undefined;
+
+export function tenant(): string {
+  const tenants = session?.account?.tenants ?? '*';
+  return param('tenant') || (tenants === '*' || tenants.includes('default') ? 'default' : (tenants[0] ?? 'default'));
+}
+
+interface RequestOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly body?: string | URLSearchParams;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+/** Calls an API with the user's token and tenant. Rejects with the server's message. */
+export async function request(path: string, params: Params, options: RequestOptions = {}): Promise<Response> {
+  const { signal = null, body = null } = options;
+  const token = storedToken();
+  const headers = {
+    'x-requested-with': 'console',
+    'x-scope-orgid': encodeURIComponent(tenant()),
+    ...(token && { authorization: `Bearer ${token}` }),
+    ...options.headers,
+  };
+  const method = body === null ? 'GET' : 'POST';
+  const response = await fetch(`${path}?${searchOf(params)}`, { method, headers, body, signal }).catch((error) => {
+    throw signal?.aborted ? error : new Error('SignalDB does not answer. Check that it is running, and try again.');
+  });
+  if (response.ok) return response;
+  if (response.status === 401 && session?.account) signOut();
+  const text = await response.text();
+  const isJson = response.headers.get('content-type')?.includes('json');
+  throw new Error(
+    (isJson && JSON.parse(text).error) || text || `The server answered with the status ${response.status}.`,
+  );
+}
+
+export const getJson = async <T>(path: string, params: Params, signal?: AbortSignal): Promise<T> =>
+  (await request(path, params, { signal })).json();
+
+export async function loadSession(signal: AbortSignal): Promise<Session> {
+  session = await getJson<Session>('api/session', {}, signal);
+  // A failure leaves the present token, which is still valid.
+  if (session.account && localStorage.getItem(tokenKey)) void takeToken({}).catch(() => {});
+  return session;
+}
+
+const base64 = (text: string) => btoa(String.fromCharCode(...new TextEncoder().encode(text)));
+
+/** A token that expires is shared by all tabs, and renewed halfway. Any other is forgotten with its tab. */
+async function takeToken(headers: Record<string, string>): Promise<void> {
+  const response = await request('api/session', {}, { body: '', headers });
+  const { token, expiresInSeconds } = (await response.json()) as { token: string; expiresInSeconds: number | null };
+  (expiresInSeconds === null ? sessionStorage : localStorage).setItem(tokenKey, token);
+  if (expiresInSeconds !== null)
+    setTimeout(() => takeToken({}).catch(() => {}), Math.min(expiresInSeconds * 500, 3_600_000));
+}
+
+/** Without a name, the secret is a token. */
+export async function signIn(name: string, secret: string): Promise<void> {
+  await takeToken({ authorization: name ? `Basic ${base64(`${name}:${secret}`)}` : `Bearer ${secret.trim()}` });
+  location.reload();
+}
+
+export function signOut(): void {
+  for (const storage of [sessionStorage, localStorage]) storage.removeItem(tokenKey);
+  location.reload();
+}
+
+/** A page can't set the headers of a WebSocket, so the token and the tenant are sent as subprotocols. */
+export function openSocket(path: string, params: Params): WebSocket {
+  const url = new URL(`${path}?${searchOf(params)}`, location.href);
+  url.protocol = url.protocol.replace('http', 'ws');
+  const token = storedToken();
+  const encoded = (text: string) => base64(text).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  return new WebSocket(url, [
+    'signaldb',
+    `tenant.${encoded(tenant())}`,
+    ...(token ? [`bearer.${encoded(token)}`] : []),
+  ]);
+}

@@ -1,0 +1,50 @@
+// The Prometheus API: docs/promql.md.
+import type { Labels, Series } from '../model/series.ts';
+import { secondsOf } from '../model/time-range.ts';
+import { getJson } from './http.ts';
+import { type Params, view } from './view.ts';
+
+/** A range of series, as Prometheus and Loki send it. */
+export type Matrix = readonly { readonly metric: Labels; readonly values?: readonly [number, string][] }[];
+
+export const seriesOfMatrix = (matrix: Matrix): Series[] =>
+  matrix.map(({ metric, values = [] }) => ({
+    labels: metric,
+    points: new Map(values.map(([time, value]) => [time, Number(value)])),
+  }));
+
+/** Steps lie on multiples of their length, so that a chart keeps its shape when it is refreshed. */
+export function alignedSteps(): Params {
+  const { stepSeconds: step } = view.range;
+  const { start, end } = secondsOf(view.range);
+  return { start: Math.floor(start / step) * step, end: Math.ceil(end / step) * step, step };
+}
+
+const get = <T>(path: string, params: Params, signal?: AbortSignal) =>
+  getJson<{ data: T; warnings?: string[] }>(
+    `prometheus/api/v1/${path}`,
+    { ...secondsOf(view.range), ...params },
+    signal,
+  );
+
+export async function metricSeries(query: string, limit: number, signal: AbortSignal) {
+  const params = { query, limit, ...alignedSteps() };
+  const { data, warnings = [] } = await get<{ result: Matrix }>('query_range', params, signal);
+  return { series: seriesOfMatrix(data.result), warnings };
+}
+
+export async function metricExemplars(query: string, signal: AbortSignal) {
+  type Found = { exemplars: { labels: Labels; value: string; timestamp: number }[] }[];
+  return (await get<Found>('query_exemplars', { query }, signal)).data.flatMap(({ exemplars }) => exemplars);
+}
+
+export const metricLabels = async (match: string, signal?: AbortSignal): Promise<string[]> =>
+  (await get<string[]>('labels', { 'match[]': match }, signal)).data.filter((name) => name !== '__name__');
+
+export const metricLabelValues = async (name: string, match: string, signal?: AbortSignal): Promise<string[]> =>
+  (await get<string[]>(`label/${encodeURIComponent(name)}/values`, { 'match[]': match, limit: 40_000 }, signal)).data;
+
+export async function metricMetadata(name: string, signal: AbortSignal) {
+  type Metadata = Record<string, { type: string; help: string; unit: string }[]>;
+  return Object.values((await get<Metadata>('metadata', { metric: name }, signal)).data)[0]?.[0];
+}

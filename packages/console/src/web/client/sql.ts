@@ -1,0 +1,37 @@
+// SQL over HTTP: docs/sql.md.
+import { readSqlAnswer, type SqlAnswer } from '../model/sql-answer.ts';
+import { getJson, request } from './http.ts';
+
+export interface Table {
+  readonly name: string;
+  readonly type: string;
+  readonly rows: number | null;
+  readonly columns: readonly { readonly name: string; readonly type: string }[];
+}
+
+export const listTables = async (signal: AbortSignal): Promise<Table[]> =>
+  (await getJson<{ tables: Table[] }>('api/tables', {}, signal)).tables;
+
+async function* textsOf(response: Response): AsyncIterable<string> {
+  const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
+  try {
+    for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
+  } finally {
+    await reader.cancel();
+  }
+}
+
+export async function runSql(sql: string, signal: AbortSignal): Promise<SqlAnswer & { elapsedMs: number }> {
+  const startedMs = performance.now();
+  const response = await request('api/sql', {}, { body: JSON.stringify({ sql }), signal });
+  const answer = await readSqlAnswer(textsOf(response), { rowsMax: 10_000, charsMax: 32 << 20 });
+  return { ...answer, elapsedMs: performance.now() - startedMs };
+}
+
+/** Runs the query again, and saves all of its rows. */
+export async function downloadSql(sql: string, format: string, signal: AbortSignal): Promise<void> {
+  const response = await request('api/sql', { format }, { body: JSON.stringify({ sql }), signal });
+  const href = URL.createObjectURL(await response.blob());
+  Object.assign(document.createElement('a'), { href, download: `result.${format}` }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}

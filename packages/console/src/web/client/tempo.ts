@@ -1,0 +1,60 @@
+// The Tempo API: docs/traceql.md.
+import type { Labels, Series } from '../model/series.ts';
+import { type Attributes, type OtlpTrace, valueText } from '../model/span-tree.ts';
+import { secondsOf } from '../model/time-range.ts';
+import { getJson } from './http.ts';
+import { view } from './view.ts';
+
+export interface FoundTrace {
+  readonly traceID: string;
+  readonly rootServiceName: string;
+  readonly rootTraceName: string;
+  readonly startTimeUnixNano: string;
+  readonly durationMs?: number;
+  readonly serviceStats?: Readonly<Record<string, { readonly spanCount: number; readonly errorCount?: number }>>;
+}
+
+interface SeriesJson {
+  readonly labels?: Attributes;
+  readonly value?: number;
+  readonly samples?: readonly { readonly timestampMs: string; readonly value?: number | string }[];
+}
+
+const labelsOf = ({ labels = [] }: SeriesJson): Labels =>
+  Object.fromEntries(labels.map(({ key, value }) => [key, valueText(value)]));
+
+export async function searchTraces(q: string, limit: number, signal: AbortSignal): Promise<FoundTrace[]> {
+  const params = { q, limit, spss: 1, ...secondsOf(view.range) };
+  return (await getJson<{ traces?: FoundTrace[] }>('api/search', params, signal)).traces ?? [];
+}
+
+export const getTrace = (id: string, signal: AbortSignal) =>
+  getJson<{ trace: OtlpTrace; message?: string }>(`api/v2/traces/${encodeURIComponent(id)}`, {}, signal);
+
+export async function spanSeries(q: string, signal: AbortSignal): Promise<Series[]> {
+  const params = { q, step: `${view.range.stepSeconds}s`, exemplars: 0, ...secondsOf(view.range) };
+  const { series = [] } = await getJson<{ series?: SeriesJson[] }>('api/metrics/query_range', params, signal);
+  return series.map((one) => ({
+    labels: labelsOf(one),
+    points: new Map(one.samples?.map(({ timestampMs, value = 0 }) => [Number(timestampMs) / 1000, Number(value)])),
+  }));
+}
+
+/** One value for each series, over the whole range. */
+export async function spanTotals(q: string, signal: AbortSignal): Promise<{ labels: Labels; value: number }[]> {
+  const params = { q, ...secondsOf(view.range) };
+  const { series = [] } = await getJson<{ series?: SeriesJson[] }>('api/metrics/query', params, signal);
+  return series.map((one) => ({ labels: labelsOf(one), value: Number(one.value ?? 0) }));
+}
+
+export async function tagValues(tag: string, q: string, signal?: AbortSignal): Promise<string[]> {
+  const path = `api/v2/search/tag/${encodeURIComponent(tag)}/values`;
+  const params = { q, limit: 1000, ...secondsOf(view.range) };
+  const { tagValues = [] } = await getJson<{ tagValues?: { value?: string }[] }>(path, params, signal);
+  return tagValues.map(({ value = '' }) => value).sort();
+}
+
+export async function tagScopes(): Promise<{ name: string; tags?: string[] }[]> {
+  const params = { limit: 1000, ...secondsOf(view.range) };
+  return (await getJson<{ scopes?: { name: string; tags?: string[] }[] }>('api/v2/search/tags', params)).scopes ?? [];
+}

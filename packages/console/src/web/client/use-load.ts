@@ -1,0 +1,79 @@
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { tenant } from './http.ts';
+import { view } from './view.ts';
+
+export interface Load<T> {
+  /** While the same thing is loaded again, this is the previous answer. */
+  readonly data: T | undefined;
+  readonly error: string | undefined;
+  readonly isLoading: boolean;
+  readonly isCancelled: boolean;
+  cancel(): void;
+  retry(): void;
+}
+
+interface Outcome<T> {
+  readonly subject: string;
+  readonly run: string;
+  readonly data?: T;
+  readonly error?: string;
+  readonly isCancelled?: boolean;
+}
+
+interface LoadOptions {
+  /** Loads again after this pause, while the tab is visible. */
+  readonly everyMs?: number | undefined;
+  /** Doesn't load again when the view is refreshed or its range changes. */
+  readonly isTimeless?: boolean;
+}
+
+/**
+ * Loads something whenever its inputs, the tenant or the time change. A request that nobody waits for is aborted, which
+ * ends its query on the server.
+ */
+export function useLoad<T>(
+  load: (signal: AbortSignal) => Promise<T>,
+  inputs: readonly unknown[],
+  { everyMs, isTimeless }: LoadOptions = {},
+): Load<T> {
+  const [attempt, setAttempt] = useState(0);
+  const [outcome, setOutcome] = useState<Outcome<T>>();
+  const running = useRef<AbortController>();
+  const subject = JSON.stringify([inputs, tenant()]);
+  const run = JSON.stringify([subject, attempt, isTimeless || [view.nowMs, view.range]]);
+  useEffect(() => {
+    const controller = new AbortController();
+    const { signal } = controller;
+    running.current = controller;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const repeat = () => {
+      if (everyMs) timer = setTimeout(() => (document.hidden ? repeat() : void start()), everyMs);
+    };
+    const start = async () => {
+      const result = await load(signal).then(
+        (data) => ({ data }),
+        (error: Error) => ({ error: error.message }),
+      );
+      if (signal.aborted) return;
+      setOutcome({ subject, run, ...result });
+      repeat();
+    };
+    void start();
+    return () => {
+      clearTimeout(timer);
+      controller.abort();
+    };
+  }, [run, everyMs]);
+  const current = outcome?.run === run ? outcome : undefined;
+  return {
+    data: outcome?.subject === subject ? outcome.data : undefined,
+    error: current?.error,
+    isLoading: current === undefined,
+    isCancelled: current?.isCancelled ?? false,
+    cancel() {
+      running.current?.abort();
+      setOutcome({ subject, run, isCancelled: true });
+    },
+    retry: () => setAttempt(attempt + 1),
+  };
+}

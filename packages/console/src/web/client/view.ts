@@ -1,0 +1,66 @@
+// What the console shows is in the URL's fragment, such as `#/traces?status=error&from=now-1h`. Browsers don't send it to
+// the server, so no view can hide an address of the APIs, and no query gets into a proxy's log through a link.
+import { defaultFrom, parseRange, type TimeRange } from '../model/time-range.ts';
+
+/** An empty or undefined value removes its parameter. */
+export type Params = Readonly<Record<string, string | number | readonly string[] | undefined>>;
+
+/** These parameters stay when the page changes. */
+const shared = ['from', 'to', 'tenant'];
+const listeners = new Set<() => void>();
+
+function read(nowMs: number) {
+  const [, path = '', query = ''] = /^#?\/?([^?]*)\??(.*)$/s.exec(location.hash) ?? [];
+  const params = new URLSearchParams(query);
+  const named = parseRange(params.get('from') ?? defaultFrom, params.get('to') ?? 'now', nowMs);
+  const range: TimeRange = named ?? parseRange(defaultFrom, 'now', nowMs)!;
+  return { path, params, nowMs, range, isRangeValid: named !== undefined };
+}
+
+export let view = read(Date.now());
+
+export const param = (name: string): string => view.params.get(name) ?? '';
+
+export function onViewChange(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+function update(nowMs: number): void {
+  view = read(nowMs);
+  for (const listener of listeners) listener();
+}
+
+/** Loads everything again, up to the present. */
+export const refresh = (): void => update(Date.now());
+addEventListener('hashchange', refresh);
+
+export function searchOf(params: Params, search = new URLSearchParams()): URLSearchParams {
+  for (const [name, value] of Object.entries(params)) {
+    search.delete(name);
+    for (const item of [value ?? []].flat()) if (item !== '') search.append(name, String(item));
+  }
+  return search;
+}
+
+const fragment = (path: string, search: URLSearchParams) => `#/${path}${search.size > 0 ? `?${search}` : ''}`;
+
+/** The link to another page, with the same time range and tenant. */
+export const linkTo = (path: string, params: Params = {}): string =>
+  fragment(path, searchOf(params, new URLSearchParams([...view.params].filter(([name]) => shared.includes(name)))));
+
+/** The link to this view with other parameters. */
+const linkWith = (params: Params): string => fragment(view.path, searchOf(params, new URLSearchParams(view.params)));
+
+export function go(link: string): void {
+  if (link !== location.hash) history.pushState(null, '', link);
+  refresh();
+}
+
+export const change = (params: Params): void => go(linkWith(params));
+
+/** Changes what is selected. Nothing is loaded again, and the back button skips it. */
+export function select(params: Params): void {
+  history.replaceState(null, '', linkWith(params));
+  update(view.nowMs);
+}

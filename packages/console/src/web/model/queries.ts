@@ -1,0 +1,89 @@
+// Builds queries from what users click and type. Every value is quoted, because stored data is hostile.
+
+/** A string of TraceQL, LogQL or PromQL. */
+export const quote = (text: string): string => JSON.stringify(text);
+
+export const sqlName = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
+/** A name of PromQL or LogQL, in quotes if it needs them. */
+export const labelName = (name: string): string => (/^[a-zA-Z_]\w*$/.test(name) ? name : quote(name));
+
+/** An attribute of TraceQL, such as `span.http.route`. */
+export const attributeName = (scope: string, name: string): string =>
+  `${scope}.${/^[a-zA-Z_][\w.]*$/.test(name) ? name : quote(name)}`;
+
+/** A condition on a label, as URLs have it: `name="value"`. */
+export const matcher = (name: string, value: string, operator: '=' | '!=' = '='): string =>
+  `${labelName(name)}${operator}${quote(value)}`;
+
+/** A span that answers a request: a server's, a consumer's, or a root. */
+export const isRequest = '(kind = server || kind = consumer || span:parentID = nil)';
+
+export function traceQuery(form: { service: string; name: string; status: string; min: string }): string {
+  const conditions = [
+    form.service && `resource.service.name = ${quote(form.service)}`,
+    form.name && `name = ${quote(form.name)}`,
+    form.status && (form.status === 'error' ? 'status = error' : 'status != error'),
+    form.min && `duration >= ${/^[\d.]+$/.test(form.min) ? `${form.min}ms` : form.min.replaceAll(' ', '')}`,
+  ].filter(Boolean);
+  return conditions.length === 0 ? '{}' : `{ ${conditions.join(' && ')} }`;
+}
+
+/** The query without its strings and comments, so that its structure can be tested with a pattern. */
+export const withoutStrings = (query: string): string =>
+  query.replace(/"(?:\\.|[^"\\])*"|`[^`]*`|(?:#|\/\/).*/g, '').trim();
+
+export const isTraceMetrics = (query: string): boolean =>
+  /\|\s*(rate|compare|\w+_over_time)\s*\(/.test(withoutStrings(query));
+
+export const allLogs = '{service_name=~".+"}';
+
+/** Adds the words to search for and the filters to a log query. Each is on its own line, so no comment can hide it. */
+export function logQuery(base: string, text: string, filters: readonly string[]): string {
+  const words = text.split(/\s+/).filter(Boolean);
+  const service = base ? undefined : filters.find((filter) => /^service_name=".+"$/.test(filter));
+  return [
+    base || (service ? `{${service}}` : allLogs),
+    ...words.map((word) => `|~ ${quote(`(?i)${word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}`)}`),
+    ...filters.filter((filter) => filter !== service).map((filter) => `| ${filter}`),
+  ].join('\n');
+}
+
+/** The query that suits a metric's type: a rate for counters, a percentile for histograms. */
+export function metricQuery(metric: {
+  name: string;
+  type: string | undefined;
+  by: string;
+  filters: readonly string[];
+  window: string;
+}): string {
+  const { name, type, filters, window } = metric;
+  const isPlain = /^[a-zA-Z_:][\w:]*$/.test(name);
+  const inBraces = isPlain ? filters : [quote(name), ...filters];
+  const selector = `${isPlain ? name : ''}${inBraces.length > 0 ? `{${inBraces.join(', ')}}` : ''}`;
+  const groups = metric.by ? [labelName(metric.by)] : [];
+  const by = (labels: string[]) => (labels.length > 0 ? ` by (${labels.join(', ')}) ` : '');
+  const rate = (labels: string[]) => `sum${by(labels)}(rate(${selector}[${window}]))`;
+  if (name.endsWith('_bucket')) return `histogram_quantile(0.95, ${rate(['le', ...groups])})`;
+  if (type === 'histogram') return `histogram_quantile(0.95, ${rate(groups)})`;
+  if (type === 'counter' || (type !== 'gauge' && /_(total|count|sum)$/.test(name))) return rate(groups);
+  return groups.length > 0 ? `avg${by(groups)}(${selector})` : selector;
+}
+
+/** Where in a query the server's error is. Undefined if its message doesn't say. */
+export function errorOffset(query: string, message: string): number | undefined {
+  const lineStart = (line: string) =>
+    query
+      .split('\n')
+      .slice(0, Number(line) - 1)
+      .reduce((sum, { length }) => sum + length + 1, 0);
+  const place = /line (\d+), col(?:umn)? (\d+)/.exec(message) ?? /(\d+):(\d+): parse error/.exec(message);
+  if (place) return Math.min(query.length, lineStart(place[1]!) + Math.max(0, Number(place[2]) - 1));
+  // DuckDB shows a part of the line, with a caret below it.
+  const [, prefix = '', line = '', excerpt = '', indent = ''] =
+    /^(LINE (\d+): (?:\.\.\.)?)(.*?)(?:\.\.\.)?\n( *)\^/m.exec(message) ?? [];
+  const excerptAt = excerpt ? query.indexOf(excerpt, lineStart(line)) : -1;
+  if (excerptAt >= 0) return Math.min(query.length, excerptAt + Math.max(0, indent.length - prefix.length));
+  const name = /"([^"\n]+)"/.exec(message)?.[1];
+  return name && query.includes(name) ? query.indexOf(name) : undefined;
+}

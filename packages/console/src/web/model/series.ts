@@ -1,0 +1,36 @@
+export type Labels = Readonly<Record<string, string>>;
+
+/** Values over time. */
+export interface Series {
+  readonly labels: Labels;
+  /** By seconds since 1970. */
+  readonly points: ReadonlyMap<number, number>;
+}
+
+export const totalOf = (series: readonly Series[]): number =>
+  series.reduce((sum, { points }) => [...points.values()].reduce((a, b) => a + b, sum), 0);
+
+/** Adds series up, time by time. */
+export function sumOf(series: readonly Series[]): Map<number, number> {
+  const sum = new Map<number, number>();
+  for (const { points } of series) for (const [time, value] of points) sum.set(time, (sum.get(time) ?? 0) + value);
+  return sum;
+}
+
+export function seriesName({ __name__: name = '', ...labels }: Labels): string {
+  const pairs = Object.entries(labels).map(([label, value]) => `${label}=${JSON.stringify(value)}`);
+  return pairs.length > 0 ? `${name}{${pairs.join(', ')}}` : name || 'value';
+}
+
+/** Readable on both themes. Red is left for errors. */
+const palette = ['#6470f3', '#12a594', '#e08c0b', '#a65eea', '#1a9be0', '#dc5fa8', '#6fa524', '#b0803f', '#7c8aa5'];
+export const errorColor = '#e5484d';
+export const colorAt = (index: number): string => palette[index % palette.length]!;
+
+const colors = new Map<string, string>();
+
+/** A name keeps its colour on all pages. */
+export function colorOf(name: string): string {
+  if (!colors.has(name)) colors.set(name, colorAt(colors.size));
+  return colors.get(name)!;
+}

@@ -1,0 +1,134 @@
+// Turns a trace in OTLP's JSON into the rows of a waterfall.
+import { msOfNs } from './format.ts';
+
+export interface AnyValue {
+  readonly stringValue?: string;
+  readonly arrayValue?: { readonly values?: readonly AnyValue[] };
+  readonly kvlistValue?: { readonly values?: Attributes };
+}
+export type Attributes = readonly { readonly key: string; readonly value?: AnyValue }[];
+
+interface OtlpSpan {
+  readonly spanId?: string;
+  readonly parentSpanId?: string;
+  readonly name?: string;
+  readonly kind?: number | string;
+  readonly startTimeUnixNano?: string;
+  readonly endTimeUnixNano?: string;
+  readonly status?: { readonly code?: number | string; readonly message?: string };
+  readonly attributes?: Attributes;
+  readonly events?: readonly { name?: string; timeUnixNano?: string; attributes?: Attributes }[];
+  readonly links?: readonly { traceId?: string; spanId?: string; attributes?: Attributes }[];
+}
+
+export interface OtlpTrace {
+  readonly resourceSpans?: readonly {
+    readonly resource?: { readonly attributes?: Attributes };
+    readonly scopeSpans?: readonly { readonly spans?: readonly OtlpSpan[] }[];
+  }[];
+}
+
+export interface SpanRow {
+  readonly id: string;
+  readonly span: OtlpSpan;
+  readonly resource: Attributes;
+  readonly service: string;
+  readonly kind: string;
+  readonly isError: boolean;
+  readonly startNs: bigint;
+  readonly durationMs: number;
+  /** From the start of the trace. */
+  offsetMs: number;
+  depth: number;
+  /** The number of the following rows that are below it. */
+  descendants: number;
+}
+
+export interface SpanTree {
+  /** Each span is followed by its children, earliest first. */
+  readonly rows: readonly SpanRow[];
+  readonly startMs: number;
+  readonly durationMs: number;
+}
+
+export function valueText(value: AnyValue = {}): string {
+  if (value.arrayValue) return `[${(value.arrayValue.values ?? []).map((item) => valueText(item)).join(', ')}]`;
+  if (value.kvlistValue)
+    return `{${(value.kvlistValue.values ?? []).map((pair) => `${pair.key}: ${valueText(pair.value)}`).join(', ')}}`;
+  return String(Object.values(value)[0] ?? '');
+}
+
+/** Tempo's JSON has ids in base64. */
+export function hexId(id = ''): string {
+  if (/^([0-9a-f]{16}){0,2}$/.test(id)) return id;
+  return Array.from(atob(id), (char) => char.charCodeAt(0).toString(16).padStart(2, '0')).join('');
+}
+
+const kinds = ['unspecified', 'internal', 'server', 'client', 'producer', 'consumer'];
+
+function rowsOf({ resourceSpans = [] }: OtlpTrace): SpanRow[] {
+  return resourceSpans.flatMap(({ resource: { attributes: resource = [] } = {}, scopeSpans = [] }) => {
+    const service = valueText(resource.find(({ key }) => key === 'service.name')?.value) || 'unknown service';
+    return scopeSpans
+      .flatMap(({ spans = [] }) => spans)
+      .map((span) => {
+        const { kind = 0, status } = span;
+        const startNs = BigInt(span.startTimeUnixNano ?? 0);
+        return {
+          id: hexId(span.spanId),
+          span,
+          resource,
+          service,
+          kind: typeof kind === 'number' ? (kinds[kind] ?? String(kind)) : kind.replace('SPAN_KIND_', '').toLowerCase(),
+          isError: status?.code === 2 || status?.code === 'STATUS_CODE_ERROR',
+          startNs,
+          durationMs: Math.max(0, Number(BigInt(span.endTimeUnixNano ?? 0) - startNs) / 1e6),
+          offsetMs: 0,
+          depth: 0,
+          descendants: 0,
+        };
+      });
+  });
+}
+
+/** Shows every span once, also if its parent is missing or its ancestors form a cycle. */
+export function spanTree(trace: OtlpTrace): SpanTree {
+  const spans = rowsOf(trace).sort((a, b) => Number(a.startNs - b.startNs));
+  const startNs = spans[0]?.startNs ?? 0n;
+  const ids = new Set(spans.map(({ id }) => id));
+  const children = Map.groupBy(spans, ({ span }) => hexId(span.parentSpanId));
+  const roots = [...children].flatMap(([parent, own]) => (parent && ids.has(parent) ? [] : own));
+  const placed = new Set<SpanRow>();
+  // A stack instead of recursion, because a trace can be thousands of spans deep.
+  for (const root of [...roots, ...spans]) {
+    const stack = [{ row: root, depth: 0, placedBefore: -1 }];
+    for (let top = stack.at(-1); top; top = stack.at(-1)) {
+      const { row, depth } = top;
+      if (placed.has(row)) {
+        if (top.placedBefore >= 0) row.descendants = placed.size - top.placedBefore - 1;
+        stack.pop();
+        continue;
+      }
+      top.placedBefore = placed.size;
+      placed.add(Object.assign(row, { depth, offsetMs: Number(row.startNs - startNs) / 1e6 }));
+      for (const child of children.get(row.id)?.toReversed() ?? [])
+        stack.push({ row: child, depth: depth + 1, placedBefore: -1 });
+      children.delete(row.id);
+    }
+  }
+  const durationMs = spans.reduce((end, row) => Math.max(end, row.offsetMs + row.durationMs), 0);
+  return { rows: [...placed], startMs: msOfNs(startNs), durationMs };
+}
+
+/** The deepest span that failed, which is the most likely cause. */
+export const deepestError = (rows: readonly SpanRow[]): SpanRow | undefined =>
+  rows.reduce<SpanRow | undefined>(
+    (best, row) => (row.isError && row.depth > (best?.depth ?? -1) ? row : best),
+    undefined,
+  );
+
+export function unfoldedRows(rows: readonly SpanRow[], folded: ReadonlySet<SpanRow>): SpanRow[] {
+  const shown: SpanRow[] = [];
+  for (let i = 0; i < rows.length; i += folded.has(rows[i]!) ? rows[i]!.descendants + 1 : 1) shown.push(rows[i]!);
+  return shown;
+}

@@ -1,0 +1,34 @@
+/** The times that a page shows, with the step of its charts. */
+export interface TimeRange {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly stepSeconds: number;
+}
+
+export const defaultFrom = 'now-15m';
+
+const unitsMs = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+const steps = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21_600, 43_200, 86_400];
+const stepsMax = 80;
+
+/** Reads `now`, `now-15m`, milliseconds since 1970 or a date. NaN for anything else. */
+function timeOf(text: string, nowMs: number): number {
+  const relative = /^now(?:-(\d{1,5})([smhd]))?$/.exec(text);
+  if (!relative) return /^\d{1,13}$/.test(text) ? Number(text) : Date.parse(text);
+  return Math.max(0, nowMs - Number(relative[1] ?? 0) * unitsMs[(relative[2] ?? 's') as keyof typeof unitsMs]);
+}
+
+/** The range that a URL names. An invalid one gives undefined. */
+export function parseRange(from: string, to: string, nowMs: number): TimeRange | undefined {
+  const [fromMs, toMs] = [timeOf(from, nowMs), timeOf(to, nowMs)];
+  if (!(fromMs >= 0 && fromMs < toMs)) return undefined;
+  const leastSeconds = (toMs - fromMs) / 1000 / stepsMax;
+  const stepSeconds = steps.find((step) => step >= leastSeconds) ?? Math.ceil(leastSeconds / 86_400) * 86_400;
+  return { fromMs, toMs, stepSeconds };
+}
+
+/** The range as the parameters `start` and `end`, in whole seconds. */
+export const secondsOf = ({ fromMs, toMs }: TimeRange): { start: number; end: number } => ({
+  start: Math.floor(fromMs / 1000),
+  end: Math.ceil(toMs / 1000),
+});

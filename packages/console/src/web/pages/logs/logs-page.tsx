@@ -1,0 +1,234 @@
+import { useMemo, useState } from 'preact/hooks';
+import { type LogLine, logLabelValues, logLines, logSeries, nsOfMs } from '../../client/loki.ts';
+import { useLoad } from '../../client/use-load.ts';
+import { change, param, select, view } from '../../client/view.ts';
+import { Editor } from '../../editor/editor.tsx';
+import { formatCount, formatTime, msOfNs } from '../../model/format.ts';
+import { allLogs, logQuery, matcher, withoutStrings } from '../../model/queries.ts';
+import { sumOf, totalOf } from '../../model/series.ts';
+import { Chart } from '../../ui/chart.tsx';
+import { Button, FilterChips, Form, filters, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
+import { Icon } from '../../ui/icon.tsx';
+import { ChoiceList } from '../../ui/lists.tsx';
+import { Level, levelColors } from '../../ui/log-level.tsx';
+import { Panel } from '../../ui/panel.tsx';
+import { SeriesChart } from '../../ui/series-chart.tsx';
+import { Empty, Loaded, NothingFound, Notice } from '../../ui/states.tsx';
+import { Fields } from './fields.tsx';
+import { LineDetails } from './line-details.tsx';
+import { useTail } from './use-tail.ts';
+
+const linesMax = 500;
+const modes = [
+  ['form', 'Search'],
+  ['query', 'LogQL'],
+] as const;
+
+export function LogsPage() {
+  const isMetric = /^(\(*\w|\(*[\d-])/.test(withoutStrings(param('q')));
+  const query = isMetric ? param('q') : logQuery(param('q'), param('text'), filters());
+  const isLive = param('live') !== '' && !isMetric;
+  const found = useLoad(
+    async (signal) => {
+      if (isMetric) return { series: await logSeries(query, signal) };
+      const { fromMs, toMs } = view.range;
+      return {
+        lines: await logLines(
+          query,
+          { startNs: nsOfMs(fromMs), endNs: nsOfMs(toMs), limit: isLive ? 1 : linesMax },
+          signal,
+        ),
+      };
+    },
+    [query, isLive],
+  );
+  const lines = found.data?.lines;
+  return (
+    <>
+      <div class="toolbar">
+        <Tabs
+          value={param('q') ? 'query' : 'form'}
+          options={modes}
+          onChange={(mode) =>
+            change(mode === 'query' ? { q: query.replaceAll('\n', ' '), text: '', filter: [] } : { q: '' })
+          }
+        />
+        {param('q') ? <QueryForm error={found.error} /> : <SearchForm />}
+        {!isMetric && (
+          <Button
+            icon={isLive ? 'pause' : 'play'}
+            isPressed={isLive}
+            onClick={() => change({ live: isLive ? '' : 1, line: '' })}
+          >
+            Live
+          </Button>
+        )}
+      </div>
+      {filters().length > 0 && (
+        <div class="row wrap">
+          <FilterChips />
+        </div>
+      )}
+      {lines && isLive ? (
+        <Tail query={query} />
+      ) : lines?.length ? (
+        <Loaded load={found}>
+          {() => (
+            <>
+              <Volume query={query} />
+              <Lines
+                lines={lines}
+                note={`${lines.length === linesMax ? 'the newest ' : ''}${formatCount(lines.length, 'line')}`}
+                hasOlder={lines.length === linesMax}
+              />
+            </>
+          )}
+        </Loaded>
+      ) : (
+        <Panel title="Results" class="fill">
+          <Loaded load={found}>
+            {({ series }) => (series ? <SeriesChart series={series} /> : <NothingFound what="log lines" />)}
+          </Loaded>
+        </Panel>
+      )}
+    </>
+  );
+}
+
+function QueryForm({ error }: { error: string | undefined }) {
+  const [draft, setDraft] = useDraft(param('q'));
+  const run = (text: string) => change({ q: text.trim() || allLogs, line: '' });
+  return (
+    <Form class="row grow" onSubmit={() => run(draft)}>
+      <Editor
+        language="logql"
+        label="LogQL"
+        hint={`${allLogs} |= "error"`}
+        value={draft}
+        error={error}
+        onChange={setDraft}
+        onRun={run}
+      />
+      <Button kind="primary" icon="search">
+        Search
+      </Button>
+    </Form>
+  );
+}
+
+function SearchForm() {
+  const [text, setText] = useDraft(param('text'));
+  const services = useLoad((signal) => logLabelValues('service_name', signal), []).data ?? [];
+  const choice = (label: string, name: string, all: string, values: readonly string[]) => {
+    const own = filters().find((filter) => filter.startsWith(`${name}="`)) ?? '';
+    const options = values.map((value) => [matcher(name, value), value] as const);
+    return (
+      <Select
+        label={label}
+        value={own}
+        options={[['', all], ...options]}
+        onChange={(to) => change({ filter: [...filters().filter((other) => other !== own), to], line: '' })}
+      />
+    );
+  };
+  return (
+    <Form class="row grow" onSubmit={() => change({ text: text.trim(), line: '' })}>
+      <TextInput label="Words to find" hint="Find lines with these words" value={text} onInput={setText} />
+      {choice('Service', 'service_name', 'All services', services)}
+      {choice('Level', 'detected_level', 'All levels', [...levelColors.keys()])}
+      <Button kind="primary" icon="search">
+        Search
+      </Button>
+    </Form>
+  );
+}
+
+function Volume({ query }: { query: string }) {
+  const volume = useLoad(
+    async (signal) => {
+      const series = await logSeries(
+        `sum by (detected_level) (count_over_time(${query}\n| drop __error__ [${view.range.stepSeconds}s]))`,
+        signal,
+      );
+      const byLevel = Map.groupBy(series, ({ labels: { detected_level: level = '' } }) =>
+        levelColors.has(level) ? level : 'unknown',
+      );
+      const lines = [...levelColors].flatMap(([name, color]) =>
+        byLevel.has(name) ? [{ name, color, points: sumOf(byLevel.get(name)!) }] : [],
+      );
+      return { lines, total: totalOf(series) };
+    },
+    [query],
+  );
+  return (
+    <Panel title="Volume" note={volume.data && `about ${formatCount(volume.data.total, 'line')} · Drag to zoom`}>
+      <Loaded load={volume}>
+        {({ lines }) => <Chart label="Log lines by level" lines={lines} hasBars height={110} />}
+      </Loaded>
+    </Panel>
+  );
+}
+
+function Tail({ query }: { query: string }) {
+  const [attempt, setAttempt] = useState(0);
+  const { lines, problem } = useTail(query, attempt);
+  // The list stands still while a line is open.
+  const shown = useMemo(() => lines, [param('line') && lines.length > 0 ? 'held' : lines]);
+  return (
+    <>
+      {problem && (
+        <Notice tone="bad">
+          The live tail has ended: {problem}. <Button onClick={() => setAttempt(attempt + 1)}>Connect again</Button>
+        </Notice>
+      )}
+      {shown.length > 0 ? (
+        <Lines lines={shown} note={param('line') ? 'held while a line is open' : 'live, newest first'} />
+      ) : (
+        <Empty icon="logs" title="Waiting for log lines" />
+      )}
+    </>
+  );
+}
+
+function Lines({ lines, note, hasOlder }: { lines: readonly LogLine[]; note: string; hasOlder?: boolean }) {
+  // Several lines can have the same time, so the URL alone can't say which was clicked.
+  const [clicked, setClicked] = useState<LogLine>();
+  const sameTime = lines.filter(({ timeNs }) => String(timeNs) === param('line'));
+  const chosen = sameTime.find((line) => line === clicked) ?? sameTime[0];
+  const choose = (line: LogLine) => {
+    setClicked(line);
+    select({ line: String(line.timeNs) });
+  };
+  const older = () =>
+    change({
+      from: view.range.fromMs,
+      to: Math.min(view.range.toMs - 1, Math.floor(msOfNs(lines.at(-1)!.timeNs)) + 1),
+      line: '',
+    });
+  return (
+    <div class="split">
+      {!chosen && <Fields lines={lines} />}
+      <Panel title="Lines" note={note} class="grow" actions={hasOlder && <Button onClick={older}>Older lines</Button>}>
+        <ChoiceList
+          label="Log lines"
+          items={lines}
+          rowHeight={26}
+          chosen={chosen}
+          onChoose={choose}
+          onKey={(key) => key === 'Escape' && select({ line: '' })}
+        >
+          {({ timeNs, level, fields, text }) => (
+            <div class="log-row">
+              <time class="muted">{formatTime(msOfNs(timeNs)).slice(5)}</time>
+              <Level name={level} />
+              <span class="clip muted">{fields.service_name}</span>
+              <span class="clip">{text.slice(0, 500)}</span>
+              {fields.trace_id && <Icon name="traces" />}
+            </div>
+          )}
+        </ChoiceList>
+      </Panel>
+      {chosen && <LineDetails line={chosen} />}
+    </div>
+  );
+}

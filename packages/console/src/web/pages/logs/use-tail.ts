@@ -1,0 +1,32 @@
+import { useEffect, useState } from 'preact/hooks';
+import { openSocket, tenant } from '../../client/http.ts';
+import { type LogLine, linesOf } from '../../client/loki.ts';
+
+const linesMax = 2000;
+const drawEveryMs = 250;
+
+/** The newest lines of a query as they arrive, and why the tail has ended if it has. `attempt` opens it again. */
+export function useTail(query: string, attempt: number): { lines: readonly LogLine[]; problem?: string } {
+  const [tail, setTail] = useState<ReturnType<typeof useTail>>({ lines: [] });
+  useEffect(() => {
+    let lines: LogLine[] = [];
+    setTail({ lines });
+    const socket = openSocket('loki/api/v1/tail', { query, limit: 100 });
+    const timer = setInterval(
+      () => setTail((before) => (before.lines === lines ? before : { ...before, lines })),
+      drawEveryMs,
+    );
+    socket.onmessage = ({ data }) => {
+      lines = [...linesOf(JSON.parse(data).streams), ...lines].slice(0, linesMax);
+    };
+    socket.onclose = ({ reason }) => setTail({ lines, problem: reason || 'the connection was closed or refused' });
+    return () => {
+      clearInterval(timer);
+      socket.onclose = null;
+      // Browsers log an error if a socket is closed while it connects.
+      if (socket.readyState === socket.CONNECTING) socket.onopen = () => socket.close();
+      else socket.close();
+    };
+  }, [query, attempt, tenant()]);
+  return tail;
+}

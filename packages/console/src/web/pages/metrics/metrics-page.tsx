@@ -1,0 +1,188 @@
+import { useMemo, useState } from 'preact/hooks';
+import {
+  metricExemplars,
+  metricLabels,
+  metricLabelValues,
+  metricMetadata,
+  metricSeries,
+} from '../../client/prometheus.ts';
+import { useLoad } from '../../client/use-load.ts';
+import { change, linkTo, param, view } from '../../client/view.ts';
+import { Editor } from '../../editor/editor.tsx';
+import { formatBytes, formatNumber, formatSeconds } from '../../model/format.ts';
+import { matcher, metricQuery } from '../../model/queries.ts';
+import { Button, FilterChips, Form, filters, Select, TextInput, useDraft } from '../../ui/controls.tsx';
+import { ChoiceList } from '../../ui/lists.tsx';
+import { Badge, Panel } from '../../ui/panel.tsx';
+import { SeriesChart } from '../../ui/series-chart.tsx';
+import { Empty, Loaded, NothingFound, Notice } from '../../ui/states.tsx';
+
+const [seriesMax, exemplarsMax] = [100, 200];
+
+export function MetricsPage() {
+  const name = param('metric');
+  const about = useLoad(
+    async (signal) => {
+      if (!name) return {};
+      const family = name.replace(/_(bucket|count|sum)$/, '');
+      const own = await metricMetadata(name, signal);
+      return own ?? { ...(family !== name && (await metricMetadata(family, signal))), type: undefined };
+    },
+    [name],
+    { isTimeless: true },
+  );
+  const { type, help }: { type?: string | undefined; help?: string } = about.data ?? {};
+  // The window has at least two samples of a sender that exports once a minute.
+  const window = `${Math.max(120, 4 * view.range.stepSeconds)}s`;
+  const built =
+    name && !about.isLoading ? metricQuery({ name, type, by: param('by'), filters: filters(), window }) : '';
+  const query = param('q') || built;
+  const found = useLoad(async (signal) => (query ? metricSeries(query, seriesMax, signal) : undefined), [query]);
+  const exemplars = useLoad(
+    async (signal) => (query && found.data ? metricExemplars(query, signal) : []),
+    [query, !found.data],
+  );
+  const [draft, setDraft] = useDraft(query);
+  const run = (text: string) =>
+    change(text.trim() === built ? { q: '' } : { q: text.trim(), metric: '', by: '', filter: [] });
+
+  // An exemplar is one measurement. It has a place on the chart's scale only if the chart doesn't show a rate.
+  const isRate = /\b(i?rate|increase|count\w*)\s*\(/.test(query) && !query.includes('histogram_quantile');
+  const withTrace = (exemplars.data ?? []).filter(({ labels }) => labels.trace_id ?? labels.traceID);
+  const marks = withTrace
+    .filter((_, i) => i % Math.ceil(withTrace.length / exemplarsMax) === 0)
+    .map(({ labels, value, timestamp }) => ({
+      seconds: timestamp,
+      value: isRate ? 0 : Number(value) || 0,
+      color: 'var(--text)',
+      title: `Open the trace of the exemplar ${formatNumber(Number(value))}`,
+      href: linkTo(`traces/${encodeURIComponent(labels.trace_id ?? labels.traceID!)}`, { span: labels.span_id }),
+    }));
+  const format =
+    isRate || param('q')
+      ? formatNumber
+      : /_seconds(_bucket)?$/.test(name)
+        ? formatSeconds
+        : /_bytes(_bucket)?$/.test(name)
+          ? formatBytes
+          : formatNumber;
+  return (
+    <div class="split">
+      <Names />
+      <div class="stack grow">
+        <Form class="toolbar" onSubmit={() => run(draft)}>
+          <Editor
+            language="promql"
+            label="PromQL"
+            hint="Choose a metric, or type PromQL"
+            value={draft}
+            error={found.error}
+            onChange={setDraft}
+            onRun={run}
+          />
+          <Button kind="primary" icon="play">
+            Run
+          </Button>
+        </Form>
+        {name && <LabelChoices key={name} name={name} />}
+        {found.data?.warnings.map((warning) => (
+          <Notice key={warning}>
+            {warning.includes('truncated')
+              ? `Only the first ${seriesMax} series are shown. Group or filter them.`
+              : warning}
+          </Notice>
+        ))}
+        <Panel
+          title={name || 'Results'}
+          note={[help, marks.length > 0 && 'Dots are exemplars: click one for its trace'].filter(Boolean).join(' · ')}
+          actions={type && <Badge>{type}</Badge>}
+          class="fill"
+        >
+          {name || query ? (
+            <Loaded load={found}>{({ series }) => <SeriesChart {...{ series, marks, format }} />}</Loaded>
+          ) : (
+            <Empty icon="metrics" title="Choose a metric">
+              <p>Counters are shown as rates, and histograms as percentiles.</p>
+            </Empty>
+          )}
+        </Panel>
+      </div>
+    </div>
+  );
+}
+
+function Names() {
+  const [text, setText] = useState('');
+  const names = useLoad((signal) => metricLabelValues('__name__', '', signal), []);
+  const shown = useMemo(() => {
+    const words = text.toLowerCase().split(/[\s.]+/);
+    return names.data?.filter((name) => words.every((word) => name.toLowerCase().includes(word))) ?? [];
+  }, [names.data, text]);
+  return (
+    <Panel title="Metrics" note={names.data && shown.length.toLocaleString('en')} class="side wide">
+      <div class="row padded">
+        <TextInput label="Find a metric" value={text} onInput={setText} />
+      </div>
+      <Loaded load={names}>
+        {() =>
+          shown.length === 0 ? (
+            <NothingFound what="metrics" />
+          ) : (
+            <ChoiceList
+              label="Metrics"
+              items={shown}
+              rowHeight={28}
+              chosen={param('metric')}
+              onChoose={(metric) => change({ metric, q: '', by: '', filter: [] })}
+            >
+              {(name) => (
+                <span class="item" title={name}>
+                  <span class="clip">{name}</span>
+                </span>
+              )}
+            </ChoiceList>
+          )
+        }
+      </Loaded>
+    </Panel>
+  );
+}
+
+function LabelChoices({ name }: { name: string }) {
+  const match = `{${matcher('__name__', name)}}`;
+  const [label, setLabel] = useState('');
+  const labels = (useLoad((signal) => metricLabels(match, signal), [match]).data ?? []).filter(
+    (other) => other !== 'le',
+  );
+  const values =
+    useLoad(async (signal) => (label ? metricLabelValues(label, match, signal) : []), [label, match]).data ?? [];
+  const filterBy = (value: string) => {
+    setLabel('');
+    change({ q: '', filter: [...new Set([...filters(), matcher(label, value)])] });
+  };
+  return (
+    <div class="row wrap">
+      <Select
+        label="Group by"
+        value={param('by')}
+        options={[['', 'No grouping'], ...labels.map((one) => [one, `By ${one}`] as const)]}
+        onChange={(by) => change({ by, q: '' })}
+      />
+      <Select
+        label="Label to filter by"
+        value={label}
+        options={[['', 'Add a filter'], ...labels]}
+        onChange={setLabel}
+      />
+      {label && (
+        <Select
+          label="Value"
+          value=""
+          options={[['', 'Choose a value'], ...values.slice(0, 1000)]}
+          onChange={filterBy}
+        />
+      )}
+      <FilterChips />
+    </div>
+  );
+}

@@ -1,0 +1,104 @@
+import { useState } from 'preact/hooks';
+import { getPipelines, type Pipeline, type PipelineStep } from '../../client/cluster.ts';
+import { request, session } from '../../client/http.ts';
+import { useLoad } from '../../client/use-load.ts';
+import { linkTo } from '../../client/view.ts';
+import { formatNumber, formatRate, formatSeconds } from '../../model/format.ts';
+import { sqlName } from '../../model/queries.ts';
+import { colorAt } from '../../model/series.ts';
+import { Button, Command } from '../../ui/controls.tsx';
+import { Graph } from '../../ui/graph.tsx';
+import { type Column, DataTable } from '../../ui/lists.tsx';
+import { Badge, Figures, Panel } from '../../ui/panel.tsx';
+import { Empty, Loaded, Notice } from '../../ui/states.tsx';
+
+const tones = {
+  starting: '',
+  running: 'good',
+  retrying: 'warn',
+  paused: '',
+  completed: 'good',
+  failed: 'bad',
+} as const;
+const roleColors = { source: colorAt(1), processor: colorAt(0), sink: colorAt(3) };
+
+const stepColumns: Column<PipelineStep>[] = [
+  { title: 'Step', cell: ({ id }) => id },
+  { title: 'Type', cell: ({ type, role }) => `${type} ${role}` },
+  { title: 'Delivery', cell: ({ delivery }) => delivery ?? '–' },
+  { title: 'Rows in', isNumber: true, cell: ({ rowsIn }) => formatNumber(rowsIn) },
+  { title: 'Rows out', isNumber: true, cell: ({ rowsOut }) => formatNumber(rowsOut) },
+  { title: 'Rejected', isNumber: true, cell: ({ rowsRejected }) => formatNumber(rowsRejected) },
+];
+
+export function PipelinesPage() {
+  const load = useLoad(getPipelines, [], { everyMs: 2000 });
+  return (
+    <Loaded load={load}>
+      {({ pipelines }) =>
+        pipelines.length > 0 ? (
+          pipelines.map((pipeline) => <PipelinePanel key={pipeline.name} pipeline={pipeline} onChange={load.retry} />)
+        ) : (
+          <Empty icon="pipelines" title="No pipelines yet">
+            <p>
+              A pipeline reads tables or files, changes their rows, and writes them on. These commands create and run
+              one.
+            </p>
+            <Command text={'signaldb init\nsignaldb run pipeline.yaml'} />
+          </Empty>
+        )
+      }
+    </Loaded>
+  );
+}
+
+function PipelinePanel({ pipeline, onChange }: { pipeline: Pipeline; onChange(): void }) {
+  const { name, state, steps, lagSeconds, deadLetters } = pipeline;
+  const [problem, setProblem] = useState('');
+  const verb = state === 'paused' || state === 'failed' ? 'resume' : 'pause';
+  const send = () => {
+    setProblem('');
+    request(`api/pipelines/${encodeURIComponent(name)}/${verb}`, {}, { body: '' }).then(onChange, (error: Error) =>
+      setProblem(error.message),
+    );
+  };
+  const rates = new Map(steps.map(({ id, rowsPerSecond }) => [id, formatRate(rowsPerSecond)]));
+  const nodes = steps.map(({ id, type, role, rowsRejected }) => ({
+    id,
+    title: id,
+    note: `${type} · ${rates.get(id)}`,
+    color: roleColors[role],
+    isFailing: rowsRejected > 0,
+  }));
+  const edges = steps.flatMap(({ id, inputs }) => inputs.map((from) => ({ from, to: id, label: '' })));
+  const letters = linkTo('sql', { q: `SELECT * FROM ${sqlName(pipeline.deadLetterTable)} LIMIT 100` });
+  const actions = (
+    <>
+      <Badge tone={tones[state]}>{state}</Badge>
+      {session?.account?.write && state !== 'completed' && (
+        <Button icon={verb === 'pause' ? 'pause' : 'play'} onClick={send}>
+          {verb === 'pause' ? 'Pause' : 'Resume'}
+        </Button>
+      )}
+    </>
+  );
+  return (
+    <Panel title={name} note={pipeline.description} actions={actions}>
+      {(problem || pipeline.error) && <Notice tone="bad">{problem || pipeline.error}</Notice>}
+      <div class="padded">
+        <Figures
+          figures={[
+            [
+              'Rows read',
+              formatRate(steps.reduce((sum, step) => sum + (step.role === 'source' ? step.rowsPerSecond : 0), 0)),
+            ],
+            ['Lag', lagSeconds === null ? '–' : formatSeconds(lagSeconds)],
+            ['Dead letters', deadLetters > 0 ? <a href={letters}>{formatNumber(deadLetters)}</a> : 0],
+          ]}
+        />
+      </div>
+      <Graph label={`Graph of ${name}`} nodes={nodes} edges={edges} />
+      <DataTable label={`Steps of ${name}`} columns={stepColumns} rows={steps} />
+    </Panel>
+  );
+}

@@ -1,0 +1,189 @@
+import { useRef, useState } from 'preact/hooks';
+import { downloadSql, listTables, runSql, type Table } from '../../client/sql.ts';
+import { useLoad } from '../../client/use-load.ts';
+import { change, param, select, view } from '../../client/view.ts';
+import { Editor } from '../../editor/editor.tsx';
+import { formatCount, formatMs, formatNumber } from '../../model/format.ts';
+import { sqlName } from '../../model/queries.ts';
+import { isPlainRead, withRange } from '../../model/sql-text.ts';
+import { Button, Select, Tabs, useDraft } from '../../ui/controls.tsx';
+import { Panel } from '../../ui/panel.tsx';
+import { Empty, Loaded, Notice, Progress } from '../../ui/states.tsx';
+import { ResultChart, ResultTable } from './results.tsx';
+
+const examples = [
+  ['SELECT * FROM latency_by_service(since := $from, until := $to)', 'Latency by service'],
+  [
+    "SELECT time_bucket('30 seconds', start_time) AS time, service_name, count(*) AS spans\nFROM traces\nWHERE start_time BETWEEN $from AND $to\nGROUP BY ALL ORDER BY ALL",
+    'Spans over time',
+  ],
+  [
+    'SELECT l.service_name, t.name AS span, l.body, count(*) AS lines\nFROM logs l JOIN traces t USING (trace_id, span_id)\nWHERE t.status_code = 2 AND t.start_time BETWEEN $from AND $to AND l.time >= $from\nGROUP BY ALL ORDER BY lines DESC LIMIT 100',
+    'Logs of failed spans',
+  ],
+] as const;
+const shapes = [
+  ['', 'Table'],
+  ['1', 'Chart'],
+] as const;
+
+export function SqlPage() {
+  const sql = param('q');
+  const [draft, setDraft] = useDraft(sql);
+  const [runs, setRuns] = useState(0);
+  const tables = useLoad(listTables, [], { isTimeless: true });
+  // A statement that may write runs once for each click on Run. A link, the back button or a refresh never runs it.
+  const allowed = useRef<string>();
+  const isRead = isPlainRead(sql);
+  const result = useLoad(
+    async (signal) => {
+      const isAllowed = isRead || allowed.current === sql;
+      allowed.current = undefined;
+      const answer = isAllowed ? await runSql(withRange(sql, view.range), signal) : null;
+      if (answer && !isRead) tables.retry();
+      return answer;
+    },
+    [sql, runs],
+    { isTimeless: !isRead },
+  );
+  const run = (text: string) => {
+    allowed.current = text || undefined;
+    setRuns(runs + 1);
+    change({ q: text });
+  };
+  const [download, setDownload] = useState<AbortController | string>();
+  const save = (format: string) => {
+    const running = new AbortController();
+    setDownload(running);
+    downloadSql(withRange(sql, view.range), format, running.signal).then(
+      () => setDownload(undefined),
+      (error: Error) => setDownload(running.signal.aborted ? undefined : error.message),
+    );
+  };
+  const { data } = result;
+  const note =
+    data &&
+    `${data.isCut ? 'the first ' : ''}${formatCount(data.rows.length, 'row')} in ${formatMs(data.elapsedMs)}${data.isCut ? '; a download has all' : ''}`;
+  const actions = data && isRead && (
+    <>
+      <Tabs value={param('chart')} options={shapes} onChange={(chart) => select({ chart })} />
+      <Button icon="download" onClick={() => save('csv')}>
+        CSV
+      </Button>
+      <Button icon="download" onClick={() => save('parquet')}>
+        Parquet
+      </Button>
+    </>
+  );
+  return (
+    <div class="split">
+      <Panel title="Tables" class="side wide scrolls">
+        <Loaded load={tables}>
+          {(all) =>
+            all.map((table) => (
+              <TableEntry
+                key={table.name}
+                table={table}
+                onQuery={run}
+                onColumn={(name) => setDraft(`${draft} ${name}`)}
+              />
+            ))
+          }
+        </Loaded>
+      </Panel>
+      <div class="stack grow">
+        <Panel
+          title="Query"
+          note="$from and $to are the time range in nanoseconds · Ctrl+Enter runs"
+          actions={
+            <>
+              <Select label="Examples" value="" options={[['', 'Examples'], ...examples]} onChange={run} />
+              <Button kind="primary" icon="play" onClick={() => run(draft)}>
+                Run
+              </Button>
+            </>
+          }
+        >
+          <Editor
+            language="sql"
+            label="SQL"
+            hint="SELECT * FROM spans LIMIT 100"
+            tables={tables.data}
+            value={draft}
+            error={result.error}
+            onChange={setDraft}
+            onRun={run}
+          />
+        </Panel>
+        {typeof download === 'string' && <Notice tone="bad">The download failed: {download}</Notice>}
+        <Panel title="Results" note={note} actions={actions} class="fill">
+          {download instanceof AbortController && <Progress onCancel={() => download.abort()} />}
+          <Loaded load={result}>
+            {(answer) => {
+              if (answer?.rows.length === 0) return <Empty title="The query has no rows" />;
+              if (answer) return param('chart') ? <ResultChart answer={answer} /> : <ResultTable answer={answer} />;
+              return sql ? (
+                <Empty icon="lock" title="This statement has not been run">
+                  <p>It may change data. Read it, and then choose Run.</p>
+                </Empty>
+              ) : (
+                <Empty icon="sql" title="Query traces, logs and metrics together">
+                  <div class="row">
+                    {examples.map(([text, title]) => (
+                      <Button key={title} onClick={() => run(text)}>
+                        {title}
+                      </Button>
+                    ))}
+                  </div>
+                </Empty>
+              );
+            }}
+          </Loaded>
+        </Panel>
+      </div>
+    </div>
+  );
+}
+
+function TableEntry({
+  table,
+  onQuery,
+  onColumn,
+}: {
+  table: Table;
+  onQuery(sql: string): void;
+  onColumn(name: string): void;
+}) {
+  const [isOpen, setIsOpen] = useState(false);
+  return (
+    <details onToggle={(event) => setIsOpen(event.currentTarget.open)}>
+      <summary class="clip" title={table.name}>
+        <small>{table.type === 'VIEW' ? 'view' : table.rows !== null && formatNumber(table.rows)}</small>
+        {table.name}
+      </summary>
+      {isOpen && (
+        <>
+          <button
+            type="button"
+            class="item link"
+            onClick={() => onQuery(`SELECT * FROM ${sqlName(table.name)} LIMIT 100`)}
+          >
+            Show 100 rows
+          </button>
+          {table.columns.map(({ name, type }) => (
+            <button
+              key={name}
+              type="button"
+              class="item"
+              title={`${name}: ${type}`}
+              onClick={() => onColumn(sqlName(name))}
+            >
+              <span class="clip">{name}</span>
+              <small>{/^\w*/.exec(type)![0]}</small>
+            </button>
+          ))}
+        </>
+      )}
+    </details>
+  );
+}

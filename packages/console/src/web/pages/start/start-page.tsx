@@ -1,0 +1,165 @@
+import { useMemo } from 'preact/hooks';
+import { listTables } from '../../client/sql.ts';
+import { useLoad } from '../../client/use-load.ts';
+import { linkTo, refresh, view } from '../../client/view.ts';
+import { formatNumber, formatRate, formatSeconds, formatShare } from '../../model/format.ts';
+import { matcher } from '../../model/queries.ts';
+import { colorOf, errorColor } from '../../model/series.ts';
+import { Chart } from '../../ui/chart.tsx';
+import { Graph } from '../../ui/graph.tsx';
+import { type Column, DataTable } from '../../ui/lists.tsx';
+import { Meter, Panel, ServiceName } from '../../ui/panel.tsx';
+import { Loaded, NothingFound } from '../../ui/states.tsx';
+import { type Call, loadCalls, loadDurations, loadServices, type ServiceFigures } from './services.ts';
+import { Welcome } from './welcome.tsx';
+
+const chartedMax = 12;
+const mappedMax = 100;
+/** From this share of errors on, a service is marked. */
+const failingShare = 0.02;
+
+const perSecond = (count: number) => count / ((view.range.toMs - view.range.fromMs) / 1000);
+
+export function StartPage() {
+  const services = useLoad(async (signal) => {
+    const found = await loadServices(signal);
+    const tables = found.length > 0 ? [] : (await listTables(signal)).filter(({ rows }) => rows);
+    // The range moves on until the first data arrives.
+    if (found.length === 0 && tables.length === 0) setTimeout(() => signal.aborted || refresh(), 3000);
+    return { found, tables };
+  }, []);
+  return (
+    <Loaded load={services}>
+      {({ found, tables }) => {
+        if (found.length > 0) return <Overview services={found} />;
+        if (tables.length === 0) return <Welcome />;
+        const pageOf = (name: string) => /^(traces$|logs$|metrics(?=_))/.exec(name)?.[0] ?? 'sql';
+        return (
+          <Panel title="Services" class="fill">
+            <NothingFound what="requests" />
+            <p class="row centered padded">
+              This tenant has data in
+              {[...new Set(tables.map(({ name }) => pageOf(name)))].map((page) => (
+                <a key={page} class="button" href={linkTo(page)}>
+                  {page === 'sql' ? 'its own tables' : page}
+                </a>
+              ))}
+            </p>
+          </Panel>
+        );
+      }}
+    </Loaded>
+  );
+}
+
+function Overview({ services }: { services: readonly ServiceFigures[] }) {
+  const durations = useLoad(loadDurations, []);
+  const calls = useLoad(loadCalls, []);
+  const charted = useMemo(() => {
+    const busiest = services.toSorted((a, b) => b.requests - a.requests).slice(0, chartedMax);
+    const failing = services.slice(0, chartedMax).filter(({ errors }, i) => errors > 0 || i === 0);
+    const names = new Set(busiest.map(({ name }) => name));
+    const slowest = durations.data?.lines.filter(({ name }) => names.has(name)) ?? [];
+    return { rates: busiest.map(({ rate }) => rate), errors: failing.map(({ errorShare }) => errorShare), slowest };
+  }, [services, durations.data]);
+  const quantile = (p: number): Column<ServiceFigures> => {
+    const sortBy = ({ name }: ServiceFigures) => durations.data?.secondsOf(name, p) ?? Number.NaN;
+    return { title: `p${p * 100}`, isNumber: true, sortBy, cell: (row) => formatSeconds(sortBy(row)) };
+  };
+  const columns: Column<ServiceFigures>[] = [
+    {
+      title: 'Service',
+      cell: ({ name }) => (
+        <a href={linkTo('traces', { service: name })}>
+          <ServiceName name={name || '(no name)'} />
+        </a>
+      ),
+    },
+    { title: 'Requests', isNumber: true, sortBy: (row) => row.requests, cell: (row) => formatNumber(row.requests) },
+    {
+      title: 'Rate',
+      isNumber: true,
+      sortBy: (row) => row.requests,
+      cell: (row) => formatRate(perSecond(row.requests)),
+    },
+    {
+      title: 'Errors',
+      sortBy: ({ errors, requests }) => errors / requests,
+      cell: ({ name, errors, requests }) =>
+        errors === 0 ? (
+          <span class="muted">none</span>
+        ) : (
+          <a
+            class="row bad-text"
+            href={linkTo('traces', { service: name, status: 'error' })}
+            aria-label={`Failed traces of ${name}: ${formatShare(errors / requests)}`}
+          >
+            <Meter share={errors / requests} color={errorColor} /> {formatShare(errors / requests)}
+          </a>
+        ),
+    },
+    ...[0.5, 0.95, 0.99].map(quantile),
+    {
+      title: 'Open',
+      isNumber: true,
+      cell: ({ name }) => (
+        <span class="links">
+          <a href={linkTo('traces', { service: name })}>Traces</a>
+          <a href={linkTo('logs', { filter: matcher('service_name', name) })}>Logs</a>
+        </span>
+      ),
+    },
+  ];
+  const note = services.length > chartedMax ? `top ${chartedMax}` : '';
+  return (
+    <>
+      <div class="columns three">
+        <Panel title="Requests" note={note}>
+          <Chart label="Requests a second by service" lines={charted.rates} format={formatRate} height={150} />
+        </Panel>
+        <Panel title="Error rate" note={note}>
+          <Chart label="Share of failed requests by service" lines={charted.errors} format={formatShare} height={150} />
+        </Panel>
+        <Panel title="Duration" note="95th percentile">
+          <Loaded load={durations}>
+            {() => <Chart label="Duration by service" lines={charted.slowest} format={formatSeconds} height={150} />}
+          </Loaded>
+        </Panel>
+      </div>
+      <Panel title="Services" note="Click an error rate to see the failed traces" class="bounded">
+        <DataTable label="Services" columns={columns} rows={services} />
+      </Panel>
+      <Panel
+        title="Service map"
+        note={services.length > mappedMax ? `the first ${mappedMax} services` : 'who calls whom'}
+      >
+        <Loaded load={calls}>{(found) => <ServiceMap services={services.slice(0, mappedMax)} calls={found} />}</Loaded>
+      </Panel>
+    </>
+  );
+}
+
+function ServiceMap({ services, calls }: { services: readonly ServiceFigures[]; calls: readonly Call[] }) {
+  const nodes = services.map(({ name, requests, errors }) => {
+    const isFailing = errors / requests >= failingShare;
+    const note = `${formatRate(perSecond(requests))}${errors > 0 ? ` · ${formatShare(errors / requests)} errors` : ''}`;
+    return {
+      id: name,
+      title: name,
+      note,
+      color: colorOf(name),
+      isFailing,
+      href: linkTo('traces', { service: name, status: isFailing ? 'error' : '' }),
+    };
+  });
+  const databases = [...new Set(calls.filter(({ isToDatabase }) => isToDatabase).map(({ to }) => to))]
+    .slice(0, mappedMax)
+    .map((name) => ({ id: `database ${name}`, title: name, note: 'database', color: 'var(--muted)' }));
+  const edges = calls.map(({ from, to, isToDatabase, count, errors }) => ({
+    from,
+    to: isToDatabase ? `database ${to}` : to,
+    label: formatRate(perSecond(count)),
+    isFailing: errors / count >= failingShare,
+  }));
+  return <Graph label="Service map" nodes={[...nodes, ...databases]} edges={edges} />;
+}

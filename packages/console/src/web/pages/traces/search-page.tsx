@@ -1,0 +1,213 @@
+import { type FoundTrace, searchTraces, spanSeries, tagValues } from '../../client/tempo.ts';
+import { useLoad } from '../../client/use-load.ts';
+import { change, go, linkTo, param } from '../../client/view.ts';
+import { Editor } from '../../editor/editor.tsx';
+import { formatCount, formatMs, formatSeconds, formatTime, msOfNs } from '../../model/format.ts';
+import { isTraceMetrics, traceQuery, withoutStrings } from '../../model/queries.ts';
+import { colorAt, errorColor, sumOf } from '../../model/series.ts';
+import { Chart } from '../../ui/chart.tsx';
+import { Button, Form, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
+import { type Column, DataTable } from '../../ui/lists.tsx';
+import { Badge, Meter, Panel, ServiceName } from '../../ui/panel.tsx';
+import { SeriesChart } from '../../ui/series-chart.tsx';
+import { Loaded, NothingFound } from '../../ui/states.tsx';
+
+const tracesMax = 200;
+const modes = [
+  ['form', 'Form'],
+  ['query', 'TraceQL'],
+] as const;
+const orders = [
+  ['', 'Newest'],
+  ['duration', 'Slowest'],
+] as const;
+const statuses = [
+  ['', 'Any status'],
+  ['error', 'Failed'],
+  ['ok', 'Not failed'],
+] as const;
+
+const formOf = () => ({ service: param('service'), name: param('name'), status: param('status'), min: param('min') });
+const traceLink = (id: string) => linkTo(`traces/${id.padStart(32, '0')}`);
+const countOf = ({ serviceStats = {} }: FoundTrace, what: 'spanCount' | 'errorCount') =>
+  Object.values(serviceStats).reduce((sum, stats) => sum + (stats[what] ?? 0), 0);
+
+export function SearchPage() {
+  const query = param('q') || traceQuery(formOf());
+  const hasHints = /\bwith\s*\(/.test(withoutStrings(query));
+  const order = hasHints ? '' : param('order');
+  const found = useLoad(
+    async (signal) => {
+      if (isTraceMetrics(query)) return { series: await spanSeries(query, signal) };
+      return { traces: await searchTraces(order ? `${query}\nwith(order="duration")` : query, tracesMax, signal) };
+    },
+    [query, order],
+  );
+  const traces = found.data?.traces;
+  const note = traces && `${traces.length === tracesMax ? 'the first ' : ''}${formatCount(traces.length, 'trace')}`;
+  return (
+    <>
+      <div class="toolbar">
+        <Tabs
+          value={param('q') ? 'query' : 'form'}
+          options={modes}
+          onChange={(mode) => change({ q: mode === 'query' ? query : '' })}
+        />
+        {param('q') ? <QueryForm error={found.error} /> : <FieldForm />}
+      </div>
+      {traces?.length && !hasHints ? <Charts query={query} traces={traces} /> : null}
+      <Panel
+        title="Results"
+        note={note}
+        class="fill"
+        actions={
+          traces && !hasHints && <Tabs value={order} options={orders} onChange={(to) => change({ order: to })} />
+        }
+      >
+        <Loaded load={found}>
+          {({ series, traces = [] }) => (series ? <SeriesChart series={series} /> : <TraceTable traces={traces} />)}
+        </Loaded>
+      </Panel>
+    </>
+  );
+}
+
+function QueryForm({ error }: { error: string | undefined }) {
+  const [draft, setDraft] = useDraft(param('q'));
+  const run = (text: string) =>
+    /^[0-9a-f]{16,32}$/i.test(text.trim()) ? go(traceLink(text.trim())) : change({ q: text.trim() || '{}' });
+  return (
+    <Form class="row grow" onSubmit={() => run(draft)}>
+      <Editor
+        language="traceql"
+        label="TraceQL"
+        hint="{ status = error }, or the id of a trace"
+        value={draft}
+        error={error}
+        onChange={setDraft}
+        onRun={run}
+      />
+      <Button kind="primary" icon="search">
+        Search
+      </Button>
+    </Form>
+  );
+}
+
+function FieldForm() {
+  const form = formOf();
+  const [min, setMin] = useDraft(form.min);
+  const [id, setId] = useDraft('');
+  const ofService = traceQuery({ service: form.service, name: '', status: '', min: '' });
+  const services = useLoad((signal) => tagValues('resource.service.name', '', signal), []).data ?? [];
+  const names = useLoad((signal) => tagValues('name', ofService, signal), [ofService]).data ?? [];
+  return (
+    <Form
+      class="row grow"
+      onSubmit={() => (id.trim() ? go(traceLink(encodeURIComponent(id.trim()))) : change({ min: min.trim() }))}
+    >
+      <Select
+        label="Service"
+        value={form.service}
+        options={[['', 'All services'], ...services]}
+        onChange={(service) => change({ service, name: '' })}
+      />
+      <Select
+        label="Operation"
+        value={form.name}
+        options={[['', 'All operations'], ...names]}
+        onChange={(name) => change({ name })}
+      />
+      <Select label="Status" value={form.status} options={statuses} onChange={(status) => change({ status })} />
+      <TextInput label="Least duration" hint="Slower than, e.g. 250ms" value={min} onInput={setMin} />
+      <TextInput label="Trace id" value={id} onInput={setId} />
+      <Button kind="primary" icon="search">
+        Search
+      </Button>
+    </Form>
+  );
+}
+
+function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[] }) {
+  const durations = useLoad(
+    async (signal) =>
+      (await spanSeries(`${query}\n| quantile_over_time(duration, .5, .95, .99)`, signal)).map(
+        ({ labels, points }, i) => ({ name: `p${Number(labels.p) * 100}`, color: colorAt(i + 1), points }),
+      ),
+    [query],
+  );
+  const counts = useLoad(
+    async (signal) => {
+      const series = await spanSeries(`${query}\n| count_over_time() by(status)`, signal);
+      const sum = (isError: boolean) => sumOf(series.filter(({ labels }) => (labels.status === 'error') === isError));
+      return [
+        { name: 'failed', color: errorColor, points: sum(true) },
+        { name: 'not failed', color: colorAt(0), points: sum(false) },
+      ];
+    },
+    [query],
+  );
+  const marks = traces.map((trace) => ({
+    seconds: msOfNs(trace.startTimeUnixNano) / 1000,
+    value: (trace.durationMs ?? 0) / 1000,
+    color: countOf(trace, 'errorCount') > 0 ? errorColor : colorAt(0),
+    title: `${trace.rootTraceName}: ${formatMs(trace.durationMs ?? 0)}`,
+    href: traceLink(trace.traceID),
+  }));
+  return (
+    <div class="columns two">
+      <Panel title="Matching spans" note="Drag to zoom">
+        <Loaded load={counts}>
+          {(lines) => <Chart label="Matching spans over time" lines={lines} hasBars height={140} />}
+        </Loaded>
+      </Panel>
+      <Panel title="Duration" note="Lines are matching spans, dots are the traces below">
+        <Loaded load={durations}>
+          {(lines) => (
+            <Chart label="Duration over time" lines={lines} marks={marks} format={formatSeconds} height={140} />
+          )}
+        </Loaded>
+      </Panel>
+    </div>
+  );
+}
+
+function TraceTable({ traces }: { traces: readonly FoundTrace[] }) {
+  if (traces.length === 0) return <NothingFound what="traces" />;
+  const longestMs = Math.max(...traces.map(({ durationMs = 0 }) => durationMs));
+  const columns: Column<FoundTrace>[] = [
+    { title: 'Start', cell: (trace) => <time class="mono muted">{formatTime(msOfNs(trace.startTimeUnixNano))}</time> },
+    { title: 'Service', cell: (trace) => <ServiceName name={trace.rootServiceName} /> },
+    {
+      title: 'Operation',
+      cell: (trace) => (
+        <a class="whole-row clip" href={traceLink(trace.traceID)}>
+          {trace.rootTraceName || trace.traceID}
+        </a>
+      ),
+    },
+    {
+      title: 'Duration',
+      cell: ({ durationMs = 0 }) => (
+        <span class="row">
+          <Meter share={durationMs / longestMs} /> {durationMs > 0 ? formatMs(durationMs) : '< 1 ms'}
+        </span>
+      ),
+    },
+    { title: 'Spans', isNumber: true, cell: (trace) => countOf(trace, 'spanCount') },
+    {
+      title: 'Status',
+      cell: (trace) =>
+        countOf(trace, 'errorCount') > 0 ? (
+          <Badge tone="bad">{formatCount(countOf(trace, 'errorCount'), 'error')}</Badge>
+        ) : (
+          <Badge>ok</Badge>
+        ),
+    },
+    {
+      title: 'Trace id',
+      cell: (trace) => <span class="mono muted">{trace.traceID.padStart(32, '0').slice(0, 12)}</span>,
+    },
+  ];
+  return <DataTable label="Traces" columns={columns} rows={traces} />;
+}

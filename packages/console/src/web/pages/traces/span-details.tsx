@@ -1,0 +1,83 @@
+import type { LogLine } from '../../client/loki.ts';
+import type { Load } from '../../client/use-load.ts';
+import { linkTo } from '../../client/view.ts';
+import { formatMs, formatTime, msOfNs } from '../../model/format.ts';
+import { attributeName, quote } from '../../model/queries.ts';
+import { type Attributes, hexId, type SpanRow, valueText } from '../../model/span-tree.ts';
+import { Icon } from '../../ui/icon.tsx';
+import { Level } from '../../ui/log-level.tsx';
+import { Pairs, Panel } from '../../ui/panel.tsx';
+import { Loaded, Notice } from '../../ui/states.tsx';
+
+function AttributeList({ attributes = [], scope }: { attributes: Attributes | undefined; scope: string }) {
+  const search = (name: string, text: string, index: number) => {
+    const [type = ''] = Object.keys(attributes[index]!.value ?? {});
+    if (!/^(string|int|double|bool)Value$/.test(type)) return null;
+    const q = `{ ${attributeName(scope, name)} = ${type === 'stringValue' ? quote(text) : text} }`;
+    return (
+      <a
+        class="button quiet"
+        href={linkTo('traces', { q })}
+        title="Find traces with this value"
+        aria-label={`Find traces with this ${name}`}
+      >
+        <Icon name="search" />
+      </a>
+    );
+  };
+  return <Pairs pairs={attributes.map(({ key, value }) => [key, valueText(value)])} actions={search} />;
+}
+
+export function SpanDetails({ row, logs, logsLink }: { row: SpanRow; logs: Load<LogLine[]>; logsLink: string }) {
+  const { span } = row;
+  const { events = [], links = [], attributes = [] } = span;
+  const facts = [
+    ['service', row.service],
+    ['duration', `${formatMs(row.durationMs)}, from ${formatMs(row.offsetMs)}`],
+    ['kind', row.kind],
+    ['span id', row.id],
+  ] as const;
+  return (
+    <Panel title={span.name || '(no name)'} class="details">
+      {row.isError && <Notice tone="bad">{span.status?.message || 'This span failed.'}</Notice>}
+      <Pairs pairs={facts} />
+      <h3>Logs</h3>
+      <div class="span-logs">
+        <Loaded load={logs}>
+          {(lines) => {
+            const own = lines.filter(({ fields }) => fields.span_id === row.id).reverse();
+            if (own.length === 0) return <p class="muted">This span has no log lines.</p>;
+            return own.map(({ timeNs, level, text }, i) => (
+              <a key={i} class="card" href={`${logsLink}&line=${timeNs}`}>
+                <span class="row">
+                  <Level name={level} /> <time class="muted">{formatTime(msOfNs(timeNs))}</time>
+                </span>
+                <pre>{text}</pre>
+              </a>
+            ));
+          }}
+        </Loaded>
+      </div>
+      {attributes.length > 0 && <h3>Attributes</h3>}
+      <AttributeList attributes={attributes} scope="span" />
+      {events.length > 0 && <h3>Events</h3>}
+      {events.map(({ name, timeUnixNano = '0', attributes }, i) => (
+        <div key={i} class="card">
+          <b>{name}</b> <span class="muted">after {formatMs(Number(BigInt(timeUnixNano) - row.startNs) / 1e6)}</span>
+          <AttributeList attributes={attributes} scope="event" />
+        </div>
+      ))}
+      {links.length > 0 && <h3>Links</h3>}
+      {links.map(({ traceId, spanId, attributes }, i) => (
+        <div key={i} class="card">
+          <a class="mono" href={linkTo(`traces/${hexId(traceId)}`, { span: hexId(spanId) })}>
+            {hexId(traceId) || '(no id)'}
+          </a>
+          <AttributeList attributes={attributes} scope="link" />
+        </div>
+      ))}
+      <h3>Resource</h3>
+      <AttributeList attributes={row.resource} scope="resource" />
+    </Panel>
+  );
+}

@@ -1,0 +1,88 @@
+import { useEffect, useRef } from 'preact/hooks';
+import { change, param, refresh, select, view } from '../client/view.ts';
+import { formatSecond } from '../model/format.ts';
+import { defaultFrom, parseRange } from '../model/time-range.ts';
+import { Button, Form, Select, useDraft } from '../ui/controls.tsx';
+import { Icon } from '../ui/icon.tsx';
+
+const presets = new Map([
+  ['now-5m', 'Last 5 minutes'],
+  ['now-15m', 'Last 15 minutes'],
+  ['now-1h', 'Last hour'],
+  ['now-6h', 'Last 6 hours'],
+  ['now-24h', 'Last 24 hours'],
+  ['now-7d', 'Last 7 days'],
+  ['now-30d', 'Last 30 days'],
+]);
+
+const pauses = [
+  ['', 'Manual'],
+  ['5', 'Every 5 s'],
+  ['30', 'Every 30 s'],
+] as const;
+
+export function RangePicker() {
+  const popover = useRef<HTMLDivElement>(null);
+  const [shownFrom, shownTo] = [formatSecond(view.range.fromMs), formatSecond(view.range.toMs)];
+  const [from, setFrom] = useDraft(shownFrom.replace(' ', 'T'));
+  const [to, setTo] = useDraft(shownTo.replace(' ', 'T'));
+  const typed = parseRange(from, to, 0);
+  const preset = ['', 'now'].includes(param('to')) ? presets.get(param('from') || defaultFrom) : undefined;
+  const apply = (range: { from: string | number; to: string | number }) => {
+    popover.current!.hidePopover();
+    change(range);
+  };
+  const pauseSeconds = Number(param('refresh'));
+  useEffect(() => {
+    const timer =
+      pauseSeconds >= 5
+        ? setInterval(() => document.hidden || document.querySelector('.progress') || refresh(), pauseSeconds * 1000)
+        : undefined;
+    return () => clearInterval(timer);
+  }, [pauseSeconds]);
+  return (
+    <>
+      <button type="button" class="button" popovertarget="range">
+        <Icon name="clock" />{' '}
+        {preset ?? `${shownFrom} – ${shownTo.slice(shownTo.startsWith(shownFrom.slice(0, 11)) ? 11 : 0)}`}{' '}
+        <Icon name="down" />
+      </button>
+      <div ref={popover} id="range" popover="auto">
+        <div class="presets">
+          {[...presets].map(([start, text]) => (
+            <Button key={start} kind="quiet" isPressed={text === preset} onClick={() => apply({ from: start, to: '' })}>
+              {text}
+            </Button>
+          ))}
+        </div>
+        <Form class="fields" onSubmit={() => typed && apply({ from: typed.fromMs, to: typed.toMs })}>
+          <label>
+            From{' '}
+            <input
+              type="datetime-local"
+              step="1"
+              value={from}
+              onInput={(event) => setFrom(event.currentTarget.value)}
+            />
+          </label>
+          <label>
+            To <input type="datetime-local" step="1" value={to} onInput={(event) => setTo(event.currentTarget.value)} />
+          </label>
+          <small class={typed ? 'muted' : 'bad-text'}>
+            {typed
+              ? `Times are in ${Intl.DateTimeFormat().resolvedOptions().timeZone}.`
+              : 'The start must be before the end.'}
+          </small>
+          <Button kind="primary">Apply</Button>
+        </Form>
+      </div>
+      <Select
+        label="Automatic refresh"
+        value={param('refresh')}
+        options={pauses}
+        onChange={(pause) => select({ refresh: pause })}
+      />
+      <Button icon="refresh" label="Refresh" onClick={refresh} />
+    </>
+  );
+}

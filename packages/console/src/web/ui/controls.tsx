@@ -1,0 +1,137 @@
+import type { ComponentChildren } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { change, view } from '../client/view.ts';
+import { Icon, type IconName } from './icon.tsx';
+
+export function Button(props: {
+  icon?: IconName;
+  /** For a button without text. */
+  label?: string;
+  kind?: 'primary' | 'quiet';
+  isPressed?: boolean;
+  /** Without it, the button submits its form. */
+  onClick?: () => void;
+  children?: ComponentChildren;
+}) {
+  const { icon, label, kind = '', onClick } = props;
+  return (
+    <button
+      type={onClick ? 'button' : 'submit'}
+      class={`button ${kind}`}
+      title={label}
+      aria-label={label}
+      aria-pressed={props.isPressed}
+      onClick={onClick}
+    >
+      {icon && <Icon name={icon} />}
+      {props.children}
+    </button>
+  );
+}
+
+export function CopyButton({ text, label }: { text: string; label: string }) {
+  const [copied, setCopied] = useState<string>();
+  // Browsers offer the clipboard on localhost and over HTTPS only.
+  if (!navigator.clipboard) return null;
+  const copy = () => void navigator.clipboard.writeText(text).then(() => setCopied(text));
+  return <Button kind="quiet" icon={copied === text ? 'check' : 'copy'} label={label} onClick={copy} />;
+}
+
+export const Command = ({ text }: { text: string }) => (
+  <div class="command">
+    <pre>{text}</pre>
+    <CopyButton text={text} label="Copy the command" />
+  </div>
+);
+
+type Option = string | readonly [value: string, text: string];
+
+export function Select(props: {
+  label: string;
+  value: string;
+  options: readonly Option[];
+  onChange(value: string): void;
+}) {
+  const options = props.options.map((option) => (typeof option === 'string' ? ([option, option] as const) : option));
+  if (!options.some(([value]) => value === props.value)) options.push([props.value, props.value]);
+  return (
+    <select
+      aria-label={props.label}
+      value={props.value}
+      onChange={(event) => props.onChange(event.currentTarget.value)}
+    >
+      {options.map(([value, text]) => (
+        <option key={value} value={value}>
+          {text}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+export function Tabs(props: {
+  value: string;
+  options: readonly (readonly [string, string])[];
+  onChange(value: string): void;
+}) {
+  return (
+    <div class="tabs">
+      {props.options.map(([value, text]) => (
+        <button key={value} type="button" aria-pressed={value === props.value} onClick={() => props.onChange(value)}>
+          {text}
+        </button>
+      ))}
+    </div>
+  );
+}
+
+/** What the user types. It is replaced when the applied text changes, as it does with the back button. */
+export function useDraft(applied: string): [string, (text: string) => void] {
+  const [draft, setDraft] = useState(applied);
+  useEffect(() => setDraft(applied), [applied]);
+  return [draft, setDraft];
+}
+
+export const TextInput = (props: { label: string; hint?: string; value: string; onInput(text: string): void }) => (
+  <input
+    type="text"
+    aria-label={props.label}
+    placeholder={props.hint ?? props.label}
+    spellcheck={false}
+    value={props.value}
+    onInput={(event) => props.onInput(event.currentTarget.value)}
+  />
+);
+
+export const Form = (props: { class: string; onSubmit(): void; children: ComponentChildren }) => (
+  <form
+    class={props.class}
+    onSubmit={(event) => {
+      event.preventDefault();
+      props.onSubmit();
+    }}
+  >
+    {props.children}
+  </form>
+);
+
+/** The conditions on labels that the URL has. */
+export const filters = (): string[] => view.params.getAll('filter');
+export const addFilter = (filter: string): void => change({ filter: [...new Set([...filters(), filter])], line: '' });
+
+export const FilterChips = () => (
+  <>
+    {filters().map((filter) => (
+      <button
+        key={filter}
+        type="button"
+        class="chip"
+        aria-label={`Remove the filter ${filter}`}
+        onClick={() => change({ filter: filters().filter((other) => other !== filter) })}
+      >
+        <span class="clip">{filter}</span>
+        <Icon name="close" />
+      </button>
+    ))}
+  </>
+);

@@ -1,0 +1,21 @@
+import type { ClusterStatus, Finding } from '../client/cluster.ts';
+import { Notice } from './states.tsx';
+
+/** The alerts that fire, and the advice. */
+export function Findings({ status: { alerts, advice } }: { status: ClusterStatus }) {
+  const notices = (tone: 'bad' | 'warn', kind: string, findings: readonly Finding[]) =>
+    findings.map(({ name, component, message }) => (
+      <Notice key={`${name} ${component}`} tone={tone}>
+        <b>
+          {kind}: {name.replaceAll('_', ' ')}
+        </b>{' '}
+        in {component}. {message}
+      </Notice>
+    ));
+  return (
+    <>
+      {alerts.length === 0 ? <Notice tone="good">No alerts are firing.</Notice> : notices('bad', 'Alert', alerts)}
+      {notices('warn', 'Advice', advice)}
+    </>
+  );
+}

@@ -1,0 +1,35 @@
+const paths = {
+  services: 'M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z',
+  traces: 'M3 5h12M7 10h13M10 15h6M13 20h8',
+  logs: 'M4 6h1M9 6h11M4 12h1M9 12h11M4 18h1M9 18h7',
+  metrics: 'M4 4v16h16M8 15l4-5 3 3 5-7',
+  sql: 'M4 6c0-4 16-4 16 0s-16 4-16 0v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0',
+  pipelines: 'M3 9h5v6H3zM16 3h5v6h-5zM16 15h5v6h-5zM8 12h4M16 6h-4v12h4',
+  schemas: 'M12 3l9 5-9 5-9-5zM3 12l9 5 9-5M3 16l9 5 9-5',
+  system: 'M4 4h16v7H4zM4 13h16v7H4zM8 7.500h.1M8 16.500h.1',
+  refresh: 'M20 4v5h-5M19.500 9A8 8 0 1 0 20 13',
+  clock: 'M12 3a9 9 0 1 0 .1 0M12 7v5l3 2',
+  theme: 'M20 14A8.500 8.500 0 1 1 10 4a7 7 0 0 0 10 10z',
+  search: 'M11 4a7 7 0 1 0 .1 0M16 16l5 5',
+  alert: 'M12 4l9 16H3zM12 10v4M12 17h.1',
+  check: 'M5 12l5 5 9-10',
+  close: 'M6 6l12 12M18 6L6 18',
+  copy: 'M9 9h11v11H9zM5 15H4V4h11v1',
+  play: 'M7 4l12 8-12 8z',
+  pause: 'M8 5v14M16 5v14',
+  download: 'M12 4v11M7 11l5 5 5-5M5 20h14',
+  plus: 'M12 5v14M5 12h14',
+  minus: 'M5 12h14',
+  down: 'M6 9l6 6 6-6',
+  right: 'M9 6l6 6-6 6',
+  lock: 'M5 11h14v9H5zM8 11V8a4 4 0 0 1 8 0v3',
+  exit: 'M10 4H4v16h6M9 12h11M16 8l4 4-4 4',
+};
+
+export type IconName = keyof typeof paths;
+
+export const Icon = ({ name }: { name: IconName }) => (
+  <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">
+    <path d={paths[name]} />
+  </svg>
+);

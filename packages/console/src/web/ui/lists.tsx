@@ -1,0 +1,145 @@
+// Lists and tables that draw only the rows in sight. All rows of one have the same height.
+import type { ComponentChildren } from 'preact';
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+
+const extraRows = 10;
+
+function useVisibleRows(count: number, rowHeight: number) {
+  const ref = useRef<HTMLDivElement>(null);
+  const [top, setTop] = useState(0);
+  const first = Math.max(0, Math.min(top, count - 1) - extraRows);
+  const end = Math.min(count, first + Math.ceil(innerHeight / rowHeight) + 2 * extraRows);
+  const onScroll = () => setTop(Math.floor(ref.current!.scrollTop / rowHeight));
+  return { ref, onScroll, first, end, above: first * rowHeight, below: (count - end) * rowHeight };
+}
+
+/** A list in which one item is chosen, by a click or with the arrow keys. */
+export function ChoiceList<T>(props: {
+  label: string;
+  items: readonly T[];
+  rowHeight: number;
+  chosen: T | undefined;
+  onChoose(item: T, target?: Element): void;
+  onKey?(key: string): void;
+  children(item: T): ComponentChildren;
+}) {
+  const { items, rowHeight, onChoose } = props;
+  const { ref, onScroll, first, end, above, below } = useVisibleRows(items.length, rowHeight);
+  const id = useId();
+  const at = props.chosen === undefined ? -1 : items.indexOf(props.chosen);
+  useLayoutEffect(() => {
+    const list = ref.current!;
+    const top = at * rowHeight;
+    if (at >= 0) list.scrollTop = Math.min(top, Math.max(list.scrollTop, top + rowHeight - list.clientHeight));
+  }, [props.chosen]);
+  const onKeyDown = (event: KeyboardEvent) => {
+    const targets: Record<string, number> = {
+      ArrowDown: at + 1,
+      ArrowUp: at - 1,
+      PageDown: at + 20,
+      PageUp: at - 20,
+      Home: 0,
+      End: items.length,
+    };
+    const target = targets[event.key];
+    if (target === undefined) return props.onKey?.(event.key);
+    event.preventDefault();
+    const item = items[Math.max(0, Math.min(items.length - 1, target))];
+    if (item !== undefined) onChoose(item);
+  };
+  const onClick = (event: MouseEvent) => {
+    const target = event.target as Element;
+    const row = target.closest<HTMLElement>('[role=option]');
+    if (row) onChoose(items[Number(row.dataset.index)]!, target);
+  };
+  return (
+    <div
+      ref={ref}
+      class="list"
+      role="listbox"
+      tabIndex={0}
+      aria-label={props.label}
+      aria-activedescendant={at >= first && at < end ? `${id}-${at}` : undefined}
+      {...{ onScroll, onKeyDown, onClick }}
+    >
+      <div style={{ paddingTop: `${above}px`, paddingBottom: `${below}px` }}>
+        {items.slice(first, end).map((item, i) => (
+          // biome-ignore lint/a11y/useFocusableInteractive: the list keeps the focus, with aria-activedescendant
+          <div
+            key={first + i}
+            id={`${id}-${first + i}`}
+            data-index={first + i}
+            role="option"
+            aria-selected={first + i === at}
+            style={{ height: `${rowHeight}px` }}
+          >
+            {props.children(item)}
+          </div>
+        ))}
+      </div>
+    </div>
+  );
+}
+
+export interface Column<T> {
+  readonly title: string;
+  readonly note?: string;
+  readonly isNumber?: boolean;
+  cell(row: T): ComponentChildren;
+  /** If set, a click on the title sorts by this value. */
+  sortBy?(row: T): number;
+}
+
+const tableRowHeight = 34;
+
+export function DataTable<T>({
+  label,
+  columns,
+  rows,
+}: {
+  label: string;
+  columns: readonly Column<T>[];
+  rows: readonly T[];
+}) {
+  const { ref, onScroll, first, end, above, below } = useVisibleRows(rows.length, tableRowHeight);
+  const [sortedBy, setSortedBy] = useState(-1);
+  const key = columns[sortedBy]?.sortBy;
+  const sorted = key ? rows.toSorted((a, b) => key(b) - key(a)) : rows;
+  const spacer = (height: number) => height > 0 && <tr style={{ height: `${height}px` }} />;
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex lint/a11y/useSemanticElements: the keyboard has to scroll it
+    <div ref={ref} class="table" role="group" tabIndex={0} aria-label={label} onScroll={onScroll}>
+      <table aria-rowcount={rows.length + 1}>
+        <thead>
+          <tr>
+            {columns.map(({ title, note, isNumber, sortBy }, i) => (
+              <th key={i} class={isNumber ? 'number' : ''} aria-sort={i === sortedBy ? 'descending' : undefined}>
+                {sortBy ? (
+                  <button type="button" onClick={() => setSortedBy(i === sortedBy ? -1 : i)}>
+                    {title}
+                  </button>
+                ) : (
+                  title
+                )}
+                {note && <span class="column-note">{note}</span>}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {spacer(above)}
+          {sorted.slice(first, end).map((row, i) => (
+            <tr key={first + i} aria-rowindex={first + i + 2}>
+              {columns.map(({ cell, isNumber }, column) => (
+                <td key={column} class={isNumber ? 'number' : ''}>
+                  {cell(row)}
+                </td>
+              ))}
+            </tr>
+          ))}
+          {spacer(below)}
+        </tbody>
+      </table>
+    </div>
+  );
+}

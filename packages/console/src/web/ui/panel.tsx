@@ -1,0 +1,71 @@
+import type { ComponentChildren } from 'preact';
+import { colorOf } from '../model/series.ts';
+
+export const Panel = (props: {
+  title: string;
+  note?: ComponentChildren;
+  actions?: ComponentChildren;
+  class?: string;
+  children: ComponentChildren;
+}) => (
+  <section class={`panel ${props.class ?? ''}`}>
+    <header>
+      <h2 class="clip">{props.title}</h2>
+      <span class="note clip">{props.note}</span>
+      {props.actions}
+    </header>
+    <div class="panel-body">{props.children}</div>
+  </section>
+);
+
+export const Badge = ({
+  tone = '',
+  children,
+}: {
+  tone?: '' | 'good' | 'warn' | 'bad';
+  children: ComponentChildren;
+}) => <span class={`badge ${tone}`}>{children}</span>;
+
+export const Dot = ({ color }: { color: string }) => <i class="dot" style={{ background: color }} />;
+
+export const ServiceName = ({ name }: { name: string }) => (
+  <span class="service" title={name}>
+    <Dot color={colorOf(name)} />
+    <span class="clip">{name}</span>
+  </span>
+);
+
+export const Meter = ({ share, color }: { share: number; color?: string }) => (
+  <span class="meter">
+    <i style={{ width: `${Math.min(1, share || 0) * 100}%`, background: color }} />
+  </span>
+);
+
+export const Figures = ({ figures }: { figures: readonly (readonly [string, ComponentChildren])[] }) => (
+  <dl class="figures">
+    {figures.map(([name, value]) => (
+      <div key={name}>
+        <dt>{name}</dt>
+        <dd>{value}</dd>
+      </div>
+    ))}
+  </dl>
+);
+
+/** Names with their values, such as attributes. */
+export const Pairs = (props: {
+  pairs: readonly (readonly [string, string])[];
+  actions?(name: string, value: string, index: number): ComponentChildren;
+}) => (
+  <dl class="pairs">
+    {props.pairs.map(([name, value], index) => (
+      <div key={name}>
+        <dt>{name}</dt>
+        <dd>
+          <span>{value}</span>
+          {props.actions && <span class="on-hover">{props.actions(name, value, index)}</span>}
+        </dd>
+      </div>
+    ))}
+  </dl>
+);

@@ -1,0 +1,108 @@
+// Sign-in, tenants, tables and the cluster's state as JSON, for the console and for scripts: docs/console.md.
+import {
+  type Access,
+  type Account,
+  admitRequest,
+  credentialHeaders,
+  isOperator,
+  tenantHeader,
+  tenantOf,
+} from '@signaldb/access';
+import { credentialsOf } from '@signaldb/flight';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { type Action, callAction } from '@signaldb/protocol';
+import { storageAction, tenantsAction } from '@signaldb/protocol/admin-actions';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { AdminOptions } from '../flight/admin-actions.ts';
+import { tables } from '../flight/querier-sql.ts';
+import { one, type QueryString } from '../http/params.ts';
+import { accountOf, clientGone } from '../http/request.ts';
+
+export interface ConsoleApiOptions extends AdminOptions {
+  readonly access: Access;
+}
+
+const writerTimeoutMs = 60_000;
+
+export function addConsoleApi(app: FastifyInstance, options: ConsoleApiOptions): void {
+  void app.register(async (api) => {
+    // Signing in has no body, whatever type a client gives it.
+    api.removeAllContentTypeParsers();
+    api.addContentTypeParser('*', { parseAs: 'string', bodyLimit: 1024 }, (_, __, done) => done(null));
+    api.addHook('onRequest', async (_request, reply) => void reply.header('cache-control', 'no-store'));
+    addSession(api, options);
+    addCluster(api, options);
+  });
+}
+
+function addSession(api: FastifyInstance, { access, version }: ConsoleApiOptions): void {
+  // Having no account isn't an error here: it is how a page learns that it has to ask for credentials.
+  api.get('/api/session', async (request) => {
+    const account = await admitRequest(access, request.raw).catch((error) => {
+      if (error instanceof GrpcError && error.code === Status.UNAUTHENTICATED) return undefined;
+      throw error;
+    });
+    return { version, authentication: access.required, account: account ? accountJson(account) : null };
+  });
+
+  api.post('/api/session', async (request) => {
+    const account = await admitRequest(access, request.raw);
+    const given = credentialsOf(credentialHeaders(request.headers), 'x-api-key');
+    if (!access.required || (given?.kind !== 'basic' && given?.kind !== 'bearer'))
+      throw new GrpcError(
+        Status.INVALID_ARGUMENT,
+        access.required ? 'sign in with a password or a bearer token' : 'authentication is off: no token is needed',
+      );
+    const { token, expires } = await (given.kind === 'basic' ? access.issue(account) : access.renew(given.token));
+    const expiresInSeconds = expires ? Math.floor((expires.getTime() - access.clusterKey.now()) / 1000) : null;
+    return { token, expiresInSeconds };
+  });
+}
+
+const accountJson = (account: Account) => ({
+  name: account.name,
+  tenants: account.tenants,
+  write: account.write,
+  operator: isOperator(account),
+});
+
+function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: ConsoleApiOptions): void {
+  function askWriter<R>(action: Action<object, R>, reply: FastifyReply): Promise<R[]> {
+    const writer = cluster.membership.pick('writer', action.type);
+    if (!writer) throw new GrpcError(Status.UNAVAILABLE, 'no writer is registered; try again in a moment');
+    const call = { signal: clientGone(reply), timeoutMs: writerTimeoutMs };
+    return callAction(cluster.clients.get(writer.location), action, {}, call);
+  }
+
+  api.get('/api/tenants', async (request, reply) => {
+    const { tenants } = accountOf(request);
+    return { tenants: tenants === '*' ? await askWriter(tenantsAction, reply) : tenants };
+  });
+
+  api.get('/api/tables', async (request, reply) => {
+    const tenant = tenantOf(accountOf(request), one(request.headers as QueryString, tenantHeader));
+    const found = await tables(source, tenant, clientGone(reply));
+    return {
+      tables: found.map(({ name, type, rows, bytes, columns }) => ({
+        name,
+        type,
+        rows: rows < 0 ? null : rows,
+        bytes: bytes < 0 ? null : bytes,
+        columns: columns.fields.map((field) => ({ name: field.name, type: String(field.type) })),
+      })),
+    };
+  });
+
+  const forOperators = { onRequest: async (request: FastifyRequest) => checkOperator(accountOf(request)) };
+  api.get('/api/cluster', forOperators, async () =>
+    (await import('@signaldb/operations')).servicesStatus(controlPlane),
+  );
+  api.get('/api/schemas', forOperators, () => controlPlane.listSchemas());
+  api.get('/api/storage', forOperators, async (_, reply) => ({ tables: await askWriter(storageAction, reply) }));
+}
+
+function checkOperator(account: Account): void {
+  if (isOperator(account)) return;
+  const remedy = 'its tenants have to be "*", with "write: true"';
+  throw new GrpcError(Status.PERMISSION_DENIED, `"${account.name}" may not see the whole cluster: ${remedy}`);
+}

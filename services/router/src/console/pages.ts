@@ -1,0 +1,28 @@
+// Serves the console's page and files. They contain no data, so they need no account.
+import { gunzipSync } from 'node:zlib';
+import { consoleFile, consolePage } from '@signaldb/console';
+import type { FastifyInstance } from 'fastify';
+
+const commonHeaders = {
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'same-origin',
+  'cross-origin-resource-policy': 'same-origin',
+};
+
+export function addConsolePages(app: FastifyInstance): void {
+  app.get('/', (_request, reply) => {
+    const { html, policy } = consolePage();
+    const headers = { ...commonHeaders, 'content-security-policy': policy, 'cache-control': 'no-store' };
+    return reply.headers(headers).type('text/html; charset=utf-8').send(html);
+  });
+
+  app.get<{ Params: { name: string } }>('/console/:name', async ({ params, headers }, reply) => {
+    const file = await consoleFile(params.name);
+    if (!file) return reply.code(404).type('text/plain; charset=utf-8').send('the console has no such file');
+    reply.headers({ ...commonHeaders, etag: file.etag, 'cache-control': 'no-cache', vary: 'accept-encoding' });
+    if (headers['if-none-match'] === file.etag) return reply.code(304).send();
+    reply.type(file.mediaType);
+    if (!headers['accept-encoding']?.includes('gzip')) return reply.send(gunzipSync(file.gzipped));
+    return reply.header('content-encoding', 'gzip').send(file.gzipped);
+  });
+}

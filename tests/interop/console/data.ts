@@ -1,0 +1,96 @@
+// What the walks look at beside the demo: markup in every name and value, a very large trace, and a pipeline.
+import assert from 'node:assert/strict';
+
+export const hostile = `<img src=x onerror=alert(1)>"'\\}{`;
+export const formula = '=cmd|calc';
+export const hostileTrace = 'ab'.repeat(16);
+export const largeTrace = 'cd'.repeat(16);
+
+const spanId = (n: number) => n.toString(16).padStart(16, '0');
+const attribute = (key: string, stringValue: string) => ({ key, value: { stringValue } });
+const resourceOf = (service: string) => ({ attributes: [attribute('service.name', service)] });
+const nsAgo = (ms: number, nowMs = Date.now()) => `${nowMs - ms}000000`;
+
+export type Send = (signal: 'traces' | 'logs' | 'metrics', body: object) => Promise<void>;
+
+export const sender =
+  (origin: string, headers: Record<string, string>): Send =>
+  async (signal, body) => {
+    const response = await fetch(`${origin}/v1/${signal}`, {
+      method: 'POST',
+      body: JSON.stringify(body),
+      headers: { 'content-type': 'application/json', ...headers },
+    });
+    assert.equal(response.status, 200, await response.text());
+  };
+
+export function sendLine(send: Send, text: string, more: object = {}): Promise<void> {
+  const record = { timeUnixNano: nsAgo(0), severityNumber: 17, body: { stringValue: text }, ...more };
+  return send('logs', { resourceLogs: [{ resource: resourceOf(hostile), scopeLogs: [{ logRecords: [record] }] }] });
+}
+
+export async function sendHostileData(send: Send): Promise<void> {
+  const attributes = [
+    attribute(hostile, hostile),
+    attribute('__proto__', 'javascript:alert(1)'),
+    attribute('long', 'x'.repeat(3000)),
+  ];
+  const ids = { traceId: hostileTrace, spanId: spanId(1) };
+  const span = {
+    ...ids,
+    name: hostile,
+    startTimeUnixNano: nsAgo(20_000),
+    endTimeUnixNano: nsAgo(19_000),
+    status: { code: 2, message: hostile },
+    attributes,
+    events: [{ name: hostile, timeUnixNano: nsAgo(19_500), attributes }],
+    links: [{ traceId: largeTrace, spanId: spanId(9000) }],
+  };
+  const nowMs = Date.now();
+  const many = Array.from({ length: 10_000 }, (_, i) => ({
+    traceId: largeTrace,
+    spanId: spanId(i + 1),
+    parentSpanId: i === 0 ? '' : spanId(Math.ceil(i / 10)),
+    name: `step ${i + 1}`,
+    startTimeUnixNano: nsAgo(30_000 - i, nowMs),
+    endTimeUnixNano: nsAgo(i === 0 ? 19_000 : 29_500 - i, nowMs),
+  }));
+  const resourceSpans = [
+    { resource: resourceOf(hostile), scopeSpans: [{ spans: [span] }] },
+    { resource: resourceOf('batch'), scopeSpans: [{ spans: many }] },
+  ];
+  await send('traces', { resourceSpans });
+  await sendLine(send, formula);
+  await sendLine(send, hostile, { ...ids, attributes });
+  const dataPoints = [300, 240, 180, 120, 60].map((seconds) => {
+    const point = { timeUnixNano: nsAgo(seconds * 1000), asDouble: seconds };
+    return { ...point, attributes: [attribute('label', hostile)], exemplars: [{ ...point, ...ids }] };
+  });
+  await send('metrics', {
+    resourceMetrics: [
+      {
+        resource: resourceOf(hostile),
+        scopeMetrics: [{ metrics: [{ name: 'queue', description: hostile, gauge: { dataPoints } }] }],
+      },
+    ],
+  });
+}
+
+const pipeline = `
+apiVersion: flowctl/v1
+kind: Pipeline
+metadata: { name: failed-spans }
+spec:
+  description: Keeps the spans that failed
+  sources:
+    - { id: spans, type: table, config: { table: traces } }
+  processors:
+    - { id: failed, type: sql, inputs: [spans], config: { query: 'SELECT service_name, name FROM input WHERE status_code = 2' } }
+  sinks:
+    - { id: keep, type: table, inputs: [failed], config: { table: failed_spans } }
+`;
+
+export async function applyPipeline(origin: string): Promise<void> {
+  const response = await fetch(`${origin}/api/pipelines/failed-spans`, { method: 'PUT', body: pipeline });
+  assert.equal(response.status, 200, await response.text());
+}

@@ -1,0 +1,178 @@
+// What users do in the console, as clicks and keys.
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import type { Tab } from './browser.ts';
+import { formula, hostile, hostileTrace, type Send, sendLine } from './data.ts';
+
+/** The tour of docs/console.md, on the demo's data. */
+export async function tour(tab: Tab): Promise<void> {
+  await tab.visit('');
+  await tab.sees('postgresql');
+  await tab.check('services');
+  await tab.click('link', /^Failed traces of payment/);
+  await tab.page.getByRole('link', { name: 'POST /checkout', exact: true }).first().waitFor();
+  await tab.check('traces');
+  await tab.click('link', 'POST /checkout');
+  await tab.sees('connection pool exhausted');
+  await tab.check('trace');
+  await tab.click('link', /connection pool exhausted/);
+  await tab.click('button', 'Lines around');
+  await tab.sees('card charged');
+  await tab.check('log-line');
+  await tab.page.goBack();
+  await tab.sees('no database connection');
+  await tab.visit('logs');
+  await tab.sees('Volume');
+  await tab.check('logs');
+  await tab.page.keyboard.press('/');
+  await tab.page.keyboard.type('Configuration\n');
+  await tab.sees('db.pool.size changed from 50 to 5');
+}
+
+async function type(tab: Tab, label: string, text: string, key: string): Promise<void> {
+  await tab.page.getByRole('textbox', { name: label, exact: true }).fill(text);
+  await tab.page.keyboard.press('Escape');
+  await tab.page.keyboard.press(key);
+}
+
+const underlined = (tab: Tab) => tab.page.locator('.cm-lintRange-error').first().textContent();
+
+export async function queries(tab: Tab): Promise<void> {
+  const { page } = tab;
+  await tab.visit('metrics');
+  await tab.click('option', 'http_server_request_duration_seconds_bucket');
+  await page.getByLabel('Group by').selectOption('http_route');
+  await tab.sees('{http_route="/checkout"}');
+  await tab.check('metrics');
+  await page.getByRole('textbox', { name: 'PromQL' }).fill('');
+  await page.keyboard.type('shop_req');
+  await page.locator('.cm-completionLabel', { hasText: 'shop_requests_total' }).waitFor();
+  await type(tab, 'PromQL', 'sum(up) oops', 'Enter');
+  assert.equal(await underlined(tab), 'oops');
+  await tab.check('metrics-error', 400);
+
+  await tab.visit('traces', { q: '{ status = error } | rate() by(resource.service.name)' });
+  await tab.sees('resource.service.name="payment"');
+  await tab.check('traceql');
+  await type(tab, 'TraceQL', '{ name = "none" }', 'Enter');
+  await tab.sees('No traces found');
+  await tab.click('button', 'Last 15 minutes');
+  await tab.check('range');
+  await tab.click('button', 'Last hour');
+  assert.match(page.url(), /from=now-1h/);
+  await tab.visit('logs', { q: 'sum by (service_name) (rate({service_name=~".+"}[1m]))' });
+  await tab.sees('{service_name="catalog"}');
+}
+
+export async function sql(tab: Tab): Promise<void> {
+  await tab.visit('sql');
+  await tab.click('button', 'Spans over time');
+  await tab.sees(/\d+ rows in/);
+  await tab.check('sql');
+  await tab.click('button', 'Chart');
+  await tab.check('sql-chart');
+  await tab.click('button', 'Table');
+  await type(tab, 'SQL', 'SELECT name,\n  nonsense FROM traces', 'Control+Enter');
+  assert.equal(await underlined(tab), 'nonsense');
+  await tab.check('sql-error', 400);
+  await type(tab, 'SQL', 'SELECT 9007199254740993 AS exact FROM range(1000000)', 'Control+Enter');
+  await tab.sees('the first 10,000 rows');
+  await tab.page.getByRole('cell', { name: '9007199254740993' }).first().waitFor();
+  await type(tab, 'SQL', 'SELECT sum(hash(range)) FROM range(1000000000000)', 'Control+Enter');
+  await tab.page.locator('.fill').getByRole('button', { name: 'Cancel' }).click();
+  await tab.sees('Cancelled');
+  await tab.visit('sql', { q: 'CREATE TABLE from_a_link (n INTEGER)' });
+  await tab.sees('This statement has not been run');
+  await tab.click('button', 'Run');
+  await tab.page.locator('summary', { hasText: 'from_a_link' }).waitFor();
+}
+
+export async function operations(tab: Tab): Promise<void> {
+  await tab.visit('pipelines');
+  await tab.sees('running');
+  await tab.check('pipelines');
+  await tab.click('button', 'Pause');
+  await tab.sees('paused');
+  await tab.click('button', 'Resume');
+  await tab.visit('schemas');
+  await tab.sees('first version');
+  await tab.check('schemas');
+  await tab.visit('system');
+  await tab.page.getByRole('row', { name: /default logs .* 14 d/ }).waitFor();
+  await tab.check('system');
+}
+
+/** Markup stays text, and a value that is clicked finds itself. */
+export async function hostileData(tab: Tab): Promise<void> {
+  const { page } = tab;
+  const tenant = 'hostile';
+  const check = async (name: string) => {
+    await tab.sees(hostile);
+    await tab.check(`hostile-${name}`);
+    assert.equal(await page.locator('main img').count(), 0);
+  };
+  await tab.visit('', { tenant });
+  await check('services');
+  await tab.click('link', /^Failed traces of <img/);
+  await page.locator('.whole-row').click();
+  await tab.sees('javascript:alert(1)');
+  await check('trace');
+  await tab.click('link', `Find traces with this ${hostile}`);
+  await page.locator('.whole-row').click();
+  await tab.click('link', /^(cd)+$/);
+  await page.getByRole('heading', { name: 'step 9000' }).waitFor();
+  await tab.check('large-trace');
+  assert.ok((await page.getByRole('option').count()) < 100, 'only the spans in sight are drawn');
+  await page.getByRole('listbox').press('Home');
+  await page.keyboard.press('ArrowLeft');
+  await page.getByRole('listbox').getByRole('option').nth(1).waitFor({ state: 'detached' });
+
+  await tab.visit('logs', { tenant });
+  await page.locator('button.item', { hasText: hostile }).first().click();
+  await page.locator('.chip').waitFor();
+  await tab.settled();
+  await page.getByRole('listbox').press('ArrowDown');
+  await tab.sees('Open trace');
+  await check('logs');
+  await tab.visit('metrics', { tenant, metric: 'queue' });
+  await check('metrics');
+  await page.locator('.mark').last().click();
+  await tab.sees(hostileTrace);
+  await tab.visit('sql', { tenant, q: 'SELECT body FROM logs' });
+  await check('sql');
+  const download = page.waitForEvent('download');
+  await tab.click('button', 'CSV');
+  assert.ok((await readFile(await (await download).path(), 'utf8')).includes(`'${formula}`));
+}
+
+/** `ada` may read the tenants `a` and `b`. `send` writes to `b`. */
+export async function signIn(tab: Tab, send: Send): Promise<void> {
+  const { page } = tab;
+  const urls: string[] = [];
+  page.on('request', (request) => urls.push(request.url())).on('websocket', (socket) => urls.push(socket.url()));
+  await tab.visit('logs', { tenant: 'b', live: '1' });
+  await page.getByLabel('User name').fill('ada');
+  await page.getByLabel('Password').fill('wrong');
+  await tab.click('button', 'Sign in');
+  await tab.sees('the user name or the password is wrong');
+  await tab.check('sign-in', 401);
+  await page.getByLabel('Password').fill('pässword');
+  await page.keyboard.press('Enter');
+  await tab.sees('Waiting for log lines');
+  await sendLine(send, 'a line for the tail');
+  await tab.sees('a line for the tail');
+  await tab.check('live');
+  assert.deepEqual(await page.getByLabel('Tenant').locator('option').allTextContents(), ['a', 'b']);
+  const token = await page.evaluate<string>('localStorage.getItem("signaldb.token")');
+  assert.deepEqual(
+    urls.filter((url) => url.includes(token.slice(0, 16))),
+    [],
+  );
+  await tab.click('link', 'System');
+  await tab.sees('This page is for operators');
+  await tab.visit('traces', { tenant: 'c' });
+  await tab.sees('may not use the tenant "c"');
+  await tab.check('forbidden', 403);
+  await tab.click('button', 'Sign out');
+  await tab.sees('Sign in to SignalDB');
+}

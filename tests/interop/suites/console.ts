@@ -1,0 +1,80 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type Cluster, type StartClusterOptions, startCluster } from '../../system/cluster.ts';
+import { startBrowser, Tab } from '../console/browser.ts';
+import { applyPipeline, sender, sendHostileData } from '../console/data.ts';
+import { hostileData, operations, queries, signIn, sql, tour } from '../console/walks.ts';
+import type { SuiteContext } from '../suite.ts';
+
+/**
+ * Uses the console in Chromium: every page in the single process, and the sign-in in a cluster. No view may log an
+ * error or have a serious finding of axe-core.
+ */
+export const name = 'console';
+
+const auth = {
+  users: [{ name: 'ada', password: 'pässword', tenants: ['a', 'b'] }],
+  tokens: [{ name: 'collector', token: 'collector-token', tenants: ['b'], write: true }],
+};
+
+const originOf = (port: number) => `http://127.0.0.1:${port}`;
+
+export async function run({ log }: SuiteContext): Promise<void> {
+  await using browser = await startBrowser();
+  await withCluster(
+    { processes: 'one', flags: { signaldb: ['--writer-retention', '*/logs=14d'] } },
+    async ({ ports }) => {
+      const tab = await Tab.open(browser, originOf(ports.routerHttp));
+      await tab.visit('');
+      await tab.sees('SignalDB is ready for your data');
+      await tab.check('welcome');
+      await applyPipeline(originOf(ports.routerHttp));
+      await sendDemo(ports.otlpGrpc);
+      await tab.sees('Service map');
+      await sendHostileData(sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'hostile' }));
+      for (const walk of [tour, queries, sql, operations, hostileData]) {
+        await walk(tab);
+        log(`${walk.name} passed`);
+      }
+      await tab.page.close();
+    },
+  );
+  await withCluster({ auth }, async ({ ports }) => {
+    const tab = await Tab.open(browser, originOf(ports.routerHttp));
+    await signIn(tab, sender(originOf(ports.otlpHttp), { authorization: 'Bearer collector-token' }));
+  });
+}
+
+async function withCluster(
+  options: Omit<StartClusterOptions, 'dir'>,
+  use: (cluster: Cluster) => Promise<void>,
+): Promise<void> {
+  const dir = await mkdtemp(join(tmpdir(), 'signaldb-console-'));
+  const cluster = await startCluster({ dir, ports: 'free', ...options });
+  try {
+    await cluster.ready(180_000);
+    await use(cluster);
+  } finally {
+    await cluster.stop();
+    await rm(dir, { recursive: true, force: true });
+  }
+}
+
+/** Runs the demo until it has sent the past. */
+async function sendDemo(port: number): Promise<void> {
+  const env = { ...process.env, OTEL_EXPORTER_OTLP_ENDPOINT: originOf(port) };
+  const demo = spawn(process.execPath, [join(import.meta.dirname, '../../../deploy/demo/main.ts')], {
+    env,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  let output = '';
+  demo.stdout.on('data', (chunk) => {
+    output += chunk;
+    if (/The shop is open|did not take/.test(output)) demo.kill();
+  });
+  await once(demo, 'close');
+  if (!output.includes('The shop is open')) throw new Error(`the demo failed: ${output}`);
+}
