@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { ColumnCache, openRowGroups } from '@signaldb/columns';
 import { createSignalAppender } from '@signaldb/otlp-rows';
@@ -35,9 +35,15 @@ const minuteNs = 60_000_000_000n;
 const startNs = 1_700_000_040_000_000_000n;
 const range = { startNs, endNs: startNs + BigInt(fileCount) * minuteNs, stepNs: minuteNs };
 
+/** Reads end one by one, after turns of the event loop instead of a time, so that a busy machine doesn't change their order. */
+async function manyTurns() {
+  for (let turn = 0; turn < 500; turn++) await setImmediate();
+}
+
 /** Opens files of a store that is far away, and notes which of them are read, and how many at the same time. */
 async function openFiles(groupBytes = 1 << 20) {
   const requests = { files: new Set<number>(), running: 0, most: 0 };
+  let line = Promise.resolve();
   const groups: SpanGroup[] = [];
   const cache = new ColumnCache({ bytesMax: 1 << 28 });
   for (const [i, bytes] of files.entries()) {
@@ -46,7 +52,8 @@ async function openFiles(groupBytes = 1 << 20) {
       async read(start: number, end: number) {
         requests.files.add(i);
         requests.most = Math.max(requests.most, ++requests.running);
-        await pause(20);
+        line = line.then(manyTurns);
+        await line;
         requests.running--;
         return bytesReader(bytes).read(start, end);
       },
