@@ -56,6 +56,8 @@ SignalDB ${facts.version} is ready. Data in ${facts.dataDir}, tables in ${facts.
   Console                 ${http}://localhost:${facts.tempoPort}/
   OTLP                    gRPC localhost:${facts.otlpGrpcPort}, HTTP ${http}://localhost:${facts.otlpHttpPort}
   Grafana (Tempo API)     ${http}://localhost:${facts.tempoPort}
+  Grafana (Loki API)      ${http}://localhost:${facts.tempoPort}
+  Grafana (Prometheus)    ${http}://localhost:${facts.tempoPort}/prometheus
   Flight and Flight SQL   ${grpc}://localhost:${facts.flightPort}
   Iceberg REST catalog    ${http}://localhost:${facts.catalogPort}
   Control plane           ${grpc}://localhost:${facts.controlPlanePort}
