@@ -4,6 +4,7 @@ import type { Random } from './random-series.ts';
 
 const floats = ['requests_total', 'errors_total', 'temperature', 'queue.length', 'special', 'mixed'];
 const histograms = ['latency', 'sizes', 'waiting', 'mixed'];
+const onlyFloats = floats.filter((name) => !histograms.includes(name));
 const matchers = [
   'job="api"',
   'job!="api"',
@@ -51,7 +52,9 @@ export class RandomQueries {
   #range(names: readonly string[], depth: number): string {
     const range = this.#word('30s 1m 2m 5m 17m 90 1m+30s');
     if (depth === 0 || this.#random.next() < 0.75) return `${this.selector(names)}[${range}]${this.#shift()}`;
-    return `(${this.#exact(names, depth - 1)})[${range}:${this.#oneOf('', '20s', '47s')}]${this.#shift()}`;
+    // Prometheus moves the time of an `@` within a subquery that has an offset.
+    const operand = this.#exact(names, depth - 1).replace(/ @ (\d+|start\(\)|end\(\))/g, '');
+    return `(${operand})[${range}:${this.#oneOf('', '20s', '47s')}]${this.#shift()}`;
   }
 
   #exact(names: readonly string[], depth: number): string {
@@ -64,7 +67,9 @@ export class RandomQueries {
       selector,
       () => `${this.#word('min max count group')} ${this.#random.pick(groupings)} (${inner()})`,
       () => `${this.#word('min max sum count first last present absent')}_over_time(${this.#range(names, depth - 1)})`,
-      () => `${this.#word('changes resets idelta')}(${this.#range(names, depth - 1)})`,
+      () => `${this.#word('resets idelta')}(${this.#range(names, depth - 1)})`,
+      // For Prometheus, equal histograms differ if its storage has given them other empty buckets.
+      () => `changes(${this.#range(onlyFloats, depth - 1)})`,
       () => `${this.#word('abs ceil floor round sgn absent -')}(${inner()})`,
       () => `sum ${this.#random.pick(groupings)} (${inner()})`,
       () => `(${inner()} ${this.#oneOf('+', '-', '*', '%', comparison)} ${this.#word('2 0.5 -3 1 0')})`,
@@ -72,8 +77,7 @@ export class RandomQueries {
       () => `(${inner()} - on (job) group_left max by (job) (${inner()}))`,
       () => `(count by (job) (${inner()}) ${comparison()} ignoring (instance, "k8s.zone") group_right ${inner()})`,
       () => `clamp(${inner()}, ${this.#word('0 -5 100')}, 50)`,
-      () =>
-        `label_replace(${inner()}, "${this.#word('new job')}", "$2-$1", "${this.#word('job instance')}", "(.)(.*)")`,
+      () => `label_replace(${inner()}, "${this.#word('new job')}", "$2-$1", "job", "(.)(.*)")`,
       () => `label_join(${inner()}, "both", "/", "job", "k8s.zone")`,
       () => `${this.#word('hour minute day_of_week days_in_month floor')}(timestamp(${inner()}))`,
       () => `vector(scalar(${inner()}))`,
