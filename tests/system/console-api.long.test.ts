@@ -89,3 +89,25 @@ it('lists the retention that applies to a table', async () => {
   const expected = { tenant: 'a', table: 'events', rows: 0, retention: { ageMsMax: 2 * 86_400_000 } };
   expect((await json('/api/storage', operator)).tables).toContainEqual(expect.objectContaining(expected));
 });
+
+it('opens a tail with the credentials in subprotocols', async () => {
+  const outcome = (token: string, tenant: string) =>
+    new Promise((resolve) => {
+      const offered = Object.entries({ bearer: token, tenant }).map(
+        ([kind, value]) => `${kind}.${Buffer.from(value).toString('base64url')}`,
+      );
+      const url = `ws://127.0.0.1:${cluster.ports.routerHttp}/loki/api/v1/tail?query=${encodeURIComponent('{a="b"}')}`;
+      const socket = new WebSocket(url, ['signaldb', ...offered]);
+      socket.onerror = () => resolve('refused');
+      socket.onopen = () => {
+        resolve(socket.protocol);
+        socket.close();
+      };
+    });
+  const token = String((await json('/api/session', ada, { method: 'POST' })).token);
+  expect(await Promise.all([outcome(token, 'a'), outcome(token, 'b'), outcome('wrong', 'a')])).toEqual([
+    'signaldb',
+    'refused',
+    'refused',
+  ]);
+});

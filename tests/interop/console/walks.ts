@@ -17,7 +17,7 @@ export async function tour(tab: Tab): Promise<void> {
   await tab.check('trace');
   await tab.click('link', /connection pool exhausted/);
   await tab.click('button', 'Lines around');
-  await tab.sees('card charged');
+  await tab.page.locator('.around [aria-current=true]').waitFor();
   await tab.check('log-line');
   await tab.page.goBack();
   await tab.sees('no database connection');

@@ -39,6 +39,13 @@ const highlighting = HighlightStyle.define([
   { tag: tags.comment, class: 'muted' },
 ]);
 
+/** When Chromium replaces coloured text itself, it adds inline styles, which the page's policy forbids. */
+function replaceSelection({ inputType, data }: InputEvent, editor: EditorView): boolean {
+  if (inputType !== 'insertText' || data === null || editor.state.selection.main.empty) return false;
+  editor.dispatch(editor.state.replaceSelection(data), { userEvent: 'input.type', scrollIntoView: true });
+  return true;
+}
+
 export function createEditor(
   parent: HTMLElement,
   { language, label, hint, onChange, onRun }: EditorOptions,
@@ -55,6 +62,7 @@ export function createEditor(
       EditorView.cspNonce.of(document.querySelector<HTMLElement>('link[nonce]')?.nonce ?? ''),
       EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
       EditorView.lineWrapping,
+      EditorView.domEventHandlers({ beforeinput: replaceSelection }),
       EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange(state.doc.toString())),
       keymap.of([
         { key: 'Mod-Enter', run },

@@ -40,3 +40,6 @@ export function formatTime(ms: number): string {
 export const formatSecond = (ms: number): string => formatTime(ms).slice(0, 19);
 
 export const msOfNs = (ns: string | bigint): number => Number(BigInt(ns) / 1000n) / 1000;
+
+/** Keeps only the beginning of the UUID in a service's id. */
+export const shortId = (id: string): string => id.replace(/([0-9a-f]{8})(-[0-9a-f]{4}){3}-[0-9a-f]{12}/, '$1');

@@ -16,7 +16,7 @@ const presets = new Map([
 ]);
 
 const pauses = [
-  ['', 'Manual'],
+  ['', 'No refresh'],
   ['5', 'Every 5 s'],
   ['30', 'Every 30 s'],
 ] as const;

@@ -33,11 +33,14 @@ interface ChartProps {
   readonly hasLegend?: boolean;
 }
 
-const tooltipLinesMax = 10;
+const tooltipLineHeight = 17;
 const cssColor = (name: string) => () => getComputedStyle(document.body).getPropertyValue(name);
 
 function dataOf(lines: readonly ChartLine[], hasBars: boolean): uPlot.AlignedData {
-  const times = [...new Set(lines.flatMap(({ points }) => [...points.keys()]))].sort((a, b) => a - b);
+  const known = lines.flatMap(({ points }) => [...points.keys()]);
+  // uPlot takes the width of bars from the least distance between two times.
+  if (hasBars && known.length > 0) known.push(known[0]! - view.range.stepSeconds);
+  const times = [...new Set(known)].sort((a, b) => a - b);
   const sums = times.map(() => 0);
   const values = lines.map(({ points }) =>
     times.map((time, i) => {
@@ -57,7 +60,7 @@ function seriesOf(lines: readonly ChartLine[], hasBars: boolean, isSparse: boole
       stroke: color,
       width: 1.6,
       spanGaps: isSparse,
-      ...(lines.length <= 3 && { fill: `${color}14` }),
+      ...(lines.length === 1 && { fill: `${color}14` }),
       points: { show: points.size < 4, size: 5, fill: color },
     }));
   const paths = uPlot.paths.bars!({ size: [0.82, 60], align: -1 });
@@ -164,7 +167,7 @@ export function Chart(props: ChartProps) {
           style={{ left: `${cursor.left + 62}px` }}
         >
           <time>{formatSecond(cursor.seconds * 1000)}</time>
-          {pointed.slice(0, tooltipLinesMax).map(({ name, color, value }) => (
+          {pointed.slice(0, Math.floor(height / tooltipLineHeight) - 1).map(({ name, color, value }) => (
             <div key={name}>
               <Dot color={color} />
               <span class="clip">{name}</span>

@@ -1,4 +1,5 @@
 import type { ClusterStatus, Finding } from '../client/cluster.ts';
+import { shortId } from '../model/format.ts';
 import { Notice } from './states.tsx';
 
 /** The alerts that fire, and the advice. */
@@ -9,7 +10,7 @@ export function Findings({ status: { alerts, advice } }: { status: ClusterStatus
         <b>
           {kind}: {name.replaceAll('_', ' ')}
         </b>{' '}
-        in {component}. {message}
+        in {shortId(component)}. {message}
       </Notice>
     ));
   return (

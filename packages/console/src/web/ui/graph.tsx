@@ -55,9 +55,7 @@ export function Graph({
             return (
               <g key={`${from}\n${to}`} class={isFailing ? 'failing' : ''}>
                 <path d={`M${x1} ${y1}H${turn}C${turn + bend} ${y1} ${x2 - bend} ${y2} ${x2} ${y2}m-6 -4l6 4l-6 4`} />
-                <text x={x2 - bend} y={(y1 + y2) / 2 + 4}>
-                  {label}
-                </text>
+                <title>{`${from} to ${to}: ${label}`}</title>
               </g>
             );
           })}

@@ -59,11 +59,14 @@ export function LineDetails({ line }: { line: LogLine }) {
   );
 }
 
+const scrollToCentre = (row: HTMLElement | null) => queueMicrotask(() => row?.scrollIntoView({ block: 'center' }));
+
 const hourNs = 3_600_000_000_000n;
 
 /** The neighbours in the line's stream, whatever the search is. */
 function LinesAround({ line }: { line: LogLine }) {
   const { timeNs } = line;
+  const isOwn = (other: LogLine) => other.timeNs === timeNs && other.text === line.text;
   const selector = `{${Object.entries(line.stream).map(([name, value]) => matcher(name, value))}}`;
   const load = useLoad(
     async (signal) => {
@@ -81,7 +84,7 @@ function LinesAround({ line }: { line: LogLine }) {
       <Loaded load={load}>
         {(lines) =>
           lines.map((other, i) => (
-            <div key={i} aria-current={other.timeNs === timeNs && other.text === line.text}>
+            <div key={i} ref={isOwn(other) ? scrollToCentre : null} aria-current={isOwn(other)}>
               <time class="muted">{formatTime(msOfNs(other.timeNs)).slice(11)}</time>
               <Level name={other.level} />
               <pre>{other.text.slice(0, 2000)}</pre>

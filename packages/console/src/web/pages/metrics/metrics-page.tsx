@@ -37,7 +37,10 @@ export function MetricsPage() {
   const built =
     name && !about.isLoading ? metricQuery({ name, type, by: param('by'), filters: filters(), window }) : '';
   const query = param('q') || built;
-  const found = useLoad(async (signal) => (query ? metricSeries(query, seriesMax, signal) : undefined), [query]);
+  const found = useLoad(
+    async (signal) => (query ? metricSeries(query, seriesMax, signal) : { series: [], warnings: [] }),
+    [query],
+  );
   const exemplars = useLoad(
     async (signal) => (query && found.data ? metricExemplars(query, signal) : []),
     [query, !found.data],

@@ -63,7 +63,9 @@ function PipelinePanel({ pipeline, onChange }: { pipeline: Pipeline; onChange():
     );
   };
   const rates = new Map(steps.map(({ id, rowsPerSecond }) => [id, formatRate(rowsPerSecond)]));
-  const nodes = steps.map(({ id, type, role, rowsRejected }) => ({
+  // The sink of dead letters has no inputs. The figures and the table show it.
+  const connected = steps.filter(({ role, inputs }) => role === 'source' || inputs.length > 0);
+  const nodes = connected.map(({ id, type, role, rowsRejected }) => ({
     id,
     title: id,
     note: `${type} · ${rates.get(id)}`,

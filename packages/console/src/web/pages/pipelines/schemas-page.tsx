@@ -1,7 +1,15 @@
 // The nine charts of Arrow data and schemas. A heartbeat has only the latest figures, so the tab keeps their history.
 import { type Component, type Connection, getCluster, getSchemas, type SchemaVersion } from '../../client/cluster.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { formatBytes, formatMs, formatNumber, formatRate, formatSecond, formatShare } from '../../model/format.ts';
+import {
+  formatBytes,
+  formatMs,
+  formatNumber,
+  formatRate,
+  formatSecond,
+  formatShare,
+  shortId,
+} from '../../model/format.ts';
 import { colorOf } from '../../model/series.ts';
 import { Chart } from '../../ui/chart.tsx';
 import { Findings } from '../../ui/findings.tsx';
@@ -90,7 +98,7 @@ function DataFlow() {
 /** For each component, the sum of the figures over time. */
 const linesOf = (components: readonly Component[], figures: readonly string[]) =>
   components.map(({ name }) => ({
-    name,
+    name: shortId(name),
     color: colorOf(name),
     points: new Map(
       history.flatMap(({ seconds, components: past }) =>
@@ -128,7 +136,7 @@ function Matrix({ connections }: { connections: readonly Connection[] }) {
   const unique = (key: 'senderId' | 'readerId') =>
     [...new Set(connections.map((connection) => connection[key]))].sort();
   const columns = unique('readerId').map((reader) => ({
-    title: reader,
+    title: shortId(reader),
     cell(sender: string) {
       const found = connections.find(({ senderId, readerId }) => senderId === sender && readerId === reader);
       if (!found) return '–';
@@ -142,7 +150,7 @@ function Matrix({ connections }: { connections: readonly Connection[] }) {
   return (
     <DataTable
       label="Compatibility"
-      columns={[{ title: 'Sender', cell: (sender: string) => sender }, ...columns]}
+      columns={[{ title: 'Sender', cell: shortId }, ...columns]}
       rows={unique('senderId')}
     />
   );
@@ -161,7 +169,7 @@ function Timeline({ versions }: { versions: readonly SchemaVersion[] }) {
             <b>{eventType}</b>
             <Badge>version {version}</Badge>
             <span class="grow">{changes || 'first version'}</span>
-            <span class="clip muted">{serviceIds.join(', ')}</span>
+            <span class="clip muted">{serviceIds.map(shortId).join(', ')}</span>
           </li>
         ))}
     </ol>

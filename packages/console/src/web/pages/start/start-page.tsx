@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import { listTables } from '../../client/sql.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { linkTo, refresh, view } from '../../client/view.ts';
+import { linkTo, param, select, view } from '../../client/view.ts';
 import { formatNumber, formatRate, formatSeconds, formatShare } from '../../model/format.ts';
 import { matcher } from '../../model/queries.ts';
 import { colorOf, errorColor } from '../../model/series.ts';
@@ -24,8 +24,8 @@ export function StartPage() {
   const services = useLoad(async (signal) => {
     const found = await loadServices(signal);
     const tables = found.length > 0 ? [] : (await listTables(signal)).filter(({ rows }) => rows);
-    // The range moves on until the first data arrives.
-    if (found.length === 0 && tables.length === 0) setTimeout(() => signal.aborted || refresh(), 3000);
+    // A new user sees the first data arrive, and what follows it.
+    if (found.length === 0 && tables.length === 0 && !signal.aborted && !param('refresh')) select({ refresh: 5 });
     return { found, tables };
   }, []);
   return (

@@ -2,7 +2,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { logLines, nsOfMs } from '../../client/loki.ts';
 import { getTrace } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { linkTo, param, select } from '../../client/view.ts';
+import { linkTo, param, select, view } from '../../client/view.ts';
 import { formatMs, formatTime } from '../../model/format.ts';
 import { allLogs, logQuery, matcher } from '../../model/queries.ts';
 import { colorOf, errorColor } from '../../model/series.ts';
@@ -68,7 +68,9 @@ function Trace({ id, tree }: { id: string; tree: SpanTree }) {
     select({ span: row.id });
   };
   const errors = rows.filter(({ isError }) => isError).length;
-  const logsLink = linkTo('logs', { filter, from, to });
+  // The range is shared by all pages, so it changes only if the trace lies outside of it.
+  const isInRange = startMs >= view.range.fromMs + logMarginMs && startMs + durationMs <= view.range.toMs;
+  const logsLink = linkTo('logs', isInRange ? { filter } : { filter, from, to });
   return (
     <>
       <div class="trace-head">
