@@ -1,9 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { OtlpDecodeError, WireWriter } from '@signaldb/otlp';
 import type { SignalName } from '@signaldb/tables';
-import { createSignalAppender, encodeTraces } from './index.ts';
-import { encodeLogs } from './testing/encode-logs.ts';
-import { encodeMetrics } from './testing/encode-metrics.ts';
+import { createSignalAppender, encodeLogs, encodeMetrics, encodeTraces } from './index.ts';
 
 const IDS = { traceId: '5B8EFFF798038103D269B633813FC60C', spanId: 'EEE19B7EC3C1B174' };
 

@@ -5,8 +5,6 @@ import { TracesData } from '@signaldb/proto/opentelemetry/proto/trace/v1/trace';
 import type { SignalName } from '@signaldb/tables';
 import { createSignalAppender, encodeTraces, type SealedBatch } from './index.ts';
 import { canonicalLogs, canonicalMetrics, canonicalTraces } from './testing/canonical.ts';
-import { encodeLogs } from './testing/encode-logs.ts';
-import { encodeMetrics } from './testing/encode-metrics.ts';
 import { RandomOtlp } from './testing/random-otlp.ts';
 
 const ROUNDS = 60;

@@ -76,7 +76,7 @@ export const querierConfig = defineConfig({
     'Number of spans of one trace that a search or metrics query examines together. Of a larger trace, searches describe the first spans and say so. Queries that need whole traces fail if they meet one',
   ),
   traceMemoryBytesMax: fromBudget().describe(
-    'Memory for the spans that a search or metrics query examines together because their traces are in several files, in bytes. Larger traces are treated like those with more spans than traceSpansMax. Default: a part of memory.bytesMax, up to 512MiB',
+    'Memory for the spans that a search or metrics query examines together because their traces are in several files, in bytes. Larger traces are treated like those with more spans than traceSpansMax. It also limits the memory of a LogQL query. Default: a part of memory.bytesMax, up to 512MiB',
   ),
   traceLookAroundMs: milliseconds(3_600_000).describe(
     'How far beyond a query’s times the rest of a trace is looked for, in milliseconds. Searches of a tenant with at most 300 files of spans look into all of them, unless these have more traces than the setting traceFilterBytesMax allows',

@@ -11,7 +11,7 @@ export const routerConfig = defineConfig({
   connectionAgeMsMax: connectionAge(),
   queryTimeoutMs: milliseconds()
     .default(60_000)
-    .describe('How long a query of the Tempo API may take, in milliseconds'),
+    .describe('How long a query of the Tempo, Loki or Prometheus API may take, in milliseconds'),
   searchLimitDefault: z
     .number()
     .int()
