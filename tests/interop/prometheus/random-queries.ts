@@ -75,7 +75,7 @@ export class RandomQueries {
       () => `(${inner()} ${this.#oneOf('+', '-', '*', '%', comparison)} ${this.#word('2 0.5 -3 1 0')})`,
       () => `(${inner()} ${this.#oneOf('+', '-', 'and', 'or', 'unless', comparison)} ${matching()} ${inner()})`,
       () => `(${inner()} - on (job) group_left max by (job) (${inner()}))`,
-      () => `(count by (job) (${inner()}) ${comparison()} ignoring (instance, "k8s.zone") group_right ${inner()})`,
+      () => `(count by (job) (${inner()}) ${comparison()} ignoring (instance, "k8s.zone") group_right () ${inner()})`,
       () => `clamp(${inner()}, ${this.#word('0 -5 100')}, 50)`,
       () => `label_replace(${inner()}, "${this.#word('new job')}", "$2-$1", "job", "(.)(.*)")`,
       () => `label_join(${inner()}, "both", "/", "job", "k8s.zone")`,
