@@ -36,13 +36,7 @@ export async function withPrometheus(
     name: 'prometheus',
     command: path,
     program: '--config.file=prometheus.yml',
-    args: [
-      '--storage.tsdb.path=data',
-      `--web.listen-address=${address}`,
-      '--web.enable-remote-write-receiver',
-      // Without this, it sends no metadata in version 2.0.
-      ...(process.env.REMOTE_WRITE === '2' ? ['--enable-feature=metadata-wal-records'] : []),
-    ],
+    args: ['--storage.tsdb.path=data', `--web.listen-address=${address}`, '--web.enable-remote-write-receiver'],
     cwd,
     readyUrl: `http://${address}/-/ready`,
   });

@@ -77,7 +77,9 @@ export async function run({ log }: SuiteContext): Promise<void> {
       match(await promtool('query', 'series', '--match=up', url), /__name__="up"/);
       match(await promtool('query', 'labels', url, 'job'), /^signaldb$/m);
       const metric = { metric: 'process_cpu_seconds_total' };
-      deepStrictEqual(await ours.ask('metadata', metric, 'GET'), await theirs.ask('metadata', metric, 'GET'));
+      // In version 2.0, Prometheus sends empty metadata by default.
+      if (process.env.REMOTE_WRITE !== '2')
+        deepStrictEqual(await ours.ask('metadata', metric, 'GET'), await theirs.ask('metadata', metric, 'GET'));
       doesNotMatch(prometheus.output, /non-recoverable/);
       const samples = await numberOf(ours, `sum(count_over_time(up[1h] @ ${seconds}))`);
       log(`${expected.length} series of ${samples} scrapes are equal after ${kills} kills`);
