@@ -90,7 +90,7 @@
   labels: { severity: warning, check: memory_usage_threshold_exceeded }
   annotations: { summary: "Waiting rows take {{ $value | humanizePercentage }} of their memory in {{ $labels.pod }}" }
 - alert: SignalDBThroughputDegradation
-  expr: sum by (namespace, service, pipeline, step) (arrow_rows_per_second{service!="querier"}) < 0.5 * (avg_over_time(sum by (namespace, service, pipeline, step) (arrow_rows_per_second)[1h:1m] offset 15m) >= 100)
+  expr: sum by (namespace, service, pipeline, step) (arrow_rows_per_second{service!="querier"}) < 0.5 * (quantile_over_time(0.5, sum by (namespace, service, pipeline, step) (arrow_rows_per_second)[1h:1m] offset 15m) >= 100 and count_over_time(sum by (namespace, service, pipeline, step) (arrow_rows_per_second)[1h:1m] offset 15m) >= 45)
   for: 15m
   labels: { severity: warning, check: throughput_degradation }
   annotations: { summary: "Less than half of the usual rows pass through {{ $labels.service }} {{ $labels.pipeline }} {{ $labels.step }}" }

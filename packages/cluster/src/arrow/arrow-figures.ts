@@ -22,7 +22,7 @@ export type ArrowFigures = Record<ArrowMetricName, number> & {
   processing_time_ms: number;
   /** Share of the last minute in which the component waited for the next one, from 0 to 1. */
   blocked_ratio: number;
-  /** Rows per second over the last 15 minutes. */
+  /** Rows per second: the median of the last 15 minutes. */
   usual_rows_per_second: number;
   /** Counted over the last 15 minutes. */
   recent_compatibility_failures: number;

@@ -37,9 +37,24 @@ describe('a meter of Arrow data', () => {
     expect(meter.figures()).toMatchObject({ ...lasting, ...rates });
     nowMs = 100_000;
     const idle = { ...lasting, arrow_rows_per_second: 0 };
-    expect(meter.figures()).toMatchObject({ ...idle, usual_rows_per_second: 0.2, recent_processing_errors: 1 });
+    expect(meter.figures()).toMatchObject({ ...idle, recent_processing_errors: 1 });
     nowMs = 1_000_000;
-    expect(meter.figures()).toMatchObject({ ...idle, usual_rows_per_second: 0, recent_processing_errors: 0 });
+    expect(meter.figures()).toMatchObject({ ...idle, recent_processing_errors: 0 });
+  });
+
+  it.each([
+    ['a burst at the start', [9000, 10], 0],
+    ['a burst in steady traffic', [...Array(12).fill(10), 9000, 9000, 10], 10],
+    ['a drop', [...Array(20).fill(500), 10, 10], 500],
+    ['a long pause', [...Array(20).fill(500), ...Array(8).fill(0)], 0],
+  ])('knows the usual rate after %s', (_, ratesByMinute: number[], usual) => {
+    let nowMs = -30_000;
+    const meter = new ArrowMeter({ now: () => Math.max(0, nowMs) });
+    for (const rate of ratesByMinute) {
+      nowMs += 60_000;
+      meter.rows(rate * 60, 0);
+    }
+    expect(meter.figures().usual_rows_per_second).toBe(usual);
   });
 
   it('counts overlapping waits once, also before they end', async () => {

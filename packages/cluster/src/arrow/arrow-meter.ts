@@ -158,7 +158,7 @@ export class ArrowMeter {
       arrow_batch_size_avg: this.#mean('size'),
       processing_time_ms: this.#mean('processing'),
       blocked_ratio: Math.min(1, this.#minute.perSecond('blockedMs') / 1000),
-      usual_rows_per_second: this.#quarter.perSecond('rows'),
+      usual_rows_per_second: this.#quarter.medianPerSecond('rows'),
       recent_compatibility_failures: this.#quarter.sum('incompatible'),
       recent_processing_errors: this.#quarter.sum('errors'),
       memory_limit_bytes: this.#options.memoryBytesMax ?? 0,

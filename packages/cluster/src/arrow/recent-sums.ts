@@ -1,4 +1,5 @@
 const slotMs = 5000;
+const slotsPerMinute = 60_000 / slotMs;
 /** The shortest time that a rate is divided by, so that the first batch doesn't appear as a huge rate. */
 const spanMsMin = 1000;
 
@@ -31,6 +32,17 @@ export class RecentSums<Name extends string> {
   perSecond(name: Name): number {
     const spanMs = this.#elapsedMs() - this.#firstIndex() * slotMs;
     return (this.sum(name) * 1000) / Math.max(spanMsMin, spanMs);
+  }
+
+  /** The median of the rates of the window's minutes, which a burst doesn't raise. Minutes before the start count as 0. */
+  medianPerSecond(name: Name): number {
+    const last = Math.floor(this.#elapsedMs() / slotMs);
+    const minutes = new Float64Array(Math.ceil(this.#slots.length / slotsPerMinute));
+    for (const { index, sums } of this.#slots) {
+      const age = Math.floor((last - index) / slotsPerMinute);
+      if (age < minutes.length) minutes[age]! += sums.get(name) ?? 0;
+    }
+    return minutes.sort()[minutes.length >> 1]! / 60;
   }
 
   #elapsedMs(): number {

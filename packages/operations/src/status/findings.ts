@@ -52,7 +52,9 @@ const alertRules: Rules<AlertName> = {
     const { arrow_rows_per_second: rate = 0, usual_rows_per_second: usual = 0 } = figures;
     // A querier's rate follows the queries.
     const hasDropped = role !== 'querier' && usual >= usualRowsPerSecondMin && rate < throughputShareMin * usual;
-    return hasDropped && `${Math.round(rate)} rows a second, after ${Math.round(usual)} over the last 15 minutes.`;
+    return (
+      hasDropped && `${Math.round(rate)} rows a second, after ${Math.round(usual)} in most of the last 15 minutes.`
+    );
   },
 };
 
