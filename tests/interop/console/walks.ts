@@ -81,8 +81,12 @@ export async function sql(tab: Tab): Promise<void> {
   await type(tab, 'SQL', 'SELECT sum(hash(range)) FROM range(1000000000000)', 'Control+Enter');
   await tab.page.locator('.fill').getByRole('button', { name: 'Cancel' }).click();
   await tab.sees('Cancelled');
+  await tab.visit('sql', { q: "SELECT 'update' AS word" });
+  await tab.sees('This statement may change data');
+  await tab.click('button', 'Run');
+  await tab.page.getByRole('button', { name: 'CSV' }).waitFor();
   await tab.visit('sql', { q: 'CREATE TABLE from_a_link (n INTEGER)' });
-  await tab.sees('This statement has not been run');
+  await tab.sees('This statement may change data');
   await tab.click('button', 'Run');
   await tab.page.locator('summary', { hasText: 'from_a_link' }).waitFor();
 }
@@ -156,6 +160,7 @@ export async function signIn(tab: Tab, send: Send): Promise<void> {
   await tab.click('button', 'Sign in');
   await tab.sees('the user name or the password is wrong');
   await tab.check('sign-in', 401);
+  await page.evaluate('sessionStorage.setItem("signaldb.token", "revoked")');
   await page.getByLabel('Password').fill('pässword');
   await page.keyboard.press('Enter');
   await tab.sees('Waiting for log lines');

@@ -56,8 +56,7 @@ export const getJson = async <T>(path: string, params: Params, signal?: AbortSig
 
 export async function loadSession(signal: AbortSignal): Promise<Session> {
   session = await getJson<Session>('api/session', {}, signal);
-  // A failure leaves the present token, which is still valid.
-  if (session.account && localStorage.getItem(tokenKey)) void takeToken({}).catch(() => {});
+  if (session.account && localStorage.getItem(tokenKey)) renewToken();
   return session;
 }
 
@@ -67,10 +66,14 @@ const base64 = (text: string) => btoa(String.fromCharCode(...new TextEncoder().e
 async function takeToken(headers: Record<string, string>): Promise<void> {
   const response = await request('api/session', {}, { body: '', headers });
   const { token, expiresInSeconds } = (await response.json()) as { token: string; expiresInSeconds: number | null };
+  // A token that was revoked must not hide the new one.
+  sessionStorage.removeItem(tokenKey);
   (expiresInSeconds === null ? sessionStorage : localStorage).setItem(tokenKey, token);
-  if (expiresInSeconds !== null)
-    setTimeout(() => takeToken({}).catch(() => {}), Math.min(expiresInSeconds * 500, 3_600_000));
+  if (expiresInSeconds !== null) setTimeout(renewToken, Math.min(expiresInSeconds * 500, 3_600_000));
 }
+
+/** A failure leaves the present token, which is valid for a while yet. */
+const renewToken = (): void => void takeToken({}).catch(() => setTimeout(renewToken, 30_000));
 
 /** Without a name, the secret is a token. */
 export async function signIn(name: string, secret: string): Promise<void> {

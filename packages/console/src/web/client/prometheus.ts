@@ -17,7 +17,8 @@ export const seriesOfMatrix = (matrix: Matrix): Series[] =>
 export function alignedSteps(): Params {
   const { stepSeconds: step } = view.range;
   const { start, end } = secondsOf(view.range);
-  return { start: Math.floor(start / step) * step, end: Math.ceil(end / step) * step, step };
+  // A sample covers the step before its time, so the first one lies after the start.
+  return { start: (Math.floor(start / step) + 1) * step, end: Math.ceil(end / step) * step, step };
 }
 
 const get = <T>(path: string, params: Params, signal?: AbortSignal) =>

@@ -31,14 +31,18 @@ export async function searchTraces(q: string, limit: number, signal: AbortSignal
 export const getTrace = (id: string, signal: AbortSignal) =>
   getJson<{ trace: OtlpTrace; message?: string }>(`api/v2/traces/${encodeURIComponent(id)}`, {}, signal);
 
-export async function spanSeries(q: string, signal: AbortSignal): Promise<Series[]> {
+/** `message` says why series are missing, if some are. */
+export async function spanMetrics(q: string, signal: AbortSignal): Promise<{ series: Series[]; message?: string }> {
   const params = { q, step: `${view.range.stepSeconds}s`, exemplars: 0, ...secondsOf(view.range) };
-  const { series = [] } = await getJson<{ series?: SeriesJson[] }>('api/metrics/query_range', params, signal);
-  return series.map((one) => ({
+  const found = await getJson<{ series?: SeriesJson[]; message?: string }>('api/metrics/query_range', params, signal);
+  const series = (found.series ?? []).map((one) => ({
     labels: labelsOf(one),
     points: new Map(one.samples?.map(({ timestampMs, value = 0 }) => [Number(timestampMs) / 1000, Number(value)])),
   }));
+  return { ...found, series };
 }
+
+export const spanSeries = async (q: string, signal: AbortSignal) => (await spanMetrics(q, signal)).series;
 
 /** One value for each series, over the whole range. */
 export async function spanTotals(q: string, signal: AbortSignal): Promise<{ labels: Labels; value: number }[]> {

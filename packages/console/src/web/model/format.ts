@@ -27,9 +27,14 @@ export const formatBytes = (bytes: number): string => scaled(bytes, sizes);
 export const formatMs = (ms: number): string => (ms === 0 ? '0' : scaled(ms, durations));
 export const formatSeconds = (seconds: number): string => formatMs(seconds * 1000);
 export const formatRate = (perSecond: number): string => `${formatNumber(perSecond)}/s`;
-export const formatShare = (share: number): string => (Number.isFinite(share) ? `${+(share * 100).toFixed(1)}%` : '–');
 export const formatCount = (count: number, noun: string): string =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+
+/** A small share keeps two digits, so that rare errors don't appear as none. */
+export function formatShare(share: number): string {
+  const percent = share * 100;
+  return Number.isFinite(percent) ? `${+(percent < 1 ? percent.toPrecision(2) : percent.toFixed(1))}%` : '–';
+}
 
 /** `2026-01-31 14:05:09.123`. */
 export function formatTime(ms: number): string {

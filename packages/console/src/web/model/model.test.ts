@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { formatBytes, formatMs, formatNumber } from './format.ts';
+import { formatBytes, formatMs, formatNumber, formatShare } from './format.ts';
 import { graphColumns } from './graph-layout.ts';
 import { errorOffset, isTraceMetrics, logQuery, matcher, metricQuery, traceQuery } from './queries.ts';
+import { withGaps } from './series.ts';
 import { deepestError, hexId, spanTree, unfoldedRows } from './span-tree.ts';
 import { readSqlAnswer } from './sql-answer.ts';
 import { isPlainRead, withRange } from './sql-text.ts';
@@ -11,6 +12,11 @@ it('formats numbers', () => {
   expect([0, 0.0123, 999, -1500, Number.NaN].map(formatNumber)).toEqual(['0', '0.0123', '999', '-1.5k', '–']);
   expect([0.0005, 12.345, 90_000].map(formatMs)).toEqual(['500 ns', '12.3 ms', '1.5 min']);
   expect(formatBytes(1536)).toBe('1.5 KiB');
+  expect([0, 0.000_012_3, 0.1234].map(formatShare)).toEqual(['0%', '0.0012%', '12.3%']);
+});
+
+it('interrupts a line where samples are missing', () => {
+  expect(withGaps([10, 20, 60, 70], 10)).toEqual([10, 20, 30, 60, 70]);
 });
 
 it('reads time ranges, and refuses invalid ones', () => {
@@ -27,6 +33,10 @@ describe('queries', () => {
     expect(logQuery('', ' a.b ', [matcher('x', '"', '!='), matcher('service_name', 's')])).toBe(
       '{service_name="s"}\n|~ "(?i)a\\\\.b"\n| x!="\\""',
     );
+  });
+
+  it('filters by a label that is named like a stage', () => {
+    expect(logQuery('{a="b"}', '', [matcher('pattern', 'x')])).toBe('{a="b"}\n| (pattern="x")');
   });
 
   it.each([

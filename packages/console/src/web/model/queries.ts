@@ -38,6 +38,9 @@ export const isTraceMetrics = (query: string): boolean =>
 
 export const allLogs = '{service_name=~".+"}';
 
+/** A filter on a label with such a name needs parentheses. */
+const namedLikeStage = /^(json|logfmt|pattern|regexp|unpack|unwrap|keep|drop|decolorize|(line|label)_format)!?=/;
+
 /** Adds the words to search for and the filters to a log query. Each is on its own line, so no comment can hide it. */
 export function logQuery(base: string, text: string, filters: readonly string[]): string {
   const words = text.split(/\s+/).filter(Boolean);
@@ -45,7 +48,9 @@ export function logQuery(base: string, text: string, filters: readonly string[])
   return [
     base || (service ? `{${service}}` : allLogs),
     ...words.map((word) => `|~ ${quote(`(?i)${word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}`)}`),
-    ...filters.filter((filter) => filter !== service).map((filter) => `| ${filter}`),
+    ...filters
+      .filter((filter) => filter !== service)
+      .map((filter) => (namedLikeStage.test(filter) ? `| (${filter})` : `| ${filter}`)),
   ].join('\n');
 }
 

@@ -17,6 +17,10 @@ export function sumOf(series: readonly Series[]): Map<number, number> {
   return sum;
 }
 
+/** The sorted times, with a further one in each gap of more than a step, at which a line is interrupted. */
+export const withGaps = (times: readonly number[], stepSeconds: number): number[] =>
+  times.flatMap((time, i) => ((times[i + 1] ?? time) - time > 1.5 * stepSeconds ? [time, time + stepSeconds] : time));
+
 export function seriesName({ __name__: name = '', ...labels }: Labels): string {
   const pairs = Object.entries(labels).map(([label, value]) => `${label}=${JSON.stringify(value)}`);
   return pairs.length > 0 ? `${name}{${pairs.join(', ')}}` : name || 'value';

@@ -2,6 +2,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import { change, view } from '../client/view.ts';
 import { formatNumber, formatSecond, formatTime } from '../model/format.ts';
+import { withGaps } from '../model/series.ts';
 import { Dot } from './panel.tsx';
 
 export interface ChartLine {
@@ -36,11 +37,12 @@ interface ChartProps {
 const tooltipLineHeight = 17;
 const cssColor = (name: string) => () => getComputedStyle(document.body).getPropertyValue(name);
 
-function dataOf(lines: readonly ChartLine[], hasBars: boolean): uPlot.AlignedData {
+function dataOf(lines: readonly ChartLine[], hasBars: boolean, isSparse: boolean): uPlot.AlignedData {
   const known = lines.flatMap(({ points }) => [...points.keys()]);
   // uPlot takes the width of bars from the least distance between two times.
   if (hasBars && known.length > 0) known.push(known[0]! - view.range.stepSeconds);
-  const times = [...new Set(known)].sort((a, b) => a - b);
+  const sorted = [...new Set(known)].sort((a, b) => a - b);
+  const times = hasBars || isSparse ? sorted : withGaps(sorted, view.range.stepSeconds);
   const sums = times.map(() => 0);
   const values = lines.map(({ points }) =>
     times.map((time, i) => {
@@ -54,6 +56,12 @@ function dataOf(lines: readonly ChartLine[], hasBars: boolean): uPlot.AlignedDat
   return [times, ...(hasBars ? values.reverse() : values)];
 }
 
+/** The values without a neighbour, which no line shows. */
+function lonePoints({ data }: uPlot, series: number, areAllShown: boolean): number[] | null {
+  const has = (i: number) => typeof data[series]![i] === 'number';
+  return areAllShown ? null : [...data[0].keys()].filter((i) => has(i) && !has(i - 1) && !has(i + 1));
+}
+
 function seriesOf(lines: readonly ChartLine[], hasBars: boolean, isSparse: boolean): uPlot.Series[] {
   if (!hasBars)
     return lines.map(({ color, points }) => ({
@@ -61,7 +69,7 @@ function seriesOf(lines: readonly ChartLine[], hasBars: boolean, isSparse: boole
       width: 1.6,
       spanGaps: isSparse,
       ...(lines.length === 1 && { fill: `${color}14` }),
-      points: { show: points.size < 4, size: 5, fill: color },
+      points: { show: points.size < 4, size: 5, fill: color, ...(!isSparse && { filter: lonePoints }) },
     }));
   const paths = uPlot.paths.bars!({ size: [0.82, 60], align: -1 });
   return lines.toReversed().map(({ color }) => ({ fill: color, width: 0, paths, points: { show: false } }));
@@ -82,7 +90,7 @@ export function Chart(props: ChartProps) {
   const [cursor, setCursor] = useState<{ seconds: number; left: number }>();
   const isAlone = props.lines.some(({ name }) => name === only);
   const lines = isAlone ? props.lines.filter(({ name }) => name === only) : props.lines;
-  const data = useMemo(() => dataOf(lines, hasBars), [props.lines, only]);
+  const data = useMemo(() => dataOf(lines, hasBars, props.span !== undefined), [props.lines, only]);
   const highestMark = Math.max(0, ...marks.map(({ value }) => value));
 
   useLayoutEffect(() => {

@@ -102,7 +102,9 @@ export function MetricsPage() {
           class="fill"
         >
           {name || query ? (
-            <Loaded load={found}>{({ series }) => <SeriesChart {...{ series, marks, format }} />}</Loaded>
+            <Loaded load={found}>
+              {({ series }) => (query ? <SeriesChart {...{ series, marks, format }} /> : <div class="skeleton" />)}
+            </Loaded>
           ) : (
             <Empty icon="metrics" title="Choose a metric">
               <p>Counters are shown as rates, and histograms as percentiles.</p>

@@ -5,6 +5,7 @@ import { change, param, select, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
 import { formatCount, formatMs, formatNumber } from '../../model/format.ts';
 import { sqlName } from '../../model/queries.ts';
+import { isRowCount } from '../../model/sql-answer.ts';
 import { isPlainRead, withRange } from '../../model/sql-text.ts';
 import { Button, Select, Tabs, useDraft } from '../../ui/controls.tsx';
 import { Panel } from '../../ui/panel.tsx';
@@ -64,7 +65,8 @@ export function SqlPage() {
   const note =
     data &&
     `${data.isCut ? 'the first ' : ''}${formatCount(data.rows.length, 'row')} in ${formatMs(data.elapsedMs)}${data.isCut ? '; a download has all' : ''}`;
-  const actions = data && isRead && (
+  // A download runs the statement again.
+  const actions = data && (isRead || !isRowCount(data)) && (
     <>
       <Tabs value={param('chart')} options={shapes} onChange={(chart) => select({ chart })} />
       <Button icon="download" onClick={() => save('csv')}>
@@ -123,8 +125,8 @@ export function SqlPage() {
               if (answer?.rows.length === 0) return <Empty title="The query has no rows" />;
               if (answer) return param('chart') ? <ResultChart answer={answer} /> : <ResultTable answer={answer} />;
               return sql ? (
-                <Empty icon="lock" title="This statement has not been run">
-                  <p>It may change data. Read it, and then choose Run.</p>
+                <Empty icon="lock" title="This statement may change data">
+                  <p>It runs only when you choose Run. Read it first.</p>
                 </Empty>
               ) : (
                 <Empty icon="sql" title="Query traces, logs and metrics together">

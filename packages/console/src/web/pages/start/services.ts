@@ -10,6 +10,7 @@ const service = 'resource.service.name';
 export interface ServiceFigures {
   readonly name: string;
   readonly requests: number;
+  readonly perSecond: number;
   readonly errors: number;
   /** Over time: requests a second, and the share of them that failed. */
   readonly rate: ChartLine;
@@ -29,6 +30,7 @@ export async function loadServices(signal: AbortSignal): Promise<ServiceFigures[
     return {
       name,
       requests: totalOf(own),
+      perSecond: totalOf(own) / ((toMs - fromMs) / 1000),
       errors: totalOf(failed),
       rate: line(counts.filter(([time]) => isWhole(time)).map(([time, count]) => [time, count / stepSeconds])),
       errorShare: line(counts.map(([time, count]) => [time, (failures.get(time) ?? 0) / count])),
@@ -57,11 +59,13 @@ export interface Call {
   readonly to: string;
   readonly isToDatabase: boolean;
   readonly count: number;
+  readonly perSecond: number;
   readonly errors: number;
 }
 
 /** A service calls another one if its span is the parent of the other's. Databases are known from their clients' spans. */
 export async function loadCalls(signal: AbortSignal): Promise<Call[]> {
+  const seconds = (view.range.toMs - view.range.fromMs) / 1000;
   const calls = async (condition: string, from: string, to: string) => {
     const totals = await spanTotals(`{ ${condition} } | count_over_time() by(${from}, ${to}, status)`, signal);
     const named = totals.filter(({ labels, value }) => labels[from] && labels[to] && value > 0);
@@ -78,5 +82,5 @@ export async function loadCalls(signal: AbortSignal): Promise<Call[]> {
     calls('span.db.system.name != nil', service, 'span.db.system.name'),
     calls('span.db.system != nil && span.db.system.name = nil', service, 'span.db.system'),
   ]);
-  return found.flat();
+  return found.flat().map((call) => ({ ...call, perSecond: call.count / seconds }));
 }

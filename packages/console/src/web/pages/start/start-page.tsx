@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import { listTables } from '../../client/sql.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { linkTo, param, select, view } from '../../client/view.ts';
+import { linkTo, param, select } from '../../client/view.ts';
 import { formatNumber, formatRate, formatSeconds, formatShare } from '../../model/format.ts';
 import { matcher } from '../../model/queries.ts';
 import { colorOf, errorColor } from '../../model/series.ts';
@@ -17,8 +17,6 @@ const chartedMax = 12;
 const mappedMax = 100;
 /** From this share of errors on, a service is marked. */
 const failingShare = 0.02;
-
-const perSecond = (count: number) => count / ((view.range.toMs - view.range.fromMs) / 1000);
 
 export function StartPage() {
   const services = useLoad(async (signal) => {
@@ -80,7 +78,7 @@ function Overview({ services }: { services: readonly ServiceFigures[] }) {
       title: 'Rate',
       isNumber: true,
       sortBy: (row) => row.requests,
-      cell: (row) => formatRate(perSecond(row.requests)),
+      cell: (row) => formatRate(row.perSecond),
     },
     {
       title: 'Errors',
@@ -140,9 +138,9 @@ function Overview({ services }: { services: readonly ServiceFigures[] }) {
 }
 
 function ServiceMap({ services, calls }: { services: readonly ServiceFigures[]; calls: readonly Call[] }) {
-  const nodes = services.map(({ name, requests, errors }) => {
+  const nodes = services.map(({ name, requests, perSecond, errors }) => {
     const isFailing = errors / requests >= failingShare;
-    const note = `${formatRate(perSecond(requests))}${errors > 0 ? ` · ${formatShare(errors / requests)} errors` : ''}`;
+    const note = `${formatRate(perSecond)}${errors > 0 ? ` · ${formatShare(errors / requests)} errors` : ''}`;
     return {
       id: name,
       title: name,
@@ -155,10 +153,10 @@ function ServiceMap({ services, calls }: { services: readonly ServiceFigures[]; 
   const databases = [...new Set(calls.filter(({ isToDatabase }) => isToDatabase).map(({ to }) => to))]
     .slice(0, mappedMax)
     .map((name) => ({ id: `database ${name}`, title: name, note: 'database', color: 'var(--muted)' }));
-  const edges = calls.map(({ from, to, isToDatabase, count, errors }) => ({
+  const edges = calls.map(({ from, to, isToDatabase, count, perSecond, errors }) => ({
     from,
     to: isToDatabase ? `database ${to}` : to,
-    label: formatRate(perSecond(count)),
+    label: formatRate(perSecond),
     isFailing: errors / count >= failingShare,
   }));
   return <Graph label="Service map" nodes={[...nodes, ...databases]} edges={edges} />;

@@ -1,4 +1,4 @@
-import { type FoundTrace, searchTraces, spanSeries, tagValues } from '../../client/tempo.ts';
+import { type FoundTrace, searchTraces, spanMetrics, spanSeries, tagValues } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, go, linkTo, param } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
@@ -10,7 +10,7 @@ import { Button, Form, Select, Tabs, TextInput, useDraft } from '../../ui/contro
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Badge, Meter, Panel, ServiceName } from '../../ui/panel.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
-import { Loaded, NothingFound } from '../../ui/states.tsx';
+import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
 
 const tracesMax = 200;
 const modes = [
@@ -38,7 +38,7 @@ export function SearchPage() {
   const order = hasHints ? '' : param('order');
   const found = useLoad(
     async (signal) => {
-      if (isTraceMetrics(query)) return { series: await spanSeries(query, signal) };
+      if (isTraceMetrics(query)) return { metrics: await spanMetrics(query, signal) };
       return { traces: await searchTraces(order ? `${query}\nwith(order="duration")` : query, tracesMax, signal) };
     },
     [query, order],
@@ -56,6 +56,7 @@ export function SearchPage() {
         {param('q') ? <QueryForm error={found.error} /> : <FieldForm />}
       </div>
       {traces?.length && !hasHints ? <Charts query={query} traces={traces} /> : null}
+      {found.data?.metrics?.message && <Notice>{found.data.metrics.message}</Notice>}
       <Panel
         title="Results"
         note={note}
@@ -65,7 +66,9 @@ export function SearchPage() {
         }
       >
         <Loaded load={found}>
-          {({ series, traces = [] }) => (series ? <SeriesChart series={series} /> : <TraceTable traces={traces} />)}
+          {({ metrics, traces = [] }) =>
+            metrics ? <SeriesChart series={metrics.series} /> : <TraceTable traces={traces} />
+          }
         </Loaded>
       </Panel>
     </>

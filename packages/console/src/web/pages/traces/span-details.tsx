@@ -1,13 +1,16 @@
 import type { LogLine } from '../../client/loki.ts';
 import type { Load } from '../../client/use-load.ts';
 import { linkTo } from '../../client/view.ts';
-import { formatMs, formatTime, msOfNs } from '../../model/format.ts';
+import { formatCount, formatMs, formatTime, msOfNs } from '../../model/format.ts';
 import { attributeName, quote } from '../../model/queries.ts';
 import { type Attributes, hexId, type SpanRow, valueText } from '../../model/span-tree.ts';
 import { Icon } from '../../ui/icon.tsx';
 import { Level } from '../../ui/log-level.tsx';
 import { Pairs, Panel } from '../../ui/panel.tsx';
 import { Loaded, Notice } from '../../ui/states.tsx';
+
+/** This many log lines of a trace are loaded. */
+export const traceLinesMax = 1000;
 
 function AttributeList({ attributes = [], scope }: { attributes: Attributes | undefined; scope: string }) {
   const search = (name: string, text: string, index: number) => {
@@ -46,7 +49,11 @@ export function SpanDetails({ row, logs, logsLink }: { row: SpanRow; logs: Load<
         <Loaded load={logs}>
           {(lines) => {
             const own = lines.filter(({ fields }) => fields.span_id === row.id).reverse();
-            if (own.length === 0) return <p class="muted">This span has no log lines.</p>;
+            const none =
+              lines.length < traceLinesMax
+                ? 'This span has no log lines.'
+                : `None of the trace's newest ${formatCount(traceLinesMax, 'line')} belongs to this span.`;
+            if (own.length === 0) return <p class="muted">{none}</p>;
             return own.map(({ timeNs, level, text }, i) => (
               <a key={i} class="card" href={`${logsLink}&line=${timeNs}`}>
                 <span class="row">

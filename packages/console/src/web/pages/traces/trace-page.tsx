@@ -12,7 +12,7 @@ import { Icon } from '../../ui/icon.tsx';
 import { ChoiceList } from '../../ui/lists.tsx';
 import { Badge, Figures, Panel, ServiceName } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
-import { SpanDetails } from './span-details.tsx';
+import { SpanDetails, traceLinesMax } from './span-details.tsx';
 
 /** Log lines may be written a little before or after their trace. */
 const logMarginMs = 60_000;
@@ -53,7 +53,11 @@ function Trace({ id, tree }: { id: string; tree: SpanTree }) {
   const filter = matcher('trace_id', id);
   const logs = useLoad(
     (signal) =>
-      logLines(logQuery(allLogs, '', [filter]), { startNs: nsOfMs(from), endNs: nsOfMs(to), limit: 1000 }, signal),
+      logLines(
+        logQuery(allLogs, '', [filter]),
+        { startNs: nsOfMs(from), endNs: nsOfMs(to), limit: traceLinesMax },
+        signal,
+      ),
     [id],
     { isTimeless: true },
   );
