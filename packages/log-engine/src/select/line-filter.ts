@@ -1,6 +1,6 @@
 // Line filters on bytes. A text is searched in all lines of a column at once, and only the lines that have it are decoded.
 import type { Codes } from '@signaldb/columns';
-import type { LineFilter, Needs } from '@signaldb/logql';
+import { finderOf, type LineFilter, type Needs } from '@signaldb/logql';
 import { or, type TextValues, textOf } from '@signaldb/scan';
 import { type Rows, rowsMarked } from './rows.ts';
 import type { Run } from './run.ts';
@@ -33,7 +33,8 @@ const otherForms: Readonly<Record<string, string>> = { k: '(?:k|\\xe2\\x84\\xaa)
 function needleOf(text: string, ignoreCase: boolean): Needle | undefined {
   if (!ignoreCase) {
     const wanted = Buffer.from(text);
-    return { length: wanted.length, within: (bytes) => (from) => bytes.indexOf(wanted, from) };
+    const find = finderOf<Buffer>(wanted);
+    return { length: wanted.length, within: (bytes) => (from) => find(bytes, from) };
   }
   const part = text
     .split(/[^ -~]+/)

@@ -1,8 +1,9 @@
 // Selectors, line filters and label filters.
 import type { LabelFilter, LineFilter, LineTest } from '../ast.ts';
 import { ArgumentError } from '../errors.ts';
+import { finderOf } from '../values/find-text.ts';
 import { compileIpRange } from '../values/ip.ts';
-import { matchesLinePattern, parseLinePattern } from '../values/line-pattern.ts';
+import { linePatternTest, parseLinePattern } from '../values/line-pattern.ts';
 import { createFilterMatcher, createMatcher, joinNeeds, type Matcher, needsText, Regexp } from '../values/regexp.ts';
 import { parseBytes, parseDuration, parseNumber, type Unit, unitReaders } from '../values/units.ts';
 import type { Tokens } from './tokens.ts';
@@ -50,14 +51,16 @@ function patternTest(text: string): LineTest {
     'and',
     pattern.literals.map((literal) => needsText(literal)),
   );
-  return { kind: 'pattern', text, matches: (line) => matchesLinePattern(pattern, line), needs };
+  return { kind: 'pattern', text, matches: linePatternTest(pattern), needs };
 }
 
 function parseLineTest(tokens: Tokens, operator: LineFilter['operator']): LineTest {
   if (isIpNext(tokens)) return { kind: 'ip', needs: undefined, ...parseIp(tokens, operator) };
   return tokens.compiled((text): LineTest => {
-    if (operator[1] === '=')
-      return { kind: 'text', text, matches: (line) => line.includes(text), needs: needsText(text) };
+    if (operator[1] === '=') {
+      const find = finderOf<string>(text);
+      return { kind: 'text', text, matches: (line) => find(line) >= 0, needs: needsText(text) };
+    }
     if (operator[1] === '>') return patternTest(text);
     const { test, needs } = new Regexp(tokens.countPattern(text));
     return { kind: 'regexp', text, matches: test, needs };

@@ -1,4 +1,5 @@
 // The parsers `pattern` and `regexp`.
+import { finderOf } from '../values/find-text.ts';
 import type { LinePattern } from '../values/line-pattern.ts';
 import type { Regexp } from '../values/regexp.ts';
 import type { Line, Step } from './line.ts';
@@ -6,13 +7,14 @@ import type { Line, Step } from './line.ts';
 /** Up to this length, a search that compares at each position is faster than a call of `indexOf`, and still linear. */
 const shortLiteralMax = 16;
 
+function findLong({ bytes, end }: Line, find: (bytes: Buffer) => number, from: number): number {
+  const found = find(bytes.subarray(from, end));
+  return found < 0 ? -1 : from + found;
+}
+
 /** The first position of a literal in the rest of the line, or -1. */
-function find({ bytes, end }: Line, literal: Buffer, from: number): number {
+function findShort({ bytes, end }: Line, literal: Buffer, from: number): number {
   const { length } = literal;
-  if (length > shortLiteralMax) {
-    const found = bytes.subarray(from, end).indexOf(literal);
-    return found < 0 ? -1 : from + found;
-  }
   const first = literal[0];
   for (let at = from; at <= end - length; at++) {
     if (bytes[at] !== first) continue;
@@ -26,6 +28,7 @@ function find({ bytes, end }: Line, literal: Buffer, from: number): number {
 /** `| pattern`. If a literal is missing, the capture before it takes the rest of the line, and is the last. */
 export function patternStep(line: Line, { literals, captures }: LinePattern): Step {
   const [first, ...following] = literals.map((literal) => Buffer.from(literal)) as [Buffer, ...Buffer[]];
+  const finders = following.map((literal) => literal.length > shortLiteralMax && finderOf<Buffer>(literal));
   const labels = captures.map((name) => (name === '_' ? undefined : line.pin(name)));
   const count = labels.findLastIndex((label) => label?.isWanted) + 1;
   return () => {
@@ -33,7 +36,8 @@ export function patternStep(line: Line, { literals, captures }: LinePattern): St
     if (line.start === line.end || at > line.end || !line.has(first, line.start, at)) return true;
     for (let i = 0; i < count; i++) {
       const literal = following[i]!;
-      const found = literal.length === 0 ? -1 : find(line, literal, at);
+      const find = finders[i];
+      const found = find ? findLong(line, find, at) : literal.length === 0 ? -1 : findShort(line, literal, at);
       const label = labels[i];
       const target = label && line.target(label);
       if (target) line.set(target, line.slice(at, found < 0 ? line.end : found));

@@ -1,6 +1,7 @@
 import { costOf } from '@signaldb/scan';
 import { LRUCache } from 'lru-cache';
 import { ArgumentError } from '../errors.ts';
+import { finderOf, splitText } from '../values/find-text.ts';
 import { quote } from '../values/quote.ts';
 import { Regexp } from '../values/regexp.ts';
 import { type Context, define, Integer, isTrue, TemplateFailure, type TemplateFunction, type Value } from './value.ts';
@@ -44,7 +45,7 @@ function align(context: Context, width: number, text: string, side: 'left' | 'ri
 
 /** Replaces the first `count` occurrences, or all if it is negative. */
 function replace(context: Context, text: string, old: string, replacement: string, count = -1): string {
-  const parts = old === '' ? ['', ...text, ''] : text.split(old);
+  const parts = old === '' ? ['', ...text, ''] : splitText(text, old);
   const replaced = count < 0 ? parts.length : Math.min(parts.length, count + 1);
   context.check(replaced * replacement.length);
   return [parts.slice(0, replaced).join(replacement), ...parts.slice(replaced)].join(old);
@@ -159,7 +160,7 @@ export const textFunctions: Readonly<Record<string, TemplateFunction>> = {
   alignRight: define('is', (context, width: number, text: string) => align(context, width, text, 'right')),
   b64enc: ofText((text) => Buffer.from(text).toString('base64')),
   b64dec: ofText(decodeBase64),
-  contains: ofTexts((part, text) => text.includes(part)),
+  contains: ofTexts((part, text) => finderOf<string>(part)(text) >= 0),
   count: define(
     'ss',
     (context, source: string, text: string) => new Integer(regexpOf(context, source).all(text).length),

@@ -1,5 +1,6 @@
 // Patterns such as `<ip> - - <_> "<method> <path>"`, for the parser `pattern` and the filters `|>` and `!>`.
 import { ArgumentError } from '../errors.ts';
+import { finderOf } from './find-text.ts';
 
 /** `literals[0]`, `captures[0]`, `literals[1]` and so on. Only the first and the last literal may be empty. */
 export interface LinePattern {
@@ -21,16 +22,19 @@ export function parseLinePattern(text: string): LinePattern {
   return { literals, captures };
 }
 
-/** Whether a line has the pattern's form. Each literal is taken at its first position, and no capture may be empty. */
-export function matchesLinePattern({ literals, captures }: LinePattern, line: string): boolean {
-  let at = 0;
-  for (let i = 0; i < literals.length; i++) {
-    const literal = literals[i]!;
-    if (literal === '') continue;
-    const found = line.indexOf(literal, at);
-    if (found < 0 || (i > 0 && found === at)) return false;
-    at = found + literal.length;
-  }
+/** Returns a test of whether a line has the form. Each literal is taken at its first position, and no capture may be empty. */
+export function linePatternTest({ literals, captures }: LinePattern): (line: string) => boolean {
+  const finders = literals.map(finderOf<string>);
   const endsWithCapture = captures.length > 0 && literals.at(-1) === '';
-  return endsWithCapture === at < line.length;
+  return (line) => {
+    let at = 0;
+    for (let i = 0; i < literals.length; i++) {
+      const literal = literals[i]!;
+      if (literal === '') continue;
+      const found = finders[i]!(line, at);
+      if (found < 0 || (i > 0 && found === at)) return false;
+      at = found + literal.length;
+    }
+    return endsWithCapture === at < line.length;
+  };
 }
