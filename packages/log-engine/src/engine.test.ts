@@ -147,6 +147,13 @@ test('series, samples and lines count against the memory', async () => {
   await expect(search('{app="a"}', { ...options, limit: 1000 })).rejects.toThrow('ask for fewer lines');
 });
 
+test('the labels of a stream count against the memory for each line', async () => {
+  const groups = await storeLines([linesOf('a'.repeat(5000), 1, 20)]);
+  const options = { groups, memoryBytesMax: 50_000 };
+  expect(await search('{app=~".+"}', options)).toEqual([20, 19, 18]);
+  await expect(search('{app=~".+"}', { ...options, limit: 20 })).rejects.toThrow('ask for fewer lines');
+});
+
 test('a cancelled query ends', async () => {
   await expect(search('{app="a"}', { signal: AbortSignal.abort(new Error('cancelled')) })).rejects.toThrow('cancelled');
 });

@@ -76,8 +76,10 @@ async function findSpacedRows(query: LogQuery, search: Search, intervalNs: bigin
   return kept.slice(0, search.limit);
 }
 
-function bytesOf({ line, metadata, parsed }: LogEntry): number {
+function bytesOf({ line, stream, metadata, parsed }: LogEntry): number {
   let bytes = objectBytes + 2 * line.length;
+  // Entries share their stream here, but an answer repeats its labels for each of them.
+  for (const [name, value] of stream) bytes += name.length + value.length;
   for (const labels of [metadata, parsed])
     for (const [name, value] of labels) bytes += objectBytes + name.length + value.length;
   return bytes;
