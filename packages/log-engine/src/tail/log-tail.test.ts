@@ -64,3 +64,10 @@ test('a listing that fails loses nothing, and lines that leave and return are no
 test('a tail that needs too much memory fails', async () => {
   await expect(startTail(30).next([await fileOf('a1 a2')])).rejects.toMatchObject({ code: 'LIMIT' });
 });
+
+test('new lines that don’t fit in the memory together come in smaller portions', async () => {
+  const { next } = startTail(1000);
+  await next([]);
+  const lines = 'a1 a2 a3 a4 a5 a6 a7 a8 a9';
+  expect(await next([await fileOf(lines)])).toBe(lines);
+});

@@ -95,19 +95,19 @@ export class LogTail<File extends TailFile> {
     return known ? found.filter(({ rows }) => rows.length > 0).sort(byTime) : [];
   }
 
-  /** Reads new rows in portions, each in the order of time. */
+  /** Reads new rows in portions that fit in the memory, each in the order of time. */
   async *entriesOf({ group, rows }: NewRows, signal: AbortSignal): AsyncIterable<LogEntry[]> {
-    for (let from = 0; from < rows.length; from += entriesAtOnce) {
-      const some = rows.subarray(from, from + entriesAtOnce);
+    for (let from = 0, limit = entriesAtOnce; from < rows.length; ) {
+      const some = rows.subarray(from, from + limit);
       const groups = [logGroup(`${group.key} from ${from}`, onlyRows(group.rows, some))];
-      yield await searchLogs(this.#query, {
-        ...this.#options,
-        ...allTimes,
-        groups,
-        signal,
-        limit: some.length,
-        direction: 'forward',
+      const options = { ...this.#options, ...allTimes, groups, signal, limit, direction: 'forward' } as const;
+      const entries = await searchLogs(this.#query, options).catch((error: unknown) => {
+        if (!(error instanceof LogQLError && error.code === 'LIMIT') || some.length === 1) throw error;
       });
+      if (entries) {
+        from += some.length;
+        yield entries;
+      } else limit = Math.ceil(some.length / 4);
     }
   }
 
