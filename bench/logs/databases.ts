@@ -38,7 +38,9 @@ const sum = (numbers: readonly (number | string)[]): number =>
   numbers.reduce<number>((total, n) => total + Number(n), 0);
 
 async function get(url: string, parameters: Record<string, string | number> = {}): Promise<string> {
-  const query = new URLSearchParams(Object.entries(parameters).map(([name, value]) => [name, String(value)]));
+  const query = new URLSearchParams(
+    Object.entries(parameters).map(([name, value]): [string, string] => [name, String(value)]),
+  );
   const response = await fetch(`${url}?${query}`, { headers: { 'accept-encoding': 'identity' } });
   const text = await response.text();
   if (!response.ok) throw new Error(`${url} answered ${response.status}: ${text.slice(0, 300)}`);

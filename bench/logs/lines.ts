@@ -53,7 +53,7 @@ const messages = {
   WARN: ['slow query detected', 'retrying the upstream call'],
   ERROR: ['upstream connection refused', 'deadline exceeded'],
 };
-const severityNumbers = { DEBUG: 5, INFO: 9, WARN: 13, ERROR: 17 };
+const severityNumbers = { DEBUG: 5, INFO: 9, WARN: 13, ERROR: 17 } as const;
 
 function levelOf(share: number): LogLine['level'] {
   if (share < 0.03) return 'ERROR';

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import {
+  type DataType,
   Field,
   LargeUtf8,
   makeData,
@@ -137,7 +138,7 @@ describe('registered batches', () => {
   });
 });
 
-function batchOf(name: string, type: Utf8 | LargeUtf8, values: string[]): RecordBatch {
+function batchOf(name: string, type: DataType, values: string[]): RecordBatch {
   const vector = vectorFromArray(values, type as Utf8);
   const schema = new Schema([new Field(name, type, true)]);
   return new RecordBatch(

@@ -126,4 +126,6 @@ export function whyNotSortable(footer: FileMetaData, columns: readonly ColumnNod
 
 /** Whether a file has encodings that this package doesn't write, such as the delta encodings of its first version. */
 export const hasOtherEncodings = ({ row_groups: groups }: FileMetaData): boolean =>
-  groups.some(({ columns }) => columns.some(({ meta_data: meta }) => meta.encodings.some((one) => !encodings.includes(one))));
+  groups.some(({ columns }) =>
+    columns.some(({ meta_data: meta }) => meta.encodings.some((one) => !encodings.includes(one))),
+  );

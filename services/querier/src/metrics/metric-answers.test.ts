@@ -26,7 +26,11 @@ beforeAll(async () => {
   world = await TestWorld.open();
   const write = (steps: number[]) => {
     const requests = steps.flatMap((step) => [scrape('a', step), scrape('b', step)]);
-    return world.writeMany('metrics', requests.map((request) => Buffer.from(JSON.stringify(request))), 'json');
+    return world.writeMany(
+      'metrics',
+      requests.map((request) => Buffer.from(JSON.stringify(request))),
+      'json',
+    );
   };
   await write([0, 1, 3]);
   await world.commit();
@@ -53,7 +57,9 @@ describe('the tickets of Prometheus’ API', () => {
     expect(await vectorOf(instant('orders_total{k8s_pod_name="a"}[5m]'))).toEqual([
       ['__name__ orders_total job shop k8s_pod_name a service_name shop', 0, 30, 60, 90, 120],
     ]);
-    expect(await vectorOf(instant('sum by (job) (rate(orders_total[1m]))'))).toEqual([['job shop', expect.closeTo(4, 12)]]);
+    expect(await vectorOf(instant('sum by (job) (rate(orders_total[1m]))'))).toEqual([
+      ['job shop', expect.closeTo(4, 12)],
+    ]);
   });
 
   it.each([
@@ -69,11 +75,19 @@ describe('the tickets of Prometheus’ API', () => {
 
   it('answers lists, and says when they are cut', async () => {
     const texts = async (ticket: TestTicket) => (await querier.get(ticket)).rows.map(({ text }) => text);
-    expect(await texts({ kind: 'metric_labels', match: [] })).toEqual(['__name__', 'job', 'k8s_pod_name', 'le', 'service_name']);
+    expect(await texts({ kind: 'metric_labels', match: [] })).toEqual([
+      '__name__',
+      'job',
+      'k8s_pod_name',
+      'le',
+      'service_name',
+    ]);
     expect(await texts({ kind: 'metric_label_values', label: 'le', match: [] })).toEqual(['+Inf', '0.5', '1']);
     expect(await texts({ kind: 'metric_labels', match: [], endMs: t0 - 1 })).toEqual([]);
     const { batches, outcome } = await querier.get({ kind: 'metric_series', match: ['target_info'], limit: 1 });
-    expect(metricSeriesRows.parse(batches[0]!)).toEqual([{ labels: ['__name__', 'target_info', 'job', 'shop', 'k8s_pod_name', 'a'] }]);
+    expect(metricSeriesRows.parse(batches[0]!)).toEqual([
+      { labels: ['__name__', 'target_info', 'job', 'shop', 'k8s_pod_name', 'a'] },
+    ]);
     expect(outcome.isCut).toBe(true);
   });
 
@@ -103,6 +117,9 @@ describe('the tickets of Prometheus’ API', () => {
     [{ ...instant('orders_total'), startMs: t0, stepMs: 1 }, Status.INVALID_ARGUMENT, 'querier.promqlStepsMax'],
     [{ kind: 'metric_series', match: ['{job="shop"}'] }, Status.FAILED_PRECONDITION, 'querier.promqlSeriesMax'],
   ])('refuses %j', async (ticket, code, text) => {
-    await expect(limited.get(ticket as TestTicket)).rejects.toMatchObject({ code, details: expect.stringContaining(text) });
+    await expect(limited.get(ticket as TestTicket)).rejects.toMatchObject({
+      code,
+      details: expect.stringContaining(text),
+    });
   });
 });

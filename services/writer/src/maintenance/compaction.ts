@@ -143,8 +143,13 @@ async function sortSome(
       await sortSeries(context, table, runs);
       return true;
     } catch (error) {
-      if (!(error instanceof FormerEncodingError)) unsortable.add(error, runs.flatMap((run) => run.files));
-      else if (await rewriteSome(context, table, database, [{ file: error.file, deletes: [] }], unsortable)) return true;
+      if (!(error instanceof FormerEncodingError))
+        unsortable.add(
+          error,
+          runs.flatMap((run) => run.files),
+        );
+      else if (await rewriteSome(context, table, database, [{ file: error.file, deletes: [] }], unsortable))
+        return true;
     }
   }
 }
