@@ -83,7 +83,7 @@ spec:
       config:
         table: logs
         from: beginning
-        columns: [time, service_name, severity_text, trace_id, body]
+        columns: [time, service_name, severity_text, trace_id, body, body_value]
   processors:
     - id: parse
       type: sql
@@ -98,7 +98,7 @@ spec:
             FROM input)
           SELECT from_ns(time) AS logged_at, service_name, trace_id,
             lower(coalesce(found[1], severity_text)) AS level,
-            coalesce(found[2], body) AS message,
+            coalesce(found[2], body, body_value) AS message,
             found[3] AS method,
             found[4] AS path,
             TRY_CAST(found[5] AS INTEGER) AS status
