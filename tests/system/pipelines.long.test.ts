@@ -93,6 +93,29 @@ it(
 );
 
 it(
+  'upserts rows in the order of their commits, also if some have only nulls in a column',
+  async () => {
+    await client.sql('CREATE TABLE changes (id INTEGER, note VARCHAR, v INTEGER)');
+    const start = (name: string) =>
+      client.start(
+        name,
+        pipelineFile(name, {
+          sources: [{ id: 'in', type: 'table', config: { table: 'changes', from: 'beginning' } }],
+          sinks: [{ id: 'out', type: 'table', inputs: ['in'], config: { table: name, key: ['id'] } }],
+        }),
+      );
+    await start('singly');
+    for (const [v, note] of ['NULL', "'x'", 'NULL'].entries()) {
+      await client.sql(`INSERT INTO changes VALUES (1, ${note}, ${v})`);
+      await rowsAre('SELECT v FROM singly', [{ v }]);
+    }
+    await start('together');
+    await rowsAre('SELECT v FROM together', [{ v: 2 }]);
+  },
+  timeoutMs,
+);
+
+it(
   'keeps a pipeline within its tenant, its rights and the sandbox',
   async () => {
     const statusOf = async (token: string, method: string, path: string) => (await as(token).call(method, path)).status;

@@ -47,6 +47,7 @@ export {
   type StepStatus,
 } from './pipelines/pipeline-api.ts';
 export {
+  orderedFilesMax,
   producerMarkOf,
   producerProperty,
   readerPropertyPrefix,

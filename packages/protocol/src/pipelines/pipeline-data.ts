@@ -27,6 +27,9 @@ export const stepQuery = requestMessage(
 export type StepQuery = Content<typeof stepQuery>;
 export type TablePart = NonNullable<StepQuery['part']>;
 
+/** The rows of a part with at most this many files come in the order of their commits. Each file may need its own scan. */
+export const orderedFilesMax = 300;
+
 /**
  * Adds rows to a table in one commit: a DoPut with a writer. The opening comes first, then batches in the table's stored
  * types, then the commit. The writer answers when the table has the round. A stream that ends earlier changes nothing.

@@ -57,6 +57,8 @@ export interface TableFile {
   readonly deletes?: readonly DeletedRows[];
   /** Whether the file belongs to a primary-key table, so that its rows may be replaced at any time. */
   readonly hasKeys?: boolean | undefined;
+  /** Whether its rows have to come after those of the files before it. */
+  readonly keepsPlace?: boolean;
 }
 
 /** The source of a file, for queries that don't ask for batches. */

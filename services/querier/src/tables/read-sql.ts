@@ -40,7 +40,7 @@ export function allColumns(columns: readonly TableColumn[], files: readonly Loca
 /** Groups files that have the same columns. The groups are in the order of their first files. */
 function groupFiles(files: readonly LocalFile[], columns: readonly TableColumn[]): FileGroup[] {
   const read = files.map((file) => ({ file, ...columnsIn(file, columns) }));
-  const groups = Map.groupBy(read, ({ file, found, constants }) =>
+  const shapes = read.map(({ file, found, constants }) =>
     JSON.stringify([
       [...found].map(([name, { name: own, type, isDoubtful, projected }]) => [name, own, type, isDoubtful, projected]),
       // Files of all partitions are read together if the scan can tell which file a row is from.
@@ -48,6 +48,11 @@ function groupFiles(files: readonly LocalFile[], columns: readonly TableColumn[]
       file.wanted && file.path,
     ]),
   );
+  let run = 0;
+  const groups = Map.groupBy(read, ({ file: { file } }, i) => {
+    if (file.keepsPlace && shapes[i] !== shapes[i - 1]) run++;
+    return `${run} ${shapes[i]}`;
+  });
   return [...groups.values()].map((group) => ({
     files: group.map(({ file }) => file),
     columns: group[0]!.found,

@@ -20,7 +20,7 @@ import {
   type TableMetadata,
 } from '@signaldb/iceberg';
 import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
-import { isBehind, type TablePart } from '@signaldb/protocol';
+import { isBehind, orderedFilesMax, type TablePart } from '@signaldb/protocol';
 import { hourColumn, isKeyedTable, type SignalTable, signalTableOf } from '@signaldb/tables';
 import type { Tail } from '../barrier/ask-logs.ts';
 import type { Gap } from '../barrier/gap.ts';
@@ -123,7 +123,8 @@ export async function takePart(options: SnapshotOptions, table: ReadTable, part:
   }
   planned.sort((a, b) => a.sequenceNumber - b.sequenceNumber || (a.file['file-path'] < b.file['file-path'] ? -1 : 1));
   const signal = signalTableOf(name);
-  const files = coldFiles({ ...table, metadata, signal }, planned.slice(part.firstFile, part.endFile));
+  const own = coldFiles({ ...table, metadata, signal }, planned.slice(part.firstFile, part.endFile));
+  const files = own.map((file) => ({ ...file, keepsPlace: own.length <= orderedFilesMax }));
   const columns = columnsOf(metadata, signal);
   return { name, columns, keys: undefined, files, uncommitted: [], reasons: [], setAside: [] };
 }

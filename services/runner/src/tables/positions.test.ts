@@ -10,7 +10,7 @@ const summaries = {
 };
 
 /** A letter for each commit: append, upsert by key, compaction, erasure, or `-` for an expired snapshot. */
-function table(history: string, uuid = 'u'): TableMetadata {
+function table(history: string, uuid = 'u', properties = {}): TableMetadata {
   const snapshots = [...history].flatMap((letter, i) => {
     const summary = summaries[letter as keyof typeof summaries];
     const parent = i > 0 && { 'parent-snapshot-id': i };
@@ -19,7 +19,13 @@ function table(history: string, uuid = 'u'): TableMetadata {
       : [];
   });
   const refs = { main: { type: 'branch', 'snapshot-id': history.length } };
-  return { 'table-uuid': uuid, 'current-snapshot-id': history.length, snapshots, refs } as unknown as TableMetadata;
+  return {
+    'table-uuid': uuid,
+    'current-snapshot-id': history.length,
+    snapshots,
+    refs,
+    properties,
+  } as unknown as TableMetadata;
 }
 
 const never = Number.POSITIVE_INFINITY;
@@ -38,6 +44,12 @@ describe('positions in a table', () => {
   it('keep the bounds of a round when the table has grown', () => {
     const to = nextPosition(start, table('aaaaa'), 25, never);
     expect(partBetween(start, to, table('aaaaacaa'))?.snapshots).toEqual([{ id: '3', afterSequence: 1 }]);
+  });
+
+  it('end a round while its rows can be read in order', () => {
+    expect(nextPosition(start, table('a'.repeat(400)), 1e6, never).sequence).toBe(301);
+    const keyed = table('ackkcck', 'u', { 'signaldb.table-type': 'primary_key' });
+    expect(nextPosition(start, keyed, 1000, never).sequence).toBe(6);
   });
 
   it('wait for a delay, and tell the lag by rows alone', () => {

@@ -1,7 +1,8 @@
 // A reader's place in the history of a table, and which files lie between two places.
 import { ancestors, currentSnapshot, type Snapshot, type TableMetadata } from '@signaldb/iceberg';
 import { PermanentError } from '@signaldb/pipeline';
-import type { TablePart } from '@signaldb/protocol';
+import { orderedFilesMax, type TablePart } from '@signaldb/protocol';
+import { isKeyedTable } from '@signaldb/tables';
 
 /** Everything up to a snapshot has been read. */
 export interface TablePosition {
@@ -91,19 +92,22 @@ export function nextPosition(
   if (filesDone !== undefined) {
     const { summary } = snapshotAt(from, metadata);
     const files = Number(summary['total-data-files']);
-    const end =
-      filesDone +
-      Math.max(1, Math.floor((rowsMax * files) / weightOf(summary['total-records'], summary['total-files-size'])));
+    const fitting = Math.floor((rowsMax * files) / weightOf(summary['total-records'], summary['total-files-size']));
+    const end = filesDone + Math.min(orderedFilesMax, Math.max(1, fitting));
     // Other engines may leave the totals out.
     return end < files ? { ...whole, filesDone: end } : whole;
   }
   let last: Snapshot | undefined;
-  let rows = 0;
+  let [rows, files] = [0, 0];
   for (const snapshot of snapshotsAfter(from, metadata)) {
-    rows += addsRows(snapshot)
-      ? weightOf(snapshot.summary['added-records'], snapshot.summary['added-files-size']) || 0
-      : 0;
-    if (snapshot['timestamp-ms'] > untilMs || (last && rows > rowsMax)) break;
+    const { summary } = snapshot;
+    if (addsRows(snapshot)) {
+      // The round would have a replaced row and its replacement, and files with deletes are read in no certain order.
+      if (last && !addsRows(last) && files > 0 && isKeyedTable(metadata.properties)) break;
+      rows += weightOf(summary['added-records'], summary['added-files-size']) || 0;
+      files += Number(summary['added-data-files']) || 1;
+    }
+    if (snapshot['timestamp-ms'] > untilMs || (last && (rows > rowsMax || files > orderedFilesMax))) break;
     last = snapshot;
   }
   return last ? positionAt(from.table, metadata, last) : from;
