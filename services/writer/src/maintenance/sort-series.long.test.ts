@@ -161,6 +161,17 @@ it('leaves the table as it is if an upload fails, and sorts it later', async () 
   expect(await rows()).toEqual(rowsOf(1, 2));
 });
 
+it('sorts the other files of an hour if one is missing', async () => {
+  const { writer, write } = await start();
+  await write([1]);
+  const [missing] = await files();
+  await write([2]);
+  await rm(missing!);
+  await writer.maintain();
+  const { data } = await liveFiles(harness, table);
+  expect(data.map((file) => isSortedFile(file['file-path'])).sort()).toEqual([false, true]);
+});
+
 /** Gives a stored file another footer. */
 async function changeFooter(path: string, change: (footer: FileMetaData) => FileMetaData): Promise<void> {
   const bytes = await readFile(path);

@@ -10,6 +10,7 @@ import {
   replaceFiles,
   type TableMetadata,
 } from '@signaldb/iceberg';
+import { ObjectStoreError } from '@signaldb/object-store';
 import { type ColumnNode, columnsOfIceberg, hasOtherEncodings, ParquetError, whyNotSortable } from '@signaldb/parquet';
 import { sideFileOf, sortedFileName, versionFields } from '@signaldb/tables';
 import { type ColdFile, discardColdFiles, storeFile } from '../commit/cold-files.ts';
@@ -111,15 +112,16 @@ async function download(
   file: DataFile,
   path: string,
 ): Promise<void> {
-  await store.download(store.keyOf(file['file-path']), path, { signal: stopping });
   try {
+    await store.download(store.keyOf(file['file-path']), path, { signal: stopping });
     const opened = await openDataFile(path, metadata, file);
     expectRewritable(opened);
     if (isOwnFile(opened.footer) && hasOtherEncodings(opened.footer)) throw new FormerEncodingError(file);
     const reason = isOwnFile(opened.footer) ? whyNotSortable(opened.footer, columns) : 'another engine has written it';
     if (reason !== undefined) throw new ParquetError(reason);
   } catch (error) {
-    const isOfFile = error instanceof ParquetError && !(error instanceof NotRewritableError);
+    const isMissing = error instanceof ObjectStoreError && error.code === 'NOT_FOUND';
+    const isOfFile = isMissing || (error instanceof ParquetError && !(error instanceof NotRewritableError));
     throw isOfFile ? new NotRewritableError(file['file-path'], error.message) : error;
   }
 }
