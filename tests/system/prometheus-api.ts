@@ -195,7 +195,8 @@ export function describePrometheusApi(running: () => Cluster): void {
     });
 
     it('says that it is healthy', async () => {
-      for (const path of ['/-/healthy', '/prometheus/-/ready']) expect((await fetch(origin + path)).status).toBe(200);
+      for (const path of ['/-/healthy', '/prometheus/-/ready', '/prometheus//-/ready'])
+        expect((await fetch(origin + path)).status).toBe(200);
     });
 
     it('answers the examples of the manual, and takes the queries of the dashboard', async () => {

@@ -18,7 +18,11 @@ export interface HttpServerOptions {
 
 /** Creates a server without routes. */
 export function createHttpServer(options: HttpServerOptions): FastifyInstance {
-  const app = fastify({ exposeHeadRoutes: true, routerOptions: { maxParamLength: 4096 } });
+  // Some clients append a path to an address that ends with a slash.
+  const app = fastify({
+    exposeHeadRoutes: true,
+    routerOptions: { maxParamLength: 4096, ignoreDuplicateSlashes: true },
+  });
   app.setErrorHandler((error, request, reply) => {
     const { status, message } = httpError(error);
     reportError(options, request, error, { status, message });
@@ -29,7 +33,9 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     reply
       .code(404)
       .type('text/plain; charset=utf-8')
-      .send(`there is no ${request.method} ${request.url.split('?')[0]}; docs/traceql.md lists the addresses`),
+      .send(
+        `there is no ${request.method} ${request.url.split('?')[0]}; Prometheus' API is below /prometheus, and docs/traceql.md lists Tempo's addresses`,
+      ),
   );
   app.addHook('onResponse', async (request, reply) =>
     options.requests.answered({
