@@ -3,7 +3,7 @@ import { LogsData } from '@signaldb/proto/opentelemetry/proto/logs/v1/logs';
 import { MetricsData } from '@signaldb/proto/opentelemetry/proto/metrics/v1/metrics';
 import { TracesData } from '@signaldb/proto/opentelemetry/proto/trace/v1/trace';
 import type { SignalName } from '@signaldb/tables';
-import { createSignalAppender, encodeTraces, type SealedBatch } from './index.ts';
+import { createSignalAppender, encodeLogs, encodeMetrics, encodeTraces, type SealedBatch } from './index.ts';
 import { canonicalLogs, canonicalMetrics, canonicalTraces } from './testing/canonical.ts';
 import { RandomOtlp } from './testing/random-otlp.ts';
 
