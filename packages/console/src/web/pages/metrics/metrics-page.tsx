@@ -18,6 +18,7 @@ import { SeriesChart } from '../../ui/series-chart.tsx';
 import { Empty, Loaded, NothingFound, Notice } from '../../ui/states.tsx';
 
 const [seriesMax, exemplarsMax] = [100, 200];
+const isTruncation = (warning: string) => warning.includes('truncated');
 
 export function MetricsPage() {
   const name = param('metric');
@@ -41,9 +42,15 @@ export function MetricsPage() {
     async (signal) => (query ? metricSeries(query, seriesMax, signal) : { series: [], warnings: [] }),
     [query],
   );
+  // If series are left out, most exemplars would belong to those.
+  const isWhole = found.data !== undefined && !found.data.warnings.some(isTruncation);
   const exemplars = useLoad(
-    async (signal) => (query && found.data ? metricExemplars(query, signal) : []),
-    [query, !found.data],
+    async (signal) => {
+      const all = query && isWhole ? await metricExemplars(query, signal) : [];
+      const withTrace = all.filter(({ labels }) => labels.trace_id ?? labels.traceID);
+      return withTrace.filter((_, i) => i % Math.ceil(withTrace.length / exemplarsMax) === 0);
+    },
+    [query, isWhole],
   );
   const [draft, setDraft] = useDraft(query);
   const run = (text: string) =>
@@ -51,9 +58,7 @@ export function MetricsPage() {
 
   // An exemplar is one measurement. It has a place on the chart's scale only if the chart doesn't show a rate.
   const isRate = /\b(i?rate|increase|count\w*)\s*\(/.test(query) && !query.includes('histogram_quantile');
-  const withTrace = (exemplars.data ?? []).filter(({ labels }) => labels.trace_id ?? labels.traceID);
-  const marks = withTrace
-    .filter((_, i) => i % Math.ceil(withTrace.length / exemplarsMax) === 0)
+  const marks = (exemplars.data ?? [])
     .map(({ labels, value, timestamp }) => ({
       seconds: timestamp,
       value: isRate ? 0 : Number(value) || 0,
@@ -90,7 +95,7 @@ export function MetricsPage() {
         {name && <LabelChoices key={name} name={name} />}
         {found.data?.warnings.map((warning) => (
           <Notice key={warning}>
-            {warning.includes('truncated')
+            {isTruncation(warning)
               ? `Only the first ${seriesMax} series are shown. Group or filter them.`
               : warning}
           </Notice>
