@@ -7,7 +7,9 @@ import { BatchLogRecordProcessor, LoggerProvider } from '@opentelemetry/sdk-logs
 import { AggregationType, MeterProvider, PeriodicExportingMetricReader } from '@opentelemetry/sdk-metrics';
 import { BatchSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
 
-const EXPORT_INTERVAL_MS = 2000;
+const BATCH_DELAY_MS = 1000;
+/** Also the time-out of an export, which the SDK limits to the interval. A busy server can take seconds. */
+const METRIC_INTERVAL_MS = 15_000;
 
 /** The telemetry of one service of the shop. Each service has its own resource, as if it were a separate process. */
 export interface Telemetry {
@@ -55,16 +57,16 @@ export function createTelemetry(service: string, version: string, endpoint: stri
   });
   const spans = new BatchSpanProcessor({
     exporter: new OTLPTraceExporter({ url: endpoint }),
-    scheduledDelayMillis: EXPORT_INTERVAL_MS / 2,
+    scheduledDelayMillis: BATCH_DELAY_MS,
   });
   const records = new BatchLogRecordProcessor({
     exporter: new OTLPLogExporter({ url: endpoint }),
-    scheduledDelayMillis: EXPORT_INTERVAL_MS / 2,
+    scheduledDelayMillis: BATCH_DELAY_MS,
   });
   const reader = new PeriodicExportingMetricReader({
     exporter: new ClockedMetricExporter(endpoint, now),
-    exportIntervalMillis: EXPORT_INTERVAL_MS,
-    exportTimeoutMillis: EXPORT_INTERVAL_MS,
+    exportIntervalMillis: METRIC_INTERVAL_MS,
+    exportTimeoutMillis: METRIC_INTERVAL_MS,
   });
   const tracers = new TracerProvider({ resource, spanProcessors: [spans] });
   const loggers = new LoggerProvider({ resource, processors: [records] });
