@@ -41,7 +41,14 @@ const highlighting = HighlightStyle.define([
 
 /** When Chromium replaces coloured text itself, it adds inline styles, which the page's policy forbids. */
 function replaceSelection({ inputType, data }: InputEvent, editor: EditorView): boolean {
-  if (inputType !== 'insertText' || data === null || editor.state.selection.main.empty) return false;
+  if (inputType !== 'insertText' || data === null) return false;
+  // The editor learns of a selection by an event, which may not have come yet.
+  const { anchorNode, anchorOffset, focusNode, focusOffset, isCollapsed } = getSelection()!;
+  if (editor.state.selection.main.empty && !isCollapsed && anchorNode && focusNode)
+    editor.dispatch({
+      selection: { anchor: editor.posAtDOM(anchorNode, anchorOffset), head: editor.posAtDOM(focusNode, focusOffset) },
+    });
+  if (editor.state.selection.main.empty && !data.includes('\n')) return false;
   editor.dispatch(editor.state.replaceSelection(data), { userEvent: 'input.type', scrollIntoView: true });
   return true;
 }

@@ -58,14 +58,13 @@ export function MetricsPage() {
 
   // An exemplar is one measurement. It has a place on the chart's scale only if the chart doesn't show a rate.
   const isRate = /\b(i?rate|increase|count\w*)\s*\(/.test(query) && !query.includes('histogram_quantile');
-  const marks = (exemplars.data ?? [])
-    .map(({ labels, value, timestamp }) => ({
-      seconds: timestamp,
-      value: isRate ? 0 : Number(value) || 0,
-      color: 'var(--text)',
-      title: `Open the trace of the exemplar ${formatNumber(Number(value))}`,
-      href: linkTo(`traces/${encodeURIComponent(labels.trace_id ?? labels.traceID!)}`, { span: labels.span_id }),
-    }));
+  const marks = (exemplars.data ?? []).map(({ labels, value, timestamp }) => ({
+    seconds: timestamp,
+    value: isRate ? 0 : Number(value) || 0,
+    color: 'var(--text)',
+    title: `Open the trace of the exemplar ${formatNumber(Number(value))}`,
+    href: linkTo(`traces/${encodeURIComponent(labels.trace_id ?? labels.traceID!)}`, { span: labels.span_id }),
+  }));
   const format =
     isRate || param('q')
       ? formatNumber
@@ -95,9 +94,7 @@ export function MetricsPage() {
         {name && <LabelChoices key={name} name={name} />}
         {found.data?.warnings.map((warning) => (
           <Notice key={warning}>
-            {isTruncation(warning)
-              ? `Only the first ${seriesMax} series are shown. Group or filter them.`
-              : warning}
+            {isTruncation(warning) ? `Only the first ${seriesMax} series are shown. Group or filter them.` : warning}
           </Notice>
         ))}
         <Panel
