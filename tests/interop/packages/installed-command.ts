@@ -3,7 +3,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { serverFlags } from '../../../scripts/server-flags.ts';
 import { createSystemClient } from '../../system/client.ts';
-import { freeClusterPorts, serviceNames } from '../../system/ports.ts';
+import { type ClusterPorts, freeClusterPorts, serviceNames } from '../../system/ports.ts';
 import { portFlags } from '../../system/service-flags.ts';
 import { ServiceProcess } from '../../system/service-process.ts';
 import { shopTrace } from '../../system/shop-trace.ts';
@@ -75,9 +75,30 @@ async function checkServer(project: Project, command: string): Promise<void> {
     );
     const [row] = await user.sql('SELECT count(*) AS spans FROM traces');
     assert.equal(Number(row!.spans), trace.spans);
+    await checkLazyParts(project, command, ports);
     assert.equal(await server.kill('SIGTERM'), 0, server.output);
   } finally {
     await user.close();
     await server.kill();
   }
+}
+
+/** These parts are loaded on first use, so the start doesn't show whether the package has their files. */
+async function checkLazyParts(project: Project, command: string, ports: ClusterPorts): Promise<void> {
+  const url = `http://127.0.0.1:${ports.routerHttp}`;
+  const get = async (path: string) => {
+    const response = await fetch(new URL(path, url));
+    assert.equal(response.status, 200, path);
+    return response.text();
+  };
+  const script = /<script[^>]* src="([^"]+)"/.exec(await get('/'))?.[1];
+  assert.ok(script && (await get(script)).length > 1000, 'the console has its script');
+  assert.match(await get('/prometheus/api/v1/query?query=vector(42)'), /"42"/);
+  assert.match(await get('/loki/api/v1/query?query=vector(42)'), /"42"/);
+
+  const flags = serviceNames.flatMap((name) => portFlags(name, ports, '127.0.0.1'));
+  await project.run(command, 'init');
+  await project.run(command, 'run', 'pipeline.yaml', ...flags);
+  const rows = () => project.run(command, 'sql', 'FROM requests_by_minute', ...flags).catch(String);
+  await until(rows, (text) => /\([1-9]\d* rows?\)/.test(text));
 }
