@@ -166,6 +166,27 @@ it('rows of a signal whose table is dropped during their commit do not come into
   expect(await rowsIn('traces')).toBe(2);
 });
 
+it('later rows of a signal stay if several queries notice the drop of its table at once', async () => {
+  const { client, writer } = await harness.start({ cutIntervalMs: 100_000, commitIntervalMs: 100_000 });
+  const stream = openStream(client, { logId: 'a', epoch: 1 });
+  const send = async (lsn: number, acceptedMs: number) => {
+    stream.send({ ...spansOf([lsn]), acceptedMs: [acceptedMs] });
+    stream.through(lsn);
+    await stream.acknowledged(lsn, 'memory');
+  };
+  await send(1, Date.now());
+  await writer.flush();
+  await send(2, Date.now());
+  await harness.catalog.dropTable('default', 'traces');
+  await send(3, Date.now() + 60_000);
+
+  const request = { tables: ['traces'], logs: { a: { epoch: 1, lsn: 3 } }, staleMarks: true };
+  for (const { files, missing } of await Promise.all([1, 2, 3].map(() => askHotFiles(client, request))))
+    expect(files.some(({ lastLsn }) => lastLsn === 3) || missing.length > 0).toBe(true);
+  await writer.flush();
+  expect(await rowsIn('traces')).toBe(2);
+});
+
 it('rows of a signal that were set aside do not come into its new table if the table is dropped meanwhile', async () => {
   const { client, writer } = await harness.start({ cutIntervalMs: 100_000, commitIntervalMs: 100_000 });
   const stream = openStream(client, { logId: 'a', epoch: 1 });

@@ -70,7 +70,7 @@ export async function listHotFiles(
       // If a stream has ended in the meantime, its rows are gone.
       moved.add(logId);
       if (!reasons.has(logId)) reasons.set(logId, 'its stream has ended');
-    } else if (request.batches && !reasons.has(logId) && isReopening(tables, logId, received.get(logId)!)) {
+    } else if (!reasons.has(logId) && isReopening(tables, logId, received.get(logId)!, request)) {
       moved.add(logId);
       reasons.set(logId, 'its table is being opened again');
     }
@@ -159,12 +159,19 @@ async function awaitReadable(
   }
 }
 
-/** Whether a signal's table was dropped a moment ago, and it isn't known yet which rows of the WAL belonged to it. */
-const isReopening = (tables: readonly TableWriter[], logId: string, lsn: number): boolean =>
-  tables.some(
-    ({ parts, state }) =>
-      state.signal && parts.some((part) => part.log.logId === logId && part.state === 'opening' && part.holds(lsn)),
+/**
+ * Whether a signal's table was dropped a moment ago, so that rows of the WAL can't be listed. It isn't known yet which
+ * of them belonged to the table, or it wasn't when they should have been cut.
+ */
+function isReopening(tables: readonly TableWriter[], logId: string, lsn: number, request: HotFilesRequest): boolean {
+  const isUnlisted = (part: LogTable) =>
+    request.batches
+      ? part.state === 'opening' && part.holds(lsn)
+      : part.firstWaiting !== undefined && part.firstWaiting.firstLsn <= lsn && part.mayHold(request);
+  return tables.some(
+    ({ parts, state }) => state.signal && parts.some((part) => part.log.logId === logId && isUnlisted(part)),
   );
+}
 
 const overlaps = (range: TimeRange, wanted: TimeRange): boolean =>
   (wanted.minTime === undefined || range.maxTime === undefined || range.maxTime >= wanted.minTime) &&

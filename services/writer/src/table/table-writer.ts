@@ -199,8 +199,9 @@ export class TableWriter {
     }
   }
 
+  /** Several callers may notice the same drop. A second attempt would discard the rows that follow the dropped ones. */
   #reopen(part: LogTable): void {
-    part.opened = this.#open(part);
+    if (part.state !== 'opening') part.opened = this.#open(part);
   }
 
   /**
