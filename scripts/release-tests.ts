@@ -6,6 +6,7 @@ import { readArguments } from './arguments.ts';
 
 /** The commands of each part, as arguments of `npm run`. */
 const parts: Readonly<Record<string, readonly string[]>> = {
+  long: ['test:long'],
   interop: ['test:interop -- --slow'],
   simulate: ['simulate -- --seed 1 --histories 100'],
   model: ['model -- --rounds 1 --readers --seed 1480091834'],
