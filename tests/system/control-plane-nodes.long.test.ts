@@ -6,10 +6,11 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { connectFlight } from '@signaldb/flight';
 import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
+import { programOf } from './programs.ts';
 import { shopTrace } from './shop-trace.ts';
-import { until } from './until.ts';
+import { firstAnswer, until } from './until.ts';
 
-const flowctlProgram = join(import.meta.dirname, '..', '..', 'services', 'flowctl', 'src', 'main.ts');
+const flowctlProgram = programOf('flowctl');
 const names: readonly ProcessName[] = ['flowctl', 'flowctl-2', 'flowctl-3'];
 
 /**
@@ -48,7 +49,6 @@ describe('a control plane on three nodes', () => {
         return running.filter((_, i) => /^signaldb_flowctl_leader(\{.*\})? 1$/m.test(texts[i]!));
       },
       ({ length }) => length === 1,
-      20_000,
     );
     return found[0]!;
   }
@@ -61,8 +61,7 @@ describe('a control plane on three nodes', () => {
 
   /** SQL answers only if nothing is missing, and needs the control plane to know that. */
   async function expectAll(): Promise<void> {
-    const ask = () => user.sql('SELECT trace_id, count(*) AS spans FROM traces GROUP BY 1').catch(() => []);
-    const rows = await until(ask, ({ length }) => length > 0, 20_000);
+    const rows = await firstAnswer(() => user.sql('SELECT trace_id, count(*) AS spans FROM traces GROUP BY 1'));
     expect(rows.map(({ trace_id: id, spans }) => `${id} ${spans}`).sort()).toEqual(
       [...acknowledged].map((id) => `${id} 3`).sort(),
     );
@@ -118,7 +117,6 @@ it('turns one node into three, and goes back to one from what a single node has'
       const rows = await until(
         () => user.sql('SELECT DISTINCT trace_id FROM traces').catch(() => []),
         ({ length }) => length > 0,
-        20_000,
       );
       expect(rows.map(({ trace_id: id }) => id).sort()).toEqual([...acknowledged].sort());
       await check(cluster, user);

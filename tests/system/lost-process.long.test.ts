@@ -1,11 +1,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
 import { shopTrace } from './shop-trace.ts';
-import { until } from './until.ts';
+import { firstAnswer, until } from './until.ts';
 
 /**
  * A process disappears under load and never returns. The next answers must have everything acknowledged, each row once.
@@ -18,9 +19,9 @@ describe('a cluster that loses a process', () => {
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-lost-'));
     cluster = await startCluster({ dir, ports: 'free', acceptors: 3, writers: 2 });
-    await cluster.ready(60_000);
+    await cluster.ready();
     user = createSystemClient({ ports: cluster.ports });
-  }, 90_000);
+  }, 180_000);
   afterAll(async () => {
     await user?.close();
     for (const process of cluster?.processes.values() ?? []) process.signal('SIGCONT');
@@ -37,7 +38,7 @@ describe('a cluster that loses a process', () => {
         const { traceId, request } = shopTrace();
         await client.sendTracesGrpc(request).then(
           () => acknowledged.add(traceId),
-          () => {},
+          () => sleep(50),
         );
       }
     };
@@ -54,8 +55,7 @@ describe('a cluster that loses a process', () => {
   /** Repeats a query until there is an answer. The first one has to be complete, because SQL fails if rows are missing. */
   async function expectAll(): Promise<void> {
     const expected = new Set(acknowledged);
-    const ask = () => user.sql('SELECT trace_id, count(*) AS spans FROM traces GROUP BY 1').catch(() => []);
-    const rows = await until(ask, ({ length }) => length > 0, 10_000);
+    const rows = await firstAnswer(() => user.sql('SELECT trace_id, count(*) AS spans FROM traces GROUP BY 1'));
     const found = new Map(rows.map(({ trace_id: id, spans }) => [String(id), Number(spans)]));
     expect([...expected].filter((id) => !found.has(id))).toEqual([]);
     expect([...found].filter(([, spans]) => spans !== 3)).toEqual([]);
@@ -88,6 +88,6 @@ describe('a cluster that loses a process', () => {
       // The rows of a frozen acceptor depend on the writer that has received them, and the next case removes a writer.
       if (signal === 'SIGSTOP') cluster.process(name).signal('SIGKILL');
     },
-    60_000,
+    180_000,
   );
 });

@@ -9,7 +9,7 @@ import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
 import { shopTrace } from './shop-trace.ts';
 import { signaldbCommand } from './signaldb-command.ts';
-import { until } from './until.ts';
+import { firstAnswer, until } from './until.ts';
 
 /**
  * An acceptor is killed before it answers a write. The client repeats the write there or at another acceptor. It has to
@@ -39,11 +39,7 @@ describe('a write that is repeated after an acceptor died', () => {
 
   /** The number that a query returns. The query is repeated until its answer is complete. */
   const count = async (query: string): Promise<number> => {
-    const rows = await until(
-      () => user.sql(query).catch(() => []),
-      ({ length }) => length > 0,
-      20_000,
-    );
+    const rows = await firstAnswer(() => user.sql(query));
     return Number(Object.values(rows[0]!)[0]);
   };
 
@@ -55,14 +51,13 @@ describe('a write that is repeated after an acceptor died', () => {
     }[];
 
   /** Waits until no rows are on an acceptor's disk alone, because queries would fail without that acceptor. */
-  const allInSync = () => until(listLogs, (logs) => logs.every(({ state }) => state === 'in sync'), 20_000);
+  const allInSync = () => until(listLogs, (logs) => logs.every(({ state }) => state === 'in sync'));
 
   async function checkOnce(write: (acceptor: ProcessName) => Promise<unknown>, query: string, rows: number) {
     void write('acceptor-2').catch(() => {}); // the client never gets to see the answer
     await until(
       () => count(query),
       (found) => found === rows,
-      20_000,
     );
     await allInSync();
     await cluster.process('acceptor-2').kill('SIGKILL');

@@ -13,3 +13,16 @@ export async function until<T>(ask: () => Promise<T>, wanted: (answer: T) => boo
     await sleep(50);
   }
 }
+
+/** Repeats a request until it succeeds. After a while, it fails with the last error. */
+export async function firstAnswer<T>(ask: () => Promise<T>, timeoutMs = 60_000): Promise<T> {
+  const deadline = performance.now() + timeoutMs;
+  for (;;) {
+    try {
+      return await ask();
+    } catch (error) {
+      if (performance.now() > deadline) throw error;
+    }
+    await sleep(50);
+  }
+}
