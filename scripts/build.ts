@@ -1,6 +1,8 @@
 // Compiles one service to JavaScript: `node scripts/build.ts <service> <folder>`. SignalDB's own packages become one
 // file. Packages from npm stay separate, because native libraries and WebAssembly can't be bundled.
 // A service with the router also gets the console's files.
+// Instead of a service, `tests` compiles all of them together with most packages from npm. Such programs start in a
+// third of the time, and tests/system/programs.ts uses them.
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -9,14 +11,21 @@ import { buildConsole } from '../packages/console/src/web-build/build.ts';
 const root = join(import.meta.dirname, '..');
 const services = readdirSync(join(root, 'services'));
 const [service = '', target] = process.argv.slice(2);
-if (!services.includes(service) || !target) {
-  console.error(`usage: node scripts/build.ts SERVICE FOLDER, with SERVICE one of ${services.join(', ')}`);
+const isForTests = service === 'tests';
+if (!(isForTests || services.includes(service)) || !target) {
+  console.error(`usage: node scripts/build.ts SERVICE FOLDER, with SERVICE one of ${services.join(', ')}, or tests`);
   process.exit(2);
 }
 
+const mainOf = (name: string): string => join(root, 'services', name, 'src', 'main.ts');
+const staysOutside = isForTests ? /^(?:@duckdb\/|@aws-sdk\/|@kubernetes\/|koffi|esbuild)/ : /^(?!@signaldb\/)[^./]/;
+/** What packages in CommonJS expect of their module. */
+const commonJs = `import { createRequire as requireFor } from 'node:module';
+const require = requireFor(import.meta.url), __dirname = import.meta.dirname;`;
+
 await build({
   entryPoints: {
-    main: join(root, 'services', service, 'src', 'main.ts'),
+    ...(isForTests ? Object.fromEntries(services.map((name) => [name, mainOf(name)])) : { main: mainOf(service) }),
     'encode-worker': join(root, 'packages', 'side-files', 'src', 'encode-worker.ts'),
     'job-worker': join(root, 'packages', 'side-files', 'src', 'job-worker.ts'),
     'sql-process': join(root, 'packages', 'sql-sandbox', 'src', 'sql-process.ts'),
@@ -28,7 +37,8 @@ await build({
   platform: 'node',
   target: 'node24',
   format: 'esm',
-  sourcemap: true,
+  sourcemap: !isForTests,
+  ...(isForTests && { banner: { js: commonJs } }),
   // The generated code has two values of one enum with the same name, like the definition.
   logOverride: { 'duplicate-case': 'silent' },
   plugins: [
@@ -36,13 +46,13 @@ await build({
       name: 'keep npm packages outside',
       setup: (b) =>
         b.onResolve({ filter: /^[^./]/ }, ({ path }) =>
-          path.startsWith('@signaldb/') ? undefined : { path, external: true },
+          staysOutside.test(path) ? { path, external: true } : undefined,
         ),
     },
   ],
 });
 
-if (service === 'router' || service === 'signaldb') {
+if (isForTests || service === 'router' || service === 'signaldb') {
   mkdirSync(join(target, 'console'), { recursive: true });
   for (const [name, bytes] of await buildConsole()) writeFileSync(join(target, 'console', name), bytes);
 }

@@ -14,6 +14,7 @@ import {
   type ServiceName,
   serviceNames,
 } from './ports.ts';
+import { programOf } from './programs.ts';
 import { portFlags, serviceFlags } from './service-flags.ts';
 import { ServiceProcess } from './service-process.ts';
 
@@ -115,9 +116,6 @@ export interface Cluster {
   stop(signal?: NodeJS.Signals): Promise<void>;
 }
 
-const root = join(import.meta.dirname, '..', '..');
-const program = (name: string) => join(root, 'services', name, 'src', 'main.ts');
-
 /** Starts SignalDB as processes. Resolves when they run. Call `ready` to wait until they can be used. */
 export async function startCluster(options: StartClusterOptions): Promise<Cluster> {
   const { dir, processes: mode = 'five', without = [], flags = {}, network, onLine } = options;
@@ -152,7 +150,7 @@ export async function startCluster(options: StartClusterOptions): Promise<Cluste
     const process = new ServiceProcess({
       name,
       commandFlags: serverFlags,
-      program: program(service),
+      program: programOf(service),
       args: [...common, ...args, ...(flags[service] ?? []), ...((name !== service && flags[name]) || [])],
       cwd: dir,
       env: { SIGNALDB_CALLER_DIR: dir, ...options.environment?.(name, dataDirOf(name)) },

@@ -7,6 +7,7 @@ import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, startCluster } from './cluster.ts';
+import { programOf } from './programs.ts';
 import { type ShopTrace, shopTrace } from './shop-trace.ts';
 
 let base: string;
@@ -97,7 +98,7 @@ describe('a data folder', () => {
     const output = await refusal(dir);
     expect(output).toContain(segment);
     const [, command = ''] = /with: signaldb (restore --data-dir \S+)/.exec(output) ?? [];
-    const program = join(import.meta.dirname, '..', '..', 'services', 'signaldb', 'src', 'main.ts');
+    const program = programOf('signaldb');
     const storeUrl = ['--store-url', first.cluster.store];
     const restored = spawnSync(process.execPath, [program, ...command.split(' '), ...storeUrl, '--apply']);
     expect([restored.status, String(restored.stderr)]).toEqual([0, '']);

@@ -1,13 +1,11 @@
 import { execFile } from 'node:child_process';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Cluster } from './cluster.ts';
-
-const program = join(import.meta.dirname, '..', '..', 'services', 'signaldb', 'src', 'main.ts');
+import { programOf } from './programs.ts';
 
 /** Runs a command of the program `signaldb` and returns its output. */
 export async function runSignaldb(...args: string[]): Promise<string> {
-  const { stdout } = await promisify(execFile)(process.execPath, [program, ...args]);
+  const { stdout } = await promisify(execFile)(process.execPath, [programOf('signaldb'), ...args]);
   return stdout;
 }
 

@@ -1,3 +1,4 @@
+import { flushCompileCache } from 'node:module';
 import type { z } from 'zod';
 import { browserGuardOf } from './browser-guard.ts';
 import { type Command, runCommand } from './commands.ts';
@@ -107,6 +108,8 @@ export async function runService<S extends ConfigSchema>(definition: ServiceDefi
     const fail = (error: unknown) => end(1, { err: error });
     await definition.start({ config, logger, metrics, readiness, memory, shutdown, opsPort: opsServer.port, fail });
     started();
+    // Node would do this only at the exit, which a process that is killed doesn't reach.
+    flushCompileCache();
     shutdown.add('readiness', { close: () => readiness.add('shutdown', () => 'shutting down') });
   } catch (error) {
     const settingOf = (port: number) => portSetting(definition.config, config, port);
