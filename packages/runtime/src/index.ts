@@ -17,7 +17,7 @@ export { nearest } from './config/nearest.ts';
 export { parseBoolean, parseList } from './config/source.ts';
 export { stopDelay } from './config/stop-delay.ts';
 export { type DataFolder, type OpenDataFolderOptions, openDataFolder } from './data-folder.ts';
-export { diskProblem } from './disk-space.ts';
+export { diskProblem, freeDiskBytes } from './disk-space.ts';
 export { editDistance } from './edit-distance.ts';
 export { type FileLock, lockFile } from './file-lock.ts';
 export { InputError } from './input/input-error.ts';

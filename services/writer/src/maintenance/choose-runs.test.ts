@@ -29,3 +29,15 @@ it.each<[string, boolean, DataFile[], number[][] | undefined]>([
   const runs = chooseRuns(files, { runsMin: 3, isQuiet: () => isQuiet });
   expect(runs?.map((run) => run.files.map((one) => one['record-count']))).toEqual(expected);
 });
+
+it.each([
+  [7200, [300, 200, 100]],
+  [7199, [200, 100]],
+  [1199, undefined],
+])('sorts what fits three times into half of %i free bytes', (freeBytes, expected) => {
+  const runs = chooseRuns(
+    [100, 200, 300].map((rows) => unsorted(rows)),
+    { runsMin: 3, isQuiet: () => true, freeBytes },
+  );
+  expect(runs?.map(({ rows }) => rows)).toEqual(expected);
+});

@@ -16,6 +16,8 @@ export interface RunPolicy {
   readonly runsMin: number;
   /** Whether few further rows are expected for the partition of a file. */
   readonly isQuiet: (file: DataFile) => boolean;
+  /** The free space on the writer's disk. Default: enough. */
+  readonly freeBytes?: number;
 }
 
 /** While a partition is written to, only runs whose sizes differ by less than this factor are merged. */
@@ -23,17 +25,22 @@ const sizeFactor = 8;
 /** In a quiet partition, a run is rewritten only for at least this share of further rows, unless it is small. */
 const lateShareMin = 1 / 16;
 const smallRowsMax = 250_000;
-/** How much is sorted at a time. The disk holds up to three copies of it meanwhile. */
+/** How much is sorted at a time. */
 const runsMax = 64;
 const bytesMax = 1 << 30;
+/** The disk holds up to three copies of the files during a sort. Half of the free space stays for ingest. */
+export const freeBytesPerSortedByte = 6;
 
 /** The runs of one partition, the largest first. Newer partitions come first, because more queries read them. */
-export function chooseRuns(files: readonly DataFile[], { runsMin, isQuiet }: RunPolicy): FileRun[] | undefined {
+export function chooseRuns(files: readonly DataFile[], policy: RunPolicy): FileRun[] | undefined {
+  const { runsMin, isQuiet, freeBytes = Infinity } = policy;
   const hourOf = ([file]: readonly DataFile[]) => Number(file!.partition[0]) || 0;
   for (const own of [...Map.groupBy(files, partitionKey).values()].sort((a, b) => hourOf(b) - hourOf(a))) {
     const runs = runsOf(own).sort((a, b) => a.rows - b.rows);
     const wanted = isQuiet(own[0]!) ? worthJoining(runs) : similarRuns(runs, runsMin);
-    const chosen = [wanted, wanted.filter(({ isSorted }) => !isSorted)].map(atOnce).find(isProgress);
+    const chosen = [wanted, wanted.filter(({ isSorted }) => !isSorted)]
+      .map((some) => atOnce(some, freeBytes))
+      .find(isProgress);
     if (chosen) return chosen.reverse();
   }
   return undefined;
@@ -66,10 +73,10 @@ function worthJoining(ascending: readonly FileRun[]): FileRun[] {
   return ascending.slice(0, count);
 }
 
-function atOnce(runs: readonly FileRun[]): FileRun[] {
+function atOnce(runs: readonly FileRun[], freeBytes: number): FileRun[] {
   let bytes = 0;
   return runs.slice(0, runsMax).filter(({ files }, i) => {
     for (const file of files) bytes += file['file-size-in-bytes'];
-    return i === 0 || bytes <= bytesMax;
+    return (i === 0 || bytes <= bytesMax) && bytes * freeBytesPerSortedByte <= freeBytes;
   });
 }

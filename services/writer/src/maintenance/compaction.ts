@@ -2,6 +2,7 @@
 // column names are rewritten, and missing side files are added.
 
 import { rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import type { Database } from '@signaldb/duckdb';
 import {
   currentSnapshot,
@@ -12,6 +13,7 @@ import {
   type TableMetadata,
   takesRows,
 } from '@signaldb/iceberg';
+import { freeDiskBytes } from '@signaldb/runtime';
 import { timeColumnOf, withSideFiles } from '@signaldb/tables';
 import { isOfFormerSpec } from '../columns/partitioning.ts';
 import { NotRewritableError } from '../files/foreign-files.ts';
@@ -21,7 +23,7 @@ import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { addSideFiles, type CheckedFiles } from './add-side-files.ts';
 import { besideFirst, chooseMisnamedFiles, chooseSmallFiles } from './choose-files.ts';
-import { chooseRuns, type RunPolicy } from './choose-runs.ts';
+import { chooseRuns, freeBytesPerSortedByte, type RunPolicy } from './choose-runs.ts';
 import { combineFiles, type LocalFile } from './combine-files.ts';
 import { compactKeys } from './compact-keys.ts';
 import { type FileWithDeletes, rewriteFiles } from './rewrite-files.ts';
@@ -136,9 +138,15 @@ async function sortSome(
   const isAtRest = notes.isByHand || isResting(context, table.state.metadata);
   for (;;) {
     const possible = files.filter((file) => !unsortable.has(file));
-    const runs = chooseRuns(possible, runPolicy(context, table, isAtRest));
+    const policy = runPolicy(context, table, isAtRest);
     notes.awaitsRest = !isAtRest && chooseRuns(possible, runPolicy(context, table, true)) !== undefined;
-    if (!runs) return false;
+    if (!chooseRuns(possible, policy)) return false;
+    const freeBytes = await freeDiskBytes(dirname(context.hotFiles.scratchPath()));
+    const runs = chooseRuns(possible, { ...policy, freeBytes });
+    if (!runs)
+      throw new Error(
+        `metrics can't be sorted by series: the writer's disk has ${freeBytes} bytes free, and a sort needs ${freeBytesPerSortedByte} times the size of its files; free some space or enlarge the disk`,
+      );
     try {
       await sortSeries(context, table, runs);
       return true;
