@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { recordBatchOf } from '@signaldb/flight';
 import { appendFiles, arrowToIcebergSchema, type NewDataFile, planFiles, serializeValue } from '@signaldb/iceberg';
 import { createEncoder } from '@signaldb/parquet';
+import { sortedFileName } from '@signaldb/tables';
 import { Field, Int64, type RecordBatch, Schema, TimestampMicrosecond, vectorFromArray } from 'apache-arrow';
 import { openStream, type ScriptedStream, spansOf, timeOfSpans } from '../testing/acceptor.ts';
 import { type Harness, openHarness, type StartedWriter } from '../testing/harness.ts';
@@ -185,6 +186,30 @@ describe('a table of users', () => {
     expect(left.map((file) => [file['file-path'], file['first-row-id']])).toEqual(
       files.slice(1).map((file, i) => [file['file-path'], i + 1]),
     );
+  });
+
+  it('loses the files of a sorted run together when it is too large', async () => {
+    const { writer } = await harness.start({ ...still, retention: 'default/events=250B' });
+    await makeTable({ 'signaldb.retention-column': 'at' });
+    const { catalog, store } = harness;
+    const run = (part: number) => sortedFileName('1'.repeat(36), part);
+    const files = [run(0), 'old.parquet', run(1), 'new.parquet'].map((name, i): NewDataFile => {
+      const bounds = new Map([[1, serializeValue('timestamp', BigInt(Math.floor(now()) + (i - 4) * hourMs) * 1000n)]]);
+      return {
+        'file-path': store.uri(`default/events/data/${name}`),
+        'file-size-in-bytes': 100,
+        'record-count': 1,
+        partition: [],
+        'null-value-counts': new Map([[1, 0]]),
+        'lower-bounds': bounds,
+        'upper-bounds': bounds,
+      };
+    });
+    await appendFiles({ catalog, store, ns: 'default', table: 'events', files });
+    await writer.maintain();
+    const { metadata } = await catalog.loadTable('default', 'events');
+    const left = (await planFiles({ metadata, store })).files.map(({ file }) => file['file-path']);
+    expect(left).toEqual([files[3]!['file-path']]);
   });
 
   it.each([

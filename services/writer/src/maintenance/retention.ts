@@ -1,7 +1,7 @@
 // Removes rows that are older than a table may keep, or that take too much space.
 import { currentSnapshot, type DataFile, type PlannedFile, planFiles, removeFiles } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { type RetentionLimits, retentionProperty, type TimeColumn, timeColumnOf } from '@signaldb/tables';
+import { type RetentionLimits, retentionProperty, sortedRunOf, type TimeColumn, timeColumnOf } from '@signaldb/tables';
 import { limitsOf, parseRetentionRules } from '../retention-rules.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
@@ -74,10 +74,15 @@ export async function findExpired(
     let excess = left.reduce((sum, { file }) => sum + file['file-size-in-bytes'], 0) - bytesMax;
     const removed: DataFile[] = [];
     if (excess <= 0) return removed;
-    for (const { file } of (await times.of(left)).sort((a, b) => a.endMs - b.endMs || a.sequence - b.sequence)) {
+    const newestFirst = (await times.of(left)).sort((a, b) => a.endMs - b.endMs || a.sequence - b.sequence).reverse();
+    // Each file of a sorted run has other series. Removing only some would give wrong sums for the run's time.
+    const runs = Map.groupBy(newestFirst, ({ file }) => sortedRunOf(file['file-path'])?.uuid ?? file);
+    for (const run of [...runs.values()].reverse()) {
       if (excess <= 0) break;
-      removed.push(file);
-      excess -= file['file-size-in-bytes'];
+      for (const { file } of run) {
+        removed.push(file);
+        excess -= file['file-size-in-bytes'];
+      }
     }
     return removed;
   }
