@@ -89,14 +89,24 @@ async function describe(
   ticket: TicketOf<'metric_metadata'>,
   run: QueryRun,
 ): Promise<RecordBatch[]> {
-  const times = { startMs: -Infinity, endMs: Infinity };
-  const all = await useMetrics(context, { tenant: ticket.tenant, times }, run, (store, { tables }) => {
-    const ends = [...tables.values()].flatMap(({ files }) =>
-      files.map(({ times }) => Number((times.max ?? 0n) / nsPerMs)),
+  const nowMs = Date.now();
+  /** Lists the files from `startMs` on. Returns nothing if older files may have metadata too. */
+  const since = (startMs: number) =>
+    useMetrics(
+      context,
+      { tenant: ticket.tenant, times: { startMs, endMs: Infinity } },
+      run,
+      async (store, { tables }) => {
+        const ends = [...tables.values()].flatMap(({ files }) =>
+          files.map(({ times }) => Number((times.max ?? 0n) / nsPerMs)),
+        );
+        const newestMs = ends.reduce((newest, endMs) => Math.max(newest, endMs), -Infinity);
+        const fromMs = Math.min(newestMs, nowMs) - metadataMs;
+        return fromMs < startMs ? undefined : listMetadata(store, { startMs: fromMs, endMs: Infinity });
+      },
     );
-    const newestMs = ends.reduce((newest, endMs) => Math.max(newest, endMs), -Infinity);
-    return listMetadata(store, { ...times, startMs: Math.min(newestMs, Date.now()) - metadataMs });
-  });
+  // Only a tenant without recent points needs the list of all its files.
+  const all = (await since(nowMs - 2 * metadataMs)) ?? (await since(-Infinity))!;
   const wanted = all.filter(({ name }) => !ticket.metric || name === ticket.metric);
   const families = [...Map.groupBy(wanted, ({ name }) => name).values()];
   return inBatches(metricMetadataRows, cut(families, ticket.limit, run).flat());
