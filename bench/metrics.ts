@@ -4,6 +4,7 @@ import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { remoteWriteHeaders } from '@signaldb/otlp-rows/testing/remote-write';
 import { type Database, peerNames, startPeer, startSignaldb } from './metrics/databases.ts';
 import { type Question, questionsOf, summaryOf } from './metrics/questions.ts';
 import { pointsPerPod, type ScrapeOptions, scrapes, seriesPerPod } from './metrics/scrapes.ts';
@@ -26,6 +27,7 @@ export async function main(args: string[]): Promise<void> {
       interval: { type: 'string', default: '15' },
       churn: { type: 'string', default: '0' },
       rounds: { type: 'string', default: '300' },
+      'remote-write': { type: 'boolean', default: false },
       memory: { type: 'string' },
       prometheus: { type: 'string' },
       'victoria-metrics': { type: 'string' },
@@ -34,7 +36,7 @@ export async function main(args: string[]): Promise<void> {
   const [pods, steps, intervalMs] = [Number(values.pods), Number(values.steps), 1000 * Number(values.interval)];
   // The samples are in hours that have passed, so that all of them are compacted.
   const startMs = (Math.floor((Date.now() - steps * intervalMs) / hourMs) - 2) * hourMs;
-  const load = { pods, steps, intervalMs, startMs, churn: Number(values.churn) };
+  const load = { pods, steps, intervalMs, startMs, churn: Number(values.churn), isRemoteWrite: values['remote-write'] };
   const starts = [() => startSignaldb(values.memory)];
   for (const name of peerNames) {
     if (values[name] === undefined) continue;
@@ -79,9 +81,12 @@ async function run(
     const samples = load.pods * load.steps * seriesPerPod;
     console.error(`writing to ${name} …`);
     const idle = cpuOf(pid).total;
+    const [url, headers] = load.isRemoteWrite
+      ? [database.remoteWriteUrl, remoteWriteHeaders[1]]
+      : [database.otlpUrl, { 'content-type': 'application/x-protobuf' }];
     for (const requests of scrapes(load))
-      await Promise.all(Array.from({ length: requestsAtOnce }, () => sendEach(database.otlpUrl, requests)));
-    await database.flush(load.pods * load.steps * pointsPerPod);
+      await Promise.all(Array.from({ length: requestsAtOnce }, () => sendEach(url, headers, requests)));
+    await database.flush(load.isRemoteWrite ? samples : load.pods * load.steps * pointsPerPod);
     const writing = cpuOf(pid).total - idle;
     const writingBytes = peakMemoryOf(pid);
     database = await database.restart();
@@ -107,9 +112,8 @@ async function run(
 }
 
 /** Takes requests from the list and sends them, until none is left. A busy database gets a request again. */
-async function sendEach(url: string, requests: Uint8Array[]): Promise<void> {
+async function sendEach(url: string, headers: Record<string, string>, requests: Uint8Array[]): Promise<void> {
   for (let body = requests.pop(); body; body = requests.pop()) {
-    const headers = { 'content-type': 'application/x-protobuf' };
     const response = await fetch(url, { method: 'POST', headers, body: body as Uint8Array<ArrayBuffer> });
     const text = await response.text();
     if (response.ok) continue;

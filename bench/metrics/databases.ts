@@ -1,4 +1,4 @@
-// The databases of metrics that the benchmark measures. Each takes OTLP over HTTP and has Prometheus' API.
+// The databases of metrics that the benchmark measures. Each takes OTLP over HTTP and remote write, and has Prometheus' API.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
@@ -14,6 +14,7 @@ export interface Database {
   readonly name: string;
   readonly pid: number;
   readonly otlpUrl: string;
+  readonly remoteWriteUrl: string;
   /** The URL in front of `/api/v1`. */
   readonly apiUrl: string;
   /** Waits until the acknowledged samples are in its files or in its log, and can be queried. */
@@ -36,6 +37,8 @@ async function dataFiles({ dir, catalogUrl }: System): Promise<string[]> {
   const paths: string[] = [];
   for (const table of tables) {
     const response = await fetch(`${catalogUrl}/v1/namespaces/default/tables/${table}`);
+    // Remote write 1.0 fills only one table.
+    if (response.status === 404) continue;
     const { metadata } = (await response.json()) as { metadata: TableMetadata };
     for (const { file } of (await planFiles({ metadata, store })).files)
       paths.push(join(dir, 'warehouse', store.keyOf(file['file-path'])));
@@ -54,6 +57,7 @@ export async function startSignaldb(memoryBytesMax: string | undefined): Promise
     name: 'SignalDB',
     pid: system.pid,
     otlpUrl: `${system.otlpHttpUrl}/v1/metrics`,
+    remoteWriteUrl: `${system.otlpHttpUrl}/api/v1/write`,
     apiUrl: `${system.tempoUrl}/prometheus`,
     async flush(points) {
       const rows = async () =>
@@ -110,7 +114,8 @@ const peers = {
     async args(dir, address) {
       await writeFile(join(dir, 'config.yaml'), JSON.stringify({ otlp: { promote_all_resource_attributes: true } }));
       const paths = [`--config.file=${join(dir, 'config.yaml')}`, `--storage.tsdb.path=${join(dir, 'data')}`];
-      return [...paths, `--web.listen-address=${address}`, '--web.enable-otlp-receiver', '--web.enable-admin-api'];
+      const receivers = ['--web.enable-otlp-receiver', '--web.enable-remote-write-receiver'];
+      return [...paths, ...receivers, `--web.listen-address=${address}`, '--web.enable-admin-api'];
     },
     otlpPath: '/api/v1/otlp/v1/metrics',
     flush: async () => {},
@@ -168,6 +173,7 @@ export async function startPeer(name: PeerName, program: string, folder?: string
     name: peer.name,
     pid: child.pid!,
     otlpUrl: apiUrl + peer.otlpPath,
+    remoteWriteUrl: `${apiUrl}/api/v1/write`,
     apiUrl,
     flush: async () => void (await peer.flush(apiUrl)),
     compact: () => peer.compact(apiUrl, dir),

@@ -1,6 +1,7 @@
-// The metrics of a fleet of pods, as OTLP requests. Each pod has 200 series: 24 counters of requests, 4 histograms of 15
-// buckets with their counts and sums, 48 other counters and 60 gauges. The same options give the same bytes.
+// The metrics of a fleet of pods, as requests of OTLP or remote write. Each pod has 200 series: 24 counters of requests,
+// 4 histograms of 15 buckets with their counts and sums, 48 other counters and 60 gauges. The same options give the same bytes.
 import { WireWriter } from '@signaldb/otlp';
+import { snappy } from '@signaldb/otlp-rows/testing/remote-write';
 import { createRandom, type Random } from '../shop/random.ts';
 
 export interface ScrapeOptions {
@@ -11,6 +12,8 @@ export interface ScrapeOptions {
   readonly intervalMs: number;
   /** The share of the pods that is replaced in an hour. */
   readonly churn: number;
+  /** Whether the requests are remote write 1.0, with the names and labels that the series of OTLP get. */
+  readonly isRemoteWrite: boolean;
 }
 
 export const seriesPerPod = 200;
@@ -44,10 +47,35 @@ function attributesOf(field: number, texts: readonly string[]): Uint8Array {
   return writer.finish();
 }
 
+const byName = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]) => (a < b ? -1 : 1);
+
+/** Attributes as sorted labels of remote write, each with its name and its encoded field. */
+function labelsOf(texts: readonly string[]): [name: string, field: Uint8Array][] {
+  return Array.from({ length: texts.length / 2 }, (_, i): [string, Uint8Array] => {
+    const writer = new WireWriter(64);
+    const name = texts[2 * i]!.replaceAll('.', '_');
+    const label = writer.open(1);
+    writer.bytes(1, Buffer.from(name));
+    writer.bytes(2, Buffer.from(texts[2 * i + 1]!));
+    writer.close(label);
+    return [name, writer.finish()];
+  }).sort(byName);
+}
+
+/** The series of one point, in the order of their values. */
+function seriesOf(kind: Family['kind'], name: string, unit: string): string[][] {
+  const base = name.replaceAll('.', '_') + ({ s: '_seconds', By: '_bytes' }[unit] ?? '');
+  if (kind !== 'histogram') return [['__name__', kind === 'counter' ? `${base}_total` : base]];
+  const buckets = [...bounds, '+Inf'].map((bound) => ['__name__', `${base}_bucket`, 'le', String(bound)]);
+  return [...buckets, ['__name__', `${base}_count`], ['__name__', `${base}_sum`]];
+}
+
 interface Family {
   readonly kind: 'counter' | 'gauge' | 'histogram';
   readonly head: Uint8Array;
   readonly attributes: readonly Uint8Array[];
+  /** The labels of each series, without those of the pod. */
+  readonly labels: readonly ReturnType<typeof labelsOf>[];
 }
 
 function familyOf(kind: Family['kind'], name: string, unit: string, attributes: readonly string[][]): Family {
@@ -57,6 +85,7 @@ function familyOf(kind: Family['kind'], name: string, unit: string, attributes: 
     kind,
     head: writer.finish(),
     attributes: attributes.map((texts) => attributesOf(kind === 'histogram' ? 9 : 7, texts)),
+    labels: attributes.flatMap((texts) => seriesOf(kind, name, unit).map((own) => labelsOf([...own, ...texts]))),
   };
 }
 
@@ -74,6 +103,7 @@ export const podName = (pod: number, generation = 0): string =>
 class Pod {
   readonly generation: number;
   readonly #resource: Uint8Array;
+  readonly #labels: ReturnType<typeof labelsOf>;
   readonly #startMs: number;
   readonly #values = new Float64Array(seriesPerPod);
 
@@ -81,13 +111,53 @@ class Pod {
     const name = podName(pod, generation);
     this.generation = generation;
     this.#startMs = startMs;
-    this.#resource = attributesOf(1, [
-      ...['service.name', `service-${Math.floor(pod / podsPerService)}`, 'service.instance.id', name],
+    const service = `service-${Math.floor(pod / podsPerService)}`;
+    const attributes = [
+      ...['service.name', service, 'service.instance.id', name],
       ...['k8s.pod.name', name, 'k8s.namespace.name', 'shop', 'k8s.node.name', `node-${pod % 31}`],
-    ]);
+    ];
+    this.#resource = attributesOf(1, attributes);
+    this.#labels = labelsOf([...attributes, 'job', service, 'instance', name]);
   }
 
-  write(writer: WireWriter, timeMs: number, random: Random): void {
+  /** Gives all series their next values. */
+  advance(random: Random): void {
+    let at = 0;
+    for (const { kind, attributes } of families)
+      for (let left = attributes.length; left > 0; left--) {
+        if (kind === 'histogram') this.#observe(at, random);
+        else this.#change(kind, at, random);
+        at += kind === 'histogram' ? bounds.length + 3 : 1;
+      }
+  }
+
+  /** Writes a `TimeSeries` of remote write for each series. */
+  writeSeries(writer: WireWriter, timeMs: number): void {
+    let at = 0;
+    let below = 0;
+    for (const { kind, labels } of families)
+      for (const [i, own] of labels.entries()) {
+        const series = writer.open(1);
+        let next = 0;
+        for (const [name, field] of this.#labels) {
+          while (next < own.length && own[next]![0] < name) writer.raw(own[next++]![1]);
+          writer.raw(field);
+        }
+        while (next < own.length) writer.raw(own[next++]![1]);
+        const bucket = kind === 'histogram' ? i % (bounds.length + 3) : 0;
+        // Buckets are cumulative.
+        below = this.#values[at++]! + (bucket > 0 && bucket <= bounds.length ? below : 0);
+        const sample = writer.open(2);
+        writeDouble(writer, 1, below);
+        writer.tag(2, 0);
+        writer.varint64(timeMs | 0, Math.floor(timeMs / 2 ** 32));
+        writer.close(sample);
+        writer.close(series);
+      }
+  }
+
+  /** Writes `ResourceMetrics` of OTLP. */
+  writeResource(writer: WireWriter, timeMs: number): void {
     const request = writer.open(1);
     writer.bytes(1, this.#resource);
     const scope = writer.open(2);
@@ -101,8 +171,8 @@ class Pod {
         writer.raw(own);
         if (kind !== 'gauge') writeTime(writer, 2, this.#startMs);
         writeTime(writer, 3, timeMs);
-        if (kind === 'histogram') this.#writeHistogram(writer, at, random);
-        else writeDouble(writer, 4, this.#nextValue(kind, at, random));
+        if (kind === 'histogram') this.#writeHistogram(writer, at);
+        else writeDouble(writer, 4, this.#values[at]!);
         at += kind === 'histogram' ? bounds.length + 3 : 1;
         writer.close(point);
       }
@@ -116,14 +186,13 @@ class Pod {
   }
 
   /** A third of the series change in every interval, a third seldom, and a third almost never. */
-  #nextValue(kind: 'counter' | 'gauge', at: number, random: Random): number {
+  #change(kind: 'counter' | 'gauge', at: number, random: Random): void {
     const values = this.#values;
     if (random.chance([1, 0.2, 0.01][at % 3]!))
       values[at] = Math.abs(values[at]! + (kind === 'counter' ? random.between(0, 60) : random.between(-50, 50)));
-    return values[at]!;
   }
 
-  #writeHistogram(writer: WireWriter, at: number, random: Random): void {
+  #observe(at: number, random: Random): void {
     const values = this.#values;
     const [count, sum] = [at + bounds.length + 1, at + bounds.length + 2];
     for (let left = random.between(0, 20); left > 0; left--) {
@@ -133,6 +202,11 @@ class Pod {
       values[count]!++;
       values[sum]! += seconds;
     }
+  }
+
+  #writeHistogram(writer: WireWriter, at: number): void {
+    const values = this.#values;
+    const [count, sum] = [at + bounds.length + 1, at + bounds.length + 2];
     writer.tag(4, 1);
     writer.fixed64(values[count]!, 0);
     writeDouble(writer, 5, values[sum]!);
@@ -160,7 +234,8 @@ function writeDouble(writer: WireWriter, field: number, value: number): void {
 }
 
 /** Yields the requests of each step. They may be sent together. Each pod reports at its own offset within the interval. */
-export function* scrapes({ pods, steps, startMs, intervalMs, churn }: ScrapeOptions): Generator<Uint8Array[]> {
+export function* scrapes(options: ScrapeOptions): Generator<Uint8Array[]> {
+  const { pods, steps, startMs, intervalMs, churn, isRemoteWrite } = options;
   const random = createRandom(26);
   const fleet: Pod[] = [];
   const writer = new WireWriter();
@@ -171,9 +246,11 @@ export function* scrapes({ pods, steps, startMs, intervalMs, churn }: ScrapeOpti
       const timeMs = startMs + step * intervalMs + ((pod * 7919) % intervalMs);
       const generation = Math.floor(replacedShare + ((pod * 0.618) % 1));
       if (fleet[pod]?.generation !== generation) fleet[pod] = new Pod(pod, generation, timeMs - intervalMs);
-      fleet[pod]!.write(writer, timeMs, random);
+      fleet[pod]!.advance(random);
+      if (isRemoteWrite) fleet[pod]!.writeSeries(writer, timeMs);
+      else fleet[pod]!.writeResource(writer, timeMs);
       if ((pod + 1) % podsPerRequest > 0 && pod + 1 < pods) continue;
-      requests.push(writer.finish());
+      requests.push(isRemoteWrite ? snappy.compress(writer.written) : writer.finish());
       writer.clear();
     }
     yield requests;
