@@ -28,8 +28,6 @@ function differenceOfSeries(ours: ResultSeries | undefined, theirs: ResultSeries
 /** The kinds of annotations. Names and positions depend on which series came first. */
 const kindsOf = (annotations: readonly string[]): string =>
   [...new Set(annotations.map((text) => text.replace(/( for metric name|, from buckets| \(\d+:\d+\)).*/s, '')))]
-    // Prometheus knows of counter resets from the chunks of its storage.
-    .filter((kind) => !kind.includes('conflicting counter resets'))
     .sort()
     .join('; ');
 

@@ -2,9 +2,8 @@
 // a last digit into another answer, such as `==`, `floor` or `resets`, only gets operands that both compute exactly.
 import type { Random } from './random-series.ts';
 
-const floats = ['requests_total', 'errors_total', 'temperature', 'queue.length', 'special', 'mixed'];
-const histograms = ['latency', 'sizes', 'waiting', 'mixed'];
-const onlyFloats = floats.filter((name) => !histograms.includes(name));
+export const floats = ['requests_total', 'errors_total', 'temperature', 'queue.length', 'special', 'mixed'];
+export const histograms = ['latency', 'sizes', 'waiting', 'mixed'];
 const matchers = [
   'job="api"',
   'job!="api"',
@@ -52,9 +51,7 @@ export class RandomQueries {
   #range(names: readonly string[], depth: number): string {
     const range = this.#word('30s 1m 2m 5m 17m 90 1m+30s');
     if (depth === 0 || this.#random.next() < 0.75) return `${this.selector(names)}[${range}]${this.#shift()}`;
-    // Prometheus moves the time of an `@` within a subquery that has an offset.
-    const operand = this.#exact(names, depth - 1).replace(/ @ (\d+|start\(\)|end\(\))/g, '');
-    return `(${operand})[${range}:${this.#oneOf('', '20s', '47s')}]${this.#shift()}`;
+    return `(${this.#exact(names, depth - 1)})[${range}:${this.#oneOf('', '20s', '47s')}]${this.#shift()}`;
   }
 
   #exact(names: readonly string[], depth: number): string {
@@ -67,9 +64,7 @@ export class RandomQueries {
       selector,
       () => `${this.#word('min max count group')} ${this.#random.pick(groupings)} (${inner()})`,
       () => `${this.#word('min max sum count first last present absent')}_over_time(${this.#range(names, depth - 1)})`,
-      () => `${this.#word('resets idelta')}(${this.#range(names, depth - 1)})`,
-      // For Prometheus, equal histograms differ if its storage has given them other empty buckets.
-      () => `changes(${this.#range(onlyFloats, depth - 1)})`,
+      () => `${this.#word('changes resets idelta')}(${this.#range(names, depth - 1)})`,
       () => `${this.#word('abs ceil floor round sgn absent -')}(${inner()})`,
       () => `sum ${this.#random.pick(groupings)} (${inner()})`,
       () => `(${inner()} ${this.#oneOf('+', '-', '*', '%', comparison)} ${this.#word('2 0.5 -3 1 0')})`,
@@ -77,7 +72,8 @@ export class RandomQueries {
       () => `(${inner()} - on (job) group_left max by (job) (${inner()}))`,
       () => `(count by (job) (${inner()}) ${comparison()} ignoring (instance, "k8s.zone") group_right () ${inner()})`,
       () => `clamp(${inner()}, ${this.#word('0 -5 100')}, 50)`,
-      () => `label_replace(${inner()}, "${this.#word('new job')}", "$2-$1", "job", "(.)(.*)")`,
+      () =>
+        `label_replace(${inner()}, "${this.#word('new job')}", "$2-$1", "${this.#word('job instance')}", "(.)(.*)")`,
       () => `label_join(${inner()}, "both", "/", "job", "k8s.zone")`,
       () => `${this.#word('hour minute day_of_week days_in_month floor')}(timestamp(${inner()}))`,
       () => `vector(scalar(${inner()}))`,
@@ -117,8 +113,7 @@ export class RandomQueries {
       () => `${this.#word('topk bottomk')} ${grouping} (2, ${this.#exact(['temperature'], 0)})`,
       () => `count_values ${grouping} ("value", ${this.#exact(floats, 1)})`,
       () => `${this.#word('deriv stddev_over_time stdvar_over_time')}(${range()})`,
-      // Prometheus finds no samples in a subquery with `@` here.
-      () => `predict_linear(${this.#range(floats, 0)}, 600)`,
+      () => `predict_linear(${range()}, 600)`,
       () => `quantile_over_time(${this.#quantile()}, ${range()})`,
       () => `${this.#word('sqrt ln log2 log10 exp atan tanh deg')}(${exact()})`,
       () => `${exact()} ${this.#word('/ ^ atan2')} ${this.#oneOf('2', '0', '-0.5', 'scalar(count({"special"}))')}`,

@@ -6,6 +6,7 @@ import type { SentSeries } from '@signaldb/otlp-rows/testing/remote-write';
 import { connectPrometheus, type PrometheusClient, prometheusClientOf } from '../../system/prometheus-client.ts';
 import { until } from '../../system/until.ts';
 import { differenceOf } from '../prometheus/compare-answers.ts';
+import { faultBehind, proveFaults } from '../prometheus/faults-of-prometheus.ts';
 import { RandomQueries } from '../prometheus/random-queries.ts';
 import { type Random, randomSeries } from '../prometheus/random-series.ts';
 import { askQuery, type QueryTimes } from '../prometheus/results.ts';
@@ -73,8 +74,11 @@ export async function run({ log }: SuiteContext): Promise<void> {
   const random = new RandomOtlp(seed);
   const startMs = Date.UTC(2025, 0, 31, 23, 10);
   const series = randomSeries(random, startMs, startMs + rounds * roundMs);
-  await withSignaldb(writerFlags, ({ ports }) =>
-    withPrometheus(process.env.PROMETHEUS_3!, {}, async (origin) => {
+  await withSignaldb(writerFlags, async ({ ports }) => {
+    await withPrometheus(process.env.PROMETHEUS_3!, {}, (origin) =>
+      proveFaults(prometheusClientOf(ports, 'faults'), connectPrometheus(origin, origin)),
+    );
+    await withPrometheus(process.env.PROMETHEUS_3!, {}, async (origin) => {
       const [ours, theirs] = [prometheusClientOf(ports), connectPrometheus(origin, origin)];
       match((await theirs.ask('status/buildinfo', {}, 'GET')).data.version, /^3\.|^$/);
       const catalog = createRestCatalogClient({ uri: `http://127.0.0.1:${ports.flowctlHttp}` });
@@ -82,7 +86,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
         (await catalog.loadTable('default', 'metrics_gauge')).metadata.snapshots.map(
           ({ summary }) => summary.operation,
         );
-      let [withSeries, differences] = [0, 0];
+      let [withSeries, differences, explained] = [0, 0, 0];
       for (let round = 0; round < rounds; round++) {
         const [fromMs, endMs] = [startMs + round * roundMs, startMs + (round + 1) * roundMs];
         if (round === rounds - 2) await until(operations, (all) => all.includes('replace'), 120_000);
@@ -95,14 +99,19 @@ export async function run({ log }: SuiteContext): Promise<void> {
           const [query, when] = [queries.query(), randomTimes(random, random.pick([startMs, fromMs]), endMs)];
           const [a, b] = await Promise.all([askQuery(ours, query, when), askQuery(theirs, query, when)]);
           const difference = differenceOf(a, b);
-          if (difference && differences++ < 50) log(`${query} at ${JSON.stringify(when)}: ${difference.slice(0, 700)}`);
+          const fault = difference && faultBehind({ query, when, ours: a, theirs: b });
+          if (fault) log(`${++explained}. fault of Prometheus (${fault}): ${query}`);
+          else if (difference && differences++ < 50)
+            log(`${query} at ${JSON.stringify(when)}: ${difference.slice(0, 700)}`);
           if (b.data?.result.length > 0) withSeries++;
         }
         await compareLists(ours, theirs, queries);
       }
-      log(`${rounds * queriesPerRound} queries, of which ${withSeries} have results and ${differences} differ`);
+      log(`${rounds * queriesPerRound} queries, of which ${withSeries} have results`);
+      log(`${explained} differ by a fault of Prometheus, and ${differences} otherwise`);
       ok(withSeries > (rounds * queriesPerRound) / 3, 'most queries have no result');
+      ok(explained <= 5 + (rounds * queriesPerRound) / 100, 'too many differences are put down to Prometheus');
       ok(differences === 0, `${differences} answers differ`);
-    }),
-  );
+    });
+  });
 }

@@ -1,0 +1,173 @@
+// The cases in which Prometheus 3.14 contradicts itself, so that its answer is no reference. Each has a proof: two queries
+// that mean the same, and get different answers from Prometheus. A proof fails when Prometheus has fixed its fault.
+import { ok, strictEqual } from 'node:assert/strict';
+import type { SentHistogram, SentSeries } from '@signaldb/otlp-rows/testing/remote-write';
+import { type Expression, parseQuery } from '@signaldb/promql';
+import type { ApiAnswer, PrometheusClient } from '../../system/prometheus-client.ts';
+import { differenceOf } from './compare-answers.ts';
+import { floats, histograms } from './random-queries.ts';
+import { askQuery, type QueryTimes } from './results.ts';
+
+/** A query with two different answers. */
+interface Disagreement {
+  readonly query: string;
+  readonly when: QueryTimes;
+  readonly ours: ApiAnswer;
+  readonly theirs: ApiAnswer;
+}
+
+/** A part of a query, with the time of its first step. */
+interface Part {
+  readonly node: Expression;
+  readonly startMs: number;
+  /** The parts within it, at any depth. */
+  readonly inner: readonly Part[];
+}
+
+interface Fault {
+  readonly name: string;
+  /** Whether a part of a query meets the conditions of the fault. */
+  isMet(part: Part, disagreement: Disagreement): boolean;
+  /** Pairs of queries that mean the same at `proofMs`. Prometheus answers the first one wrongly. */
+  readonly proofs: readonly (readonly [wrong: string, right: string])[];
+}
+
+/** Prometheus begins new chunks at every even hour. */
+const proofMs = Date.UTC(2025, 0, 31, 12);
+const at = (seconds: number): string => `@ ${proofMs / 1000 + seconds}`;
+
+const isCall = (node: Expression, ...names: string[]): node is Expression & { kind: 'call' } =>
+  node.kind === 'call' && names.includes(node.name);
+const hasAt = (node: Expression): boolean => 'at' in node && node.at !== undefined;
+const selects = ({ inner }: Part, names: readonly string[]): boolean =>
+  inner.some(
+    ({ node }) =>
+      'matchers' in node && node.matchers.some(({ name, matches }) => name === '__name__' && names.some(matches)),
+  );
+const withoutConflicts = (answer: ApiAnswer): ApiAnswer => ({
+  ...answer,
+  warnings: (answer.warnings ?? []).filter((text) => !text.includes('conflicting counter resets')),
+});
+
+const faults: readonly Fault[] = [
+  {
+    // `runSubquery` then doesn't recompute the offsets that stand for `@`, and they include the subquery's own shift.
+    name: '@ within a shifted subquery whose first step is that of its parent',
+    isMet: ({ node, startMs, inner }) =>
+      node.kind === 'subquery' &&
+      (hasAt(node) || Boolean(node.offsetMs)) &&
+      inner[0]!.startMs === startMs &&
+      inner.some((part) => hasAt(part.node)),
+    proofs: [
+      [
+        `last_over_time((seconds ${at(-60)})[1m:1m] offset -45s)`,
+        `last_over_time((seconds ${at(-60)})[2m:1m] offset -45s)`,
+      ],
+    ],
+  },
+  {
+    // The subquery is wrapped in a `StepInvariantExpr`, which the call doesn't recognize as a range.
+    name: 'predict_linear of a subquery with @',
+    isMet: ({ node }) => isCall(node, 'predict_linear') && node.args[0]!.kind === 'subquery' && hasAt(node.args[0]!),
+    proofs: [[`predict_linear(seconds[2m:15s] ${at(0)}, 60)`, 'predict_linear(seconds[2m:15s], 60)']],
+  },
+  {
+    // `rangeEvalTimestampFunctionOverVectorSelector` drops the offset, so the lookback begins at the wrong time.
+    name: 'timestamp of a selector with @ and offset',
+    isMet: ({ node, inner: [first] }) =>
+      isCall(node, 'timestamp') && first!.node.kind === 'selector' && hasAt(first!.node) && !!first!.node.offsetMs,
+    proofs: [[`timestamp(seconds ${at(400)} offset 4m)`, `timestamp(seconds ${at(160)})`]],
+  },
+  {
+    // `mergeSeriesWithSameLabelset` compares floats only with floats, and returns a series with two samples at one time.
+    name: 'a float and a histogram that get the same labels',
+    isMet: (part, { ours }) =>
+      (part.node.kind === 'negation' || isCall(part.node, 'label_replace', 'label_join')) &&
+      /same labelset/.test(ours.error ?? '') &&
+      selects(part, floats) &&
+      selects(part, histograms),
+    proofs: [
+      ['-{__name__=~"seconds|steady"}', '{__name__=~"seconds|steady"} * -1'],
+      ['label_replace({__name__=~"seconds|steady"}, "__name__", "", "", "")', '{__name__=~"seconds|steady"} * 1'],
+    ],
+  },
+  {
+    // A chunk gives its histograms the buckets of later ones, and `FloatHistogram.Equals` compares these empty buckets too.
+    name: 'changes of equal histograms in two chunks',
+    isMet: (part, { ours, theirs }) =>
+      isCall(part.node, 'changes') && selects(part, histograms) && ours.code === theirs.code,
+    proofs: [['changes(steady[1m])', 'changes((steady * 1)[1m:15s])']],
+  },
+  {
+    // The first histogram that a query reads counts as "not reset", unless it is the first one of its chunk.
+    name: 'the warning about conflicting counter resets',
+    isMet: ({ node }, { ours, theirs }) =>
+      isCall(node, 'histogram_count', 'histogram_sum', 'histogram_avg') &&
+      differenceOf(withoutConflicts(ours), withoutConflicts(theirs)) === undefined,
+    proofs: [
+      [
+        'histogram_count(sum_over_time(falling[30s] offset -15s))',
+        'histogram_count(sum_over_time(falling[30s] offset 45s))',
+      ],
+    ],
+  },
+];
+
+function operandsOf(node: Expression): readonly Expression[] {
+  if (node.kind === 'call') return node.args;
+  if (node.kind === 'binary') return [node.left, node.right];
+  return 'operand' in node ? [node.operand] : [];
+}
+
+/** An expression and all parts within it. */
+function partsOf(node: Expression, startMs: number, edgesMs: Readonly<Record<'start' | 'end', number>>): Part[] {
+  let innerMs = startMs;
+  if (node.kind === 'subquery') {
+    const { at = startMs, offsetMs = 0, rangeMs, stepMs = 60_000 } = node;
+    innerMs = (Math.floor(((typeof at === 'string' ? edgesMs[at] : at) - offsetMs - rangeMs) / stepMs) + 1) * stepMs;
+  }
+  const inner = operandsOf(node).flatMap((operand) => partsOf(operand, innerMs, edgesMs));
+  return [{ node, startMs, inner }, ...inner];
+}
+
+/** The name of the fault of Prometheus whose conditions a query meets, if there is one. */
+export function faultBehind(disagreement: Disagreement): string | undefined {
+  const { query, when } = disagreement;
+  const edgesMs = typeof when === 'number' ? { start: when, end: when } : { start: when.startMs, end: when.endMs };
+  const parts = partsOf(parseQuery(query), edgesMs.start, edgesMs);
+  return faults.find(({ isMet }) => parts.some((part) => isMet(part, disagreement)))?.name;
+}
+
+function proofSeries(): SentSeries[] {
+  const histogram = (...counts: number[]): SentHistogram => ({
+    schema: 0,
+    count: counts.reduce((sum, count) => sum + count),
+    sum: 1,
+    positive: { indexes: counts.map((_, index) => index), counts },
+  });
+  const series = (name: string, valueAt: (seconds: number) => number | SentHistogram): SentSeries => ({
+    labels: ['__name__', name],
+    samples: Array.from({ length: 11 }, (_, i) => [proofMs + 15_000 * (i - 8), valueAt(15 * (i - 8))]),
+  });
+  return [
+    series('seconds', (seconds) => seconds),
+    series('steady', (seconds) => (seconds <= 0 ? histogram(1) : histogram(1, 1))),
+    // It is reset 15 seconds after each full minute.
+    series('falling', (seconds) => histogram(1 + ((seconds + 165) % 60))),
+  ];
+}
+
+/** Checks that Prometheus has each fault, and that SignalDB gives both queries of a proof the same, right answer. */
+export async function proveFaults(ours: PrometheusClient, theirs: PrometheusClient): Promise<void> {
+  await Promise.all([ours.write(proofSeries()), theirs.write(proofSeries())]);
+  for (const { name, proofs } of faults)
+    for (const [wrong, right] of proofs) {
+      const expected = await askQuery(theirs, right, proofMs);
+      ok(
+        differenceOf(await askQuery(theirs, wrong, proofMs), expected),
+        `Prometheus no longer has the fault "${name}"`,
+      );
+      for (const query of [wrong, right])
+        strictEqual(differenceOf(await askQuery(ours, query, proofMs), expected), undefined, `${name}: ${query}`);
+    }
+}
