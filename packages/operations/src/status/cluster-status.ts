@@ -1,11 +1,10 @@
 import type { ControlPlane } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
-import type { Catalog } from '@signaldb/iceberg';
+import { type Catalog, summarizeTables, type TableSummary } from '@signaldb/iceberg';
 import { emptyClusterState, versionMetadata } from '@signaldb/protocol';
 import { type LogSummary, summariseLogs } from '../log-summary.ts';
 import { componentsOf } from './components.ts';
 import { type AdviceName, type AlertName, adviceOf, alertsOf, type DataFlow, type Finding } from './findings.ts';
-import { type StoredTableSummary, storageOf } from './storage.ts';
 
 export interface ServiceSummary {
   readonly serviceId: string;
@@ -67,7 +66,7 @@ export interface ServicesStatus extends DataFlow {
 
 /** The output of `signaldb status`. */
 export interface ClusterStatus extends ServicesStatus {
-  readonly storage: readonly StoredTableSummary[];
+  readonly storage: readonly TableSummary[];
 }
 
 /** The figures of a heartbeat whose names begin with a prefix, without it. */
@@ -78,8 +77,8 @@ const figuresOf = (metrics: Readonly<Record<string, number>>, prefix: string) =>
 
 /** Collects the status from the control plane and the catalog. */
 export async function clusterStatus(plane: ControlPlane, catalog: Catalog): Promise<ClusterStatus> {
-  const [status, storage] = await Promise.all([servicesStatus(plane), storageOf(catalog)]);
-  return { ...status, storage };
+  const [status, tables] = await Promise.all([servicesStatus(plane), summarizeTables(catalog)]);
+  return { ...status, storage: tables.map(({ summary }) => summary) };
 }
 
 /** Collects the status from the control plane alone. */

@@ -1,10 +1,12 @@
-import { type Catalog, currentSnapshot } from '@signaldb/iceberg';
+import pMap from 'p-map';
+import { currentSnapshot, type Properties } from '../metadata/table-metadata.ts';
+import type { Catalog } from './catalog.ts';
 
 /**
  * A table's size in the object store, according to its current snapshot. Some engines, such as DuckDB, leave a number out
  * of their snapshots. It is `null` from then on.
  */
-export interface StoredTableSummary {
+export interface TableSummary {
   readonly tenant: string;
   readonly table: string;
   readonly rows: number | null;
@@ -19,35 +21,33 @@ export interface StoredTableSummary {
 /** Tables whose metadata is read at the same time. */
 const readsAtOnce = 8;
 
-/** Summarises all tables of all tenants. */
-export async function storageOf(catalog: Catalog): Promise<StoredTableSummary[]> {
+/** Summarises all tables of all tenants. A table whose metadata can't be read has no properties. */
+export async function summarizeTables(catalog: Catalog): Promise<{ summary: TableSummary; properties?: Properties }[]> {
   const names: (readonly [tenant: string, table: string])[] = [];
   for (const tenant of await catalog.listNamespaces())
     for (const table of await catalog.listTables(tenant)) names.push([tenant, table]);
-  const summaries: StoredTableSummary[] = [];
-  for (let i = 0; i < names.length; i += readsAtOnce)
-    summaries.push(...(await Promise.all(names.slice(i, i + readsAtOnce).map((name) => summaryOf(catalog, ...name)))));
-  return summaries;
+  return pMap(names, (name) => summaryOf(catalog, ...name), { concurrency: readsAtOnce });
 }
 
-async function summaryOf(catalog: Catalog, tenant: string, table: string): Promise<StoredTableSummary> {
-  const nothing = { tenant, table, rows: 0, files: 0, bytes: 0, lastCommit: null };
+async function summaryOf(catalog: Catalog, tenant: string, table: string) {
   try {
-    const snapshot = currentSnapshot((await catalog.loadTable(tenant, table)).metadata);
-    if (!snapshot) return nothing;
+    const { metadata } = await catalog.loadTable(tenant, table);
+    const snapshot = currentSnapshot(metadata);
     const total = (name: string) => {
-      const text = snapshot.summary?.[name];
+      const text = snapshot ? snapshot.summary?.[name] : '0';
       return text === undefined ? null : Number(text);
     };
-    return {
+    const summary = {
       tenant,
       table,
       rows: total('total-records'),
       files: total('total-data-files'),
       bytes: total('total-files-size'),
-      lastCommit: new Date(snapshot['timestamp-ms']).toISOString(),
+      lastCommit: snapshot ? new Date(snapshot['timestamp-ms']).toISOString() : null,
     };
+    return { summary, properties: metadata.properties };
   } catch (error) {
-    return { ...nothing, problem: (error as Error).message };
+    const problem = (error as Error).message;
+    return { summary: { tenant, table, rows: 0, files: 0, bytes: 0, lastCommit: null, problem } };
   }
 }
