@@ -32,6 +32,8 @@ export interface RowCodes {
 
 /** The codes that an expression has in the selected rows. This costs less than to number the values. */
 export function codesOfRows(spans: Spans, expression: FieldExpression, mask: Mask): RowCodes {
+  const ofParents = expression.node === 'parent' && codesOfParents(spans, expression.field, mask);
+  if (ofParents) return ofParents;
   const main = mainColumn(spans, expression);
   if (main === undefined || main.exceptions !== undefined) {
     const { numbers, values } = valuesOfRows(spans, expression, mask);
@@ -40,6 +42,25 @@ export function codesOfRows(spans: Spans, expression: FieldExpression, mask: Mas
   const { column, scalars, valueAt } = main;
   const texts = scalars?.values.kind === 'text' ? scalars.values : undefined;
   return { codes: column?.codes, codeMax: column?.values.count ?? 0, valueAt, texts };
+}
+
+/** Looks up the code of each row's parent. Undefined if a parent may have several values, or a row several parents. */
+function codesOfParents(spans: Spans, field: FieldExpression, mask: Mask): RowCodes | undefined {
+  const main = mainColumn(spans, field);
+  if (main?.column === undefined || main.exceptions !== undefined) return undefined;
+  const { nodeOf, parentNodeOf, spansOf } = spans.links;
+  // The code 0 is for rows without a parent. It may differ from a parent's null, which can mean a default.
+  const codes = new Uint32Array(spans.rows);
+  for (let row = 0; row < codes.length; row++) {
+    const parent = parentNodeOf[row]!;
+    if (mask[row] === 0 || parent < 0 || parent === nodeOf[row]) continue;
+    const first = spansOf.starts[parent]!;
+    const count = spansOf.starts[parent + 1]! - first;
+    if (count > 1) return undefined;
+    if (count === 1) codes[row] = main.column.codes[spansOf.rows[first]!]! + 1;
+  }
+  const valueAt = (code: number): Value => (code === 0 ? undefined : main.valueAt(code - 1));
+  return { codes, codeMax: main.column.values.count + 1, valueAt };
 }
 
 /** The distinct values of an expression in the selected rows. */

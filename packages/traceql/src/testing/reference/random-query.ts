@@ -73,7 +73,12 @@ export class RandomQueries {
     const measure = `${this.#pick(['min', 'max', 'avg', 'sum', 'histogram'])}_over_time(${this.#pick(numbers)})`;
     const quantile = `quantile_over_time(${this.#pick(numbers)}, .5, .99)`;
     const made = this.#pick(['rate()', 'count_over_time()', measure, quantile]);
-    const by = this.#pick(['', ' by(name)', ' by(resource.service.name, status)', ` by(${this.#pick(attributes)})`]);
+    const by = this.#pick([
+      '',
+      ' by(name)',
+      ' by(resource.service.name, status)',
+      ` by(${this.#pick([...attributes, ...more, 'parent.status'])})`,
+    ]);
     return `${this.#pipeline(1)} | ${made}${by}`;
   }
 
