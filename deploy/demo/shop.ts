@@ -158,7 +158,7 @@ class Journey {
     const status = this.failed ? 502 : 200;
     const labels = { 'http.route': attributes['http.route']!, 'http.response.status_code': status };
     this.services.web!.requests.add(1, labels);
-    this.services.web!.requestSeconds.record((this.#clockMs - begun) / 1000, labels);
+    this.services.web!.recordDuration((this.#clockMs - begun) / 1000, labels, span);
     return { traceId: span.spanContext().traceId, name, failed: this.failed };
   }
 

@@ -1,12 +1,13 @@
-import type { Counter, Histogram, Logger, Tracer, UpDownCounter } from '@opentelemetry/api';
+import type { Attributes, Counter, Histogram, Logger, Span, Tracer, UpDownCounter } from '@opentelemetry/api';
 import { OTLPLogExporter } from '@opentelemetry/exporter-logs-otlp-grpc';
-import { OTLPMetricExporter } from '@opentelemetry/exporter-metrics-otlp-grpc';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
 import { resourceFromAttributes } from '@opentelemetry/resources';
 import { BatchLogRecordProcessor, LoggerProvider } from '@opentelemetry/sdk-logs';
 import { AggregationType, MeterProvider, PeriodicExportingMetricReader } from '@opentelemetry/sdk-metrics';
 import { BatchSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
+import { createMetricExporter, type Exemplar } from './metric-exporter.ts';
 
+const DURATION_METRIC = 'http.server.request.duration';
 const BATCH_DELAY_MS = 1000;
 /** Also the time-out of an export, which the SDK limits to the interval. A busy server can take seconds. */
 const METRIC_INTERVAL_MS = 15_000;
@@ -16,31 +17,12 @@ export interface Telemetry {
   readonly tracer: Tracer;
   readonly logger: Logger;
   readonly requests: Counter;
-  readonly requestSeconds: Histogram;
   readonly orderAmount: Histogram;
   readonly openCarts: UpDownCounter;
+  /** Records a request's duration. Its span may become an exemplar. */
+  recordDuration(seconds: number, attributes: Attributes, span: Span): void;
   flush(): Promise<void>;
   shutdown(): Promise<void>;
-}
-
-/** Gives points the time of the shop's clock, which begins in the past. */
-class ClockedMetricExporter extends OTLPMetricExporter {
-  readonly #now: () => number;
-  readonly #startMs: number;
-
-  constructor(url: string, now: () => number) {
-    super({ url });
-    this.#now = now;
-    this.#startMs = now();
-  }
-
-  override export(...[metrics, done]: Parameters<OTLPMetricExporter['export']>): void {
-    const timeOf = (ms: number) => [Math.floor(ms / 1000), Math.floor(ms % 1000) * 1e6];
-    const times = { startTime: timeOf(this.#startMs), endTime: timeOf(this.#now()) };
-    for (const metric of metrics.scopeMetrics.flatMap((scope) => scope.metrics))
-      for (const point of metric.dataPoints) Object.assign(point, times);
-    super.export(metrics, done);
-  }
 }
 
 /** Sends OTLP over gRPC to `endpoint`. `now` is the shop's clock, in milliseconds since 1970. */
@@ -63,8 +45,9 @@ export function createTelemetry(service: string, version: string, endpoint: stri
     exporter: new OTLPLogExporter({ url: endpoint }),
     scheduledDelayMillis: BATCH_DELAY_MS,
   });
+  const exemplars: Exemplar[] = [];
   const reader = new PeriodicExportingMetricReader({
-    exporter: new ClockedMetricExporter(endpoint, now),
+    exporter: createMetricExporter(endpoint, now, () => exemplars.splice(0)),
     exportIntervalMillis: METRIC_INTERVAL_MS,
     exportTimeoutMillis: METRIC_INTERVAL_MS,
   });
@@ -78,17 +61,22 @@ export function createTelemetry(service: string, version: string, endpoint: stri
   const meter = meters.getMeter('shop', version);
   const memory = meter.createObservableGauge('process.memory.usage', { unit: 'By' });
   memory.addCallback((result) => result.observe(process.memoryUsage().rss));
+  const durations = meter.createHistogram(DURATION_METRIC, {
+    unit: 's',
+    description: 'duration of the requests to the shop',
+    // The SDK's default bounds are meant for milliseconds.
+    advice: { explicitBucketBoundaries: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10] },
+  });
   return {
     tracer: tracers.getTracer('shop', version),
     logger: loggers.getLogger('shop', version),
     requests: meter.createCounter('shop.requests', { unit: '{request}', description: 'requests handled' }),
-    requestSeconds: meter.createHistogram('http.server.request.duration', {
-      unit: 's',
-      // The SDK's default bounds are meant for milliseconds.
-      advice: { explicitBucketBoundaries: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10] },
-    }),
     orderAmount: meter.createHistogram('shop.order.amount', { unit: 'EUR' }),
     openCarts: meter.createUpDownCounter('shop.carts.open', { unit: '{cart}' }),
+    recordDuration(seconds, attributes, span) {
+      durations.record(seconds, attributes);
+      exemplars.push({ metric: DURATION_METRIC, attributes, value: seconds, timeMs: now(), span: span.spanContext() });
+    },
     async flush() {
       await Promise.all([tracers.forceFlush(), loggers.forceFlush(), meters.forceFlush()]);
     },
