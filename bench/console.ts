@@ -1,0 +1,72 @@
+// `npm run bench console [-- --dir FOLDER --spans 1000000 --lines 2000000 --series 50000]`: measures how long Chromium
+// takes to draw each page of the console. With `--dir`, the data stays in that folder, and later runs use it again.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { startBrowser, Tab } from '../tests/interop/console/browser.ts';
+import { type StoredData, startIn, storedIn, untilIdle } from './console/data.ts';
+import { draw } from './console/draw.ts';
+import { type View, viewsOf } from './console/views.ts';
+import { runTimeMsOf } from './process-usage.ts';
+import { figure, hardware, printTable } from './report.ts';
+
+export async function main(args: string[]): Promise<void> {
+  const { values } = parseArgs({
+    args,
+    options: {
+      dir: { type: 'string' },
+      spans: { type: 'string', default: '1000000' },
+      lines: { type: 'string', default: '2000000' },
+      series: { type: 'string', default: '50000' },
+      // Only the views whose names match this regular expression.
+      views: { type: 'string', default: '' },
+      // Prints when each request began and ended.
+      requests: { type: 'boolean', default: false },
+    },
+  });
+  // npm runs scripts in the root folder, and names the user's folder in INIT_CWD.
+  const kept = values.dir && resolve(process.env.INIT_CWD ?? '.', values.dir);
+  const folder = kept || (await mkdtemp(join(tmpdir(), 'signaldb-bench-console-')));
+  try {
+    const sizes = { spans: Number(values.spans), lines: Number(values.lines), series: Number(values.series) };
+    const data = await storedIn(folder, sizes);
+    const views = viewsOf(data).filter(({ name }) => new RegExp(values.views).test(name));
+    const table = await measure(folder, data, views, values.requests);
+    const [spans, lines, series] = [data.spans, data.lines, data.series].map(figure);
+    console.log(`\n${spans} spans, ${lines} log lines, ${series} series; ${hardware()}. Times are in milliseconds.`);
+    printTable(table);
+  } finally {
+    if (!kept) await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** Starts SignalDB, opens each view for the first time, and then each again. */
+async function measure(folder: string, data: StoredData, views: readonly View[], printsRequests: boolean) {
+  await using browser = await startBrowser();
+  const system = await startIn(folder);
+  try {
+    const tab = await Tab.open(browser, system.tempoUrl);
+    await tab.visit('none');
+    await untilIdle(system);
+    const rows = views.map(({ name }) => [name]);
+    // The range moves on between the rounds, as "Last hour" does.
+    for (const laterMs of [0, 20_000])
+      for (const [i, { name, path, params, content }] of views.entries()) {
+        const range = { from: String(data.fromMs + laterMs), to: String(data.toMs + laterMs) };
+        const before = runTimeMsOf(system.pid);
+        const drawing = await draw(tab, `#/${path}?${new URLSearchParams({ ...params, ...range })}`, content);
+        rows[i]!.push(...[drawing.contentMs, drawing.completeMs, runTimeMsOf(system.pid) - before].map(figure));
+        for (const { url, startMs, endMs } of printsRequests ? drawing.requests : [])
+          console.error(`${name}: ${Math.round(startMs)} to ${Math.round(endMs)} ms: ${url}`);
+        for (const problem of drawing.problems) {
+          console.log(`${name}: ${problem}`);
+          process.exitCode = 1;
+        }
+      }
+    const headings = (round: string) => [`${round}: content`, 'complete', 'CPU of the server'];
+    return [['view', ...headings('first time'), ...headings('again')], ...rows];
+  } finally {
+    await system.stop();
+  }
+}
