@@ -28,7 +28,7 @@ export function consolePage(): { readonly html: string; readonly policy: string 
 <link rel="stylesheet" href="console/main.css" nonce="${nonce}">
 <script type="module" src="console/main.js"></script>
 </head>
-<body><noscript>SignalDB's console needs JavaScript.</noscript></body>
+<body><p class="unloaded">SignalDB's console is loading. It needs JavaScript, and behind a proxy an address that ends with "/".</p></body>
 </html>
 `;
   return { html, policy };

@@ -5,4 +5,5 @@ import './styles/parts.css';
 import './styles/pages.css';
 import { App } from './shell/app.tsx';
 
+document.body.replaceChildren();
 render(<App />, document.body);

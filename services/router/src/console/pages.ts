@@ -19,7 +19,9 @@ export function addConsolePages(app: FastifyInstance): void {
   app.get<{ Params: { name: string } }>('/console/:name', async ({ params, headers }, reply) => {
     const file = await consoleFile(params.name);
     if (!file) return reply.code(404).type('text/plain; charset=utf-8').send('the console has no such file');
-    reply.headers({ ...commonHeaders, etag: file.etag, 'cache-control': 'no-cache', vary: 'accept-encoding' });
+    // Browsers ask for the icon whenever the URL's fragment changes.
+    const caching = file.mediaType.startsWith('image/') ? 'max-age=86400' : 'no-cache';
+    reply.headers({ ...commonHeaders, etag: file.etag, 'cache-control': caching, vary: 'accept-encoding' });
     if (headers['if-none-match'] === file.etag) return reply.code(304).send();
     reply.type(file.mediaType);
     if (!headers['accept-encoding']?.includes('gzip')) return reply.send(gunzipSync(file.gzipped));

@@ -1,4 +1,5 @@
 // The Loki API: docs/loki-api.md.
+import { withoutColors } from '../model/log-text.ts';
 import type { Labels, Series } from '../model/series.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { getJson, request } from './http.ts';
@@ -27,7 +28,13 @@ export const linesOf = (streams: Streams): LogLine[] =>
         const fields = { ...stream, ...more?.structuredMetadata, ...more?.parsed };
         // A tail doesn't say which labels are those of the stream.
         const own = more ? stream : { service_name: stream.service_name ?? '' };
-        return { timeNs: BigInt(time), text, level: fields.detected_level ?? 'unknown', stream: own, fields };
+        return {
+          timeNs: BigInt(time),
+          text: withoutColors(text),
+          level: fields.detected_level ?? 'unknown',
+          stream: own,
+          fields,
+        };
       }),
     )
     .sort((a, b) => Number(b.timeNs - a.timeNs));

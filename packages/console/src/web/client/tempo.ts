@@ -44,9 +44,13 @@ export async function spanMetrics(q: string, signal: AbortSignal): Promise<{ ser
 
 export const spanSeries = async (q: string, signal: AbortSignal) => (await spanMetrics(q, signal)).series;
 
-/** One value for each series, over the whole range. */
-export async function spanTotals(q: string, signal: AbortSignal): Promise<{ labels: Labels; value: number }[]> {
-  const params = { q, ...secondsOf(view.range) };
+/** One value for each series, up to the end of the range. */
+export async function spanTotals(
+  q: string,
+  signal: AbortSignal,
+  fromMs = view.range.fromMs,
+): Promise<{ labels: Labels; value: number }[]> {
+  const params = { q, exemplars: 0, ...secondsOf({ ...view.range, fromMs }) };
   const { series = [] } = await getJson<{ series?: SeriesJson[] }>('api/metrics/query', params, signal);
   return series.map((one) => ({ labels: labelsOf(one), value: Number(one.value ?? 0) }));
 }

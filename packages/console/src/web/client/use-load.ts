@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { tenant } from './http.ts';
 import { view } from './view.ts';
 
@@ -41,7 +41,8 @@ export function useLoad<T>(
   const running = useRef<AbortController>();
   const subject = JSON.stringify([inputs, tenant()]);
   const run = JSON.stringify([subject, attempt, isTimeless || [view.nowMs, view.range]]);
-  useEffect(() => {
+  // The request is sent before the browser draws, so that the server works in the meantime.
+  useLayoutEffect(() => {
     const controller = new AbortController();
     const { signal } = controller;
     running.current = controller;

@@ -52,6 +52,10 @@ export const linkTo = (path: string, params: Params = {}): string =>
 /** The link to this view with other parameters. */
 const linkWith = (params: Params): string => fragment(view.path, searchOf(params, new URLSearchParams(view.params)));
 
+/** The whole URL of this view, with times that don't move with the clock. */
+export const fixedUrl = (): string =>
+  new URL(linkWith({ from: view.range.fromMs, to: view.range.toMs, refresh: '' }), location.href).href;
+
 export function go(link: string): void {
   if (link !== location.hash) history.pushState(null, '', link);
   refresh();

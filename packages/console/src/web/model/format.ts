@@ -1,4 +1,4 @@
-// Numbers and times as people read them. Times are in the browser's zone.
+// Numbers and times as people read them. Times are in the browser's zone, or in UTC.
 
 type Units = readonly (readonly [size: number, name: string])[];
 
@@ -36,9 +36,11 @@ export function formatShare(share: number): string {
   return Number.isFinite(percent) ? `${+(percent < 1 ? percent.toPrecision(2) : percent.toFixed(1))}%` : '–';
 }
 
+export const clock = { isUtc: false };
+
 /** `2026-01-31 14:05:09.123`. */
 export function formatTime(ms: number): string {
-  const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
+  const local = new Date(clock.isUtc ? ms : ms - new Date(ms).getTimezoneOffset() * 60_000);
   return Number.isNaN(local.getTime()) ? '–' : local.toISOString().replace('T', ' ').slice(0, -1);
 }
 

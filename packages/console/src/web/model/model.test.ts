@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { formatBytes, formatMs, formatNumber, formatShare } from './format.ts';
-import { graphColumns } from './graph-layout.ts';
+import { layoutGraph } from './graph-layout.ts';
+import { indented, splitAtWords, withoutColors } from './log-text.ts';
 import { errorOffset, isTraceMetrics, logQuery, matcher, metricQuery, traceQuery } from './queries.ts';
 import { withGaps } from './series.ts';
 import { deepestError, hexId, spanTree, unfoldedRows } from './span-tree.ts';
@@ -103,15 +104,60 @@ describe('span trees', () => {
     ).toBe('1:0:0 1:0:0 2:0:1 3:1:0 4:0:0');
   });
 
+  it('marks spans whose times or parents are missing, and keeps the trace short', () => {
+    const spans = [
+      { spanId: id(1), parentSpanId: '0'.repeat(16), startTimeUnixNano: '5000000', endTimeUnixNano: '9000000' },
+      { spanId: id(2), parentSpanId: id(1) },
+      { spanId: id(3), parentSpanId: id(1), endTimeUnixNano: '6000000' },
+      { spanId: id(4), parentSpanId: id(1), startTimeUnixNano: '7000000', endTimeUnixNano: '1' },
+      { spanId: id(5), parentSpanId: id(9), startTimeUnixNano: '8000000', endTimeUnixNano: '9000000' },
+    ];
+    const { rows, durationMs } = spanTree({ resourceSpans: [{ scopeSpans: [{ spans }] }] });
+    expect(durationMs).toBe(4);
+    expect(rows.map(({ offsetMs, flaw }) => [offsetMs, flaw?.match(/no start|ends before|parent/)?.[0]])).toEqual([
+      [0, undefined],
+      [0, 'no start'],
+      [1, 'no start'],
+      [2, 'ends before'],
+      [3, 'parent'],
+    ]);
+  });
+
   it('takes any depth', () =>
     expect(treeOf(Array.from({ length: 12_000 }, (_, i) => [i + 1, i])).at(-1)!.depth).toBe(11_999));
 
   it('reads ids in base64', () => expect(hexId('AAAAAAAAAP8=')).toBe(id(255)));
 });
 
-it('arranges a graph with a cycle in columns', () => {
+describe('graphs', () => {
   const edges = ['ab', 'bc', 'cb', 'ac'].map(([from, to]) => ({ from: from!, to: to! }));
-  expect(graphColumns([...'cbad'], edges)).toEqual([['a', 'd'], ['b'], ['c']]);
+  const { places, routes } = layoutGraph([...'cbad'], edges, 60);
+
+  it('arranges a graph with a cycle in columns', () => {
+    expect([...'abcd'].map((id) => places.get(id)!.column)).toEqual([0, 1, 2, 0]);
+    expect(Math.abs(places.get('a')!.y - places.get('d')!.y)).toBeGreaterThanOrEqual(60);
+  });
+
+  it('leads an edge past the nodes of the columns that it skips', () => {
+    expect(routes.map(({ length }) => length)).toEqual([2, 2, 2, 3]);
+    expect(Math.abs(routes[3]![1]!.y - places.get('b')!.y)).toBeGreaterThan(30);
+  });
+
+  it('takes an empty graph', () => expect(layoutGraph([], [], 60)).toMatchObject({ columns: 0, height: 0 }));
+});
+
+describe('log lines', () => {
+  it('removes the colours of a terminal', () => expect(withoutColors('\x1b[1;31mred\x1b[0m [1m')).toBe('red [1m'));
+
+  it.each([
+    [
+      '{"a": [9007199254740993],"a":" {,\\"","b":{}}',
+      '{\n  "a": [\n    9007199254740993\n  ],\n  "a": " {,\\"",\n  "b": {}\n}',
+    ],
+    ['{a, b}', '{a, b}'],
+  ])('indents %s if it is JSON', (text, expected) => expect(indented(text)).toBe(expected));
+
+  it('finds words as they are typed', () => expect(splitAtWords('A.B axb', ['a.b'])).toEqual(['', 'A.B', ' axb']));
 });
 
 describe('SQL', () => {

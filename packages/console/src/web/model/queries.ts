@@ -41,13 +41,17 @@ export const allLogs = '{service_name=~".+"}';
 /** A filter on a label with such a name needs parentheses. */
 const namedLikeStage = /^(json|logfmt|pattern|regexp|unpack|unwrap|keep|drop|decolorize|(line|label)_format)!?=/;
 
+export const wordsOf = (text: string): string[] => text.split(/\s+/).filter(Boolean);
+
+/** A regular expression that matches the text itself. */
+export const literalPattern = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+
 /** Adds the words to search for and the filters to a log query. Each is on its own line, so no comment can hide it. */
 export function logQuery(base: string, text: string, filters: readonly string[]): string {
-  const words = text.split(/\s+/).filter(Boolean);
   const service = base ? undefined : filters.find((filter) => /^service_name=".+"$/.test(filter));
   return [
     base || (service ? `{${service}}` : allLogs),
-    ...words.map((word) => `|~ ${quote(`(?i)${word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}`)}`),
+    ...wordsOf(text).map((word) => `|~ ${quote(`(?i)${literalPattern(word)}`)}`),
     ...filters
       .filter((filter) => filter !== service)
       .map((filter) => (namedLikeStage.test(filter) ? `| (${filter})` : `| ${filter}`)),

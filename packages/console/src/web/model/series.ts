@@ -11,7 +11,7 @@ export const totalOf = (series: readonly Series[]): number =>
   series.reduce((sum, { points }) => [...points.values()].reduce((a, b) => a + b, sum), 0);
 
 /** Adds series up, time by time. */
-export function sumOf(series: readonly Series[]): Map<number, number> {
+export function sumOf(series: readonly Pick<Series, 'points'>[]): Map<number, number> {
   const sum = new Map<number, number>();
   for (const { points } of series) for (const [time, value] of points) sum.set(time, (sum.get(time) ?? 0) + value);
   return sum;
@@ -27,7 +27,20 @@ export function seriesName({ __name__: name = '', ...labels }: Labels): string {
 }
 
 /** Readable on both themes. Red is left for errors. */
-const palette = ['#6470f3', '#12a594', '#e08c0b', '#a65eea', '#1a9be0', '#dc5fa8', '#6fa524', '#b0803f', '#7c8aa5'];
+const palette = [
+  '#6470f3',
+  '#12a594',
+  '#e08c0b',
+  '#a65eea',
+  '#1a9be0',
+  '#dc5fa8',
+  '#6fa524',
+  '#b0803f',
+  '#7c8aa5',
+  '#e8703a',
+  '#3d63c9',
+  '#b8a912',
+];
 export const errorColor = '#e5484d';
 export const colorAt = (index: number): string => palette[index % palette.length]!;
 

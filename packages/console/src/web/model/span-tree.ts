@@ -35,8 +35,10 @@ export interface SpanRow {
   readonly service: string;
   readonly kind: string;
   readonly isError: boolean;
-  readonly startNs: bigint;
+  startNs: bigint;
   readonly durationMs: number;
+  /** What is wrong with the span's times or its parent, as a sentence. */
+  flaw: string | undefined;
   /** From the start of the trace. */
   offsetMs: number;
   depth: number;
@@ -58,13 +60,24 @@ export function valueText(value: AnyValue = {}): string {
   return String(Object.values(value)[0] ?? '');
 }
 
+const hexBytes = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+
 /** Tempo's JSON has ids in base64. */
 export function hexId(id = ''): string {
   if (/^([0-9a-f]{16}){0,2}$/.test(id)) return id;
-  return Array.from(atob(id), (char) => char.charCodeAt(0).toString(16).padStart(2, '0')).join('');
+  const bytes = atob(id);
+  let hex = '';
+  for (let i = 0; i < bytes.length; i++) hex += hexBytes[bytes.charCodeAt(i)];
+  return hex;
 }
 
 const kinds = ['unspecified', 'internal', 'server', 'client', 'producer', 'consumer'];
+
+function flawOfTimes(startNs: bigint, endNs: bigint): string | undefined {
+  if (startNs === 0n) return 'This span has no start time.';
+  if (endNs === 0n) return 'This span has no end time.';
+  return endNs < startNs ? 'This span ends before it starts.' : undefined;
+}
 
 function rowsOf({ resourceSpans = [] }: OtlpTrace): SpanRow[] {
   return resourceSpans.flatMap(({ resource: { attributes: resource = [] } = {}, scopeSpans = [] }) => {
@@ -73,7 +86,8 @@ function rowsOf({ resourceSpans = [] }: OtlpTrace): SpanRow[] {
       .flatMap(({ spans = [] }) => spans)
       .map((span) => {
         const { kind = 0, status } = span;
-        const startNs = BigInt(span.startTimeUnixNano ?? 0);
+        const [givenNs, endNs] = [BigInt(span.startTimeUnixNano ?? 0), BigInt(span.endTimeUnixNano ?? 0)];
+        const startNs = givenNs || endNs;
         return {
           id: hexId(span.spanId),
           span,
@@ -82,7 +96,8 @@ function rowsOf({ resourceSpans = [] }: OtlpTrace): SpanRow[] {
           kind: typeof kind === 'number' ? (kinds[kind] ?? String(kind)) : kind.replace('SPAN_KIND_', '').toLowerCase(),
           isError: status?.code === 2 || status?.code === 'STATUS_CODE_ERROR',
           startNs,
-          durationMs: Math.max(0, Number(BigInt(span.endTimeUnixNano ?? 0) - startNs) / 1e6),
+          durationMs: Math.max(0, Number(endNs - startNs) / 1e6),
+          flaw: flawOfTimes(givenNs, endNs),
           offsetMs: 0,
           depth: 0,
           descendants: 0,
@@ -94,10 +109,15 @@ function rowsOf({ resourceSpans = [] }: OtlpTrace): SpanRow[] {
 /** Shows every span once, also if its parent is missing or its ancestors form a cycle. */
 export function spanTree(trace: OtlpTrace): SpanTree {
   const spans = rowsOf(trace).sort((a, b) => Number(a.startNs - b.startNs));
-  const startNs = spans[0]?.startNs ?? 0n;
+  // A span without any time would stretch the trace back to 1970.
+  const startNs = spans.find((row) => row.startNs > 0n)?.startNs ?? 0n;
+  for (const row of spans) row.startNs ||= startNs;
   const ids = new Set(spans.map(({ id }) => id));
   const children = Map.groupBy(spans, ({ span }) => hexId(span.parentSpanId));
   const roots = [...children].flatMap(([parent, own]) => (parent && ids.has(parent) ? [] : own));
+  for (const row of roots)
+    if (/[^0]/.test(hexId(row.span.parentSpanId)))
+      row.flaw ??= 'The parent of this span is missing. It may still be running, or not have been sampled.';
   const placed = new Set<SpanRow>();
   // A stack instead of recursion, because a trace can be thousands of spans deep.
   for (const root of [...roots, ...spans]) {

@@ -1,8 +1,8 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { change, param, refresh, select, view } from '../client/view.ts';
-import { formatSecond } from '../model/format.ts';
+import { change, fixedUrl, param, refresh, select, view } from '../client/view.ts';
+import { clock, formatSecond } from '../model/format.ts';
 import { defaultFrom, parseRange } from '../model/time-range.ts';
-import { Button, Form, Select, useDraft } from '../ui/controls.tsx';
+import { Button, CopyButton, Form, Select, Tabs, useDraft } from '../ui/controls.tsx';
 import { Icon } from '../ui/icon.tsx';
 
 const presets = new Map([
@@ -21,12 +21,29 @@ const pauses = [
   ['30', 'Every 30 s'],
 ] as const;
 
+const zoneKey = 'signaldb.zone';
+const zones = [
+  ['local', 'Local time'],
+  ['utc', 'UTC'],
+] as const;
+clock.isUtc = localStorage.getItem(zoneKey) === 'utc';
+
+function setZone(zone: string): void {
+  clock.isUtc = zone === 'utc';
+  localStorage.setItem(zoneKey, zone);
+  select({});
+}
+
+/** A refresh would abort what is loading, and replace the times that are being typed. */
+const isBusy = () => document.hidden || document.querySelector('.progress, :popover-open');
+
 export function RangePicker() {
   const popover = useRef<HTMLDivElement>(null);
   const [shownFrom, shownTo] = [formatSecond(view.range.fromMs), formatSecond(view.range.toMs)];
   const [from, setFrom] = useDraft(shownFrom.replace(' ', 'T'));
   const [to, setTo] = useDraft(shownTo.replace(' ', 'T'));
-  const typed = parseRange(from, to, 0);
+  const zone = clock.isUtc ? 'Z' : '';
+  const typed = parseRange(from + zone, to + zone, 0);
   const preset = ['', 'now'].includes(param('to')) ? presets.get(param('from') || defaultFrom) : undefined;
   const apply = (range: { from: string | number; to: string | number }) => {
     popover.current!.hidePopover();
@@ -34,10 +51,7 @@ export function RangePicker() {
   };
   const pauseSeconds = Number(param('refresh'));
   useEffect(() => {
-    const timer =
-      pauseSeconds >= 5
-        ? setInterval(() => document.hidden || document.querySelector('.progress') || refresh(), pauseSeconds * 1000)
-        : undefined;
+    const timer = pauseSeconds >= 5 ? setInterval(() => isBusy() || refresh(), pauseSeconds * 1000) : undefined;
     return () => clearInterval(timer);
   }, [pauseSeconds]);
   return (
@@ -45,7 +59,7 @@ export function RangePicker() {
       <button type="button" class="button" popovertarget="range">
         <Icon name="clock" />{' '}
         {preset ?? `${shownFrom} – ${shownTo.slice(shownTo.startsWith(shownFrom.slice(0, 11)) ? 11 : 0)}`}{' '}
-        <Icon name="down" />
+        {clock.isUtc && <span class="muted">UTC</span>} <Icon name="down" />
       </button>
       <div ref={popover} id="range" popover="auto">
         <div class="presets">
@@ -56,6 +70,7 @@ export function RangePicker() {
           ))}
         </div>
         <Form class="fields" onSubmit={() => typed && apply({ from: typed.fromMs, to: typed.toMs })}>
+          <Tabs value={clock.isUtc ? 'utc' : 'local'} options={zones} onChange={setZone} />
           <label>
             From{' '}
             <input
@@ -70,7 +85,7 @@ export function RangePicker() {
           </label>
           <small class={typed ? 'muted' : 'bad-text'}>
             {typed
-              ? `Times are in ${Intl.DateTimeFormat().resolvedOptions().timeZone}.`
+              ? `Times are in ${clock.isUtc ? 'UTC' : Intl.DateTimeFormat().resolvedOptions().timeZone}.`
               : 'The start must be before the end.'}
           </small>
           <Button kind="primary">Apply</Button>
@@ -83,6 +98,7 @@ export function RangePicker() {
         onChange={(pause) => select({ refresh: pause })}
       />
       <Button icon="refresh" label="Refresh" onClick={refresh} />
+      <CopyButton icon="link" text={fixedUrl()} label="Copy a link to this view, with fixed times" />
     </>
   );
 }

@@ -1,7 +1,7 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import { change, view } from '../client/view.ts';
-import { formatNumber, formatSecond, formatTime } from '../model/format.ts';
+import { clock, formatNumber, formatSecond, formatTime } from '../model/format.ts';
 import { withGaps } from '../model/series.ts';
 import { Dot } from './panel.tsx';
 
@@ -106,6 +106,7 @@ export function Chart(props: ChartProps) {
         height,
         padding: [10, 18, 0, 0],
         legend: { show: false },
+        ...(clock.isUtc && { tzDate: (seconds: number) => uPlot.tzDate(new Date(seconds * 1000), 'Etc/UTC') }),
         cursor: { y: false, points: { show: !hasBars }, drag: { x: !props.span, setScale: false } },
         scales: { x: { range: [from, to] }, y: { range } },
         axes: [
@@ -144,7 +145,7 @@ export function Chart(props: ChartProps) {
       resized.disconnect();
       created.destroy();
     };
-  }, [data, from, to, highestMark, document.documentElement.dataset.theme]);
+  }, [data, from, to, highestMark, clock.isUtc, document.documentElement.dataset.theme]);
 
   const pixels = (value: number, scale: string) => `${plot!.of.valToPos(value, scale, true) / uPlot.pxRatio}px`;
   const pointed = lines

@@ -29,12 +29,37 @@ export function Button(props: {
   );
 }
 
-export function CopyButton({ text, label }: { text: string; label: string }) {
+/** Browsers have `navigator.clipboard` on localhost and over HTTPS only. */
+async function copyText(text: string): Promise<void> {
+  if (navigator.clipboard) return navigator.clipboard.writeText(text);
+  const put = (event: ClipboardEvent) => {
+    event.preventDefault();
+    event.clipboardData!.setData('text/plain', text);
+  };
+  document.addEventListener('copy', put, { once: true });
+  document.execCommand('copy');
+}
+
+export function CopyButton({ text, label, icon = 'copy' }: { text: string; label: string; icon?: IconName }) {
   const [copied, setCopied] = useState<string>();
-  // Browsers offer the clipboard on localhost and over HTTPS only.
-  if (!navigator.clipboard) return null;
-  const copy = () => void navigator.clipboard.writeText(text).then(() => setCopied(text));
-  return <Button kind="quiet" icon={copied === text ? 'check' : 'copy'} label={label} onClick={copy} />;
+  const copy = () => void copyText(text).then(() => setCopied(text));
+  return <Button kind="quiet" icon={copied === text ? 'check' : icon} label={label} onClick={copy} />;
+}
+
+const shownCharsMax = 3000;
+
+/** A browser needs seconds to lay out megabytes, so a long text is cut until its end is asked for. */
+export function LongText({ text }: { text: string }) {
+  const [whole, setWhole] = useState<string>();
+  if (text.length <= shownCharsMax || whole === text) return <>{text}</>;
+  return (
+    <>
+      {text.slice(0, shownCharsMax)}…{' '}
+      <button type="button" class="link" onClick={() => setWhole(text)}>
+        Show all {text.length.toLocaleString('en')} characters
+      </button>
+    </>
+  );
 }
 
 export const Command = ({ text }: { text: string }) => (

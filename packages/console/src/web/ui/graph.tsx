@@ -1,4 +1,5 @@
-import { type Edge, graphColumns } from '../model/graph-layout.ts';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { type Edge, layoutGraph, type Place } from '../model/graph-layout.ts';
 import { Dot } from './panel.tsx';
 
 export interface GraphNode {
@@ -15,60 +16,84 @@ export interface GraphEdge extends Edge {
   readonly isFailing?: boolean;
 }
 
-const [nodeWidth, nodeHeight, columnWidth, rowHeight] = [168, 48, 256, 68];
+const [nodeWidth, nodeHeight, gap, rowHeight] = [164, 48, 72, 62];
+const columnWidth = nodeWidth + gap;
+/** A wide graph shrinks to this share of its size at most. Beyond that, it scrolls. */
+const scaleMin = 0.7;
 
-/** Boxes with arrows between them, from left to right. */
-export function Graph({
-  label,
-  nodes,
-  edges,
-}: {
-  label: string;
-  nodes: readonly GraphNode[];
-  edges: readonly GraphEdge[];
-}) {
-  const ids = new Set(nodes.map(({ id }) => id));
-  const shown = edges.filter(({ from, to }) => from !== to && ids.has(from) && ids.has(to));
-  const columns = graphColumns([...ids], shown);
-  const rows = Math.max(1, ...columns.map(({ length }) => length));
-  const places = new Map(
-    columns.flatMap((column, x) =>
-      column.map((id, y) => [id, { x: x * columnWidth, y: (y + (rows - column.length) / 2) * rowHeight }] as const),
-    ),
-  );
-  const width = (columns.length - 1) * columnWidth + nodeWidth;
-  const height = (rows - 1) * rowHeight + nodeHeight;
+/** Curves in the gaps between columns, straight lines along the lanes, and an arrowhead. */
+function pathOf([first, ...others]: readonly Place[], pointsLeft: boolean): string {
+  const startX = first!.column * columnWidth + nodeWidth;
+  let { y } = first!;
+  let path = `M${startX} ${y}${pointsLeft ? 'm6 -4l-6 4l6 4m-6 -4' : ''}`;
+  for (const place of others) {
+    const x = place.column * columnWidth;
+    path += `H${x - gap}C${x - gap / 2} ${y} ${x - gap / 2} ${place.y} ${x} ${place.y}`;
+    y = place.y;
+  }
+  return pointsLeft ? path : `${path}m-6 -4l6 4l-6 4`;
+}
+
+/** Boxes with arrows between them, from left to right. Pointing at a box emphasises its arrows and labels them. */
+export function Graph(props: { label: string; nodes: readonly GraphNode[]; edges: readonly GraphEdge[] }) {
+  const { label, nodes, edges } = props;
+  const holder = useRef<HTMLDivElement>(null);
+  const [room, setRoom] = useState(Number.POSITIVE_INFINITY);
+  const [pointed, setPointed] = useState<string>();
+  const { shown, places, routes, columns, height } = useMemo(() => {
+    const ids = new Set(nodes.map(({ id }) => id));
+    const shown = edges.filter(({ from, to }) => from !== to && ids.has(from) && ids.has(to));
+    return { shown, ...layoutGraph([...ids], shown, rowHeight) };
+  }, [nodes, edges]);
+  useLayoutEffect(() => {
+    const measure = () => setRoom(holder.current!.offsetWidth - 44);
+    measure();
+    addEventListener('resize', measure);
+    return () => removeEventListener('resize', measure);
+  }, []);
+  const width = Math.max(0, columns * columnWidth - gap);
+  const zoom = String(Math.max(scaleMin, Math.min(1, room / width)));
+  const describe = ({ from, to, label }: GraphEdge) => `${from} to ${to}${label && `: ${label}`}`;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex lint/a11y/useSemanticElements: the keyboard has to scroll it
-    <div class="graph" role="group" tabIndex={0} aria-label={label}>
-      <div style={{ width: `${width}px`, height: `${height}px` }}>
-        <svg width={width} height={height} role="img">
-          <title>
-            {shown.map(({ from, to, label }) => `${from} to ${to}: ${label}`).join('\n') || 'No connections'}
-          </title>
-          {shown.map(({ from, to, label, isFailing }) => {
-            const [a, b] = [places.get(from)!, places.get(to)!];
-            const [x1, y1, x2, y2] = [a.x + nodeWidth, a.y + nodeHeight / 2, b.x - 2, b.y + nodeHeight / 2];
-            const bend = (columnWidth - nodeWidth) / 2;
-            // An edge that skips a column bends at its end.
-            const turn = Math.max(x1, x2 - 2 * bend);
+    <div ref={holder} class="graph" role="group" tabIndex={0} aria-label={label}>
+      <div style={{ width: `${width}px`, height: `${height}px`, zoom }}>
+        <svg width={width} height={height} role="img" aria-label={shown.map(describe).join('\n') || 'No connections'}>
+          {shown.map((edge, i) => {
+            const route = routes[i]!;
+            const isPointed = pointed === edge.from || pointed === edge.to;
+            const emphasis = pointed === undefined ? '' : isPointed ? 'pointed' : 'faint';
+            // The label is at the other end, where the edges of the pointed node have parted.
+            const isAtEnd = route[0] === places.get(pointed ?? '');
+            const { column, y } = route.at(isAtEnd ? -1 : 0)!;
             return (
-              <g key={`${from}\n${to}`} class={isFailing ? 'failing' : ''}>
-                <path d={`M${x1} ${y1}H${turn}C${turn + bend} ${y1} ${x2 - bend} ${y2} ${x2} ${y2}m-6 -4l6 4l-6 4`} />
-                <title>{`${from} to ${to}: ${label}`}</title>
+              <g key={i} class={`${edge.isFailing ? 'failing' : ''} ${emphasis}`}>
+                <path d={pathOf(route, route[0] !== places.get(edge.from))} />
+                {isPointed && (
+                  <text x={column * columnWidth + (isAtEnd ? -gap / 3 : nodeWidth + gap / 3)} y={y - 8}>
+                    {edge.label}
+                  </text>
+                )}
               </g>
             );
           })}
         </svg>
         {nodes.map(({ id, title, note, color, isFailing, href }) => {
-          const { x, y } = places.get(id)!;
+          const { column, y } = places.get(id)!;
+          const [point, leave] = [() => setPointed(id), () => setPointed(undefined)];
           return (
             <a
               key={id}
               href={href}
               title={`${title}: ${note}`}
               class={`node ${isFailing ? 'failing' : ''}`}
-              style={{ left: `${x}px`, top: `${y}px`, width: `${nodeWidth}px`, height: `${nodeHeight}px` }}
+              style={{
+                left: `${column * columnWidth}px`,
+                top: `${y - nodeHeight / 2}px`,
+                width: `${nodeWidth}px`,
+                height: `${nodeHeight}px`,
+              }}
+              {...{ onPointerEnter: point, onFocus: point, onPointerLeave: leave, onBlur: leave }}
             >
               <span class="service">
                 <Dot color={color} />

@@ -15,6 +15,7 @@ const paths = {
   check: 'M5 12l5 5 9-10',
   close: 'M6 6l12 12M18 6L6 18',
   copy: 'M9 9h11v11H9zM5 15H4V4h11v1',
+  link: 'M10 14a4 4 0 0 0 6 0l3-3a4 4 0 0 0-6-6l-1 1M14 10a4 4 0 0 0-6 0l-3 3a4 4 0 0 0 6 6l1-1',
   play: 'M7 4l12 8-12 8z',
   pause: 'M8 5v14M16 5v14',
   download: 'M12 4v11M7 11l5 5 5-5M5 20h14',

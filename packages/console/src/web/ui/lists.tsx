@@ -21,6 +21,8 @@ export function ChoiceList<T>(props: {
   chosen: T | undefined;
   onChoose(item: T, target?: Element): void;
   onKey?(key: string): void;
+  /** Called when the user has scrolled to the last items. */
+  onEnd?: (() => void) | undefined;
   children(item: T): ComponentChildren;
 }) {
   const { items, rowHeight, onChoose } = props;
@@ -31,7 +33,9 @@ export function ChoiceList<T>(props: {
     const list = ref.current!;
     const top = at * rowHeight;
     if (at >= 0) list.scrollTop = Math.min(top, Math.max(list.scrollTop, top + rowHeight - list.clientHeight));
-  }, [props.chosen]);
+  }, [at]);
+  const isAtEnd = first > 0 && end === items.length;
+  useLayoutEffect(() => void (isAtEnd && props.onEnd?.()), [isAtEnd]);
   const onKeyDown = (event: KeyboardEvent) => {
     const targets: Record<string, number> = {
       ArrowDown: at + 1,
@@ -104,7 +108,7 @@ export function DataTable<T>({
   const { ref, onScroll, first, end, above, below } = useVisibleRows(rows.length, tableRowHeight);
   const [sortedBy, setSortedBy] = useState(-1);
   const key = columns[sortedBy]?.sortBy;
-  const sorted = key ? rows.toSorted((a, b) => key(b) - key(a)) : rows;
+  const sorted = key ? rows.toSorted((a, b) => (key(b) || 0) - (key(a) || 0)) : rows;
   const spacer = (height: number) => height > 0 && <tr style={{ height: `${height}px` }} />;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex lint/a11y/useSemanticElements: the keyboard has to scroll it

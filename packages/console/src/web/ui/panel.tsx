@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { colorOf } from '../model/series.ts';
+import { LongText } from './controls.tsx';
 
 export const Panel = (props: {
   title: string;
@@ -62,7 +63,9 @@ export const Pairs = (props: {
       <div key={name}>
         <dt>{name}</dt>
         <dd>
-          <span>{value}</span>
+          <span>
+            <LongText text={value} />
+          </span>
           {props.actions && <span class="on-hover">{props.actions(name, value, index)}</span>}
         </dd>
       </div>

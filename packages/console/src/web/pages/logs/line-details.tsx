@@ -2,15 +2,16 @@ import { type LogLine, logLines } from '../../client/loki.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select } from '../../client/view.ts';
 import { formatTime, msOfNs } from '../../model/format.ts';
+import { indented } from '../../model/log-text.ts';
 import { matcher } from '../../model/queries.ts';
-import { addFilter, Button, CopyButton, Tabs } from '../../ui/controls.tsx';
+import { addFilter, Button, CopyButton, LongText, Tabs } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { Level } from '../../ui/log-level.tsx';
 import { Pairs, Panel } from '../../ui/panel.tsx';
 import { Loaded } from '../../ui/states.tsx';
 
 const tabs = [
-  ['', 'Fields'],
+  ['', 'Details'],
   ['1', 'Lines around'],
 ] as const;
 
@@ -39,7 +40,6 @@ export function LineDetails({ line }: { line: LogLine }) {
       class="details"
       actions={<Button kind="quiet" icon="close" label="Close the line" onClick={() => select({ line: '' })} />}
     >
-      <pre class="card">{line.text}</pre>
       <div class="row">
         <Tabs value={param('around')} options={tabs} onChange={(around) => select({ around })} />
         <span class="grow" />
@@ -53,7 +53,12 @@ export function LineDetails({ line }: { line: LogLine }) {
       {param('around') ? (
         <LinesAround line={line} />
       ) : (
-        <Pairs pairs={Object.entries(line.fields).sort()} actions={filterButtons} />
+        <>
+          <pre class="card">
+            <LongText text={indented(line.text)} />
+          </pre>
+          <Pairs pairs={Object.entries(line.fields).sort()} actions={filterButtons} />
+        </>
       )}
     </Panel>
   );

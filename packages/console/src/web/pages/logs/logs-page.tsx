@@ -4,21 +4,23 @@ import { useLoad } from '../../client/use-load.ts';
 import { change, param, select, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
 import { formatCount, formatTime, msOfNs } from '../../model/format.ts';
-import { allLogs, logQuery, matcher, withoutStrings } from '../../model/queries.ts';
+import { splitAtWords } from '../../model/log-text.ts';
+import { allLogs, logQuery, matcher, withoutStrings, wordsOf } from '../../model/queries.ts';
 import { sumOf, totalOf } from '../../model/series.ts';
 import { Chart } from '../../ui/chart.tsx';
 import { Button, FilterChips, Form, filters, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { ChoiceList } from '../../ui/lists.tsx';
 import { Level, levelColors } from '../../ui/log-level.tsx';
-import { Panel } from '../../ui/panel.tsx';
+import { Panel, ServiceName } from '../../ui/panel.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
 import { Empty, Loaded, NothingFound, Notice } from '../../ui/states.tsx';
 import { Fields } from './fields.tsx';
 import { LineDetails } from './line-details.tsx';
 import { useTail } from './use-tail.ts';
 
-const linesMax = 500;
+/** The list begins with few lines, and is loaded with twice as many whenever the user scrolls to its end. */
+const [linesAtFirst, linesMax] = [500, 4000];
 const modes = [
   ['form', 'Search'],
   ['query', 'LogQL'],
@@ -32,10 +34,12 @@ export function LogsPage() {
     async (signal) => {
       if (isMetric) return { series: await logSeries(query, signal) };
       const { fromMs, toMs } = view.range;
+      const limit = Math.min(Math.max(linesAtFirst, Math.floor(Number(param('limit'))) || 0), linesMax);
       return {
+        limit,
         lines: await logLines(
           query,
-          { startNs: nsOfMs(fromMs), endNs: nsOfMs(toMs), limit: isLive ? 1 : linesMax },
+          { startNs: nsOfMs(fromMs), endNs: nsOfMs(toMs), limit: isLive ? 1 : limit },
           signal,
         ),
       };
@@ -43,6 +47,11 @@ export function LogsPage() {
     [query, isLive],
   );
   const lines = found.data?.lines;
+  const isCut = lines !== undefined && lines.length === found.data?.limit;
+  const loadMore = () => {
+    select({ limit: 2 * lines!.length });
+    found.retry();
+  };
   return (
     <>
       <div class="toolbar">
@@ -78,8 +87,9 @@ export function LogsPage() {
               <Volume query={query} />
               <Lines
                 lines={lines}
-                note={`${lines.length === linesMax ? 'the newest ' : ''}${formatCount(lines.length, 'line')}`}
-                hasOlder={lines.length === linesMax}
+                note={`${isCut ? 'the newest ' : ''}${formatCount(lines.length, 'line')}`}
+                hasOlder={isCut}
+                onEnd={isCut && lines.length < linesMax ? loadMore : undefined}
               />
             </>
           )}
@@ -190,7 +200,14 @@ function Tail({ query }: { query: string }) {
   );
 }
 
-function Lines({ lines, note, hasOlder }: { lines: readonly LogLine[]; note: string; hasOlder?: boolean }) {
+function Lines(props: {
+  lines: readonly LogLine[];
+  note: string;
+  hasOlder?: boolean;
+  onEnd?: (() => void) | undefined;
+}) {
+  const { lines, note, hasOlder } = props;
+  const words = wordsOf(param('text'));
   // Several lines can have the same time, so the URL alone can't say which was clicked.
   const [clicked, setClicked] = useState<LogLine>();
   const sameTime = lines.filter(({ timeNs }) => String(timeNs) === param('line'));
@@ -215,14 +232,17 @@ function Lines({ lines, note, hasOlder }: { lines: readonly LogLine[]; note: str
           rowHeight={26}
           chosen={chosen}
           onChoose={choose}
+          onEnd={props.onEnd}
           onKey={(key) => key === 'Escape' && select({ line: '' })}
         >
           {({ timeNs, level, fields, text }) => (
             <div class="log-row">
               <time class="muted">{formatTime(msOfNs(timeNs)).slice(5)}</time>
               <Level name={level} />
-              <span class="clip muted">{fields.service_name}</span>
-              <span class="clip">{text.slice(0, 500)}</span>
+              <ServiceName name={fields.service_name ?? ''} />
+              <span class="clip">
+                {splitAtWords(text.slice(0, 500), words).map((part, i) => (i % 2 ? <mark key={i}>{part}</mark> : part))}
+              </span>
               {fields.trace_id && <Icon name="traces" />}
             </div>
           )}

@@ -33,6 +33,8 @@ export function SqlPage() {
   const [draft, setDraft] = useDraft(sql);
   const [runs, setRuns] = useState(0);
   const tables = useLoad(listTables, [], { isTimeless: true });
+  // The tenant's first query starts a process on the server. This one does that while the user types.
+  useLoad(async (signal) => sql || runSql('SELECT 1', signal), [], { isTimeless: true });
   // A statement that may write runs once for each click on Run. A link, the back button or a refresh never runs it.
   const allowed = useRef<string>();
   const isRead = isPlainRead(sql);

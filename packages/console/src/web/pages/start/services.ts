@@ -1,5 +1,5 @@
 // Rates, errors and durations of services, counted from their spans.
-import { spanSeries, spanTotals } from '../../client/tempo.ts';
+import { spanMetrics, spanSeries, spanTotals } from '../../client/tempo.ts';
 import { view } from '../../client/view.ts';
 import { isRequest } from '../../model/queries.ts';
 import { colorOf, sumOf, totalOf } from '../../model/series.ts';
@@ -12,15 +12,18 @@ export interface ServiceFigures {
   readonly requests: number;
   readonly perSecond: number;
   readonly errors: number;
-  /** Over time: requests a second, and the share of them that failed. */
+  /** Over time: requests, requests a second, and the share of them that failed. */
+  readonly counts: ChartLine;
   readonly rate: ChartLine;
   readonly errorShare: ChartLine;
 }
 
-/** The services with the greatest share of errors come first. */
-export async function loadServices(signal: AbortSignal): Promise<ServiceFigures[]> {
+/** The services with the greatest share of errors come first. `message` says why some are missing, if they are. */
+export async function loadServices(
+  signal: AbortSignal,
+): Promise<{ found: ServiceFigures[]; message: string | undefined }> {
   const { stepSeconds, toMs, fromMs } = view.range;
-  const series = await spanSeries(`{ ${isRequest} } | count_over_time() by(${service}, status)`, signal);
+  const { series, message } = await spanMetrics(`{ ${isRequest} } | count_over_time() by(${service}, status)`, signal);
   // The first and the last step are counted only in part.
   const isWhole = (time: number) => time * 1000 <= toMs && (time - stepSeconds) * 1000 >= fromMs;
   const services = [...Map.groupBy(series, ({ labels }) => labels[service] ?? '')].map(([name, own]) => {
@@ -32,13 +35,15 @@ export async function loadServices(signal: AbortSignal): Promise<ServiceFigures[
       requests: totalOf(own),
       perSecond: totalOf(own) / ((toMs - fromMs) / 1000),
       errors: totalOf(failed),
+      counts: line(counts),
       rate: line(counts.filter(([time]) => isWhole(time)).map(([time, count]) => [time, count / stepSeconds])),
       errorShare: line(counts.map(([time, count]) => [time, (failures.get(time) ?? 0) / count])),
     };
   });
-  return services
+  const found = services
     .filter(({ requests }) => requests > 0)
     .sort((a, b) => b.errors / b.requests - a.errors / a.requests || b.requests - a.requests);
+  return { found, message };
 }
 
 export async function loadDurations(signal: AbortSignal) {
@@ -63,24 +68,53 @@ export interface Call {
   readonly errors: number;
 }
 
+/** Finding the parents of spans takes a second for a million, so the map first reads about this many requests. */
+const mappedRequestsMax = 50_000;
+
+/** When the newest requests begin that the map reads at first. Undefined if it reads them all. */
+export function mapStartMs(services: readonly ServiceFigures[]): number | undefined {
+  const { fromMs } = view.range;
+  let requests = 0;
+  for (const [time, count] of [...sumOf(services.map(({ counts }) => counts))].sort(([a], [b]) => b - a)) {
+    if (requests >= mappedRequestsMax && count > 0) return Math.max(fromMs, time * 1000);
+    requests += count;
+  }
+  return undefined;
+}
+
 /** A service calls another one if its span is the parent of the other's. Databases are known from their clients' spans. */
-export async function loadCalls(signal: AbortSignal): Promise<Call[]> {
-  const seconds = (view.range.toMs - view.range.fromMs) / 1000;
-  const calls = async (condition: string, from: string, to: string) => {
-    const totals = await spanTotals(`{ ${condition} } | count_over_time() by(${from}, ${to}, status)`, signal);
-    const named = totals.filter(({ labels, value }) => labels[from] && labels[to] && value > 0);
-    return [...Map.groupBy(named, ({ labels }) => JSON.stringify([labels[from], labels[to]])).values()].map((own) => ({
-      from: own[0]!.labels[from]!,
-      to: own[0]!.labels[to]!,
-      isToDatabase: to !== service,
-      count: own.reduce((sum, { value }) => sum + value, 0),
-      errors: own.find(({ labels }) => labels.status === 'error')?.value ?? 0,
-    }));
-  };
-  const found = await Promise.all([
-    calls(`parent.${service} != ${service}`, `parent.${service}`, service),
-    calls('span.db.system.name != nil', service, 'span.db.system.name'),
-    calls('span.db.system != nil && span.db.system.name = nil', service, 'span.db.system'),
+export async function loadCalls(fromMs: number, signal: AbortSignal): Promise<Call[]> {
+  const { toMs } = view.range;
+  const [parent, database, formerDatabase] = [`parent.${service}`, 'span.db.system.name', 'span.db.system'];
+  const count = (condition: string, by: readonly string[]) =>
+    spanTotals(`{ ${condition} } | count_over_time() by(${[...by, service, 'status']})`, signal, fromMs);
+  const [children, queries] = await Promise.all([
+    count('', [parent]),
+    count(`${database} != nil || ${formerDatabase} != nil`, [database, formerDatabase]),
   ]);
-  return found.flat().map((call) => ({ ...call, perSecond: call.count / seconds }));
+  const parts = [
+    ...children.map((total) => ({
+      ...total,
+      from: total.labels[parent],
+      to: total.labels[service],
+      isToDatabase: false,
+    })),
+    ...queries.map((total) => ({
+      ...total,
+      from: total.labels[service],
+      to: total.labels[database] ?? total.labels[formerDatabase],
+      isToDatabase: true,
+    })),
+  ].filter(({ from, to, value }) => from && to && value > 0);
+  const sum = (some: typeof parts) => some.reduce((total, { value }) => total + value, 0);
+  return [...Map.groupBy(parts, ({ from, to, isToDatabase }) => JSON.stringify([from, to, isToDatabase])).values()].map(
+    (own) => ({
+      from: own[0]!.from!,
+      to: own[0]!.to!,
+      isToDatabase: own[0]!.isToDatabase,
+      count: sum(own),
+      perSecond: sum(own) / ((toMs - fromMs) / 1000),
+      errors: sum(own.filter(({ labels }) => labels.status === 'error')),
+    }),
+  );
 }

@@ -4,32 +4,35 @@ import { useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select } from '../../client/view.ts';
 import { formatNumber, formatRate, formatSeconds, formatShare } from '../../model/format.ts';
 import { matcher } from '../../model/queries.ts';
-import { colorOf, errorColor } from '../../model/series.ts';
+import { errorColor } from '../../model/series.ts';
 import { Chart } from '../../ui/chart.tsx';
-import { Graph } from '../../ui/graph.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Meter, Panel, ServiceName } from '../../ui/panel.tsx';
-import { Loaded, NothingFound } from '../../ui/states.tsx';
-import { type Call, loadCalls, loadDurations, loadServices, type ServiceFigures } from './services.ts';
+import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
+import { ServiceMap } from './service-map.tsx';
+import { loadDurations, loadServices, type ServiceFigures } from './services.ts';
 import { Welcome } from './welcome.tsx';
 
 const chartedMax = 12;
-const mappedMax = 100;
-/** From this share of errors on, a service is marked. */
-const failingShare = 0.02;
 
 export function StartPage() {
   const services = useLoad(async (signal) => {
-    const found = await loadServices(signal);
+    const { found, message } = await loadServices(signal);
     const tables = found.length > 0 ? [] : (await listTables(signal)).filter(({ rows }) => rows);
     // A new user sees the first data arrive, and what follows it.
     if (found.length === 0 && tables.length === 0 && !signal.aborted && !param('refresh')) select({ refresh: 5 });
-    return { found, tables };
+    return { found, message, tables };
   }, []);
   return (
     <Loaded load={services}>
-      {({ found, tables }) => {
-        if (found.length > 0) return <Overview services={found} />;
+      {({ found, message, tables }) => {
+        if (found.length > 0)
+          return (
+            <>
+              {message && <Notice>Some services are missing: {message}</Notice>}
+              <Overview services={found} />
+            </>
+          );
         if (tables.length === 0) return <Welcome />;
         const pageOf = (name: string) => /^(traces$|logs$|metrics(?=_))/.exec(name)?.[0] ?? 'sql';
         return (
@@ -52,7 +55,6 @@ export function StartPage() {
 
 function Overview({ services }: { services: readonly ServiceFigures[] }) {
   const durations = useLoad(loadDurations, []);
-  const calls = useLoad(loadCalls, []);
   const charted = useMemo(() => {
     const busiest = services.toSorted((a, b) => b.requests - a.requests).slice(0, chartedMax);
     const failing = services.slice(0, chartedMax).filter(({ errors }, i) => errors > 0 || i === 0);
@@ -127,37 +129,7 @@ function Overview({ services }: { services: readonly ServiceFigures[] }) {
       <Panel title="Services" note="Click an error rate to see the failed traces" class="bounded">
         <DataTable label="Services" columns={columns} rows={services} />
       </Panel>
-      <Panel
-        title="Service map"
-        note={services.length > mappedMax ? `the first ${mappedMax} services` : 'who calls whom'}
-      >
-        <Loaded load={calls}>{(found) => <ServiceMap services={services.slice(0, mappedMax)} calls={found} />}</Loaded>
-      </Panel>
+      <ServiceMap services={services} />
     </>
   );
-}
-
-function ServiceMap({ services, calls }: { services: readonly ServiceFigures[]; calls: readonly Call[] }) {
-  const nodes = services.map(({ name, requests, perSecond, errors }) => {
-    const isFailing = errors / requests >= failingShare;
-    const note = `${formatRate(perSecond)}${errors > 0 ? ` · ${formatShare(errors / requests)} errors` : ''}`;
-    return {
-      id: name,
-      title: name,
-      note,
-      color: colorOf(name),
-      isFailing,
-      href: linkTo('traces', { service: name, status: isFailing ? 'error' : '' }),
-    };
-  });
-  const databases = [...new Set(calls.filter(({ isToDatabase }) => isToDatabase).map(({ to }) => to))]
-    .slice(0, mappedMax)
-    .map((name) => ({ id: `database ${name}`, title: name, note: 'database', color: 'var(--muted)' }));
-  const edges = calls.map(({ from, to, isToDatabase, count, perSecond, errors }) => ({
-    from,
-    to: isToDatabase ? `database ${to}` : to,
-    label: formatRate(perSecond),
-    isFailing: errors / count >= failingShare,
-  }));
-  return <Graph label="Service map" nodes={[...nodes, ...databases]} edges={edges} />;
 }

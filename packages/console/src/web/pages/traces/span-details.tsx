@@ -4,6 +4,7 @@ import { linkTo } from '../../client/view.ts';
 import { formatCount, formatMs, formatTime, msOfNs } from '../../model/format.ts';
 import { attributeName, quote } from '../../model/queries.ts';
 import { type Attributes, hexId, type SpanRow, valueText } from '../../model/span-tree.ts';
+import { Button, LongText } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { Level } from '../../ui/log-level.tsx';
 import { Pairs, Panel } from '../../ui/panel.tsx';
@@ -31,7 +32,8 @@ function AttributeList({ attributes = [], scope }: { attributes: Attributes | un
   return <Pairs pairs={attributes.map(({ key, value }) => [key, valueText(value)])} actions={search} />;
 }
 
-export function SpanDetails({ row, logs, logsLink }: { row: SpanRow; logs: Load<LogLine[]>; logsLink: string }) {
+export function SpanDetails(props: { row: SpanRow; logs: Load<LogLine[]>; logsLink: string; onZoom(): void }) {
+  const { row, logs, logsLink } = props;
   const { span } = row;
   const { events = [], links = [], attributes = [] } = span;
   const facts = [
@@ -41,8 +43,21 @@ export function SpanDetails({ row, logs, logsLink }: { row: SpanRow; logs: Load<
     ['span id', row.id],
   ] as const;
   return (
-    <Panel title={span.name || '(no name)'} class="details">
-      {row.isError && <Notice tone="bad">{span.status?.message || 'This span failed.'}</Notice>}
+    <Panel
+      title={span.name || '(no name)'}
+      class="details"
+      actions={
+        <Button kind="quiet" icon="search" onClick={props.onZoom}>
+          Zoom
+        </Button>
+      }
+    >
+      {row.isError && (
+        <Notice tone="bad">
+          <LongText text={span.status?.message || 'This span failed.'} />
+        </Notice>
+      )}
+      {row.flaw && <Notice>{row.flaw}</Notice>}
       <Pairs pairs={facts} />
       <h3>Logs</h3>
       <div class="span-logs">
@@ -59,7 +74,7 @@ export function SpanDetails({ row, logs, logsLink }: { row: SpanRow; logs: Load<
                 <span class="row">
                   <Level name={level} /> <time class="muted">{formatTime(msOfNs(timeNs))}</time>
                 </span>
-                <pre>{text}</pre>
+                <pre>{text.slice(0, 2000)}</pre>
               </a>
             ));
           }}

@@ -1,0 +1,71 @@
+import { useMemo } from 'preact/hooks';
+import { useLoad } from '../../client/use-load.ts';
+import { linkTo, param, select, view } from '../../client/view.ts';
+import { formatRate, formatSecond, formatShare } from '../../model/format.ts';
+import { colorOf } from '../../model/series.ts';
+import { Button } from '../../ui/controls.tsx';
+import { Graph } from '../../ui/graph.tsx';
+import { Panel } from '../../ui/panel.tsx';
+import { Loaded } from '../../ui/states.tsx';
+import { type Call, loadCalls, mapStartMs, type ServiceFigures } from './services.ts';
+
+const [servicesMax, callsMax] = [100, 300];
+/** From this share of errors on, a service or a call is marked. */
+const failingShare = 0.02;
+
+export function ServiceMap({ services }: { services: readonly ServiceFigures[] }) {
+  const isWhole = param('map') !== '';
+  const load = useLoad(
+    async (signal) => {
+      // After the range has changed, the services are those of the former one for a moment.
+      const startMs = isWhole ? undefined : mapStartMs(services);
+      const sinceMs = startMs !== undefined && startMs < view.range.toMs ? startMs : undefined;
+      return { sinceMs, calls: await loadCalls(sinceMs ?? view.range.fromMs, signal) };
+    },
+    [isWhole],
+  );
+  const { sinceMs, calls = [] } = load.data ?? {};
+  const notes = [
+    sinceMs === undefined ? 'who calls whom' : `who has called whom since ${formatSecond(sinceMs)}`,
+    services.length > servicesMax && `the first ${servicesMax} services`,
+    calls.length > callsMax && `the ${callsMax} busiest connections`,
+  ];
+  return (
+    <Panel
+      title="Service map"
+      note={notes.filter(Boolean).join(' · ')}
+      actions={sinceMs !== undefined && <Button onClick={() => select({ map: 'all' })}>Read the whole range</Button>}
+    >
+      <Loaded load={load}>{() => <CallGraph services={services} calls={calls} />}</Loaded>
+    </Panel>
+  );
+}
+
+function CallGraph({ services, calls }: { services: readonly ServiceFigures[]; calls: readonly Call[] }) {
+  const graph = useMemo(() => {
+    const shown = calls.toSorted((a, b) => b.count - a.count).slice(0, callsMax);
+    const databases = [...new Set(shown.filter(({ isToDatabase }) => isToDatabase).map(({ to }) => to))]
+      .slice(0, servicesMax)
+      .map((name) => ({ id: `database ${name}`, title: name, note: 'database', color: 'var(--muted)' }));
+    const edges = shown.map(({ from, to, isToDatabase, count, perSecond, errors }) => ({
+      from,
+      to: isToDatabase ? `database ${to}` : to,
+      label: formatRate(perSecond),
+      isFailing: errors / count >= failingShare,
+    }));
+    return { nodes: [...services.slice(0, servicesMax).map(nodeOf), ...databases], edges };
+  }, [services, calls]);
+  return <Graph label="Service map" {...graph} />;
+}
+
+function nodeOf({ name, requests, perSecond, errors }: ServiceFigures) {
+  const isFailing = errors / requests >= failingShare;
+  return {
+    id: name,
+    title: name,
+    note: `${formatRate(perSecond)}${errors > 0 ? ` · ${formatShare(errors / requests)} errors` : ''}`,
+    color: colorOf(name),
+    isFailing,
+    href: linkTo('traces', { service: name, status: isFailing ? 'error' : '' }),
+  };
+}
