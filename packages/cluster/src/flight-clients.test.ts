@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { createInprocNetwork } from '@signaldb/flight';
+import { addFlightService, createInprocNetwork } from '@signaldb/flight';
+import { createGrpcServer } from '@signaldb/grpc';
 import type { ClusterState } from '@signaldb/protocol';
 import { createFlightClients, type FlightClients } from './flight-clients.ts';
 import { exampleEntry } from './testing/fake-control-plane.ts';
@@ -71,6 +73,36 @@ describe('createFlightClients', () => {
     await expect(actionOf(client)).rejects.toMatchObject({ name: 'GrpcError' });
     expect(() => clients.get('inproc://writer')).toThrow(/closed/);
     expect(listeners.size).toBe(0);
+  });
+
+  it('accepts a certificate without the server’s name only from a runner that has the client’s own', async () => {
+    const read = (name: string) => readFileSync(new URL(`../../grpc/src/testdata/${name}`, import.meta.url));
+    const pair = (name: string) => ({ cert: read(`${name}.crt`), key: read(`${name}.key`) });
+    const server = createGrpcServer({ tls: pair('localhost') });
+    addFlightService(server, {
+      async *listActions() {
+        yield { type: 'reached', description: '' };
+      },
+    });
+    const location = `grpc+tls://127.0.0.1:${(await server.listen({ host: '127.0.0.1', port: 0 })).port}`;
+    async function ask(role: string, own: string) {
+      const onChange = (listener: (state: ClusterState) => void) => {
+        listener({ revision: 1, services: [exampleEntry('id', role, { location })], logs: [] });
+        return () => {};
+      };
+      clients = createFlightClients({
+        membership: { onChange },
+        tls: { ...pair(own), ca: read('localhost.crt'), serverName: 'unnamed.test' },
+      });
+      return actionOf(clients.get(location)).finally(() => clients?.close());
+    }
+    try {
+      expect(await ask('runner', 'localhost')).toBe('reached');
+      await expect(ask('runner', 'renewed')).rejects.toThrow("the runner's certificate lacks the name unnamed.test");
+      await expect(ask('writer', 'localhost')).rejects.toThrow('altnames');
+    } finally {
+      await server.close({ graceMs: 0 });
+    }
   });
 
   it('refuses what is no location', () => {

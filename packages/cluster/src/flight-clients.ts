@@ -1,4 +1,6 @@
-import { connectFlight, type FlightClient } from '@signaldb/flight';
+import { X509Certificate } from 'node:crypto';
+import { checkServerIdentity, type PeerCertificate } from 'node:tls';
+import { type ClientTls, connectFlight, type FlightClient } from '@signaldb/flight';
 import { youngGarbageCollector } from '@signaldb/grpc';
 import type { ClusterState } from '@signaldb/protocol';
 import { authorizedClient } from './authorized-client.ts';
@@ -21,6 +23,7 @@ export interface FlightClients {
 export function createFlightClients({ membership, clusterKey, ...options }: FlightClientsOptions): FlightClients {
   const clients = new Map<string, FlightClient>();
   const known = new Set<string>();
+  let runners = new Set<string>();
   const collectGarbage = youngGarbageCollector();
   let closed = false;
 
@@ -38,6 +41,7 @@ export function createFlightClients({ membership, clusterKey, ...options }: Flig
       clients.delete(location);
     }
     for (const location of present) known.add(location);
+    runners = new Set(services.filter(({ role }) => role === 'runner').map(({ location }) => location));
   });
 
   return {
@@ -45,7 +49,8 @@ export function createFlightClients({ membership, clusterKey, ...options }: Flig
       if (closed) throw new Error('The Flight clients are closed.');
       let client = clients.get(location);
       if (!client) {
-        const plain = connectFlight(location, { collectGarbage, ...options });
+        const tls = options.tls && runners.has(location) && { tls: forRunner(options.tls) };
+        const plain = connectFlight(location, { collectGarbage, ...options, ...tls });
         client = clusterKey && !location.startsWith('inproc:') ? authorizedClient(plain, clusterKey) : plain;
         clients.set(location, client);
       }
@@ -59,4 +64,18 @@ export function createFlightClients({ membership, clusterKey, ...options }: Flig
       await Promise.all(open.map((client) => client.close()));
     },
   };
+}
+
+/**
+ * A certificate that was made for SignalDB 0.1 lacks the runner's name. So a runner is also accepted if it has this
+ * service's own certificate, which proves that it has the same private key.
+ */
+function forRunner(tls: ClientTls): ClientTls {
+  function check(host: string, presented: PeerCertificate): Error | undefined {
+    if (!checkServerIdentity(host, presented)) return undefined;
+    if (tls.cert && new X509Certificate(tls.cert).raw.equals(presented.raw)) return undefined;
+    return new Error(`the runner's certificate lacks the name ${host}. Add it, or change runner.advertisedHost`);
+  }
+  // The prototype's getters return a renewed certificate.
+  return Object.create(tls, { checkServerIdentity: { value: check } });
 }

@@ -13,10 +13,13 @@ export interface ClientTls {
   readonly key?: Uint8Array | string;
   /** The name to expect in the server's certificate, if it differs from the location's host. */
   readonly serverName?: string;
+  /** Replaces the check of the server's name, as in `tls.connect`. The certificate's signer is checked all the same. */
+  readonly checkServerIdentity?: ConnectionOptions['checkServerIdentity'];
 }
 
 /** Converts the settings to those of Node. */
-export function tlsOptions(host: string, { ca, cert, key, serverName }: ClientTls): ConnectionOptions {
+export function tlsOptions(host: string, tls: ClientTls): ConnectionOptions {
+  const { ca, cert, key, serverName, checkServerIdentity } = tls;
   const name = serverName ?? host;
   return {
     host,
@@ -25,6 +28,7 @@ export function tlsOptions(host: string, { ca, cert, key, serverName }: ClientTl
     ...(ca !== undefined && { ca: pem(ca) }),
     ...(cert !== undefined && { cert: pem(cert) }),
     ...(key !== undefined && { key: pem(key) }),
+    ...(checkServerIdentity && { checkServerIdentity }),
   };
 }
 
