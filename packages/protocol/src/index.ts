@@ -47,6 +47,7 @@ export {
   type StepStatus,
 } from './pipelines/pipeline-api.ts';
 export {
+  noNewRowsSummary,
   orderedFilesMax,
   producerMarkOf,
   producerProperty,
@@ -117,6 +118,7 @@ export {
   type RecentBatchesTicket,
   recentBatches,
 } from './query/read-barrier.ts';
+export { type JsonOfRow, jsonOfColumn } from './query/sql/json-values.ts';
 export { type Ticket, type TicketOf, ticketKeyPurpose, ticketMessage } from './query/ticket.ts';
 export {
   type ExemplarJson,

@@ -46,10 +46,7 @@ describe('components as processes', () => {
       await b.flush(bench.emit);
       return bench.take();
     };
-    const environment = async () => {
-      const entries = (await round(who))[0]?.metadata as { key: string; value: string }[];
-      return Object.fromEntries(entries.map(({ key, value }) => [key, value]));
-    };
+    const environment = async () => (await round(who))[0]?.metadata as Record<string, string>;
 
     const before = await environment();
     expect(before).toMatchObject({ COMPONENT_ID: 'b-0', COLOUR: 'red', DB_PASSWORD: 'hunter2' });

@@ -32,11 +32,11 @@ async function convert(arrow: object, payloads: Uint8Array[]) {
 }
 
 describe('the protobuf step', () => {
-  const native = { ...full, notes: [{ key: '-7', value: 'n' }], parent: '{"rank":1}', bank: null };
+  const native = { ...full, parent: '{"rank":1}', bank: null };
 
   it('makes a column of each field, and a dead letter of an invalid event', async () => {
     const { rows, rejected } = await convert({}, [encoded, Uint8Array.of(0x1a, 9), new Uint8Array()]);
-    const empty = { order_id: 0, state: 'NEW', items: [], notes: [], rank: null, parent: null, card: null, bank: null };
+    const empty = { order_id: 0, state: 'NEW', items: [], notes: {}, rank: null, parent: null, card: null, bank: null };
     expect(rows).toEqual([native, empty]);
     expect(rejected).toEqual([{ rows: [expect.anything()], reason: expect.stringContaining('no valid Order') }]);
   });

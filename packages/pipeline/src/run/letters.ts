@@ -11,7 +11,7 @@ import {
   vectorFromArray,
 } from 'apache-arrow';
 import type { Batch } from '../spec/step.ts';
-import { jsonRows, sliceRows } from './rows.ts';
+import { jsonTexts, sliceRows } from './rows.ts';
 
 const text = (name: string) => new Field(name, new Utf8(), true);
 
@@ -37,9 +37,8 @@ export function* lettersOf(
 ): Generator<RecordBatch> {
   for (let first = 0; first < batch.rows.numRows; first += lettersAtOnce) {
     const rows = sliceRows(batch.rows, first, lettersAtOnce);
-    const letters = jsonRows(rows).map((row, i) => {
+    const letters = jsonTexts(rows, { hasNulls: false }).map((json, i) => {
       const payload = Buffer.concat(encodeIpcStream({ schema: rows.schema, batches: [sliceRows(rows, i, 1)] }));
-      const json = JSON.stringify(row, (_, value) => value ?? undefined);
       return [
         Date.now(),
         pipeline,

@@ -1,7 +1,7 @@
 import { recordBatchOf } from '@signaldb/flight';
-import type { JsonRows } from '@signaldb/protocol';
+import { type JsonRows, jsonOfColumn } from '@signaldb/protocol';
 import { fingerprint } from '@signaldb/schema';
-import { DataType, type Field, makeData, type RecordBatch, type Schema, util, Vector } from 'apache-arrow';
+import { type Field, makeData, type RecordBatch, type Schema } from 'apache-arrow';
 
 /** Some rows of a batch, which share its memory. */
 export function sliceRows(rows: RecordBatch, first: number, count: number): RecordBatch {
@@ -35,42 +35,27 @@ function fingerprintOf(schema: Schema): string {
   return known;
 }
 
-/** Rows for people to read. Integers that a number can't hold and decimals become texts, and bytes hexadecimal. */
-export function jsonRows({ schema, data, numRows }: RecordBatch): JsonRows {
-  const columns = data.children.map((column) => new Vector([column]));
-  return Array.from({ length: numRows }, (_, row) =>
-    Object.fromEntries(schema.fields.map(({ name, type }, i) => [name, jsonOf(columns[i]!, row, type)])),
-  );
+/** Each row as the text of a JSON object, in the forms of the HTTP API of SQL. */
+export function jsonTexts({ schema, data, numRows }: RecordBatch, { hasNulls = true } = {}): string[] {
+  const columns = schema.fields.map((field, i) => ({
+    key: JSON.stringify(field.name),
+    jsonOf: jsonOfColumn(data.children[i]!, field),
+  }));
+  return Array.from({ length: numRows }, (_, row) => {
+    const members = columns.flatMap(({ key, jsonOf }) => {
+      const json = jsonOf(row);
+      return hasNulls || json !== 'null' ? `${key}:${json}` : [];
+    });
+    return `{${members.join()}}`;
+  });
 }
 
-function jsonOf(column: Vector, row: number, type: DataType): unknown {
-  if (!column.isValid(row)) return null;
-  if (DataType.isTimestamp(type)) {
-    const ms = (column.data[0]!.values[row] * 1000n) / 1000n ** BigInt(type.unit);
-    return new Date(Number(ms)).toJSON();
-  }
-  if (DataType.isStruct(type))
-    return Object.fromEntries(
-      type.children.map((child, i) => [child.name, jsonOf(column.getChildAt(i)!, row, child.type)]),
-    );
-  if (DataType.isMap(type) || DataType.isList(type)) {
-    const { valueOffsets, children } = column.data[0]!;
-    const [from, to] = [valueOffsets[row], valueOffsets[row + 1]];
-    const items = new Vector([children[0]!]);
-    return Array.from({ length: to - from }, (_, i) => jsonOf(items, from + i, items.type));
-  }
-  const value = column.get(row);
-  if (DataType.isDate(type)) return new Date(value).toJSON()?.slice(0, 10) ?? null;
-  if (DataType.isDecimal(type)) return decimalText(util.bigNumToString(util.BN.new(value, true)), type.scale);
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('hex');
-  if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
-  return typeof value === 'object' || (typeof value === 'number' && !Number.isFinite(value)) ? String(value) : value;
-}
+/** Rows for people to read. A number that JavaScript would round becomes a text. */
+export const jsonRows = (rows: RecordBatch): JsonRows => jsonTexts(rows).map((text) => JSON.parse(text, unrounded));
 
-function decimalText(unscaled: string, scale: number): string {
-  if (scale <= 0) return unscaled;
-  const digits = unscaled.replace('-', '').padStart(scale + 1, '0');
-  return `${unscaled.startsWith('-') ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+function unrounded(_key: string, value: unknown, { source = '' }: { readonly source?: string } = {}): unknown {
+  if (typeof value !== 'number' || String(value) === source) return value;
+  return source.replace(/^[-0.]+|\.|0+$/g, '').length > 15 ? source : value;
 }
 
 /**

@@ -54,7 +54,7 @@ export interface PipelineCheck {
   readonly pipeline?: PipelineStatus | undefined;
 }
 
-/** Rows as JSON: 64-bit integers and decimals are texts, times are in ISO 8601. */
+/** Rows in the JSON forms of docs/sql.md, except that a number which JavaScript would round is a text. */
 export type JsonRows = readonly Readonly<Record<string, unknown>>[];
 
 const request = requestMessage(

@@ -76,3 +76,6 @@ export function producerMarkOf(
 
 /** Table properties with this prefix have the lowest sequence number of the snapshots that a reader still needs. */
 export const readerPropertyPrefix = 'signaldb.reader.';
+
+/** In the summary of a snapshot that replaces files: its files have only rows that the table had. Readers skip it. */
+export const noNewRowsSummary = 'signaldb.no-new-rows';

@@ -3,8 +3,8 @@ import { setImmediate } from 'node:timers/promises';
 import { encodeIpcStream } from '@signaldb/flight';
 import type { QueryResult } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
+import { type JsonOfRow, jsonOfColumn } from '@signaldb/protocol';
 import { DataType, type RecordBatch, type Schema } from 'apache-arrow';
-import { type JsonOfRow, jsonOfColumn } from './json-values.ts';
 
 export type Chunks = AsyncGenerator<string | Uint8Array>;
 

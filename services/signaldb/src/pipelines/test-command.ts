@@ -128,11 +128,17 @@ function compare(id: string, expected: JsonRows, actual: JsonRows): boolean {
 
 function isSame(expected: unknown, actual: unknown): boolean {
   if (expected === null || actual === null) return expected === actual;
-  if (typeof expected === 'object' || typeof actual === 'object')
-    return JSON.stringify(expected) === JSON.stringify(actual);
+  if (typeof expected === 'object' && typeof actual === 'object') {
+    const entries = Object.entries(expected);
+    const isMatched = ([key, value]: [string, unknown]) => key in actual && isSame(value, Reflect.get(actual, key));
+    return entries.length === Object.keys(actual).length && entries.every(isMatched);
+  }
+  if (typeof expected === 'object' || typeof actual === 'object') return false;
   const [a, b] = [String(expected), String(actual)];
-  if (/^\d{4}-\d\d-\d\dT.*Z$/.test(b))
-    return Date.parse(/(Z|[+-]\d\d:\d\d|^.{10})$/.test(a) ? a : `${a}Z`) === Date.parse(b);
+  if (a !== b && /^\d{4}-\d\d-\d\dT[\d:.]+Z?$/.test(b)) return timeMs(a) === timeMs(b);
   const isFraction = /^-?\d*\.\d+(e[+-]?\d+)?$/.test(a) || /^-?\d*\.\d+(e[+-]?\d+)?$/.test(b);
   return a === b || (isFraction && Math.abs(Number(a) - Number(b)) <= 1e-9 * Math.abs(Number(b)));
 }
+
+/** A time without a zone is in UTC. */
+const timeMs = (text: string): number => Date.parse(/(Z|[+-]\d\d:\d\d|^.{10})$/.test(text) ? text : `${text}Z`);
