@@ -24,6 +24,8 @@ export interface ChangeFilesOptions {
   readonly retry?: RetryOptions;
   readonly signal?: AbortSignal;
   readonly now?: () => number;
+  /** Further entries of the snapshot's summary. */
+  readonly summary?: Readonly<Record<string, string>>;
 }
 
 /** What one commit changes in the list of a table's data files. */
@@ -60,7 +62,7 @@ export async function changeFiles(
     reader: ManifestReader,
   ) => Promise<FileChange | undefined>,
 ): Promise<CommitLoopResult> {
-  const { store, ns, table, now = Date.now } = options;
+  const { store, ns, table, now = Date.now, summary = {} } = options;
   const reader = options.reader ?? createManifestReader({ store, cacheBytesMax: 0 });
   const writer = createSnapshotWriter(store);
 
@@ -104,6 +106,7 @@ export async function changeFiles(
         added: add,
         removed: [...found.files.values()],
         deletes: { added: deletes?.add ?? [], removed: deleted.removed },
+        extra: summary,
       }),
       'schema-id': base['current-schema-id'],
     };

@@ -18,7 +18,14 @@ import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
 import { holdProperty } from '../tables/holds.ts';
 import { loadTable } from '../tables/load-table.ts';
-import { firstPosition, lagOf, nextPosition, partBetween, type TablePosition } from '../tables/positions.ts';
+import {
+  firstPosition,
+  lagOf,
+  nextPosition,
+  partBetween,
+  rewriteRules,
+  type TablePosition,
+} from '../tables/positions.ts';
 import { isQueryFault, Queries, quoteName, quoteText } from '../tables/query.ts';
 import { queryOn } from './sql.ts';
 
@@ -28,6 +35,7 @@ const config = z.strictObject({
   columns: z.array(z.string().min(1)).default([]),
   where: z.string().min(1).optional(),
   delay: duration.default(0),
+  rewrites: z.enum(rewriteRules).default('fail'),
 });
 export type TableSourceConfig = z.output<typeof config>;
 
@@ -93,7 +101,7 @@ class TableSource implements Source {
     const from = this.#parse(range.from);
     const metadata = await this.#load();
     const to = range.to === undefined ? this.#next(from, metadata, range.rowsMax) : this.#parse(range.to);
-    const part = from?.uuid && to && partBetween(from, to, this.#existing(metadata));
+    const part = from?.uuid && to && partBetween(from, to, this.#existing(metadata), this.#config.rewrites);
     if (part && !(range.shortcut && (await this.#readThrough(range.shortcut, part))))
       for await (const rows of this.#queries.rows({ sql: sourceSql(this.#config), part }))
         await emit({ eventType: arrowBatchType, rows });
@@ -130,10 +138,10 @@ class TableSource implements Source {
 
   /** The first round reads nothing. It only fixes where the reading begins. */
   #next(from: TablePosition | undefined, metadata: TableMetadata | undefined, rowsMax: number): TablePosition {
-    const { table, delay } = this.#config;
+    const { table, delay, rewrites } = this.#config;
     if (!from) return this.#first!;
     const untilMs = delay > 0 ? this.#host.access.clusterKey.now() - delay : Number.POSITIVE_INFINITY;
-    if (from.uuid) return nextPosition(from, this.#existing(metadata), rowsMax, untilMs);
+    if (from.uuid) return nextPosition(from, this.#existing(metadata), { rowsMax, untilMs, rewrites });
     // A signal's table appears with its first rows, all of which are new.
     const isWhole = metadata?.snapshots.every((snapshot) => snapshot['sequence-number'] <= metadata.snapshots.length);
     return isWhole ? { ...from, uuid: metadata!['table-uuid'] } : firstPosition(table, metadata, 'beginning');

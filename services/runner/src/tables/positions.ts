@@ -1,7 +1,7 @@
 // A reader's place in the history of a table, and which files lie between two places.
 import { ancestors, currentSnapshot, type Snapshot, type TableMetadata } from '@signaldb/iceberg';
 import { PermanentError } from '@signaldb/pipeline';
-import { orderedFilesMax, type TablePart } from '@signaldb/protocol';
+import { noNewRowsSummary, orderedFilesMax, type TablePart } from '@signaldb/protocol';
 import { isKeyedTable } from '@signaldb/tables';
 
 /** Everything up to a snapshot has been read. */
@@ -40,15 +40,33 @@ export function firstPosition(
   return { ...positionAt(table, metadata, snapshot), ...(snapshot && from === 'beginning' && { filesDone: 0 }) };
 }
 
+/** What a reader does with a commit whose added files may have both old and new rows. */
+export const rewriteRules = ['fail', 'skip', 'read'] as const;
+export type RewriteRule = (typeof rewriteRules)[number];
+
 /**
- * A commit that removes files adds others with rows that the table had before: compaction, retention, an erasure. A commit
- * to a primary-key table is an `overwrite` that removes none.
+ * What the added files of a commit have. Compaction and erasure add only old rows. A commit to a primary-key table is an
+ * `overwrite` that removes no file. Other engines rewrite files with new, changed and old rows together.
  */
-const addsRows = ({ summary }: Snapshot): boolean =>
-  summary.operation === 'append' ||
-  (summary.operation === 'overwrite' &&
-    !Number(summary['deleted-data-files']) &&
-    Number(summary['added-data-files']) > 0);
+function addedRowsOf({ summary }: Snapshot): 'new' | 'none' | 'mixed' {
+  if (summary.operation === 'append') return 'new';
+  if (summary.operation === 'replace' || summary[noNewRowsSummary]) return 'none';
+  if (Number(summary['added-data-files']) > 0) return Number(summary['deleted-data-files']) > 0 ? 'mixed' : 'new';
+  // The counts are optional.
+  const hasCounts = Object.keys(summary).some((name) => /^(added|deleted|removed|total)-\w+-files$/.test(name));
+  return hasCounts || summary.operation === 'delete' ? 'none' : 'mixed';
+}
+
+function addsRows(snapshot: Snapshot, rewrites: RewriteRule): boolean {
+  const added = addedRowsOf(snapshot);
+  return added === 'new' || (added === 'mixed' && rewrites !== 'skip');
+}
+
+function rewritten({ table }: TablePosition, snapshot: Snapshot): PermanentError {
+  return new PermanentError(
+    `another engine has rewritten files of the table ${table} in the snapshot ${snapshot['snapshot-id']}, so its new rows can't be told from the old ones. Set config.rewrites to "read" to get all rows of these files, or to "skip" to get none, and run the pipeline again`,
+  );
+}
 
 function lost(position: TablePosition, what: string): PermanentError {
   return new PermanentError(
@@ -81,12 +99,18 @@ function snapshotAt(position: TablePosition, metadata: TableMetadata): Snapshot 
 /** Wide rows count several times, so that the size of a round is limited too. */
 const weightOf = (rows: string | undefined, bytes = '0'): number => Math.max(Number(rows), Number(bytes) / 16);
 
-/** The end of a round of about `rowsMax` rows. Rounds consist of whole files, and take no snapshot after `untilMs`. */
+interface RoundLimits {
+  readonly rowsMax: number;
+  /** Later snapshots wait. */
+  readonly untilMs: number;
+  readonly rewrites: RewriteRule;
+}
+
+/** The end of a round of about `rowsMax` rows. Rounds consist of whole files. @throws PermanentError */
 export function nextPosition(
   from: TablePosition,
   metadata: TableMetadata,
-  rowsMax: number,
-  untilMs: number,
+  { rowsMax, untilMs, rewrites }: RoundLimits,
 ): TablePosition {
   const { filesDone, ...whole } = from;
   if (filesDone !== undefined) {
@@ -101,9 +125,13 @@ export function nextPosition(
   let [rows, files] = [0, 0];
   for (const snapshot of snapshotsAfter(from, metadata)) {
     const { summary } = snapshot;
-    if (addsRows(snapshot)) {
+    if (rewrites === 'fail' && addedRowsOf(snapshot) === 'mixed') {
+      if (last) break;
+      throw rewritten(from, snapshot);
+    }
+    if (addsRows(snapshot, rewrites)) {
       // The round would have a replaced row and its replacement, and files with deletes are read in no certain order.
-      if (last && !addsRows(last) && files > 0 && isKeyedTable(metadata.properties)) break;
+      if (last && !addsRows(last, rewrites) && files > 0 && isKeyedTable(metadata.properties)) break;
       rows += weightOf(summary['added-records'], summary['added-files-size']) || 0;
       files += Number(summary['added-data-files']) || 1;
     }
@@ -114,7 +142,12 @@ export function nextPosition(
 }
 
 /** The files between two positions. Undefined if there are none. */
-export function partBetween(from: TablePosition, to: TablePosition, metadata: TableMetadata): TablePart | undefined {
+export function partBetween(
+  from: TablePosition,
+  to: TablePosition,
+  metadata: TableMetadata,
+  rewrites: RewriteRule,
+): TablePart | undefined {
   const table = { table: from.table, tableUuid: from.uuid };
   if (from.filesDone !== undefined) {
     snapshotAt(from, metadata);
@@ -129,7 +162,7 @@ export function partBetween(from: TablePosition, to: TablePosition, metadata: Ta
   let afterSequence = from.sequence;
   for (const snapshot of snapshotsAfter(from, metadata).filter((one) => one['sequence-number'] <= to.sequence)) {
     // The last snapshot of an unbroken run of additions lists the files of all of them.
-    if (!addsRows(snapshot)) afterSequence = snapshot['sequence-number'];
+    if (!addsRows(snapshot, rewrites)) afterSequence = snapshot['sequence-number'];
     else if (snapshots.at(-1)?.afterSequence === afterSequence) snapshots.at(-1)!.id = String(snapshot['snapshot-id']);
     else snapshots.push({ id: String(snapshot['snapshot-id']), afterSequence });
   }
@@ -140,7 +173,8 @@ export function partBetween(from: TablePosition, to: TablePosition, metadata: Ta
 export function lagOf(position: TablePosition, metadata: TableMetadata | undefined, nowMs: number): number {
   const after = position.filesDone === undefined ? position.sequence : position.sequence - 1;
   const oldest = metadata?.snapshots.find(
-    (snapshot) => snapshot['sequence-number'] > after && (position.filesDone !== undefined || addsRows(snapshot)),
+    (snapshot) =>
+      snapshot['sequence-number'] > after && (position.filesDone !== undefined || addedRowsOf(snapshot) !== 'none'),
   );
   return oldest ? Math.max(0.001, (nowMs - oldest['timestamp-ms']) / 1000) : 0;
 }

@@ -12,6 +12,7 @@ import {
   type TableMetadata,
 } from '@signaldb/iceberg';
 import { ParquetError } from '@signaldb/parquet';
+import { noNewRowsSummary } from '@signaldb/protocol';
 import { withSideFiles } from '@signaldb/tables';
 import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
 import type { Source } from '../commit/sources.ts';
@@ -62,6 +63,7 @@ export async function rewriteFiles(
     }
     const cold = sources.length > 0 ? await storeSources(context, version.metadata, sources, () => true) : [];
     const change = {
+      summary: { [noNewRowsSummary]: 'true' },
       remove: files.map(({ file }) => file),
       add: cold.map(({ dataFile }) => dataFile),
       applied: new Set(files.flatMap(({ deletes }) => deletes.map((deletion) => deletion['file-path']))),

@@ -12,6 +12,7 @@ import {
   replaceFiles,
   type TableMetadata,
 } from '@signaldb/iceberg';
+import { noNewRowsSummary } from '@signaldb/protocol';
 import { versionColumns, versionFields } from '@signaldb/tables';
 import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
 import type { Source } from '../commit/sources.ts';
@@ -84,7 +85,8 @@ export async function rewriteKeyedFiles(
         const target = { catalog, store, reader, signal, now, ns: table.tenant, table: table.name, base };
         const deletes = context.keys.deletesOf(metadata, add, replacement);
         const replace = erased === undefined ? replaceFiles : overwriteFiles;
-        table.state.update(await replace({ ...target, remove: files, add, ...(deletes && { deletes }) }));
+        const summary = { [noNewRowsSummary]: 'true' };
+        table.state.update(await replace({ ...target, remove: files, add, summary, ...(deletes && { deletes }) }));
       });
     } catch (error) {
       // Only a definite refusal allows this. After any other error, the new files may be in the table.
