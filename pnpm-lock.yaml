@@ -799,6 +799,9 @@ importers:
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../runtime
       '@signaldb/schema':
         specifier: workspace:*
         version: link:../schema
@@ -820,10 +823,6 @@ importers:
       zod:
         specifier: 4.6.7
         version: 4.6.7
-    devDependencies:
-      '@signaldb/runtime':
-        specifier: workspace:*
-        version: link:../runtime
 
   packages/promql:
     dependencies:

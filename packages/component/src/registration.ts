@@ -33,16 +33,25 @@ export async function register({ endpoint, token, info, metrics, signal }: Regis
   const client = createClient(ControlPlaneService, channel);
   const options = () => ({ metadata: bearer(token), signal: AbortSignal.timeout(callTimeoutMs) });
   let serviceId: string | undefined;
+  let warned = '';
 
   async function report(): Promise<void> {
     if (serviceId === undefined) ({ serviceId } = await client.register(info, options()));
     else await client.heartbeat({ serviceId, timestamp: undefined, metrics: metrics() }, options());
   }
 
+  function warnOnce(message: string): void {
+    if (message !== warned) process.emitWarning(message);
+    warned = message;
+  }
+
   async function keepReporting(): Promise<void> {
     for (await pause(heartbeatIntervalMs, signal); !signal.aborted; await pause(heartbeatIntervalMs, signal))
       await report().catch((error) => {
-        if (error instanceof ClientError && error.code === Status.NOT_FOUND) serviceId = undefined;
+        if (error.name === 'AbortError' || signal.aborted) return;
+        if (!(error instanceof ClientError)) return warnOnce(`a heartbeat failed: ${error}`);
+        if (error.code === Status.NOT_FOUND) serviceId = undefined;
+        else if (refusals.includes(error.code)) warnOnce(`the control plane refuses this component: ${error.details}`);
       });
   }
 

@@ -1,3 +1,4 @@
+export { FileMemory } from './files/file-memory.ts';
 export type { StepHost } from './host.ts';
 export { removeLeftWorkloads } from './launch/left-workloads.ts';
 export { outerStepTypes } from './step-types.ts';

@@ -16,9 +16,9 @@ import type { StepHost } from './host.ts';
 import { type OtlpSinkConfig, otlpSinkConfig } from './otlp/otlp-config.ts';
 import type { ProtobufConfig } from './protobuf/protobuf-step.ts';
 
-async function fileEngine({ fileBytesMax }: StepHost) {
+async function fileEngine({ fileMemory }: StepHost) {
   const { FileEngine } = await import('./files/file-engine.ts');
-  return new FileEngine(fileBytesMax);
+  return new FileEngine(fileMemory);
 }
 
 const file: SourceType<FileSourceConfig, StepHost> = {
@@ -53,7 +53,7 @@ const parquet: SinkType<{ path: string }, StepHost> = {
   delivery: () => 'at least once',
   async open({ config, arrow }, { baseDir, meter }, host) {
     const { parquetSink } = await import('./files/parquet-sink.ts');
-    const bytesMax = host.fileBytesMax / (arrow.memoryOptimization ? 16 : 4);
+    const bytesMax = host.fileMemory.bytesMax / (arrow.memoryOptimization ? 16 : 4);
     const folder = resolve(baseDir, config.path);
     return parquetSink({ folder, compression: arrow.compression, engine: await fileEngine(host), meter, bytesMax });
   },

@@ -4,7 +4,7 @@ import { type ControlPlane, createRequestMetrics, prepareService } from '@signal
 import { addFlightService, type FlightService, type InprocNetwork } from '@signaldb/flight';
 import { createGrpcServer } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
-import { removeLeftWorkloads } from '@signaldb/pipeline-steps';
+import { FileMemory, removeLeftWorkloads } from '@signaldb/pipeline-steps';
 import { actionHandler, actionService, managePipelines } from '@signaldb/protocol';
 import {
   createShutdown,
@@ -22,9 +22,6 @@ import { settingsApplier } from './manage/apply-settings.ts';
 import { readOwnPipelines } from './manage/own-pipelines.ts';
 import { Supervisor } from './manage/supervisor.ts';
 import { createRunnerMetrics, heartbeatFigures } from './metrics.ts';
-
-/** With less, DuckDB can't read CSV and JSON files. */
-const fileBytesMin = 128 << 20;
 
 export interface RunnerDeps {
   readonly config: RunnerConfig;
@@ -63,8 +60,8 @@ export async function createRunner(deps: RunnerDeps): Promise<Runner> {
     const cluster = opened.add('cluster', prepareService('runner', { ...deps, memory, clusterKey: access.clusterKey }));
     const { membership, clients } = cluster;
     await removeLeftWorkloads().catch((err: unknown) => logger.warn({ err }, 'left workloads could not be removed'));
-    const fileBytesMax = Math.max(fileBytesMin, memory.part('runner.rows'));
-    const host: RunnerHost = { fileBytesMax, config, controlPlane, catalog, access, tls, dataDir, membership, clients };
+    const fileMemory = opened.add('files', new FileMemory(memory));
+    const host: RunnerHost = { fileMemory, config, controlPlane, catalog, access, tls, dataDir, membership, clients };
     const { onFailure } = createRunnerMetrics(metrics, () => supervisor.pipelines.values());
     const bytesMax = memory.part('runner.rows');
     const applied = Promise.withResolvers<void>();

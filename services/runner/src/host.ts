@@ -6,7 +6,7 @@ import type { TlsMaterial } from '@signaldb/runtime';
 import type { RunnerConfig } from './config.ts';
 
 /** What the runner gives to all steps. */
-export interface RunnerHost extends Pick<JoinedService, 'membership' | 'clients'>, Pick<StepHost, 'fileBytesMax'> {
+export interface RunnerHost extends Pick<JoinedService, 'membership' | 'clients'>, Pick<StepHost, 'fileMemory'> {
   readonly config: RunnerConfig;
   readonly controlPlane: ControlPlane;
   readonly catalog: Catalog;

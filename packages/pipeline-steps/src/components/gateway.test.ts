@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { bearer, openChannel } from '@signaldb/component/wire';
+import { GrpcError, Status } from '@signaldb/grpc';
 import { ControlPlaneService, ServiceInfo } from '@signaldb/proto/flowctl/arrow';
 import { ControlPlaneServiceService, RegisterRequest } from '@signaldb/proto/flowctl/v1/control_plane';
 import { createClient } from 'nice-grpc';
@@ -27,6 +28,12 @@ it('registers components under their step, whatever they say they are', async ()
     ['default/test/in/writer-1', 'component', '', { heartbeat_interval_ms: '2000' }],
     ['default/test/in/go', 'component', '', { heartbeat_interval_ms: '30000' }],
   ]);
+  bench.host.controlPlane.register = () => Promise.reject(new GrpcError(Status.FAILED_PRECONDITION, 'column "id"'));
+  await expect(register(writer, { metadata: bearer('secret') })).rejects.toThrow('column "id"');
+  expect(await bench.failure.promise).toMatchObject({
+    name: 'PermanentError',
+    message: 'its registration was refused: column "id"',
+  });
   channel.close();
   await gateway.close();
   expect(bench.registered.size).toBe(0);

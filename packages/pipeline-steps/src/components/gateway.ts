@@ -1,6 +1,6 @@
 import { requireToken } from '@signaldb/component/wire';
 import { createGrpcServer, GrpcError, Status } from '@signaldb/grpc';
-import type { StepContext, StepSpec } from '@signaldb/pipeline';
+import { PermanentError, type StepContext, type StepSpec } from '@signaldb/pipeline';
 import { ControlPlaneService } from '@signaldb/proto/flowctl/arrow';
 import { ControlPlaneServiceService } from '@signaldb/proto/flowctl/v1/control_plane';
 import { type ServiceInfo, serviceInfo } from '@signaldb/protocol';
@@ -31,7 +31,11 @@ export async function openGateway(
   const registered = new Map<string, ServiceInfo>();
   const forget = (serviceId: string) => {
     registered.delete(serviceId);
-    return controlPlane.unregister(serviceId).catch(() => {});
+    return controlPlane
+      .unregister(serviceId)
+      .catch((err: unknown) =>
+        context.logger.debug({ err, serviceId }, 'a component stays registered until its lease ends'),
+      );
   };
 
   async function register(ownId: string, given: Partial<ServiceInfo>, intervalMs: number): Promise<string> {
@@ -39,7 +43,12 @@ export async function openGateway(
     const kept = Object.entries(given.metadata ?? {}).filter(([key]) => passedMetadata.includes(key));
     const metadata = { ...Object.fromEntries(kept), heartbeat_interval_ms: String(intervalMs) };
     const info = serviceInfo({ ...given, serviceId, type: step.role, role: 'component', metadata });
-    await controlPlane.register(info);
+    await controlPlane.register(info).catch((error: GrpcError) => {
+      // A component may ignore the refusal, and send its data all the same.
+      if (error.code === Status.FAILED_PRECONDITION || error.code === Status.INVALID_ARGUMENT)
+        context.fail(new PermanentError(`its registration was refused: ${error.details}`));
+      throw error;
+    });
     registered.delete(serviceId);
     registered.set(serviceId, info);
     // A pod that replaces another has a new id.

@@ -11,7 +11,7 @@ export interface Link {
   /** Rejects unless the instance answers. */
   probe(signal: AbortSignal): Promise<unknown>;
   deliver(delivery: Delivery, signal: AbortSignal): Promise<DeliveryAck>;
-  /** Gives a component without acknowledgements time for the last events. */
+  /** Gives a component without acknowledgements time for the last events. Rejects if it hasn't taken them. */
   finish?(): Promise<void>;
   /** Cancels the running calls. */
   close(): void;

@@ -79,7 +79,13 @@ export class Replicas {
         return await link.deliver(delivery, AbortSignal.any([this.#context.signal, late.signal]));
       } catch (error) {
         this.#context.signal.throwIfAborted();
-        if (delivery.route.length > 0) continue;
+        if (delivery.route.length > 0) {
+          this.#context.logger.warn(
+            { reason: reasonOf(error) },
+            'a direct delivery failed; repeating it through the runner',
+          );
+          continue;
+        }
         if (hasCode(error, Status.FAILED_PRECONDITION)) throw new PermanentError(error.details);
         if (hasCode(error, Status.INVALID_ARGUMENT)) throw error;
         const reason = late.signal.aborted ? 'no acknowledgement within 5 minutes' : reasonOf(error);
@@ -97,7 +103,9 @@ export class Replicas {
     clearInterval(this.#timer);
     this.#stop.abort();
     const links = [...this.#peers.values()].flatMap(({ link }) => link ?? []);
-    await Promise.all(links.map((link) => link.finish?.()));
+    const lost = (error: unknown) =>
+      this.#context.logger.warn({ reason: reasonOf(error) }, 'a component may not have got its last events');
+    await Promise.all(links.map((link) => link.finish?.().catch(lost)));
     for (const link of links) link.close();
     await this.#launched.close();
   }

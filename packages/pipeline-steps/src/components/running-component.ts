@@ -43,11 +43,10 @@ export class RunningComponent {
     const { endpoint, endpoint_token } = step.config;
     const launched = await launch(step, { context, host, token: run.token });
     const replicas = new Replicas(step, context, launched, endpoint ? endpoint_token : run.token);
-    const engine = new FileEngine(host.fileBytesMax);
+    const engine = new FileEngine(host.fileMemory);
     const release = async () => {
       run.components.delete(step.id);
       await replicas.close();
-      await engine.close();
     };
     try {
       const codec = new EventCodec(step.arrow, engine, context.meter);

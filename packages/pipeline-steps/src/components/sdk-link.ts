@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
-import { pause } from '@signaldb/async';
+import { pause, within } from '@signaldb/async';
 import { Status } from '@signaldb/grpc';
 import type { StepSpec } from '@signaldb/pipeline';
 import { Event } from '@signaldb/proto/flowctl/arrow';
@@ -14,6 +14,8 @@ import type { Link } from './link.ts';
 
 /** How long a processor may be silent before the rest of its input counts as filtered out. */
 const quietMs = 1000;
+/** How long a consumer gets for the events that wait in its connection, when the pipeline stops. */
+const drainMsMax = 8000;
 const receivedBytesMax = 8 << 20;
 const services = {
   source: sdk.SourceServiceService,
@@ -40,7 +42,7 @@ export async function connectSdk(
     isSdk: true,
     probe: (signal) => getInfo({}, { signal }),
     deliver: (delivery, signal) => streams.deliver(delivery, signal),
-    finish: () => pause(step.role === 'sink' ? streams.lastSentMs + quietMs - performance.now() : 0),
+    finish: () => streams.finish(),
     close() {
       streams.close();
       channel.close();
@@ -49,14 +51,15 @@ export async function connectSdk(
 }
 
 class SdkStreams {
-  lastSentMs = 0;
   readonly #step: StepSpec;
   readonly #channel: Channel;
   readonly #stop = new AbortController();
   readonly #requests = new PassThrough({ objectMode: true });
   #received: sdk.Event[] = [];
   #receivedBytes = 0;
-  #isOpen = false;
+  #lastSentMs = 0;
+  /** Settles when the stream has ended. Undefined until it is opened. */
+  #stream: Promise<unknown> | undefined;
   #hasEnded = false;
   #failure: ClientError | undefined;
   #turn: Promise<unknown> = Promise.resolve();
@@ -73,19 +76,28 @@ class SdkStreams {
     return result;
   }
 
+  /** A consumer answers the end of its stream when it has taken all events. Cancelling would discard those that wait. */
+  async finish(): Promise<void> {
+    const stream = this.#stream;
+    if (this.#step.role !== 'sink' || !stream) return;
+    await pause(this.#lastSentMs + quietMs - performance.now());
+    this.#requests.end();
+    await within(drainMsMax, 'the consumer', () => stream);
+  }
+
   close(): void {
     this.#stop.abort();
     this.#requests.end();
   }
 
   async #deliver({ events, position }: Delivery, signal: AbortSignal): Promise<DeliveryAck> {
-    if (!this.#isOpen) this.#open(position);
+    if (!this.#stream) this.#open(position);
     for (const event of events) {
       if (this.#failure) break;
       if (!this.#requests.write(toSdk(event))) await once(this.#requests, 'drain', { signal }).catch(() => {});
       if (signal.aborted) break;
     }
-    this.lastSentMs = performance.now();
+    this.#lastSentMs = performance.now();
     if (this.#step.role === 'processor') await this.#settle(events.length, signal);
     const isDrained = this.#step.role !== 'source' || this.#received.length === 0;
     if (this.#failure && isDrained) throw this.#failure;
@@ -108,8 +120,8 @@ class SdkStreams {
   }
 
   #open(position: string): void {
-    this.#isOpen = true;
-    this.#run(position).then(
+    this.#stream = this.#run(position);
+    this.#stream.then(
       () => {
         if (this.#step.role === 'source') this.#hasEnded = true;
         else this.#fail('the component has ended its stream');

@@ -1,28 +1,28 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Database, openDatabase, quoteLiteral } from '@signaldb/duckdb';
+import { quoteLiteral } from '@signaldb/duckdb';
 import type { ArrowSettings } from '@signaldb/pipeline';
 import type { RecordBatch } from 'apache-arrow';
+import type { FileMemory } from './file-memory.ts';
 
-/** Reads and writes files with a DuckDB of its own, which is opened on first use. It runs none of the users' SQL. */
+/** Reads and writes files with DuckDB. */
 export class FileEngine {
-  readonly #memoryBytes: number;
-  #database: Database | undefined;
+  readonly memory: FileMemory;
 
-  constructor(memoryBytes: number) {
-    this.#memoryBytes = memoryBytes;
+  constructor(memory: FileMemory) {
+    this.memory = memory;
   }
 
   /** The rows of a table function, in the order of the file. */
   async *scan(from: string, { skip = 0, batchRows = 65_536 } = {}): AsyncGenerator<RecordBatch> {
-    await using connection = this.#connect();
+    await using connection = await this.memory.connect();
     yield* await connection.query(`SELECT * FROM ${from} OFFSET ${skip}`, { batchRows, batchBytesMax: 4 << 20 });
   }
 
   /** Writes batches with the same schema to a Parquet file. */
   async writeParquet(path: string, batches: readonly RecordBatch[], codec: ArrowSettings['compression']) {
-    await using connection = this.#connect();
+    await using connection = await this.memory.connect();
     connection.registerBatches('batches', batches);
     const compression = codec === 'none' ? 'uncompressed' : (codec ?? 'zstd');
     await connection.run(`COPY batches TO ${quoteLiteral(path)} (FORMAT parquet, COMPRESSION ${compression})`);
@@ -44,19 +44,10 @@ export class FileEngine {
 
   /** Each row as a JSON object. */
   async jsonLines(batch: RecordBatch): Promise<string[]> {
-    await using connection = this.#connect();
+    await using connection = await this.memory.connect();
     connection.registerBatches('batches', [batch]);
     const result = await connection.query('SELECT to_json(signaldb_row)::VARCHAR FROM batches AS signaldb_row');
     return [...((await result.table()).getChildAt(0) ?? [])];
-  }
-
-  async close(): Promise<void> {
-    await this.#database?.close();
-  }
-
-  #connect() {
-    this.#database ??= openDatabase({ memoryLimit: this.#memoryBytes, threads: 1 });
-    return this.#database.connect();
   }
 }
 

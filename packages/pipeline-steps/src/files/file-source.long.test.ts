@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
@@ -61,6 +61,30 @@ describe('the file source', () => {
     await expect(readAll(bench, { path: 'in' }, position)).rejects.toThrow(
       'a new file has a name before in/part-9.csv',
     );
+  });
+
+  it('refuses the rest of a line that it has read, and a file that it cannot inspect', async () => {
+    await using bench = new StepBench();
+    bench.write('in/a.csv', 'id\n12');
+    const position = (await readAll(bench, { path: 'in' })).positions.at(-1);
+    bench.write('in/a.csv', 'id\n12\n3\n');
+    expect((await readAll(bench, { path: 'in' }, position)).ids).toEqual([3]);
+    bench.write('in/a.csv', 'id\n123\n');
+    await expect(readAll(bench, { path: 'in' }, position)).rejects.toThrow('before it was complete');
+    symlinkSync('b.csv', join(bench.dir, 'in/b.csv'));
+    await expect(readAll(bench, { path: 'in' })).rejects.toThrow(/ELOOP.*b\.csv/);
+  });
+
+  it('has eight files open within the memory that all steps share', async () => {
+    await using bench = new StepBench();
+    bench.write('a.csv', `id\n${'1234567\n'.repeat(10_000)}`);
+    bench.write('a.jsonl', '{"id":1}\n'.repeat(10_000));
+    for (let i = 0; i < 8; i++) {
+      const source = await bench.one('sources', { type: 'file', config: { path: i % 2 ? 'a.csv' : 'a.jsonl' } });
+      await source.poll(undefined);
+      await source.read({ from: undefined, to: undefined, rowsMax: 1 }, bench.emit);
+    }
+    expect(bench.take()).toHaveLength(8);
   });
 
   it('keeps ambiguous dates and leading zeros as text', async () => {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { glob, open, stat } from 'node:fs/promises';
+import type { Stats } from 'node:fs';
+import { glob, open, readdir, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import { DuckDbError } from '@signaldb/duckdb';
 import { IpcError } from '@signaldb/flight';
@@ -52,15 +53,17 @@ export class FileSource implements Source {
   readonly #config: FileSourceConfig;
   readonly #baseDir: string;
   readonly #engine: FileEngine;
+  readonly #signal: AbortSignal;
   #files: readonly FileEntry[] = [];
   #listedMs = Number.NEGATIVE_INFINITY;
   /** The open file, so that the next round needn't skip rows. `rest` has been read but not emitted. */
   #cursor: { at: string; batches: AsyncGenerator<RecordBatch>; rest: RecordBatch | undefined } | undefined;
 
-  constructor({ config }: StepSpec<FileSourceConfig>, { baseDir }: StepContext, engine: FileEngine) {
+  constructor({ config }: StepSpec<FileSourceConfig>, { baseDir, signal }: StepContext, engine: FileEngine) {
     this.#config = config;
     this.#baseDir = baseDir;
     this.#engine = engine;
+    this.#signal = signal;
   }
 
   async poll(from: Position | undefined) {
@@ -116,7 +119,6 @@ export class FileSource implements Source {
 
   async close(): Promise<void> {
     await this.#cursor?.batches.return(undefined);
-    await this.#engine.close();
   }
 
   async #emitRows(file: FileEntry, range: { skip: number; wanted: number; isExact: boolean }, emit: Emit) {
@@ -129,6 +131,7 @@ export class FileSource implements Source {
     const cursor = this.#cursor;
     let rows = 0;
     for (let bytes = 0; rows < wanted && (isExact || bytes < roundBytesMax); ) {
+      await this.#engine.memory.room(this.#signal);
       const batch: RecordBatch | undefined = cursor.rest ?? (await cursor.batches.next()).value;
       if (!batch) return { rows, isAtEnd: true };
       const taken = Math.min(batch.numRows, wanted - rows);
@@ -147,6 +150,11 @@ export class FileSource implements Source {
       yield* readFileRows(resolve(this.#baseDir, name), { engine: this.#engine, config: this.#config, skip });
     } catch (error) {
       if (!(error instanceof DuckDbError || error instanceof IpcError || error instanceof PermanentError)) throw error;
+      // Other steps may hold the memory, so a later attempt can succeed.
+      if (error instanceof DuckDbError && error.kind === 'Out of Memory')
+        throw new Error(
+          `${name} can't be read within the ${this.#engine.memory.bytesMax >> 20} MiB that all file steps share. Raise memory.bytesMax, or write smaller row groups`,
+        );
       const message = `${name} can't be read: ${error.message.split(/\n+(?:Possible|The search space)/)[0]}`;
       // A watched file may still be being written.
       throw this.#config.watch ? new Error(message) : new PermanentError(message);
@@ -178,11 +186,11 @@ export class FileSource implements Source {
   /** Finds the files, and checks that the one of a place is still the same. */
   async #list(place?: Place): Promise<void> {
     const path = resolve(this.#baseDir, this.#config.path);
-    const found = await stat(path).catch(() => undefined);
+    const found = await statIfPresent(path);
     const paths = found?.isFile() ? [path] : await this.#match(found ? path : undefined);
     const files: FileEntry[] = [];
     for (const each of paths) {
-      const info = await stat(each).catch(() => undefined);
+      const info = await statIfPresent(each);
       if (info?.isFile() && info.size > 0)
         files.push({
           name: relative(this.#baseDir, each),
@@ -195,20 +203,51 @@ export class FileSource implements Source {
       throw new PermanentError(
         `${place.name} has changed since it was read. Give new files later names, or reset the pipeline`,
       );
+    const grown = place?.isAtEnd && files.some(({ name, bytes }) => name === place.name && bytes > place.bytes);
+    if (grown) await this.#checkLastLine(place);
     this.#files = files.sort((a, b) => compareNames(a.name, b.name));
     this.#listedMs = performance.now();
   }
 
-  /** The files of a folder, or of the pattern. Names that begin with `.` or `_` mark files that aren't data, or not yet. */
+  /** Half a line of CSV can pass for a row. The rest of it shows that the row was wrong. */
+  async #checkLastLine({ name, bytes }: Place): Promise<void> {
+    if ((this.#config.format ?? formatOfName(name)) !== 'csv' || /\.(gz|zst)$/i.test(name)) return;
+    await using file = await open(resolve(this.#baseDir, name));
+    // In UTF-16, a line break has two bytes.
+    const { buffer } = await file.read(Buffer.alloc(3), 0, 3, Math.max(0, bytes - 2));
+    if (!/\n\0.$|[\r\n].?$/s.test(buffer.toString('latin1')))
+      throw new PermanentError(
+        `the last line of ${name} was read before it was complete, so its row may be wrong. Append whole lines, or rename a file when it is complete. Then reset the pipeline`,
+      );
+  }
+
+  /** The files of a folder, or of the pattern. */
   async #match(folder: string | undefined): Promise<string[]> {
     const { path, format } = this.#config;
-    const names: string[] = [];
-    for await (const name of glob(folder ? '**/*' : path, { cwd: folder ?? this.#baseDir })) names.push(name);
-    if (!folder) return names.map((name) => resolve(this.#baseDir, name));
-    return names
-      .filter((name) => !/(^|[\\/])_|\.tmp$/.test(name) && (format ?? formatOfName(name)))
-      .map((name) => join(folder, name));
+    if (folder) return (await filesBelow(folder)).filter((file) => format ?? formatOfName(file));
+    const paths: string[] = [];
+    for await (const name of glob(path, { cwd: this.#baseDir })) paths.push(resolve(this.#baseDir, name));
+    return paths;
   }
+}
+
+/** Names that mark files which aren't data, or not yet. */
+const leftOut = /^[._]|\.tmp$|^lost\+found$/;
+
+/** Unlike `glob`, this fails for a folder that it can't read, whose rows would be missing. */
+async function filesBelow(folder: string): Promise<string[]> {
+  const found: string[][] = [];
+  for (const entry of (await readdir(folder, { withFileTypes: true }).catch(unlessAbsent)) ?? []) {
+    const path = join(folder, entry.name);
+    if (!leftOut.test(entry.name)) found.push(entry.isDirectory() ? await filesBelow(path) : [path]);
+  }
+  return found.flat();
+}
+
+const statIfPresent = (path: string): Promise<Stats | undefined> => stat(path).catch(unlessAbsent);
+
+function unlessAbsent(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== 'ENOENT' && error.code !== 'ENOTDIR') throw error;
 }
 
 function hasRowsAfter(file: FileEntry, place: Place | undefined): boolean {

@@ -11,7 +11,7 @@ interface ParquetSinkOptions {
   readonly compression: ArrowSettings['compression'];
   readonly engine: FileEngine;
   readonly meter: StepContext['meter'];
-  /** Waiting rows are written early when they reach this size. */
+  /** Its rows are written early when those of all such sinks reach this size. */
   readonly bytesMax: number;
 }
 
@@ -45,9 +45,14 @@ export function parquetSink({ folder, compression, engine, meter, bytesMax }: Pa
 
   async function flush(): Promise<void> {
     const groups = [...waiting.values()];
-    waiting.clear();
-    bytes = 0;
+    discard();
     for (const { eventType, batches } of groups) await writeFile(eventType, batches);
+  }
+
+  function discard(): void {
+    waiting.clear();
+    engine.memory.waitingBytes -= bytes;
+    bytes = 0;
   }
 
   return {
@@ -58,10 +63,11 @@ export function parquetSink({ folder, compression, engine, meter, bytesMax }: Pa
       waiting.set(key, group);
       group.batches.push(rows);
       bytes += rows.data.byteLength;
-      if (bytes >= bytesMax) await flush();
+      engine.memory.waitingBytes += rows.data.byteLength;
+      if (engine.memory.waitingBytes >= bytesMax) await flush();
     },
     flush,
-    close: () => engine.close(),
+    close: async () => discard(),
   };
 }
 

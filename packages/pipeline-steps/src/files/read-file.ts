@@ -80,7 +80,12 @@ const typesOf = (columns: FileSourceConfig['columns']): string =>
   `{${Object.entries(columns).map(([name, type]) => `${quoteLiteral(name)}: ${quoteLiteral(type)}`)}}`;
 
 function jsonScan(path: string, config: FileSourceConfig): string {
-  const options = [...textOptions(config), 'records = true', 'map_inference_threshold = -1'];
+  const options = [
+    ...textOptions(config),
+    'records = true',
+    'map_inference_threshold = -1',
+    `maximum_object_size = ${4 << 20}`,
+  ];
   if (Object.keys(config.columns).length > 0) options.push(`columns = ${typesOf(config.columns)}`);
   return `read_json(${pathLiteral(path)}, ${options.join(', ')})`;
 }
@@ -93,6 +98,7 @@ async function csvScan(path: string, config: FileSourceConfig): Promise<string> 
     `header = ${header}`,
     `skip = ${skip_lines}`,
     "comment = ''",
+    `buffer_size = ${4 << 20}`,
     `quote = '"'`,
     `decimal_separator = ${quoteLiteral(decimal_separator)}`,
     `encoding = ${quoteLiteral(config.encoding ?? (await encodingOf(path)))}`,

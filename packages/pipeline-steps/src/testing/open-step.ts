@@ -12,7 +12,8 @@ import {
   type StepContext,
 } from '@signaldb/pipeline';
 import type { ServiceInfo } from '@signaldb/protocol';
-import { createLogger } from '@signaldb/runtime';
+import { createLogger, MemoryBudget } from '@signaldb/runtime';
+import { FileMemory } from '../files/file-memory.ts';
 import type { StepHost } from '../host.ts';
 import { outerStepTypes } from '../step-types.ts';
 
@@ -43,7 +44,7 @@ export class StepBench implements AsyncDisposable {
   readonly registered = new Map<string, ServiceInfo>();
   readonly failure = Promise.withResolvers<Error>();
   readonly host: StepHost = {
-    fileBytesMax: 128 << 20,
+    fileMemory: new FileMemory(new MemoryBudget({ services: ['runner'], bytesMax: 256 << 20 })),
     controlPlane: {
       register: async (info) => {
         this.registered.set(info.serviceId, info);
@@ -104,6 +105,7 @@ export class StepBench implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
     await Promise.all(this.#opened.map((step) => step.close?.()));
+    await this.host.fileMemory.close();
     rmSync(this.dir, { recursive: true, force: true });
   }
 }

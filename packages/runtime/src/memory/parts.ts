@@ -30,6 +30,7 @@ const rules = {
   'querier.sql': { weight: 44 },
   'router.requests': { weight: 1, bytesMax: 256 * MiB },
   'runner.rows': { weight: 1, bytesMax: 256 * MiB },
+  'runner.files': { weight: 1, bytesMax: 1024 * MiB },
 } satisfies Record<string, PartRule>;
 
 export type MemoryPart = keyof typeof rules;
