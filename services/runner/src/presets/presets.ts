@@ -91,11 +91,17 @@ spec:
       config:
         # To add a column, add its key to the list, and select it by its place.
         query: |
-          WITH parsed AS (
-            SELECT *, list_transform(['level', 'msg', 'method', 'path', 'status'], lambda key:
-              CASE WHEN json_valid(body) THEN json_extract_string(body, '$.' || key)
-              ELSE nullif(trim(regexp_extract(body, '(?:^|\s)' || key || '=("[^"]*"|\S*)', 1), '"'), '') END) AS found
-            FROM input)
+          WITH split AS (
+            SELECT *, ['level', 'msg', 'method', 'path', 'status'] AS keys, json_valid(body) AS is_json,
+              CASE WHEN NOT is_json THEN regexp_extract_all(body, '(?:[^\s="]+=)?(?:"(?:[^"\\]|\\.)*"|\S*)') END AS pairs
+            FROM input),
+          parsed AS (
+            SELECT *, CASE WHEN is_json THEN list_transform(keys, lambda key: json_extract_string(body, '$.' || key))
+              ELSE keys
+                .list_transform(lambda key: list_filter(pairs, lambda pair: pair ^@ (key || '='))[1][length(key) + 2:])
+                .list_transform(lambda text: CASE WHEN text NOT LIKE '"%' THEN nullif(text, '')
+                  WHEN json_valid(text) THEN json_extract_string(text, '$') ELSE trim(text, '"') END) END AS found
+            FROM split)
           SELECT from_ns(time) AS logged_at, service_name, trace_id,
             lower(coalesce(found[1], severity_text)) AS level,
             coalesce(found[2], body, body_value) AS message,
