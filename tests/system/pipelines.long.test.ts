@@ -93,6 +93,23 @@ it(
 );
 
 it(
+  'keeps a rollup’s table from other pipelines',
+  async () => {
+    const refusalOf = async (file: string) => {
+      const response = await client.call('PUT', 'pipelines/second', file.replace('name: payments', 'name: second'));
+      expect(response.status).toBe(422);
+      return response.text();
+    };
+    expect(await refusalOf(example)).toContain('writes to payments_by_hour too');
+    const sink = example.replace('payments_by_hour', 'other').replace('clean_payments', 'Payments_By_Hour');
+    expect(await refusalOf(sink)).toContain('spec.sinks[0].config.table');
+    const source = example.replace('payments_by_hour', 'other').replace('table: payments', 'table: payments_by_hour');
+    expect(await refusalOf(source)).toContain('would add up');
+  },
+  timeoutMs,
+);
+
+it(
   'upserts rows in the order of their commits, also if some have only nulls in a column',
   async () => {
     await client.sql('CREATE TABLE changes (id INTEGER, note VARCHAR, v INTEGER)');
@@ -177,7 +194,7 @@ it(
     });
     const bodies = [
       '{"level": "INFO", "msg": "paid", "status": 200}',
-      'level=warn msg="not found" status=404',
+      String.raw`note="a level=debug" path= level=warn msg="\"x y\" not found in C:\\" status=404`,
       'plain',
     ];
     await send('logs', {
@@ -199,7 +216,7 @@ it(
     ]);
     await rowsAre('SELECT level, message, status FROM parsed_logs ORDER BY status', [
       { level: 'info', message: 'paid', status: 200 },
-      { level: 'warn', message: 'not found', status: 404 },
+      { level: 'warn', message: '"x y" not found in C:\\', status: 404 },
       { level: null, message: 'plain', status: null },
     ]);
     const valueIs = (query: string, value: string) =>

@@ -2,7 +2,7 @@ export { type GraphOptions, StepError } from './run/graph.ts';
 export { StepMonitor } from './run/monitor.ts';
 export { isSameSchema, jsonRows, noRows, sliceRows, withoutBadRows } from './run/rows.ts';
 export { checkPipeline, newRunState, type RunState, runPipeline, type SavedProgress } from './run/run-pipeline.ts';
-export { readPipeline } from './spec/read-pipeline.ts';
+export { nameOfFile, readPipeline } from './spec/read-pipeline.ts';
 export type * from './spec/spec.ts';
 export * from './spec/step.ts';
 export { duration, PipelineFileError, problemText, TypedYaml, unknown } from './spec/typed-yaml.ts';

@@ -21,7 +21,13 @@ export interface NamedFile {
 
 export const keyPathOf = ({ role, index = 0 }: StepSpec): KeyPath => ['spec', `${role}s`, index];
 
-export const documentOf = ({ text }: PipelineFile): Document => parseDocument(text, { merge: true });
+export function documentOf({ text, spec }: PipelineFile): Document {
+  const document = parseDocument(text, { merge: true });
+  // The name may come from the file's path, which is another one at the target.
+  if (!document.get('metadata')) document.delete('metadata');
+  document.setIn(['metadata', 'name'], spec.name);
+  return document;
+}
 
 export function namedFiles({ steps }: PipelineSpec): NamedFile[] {
   return steps.flatMap((step) => {

@@ -8,7 +8,7 @@ const texts = z.array(text).default([]);
 const textMap = z.record(z.string(), z.string()).default({});
 const port = z.number().int().min(1).max(65_535);
 /** Names become parts of file names, table properties and Kubernetes objects. */
-const name = z
+export const validName = z
   .string()
   .regex(
     /^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/,
@@ -41,7 +41,7 @@ export const sharedConfig = z.object({
 });
 
 export const stepEntry = z.strictObject({
-  id: name,
+  id: validName,
   type: text.optional(),
   image: text.optional(),
   command: texts,
@@ -89,11 +89,19 @@ export const stepEntry = z.strictObject({
 const steps = z.array(z.unknown()).max(50, 'a list can have 50 steps. Divide the pipeline').default([]);
 
 export const pipelineFile = z.strictObject({
-  apiVersion: z.literal('flowctl/v1'),
-  kind: z.literal('Pipeline'),
-  metadata: z.strictObject({ name, namespace: text.optional(), labels: textMap, annotations: textMap }),
+  apiVersion: z.literal('flowctl/v1').optional(),
+  kind: z.literal('Pipeline').optional(),
+  metadata: z
+    .strictObject({
+      name: validName.optional(),
+      namespace: text.optional(),
+      description: z.string().default(''),
+      labels: textMap,
+      annotations: textMap,
+    })
+    .prefault({}),
   spec: z.strictObject({
-    description: z.string().default(''),
+    description: z.string().optional(),
     driver: z.enum(['process', 'local', 'docker', 'kubernetes']).optional(),
     sources: steps,
     processors: steps,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { z } from 'zod';
-import { readPipeline } from './read-pipeline.ts';
+import { nameOfFile, readPipeline } from './read-pipeline.ts';
 import type { StepType } from './step.ts';
 import { deliveryOf } from './wiring.ts';
 
@@ -55,6 +55,16 @@ describe('readPipeline', () => {
     };
     expect(delivery(file)).toBe('exactly once');
     expect(delivery(file.replace('output_event_types: [a]', 'command: [feed]'))).toBe('at least once');
+  });
+
+  it('takes a file without a header, and warns of a program whose output nobody reads', () => {
+    const text = 'spec:\n  sources: [{id: feed, image: feed}]';
+    expect(readPipeline(text, types, nameOfFile('/orders/pipeline.yaml'))).toMatchObject({
+      name: 'orders',
+      warnings: [{ line: 2, message: expect.stringContaining('no step reads "feed"') }],
+    });
+    expect(readPipeline(text, types, nameOfFile('/orders/by day.yml')).name).toBe('by-day');
+    expect(() => readPipeline(text, types, nameOfFile('/pipeline.yaml'))).toThrow('metadata.name: this is missing');
   });
 
   it.each([

@@ -1,4 +1,5 @@
-import { pipelineFile, sharedConfig, stepEntry } from './file-schema.ts';
+import { basename, dirname, parse } from 'node:path';
+import { pipelineFile, sharedConfig, stepEntry, validName } from './file-schema.ts';
 import type { PipelineSpec, StepRole, StepSpec } from './spec.ts';
 import type { StepType } from './step.ts';
 import { TypedYaml, unknown } from './typed-yaml.ts';
@@ -6,16 +7,25 @@ import { deadLettersType, pathOf, wire } from './wiring.ts';
 
 const roles = ['source', 'processor', 'sink'] as const;
 
+/** The name of a pipeline whose file gives none: that of the file, or for `pipeline.yaml` that of its folder. */
+export function nameOfFile(path: string): string {
+  const { name } = parse(path);
+  return (name === 'pipeline' ? basename(dirname(path)) : name).replace(/[. ]/g, '-');
+}
+
 /**
  * Reads a pipeline's file, and checks everything that can be checked without a server. If `types` has a sink of dead
  * letters and the file has none, one is added.
  * @throws PipelineFileError
  */
-export function readPipeline<Host>(text: string, types: readonly StepType<Host>[]): PipelineSpec {
+export function readPipeline<Host>(text: string, types: readonly StepType<Host>[], defaultName = ''): PipelineSpec {
   const yaml = new TypedYaml(text);
   const file = yaml.read([], pipelineFile);
   yaml.throwProblems();
   const { metadata, spec } = file!;
+  const { name = defaultName, namespace, labels, annotations } = metadata;
+  if (!validName.safeParse(name).success)
+    yaml.report(['metadata', 'name'], 'this is missing. Add it, with a name of letters, digits, "-" and "_"');
   const steps = roles.flatMap((role) =>
     spec[`${role}s`].flatMap((_, index) => readStep(yaml, { role, index }, types) ?? []),
   );
@@ -27,8 +37,8 @@ export function readPipeline<Host>(text: string, types: readonly StepType<Host>[
     const implied = new TypedYaml(`spec: {sinks: [{id: ${deadLettersType}, type: ${deadLettersType}}]}`);
     wired.push({ ...readStep(implied, { role: 'sink', index: 0 }, types)!, line: 0 });
   }
-  const { name, namespace, labels, annotations } = metadata;
-  return { name, namespace, labels, annotations, description: spec.description, driver: spec.driver, steps: wired };
+  const { description = metadata.description, driver } = spec;
+  return { name, namespace, labels, annotations, description, driver, steps: wired, warnings: yaml.warnings };
 }
 
 function readStep<Host>(
@@ -102,6 +112,8 @@ function readStep<Host>(
 function typeProblem<Host>(name: string | undefined, role: StepRole, types: readonly StepType<Host>[]): string {
   const known = types.filter((type) => type.role === role).map((type) => type.name);
   if (name === undefined) return `this is missing. Add one of ${known.join(', ')}, or an "image" or a "command"`;
+  if (name.includes('@'))
+    return `SignalDB doesn't download components. Replace "${name.slice(0, 80)}" by its "image" or "command"`;
   const other = types.find((type) => type.name === name);
   return other
     ? `"${name}" is a ${other.role}. Move the step to spec.${other.role}s`

@@ -1,4 +1,5 @@
 // A pipeline as its YAML file describes it. Names are in camel case here and in snake case in the file.
+import type { PipelineProblem } from '@signaldb/protocol';
 import type { EvolutionMode } from '@signaldb/schema';
 
 export type StepRole = 'source' | 'processor' | 'sink';
@@ -108,4 +109,6 @@ export interface PipelineSpec {
   readonly driver: 'process' | 'local' | 'docker' | 'kubernetes' | undefined;
   /** All steps. Each comes after its inputs. */
   readonly steps: readonly StepSpec[];
+  /** What is allowed, but probably not meant. */
+  readonly warnings: readonly PipelineProblem[];
 }

@@ -46,6 +46,7 @@ const kinds: Readonly<Record<string, string>> = {
 /** A YAML file, and the problems that were found in it so far. */
 export class TypedYaml {
   readonly problems: PipelineProblem[] = [];
+  readonly warnings: PipelineProblem[] = [];
   readonly #root: YamlNode;
 
   readonly #empty: null | undefined;
@@ -92,9 +93,13 @@ export class TypedYaml {
     return this.#find(path).line;
   }
 
-  report(path: Path, message: string): void {
+  report(path: Path, message: string, { isWarning = false } = {}): void {
     const field = path.map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`)).join('');
-    this.problems.push({ line: this.lineOf(path), field: field.replace(/^\./, ''), message });
+    (isWarning ? this.warnings : this.problems).push({
+      line: this.lineOf(path),
+      field: field.replace(/^\./, ''),
+      message,
+    });
   }
 
   /** @throws PipelineFileError */

@@ -38,7 +38,12 @@ export function wire<Host>(yaml: TypedYaml, steps: readonly StepSpec[], types: r
     const senders = steps.filter((other) => other.role !== 'sink' && other !== step).map((other) => other.id);
     for (const [i, input] of inputs.entries()) {
       if (inputs.indexOf(input) < i) report(step, ['inputs', i], `"${input}" is named twice. Remove one`);
-      else if (!ids.includes(input)) report(step, ['inputs', i], unknown('step', input, senders));
+      else if (!ids.includes(input))
+        report(
+          step,
+          ['inputs', i],
+          `${unknown('step', input, senders).replace(/\w$/, '$&.')} Or add a step with this id`,
+        );
       else if (input !== id && !senders.includes(input))
         report(step, ['inputs', i], `"${input}" is a sink, and has no output. Name one of its inputs`);
     }
@@ -60,8 +65,11 @@ export function wire<Host>(yaml: TypedYaml, steps: readonly StepSpec[], types: r
   const wired = new Map<string, StepSpec>();
   for (const step of ordered) {
     const type = typeOf(step, types);
-    if (!('delivery' in type) && !steps.some(({ inputs }) => inputs.includes(step.id)))
-      report(step, ['id'], `no step reads "${step.id}", so its rows would be lost. Add it to the inputs of a step`);
+    if (!('delivery' in type) && !steps.some(({ inputs }) => inputs.includes(step.id))) {
+      const message = `no step reads "${step.id}", so its output is discarded. Add it to the inputs of a step`;
+      // A user's program may also serve clients of its own.
+      yaml.report([...pathOf(step), 'id'], message, { isWarning: step.type === 'component' });
+    }
     const accepted = acceptedTypes(step);
     for (const [i, input] of step.inputs.entries()) {
       const offered = sent.get(input)!;

@@ -41,7 +41,7 @@ const timeoutMs = 60_000;
 export async function addPipelineApi(api: FastifyInstance, { membership, clients }: JoinedService): Promise<void> {
   async function answer(verb: Verb, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
     const tenant = tenantOf(accountOf(request), one(request.headers as QueryString, tenantHeader));
-    const { name = '' } = request.params as { name?: string };
+    const { name = one(queryOf(request), 'name') ?? '' } = request.params as { name?: string };
     const [step = '', limit = '10', baseDir = ''] = ['step', 'limit', 'base_dir'].map((key) =>
       one(queryOf(request), key),
     );

@@ -28,6 +28,7 @@ import { stepTypes } from '../steps/step-types.ts';
 import { changePipeline, newPipelineId, specOf, withFile } from './changes.ts';
 import { progressOf } from './managed-pipeline.ts';
 import { fieldOf, type OwnPipeline, permissionProblems } from './own-pipelines.ts';
+import { rollupProblems } from './rollup-tables.ts';
 import { statusOf } from './status.ts';
 import type { Supervisor } from './supervisor.ts';
 
@@ -122,7 +123,7 @@ async function checkAndApply(
   const { tenant, yaml, baseDir, verb } = request;
   let spec: PipelineSpec;
   try {
-    spec = readPipeline(yaml, stepTypes);
+    spec = readPipeline(yaml, stepTypes, request.name || 'unnamed');
   } catch (error) {
     if (error instanceof PipelineFileError) return { problems: error.problems };
     throw error;
@@ -138,7 +139,10 @@ async function checkAndApply(
         },
       ],
     };
-  const refused = verb === 'apply' ? permissionProblems(spec, options.host.config) : [];
+  const refused = [
+    ...(verb === 'apply' ? permissionProblems(spec, options.host.config) : []),
+    ...(await rollupProblems(options.host, { tenant, id: '' }, spec)),
+  ];
   const problems = refused.length > 0 ? refused : await stepProblems(options, spec, request, signal);
   if (problems.length > 0 || verb === 'check') return { problems };
   await changePipeline(options.host, { tenant, name }, (before) => {

@@ -15,9 +15,9 @@ const attemptsMax = 10;
 export const newPipelineId = (): string => randomUUID().replaceAll('-', '').slice(0, 16);
 
 /** Undefined if the file can't be read, for example because a newer version has stored it. */
-export function specOf({ yaml }: Pick<PipelineRecord, 'yaml'>): PipelineSpec | undefined {
+export function specOf({ name, yaml }: Pick<PipelineRecord, 'name' | 'yaml'>): PipelineSpec | undefined {
   try {
-    return readPipeline(yaml, stepTypes);
+    return readPipeline(yaml, stepTypes, name);
   } catch {
     return undefined;
   }
@@ -43,16 +43,16 @@ export async function changePipeline(
       if (error instanceof GrpcError && error.code === Status.ABORTED && attempt < attemptsMax) continue;
       throw error;
     }
-    const kept = change === null ? [] : sourcesOf(change.yaml ?? before?.yaml);
-    for (const { table, id } of sourcesOf(before?.yaml))
+    const kept = change === null ? [] : sourcesOf(name, change.yaml ?? before?.yaml);
+    for (const { table, id } of sourcesOf(name, before?.yaml))
       if (!kept.some((other) => other.table === table && other.id === id))
         await releaseHold(catalog, tenant, table, name, id);
     return;
   }
 }
 
-function sourcesOf(yaml = ''): { readonly id: string; readonly table: string }[] {
-  const sources = specOf({ yaml })?.steps.filter(({ role, type }) => role === 'source' && type === 'table') ?? [];
+function sourcesOf(name: string, yaml = ''): { readonly id: string; readonly table: string }[] {
+  const sources = specOf({ name, yaml })?.steps.filter(({ role, type }) => role === 'source' && type === 'table') ?? [];
   return sources.map(({ id, config }) => ({ id, table: (config as TableSourceConfig).table }));
 }
 

@@ -16,6 +16,7 @@ import type { Logger, Metrics } from '@signaldb/runtime';
 import type { RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
 import { type OwnPipeline, permissionProblems } from './own-pipelines.ts';
+import { rollupProblems } from './rollup-tables.ts';
 
 export interface ManagedOptions {
   readonly host: RunnerHost;
@@ -125,11 +126,13 @@ export class ManagedPipeline {
     const { host, own, stepBytesMax } = this.#options;
     const { tenant, name, yaml, epoch, id: pipelineId, replayThrough } = record;
     try {
-      const spec = readPipeline(yaml, stepTypes);
+      const spec = readPipeline(yaml, stepTypes, name);
       // Trust comes from this runner's own files, and not from the state, which others can write.
       const trusted = own.find((one) => one.tenant === tenant && one.name === name && one.yaml === yaml);
       const [refusal] = trusted ? [] : permissionProblems(spec, host.config);
       if (refusal) throw new Error(refusal.message);
+      const shared = await rollupProblems(host, record, spec);
+      if (shared.length > 0) throw new PipelineFileError(shared);
       if (record.runId !== this.runId) this.#beginRun(record, spec);
       await runPipeline({
         ...{ spec, types: stepTypes, host, tenant, pipelineId, epoch, signal, stepBytesMax, replayThrough },

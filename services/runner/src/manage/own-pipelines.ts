@@ -3,6 +3,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { defaultTenant, isTenant } from '@signaldb/access';
 import {
+  nameOfFile,
   PipelineFileError,
   type PipelineSpec,
   pathOf,
@@ -31,7 +32,7 @@ export function readOwnPipelines({ files }: Pick<RunnerConfig, 'files'>): OwnPip
   for (const file of files.flatMap((path) => (isFolder(path) ? inFolder(path) : [path]))) {
     try {
       const yaml = readTextFile(file);
-      const { name, annotations } = readPipeline(yaml, stepTypes);
+      const { name, annotations } = readPipeline(yaml, stepTypes, nameOfFile(file));
       const tenant = annotations[tenantAnnotation] ?? defaultTenant;
       if (!isTenant(tenant)) throw new InputError(`has an invalid tenant in the annotation ${tenantAnnotation}`);
       if (found.some((other) => other.tenant === tenant && other.name === name))

@@ -48,6 +48,10 @@ interface Target {
   readonly fit: (rows: RecordBatch) => RecordBatch;
 }
 
+/** The name under which a table records a step's rounds. */
+export const producerOf = (pipeline: string, step: string, pipelineId: string): string =>
+  `${pipeline}.${step}.${pipelineId}`;
+
 /** A table that a step writes to, exactly once. It is created if it is missing, and gets the columns that it lacks. */
 export class TableOutput implements SinkTransaction {
   readonly #host: RunnerHost;
@@ -61,7 +65,7 @@ export class TableOutput implements SinkTransaction {
     this.#host = host;
     this.#context = context;
     this.#output = output;
-    this.#producer = `${context.pipeline.name}.${stepId}.${context.pipelineId}`;
+    this.#producer = producerOf(context.pipeline.name, stepId, context.pipelineId);
   }
 
   /** Makes the table ready for rows of this schema. Rejects if their types don't fit. A check changes nothing. */

@@ -9,7 +9,7 @@ import { presets, stepTypes } from '@signaldb/runner';
 import { callerDir, defineCommand, defineConfig, programCall, z } from '@signaldb/runtime';
 import { type ApiConfig, apiConfig, callApi, pathOf, print, UnreachableError } from './api-client.ts';
 import { runLocally } from './local-server.ts';
-import { readPipelineFile, refuse } from './pipeline-file.ts';
+import { readPipelineFile, refuse, warn } from './pipeline-file.ts';
 import { pipelineText } from './status-text.ts';
 
 const defaultFile = 'pipeline.yaml';
@@ -50,11 +50,14 @@ const validate = defineCommand({
   shows,
   async run({ config, parameters: [file = defaultFile] }) {
     const { text, content: spec } = readPipelineFile(file);
+    warn(file, spec);
     const checked = config.offline
       ? undefined
-      : await callApi<PipelineCheck>(config, 'POST', '/api/pipeline-check', text).catch((error: unknown) => {
-          if (!(error instanceof UnreachableError) || config.url !== undefined) throw error;
-        });
+      : await callApi<PipelineCheck>(config, 'POST', `/api/pipeline-check?name=${spec.name}`, text).catch(
+          (error: unknown) => {
+            if (!(error instanceof UnreachableError) || config.url !== undefined) throw error;
+          },
+        );
     if (checked?.problems.length) refuse(file, checked.problems);
     const rows = spec.steps
       .filter(({ type, line }) => type !== deadLettersType || line > 0)
@@ -84,6 +87,7 @@ const run = defineCommand({
   shows,
   async run({ config, parameters: [file = defaultFile] }) {
     const { path, text, content: spec } = readPipelineFile(file);
+    warn(file, spec);
     if (config.local)
       return runLocally(config, path, (reached) =>
         follow(

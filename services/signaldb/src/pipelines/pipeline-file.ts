@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { PipelineFileError, type PipelineSpec, problemText, readPipeline } from '@signaldb/pipeline';
+import { nameOfFile, PipelineFileError, type PipelineSpec, problemText, readPipeline } from '@signaldb/pipeline';
 import type { PipelineProblem } from '@signaldb/protocol';
 import { stepTypes } from '@signaldb/runner';
 import { callerDir, InputError, readTextFile } from '@signaldb/runtime';
@@ -8,6 +8,11 @@ import { callerDir, InputError, readTextFile } from '@signaldb/runtime';
 export function refuse(file: string, problems: readonly PipelineProblem[]): never {
   for (const problem of problems) process.stderr.write(`${problemText(problem, file)}\n`);
   throw new Error(`${file} has ${problems.length === 1 ? 'a problem' : `${problems.length} problems`}.`);
+}
+
+/** Prints what is allowed in a pipeline, but probably not meant. */
+export function warn(file: string, { warnings }: PipelineSpec): void {
+  for (const warning of warnings) process.stderr.write(`warning: ${problemText(warning, file)}\n`);
 }
 
 /** Reads a file that the user has named. */
@@ -23,4 +28,4 @@ export function readFileWith<T>(file: string, read: (text: string) => T): { path
 }
 
 export const readPipelineFile = (file: string): { path: string; text: string; content: PipelineSpec } =>
-  readFileWith(file, (text) => readPipeline(text, stepTypes));
+  readFileWith(file, (text) => readPipeline(text, stepTypes, nameOfFile(resolve(callerDir(), file))));

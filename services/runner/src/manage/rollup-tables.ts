@@ -1,0 +1,75 @@
+// A rollup reads its totals, adds a round's rows and writes them back. So no other step may write to its table.
+import type { PipelineSpec, StepSpec } from '@signaldb/pipeline';
+import { type PipelineProblem, type PipelineRecord, producerProperty } from '@signaldb/protocol';
+import type { RunnerHost } from '../host.ts';
+import { loadTable } from '../tables/load-table.ts';
+import { producerOf } from '../tables/table-output.ts';
+import { specOf } from './changes.ts';
+import { fieldOf } from './own-pipelines.ts';
+
+type Pipeline = Pick<PipelineRecord, 'tenant' | 'name' | 'id'>;
+
+/** A step that reads or writes a table. */
+interface TableUse {
+  readonly pipeline: Pipeline;
+  readonly step: StepSpec;
+  readonly table: string;
+}
+
+const usesOf = (pipeline: Pipeline, spec: PipelineSpec | undefined): TableUse[] =>
+  (spec?.steps ?? [])
+    .filter(({ type }) => type === 'table' || type === 'rollup')
+    .map((step) => ({ pipeline, step, table: (step.config as { table: string }).table }));
+
+const isRollup = ({ step }: TableUse): boolean => step.type === 'rollup';
+const isSource = ({ step }: TableUse): boolean => step.role === 'source';
+
+/**
+ * The steps of a pipeline that share a rollup's table with another step of the tenant, or that would add up its totals.
+ * @param id is empty for a file that is only checked. A pipeline that exists keeps the tables that it alone has written to
+ */
+export async function rollupProblems(
+  host: RunnerHost,
+  { tenant, id }: Pick<Pipeline, 'tenant' | 'id'>,
+  spec: PipelineSpec,
+): Promise<PipelineProblem[]> {
+  const own = usesOf({ tenant, id, name: spec.name }, spec);
+  const mayShare = ({ name, yaml }: PipelineRecord) =>
+    name !== spec.name && own.some(({ table }) => yaml.toLowerCase().includes(table.toLowerCase()));
+  const records = own.length > 0 ? (await host.controlPlane.pipelines.list(tenant)).filter(mayShare) : [];
+  const writers = [...own, ...records.flatMap((record) => usesOf(record, specOf(record)))].filter(
+    (use) => !isSource(use),
+  );
+  const problems: PipelineProblem[] = [];
+  for (const use of own)
+    for (const other of writers) {
+      if (other === use || other.table.toLowerCase() !== use.table.toLowerCase()) continue;
+      const message = problemOf(use, other, spec);
+      if (!message || (id !== '' && !own.includes(other) && (await keepsTable(host, use, other)))) continue;
+      problems.push({ line: use.step.line, field: `${fieldOf(use.step)}.config.table`, message });
+      break;
+    }
+  return problems;
+}
+
+function problemOf(use: TableUse, writer: TableUse, { steps }: PipelineSpec): string | undefined {
+  const other = `the step "${writer.step.id}" of the pipeline "${writer.pipeline.name}"`;
+  if (!isSource(use))
+    return isRollup(use) || isRollup(writer)
+      ? `${other} writes to ${use.table} too, and the two would overwrite each other's totals. Name another table, or give one rollup all inputs`
+      : undefined;
+  const below = new Set([use.step.id]);
+  for (const { id, inputs } of steps) if (inputs.some((input) => below.has(input))) below.add(id);
+  const rollup = isRollup(writer) && steps.find(({ id, type }) => type === 'rollup' && below.has(id));
+  return rollup
+    ? `${other} writes totals to ${use.table} again and again, which "${rollup.id}" would add up. Read the input of that rollup instead`
+    : undefined;
+}
+
+/** A pipeline from the settings is stored without a check. It must not stop the one that has the table already. */
+async function keepsTable({ catalog }: RunnerHost, use: TableUse, other: TableUse): Promise<boolean> {
+  const { properties = {} } = (await loadTable(catalog, use.pipeline.tenant, use.table)) ?? {};
+  const hasWritten = ({ pipeline, step }: TableUse) =>
+    producerProperty(producerOf(pipeline.name, step.id, pipeline.id)) in properties;
+  return hasWritten(use) && !hasWritten(other);
+}
