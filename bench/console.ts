@@ -47,8 +47,14 @@ async function measure(folder: string, data: StoredData, views: readonly View[],
   const system = await startIn(folder);
   try {
     const tab = await Tab.open(browser, system.tempoUrl);
-    await tab.visit('none');
-    await untilIdle(system);
+    const frame = ['loading the console'];
+    for (const load of [() => tab.visit('none'), () => tab.page.reload()]) {
+      await untilIdle(system);
+      const [startMs, before] = [performance.now(), runTimeMsOf(system.pid)];
+      await load();
+      await tab.sees('There is no such page');
+      frame.push('', ...[performance.now() - startMs, runTimeMsOf(system.pid) - before].map(figure));
+    }
     const rows = views.map(({ name }) => [name]);
     // The range moves on between the rounds, as "Last hour" does.
     for (const laterMs of [0, 20_000])
@@ -65,7 +71,7 @@ async function measure(folder: string, data: StoredData, views: readonly View[],
         }
       }
     const headings = (round: string) => [`${round}: content`, 'complete', 'CPU of the server'];
-    return [['view', ...headings('first time'), ...headings('again')], ...rows];
+    return [['view', ...headings('first time'), ...headings('again')], frame, ...rows];
   } finally {
     await system.stop();
   }

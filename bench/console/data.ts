@@ -64,7 +64,7 @@ async function store(system: System, sizes: Sizes): Promise<StoredData> {
   await send(system, 'traces', makeTraceRequests(traces));
   await send(system, 'traces', [largeTrace(largeTraceId, startNs + BigInt(seconds / 2) * 1_000_000_000n)].values());
   await send(system, 'logs', logRequests({ lines, linesPerSecond: lines / seconds, startNs }));
-  for (const bodies of scrapes({ pods, steps, startMs, intervalMs: metricIntervalMs, churn: 0 }))
+  for (const bodies of scrapes({ pods, steps, startMs, intervalMs: metricIntervalMs, churn: 0, isRemoteWrite: false }))
     await send(system, 'metrics', bodies.values());
 
   const tables = ['traces', 'logs', 'metrics_gauge', 'metrics_sum', 'metrics_histogram'];
