@@ -113,6 +113,7 @@ cluster.ready(60_000).then(
     const pids = [...cluster.processes].map(([name, child]) => `${name} ${child.pid}`).join(', ');
     console.log(`
 SignalDB runs as ${cluster.processes.size} processes (${pids}). Data: ${cluster.dir}, objects: ${cluster.store}
+  Console               http://127.0.0.1:${ports.routerHttp}/
   OTLP                  gRPC 127.0.0.1:${ports.otlpGrpc}, HTTP http://127.0.0.1:${ports.otlpHttp}
   Tempo API             http://127.0.0.1:${ports.routerHttp}
   Flight and Flight SQL grpc://127.0.0.1:${ports.routerFlight}

@@ -76,6 +76,42 @@ export async function sendHostileData(send: Send): Promise<void> {
   });
 }
 
+export const brokenTrace = 'ef'.repeat(16);
+export const exactNumber = '9007199254740993';
+
+/** What faulty or unusual senders produce. */
+export async function sendOddData(send: Send): Promise<void> {
+  const nowMs = Date.now();
+  const span = (n: number, name: string, more: object) => ({
+    traceId: brokenTrace,
+    spanId: spanId(n),
+    parentSpanId: spanId(1),
+    name,
+    startTimeUnixNano: nsAgo(9000 - 100 * n, nowMs),
+    endTimeUnixNano: nsAgo(8000, nowMs),
+    ...more,
+  });
+  const spans = [
+    span(1, 'root', { parentSpanId: spanId(0), attributes: [{ key: 'order', value: { intValue: exactNumber } }] }),
+    span(2, 'orphan', { parentSpanId: spanId(99) }),
+    span(3, 'unstarted', { startTimeUnixNano: '0' }),
+    span(4, 'reversed', { endTimeUnixNano: nsAgo(20_000, nowMs) }),
+  ];
+  await send('traces', { resourceSpans: [{ resource: resourceOf('odd'), scopeSpans: [{ spans }] }] });
+  const bodies = [
+    'x'.repeat(600_000),
+    `{"order":${exactNumber},"note":"it's json"}`,
+    '\x1b[31mcoloured\x1b[0m line',
+    ...Array.from({ length: 700 }, (_, i) => `burst ${i}`),
+  ];
+  // The lines of the burst have the same time.
+  const logRecords = bodies.map((stringValue, i) => ({
+    timeUnixNano: nsAgo(1000 + Math.min(i, 3), nowMs),
+    body: { stringValue },
+  }));
+  await send('logs', { resourceLogs: [{ resource: resourceOf('odd'), scopeLogs: [{ logRecords }] }] });
+}
+
 const pipeline = `
 apiVersion: flowctl/v1
 kind: Pipeline

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import type { Tab } from './browser.ts';
-import { formula, hostile, hostileTrace, type Send, sendLine } from './data.ts';
+import { brokenTrace, exactNumber, formula, hostile, hostileTrace, type Send, sendLine } from './data.ts';
 
 /** The tour of docs/console.md, on the demo's data. */
 export async function tour(tab: Tab): Promise<void> {
@@ -44,6 +44,12 @@ export async function queries(tab: Tab): Promise<void> {
   await page.getByLabel('Group by').selectOption('http_route');
   await tab.sees('{http_route="/checkout"}');
   await tab.check('metrics');
+  await page
+    .getByRole('link', { name: /^Open the trace of the exemplar 0\.8/ })
+    .first()
+    .click();
+  await tab.sees('connection pool exhausted');
+  await page.goBack();
   await page.getByRole('textbox', { name: 'PromQL' }).fill('');
   await page.keyboard.type('shop_req');
   await page.locator('.cm-completionLabel', { hasText: 'shop_requests_total' }).waitFor();
@@ -68,6 +74,8 @@ export async function sql(tab: Tab): Promise<void> {
   await tab.visit('sql');
   await tab.click('button', 'Spans over time');
   await tab.sees(/\d+ rows in/);
+  await tab.click('button', '1');
+  await tab.sees('Row 1');
   await tab.check('sql');
   await tab.click('button', 'Chart');
   await tab.check('sql-chart');
@@ -101,6 +109,8 @@ export async function operations(tab: Tab): Promise<void> {
   await tab.visit('schemas');
   await tab.sees('first version');
   await tab.check('schemas');
+  await tab.click('button', 'Over time');
+  await tab.page.getByRole('img', { name: 'Throughput' }).waitFor();
   await tab.visit('system');
   await tab.page.getByRole('row', { name: /default logs .* 14 d/ }).waitFor();
   await tab.check('system');
@@ -147,6 +157,44 @@ export async function hostileData(tab: Tab): Promise<void> {
   const download = page.waitForEvent('download');
   await tab.click('button', 'CSV');
   assert.ok((await readFile(await (await download).path(), 'utf8')).includes(`'${formula}`));
+}
+
+/** Broken spans, numbers beyond a double, huge lines, many lines of one time, and another time zone. */
+export async function oddData(tab: Tab): Promise<void> {
+  const { page } = tab;
+  const tenant = 'odd';
+  await tab.visit(`traces/${brokenTrace}`, { tenant });
+  await tab.sees(exactNumber);
+  assert.equal(await page.locator('.ticks > :last-child').textContent(), '900 ms');
+  await tab.click('option', /orphan/);
+  await tab.sees('The parent of this span is missing');
+  await tab.click('button', 'Zoom');
+  await tab.sees('+800 ms');
+  await tab.check('broken-trace');
+  await tab.click('button', 'Whole trace');
+  await page.getByLabel('Find a span').fill(`order=${exactNumber}`);
+  await page.getByRole('listbox').getByRole('option').nth(1).waitFor({ state: 'detached' });
+  await tab.click('option', /root/);
+  await tab.click('link', 'Find traces with this order');
+  await tab.sees('1 trace');
+
+  await tab.visit('logs', { tenant });
+  await tab.sees(/^coloured line$/);
+  await page.getByRole('listbox').press('Home');
+  await tab.sees('Show all 600,000 characters');
+  await page.keyboard.press('ArrowDown');
+  await tab.sees(`"order": ${exactNumber}`);
+  await tab.check('json-line');
+  await page.getByRole('listbox').press('End');
+  await tab.sees(/^703 lines$/);
+
+  // Berlin's clocks show 02:30 twice on this day.
+  await tab.visit('logs', { tenant, from: '2025-10-26T00:30:00Z', to: '2025-10-26T01:30:00Z' });
+  await tab.click('button', '2025-10-26 02:30:00 – 02:30:00');
+  await tab.click('button', 'UTC');
+  await tab.sees('2025-10-26 00:30:00 – 01:30:00');
+  await tab.click('button', 'Apply');
+  assert.match(page.url(), /from=1761438600000&to=1761442200000/);
 }
 
 /** `ada` may read the tenants `a` and `b`. `send` writes to `b`. */

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -5,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cluster, type StartClusterOptions, startCluster } from '../../system/cluster.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
-import { applyPipeline, sender, sendHostileData } from '../console/data.ts';
-import { hostileData, operations, queries, signIn, sql, tour } from '../console/walks.ts';
+import { applyPipeline, sender, sendHostileData, sendOddData } from '../console/data.ts';
+import { hostileData, oddData, operations, queries, signIn, sql, tour } from '../console/walks.ts';
 import type { SuiteContext } from '../suite.ts';
 
 /**
@@ -31,11 +32,17 @@ export async function run({ log }: SuiteContext): Promise<void> {
       await tab.visit('');
       await tab.sees('SignalDB is ready for your data');
       await tab.check('welcome');
+      const loadedBytes = await tab.page.evaluate<number>(
+        'performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0)',
+      );
+      assert.ok(loadedBytes > 0 && loadedBytes < 300_000, `the first page loads ${loadedBytes} bytes`);
+      log(`the first page loads ${loadedBytes} bytes`);
       await applyPipeline(originOf(ports.routerHttp));
       await sendDemo(ports.otlpGrpc);
       await tab.sees('Service map');
       await sendHostileData(sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'hostile' }));
-      for (const walk of [tour, queries, sql, operations, hostileData]) {
+      await sendOddData(sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'odd' }));
+      for (const walk of [tour, queries, sql, operations, hostileData, oddData]) {
         await walk(tab);
         log(`${walk.name} passed`);
       }

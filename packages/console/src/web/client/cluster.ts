@@ -36,6 +36,10 @@ export interface ClusterStatus {
     state: string;
     waitingBytes: number | null;
     oldestAgeSeconds: number | null;
+    /** What only the acceptor's disk has. `null` if it is unknown. */
+    rows: number | null;
+    tables: readonly string[] | null;
+    copies: readonly { missingRecords: number | null }[];
   }[];
   readonly refusedWrites: readonly { acceptorId: string; reason: string; requests: number }[];
   readonly lostRecords: readonly { acceptorId: string; records: number }[];

@@ -44,10 +44,19 @@ export async function request(path: string, params: Params, options: RequestOpti
   });
   if (response.ok) return response;
   if (response.status === 401 && session?.account) signOut();
-  const text = await response.text();
-  const isJson = response.headers.get('content-type')?.includes('json');
-  throw new Error(
-    (isJson && JSON.parse(text).error) || text || `The server answered with the status ${response.status}.`,
+  throw new Error(await messageOf(response));
+}
+
+async function messageOf(response: Response): Promise<string> {
+  const [text, type] = [await response.text(), response.headers.get('content-type') ?? ''];
+  // Only a proxy answers with a page.
+  if (type.includes('html')) return `A proxy in front of SignalDB answered with the status ${response.status}.`;
+  if (response.status === 403 && text.includes(`origin "${location.origin}"`))
+    return `${text} A proxy has to pass the header Host on unchanged.`;
+  return (
+    (type.includes('json') && JSON.parse(text).error) ||
+    text ||
+    `The server answered with the status ${response.status}.`
   );
 }
 

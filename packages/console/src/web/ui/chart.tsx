@@ -1,7 +1,7 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import { change, view } from '../client/view.ts';
-import { clock, formatNumber, formatSecond, formatTime } from '../model/format.ts';
+import { clock, formatBytes, formatNumber, formatSecond, formatTime } from '../model/format.ts';
 import { withGaps } from '../model/series.ts';
 import { Dot } from './panel.tsx';
 
@@ -35,6 +35,7 @@ interface ChartProps {
 }
 
 const tooltipLineHeight = 17;
+const powersOfTwo = Array.from({ length: 64 }, (_, power) => 2 ** power);
 const cssColor = (name: string) => () => getComputedStyle(document.body).getPropertyValue(name);
 
 function dataOf(lines: readonly ChartLine[], hasBars: boolean, isSparse: boolean): uPlot.AlignedData {
@@ -81,6 +82,23 @@ function timeTicks(_plot: uPlot, ticks: number[], _axis: number, _space: number,
   return ticks.map((seconds) => formatTime(seconds * 1000).slice(from, to));
 }
 
+/** The shape of a line, without axes, for a cell of a table. */
+export function Sparkline({ line: { points, color } }: { line: ChartLine }) {
+  const { fromMs, toMs } = view.range;
+  const greatest = Math.max(...points.values()) || 1;
+  const places = [...points]
+    .sort(([a], [b]) => a - b)
+    .map(
+      ([time, value]) =>
+        `${Math.min(1, (time * 1000 - fromMs) / (toMs - fromMs)) * 120},${21 - (value / greatest) * 20}`,
+    );
+  return (
+    <svg class="sparkline" aria-hidden="true">
+      <polyline points={places.join(' ')} stroke={color} />
+    </svg>
+  );
+}
+
 export function Chart(props: ChartProps) {
   const { label, marks = [], hasBars = false, format = formatNumber, height = 170, hasLegend = true } = props;
   const [from, to] = props.span ?? [view.range.fromMs / 1000, view.range.toMs / 1000];
@@ -114,6 +132,8 @@ export function Chart(props: ChartProps) {
           {
             ...axis,
             size: 62,
+            space: 24,
+            ...(format === formatBytes && { incrs: powersOfTwo }),
             grid: { stroke: cssColor('--line'), width: 1 },
             values: (_, ticks) => ticks.map(format),
           },

@@ -12,10 +12,14 @@ export const Panel = (props: {
   <section class={`panel ${props.class ?? ''}`}>
     <header>
       <h2 class="clip">{props.title}</h2>
-      <span class="note clip">{props.note}</span>
+      <span class="note clip" title={typeof props.note === 'string' ? props.note : undefined}>
+        {props.note}
+      </span>
       {props.actions}
     </header>
-    <div class="panel-body">{props.children}</div>
+    <div class="panel-body" tabIndex={props.class === 'details' ? 0 : undefined}>
+      {props.children}
+    </div>
   </section>
 );
 

@@ -88,7 +88,7 @@ export function LogsPage() {
               <Lines
                 lines={lines}
                 note={`${isCut ? 'the newest ' : ''}${formatCount(lines.length, 'line')}`}
-                hasOlder={isCut}
+                hasOlder={isCut && lines.length >= linesMax}
                 onEnd={isCut && lines.length < linesMax ? loadMore : undefined}
               />
             </>
@@ -211,7 +211,8 @@ function Lines(props: {
   // Several lines can have the same time, so the URL alone can't say which was clicked.
   const [clicked, setClicked] = useState<LogLine>();
   const sameTime = lines.filter(({ timeNs }) => String(timeNs) === param('line'));
-  const chosen = sameTime.find((line) => line === clicked) ?? sameTime[0];
+  const chosen =
+    sameTime.find((line) => line === clicked) ?? sameTime.find(({ text }) => text === clicked?.text) ?? sameTime[0];
   const choose = (line: LogLine) => {
     setClicked(line);
     select({ line: String(line.timeNs) });

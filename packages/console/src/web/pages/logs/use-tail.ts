@@ -19,7 +19,11 @@ export function useTail(query: string, attempt: number): { lines: readonly LogLi
     socket.onmessage = ({ data }) => {
       lines = [...linesOf(JSON.parse(data).streams), ...lines].slice(0, linesMax);
     };
-    socket.onclose = ({ reason }) => setTail({ lines, problem: reason || 'the connection was closed or refused' });
+    let cause = 'the connection was refused. A proxy has to pass WebSockets and the header Host on';
+    socket.onopen = () => {
+      cause = 'the connection was closed';
+    };
+    socket.onclose = ({ reason }) => setTail({ lines, problem: reason || cause });
     return () => {
       clearInterval(timer);
       socket.onclose = null;

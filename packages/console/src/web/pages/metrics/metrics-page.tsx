@@ -99,8 +99,13 @@ export function MetricsPage() {
         ))}
         <Panel
           title={name || 'Results'}
-          note={[help, marks.length > 0 && 'Dots are exemplars: click one for its trace'].filter(Boolean).join(' · ')}
-          actions={type && <Badge>{type}</Badge>}
+          note={help}
+          actions={
+            <>
+              {marks.length > 0 && <Badge>Click a dot for its trace</Badge>}
+              {type && <Badge>{type}</Badge>}
+            </>
+          }
           class="fill"
         >
           {name || query ? (

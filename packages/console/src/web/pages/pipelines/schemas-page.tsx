@@ -1,6 +1,7 @@
 // The nine charts of Arrow data and schemas. A heartbeat has only the latest figures, so the tab keeps their history.
 import { type Component, type Connection, getCluster, getSchemas, type SchemaVersion } from '../../client/cluster.ts';
 import { useLoad } from '../../client/use-load.ts';
+import { param, select } from '../../client/view.ts';
 import {
   formatBytes,
   formatMs,
@@ -12,6 +13,7 @@ import {
 } from '../../model/format.ts';
 import { colorOf } from '../../model/series.ts';
 import { Chart } from '../../ui/chart.tsx';
+import { Tabs } from '../../ui/controls.tsx';
 import { Findings } from '../../ui/findings.tsx';
 import { DataTable } from '../../ui/lists.tsx';
 import { Badge, Meter, Panel } from '../../ui/panel.tsx';
@@ -40,6 +42,11 @@ const charts = [
   ],
 ] as const;
 
+const shapes = [
+  ['', 'Now'],
+  ['1', 'Over time'],
+] as const;
+
 export const SchemasPage = () => (
   <ForOperators>
     <DataFlow />
@@ -65,16 +72,31 @@ function DataFlow() {
       {({ status, seconds, versions, connections }) => (
         <>
           <Findings status={status} />
+          <div class="row">
+            <Tabs value={param('history')} options={shapes} onChange={(to) => select({ history: to })} />
+            <span class="muted">{param('history') ? 'Since this page was opened' : 'As of the last heartbeats'}</span>
+          </div>
           <div class="columns three">
             {charts.map(([title, note, figures, format]) => (
               <Panel key={title} title={title} note={note}>
-                <Chart
-                  label={title}
-                  lines={linesOf(status.components, figures)}
-                  format={format}
-                  height={130}
-                  span={[Math.min(history[0]!.seconds, seconds - 30), seconds]}
-                />
+                {param('history') ? (
+                  <Chart
+                    label={title}
+                    lines={linesOf(status.components, figures)}
+                    format={format}
+                    height={130}
+                    span={[Math.min(history[0]!.seconds, seconds - 30), seconds]}
+                  />
+                ) : (
+                  <Bars
+                    format={format}
+                    bars={status.components.map((one) => ({
+                      name: shortId(one.name),
+                      value: sumOf(one, figures),
+                      color: colorOf(one.name),
+                    }))}
+                  />
+                )}
               </Panel>
             ))}
           </div>
@@ -95,6 +117,33 @@ function DataFlow() {
   );
 }
 
+const sumOf = (component: Component, figures: readonly string[]): number =>
+  figures.reduce((sum, figure) => sum + (component.figures[figure] ?? 0), 0);
+
+function Bars({
+  bars,
+  format,
+}: {
+  bars: readonly { name: string; value: number; color?: string }[];
+  format(value: number): string;
+}) {
+  const greatest = Math.max(...bars.map(({ value }) => value));
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard has to scroll it
+    <div class="histogram" tabIndex={0}>
+      {bars.map(({ name, value, ...color }) => (
+        <div key={name}>
+          <span class="clip muted" title={name}>
+            {name}
+          </span>
+          <Meter share={value / greatest} {...color} />
+          <span class="number">{format(value)}</span>
+        </div>
+      ))}
+    </div>
+  );
+}
+
 /** For each component, the sum of the figures over time. */
 const linesOf = (components: readonly Component[], figures: readonly string[]) =>
   components.map(({ name }) => ({
@@ -102,9 +151,7 @@ const linesOf = (components: readonly Component[], figures: readonly string[]) =
     color: colorOf(name),
     points: new Map(
       history.flatMap(({ seconds, components: past }) =>
-        past
-          .filter((one) => one.name === name)
-          .map((one) => [seconds, figures.reduce((sum, figure) => sum + (one.figures[figure] ?? 0), 0)] as const),
+        past.filter((one) => one.name === name).map((one) => [seconds, sumOf(one, figures)] as const),
       ),
     ),
   }));
@@ -119,16 +166,7 @@ function BatchSizes() {
   }
   const total = weights.reduce((a, b) => a + b);
   if (total === 0) return <Empty icon="metrics" title="No batches in the last minute" />;
-  return (
-    <div class="histogram">
-      {sizeNames.map((name, i) => (
-        <div key={name}>
-          <span class="muted">{name}</span> <Meter share={weights[i]! / total} />{' '}
-          <span>{formatShare(weights[i]! / total)}</span>
-        </div>
-      ))}
-    </div>
-  );
+  return <Bars format={formatShare} bars={sizeNames.map((name, i) => ({ name, value: weights[i]! / total }))} />;
 }
 
 function Matrix({ connections }: { connections: readonly Connection[] }) {

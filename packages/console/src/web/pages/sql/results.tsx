@@ -1,10 +1,11 @@
-import { useMemo } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { linkTo } from '../../client/view.ts';
 import { colorAt } from '../../model/series.ts';
 import { cellText, isNumeric, type SqlAnswer } from '../../model/sql-answer.ts';
 import { Chart } from '../../ui/chart.tsx';
+import { Button } from '../../ui/controls.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
-import { Meter } from '../../ui/panel.tsx';
+import { Meter, Pairs, Panel } from '../../ui/panel.tsx';
 import { Empty } from '../../ui/states.tsx';
 
 type Row = SqlAnswer['rows'][number];
@@ -26,7 +27,9 @@ function Cell({ name, value }: { name: string; value: unknown }) {
   );
 }
 
+/** A click on a row's number shows its values uncut. */
 export function ResultTable({ answer }: { answer: SqlAnswer }) {
+  const [chosen, setChosen] = useState<Row>();
   const columns = answer.columns.map(
     ({ name, type }): Column<Row> => ({
       title: name,
@@ -35,7 +38,28 @@ export function ResultTable({ answer }: { answer: SqlAnswer }) {
       cell: (row) => <Cell name={name} value={row[name]} />,
     }),
   );
-  return <DataTable label="Rows" columns={columns} rows={answer.rows} />;
+  const number: Column<Row> = {
+    title: 'Row',
+    cell: (row) => (
+      <button type="button" class="link" aria-current={row === chosen} onClick={() => setChosen(row)}>
+        {answer.rows.indexOf(row) + 1}
+      </button>
+    ),
+  };
+  return (
+    <div class="rows">
+      <DataTable label="Rows" columns={[number, ...columns]} rows={answer.rows} />
+      {chosen && answer.rows.includes(chosen) && (
+        <Panel
+          title={`Row ${answer.rows.indexOf(chosen) + 1}`}
+          class="details"
+          actions={<Button kind="quiet" icon="close" label="Close the row" onClick={() => setChosen(undefined)} />}
+        >
+          <Pairs pairs={answer.columns.map(({ name }) => [name, cellText(chosen[name])])} />
+        </Panel>
+      )}
+    </div>
+  );
 }
 
 /** With a column of times: a line for each column of numbers and each group of the other columns. Without: bars. */

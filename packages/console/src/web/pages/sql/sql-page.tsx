@@ -81,7 +81,7 @@ export function SqlPage() {
   );
   return (
     <div class="split">
-      <Panel title="Tables" class="side wide scrolls">
+      <Panel title="Tables" class="medium scrolls">
         <Loaded load={tables}>
           {(all) =>
             all.map((table) => (

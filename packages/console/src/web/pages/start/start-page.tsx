@@ -5,7 +5,7 @@ import { linkTo, param, select } from '../../client/view.ts';
 import { formatNumber, formatRate, formatSeconds, formatShare } from '../../model/format.ts';
 import { matcher } from '../../model/queries.ts';
 import { errorColor } from '../../model/series.ts';
-import { Chart } from '../../ui/chart.tsx';
+import { Chart, Sparkline } from '../../ui/chart.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Meter, Panel, ServiceName } from '../../ui/panel.tsx';
 import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
@@ -82,6 +82,7 @@ function Overview({ services }: { services: readonly ServiceFigures[] }) {
       sortBy: (row) => row.requests,
       cell: (row) => formatRate(row.perSecond),
     },
+    { title: 'Rate over time', cell: ({ rate }) => <Sparkline line={rate} /> },
     {
       title: 'Errors',
       sortBy: ({ errors, requests }) => errors / requests,

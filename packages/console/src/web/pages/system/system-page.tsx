@@ -1,6 +1,15 @@
-import { type ClusterStatus, getCluster, getStorage, type StoredTable } from '../../client/cluster.ts';
+import { type ClusterStatus, type Component, getCluster, getStorage, type StoredTable } from '../../client/cluster.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { formatBytes, formatMs, formatNumber, formatSecond, formatSeconds } from '../../model/format.ts';
+import {
+  formatBytes,
+  formatCount,
+  formatMs,
+  formatNumber,
+  formatRate,
+  formatSecond,
+  formatSeconds,
+  shortId,
+} from '../../model/format.ts';
 import { Findings } from '../../ui/findings.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Badge, Figures, Meter, Panel } from '../../ui/panel.tsx';
@@ -42,12 +51,49 @@ const serviceColumns: Column<ClusterStatus['services'][number]>[] = [
   { title: 'Location', cell: (row) => <span class="clip mono muted">{row.location}</span> },
 ];
 
-const logColumns: Column<ClusterStatus['writeAheadLogs'][number]>[] = [
-  { title: 'Acceptor', cell: (row) => row.acceptorId },
-  { title: 'Writer', cell: (row) => row.writerId || '–' },
-  { title: 'State', cell: (row) => <Badge>{row.state}</Badge> },
+type WriteAheadLog = ClusterStatus['writeAheadLogs'][number];
+
+const logTones: Readonly<Record<string, 'good' | 'warn' | 'bad'>> = {
+  'in sync': 'good',
+  local: 'good',
+  behind: 'warn',
+  committing: 'warn',
+  recovering: 'warn',
+  lost: 'bad',
+};
+
+function copiesText({ copies }: WriteAheadLog): string {
+  const missing = Math.max(0, ...copies.map(({ missingRecords }) => missingRecords ?? 0));
+  return missing === 0 ? String(copies.length) : `${copies.length}, one lacks ${formatCount(missing, 'record')}`;
+}
+
+function riskText({ state, rows, tables }: WriteAheadLog): string {
+  if (state !== 'behind' && state !== 'lost') return '–';
+  return `${rows === null ? 'rows' : `up to ${formatCount(rows, 'row')}`} of ${tables?.join(', ') ?? 'any table'}`;
+}
+
+const logColumns: Column<WriteAheadLog>[] = [
+  { title: 'Log', cell: (row) => <span class="mono">{row.logId}</span> },
+  { title: 'State', cell: (row) => <Badge tone={logTones[row.state] ?? ''}>{row.state}</Badge> },
   { title: 'Waiting', isNumber: true, cell: (row) => known(row.waitingBytes, formatBytes) },
-  { title: 'Oldest uncommitted', isNumber: true, cell: (row) => known(row.oldestAgeSeconds, formatSeconds) },
+  { title: 'Oldest', isNumber: true, cell: (row) => known(row.oldestAgeSeconds, formatSeconds) },
+  { title: 'Acceptor', cell: (row) => shortId(row.acceptorId) },
+  { title: 'Writer', cell: (row) => shortId(row.writerId) || '–' },
+  { title: 'Copies', cell: copiesText },
+  { title: 'At risk', cell: riskText },
+];
+
+const figureColumn = (title: string, figure: string, format: (value: number) => string): Column<Component> => {
+  const sortBy = ({ figures }: Component) => figures[figure] ?? 0;
+  return { title, isNumber: true, sortBy, cell: (row) => format(sortBy(row)) };
+};
+
+const flowColumns: Column<Component>[] = [
+  { title: 'Component', cell: (row) => <b class="clip">{shortId(row.name)}</b> },
+  figureColumn('Rows', 'arrow_rows_per_second', formatRate),
+  figureColumn('Bytes', 'arrow_bytes_per_second', (bytes) => `${formatBytes(bytes)}/s`),
+  figureColumn('Rows of a batch', 'arrow_batch_size_avg', formatNumber),
+  figureColumn('Memory', 'arrow_memory_usage_bytes', formatBytes),
 ];
 
 const partColumns: Column<ClusterStatus['memory'][number]['parts'][number]>[] = [
@@ -126,10 +172,13 @@ function System() {
           <Panel title="Write-ahead logs" class="bounded">
             <DataTable label="Write-ahead logs" columns={logColumns} rows={status.writeAheadLogs} />
           </Panel>
+          <Panel title="Arrow data" note="in the last minute" class="bounded">
+            <DataTable label="Arrow data" columns={flowColumns} rows={status.components} />
+          </Panel>
           {status.memory.map(({ serviceId, usedBytes, budgetBytes, parts }) => (
             <Panel
               key={serviceId}
-              title={serviceId === 'all' ? 'Memory' : `Memory of ${serviceId}`}
+              title={serviceId === 'all' ? 'Memory' : `Memory of ${shortId(serviceId)}`}
               note={`${formatBytes(usedBytes)} of ${formatBytes(budgetBytes)}`}
               class="bounded"
             >
