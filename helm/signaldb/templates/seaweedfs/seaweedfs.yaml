@@ -16,7 +16,7 @@ command:
   - -s3.port=9000
   - -s3.port.iceberg=0
 workingDir: /data
-# The pod gets ready after this has created the bucket.
+# The pod gets ready after this has created the bucket. In its first 15 seconds, SeaweedFS makes no volume for a new bucket.
 lifecycle:
   postStart:
     exec:
@@ -25,7 +25,12 @@ lifecycle:
         - -c
         - |
           ask() { echo "$1" | weed shell -master=127.0.0.1:9333 2>/dev/null; }
-          until ask s3.bucket.list | grep -q 'signaldb.*size'; do ask 's3.bucket.create -name signaldb' || sleep 1; done
+          pause=0
+          until ask s3.bucket.list | grep -q 'signaldb.*size'; do
+            ask 's3.bucket.create -name signaldb' || sleep 1
+            pause=15
+          done
+          sleep $pause
 readinessProbe: { httpGet: { path: /healthz, port: http-s3 }, periodSeconds: 3, timeoutSeconds: 3 }
 livenessProbe: { httpGet: { path: /healthz, port: http-s3 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 12 }
 {{- end }}
