@@ -3,6 +3,7 @@ import type { Metrics } from '../monitoring/metrics.ts';
 import { MemoryBudget, type MemoryBudgetOptions } from './budget.ts';
 import { findContainer } from './default-budget.ts';
 import { processMemory } from './process-memory.ts';
+import { Tidier } from './tidier.ts';
 
 export interface WatchMemoryOptions extends Pick<MemoryBudgetOptions, 'services' | 'bytesMax'> {
   readonly logger: Logger;
@@ -12,11 +13,14 @@ export interface WatchMemoryOptions extends Pick<MemoryBudgetOptions, 'services'
 /** One thread fills at most some 30 MB in this time. */
 const checkMs = 20;
 const containerCheckMs = 200;
+const tidyMs = 5000;
 const warnMsMin = 60_000;
 
 /** Creates the budget of this process, with its metrics, and runs its guard until the process ends. */
 export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions): MemoryBudget {
-  const memory = new MemoryBudget({ ...options, process: processMemory() });
+  const own = processMemory();
+  const memory = new MemoryBudget({ ...options, process: own });
+  keepTidy(new Tidier(own));
   const { bytesMax, source, guard } = memory;
   logger.info({ bytesMax, source }, 'memory budget');
   const container = findContainer();
@@ -36,6 +40,15 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
     logger.warn({ usedBytes }, `${guard.shortage}: ingest is slowed, and queries wait`);
   }, checkMs).unref();
   return memory;
+}
+
+function keepTidy(tidier: Tidier): void {
+  let before = process.cpuUsage();
+  setInterval(() => {
+    const { user, system } = process.cpuUsage(before);
+    tidier.check((user + system) / 1000 / tidyMs);
+    before = process.cpuUsage();
+  }, tidyMs).unref();
 }
 
 function addMetrics(metrics: Metrics, memory: MemoryBudget): void {

@@ -1,0 +1,28 @@
+import { expect, it } from '@jest/globals';
+import { Tidier } from './tidier.ts';
+
+it('collects garbage only in a quiet process that has grown, and not again for memory that is in use', () => {
+  const mib = { used: 100, garbage: 0, freed: 0 };
+  let collections = 0;
+  const tidier = new Tidier({
+    bytes: () => (mib.used + mib.garbage + mib.freed) * 2 ** 20,
+    heapShare: () => 0,
+    collectGarbage() {
+      collections++;
+      Object.assign(mib, { garbage: 0, freed: mib.freed + mib.garbage });
+    },
+    releaseFreed: () => void Object.assign(mib, { freed: 0 }),
+  });
+  const after = (change: Partial<typeof mib>, cpuShare = 0.05) => {
+    Object.assign(mib, change);
+    tidier.check(cpuShare);
+    return [collections, mib.used + mib.garbage + mib.freed];
+  };
+  expect(after({})).toEqual([1, 100]);
+  expect(after({ garbage: 10 })).toEqual([1, 110]);
+  expect(after({ freed: 50 })).toEqual([1, 110]);
+  expect(after({ garbage: 300 }, 0.9)).toEqual([1, 400]);
+  expect(after({})).toEqual([2, 100]);
+  expect(after({ used: 500 })).toEqual([3, 500]);
+  expect(after({ garbage: 40 })).toEqual([3, 540]);
+});
