@@ -1,12 +1,19 @@
 // Data for autocompletion: the names of attributes, and the values of a field.
 import { type Column, pathOf, type RowGroup } from '@signaldb/columns';
-import { isEmpty, type Mask, rowsIn, type TextValues, textOf } from '@signaldb/scan';
-import { type Field, type FieldExpression, type Scalar, scalarsOf, type Value } from '@signaldb/traceql';
+import { allRows, isEmpty, type Mask, readAhead, rowsIn, type TextValues, TimeSlice, textOf } from '@signaldb/scan';
+import {
+  type Field,
+  type FieldExpression,
+  formatExpression,
+  type Scalar,
+  scalarsOf,
+  type Value,
+} from '@signaldb/traceql';
 import { FirstValues } from './first-values.ts';
 import { codesOfRows } from './pipeline/group-rows.ts';
 import { pathsOfExpression, pathsOfField } from './run/paths.ts';
 import { type Found, isOfSpanAlone, PipelineRun, type PipelineRunOptions } from './run/pipeline-run.ts';
-import type { SpanGroup, TimeRange } from './run/span-group.ts';
+import { readSpans, type SpanGroup, type TimeRange } from './run/span-group.ts';
 import { groupsRunningIn, isWithin, keepRunningIn } from './run/times.ts';
 import type { TraceLimit } from './run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from './run/trace-places.ts';
@@ -152,13 +159,49 @@ export async function fieldValues(
   const found = new FirstValues<FieldValue>(limit);
   const paths = pathsOfField(field);
   const needs = { paths: () => paths, wantsWholeTraces: !isOfSpanAlone(field) };
-  for await (const { spans, mask } of matchingSpans(options, needs)) {
-    for (const value of valuesIn(spans, field, mask).flatMap(scalarsOf)) {
-      if (!isUnsent(field, value)) found.add(shown(value));
-    }
-  }
-  return { values: found.sorted(), inspected: groupsRunningIn(options.groups, options.times) };
+  const inspected = groupsRunningIn(options.groups, options.times);
+  const takesAll = options.condition === undefined && isOfSpanAlone(field);
+  const whole = new Set(takesAll ? inspected.filter((group) => isWithin(group, options.times)) : []);
+  for await (const values of valuesOfGroups([...whole], field, options)) for (const value of values) found.add(value);
+  const others = whole.size > 0 ? inspected.filter((group) => !whole.has(group)) : options.groups;
+  for await (const { spans, mask } of matchingSpans({ ...options, groups: others }, needs))
+    for (const value of shownValuesIn(spans, field, mask)) found.add(value);
+  return { values: found.sorted(), inspected };
 }
+
+/** Of a row group with more different values than this, the list isn't kept. */
+const keptValuesMax = 1000;
+
+/** The values of a field in all spans of each group. Short lists are kept in the column cache. */
+async function* valuesOfGroups(
+  groups: readonly SpanGroup[],
+  field: Field,
+  { signal, traceLimit }: TaggedSpans,
+): AsyncGenerator<readonly FieldValue[]> {
+  const [key, paths] = [`all values of ${formatExpression(field)}`, pathsOfField(field)];
+  const known = ({ rows }: SpanGroup) => rows.known<readonly FieldValue[]>(key)?.value;
+  const isNeeded = (group: SpanGroup): boolean => known(group) === undefined;
+  const readAfter = readAhead({ groups, paths: () => paths, isNeeded, bytesMax: traceLimit?.sideBytesMax, signal });
+  const slice = new TimeSlice(signal);
+  for (const [i, group] of groups.entries()) {
+    let values = known(group);
+    if (values === undefined) {
+      await slice.pause();
+      readAfter(i);
+      const spans = await readSpans(group, paths, signal);
+      const value = shownValuesIn(spans, field, allRows(spans.rows));
+      const bytes = value.reduce((sum, { text }) => sum + 64 + 2 * text.length, 256);
+      values = value.length > keptValuesMax ? value : spans.derived(key, () => ({ value, bytes }));
+    }
+    yield values;
+  }
+}
+
+const shownValuesIn = (spans: Spans, field: Field, mask: Mask): FieldValue[] =>
+  valuesIn(spans, field, mask)
+    .flatMap(scalarsOf)
+    .filter((value) => !isUnsent(field, value))
+    .map(shown);
 
 /** The values of the selected rows. A value may occur several times. */
 function valuesIn(spans: Spans, field: Field, mask: Mask): readonly Value[] {
