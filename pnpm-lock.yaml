@@ -922,6 +922,9 @@ importers:
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../parquet
+      '@signaldb/trace-engine':
+        specifier: workspace:*
+        version: link:../trace-engine
       '@signaldb/trace-index':
         specifier: workspace:*
         version: link:../trace-index
@@ -992,6 +995,9 @@ importers:
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../columns
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../parquet
       '@signaldb/scan':
         specifier: workspace:*
         version: link:../scan
@@ -1008,9 +1014,6 @@ importers:
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../otlp-rows
-      '@signaldb/parquet':
-        specifier: workspace:*
-        version: link:../parquet
 
   packages/trace-index:
     dependencies:

@@ -1,6 +1,7 @@
 // The side files that are built from a finished data file. Their modules are loaded at their first use, because most
 // threads need few of them.
 import type { ByteReader, SideFiles } from '@signaldb/parquet';
+import { summarizedRowsMin } from '@signaldb/trace-engine/summary-format';
 
 /** The side file of one of several files that were joined. */
 export interface SideFilePart {
@@ -17,6 +18,8 @@ export interface SideFileKind {
    * only by compaction, not for hot files.
    */
   merge?(parts: readonly SideFilePart[]): Promise<Uint8Array>;
+  /** Files with fewer rows get none. */
+  readonly rowsMin?: number;
 }
 
 /** By the names that the tables in `@signaldb/tables` give them. */
@@ -24,6 +27,10 @@ export const kinds: Readonly<Record<string, SideFileKind>> = {
   wordIndex: {
     build: async (file) => (await import('@signaldb/log-index')).buildWordIndex(file),
     merge: async (parts) => (await import('@signaldb/log-index')).mergeWordIndexes(parts),
+  },
+  spanSummary: {
+    build: async (file) => (await import('@signaldb/trace-engine/build-summary')).buildSummary(file),
+    rowsMin: summarizedRowsMin,
   },
   seriesIndex: {
     async build(file, table) {
@@ -33,8 +40,9 @@ export const kinds: Readonly<Record<string, SideFileKind>> = {
   },
 };
 
-/** Whether a side file can be built from a stored data file. Those of spans are built only from rows in memory. */
-export const isBuiltFromFile = (name: string): boolean => name in kinds;
+/** Whether a side file is built from a stored data file with so many rows. Indexes of traces are built only from rows in memory. */
+export const isBuiltFromFile = (name: string, rows = Number.POSITIVE_INFINITY): boolean =>
+  name in kinds && rows >= (kinds[name]!.rowsMin ?? 0);
 
 /**
  * Builds those of the named side files that hot files have. One that can't be built is left out, because rows must be

@@ -24,6 +24,7 @@ import { SpanComparer } from './compare-spans.ts';
 import { FirstSeries } from './first-series.ts';
 import { SpanMeasurer } from './measure-spans.ts';
 import { samplesMax, TooManySeriesError } from './series-table.ts';
+import { withSummaries } from './use-summaries.ts';
 
 /** How many times as many series as an answer can have may be counted, if `topk()` or a comparison selects from them. */
 const selectableFactor = 10;
@@ -148,7 +149,7 @@ async function seriesOf(node: Metrics | Compare, options: SeriesOptions): Promis
   const seriesMax = Math.min(options.seriesMax, Math.floor(samplesMax / options.steps.count));
   try {
     const measurer = new SpanMeasurer(node, { ...options, seriesMax, exemplarsMax });
-    await collect(node, measurer, options);
+    await collect(node, measurer, options, (groups) => withSummaries(groups, node, options.steps));
     const series = measurer.finish();
     return { series: series.length > 0 ? series : seriesOfNoSpans(node, options), isCut: false };
   } catch (error) {
@@ -182,6 +183,7 @@ async function collect(
   node: Metrics | Compare,
   collector: Collector,
   { tenants, signal }: SeriesOptions,
+  replace = async (groups: readonly SpanGroup[]): Promise<readonly SpanGroup[]> => groups,
 ): Promise<void> {
   for (const { inspected, places, traceLimit } of tenants) {
     const run = new PipelineRun({
@@ -193,7 +195,8 @@ async function collect(
       limit: traceLimit,
       signal,
     });
-    for await (const { spans, mask, selection } of run.findIn(inspected, visitsOf(collector, run.selection)))
+    const groups = await replace(inspected);
+    for await (const { spans, mask, selection } of run.findIn(groups, visitsOf(collector, run.selection)))
       await collector.add(spans, mask, selection);
   }
 }

@@ -1,10 +1,12 @@
-import { type Mask, rowsIn } from '@signaldb/scan';
+import { type Mask, noRows, rowsIn } from '@signaldb/scan';
 import { type Exemplar, type Labels, type Metrics, type Series, stepOf, type TimeSteps } from '@signaldb/traceql';
 import { pathsOfMetrics } from '../run/paths.ts';
 import { isOfSpanAlone } from '../run/pipeline-run.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import type { Spans } from '../spans/spans.ts';
 import { durationsOf } from '../spans/trace-facts.ts';
+import { countsPath, nsPerSecond } from '../summary/format.ts';
+import { type CountedSeconds, countedSeconds } from '../summary/read-summary.ts';
 import { ExemplarPicker } from './exemplar-picker.ts';
 import { GroupSummaries, type GroupSummary, isWorthKeeping, stepsOfGroup } from './group-summary.ts';
 import { createMeasure, type Measure, type Part } from './measures.ts';
@@ -18,6 +20,13 @@ export interface MeasureOptions {
   readonly seriesMax: number;
   /** The greatest number of exemplars per series. */
   readonly exemplarsMax: number;
+}
+
+/** Some rows, and the group and the step of every row. */
+interface PlacedRows {
+  readonly rows: Uint32Array;
+  readonly groupOf: Uint32Array;
+  readonly stepOfRow: Int32Array;
 }
 
 /** Spans that are only counted have no numbers. */
@@ -37,7 +46,7 @@ export class SpanMeasurer {
   /** For each step of the answer, the number of its slot. */
   readonly #slotOf: Uint32Array;
   readonly #summaries: GroupSummaries;
-  readonly paths: () => readonly string[];
+  readonly paths: (group: SpanGroup) => readonly string[];
   readonly needsWholeTraces: boolean;
 
   constructor(metrics: Metrics, options: MeasureOptions) {
@@ -51,12 +60,17 @@ export class SpanMeasurer {
     this.#slotOf = Uint32Array.from({ length: count }, (_, step) => Math.floor((step * this.#slots) / count));
     this.#summaries = new GroupSummaries(metrics, options.steps, this.#slots > 0);
     const paths = pathsOfMetrics(metrics);
-    this.paths = () => paths;
+    this.paths = ({ hasExamples }) => (hasExamples ? [...paths, countsPath] : paths);
     this.needsWholeTraces = [metrics.field, ...metrics.by].some((expression) => !isOfSpanAlone(expression));
   }
 
   /** `selection` is the same for the same mask of the same spans. @throws TooManySeriesError */
   add(spans: Spans, mask: Mask, selection?: string): void {
+    const counted = countedSeconds(spans);
+    if (counted !== undefined) {
+      this.#addExamples(spans, mask, counted);
+      return;
+    }
     const summary =
       selection === undefined ? undefined : this.#summaries.of(spans, selection, () => this.#summarize(spans, mask));
     if (summary === undefined) this.#addRows(spans, mask);
@@ -123,13 +137,41 @@ export class SpanMeasurer {
     const cells = new Uint32Array(rows.length);
     for (let i = 0; i < cells.length; i++) cells[i] = groupOf[rows[i]!]! * steps.count + stepOfRow[rows[i]!]!;
     this.#measure.add(cells, numbers);
-    if (this.#slots === 0) return cells;
+    if (this.#slots > 0) this.#offer(spans, { rows, groupOf, stepOfRow }, field && numbers);
+    return cells;
+  }
+
+  /** Counts the spans that the selected examples of a summary stand for. */
+  #addExamples(spans: Spans, mask: Mask, { rows, seconds, counts }: CountedSeconds): void {
+    const { steps } = this.#options;
+    const [first, length] = [Number(steps.first / nsPerSecond), Number(steps.stepNs / nsPerSecond)];
+    const [cells, weights] = [new Uint32Array(rows.length), new Uint32Array(rows.length)];
+    const own = new Uint32Array(rows.length);
+    const counted = noRows(spans.rows);
+    let size = 0;
+    for (let i = 0; i < rows.length; i++) {
+      const step = Math.ceil((seconds[i]! - first) / length);
+      if (mask[rows[i]!] === 0 || step < 0 || step >= steps.count) continue;
+      counted[rows[i]!] = 1;
+      own[size] = rows[i]!;
+      weights[size] = counts[i]!;
+      cells[size++] = step;
+    }
+    if (size === 0) return;
+    const groupOf = this.#groups.seriesOfRows(spans, this.#metrics.by, counted);
+    for (let i = 0; i < size; i++) cells[i]! += groupOf[own[i]!]! * steps.count;
+    const numbers = this.#metrics.field === undefined ? noNumbers : durationsOfRows(spans, own.subarray(0, size));
+    this.#measure.add(cells.subarray(0, size), numbers, weights);
+    const stepped = this.#slots > 0 ? stepsOfRows(spans, counted, steps) : undefined;
+    if (stepped) this.#offer(spans, { rows: rowsIn(stepped.mask), groupOf, stepOfRow: stepped.steps });
+  }
+
+  /** Offers rows as exemplars. Without numbers, the longest spans are chosen. */
+  #offer(spans: Spans, { rows, groupOf, stepOfRow }: PlacedRows, numbers = durationsOfRows(spans, rows)): void {
     const slots = new Uint32Array(rows.length);
     for (let i = 0; i < slots.length; i++)
       slots[i] = groupOf[rows[i]!]! * this.#slots + this.#slotOf[stepOfRow[rows[i]!]!]!;
-    // If spans are counted, the longest ones become exemplars.
-    this.#exemplars.offer(spans, rows, slots, field === undefined ? durationsOfRows(spans, rows) : numbers);
-    return cells;
+    this.#exemplars.offer(spans, rows, slots, numbers);
   }
 
   /** The series, some of which may have no sample. @throws TooManySeriesError */

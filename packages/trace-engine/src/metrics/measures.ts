@@ -27,9 +27,9 @@ export interface Measure {
   readonly unit: number;
   /**
    * Adds a number to each cell. Durations are in nanoseconds. If spans are only counted, there are no numbers. The measure
-   * may keep both arrays, and change that of the cells.
+   * may keep both arrays, and change that of the cells. For counts and histograms, `weights` can say how often each is added.
    */
-  add(cells: Uint32Array, numbers: Float64Array): void;
+  add(cells: Uint32Array, numbers: Float64Array, weights?: Uint32Array): void;
   /**
    * Adds everything that another measure of the same function has, which gets nothing more. `cells` has the cell here for
    * each cell there, or -1 for those to leave out.
@@ -100,10 +100,12 @@ class AggregateMeasure implements Measure {
     this.#values = new Cells({ min: Number.POSITIVE_INFINITY, max: Number.NEGATIVE_INFINITY }[name as 'min'] ?? 0);
   }
 
-  add(cells: Uint32Array, numbers: Float64Array): void {
+  add(cells: Uint32Array, numbers: Float64Array, weights?: Uint32Array): void {
     let last = 0;
     for (let i = 0; i < cells.length; i++) if (cells[i]! > last) last = cells[i]!;
-    countRuns(cells, this.#counts.for(last));
+    const counts = this.#counts.for(last);
+    if (weights === undefined) countRuns(cells, counts);
+    else for (let i = 0; i < cells.length; i++) counts[cells[i]!]! += weights[i]!;
     if (this.#name === 'count') return;
     const values = this.#values.for(last);
     if (this.#name === 'min')
@@ -210,13 +212,13 @@ class HistogramMeasure implements Measure {
   }
 
   /** @throws TooManySeriesError */
-  add(cells: Uint32Array, numbers: Float64Array): void {
+  add(cells: Uint32Array, numbers: Float64Array, weights?: Uint32Array): void {
     for (let i = 0; i < cells.length; i++) {
       const number = bucketNumber(numbers[i]!);
       const { counts } = this.#buckets[number] ?? this.#addBucket(number, numbers[i]!);
       const group = Math.floor(cells[i]! / this.#steps);
       const ofGroup = counts[group] ?? this.#addSeries(counts, group);
-      ofGroup[cells[i]! - group * this.#steps]!++;
+      ofGroup[cells[i]! - group * this.#steps]! += weights === undefined ? 1 : weights[i]!;
     }
   }
 

@@ -23,6 +23,10 @@ export interface SpanGroup {
   readonly traceRows?: RowRange | undefined;
   /** Called whenever columns of the group are read. */
   readonly onRead?: (() => void) | undefined;
+  /** The group's part of its file's summary, if there is one: a span for each class of spans that are alike. */
+  readonly examples?: (() => Promise<RowGroup | undefined>) | undefined;
+  /** Whether the rows are such examples. */
+  readonly hasExamples?: boolean;
 }
 
 const [earliest, latest] = [-(2n ** 63n), 2n ** 63n - 1n];
@@ -35,17 +39,19 @@ export interface SpanGroupOptions {
   readonly fingerprints?: () => Promise<Uint32Array | undefined>;
   readonly traceRows?: RowRange | undefined;
   readonly onRead?: () => void;
+  readonly examples?: SpanGroup['examples'];
 }
 
 /** Creates a group of rows. `key` is its unique and permanent name. */
 export function spanGroup(key: string, rows: RowGroup, options: SpanGroupOptions = {}): SpanGroup {
-  const { times = {}, bytes = 0, fingerprints, traceRows, onRead } = options;
+  const { times = {}, bytes = 0, fingerprints, traceRows, onRead, examples } = options;
   return {
     key,
     rows,
     bytes,
     traceRows,
     onRead,
+    examples,
     times: rows.range('start_time') ?? { min: times.min ?? earliest, max: times.max ?? latest },
     async fingerprints() {
       const known = await fingerprints?.();

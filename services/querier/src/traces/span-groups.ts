@@ -1,6 +1,14 @@
-import { RemainingRows, type RowRange, rowGroupOfBatch } from '@signaldb/columns';
+import { RemainingRows, type RowGroup, type RowRange, rowGroupOfBatch } from '@signaldb/columns';
 import type { MemoryConsumer } from '@signaldb/runtime';
-import { PlacesOfTenants, type SpanGroup, spanGroup, type TracePlaces } from '@signaldb/trace-engine';
+import {
+  openSummary,
+  PlacesOfTenants,
+  type SpanGroup,
+  spanGroup,
+  summarizedRowsMin,
+  summaryKind,
+  type TracePlaces,
+} from '@signaldb/trace-engine';
 import type { TraceFilter, TraceMatch } from '@signaldb/trace-index';
 import type { RecordBatch } from 'apache-arrow';
 import type { TableColumn } from '../columns/table-columns.ts';
@@ -38,6 +46,8 @@ export class SpanGroups {
   readonly #places: PlacesOfTenants;
   /** What is being calculated, by file. */
   readonly #fingerprints = new Map<string, Promise<FingerprintsIn | undefined>>();
+  /** By the bytes of the side file, so that they end with its time in the cache. */
+  readonly #summaries = new WeakMap<Uint8Array, Promise<ReadonlyMap<number, RowGroup>>>();
   readonly #tenantsWithManyFiles = new Set<string>();
 
   constructor(options: SpanGroupsOptions) {
@@ -127,7 +137,20 @@ export class SpanGroups {
       fingerprints: async () => (await this.#fingerprintsOf(file))?.(i),
       traceRows: matching && rows instanceof RemainingRows ? rows.rangeOf(matching) : matching,
       onRead: () => noteRowsRead({ file: key, key: `${key} ${i}` }),
+      // A summary counts deleted rows too.
+      examples: rows instanceof RemainingRows ? undefined : async () => (await this.#summaryOf(file))?.get(i),
     });
+  }
+
+  async #summaryOf({ source, rows }: TableFile): Promise<ReadonlyMap<number, RowGroup> | undefined> {
+    if (source.kind !== 'object' || rows < summarizedRowsMin) return undefined;
+    const { access, rowGroups } = this.#options;
+    const bytes = await access.sideFile(source, summaryKind);
+    if (bytes === undefined) return undefined;
+    const key = `${fileId(source)} summary`;
+    const summary = this.#summaries.get(bytes) ?? openSummary(bytes, { cache: rowGroups.cache, key });
+    this.#summaries.set(bytes, summary);
+    return summary;
   }
 
   /** The fingerprints by row group. Queries ask for all row groups at once, which then share one pass over the filter. */

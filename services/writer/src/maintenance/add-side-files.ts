@@ -1,5 +1,5 @@
-// Adds side files to data files that lack them: those of earlier versions and of other engines. The data files stay as
-// they are, so no commit is needed.
+// Adds the side files that data files lack: summaries of spans, and any for files of earlier versions and of other
+// engines. The data files stay as they are, so no commit is needed.
 import { rm } from 'node:fs/promises';
 import { currentSchema, currentSnapshot, type DataFile, mayDeleteFiles } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
@@ -30,7 +30,7 @@ export async function addSideFiles(
 ): Promise<boolean> {
   const { reader } = context;
   const { metadata, signal } = table.state;
-  const names = Object.keys(signal?.sideFiles ?? {}).filter(isBuiltFromFile);
+  const names = Object.keys(signal?.sideFiles ?? {}).filter((name) => isBuiltFromFile(name));
   const snapshot = currentSnapshot(metadata);
   // Side files that nobody deletes would outlive their data.
   if (names.length === 0 || !snapshot || !mayDeleteFiles(metadata)) return false;
@@ -48,7 +48,8 @@ export async function addSideFiles(
     const files = entries.flatMap(({ status, file }) => (status !== 'deleted' && needsThem(file) ? [file] : []));
     for (const file of files.filter((one) => !checked.files.has(one['file-path']))) {
       if (checks++ >= checksMax || builds >= buildsMax) return true;
-      for (const name of names) if (await addIfMissing(context, table, file, name)) builds++;
+      for (const name of names.filter((one) => isBuiltFromFile(one, file['record-count'])))
+        if (await addIfMissing(context, table, file, name)) builds++;
       checked.files.add(file['file-path']);
     }
     checked.manifests.set(

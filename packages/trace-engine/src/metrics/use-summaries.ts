@@ -1,0 +1,46 @@
+// Decides whether a metrics function can count the examples of summaries instead of all spans.
+import { type FieldExpression, type Metrics, planOf, type TimeSteps, visitExpression } from '@signaldb/traceql';
+import { type SpanGroup, spanGroup } from '../run/span-group.ts';
+import { nsPerSecond } from '../summary/format.ts';
+
+const isIntrinsic = (expression: FieldExpression | undefined, ...names: readonly string[]): boolean =>
+  expression?.node === 'intrinsic' && names.includes(expression.intrinsic);
+
+/** Whether an expression has the same value for all spans that an example stands for. */
+function isOfClass(expression: FieldExpression | undefined): boolean {
+  if (expression === undefined || expression.node === 'literal') return true;
+  if (expression.node === 'logical') return expression.operands.every(isOfClass);
+  if (expression.node === 'exists' && isIntrinsic(expression.operand, 'span:parentID')) return true;
+  if ('operand' in expression) return isOfClass(expression.operand);
+  if ('left' in expression) return isOfClass(expression.left) && isOfClass(expression.right);
+  if (expression.node === 'attribute') return expression.scope === 'resource' && expression.name === 'service.name';
+  return isIntrinsic(expression, 'span:name', 'span:kind', 'span:status');
+}
+
+function canUseSummaries({ function: name, field, by, pipeline }: Metrics, { first, stepNs }: TimeSteps): boolean {
+  const { isPerSpan, found } = planOf(pipeline);
+  const isCounted = field === undefined || (name === 'histogram_over_time' && isIntrinsic(field, 'span:duration'));
+  const hasWholeSeconds = first % nsPerSecond === 0n && stepNs % nsPerSecond === 0n;
+  return isPerSpan && isCounted && hasWholeSeconds && [found, ...by].every(isOfClass);
+}
+
+/** Replaces groups by their examples, where these give the same samples. */
+export async function withSummaries(
+  groups: readonly SpanGroup[],
+  metrics: Metrics,
+  steps: TimeSteps,
+): Promise<readonly SpanGroup[]> {
+  if (!canUseSummaries(metrics, steps)) return groups;
+  let needsNames = false;
+  for (const expression of [planOf(metrics.pipeline).found, ...metrics.by])
+    visitExpression(expression, (field) => {
+      needsNames ||= isIntrinsic(field, 'span:name');
+    });
+  return Promise.all(
+    groups.map(async (group) => {
+      const examples = await group.examples?.();
+      if (examples === undefined || (needsNames && !examples.leaves.has('name'))) return group;
+      return { ...spanGroup(`${group.key} examples`, examples), hasExamples: true };
+    }),
+  );
+}

@@ -1,0 +1,155 @@
+// Builds the summary of a file of spans: in each row group, one example for all spans that are alike, with their counts.
+import {
+  type Column,
+  ColumnCache,
+  type Columns,
+  gatherColumn,
+  openRowGroups,
+  pathOf,
+  type RowGroup,
+  toRecordBatch,
+} from '@signaldb/columns';
+import { type ByteReader, createEncoder } from '@signaldb/parquet';
+import { textOf } from '@signaldb/scan';
+import { bucketOf } from '@signaldb/traceql';
+import { Int32, RecordBatch, Utf8, vectorFromArray } from 'apache-arrow';
+import { readSpans, spanGroup } from '../run/span-group.ts';
+import { numbersByValue, type Spans } from '../spans/spans.ts';
+import { countsPath, nsPerSecond, numbersText, rowGroupPath, secondOf, withHeader } from './format.ts';
+
+const required = ['trace_id', 'span_id', 'start_time', 'duration_ns'];
+const copied = [...required, 'parent_span_id', 'service_name', 'name', 'kind', 'status_code'];
+const resourceKeys = pathOf('resource_overflow', 'key');
+
+/** With fewer spans for each example, a summary saves too little. */
+const spansPerExampleMin = 16;
+/** Within this time, differences of start times are exact as doubles. */
+const extentNsMax = 100n * 86_400n * nsPerSecond;
+
+/** Builds the summary of a Parquet file whose columns have the table's names. Throws ParquetError. */
+export async function buildSummary(file: ByteReader): Promise<Uint8Array> {
+  const groups = await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 1 }), key: '' });
+  const batches: RecordBatch[] = [];
+  for (const [i, group] of groups.entries()) {
+    const batch = await summarize(group, i);
+    if (batch) batches.push(batch);
+  }
+  if (batches.length === 0) return withHeader(new Uint8Array(0));
+  const options = { rowGroupRows: batches.map(({ numRows }) => numRows), randomColumns: ['trace_id', 'span_id'] };
+  const [encoded] = await createEncoder({ workers: 0 }).encode(batches, options);
+  return withHeader(encoded!.bytes);
+}
+
+/** The examples of a row group. Undefined if it has to be scanned. */
+async function summarize(rows: RowGroup, ordinal: number): Promise<RecordBatch | undefined> {
+  const group = spanGroup('', rows);
+  if (group.times.max - group.times.min > extentNsMax || !required.every((path) => rows.leaves.has(path))) return;
+  const spans = await readSpans(group, [...copied, resourceKeys]);
+  if (!isUsual(spans)) return undefined;
+  const classesMax = spans.rows / spansPerExampleMin;
+  const durations = numbersOfRows(spans.required('duration_ns'));
+  const coarse = classesOf(spans, durations);
+  const fine = divided(coarse, spans.columns('name')[0]?.codes);
+  // Names with ids in them would make each span an example of its own.
+  const [classes, paths] = fine.count <= classesMax ? [fine, copied] : [coarse, copied.filter((p) => p !== 'name')];
+  if (classes.count > classesMax) return undefined;
+  const examples = new Uint32Array(classes.count);
+  const longest = new Float64Array(classes.count).fill(Number.NEGATIVE_INFINITY);
+  classes.ofRow.forEach((number, row) => {
+    if (durations[row]! <= longest[number]!) return;
+    longest[number] = durations[row]!;
+    examples[number] = row;
+  });
+  const own = new RecordBatch({
+    [rowGroupPath]: vectorFromArray(new Array(examples.length).fill(ordinal), new Int32()).data[0]!,
+    [countsPath]: vectorFromArray(countsOf(spans, classes, examples), new Utf8()).data[0]!,
+  });
+  const batch = toRecordBatch(columnsAt(spans, paths, examples), examples.length);
+  return new RecordBatch(
+    Object.fromEntries([batch, own].flatMap(({ schema, data }) => schema.names.map((n, i) => [n, data.children[i]!]))),
+  );
+}
+
+/** Whether every span has its times, and its service nowhere but in the column. Other engines may write other rows. */
+function isUsual(spans: Spans): boolean {
+  const keys = spans.columns(resourceKeys)[0]?.values;
+  for (let key = 1; keys?.kind === 'text' && key <= keys.count; key++)
+    if (textOf(keys, key) === 'service.name') return false;
+  return ['start_time', 'duration_ns'].every((path) => {
+    const column = spans.required(path);
+    return column.values.kind === 'long' && (column.isIdentity || !column.codes.includes(0));
+  });
+}
+
+/** The values of a column of integers. Null counts as 0. */
+function numbersOfRows({ values, codes }: Column): Float64Array {
+  const byValue = numbersByValue(values as Extract<Column['values'], { kind: 'long' }>);
+  const numbers = new Float64Array(codes.length);
+  for (let row = 0; row < numbers.length; row++) numbers[row] = byValue[codes[row]!]!;
+  return numbers;
+}
+
+/** Rows that are alike have the same number, from 0 to `count` - 1. */
+interface Classes {
+  readonly count: number;
+  readonly ofRow: Uint32Array;
+}
+
+/** Classes by service, kind, status, having a parent, and the power of two above the duration. */
+function classesOf(spans: Spans, durations: Float64Array): Classes {
+  const codesOf = (path: string) => spans.columns(path)[0]?.codes;
+  // Equal numbers have equal codes only if the column has a dictionary.
+  const [kinds, statuses] = ['kind', 'status_code'].map((path) => spans.columns(path).map(numbersOfRows)[0]);
+  const buckets = new Uint8Array(spans.rows);
+  for (let row = 0; row < buckets.length; row++)
+    buckets[row] = durations[row]! > 0 ? 1 + Math.round(Math.log2(bucketOf(durations[row]!))) : 0;
+  const hasParent = codesOf('parent_span_id')?.map((code) => Math.min(code, 1));
+  const all: Classes = { count: 1, ofRow: new Uint32Array(spans.rows) };
+  return [codesOf('service_name'), kinds, statuses, hasParent, buckets].reduce(divided, all);
+}
+
+/** Divides classes further, so that their rows have equal codes. */
+function divided(classes: Classes, codes: ArrayLike<number> | undefined): Classes {
+  if (codes === undefined) return classes;
+  const numbers = new Map<number, number>();
+  const ofRow = new Uint32Array(codes.length);
+  for (let row = 0; row < ofRow.length; row++) {
+    const key = codes[row]! * classes.count + classes.ofRow[row]!;
+    let number = numbers.get(key);
+    if (number === undefined) {
+      number = numbers.size;
+      numbers.set(key, number);
+    }
+    ofRow[row] = number;
+  }
+  return { count: numbers.size, ofRow };
+}
+
+/** For each class, the text of the column `counts`. */
+function countsOf({ epoch, starts }: Spans, { count, ofRow }: Classes, examples: Uint32Array): string[] {
+  const beforeNs = Number(secondOf(epoch) * nsPerSecond - epoch);
+  const secondAt = (row: number): number => {
+    const afterNs = starts[row]! - beforeNs;
+    // The remainder is exact, whereas a quotient could round a nanosecond away.
+    const rest = afterNs % 1e9;
+    return (afterNs - rest) / 1e9 + (rest > 0 ? 1 : 0);
+  };
+  const bySecond = Array.from({ length: count }, () => new Map<number, number>());
+  for (let row = 0; row < ofRow.length; row++) {
+    const [counts, second] = [bySecond[ofRow[row]!]!, secondAt(row)];
+    counts.set(second, (counts.get(second) ?? 0) + 1);
+  }
+  return bySecond.map((counts, number) => {
+    const seconds = [...counts.keys()].sort((a, b) => a - b);
+    const first = secondAt(examples[number]!) - seconds[0]!;
+    return numbersText(
+      seconds.flatMap((second, i) => [i === 0 ? first : second - seconds[i - 1]!, counts.get(second)!]),
+    );
+  });
+}
+
+function columnsAt(spans: Spans, paths: readonly string[], rows: Uint32Array): Columns {
+  return new Map(
+    paths.flatMap((path) => spans.columns(path).map((column) => [path, gatherColumn([{ column, rows }])!] as const)),
+  );
+}

@@ -1,0 +1,58 @@
+// The summary of a file of spans. docs/formats/span-summary.md describes it.
+import { crc32 } from 'node:zlib';
+import { ParquetError } from '@signaldb/parquet/thread';
+
+/** The column that says how many spans an example stands for, second by second. */
+export const countsPath = 'counts';
+/** The column with the number of the data file's row group. */
+export const rowGroupPath = 'row_group';
+
+/** Smaller files are scanned as fast as their summary is fetched, so they have none. */
+export const summarizedRowsMin = 20_000;
+
+export const nsPerSecond = 1_000_000_000n;
+
+/** The first whole second that isn't before a time. Steps include their end, so all spans of a second share their step. */
+export const secondOf = (ns: bigint): bigint => ns / nsPerSecond + (ns % nsPerSecond > 0n ? 1n : 0n);
+
+const magic = Buffer.from('SDBS\x01\0\0\0', 'latin1');
+const headerBytes = magic.length + 4;
+
+export function withHeader(parquet: Uint8Array): Uint8Array {
+  const bytes = Buffer.concat([magic, Buffer.alloc(4), parquet]);
+  bytes.writeUInt32LE(crc32(parquet), magic.length);
+  return bytes;
+}
+
+/** The Parquet file within a summary. Throws ParquetError if it is damaged or of another version. */
+export function withoutHeader(bytes: Uint8Array): Uint8Array {
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  const parquet = bytes.subarray(headerBytes);
+  const isKnown = bytes.length >= headerBytes && magic.equals(buffer.subarray(0, magic.length));
+  if (!isKnown || buffer.readUInt32LE(magic.length) !== crc32(parquet))
+    throw new ParquetError('a summary of spans is damaged, or has an unknown version');
+  return parquet;
+}
+
+/** Writes whole numbers from 0 as text: five bits in each character, lowest first. Characters from @ on continue a number. */
+export function numbersText(numbers: readonly number[]): string {
+  let text = '';
+  for (let number of numbers) {
+    for (; number >= 32; number = Math.floor(number / 32)) text += String.fromCharCode(0x40 + (number % 32));
+    text += String.fromCharCode(0x20 + number);
+  }
+  return text;
+}
+
+export function numbersIn(bytes: Uint8Array, start: number, end: number): number[] {
+  const numbers: number[] = [];
+  let [number, unit] = [0, 1];
+  for (let at = start; at < end; at++) {
+    number += (bytes[at]! & 31) * unit;
+    unit *= 32;
+    if (bytes[at]! >= 0x40) continue;
+    numbers.push(number);
+    [number, unit] = [0, 1];
+  }
+  return numbers;
+}

@@ -1,0 +1,54 @@
+import { type ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
+import { bytesReader } from '@signaldb/parquet';
+import type { TextValues } from '@signaldb/scan';
+import { startReader } from '../spans/column-readers.ts';
+import type { Spans } from '../spans/spans.ts';
+import { countsPath, numbersIn, rowGroupPath, secondOf, withoutHeader } from './format.ts';
+
+/** For `FileAccess.sideFile`. The result is for `openSummary`. */
+export const summaryKind = {
+  name: 'spanSummary',
+  open: withoutHeader,
+  bytesOf: ({ length }: Uint8Array): number => length,
+};
+
+/** The examples of a file's row groups, by the numbers of these. Some row groups may have none. */
+export async function openSummary(
+  parquet: Uint8Array,
+  options: { readonly cache: ColumnCache; readonly key: string },
+): Promise<ReadonlyMap<number, RowGroup>> {
+  const groups = parquet.length === 0 ? [] : await openRowGroups(bytesReader(parquet), options);
+  return new Map(groups.map((group) => [Number(group.range(rowGroupPath)!.min), group]));
+}
+
+/** Entry i says that `counts[i]` spans like the example `rows[i]` start in the second that ends at `seconds[i]`. */
+export interface CountedSeconds {
+  readonly rows: Uint32Array;
+  /** Since 1970. */
+  readonly seconds: Float64Array;
+  readonly counts: Uint32Array;
+}
+
+/** What examples stand for. Undefined for the spans of a data file. */
+export function countedSeconds(spans: Spans): CountedSeconds | undefined {
+  const [column] = spans.columns(countsPath);
+  if (column === undefined) return undefined;
+  return spans.derived('counted seconds', () => {
+    const { bytes, starts, ends } = column.values as TextValues;
+    const lists = Array.from(column.codes, (code) => numbersIn(bytes, starts[code]!, ends[code]!));
+    const size = lists.reduce((sum, { length }) => sum + length / 2, 0);
+    const value = { rows: new Uint32Array(size), seconds: new Float64Array(size), counts: new Uint32Array(size) };
+    const startOf = startReader(spans);
+    let entry = 0;
+    for (const [row, numbers] of lists.entries()) {
+      let second = Number(secondOf(startOf(row))) - 2 * numbers[0]!;
+      for (let i = 0; i < numbers.length; i += 2, entry++) {
+        second += numbers[i]!;
+        value.rows[entry] = row;
+        value.seconds[entry] = second;
+        value.counts[entry] = numbers[i + 1]!;
+      }
+    }
+    return { value, bytes: 16 * size };
+  });
+}
