@@ -17,6 +17,6 @@ export { TooManyTracesError, type TracePlaces } from './run/trace-places.ts';
 export { type AnyValueJson, anyValueOf, scalarValueOf } from './search/any-value.ts';
 export type { FoundSpan, FoundSpanset, FoundTrace, KeyValueJson } from './search/describe-traces.ts';
 export { type SearchOptions, type SearchResult, searchTraces } from './search/search-traces.ts';
-export { summarizedRowsMin } from './summary/format.ts';
+export { type Examples, summarizedRowsMin } from './summary/format.ts';
 export { openSummary, summaryKind } from './summary/read-summary.ts';
 export { type AttributePlace, attributeNames, type FieldValue, fieldValues } from './tags.ts';

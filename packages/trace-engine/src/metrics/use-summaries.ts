@@ -36,11 +36,13 @@ export async function withSummaries(
     visitExpression(expression, (field) => {
       needsNames ||= isIntrinsic(field, 'span:name');
     });
+  const needsDurations = metrics.field !== undefined;
+  if (needsNames && needsDurations) return groups;
   return Promise.all(
     groups.map(async (group) => {
-      const examples = await group.examples?.();
-      if (examples === undefined || (needsNames && !examples.leaves.has('name'))) return group;
-      return { ...spanGroup(`${group.key} examples`, examples), hasExamples: true };
+      const { name, duration } = (await group.examples?.()) ?? {};
+      const examples = needsNames ? name : needsDurations ? duration : (name ?? duration);
+      return examples ? { ...spanGroup(`${group.key} examples`, examples), hasExamples: true } : group;
     }),
   );
 }

@@ -24,7 +24,7 @@ export interface SpanGroup {
   /** Called whenever columns of the group are read. */
   readonly onRead?: (() => void) | undefined;
   /** The group's part of its file's summary, if there is one: a span for each class of spans that are alike. */
-  readonly examples?: (() => Promise<RowGroup | undefined>) | undefined;
+  readonly examples?: (() => Promise<Partial<Record<'name' | 'duration', RowGroup>> | undefined>) | undefined;
   /** Whether the rows are such examples. */
   readonly hasExamples?: boolean;
 }

@@ -15,7 +15,7 @@ import { bucketOf } from '@signaldb/traceql';
 import { Int32, RecordBatch, Utf8, vectorFromArray } from 'apache-arrow';
 import { readSpans, spanGroup } from '../run/span-group.ts';
 import { numbersByValue, type Spans } from '../spans/spans.ts';
-import { countsPath, nsPerSecond, numbersText, rowGroupPath, secondOf, withHeader } from './format.ts';
+import { countsPath, divisionPath, divisions, nsPerSecond, numbersText, rowGroupPath, secondOf, withHeader } from './format.ts';
 
 const required = ['trace_id', 'span_id', 'start_time', 'duration_ns'];
 const copied = [...required, 'parent_span_id', 'service_name', 'name', 'kind', 'status_code'];
@@ -30,44 +30,46 @@ const extentNsMax = 100n * 86_400n * nsPerSecond;
 export async function buildSummary(file: ByteReader): Promise<Uint8Array> {
   const groups = await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 1 }), key: '' });
   const batches: RecordBatch[] = [];
-  for (const [i, group] of groups.entries()) {
-    const batch = await summarize(group, i);
-    if (batch) batches.push(batch);
-  }
+  for (const [i, group] of groups.entries()) batches.push(...(await summarize(group, i)));
   if (batches.length === 0) return withHeader(new Uint8Array(0));
   const options = { rowGroupRows: batches.map(({ numRows }) => numRows), randomColumns: ['trace_id', 'span_id'] };
   const [encoded] = await createEncoder({ workers: 0 }).encode(batches, options);
   return withHeader(encoded!.bytes);
 }
 
-/** The examples of a row group. Undefined if it has to be scanned. */
-async function summarize(rows: RowGroup, ordinal: number): Promise<RecordBatch | undefined> {
+/** The examples of a row group, for each division into classes that is worth it. */
+async function summarize(rows: RowGroup, ordinal: number): Promise<RecordBatch[]> {
   const group = spanGroup('', rows);
-  if (group.times.max - group.times.min > extentNsMax || !required.every((path) => rows.leaves.has(path))) return;
+  if (group.times.max - group.times.min > extentNsMax || !required.every((path) => rows.leaves.has(path))) return [];
   const spans = await readSpans(group, [...copied, resourceKeys]);
-  if (!isUsual(spans)) return undefined;
-  const classesMax = spans.rows / spansPerExampleMin;
+  if (!isUsual(spans)) return [];
   const durations = numbersOfRows(spans.required('duration_ns'));
-  const coarse = classesOf(spans, durations);
-  const fine = divided(coarse, spans.columns('name')[0]?.codes);
-  // Names with ids in them would make each span an example of its own.
-  const [classes, paths] = fine.count <= classesMax ? [fine, copied] : [coarse, copied.filter((p) => p !== 'name')];
-  if (classes.count > classesMax) return undefined;
-  const examples = new Uint32Array(classes.count);
-  const longest = new Float64Array(classes.count).fill(Number.NEGATIVE_INFINITY);
-  classes.ofRow.forEach((number, row) => {
-    if (durations[row]! <= longest[number]!) return;
-    longest[number] = durations[row]!;
-    examples[number] = row;
+  const common = commonClasses(spans);
+  return divisions.flatMap((division, number) => {
+    const classes = divided(common, division === 'name' ? spans.columns('name')[0]?.codes : bucketsOf(durations));
+    if (classes.count * spansPerExampleMin > spans.rows) return [];
+    const examples = longestOf(classes, durations);
+    const constant = (value: number) => vectorFromArray(new Array(examples.length).fill(value), new Int32()).data[0]!;
+    const { schema, data } = toRecordBatch(columnsAt(spans, examples), examples.length);
+    return new RecordBatch({
+      ...Object.fromEntries(schema.names.map((name, i) => [name, data.children[i]!])),
+      [rowGroupPath]: constant(ordinal),
+      [divisionPath]: constant(number),
+      [countsPath]: vectorFromArray(countsOf(spans, classes, examples), new Utf8()).data[0]!,
+    });
   });
-  const own = new RecordBatch({
-    [rowGroupPath]: vectorFromArray(new Array(examples.length).fill(ordinal), new Int32()).data[0]!,
-    [countsPath]: vectorFromArray(countsOf(spans, classes, examples), new Utf8()).data[0]!,
-  });
-  const batch = toRecordBatch(columnsAt(spans, paths, examples), examples.length);
-  return new RecordBatch(
-    Object.fromEntries([batch, own].flatMap(({ schema, data }) => schema.names.map((n, i) => [n, data.children[i]!]))),
-  );
+}
+
+/** The row of the longest span of each class. */
+function longestOf({ count, ofRow }: Classes, durations: Float64Array): Uint32Array {
+  const rows = new Uint32Array(count);
+  const longest = new Float64Array(count).fill(Number.NEGATIVE_INFINITY);
+  for (let row = 0; row < ofRow.length; row++) {
+    if (durations[row]! <= longest[ofRow[row]!]!) continue;
+    longest[ofRow[row]!] = durations[row]!;
+    rows[ofRow[row]!] = row;
+  }
+  return rows;
 }
 
 /** Whether every span has its times, and its service nowhere but in the column. Other engines may write other rows. */
@@ -95,18 +97,17 @@ interface Classes {
   readonly ofRow: Uint32Array;
 }
 
-/** Classes by service, kind, status, having a parent, and the power of two above the duration. */
-function classesOf(spans: Spans, durations: Float64Array): Classes {
-  const codesOf = (path: string) => spans.columns(path)[0]?.codes;
+/** Classes by service, kind, status and having a parent. */
+function commonClasses(spans: Spans): Classes {
   // Equal numbers have equal codes only if the column has a dictionary.
   const [kinds, statuses] = ['kind', 'status_code'].map((path) => spans.columns(path).map(numbersOfRows)[0]);
-  const buckets = new Uint8Array(spans.rows);
-  for (let row = 0; row < buckets.length; row++)
-    buckets[row] = durations[row]! > 0 ? 1 + Math.round(Math.log2(bucketOf(durations[row]!))) : 0;
-  const hasParent = codesOf('parent_span_id')?.map((code) => Math.min(code, 1));
+  const hasParent = spans.columns('parent_span_id')[0]?.codes.map((code) => Math.min(code, 1));
   const all: Classes = { count: 1, ofRow: new Uint32Array(spans.rows) };
-  return [codesOf('service_name'), kinds, statuses, hasParent, buckets].reduce(divided, all);
+  return [spans.columns('service_name')[0]?.codes, kinds, statuses, hasParent].reduce(divided, all);
 }
+
+const bucketsOf = (durations: Float64Array): Float64Array =>
+  durations.map((ns) => (ns > 0 ? 1 + Math.round(Math.log2(bucketOf(ns))) : 0));
 
 /** Divides classes further, so that their rows have equal codes. */
 function divided(classes: Classes, codes: ArrayLike<number> | undefined): Classes {
@@ -148,8 +149,8 @@ function countsOf({ epoch, starts }: Spans, { count, ofRow }: Classes, examples:
   });
 }
 
-function columnsAt(spans: Spans, paths: readonly string[], rows: Uint32Array): Columns {
+function columnsAt(spans: Spans, rows: Uint32Array): Columns {
   return new Map(
-    paths.flatMap((path) => spans.columns(path).map((column) => [path, gatherColumn([{ column, rows }])!] as const)),
+    copied.flatMap((path) => spans.columns(path).map((column) => [path, gatherColumn([{ column, rows }])!] as const)),
   );
 }

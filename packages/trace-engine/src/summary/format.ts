@@ -1,11 +1,22 @@
 // The summary of a file of spans. docs/formats/span-summary.md describes it.
 import { crc32 } from 'node:zlib';
+import type { RowGroup } from '@signaldb/columns';
 import { ParquetError } from '@signaldb/parquet/thread';
 
 /** The column that says how many spans an example stands for, second by second. */
 export const countsPath = 'counts';
 /** The column with the number of the data file's row group. */
 export const rowGroupPath = 'row_group';
+
+/** The column with the number of the division. */
+export const divisionPath = 'division';
+
+/** What the spans of a class have in common besides service, kind, status and having a parent. */
+export const divisions = ['name', 'duration'] as const;
+export type Division = (typeof divisions)[number];
+
+/** The examples of a row group. A division with too many classes is missing. */
+export type Examples = Partial<Record<Division, RowGroup>>;
 
 /** Smaller files are scanned as fast as their summary is fetched, so they have none. */
 export const summarizedRowsMin = 20_000;

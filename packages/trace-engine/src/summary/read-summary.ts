@@ -1,9 +1,9 @@
-import { type ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
+import { type ColumnCache, openRowGroups } from '@signaldb/columns';
 import { bytesReader } from '@signaldb/parquet';
 import type { TextValues } from '@signaldb/scan';
 import { startReader } from '../spans/column-readers.ts';
 import type { Spans } from '../spans/spans.ts';
-import { countsPath, numbersIn, rowGroupPath, secondOf, withoutHeader } from './format.ts';
+import { countsPath, divisionPath, divisions, type Examples, numbersIn, rowGroupPath, secondOf, withoutHeader } from './format.ts';
 
 /** For `FileAccess.sideFile`. The result is for `openSummary`. */
 export const summaryKind = {
@@ -16,9 +16,14 @@ export const summaryKind = {
 export async function openSummary(
   parquet: Uint8Array,
   options: { readonly cache: ColumnCache; readonly key: string },
-): Promise<ReadonlyMap<number, RowGroup>> {
+): Promise<ReadonlyMap<number, Examples>> {
   const groups = parquet.length === 0 ? [] : await openRowGroups(bytesReader(parquet), options);
-  return new Map(groups.map((group) => [Number(group.range(rowGroupPath)!.min), group]));
+  const examples = new Map<number, Examples>();
+  for (const group of groups) {
+    const [ordinal, division] = [rowGroupPath, divisionPath].map((path) => Number(group.range(path)!.min));
+    examples.set(ordinal!, { ...examples.get(ordinal!), [divisions[division!]!]: group });
+  }
+  return examples;
 }
 
 /** Entry i says that `counts[i]` spans like the example `rows[i]` start in the second that ends at `seconds[i]`. */

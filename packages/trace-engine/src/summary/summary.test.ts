@@ -73,6 +73,7 @@ it.each<[string, number[], bigint?]>([
   ['{ nestedSetParent < 0 && true } | histogram_over_time(duration)', [2]],
   ['{ resource.service.name =~ "c.*" || kind = client } | histogram_over_time(duration) by (status)', [2]],
   ['{ name != "GET" && kind = server && status = error } | rate()', [1, 2]],
+  ['{ name != "POST" } | histogram_over_time(duration)', [0, 1, 2]],
   ['{ status = unset } | rate()', [0, 1, 2], 1_500_000_000n],
   ['{ duration > 800ns } | rate()', [0, 1, 2]],
   ['{ span:parentID = "aa" || kind = server } | rate()', [0, 1, 2]],

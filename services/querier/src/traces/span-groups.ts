@@ -1,6 +1,7 @@
-import { RemainingRows, type RowGroup, type RowRange, rowGroupOfBatch } from '@signaldb/columns';
+import { RemainingRows, type RowRange, rowGroupOfBatch } from '@signaldb/columns';
 import type { MemoryConsumer } from '@signaldb/runtime';
 import {
+  type Examples,
   openSummary,
   PlacesOfTenants,
   type SpanGroup,
@@ -47,7 +48,7 @@ export class SpanGroups {
   /** What is being calculated, by file. */
   readonly #fingerprints = new Map<string, Promise<FingerprintsIn | undefined>>();
   /** By the bytes of the side file, so that they end with its time in the cache. */
-  readonly #summaries = new WeakMap<Uint8Array, Promise<ReadonlyMap<number, RowGroup>>>();
+  readonly #summaries = new WeakMap<Uint8Array, Promise<ReadonlyMap<number, Examples>>>();
   readonly #tenantsWithManyFiles = new Set<string>();
 
   constructor(options: SpanGroupsOptions) {
@@ -142,7 +143,7 @@ export class SpanGroups {
     });
   }
 
-  async #summaryOf({ source, rows }: TableFile): Promise<ReadonlyMap<number, RowGroup> | undefined> {
+  async #summaryOf({ source, rows }: TableFile): Promise<ReadonlyMap<number, Examples> | undefined> {
     if (source.kind !== 'object' || rows < summarizedRowsMin) return undefined;
     const { access, rowGroups } = this.#options;
     const bytes = await access.sideFile(source, summaryKind);

@@ -1,0 +1,57 @@
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from '@jest/globals';
+import { createSystemClient } from './client.ts';
+import { type Cluster, startCluster } from './cluster.ts';
+import { shopTrace } from './shop-trace.ts';
+import { until } from './until.ts';
+
+const dir = mkdtempSync(join(tmpdir(), 'signaldb-summary-'));
+let cluster: Cluster;
+afterAll(async () => {
+  await cluster.stop('SIGKILL');
+  rmSync(dir, { recursive: true, force: true });
+});
+
+it('counts spans from the summary that maintenance builds, and scans their file if the summary is damaged', async () => {
+  const flags = { signaldb: ['--writer-maintenance-interval-ms', '500', '--writer-commit-interval-ms', '500'] };
+  cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
+  await cluster.ready();
+  const user = createSystemClient({ ports: cluster.ports });
+  // All spans are in one hour, and thus in one file.
+  const hour = Math.floor(Date.now() / 3_600_000) * 3600 - 3600;
+  const resourceSpans = Array.from({ length: 7000 }, (_, i) => shopTrace(i % 7 === 0 ? 'cart' : 'shop'))
+    .flatMap(({ request }) => request.resourceSpans)
+    .map((ofResource, i) => {
+      const start = BigInt(hour + 60 + (i % 100)) * 1_000_000_000n;
+      for (const span of ofResource.scopeSpans[0]!.spans)
+        Object.assign(span, { startTimeUnixNano: start, endTimeUnixNano: start + 5n });
+      return ofResource;
+    });
+  await user.sendTracesHttp({ resourceSpans }, 'protobuf');
+  const ask = async () => {
+    const q = encodeURIComponent('{ status = error } | count_over_time() by (resource.service.name)');
+    const { body } = await user.tempo(`/api/metrics/query_range?q=${q}&start=${hour}&end=${hour + 600}&step=20s`);
+    return body.series.map(({ labels, samples }: Record<string, unknown>) => ({ labels, samples }));
+  };
+  const scanned = await ask();
+  const sums = scanned.map(({ samples }: { samples: { value?: number }[] }) =>
+    samples.reduce((sum, { value = 0 }) => sum + value, 0),
+  );
+  expect(sums).toEqual([1000, 6000]);
+
+  const findSummaries = async () => globSync(join(dir, 'warehouse', '**', '*.summary'));
+  const [summary] = await until(findSummaries, ({ length }) => length > 0);
+  /** Asks after a restart, while a file has zeros between its first bytes and its last tenth. */
+  const askWithout = async (file: string) => {
+    const bytes = readFileSync(file);
+    await cluster.process('signaldb').kill('SIGTERM');
+    writeFileSync(file, Buffer.from(bytes).fill(0, 4, Math.floor(bytes.length * 0.9)));
+    await cluster.process('signaldb').restart();
+    return ask().finally(() => writeFileSync(file, bytes));
+  };
+  expect(await askWithout(summary!.replace(/\.summary$/, ''))).toEqual(scanned);
+  expect(await askWithout(summary!)).toEqual(scanned);
+  await user.close();
+});
