@@ -15,7 +15,16 @@ import { bucketOf } from '@signaldb/traceql';
 import { Int32, RecordBatch, Utf8, vectorFromArray } from 'apache-arrow';
 import { readSpans, spanGroup } from '../run/span-group.ts';
 import { numbersByValue, type Spans } from '../spans/spans.ts';
-import { countsPath, divisionPath, divisions, nsPerSecond, numbersText, rowGroupPath, secondOf, withHeader } from './format.ts';
+import {
+  countsPath,
+  divisionPath,
+  divisions,
+  nsPerSecond,
+  numbersText,
+  rowGroupPath,
+  secondOf,
+  withHeader,
+} from './format.ts';
 
 const required = ['trace_id', 'span_id', 'start_time', 'duration_ns'];
 const copied = [...required, 'parent_span_id', 'service_name', 'name', 'kind', 'status_code'];

@@ -3,7 +3,16 @@ import { bytesReader } from '@signaldb/parquet';
 import type { TextValues } from '@signaldb/scan';
 import { startReader } from '../spans/column-readers.ts';
 import type { Spans } from '../spans/spans.ts';
-import { countsPath, divisionPath, divisions, type Examples, numbersIn, rowGroupPath, secondOf, withoutHeader } from './format.ts';
+import {
+  countsPath,
+  divisionPath,
+  divisions,
+  type Examples,
+  numbersIn,
+  rowGroupPath,
+  secondOf,
+  withoutHeader,
+} from './format.ts';
 
 /** For `FileAccess.sideFile`. The result is for `openSummary`. */
 export const summaryKind = {
