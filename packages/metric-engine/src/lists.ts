@@ -68,7 +68,7 @@ async function collect(
     if (collector.ofStreams) return selectors.some((selector) => selector.mayMatch(summary));
     const isWithin = summary.minTimeMs >= listing.startMs && summary.maxTimeMs <= listing.endMs;
     let isUndecided = false;
-    for (const selector of selectors)
+    for (const selector of selectors.filter((one) => one.mayMatch(summary)))
       for (const metric of summary.metrics) {
         const selected = selector.selected(metric);
         if (selected && isWithin && selector.isByNameOnly) takeMetric(selected);

@@ -138,6 +138,24 @@ describe('a file that is sorted by series', () => {
     expect(reads).toEqual(['3: time,value from 4 to 8']);
   });
 
+  it.each([
+    ['n{a="6"}', [3]],
+    ['{a=~"0|1"}', [0, 2, 4]],
+    ['n{a="6",b="1"}', []],
+    ['n{a=~"6|"}', [2, 3]],
+  ])('has only the indexes read that can match %s', async (selector, wanted) => {
+    const loaded: number[] = [];
+    const groups = (await open(unchanged)).map(({ stored, ...group }, i): PointGroup => {
+      const load = () => {
+        loaded.push(i);
+        return stored!.load();
+      };
+      return { ...group, stored: { summary: stored!.summary, load } };
+    });
+    await ask(storeOf(groups), selector, t0 + 10);
+    expect(loaded).toEqual(wanted);
+  });
+
   it.each<[string, (bytes: Uint8Array) => Uint8Array]>([
     ['is empty', (bytes) => bytes.subarray(0, 0)],
     ['has a later version', (bytes) => bytes.with(7, 2)],

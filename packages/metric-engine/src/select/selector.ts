@@ -2,6 +2,7 @@
 import { formatDecimal, type Matcher } from '@signaldb/promql';
 import type { Metric } from '../rows/metric.ts';
 import { type GroupIndex, type GroupSummary, tickOf } from '../series-index/group-index.ts';
+import { labelKeyOf, mayHaveLabel } from '../series-index/label-filter.ts';
 import type { MetricStore, Times } from './point-groups.ts';
 
 /** In `Output.part`: the column `count`. */
@@ -117,6 +118,8 @@ export class Selector {
   readonly #others: readonly Matcher[];
   /** The names of the metrics that can match, if they are known. */
   readonly #candidates: ReadonlySet<string> | undefined;
+  /** For each matcher that needs one of some labels, their keys. */
+  readonly #needed: readonly (readonly number[])[];
   readonly #metrics = new Map<string, SelectedMetric | undefined>();
   readonly #recent = new Map<Metric, SelectedMetric | null>();
 
@@ -127,6 +130,10 @@ export class Selector {
     this.#ofName = all.filter(({ name }) => name === '__name__');
     // Equality is cheap, and usually excludes the most.
     this.#others = all.filter(({ name }) => name !== '__name__').sort((a, b) => Number(!a.values) - Number(!b.values));
+    // An index doesn't have the bounds of histograms and summaries as labels.
+    this.#needed = this.#others
+      .filter(({ name, values }) => values && !values.has('') && name !== 'le' && name !== 'quantile')
+      .map(({ name, values }) => Array.from(values!, (value) => labelKeyOf(name, value)));
     const names = this.#ofName.find(({ values }) => values)?.values;
     this.#candidates = names && new Set([...names].flatMap((name) => [name, name.replace(/_(bucket|count|sum)$/, '')]));
   }
@@ -136,8 +143,9 @@ export class Selector {
     return this.#others.every(({ operator, value }) => operator === '=~' && value === '.*');
   }
 
-  /** Whether a group has a metric that matches. */
-  mayMatch({ metrics }: GroupSummary): boolean {
+  /** Whether a group has a metric that matches, and may have the labels that are needed. */
+  mayMatch({ metrics, labelFilter }: GroupSummary): boolean {
+    if (labelFilter && !this.#needed.every((keys) => keys.some((key) => mayHaveLabel(labelFilter, key)))) return false;
     return metrics.some((metric) => this.selected(metric));
   }
 

@@ -9,6 +9,8 @@ export interface GroupSummary {
   readonly metrics: readonly Metric[];
   readonly minTimeMs: number;
   readonly maxTimeMs: number;
+  /** Only stored indexes have it. See `mayHaveLabel`. */
+  readonly labelFilter?: Uint8Array | undefined;
 }
 
 /** The arrays of an index, in the order in which they are stored. */

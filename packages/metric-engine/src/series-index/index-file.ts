@@ -5,6 +5,7 @@ import { ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
 import type { Metric } from '../rows/metric.ts';
 import { buildIndex, indexedPaths } from './build-index.ts';
 import { arrayNames, bytesOfSummary, GroupIndex, type GroupSummary, type IndexData } from './group-index.ts';
+import { buildLabelFilter } from './label-filter.ts';
 
 /** Reads the bytes from `start` to `end`, or fewer at the end of the file. */
 export type ReadRange = (start: number, end: number) => Promise<Uint8Array>;
@@ -23,6 +24,8 @@ interface Directory {
     readonly metrics: readonly number[];
     readonly minTimeMs: number;
     readonly maxTimeMs: number;
+    /** In base64. */
+    readonly labelFilter?: string | undefined;
     readonly signature: number;
     readonly length: number;
   }[];
@@ -80,7 +83,11 @@ export async function buildSeriesIndex(file: Parameters<typeof openRowGroups>[0]
       continue;
     }
     const { summary, data } = buildIndex(table, await group.read(indexedPaths(table, group)), group.rows);
-    sections.push({ summary, signature, bytes: encodeSection(data) });
+    sections.push({
+      summary: { ...summary, labelFilter: buildLabelFilter(data) },
+      signature,
+      bytes: encodeSection(data),
+    });
   }
   return joinSections(sections);
 }
@@ -96,6 +103,7 @@ function joinSections(sections: readonly SeriesSection[]): Uint8Array {
   const groups = sections.map(({ summary, signature, bytes }) => ({
     ...summary,
     metrics: summary.metrics.map(numberOf),
+    labelFilter: summary.labelFilter && Buffer.from(summary.labelFilter).toString('base64'),
     signature,
     length: bytes.length,
   }));
@@ -144,12 +152,20 @@ export async function openSeriesIndex(
     if (directory.groups.length !== rowGroups.length) return undefined;
     let bytes = bytesOfSummary({ metrics: directory.metrics, minTimeMs: 0, maxTimeMs: 0 });
     let next = end;
-    const groups = directory.groups.map(({ metrics, minTimeMs, maxTimeMs, signature, length }, i) => {
+    const groups = directory.groups.map((group, i) => {
+      const { metrics, minTimeMs, maxTimeMs, signature, length } = group;
+      // A copy, because a small buffer would keep Node's whole pool in memory.
+      const labelFilter = group.labelFilter ? new Uint8Array(Buffer.from(group.labelFilter, 'base64')) : undefined;
       const start = next;
       next += length;
-      bytes += 400 + 8 * metrics.length;
+      bytes += 600 + 8 * metrics.length + (labelFilter?.length ?? 0);
       if (signature !== signatureOf(table, rowGroups[i]!)) return undefined;
-      const summary = { metrics: metrics.map((number) => directory.metrics[number]!), minTimeMs, maxTimeMs };
+      const summary = {
+        metrics: metrics.map((number) => directory.metrics[number]!),
+        minTimeMs,
+        maxTimeMs,
+        labelFilter,
+      };
       return storedIndex(summary, read, start, length);
     });
     return { groups, bytes };
