@@ -7,7 +7,7 @@ import type { ColumnNode } from '../format/column-tree.ts';
 import { ParquetError } from '../format/footer.ts';
 import { PhysicalType } from '../format/format.ts';
 import { columnsOfArrow, typeParameters } from './arrow-columns.ts';
-import { type Allocator, freshMemory } from './packing-buffer.ts';
+import { type Allocator, copyBytes, freshMemory } from './packing-buffer.ts';
 
 export type PackedValues = Uint8Array | Int32Array | Float32Array | Float64Array;
 
@@ -149,11 +149,20 @@ function packValidity(
 
 const ones = Uint8Array.from({ length: 256 }, (_, byte) => byte.toString(2).replaceAll('0', '').length);
 
+/** Most columns of a signal's table have no values in a given file. */
+function emptyOffsets(length: number, memory: Allocator): Int32Array {
+  const { buffer, byteOffset } = memory.zeros(4 * (length + 1));
+  return new Int32Array(buffer, byteOffset, length + 1);
+}
+
 function packLists(
   segments: readonly Segment[],
   length: number,
   memory: Allocator,
 ): { offsets: Int32Array; inner: Segment[] } {
+  const isEmpty = ({ data, start, length: n }: Segment) =>
+    !data || (data.type.typeId === Type.List && data.valueOffsets?.[start] === data.valueOffsets?.[start + n]);
+  if (segments.every(isEmpty)) return { offsets: emptyOffsets(length, memory), inner: [] };
   const offsets = memory.ints(length + 1);
   offsets[0] = 0;
   const inner: Segment[] = [];
@@ -187,9 +196,10 @@ function packBytes(
   const sources = segments.map((s) => (s.data ? byteSource(s.data, s.start, s.length) : undefined));
   const total = sources.reduce((sum, s) => sum + (s ? s.offsets[s.start + s.length]! - s.offsets[s.start]! : 0), 0);
   if (total > 0x7fffffff) throw new ParquetError('a column of more than 2 GiB is too large for one row group');
+  const values = memory.bytes(total);
+  if (total === 0) return { offsets: emptyOffsets(length, memory), values };
   const offsets = memory.ints(length + 1);
   offsets[0] = 0;
-  const values = memory.bytes(total);
   let row = 0;
   let at = 0;
   sources.forEach((source, i) => {
@@ -204,7 +214,7 @@ function packBytes(
     const end = from[start + n]!;
     const base = at - first;
     for (let k = 1; k <= n; k++) offsets[row + k] = from[start + k]! + base;
-    values.set(source.bytes.subarray(first, end), at);
+    copyBytes(source.bytes.subarray(first, end), values, at);
     row += n;
     at += end - first;
   });
@@ -335,7 +345,7 @@ function fillFixed(out: PackedValues, at: number, data: Data, start: number, n: 
       throw new ParquetError('only dictionaries of text and binary are supported');
     case Type.Int:
       if (type.bitWidth < 32 || (type.bitWidth === 32 && type.isSigned)) out.set(slice(1), at);
-      else if (type.bitWidth === 64 && type.isSigned) longs().set(slice(1));
+      else if (type.bitWidth === 64 && type.isSigned) copyBytes(slice(1), out, at * 8);
       else if (type.bitWidth === 64)
         for (let i = 0; i < n; i++)
           putBigEndian(out as Uint8Array, (at + i) * typeLength, typeLength, values[start + i]);

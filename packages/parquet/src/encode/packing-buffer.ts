@@ -6,6 +6,15 @@ export interface Allocator {
   ints(n: number): Int32Array;
 }
 
+/** V8's own `fill` and `set` write shared memory atomically, often byte by byte. The functions of a Buffer are faster. */
+const bufferOf = ({ buffer, byteOffset, byteLength }: ArrayBufferView): Buffer =>
+  Buffer.from(buffer, byteOffset, byteLength);
+
+/** Copies the bytes of `source` into allocated memory. */
+export function copyBytes(source: ArrayBufferView, target: ArrayBufferView, atByte: number): void {
+  bufferOf(source).copy(bufferOf(target), atByte);
+}
+
 /** Allocates a separate buffer for each array. */
 export const freshMemory: Allocator = {
   bytes: (n) => new Uint8Array(n),
@@ -34,7 +43,9 @@ export class PackingBuffer implements Allocator {
   }
 
   zeros(n: number): Uint8Array {
-    return this.bytes(n).fill(0);
+    const bytes = this.bytes(n);
+    bufferOf(bytes).fill(0);
+    return bytes;
   }
 
   ints(n: number): Int32Array {
