@@ -51,7 +51,8 @@ export function decodeElements(
   if (total > elementsMax) throw new ParquetError(`a column chunk claims ${total} values, more than can be read`);
   const codeMax = distinct + (sink ? valuesInPages(pages) : 0);
   const chunk = { leaf, codec, pages, distinct, sink, codeMax, total };
-  return leaf.maxRepetition === 0 ? decodeFlat(chunk) : decodeNested(chunk);
+  if (leaf.maxRepetition === 0) return decodeFlat(chunk);
+  return leaf.maxRepetition === 1 ? decodeLists(chunk) : decodeNested(chunk);
 }
 
 /** The data pages of a column chunk, with everything that is needed to decode them. */
@@ -135,6 +136,45 @@ export function spread(present: Int32Array, definition: Int32Array, maxDefinitio
     next += 1 + isNull;
   }
   return codes;
+}
+
+/** Decodes a column within one list, such as the buckets of histograms. It needs no levels of the whole chunk. */
+function decodeLists({ leaf, codec, pages, distinct, sink, codeMax, total }: EncodedChunk): Elements {
+  const offsets = new Uint32Array(total + 1);
+  const codes = identityCodes(codeMax, total, 0);
+  const inList = leaf.lists[0]!.definition;
+  let [rows, length] = [0, 0];
+  for (const placed of pages) {
+    const page = openDataPage(placed, codec, leaf, sink?.keepsPages ?? false);
+    if (rows === 0 && page.count > 0 && page.repetition![0] !== 0) throw new ParquetError('a page begins within a row');
+    const first = takeValues(page, sink);
+    const present = first === undefined ? readCodes(page, distinct) : numbersFrom(first, page.present);
+    rows = addRowStarts(page, inList, offsets, rows, length);
+    const own = page.definition ? elementCodes(present, page.definition, inList, leaf.maxDefinition) : present;
+    codes.set(own, length);
+    length += own.length;
+  }
+  offsets[rows] = length;
+  return { rows, length, lists: [offsets.slice(0, rows + 1)], codes: length < total ? codes.slice(0, length) : codes };
+}
+
+/** Writes the first element of each row that begins in a page. Returns the number of rows so far. */
+function addRowStarts(page: DataPage, inList: number, offsets: Uint32Array, rows: number, element: number): number {
+  const { definition, repetition, count } = page;
+  for (let i = 0; i < count; i++) {
+    if (repetition![i] === 0) offsets[rows++] = element;
+    if (definition === undefined || definition[i]! >= inList) element++;
+  }
+  return rows;
+}
+
+/** The codes of a page's elements. A level below `inList` is a null or an empty list, and no element. */
+function elementCodes(present: Int32Array, definition: Int32Array, inList: number, maxDefinition: number): Int32Array {
+  const codes = spreadCodes.take(definition.length);
+  let length = 0;
+  for (let i = 0, next = 0; i < definition.length; i++)
+    if (definition[i]! >= inList) codes[length++] = definition[i] === maxDefinition ? present[next++]! : 0;
+  return codes.subarray(0, length);
 }
 
 function decodeNested({ leaf, codec, pages, distinct, sink, codeMax, total }: EncodedChunk): Elements {

@@ -50,7 +50,8 @@ export function repeatsOf(page: PageBytes, end: number, width: number, value: nu
   return (page.view.getInt32(start, true) & maskOf(width)) === value ? header / 2 : 0;
 }
 
-const maskOf = (width: number): number => 2 ** width - 1;
+/** For widths of up to 31 bits. */
+const maskOf = (width: number): number => ~(-1 << width);
 
 /** Decodes packed values of up to 31 bits, whose bytes must be available. Returns the greatest one. */
 export function unpack(
