@@ -13,12 +13,19 @@ const entries = [
   '20 {a="j"} {} text',
 ].map(plainEntry);
 const values = '{a="x"} | logfmt | unwrap v [1m]';
+const empty = 'count_over_time({a="y"} | logfmt k [1m])';
 const counts = 'sum by (a) (count_over_time({a=~"x|y"}[1m]))';
 
 test.each([
   ['count_over_time({a=~"x|y"}[1m])', '{a="x"} 3; {a="y", m="1"} 1'],
   ['bytes_rate({a="x"}[10s] offset 1m)', '{a="x"} 0.5'],
   ['sum by (k) (count_over_time({a="y"} | logfmt k [1m]))', '{k=""} 1'],
+  [`sum without (m) (${empty})`, '{a="y"} 1'],
+  [`max without (m) (${empty})`, '{a="y"} 1'],
+  [`label_replace(${empty}, "m", "2", "a", "y")`, '{a="y", m="2"} 1'],
+  [`${empty} + count_over_time({a="y"}[1m])`, '{a="y", m="1"} 2'],
+  [`${empty} and on (k) vector(1)`, '{a="y", k="", m="1"} 1'],
+  [`sum by (k) (${empty}) or vector(0)`, '{k=""} 1'],
   [`rate(${values})`, '{a="x", k="1"} 1'],
   [`rate_counter(${values})`, '{a="x", k="1"} 0.833333333333'],
   [`first_over_time(${values}) by ()`, '{} 10'],

@@ -80,8 +80,18 @@ const additive = ['count_over_time', 'rate', 'bytes_over_time', 'bytes_rate', 's
 function withSumInRange(query: MetricQuery): MetricQuery {
   if (query.type !== 'aggregation' || query.operator !== 'sum') return query;
   const { operand, grouping = allTogether } = query;
-  return operand.type === 'range' && additive.includes(operand.operator) ? { ...operand, grouping } : query;
+  if (operand.type !== 'range' || !additive.includes(operand.operator)) return query;
+  // With `without`, the sum still has to remove empty labels.
+  return grouping.without ? { ...query, operand: { ...operand, grouping } } : { ...operand, grouping };
 }
+
+/** As in Loki, operators that change or match labels take an empty label as none. */
+const withoutEmpty = (labels: Labels): Labels =>
+  labels.includes('') ? labels.filter((_, i) => labels[i | 1] !== '') : labels;
+
+/** The series share their samples with the given ones. */
+const withoutEmptyLabels = (vector: Vector): Vector =>
+  vector.map((series) => ({ ...series, labels: withoutEmpty(series.labels) }));
 
 class Evaluation {
   readonly #frame: Frame;
@@ -148,7 +158,7 @@ class Evaluation {
     if (operator === 'sort' || operator === 'sort_desc')
       return vector.sort((a, b) => compareFloats(a.values[0]!, b.values[0]!, operator === 'sort' ? 1 : -1));
     if (operator !== 'topk' && operator !== 'bottomk' && operator !== 'approx_topk')
-      return aggregate(this.#frame, operator, grouping, vector);
+      return aggregate(this.#frame, operator, grouping, grouping.without ? withoutEmptyLabels(vector) : vector);
     // Of equal values, those with the first labels are taken.
     vector.sort((a, b) => compareLabels(a.labels, b.labels));
     return aggregateTop(
@@ -169,14 +179,20 @@ class Evaluation {
   }: Binary): Promise<Vector> {
     const frame = this.#frame;
     const [first, second] = [await this.vector(left), await this.vector(right)];
-    if (isSetOperator(operator)) return setOperation(frame, operator, matching, first, second);
+    if (isSetOperator(operator)) {
+      // The operator removes samples, and the result keeps its empty labels.
+      const [left, right] = [withoutEmptyLabels(first), withoutEmptyLabels(second)];
+      if (operator === 'or') setOperation(frame, 'unless', matching, right, left);
+      else setOperation(frame, operator, matching, left, right);
+      return operator === 'or' ? mergeEqual(frame, [...first, ...second.filter(hasSamples)]) : first.filter(hasSamples);
+    }
     // This makes the result of a division by 0 NaN.
     if (operator === '/')
       for (const { values } of second) for (let step = 0; step < values.length; step++) values[step] ||= NaN;
     const operation = { operator, bool: bool && isComparison(operator) };
     if (left.type === 'number') return vectorWithScalar(frame, operation, second, first[0]!.values, 'left');
     if (right.type === 'number') return vectorWithScalar(frame, operation, first, second[0]!.values, 'right');
-    return vectorWithVector(frame, operation, matching, first, second);
+    return vectorWithVector(frame, operation, matching, withoutEmptyLabels(first), withoutEmptyLabels(second));
   }
 }
 
@@ -187,7 +203,7 @@ function replaceLabel({ name, replacement, from, regexp }: LabelReplace, labels:
     if (length > labelLengthMax)
       throw new LogQLError('LIMIT', `label_replace gives a value of more than ${labelLengthMax} characters`);
   });
-  return withLabel(labels, name, value);
+  return withLabel(withoutEmpty(labels), name, value);
 }
 
 function timesOf({ startNs, endNs, stepNs }: Steps): bigint[] {

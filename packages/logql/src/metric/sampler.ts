@@ -79,7 +79,7 @@ export function seriesLabels(line: Line, { without, names }: Grouping): Labels {
   return kept.sort((a, b) => (a.name < b.name ? -1 : 1)).flatMap(({ name, value }) => [name, value!]);
 }
 
-/** The error of a metric query that the current line has reached with an error. */
+/** The error that fails a metric query because the current line still has `__error__` at the end of the pipeline. */
 export function pipelineError(line: Line): LogQLError {
   const labels = [...line.all()]
     .sort(([a], [b]) => (a < b ? -1 : 1))

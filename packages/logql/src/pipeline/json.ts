@@ -81,14 +81,19 @@ export function jsonPathsStep(line: Line, extractions: readonly Extraction[]): S
     path,
     keys: path.map((step) => Buffer.from(String(step))),
   }));
+  // If several paths have one label, the value that is last in the line counts.
+  const starts = new Set(fields.map(({ label }) => label)).size < fields.length ? new Map<Label, number>() : undefined;
   return () => {
     if (line.start === line.end) return true;
     if (!'{["'.includes(String.fromCharCode(line.bytes[line.start]!))) {
       line.failParser(jsonError, '');
       return true;
     }
+    starts?.clear();
     for (const { label, path, keys } of fields) {
       const isFound = findPath(line, reader, path, keys);
+      if (isFound && reader.start < (starts?.get(label) ?? 0)) continue;
+      if (isFound) starts?.set(label, reader.start);
       if (isFound && reader.fault) line.failParser(jsonError, reader.fault);
       if (isFound && !reader.fault) line.set(line.renamed(label), labelValue(line, reader));
       else if (label.value === undefined) line.set(label, '');

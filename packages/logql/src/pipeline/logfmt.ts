@@ -131,7 +131,9 @@ export function logfmtStep(line: Line, { strict, keepEmpty }: Pick<Options, 'str
 /** `| logfmt a, b="c"`. It replaces parsed labels, and the last of equal keys counts. A missing key gives an empty label. */
 export function logfmtKeysStep(line: Line, { strict, extractions }: Options): Step {
   const reader = new PairReader(line);
-  const fields = extractions.map(({ name, path }) => ({ label: line.pin(name), key: path[0], isFound: false }));
+  const keyOfName = new Map(extractions.map(({ name, path }) => [name, path[0]]));
+  const fields = Array.from(keyOfName, ([name, key]) => ({ label: line.pin(name), key, isFound: false }));
+  const keys = new Set(keyOfName.values());
   return () => {
     reader.at = line.start;
     while (line.missing > 0 && reader.next()) {
@@ -142,7 +144,8 @@ export function logfmtKeysStep(line: Line, { strict, extractions }: Options): St
       }
       const { name } = line.keyAt(undefined, reader.keyStart, reader.keyEnd);
       for (const field of fields) {
-        if (field.key !== name) continue;
+        // As in Loki, a key with the name of the label counts too, unless it was chosen for another one.
+        if (field.key !== name && (field.label.name !== name || keys.has(name))) continue;
         const value = reader.value();
         const target = line.renamed(field.label);
         if (target === field.label || !target.isExtracted) line.set(target, value.includes('\ufffd') ? '' : value);

@@ -26,6 +26,9 @@ test.each<[string, string, object]>([
   ['| json x="a.b"', '{"a":{"b":1,"c":"cu', { x: '1' }],
   ['| json a', 'text', { __error__: 'JSONParserErr' }],
   ['| logfmt', 'a=1 a=2 b="x\\"y" c d= =e f=g=h i.j=2', { a: '1', b: 'x"y', i_j: '2' }],
+  ['| logfmt x="a", y="b", b="c"', 'x=1 b=2', { x: '1', y: '2', b: '' }],
+  ['| logfmt x="a", x="b"', 'b=1 a=2', { x: '1' }],
+  ['| json x="b", x="a"', '{"a":1,"b":2}', { x: '2' }],
   ['| logfmt --keep-empty', 'c d=', { c: '', d: '' }],
   [
     '| logfmt --strict',
