@@ -90,7 +90,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   addPrometheusApi(api, { config, source, requests, onError, notReady, version: programVersion });
   const acceptorFor = acceptorsOf(cluster);
   addSqlApi(api, { source, acceptorFor });
-  const loki = addLokiApi(api, { config, source, onError, version: programVersion });
+  const loki = addLokiApi(api, { config, source, metrics, onError, version: programVersion });
   addTempoApi(api, {
     config,
     source,

@@ -12,16 +12,21 @@ let files = 0;
 async function fileOf(lines: string, partition?: string): Promise<File> {
   const entries = lines.split(' ').map((line) => [BigInt(line.slice(1)), line] as const);
   const groups = await storeLines([{ labels: { app: 'shop' }, entries }], partition ? 'file' : 'batch');
-  return { id: `file ${++files}`, rows: entries.length, partition, groups };
+  return { id: `file ${++files}`, rows: entries.length, partition, groups, times: groups[0]!.times };
 }
 
 function startTail(memoryBytesMax = 1 << 20) {
-  const tail = new LogTail<File>(parseLogQuery('{app="shop"} != "x"'), { memoryBytesMax });
+  const tail = new LogTail<File>(parseLogQuery('{app="shop"} != "x"'), {
+    memoryBytesMax,
+    isErased: (error) => error === 'erased',
+  });
   const opened: File[] = [];
+  const erased = new Set<File>();
   async function next(listing: File[], fails = false): Promise<string> {
     opened.length = 0;
     const found = await tail.advance(listing, signal, async (wanted) => {
       if (fails) throw new Error('gone');
+      if (wanted.some((file) => erased.has(file))) throw 'erased';
       opened.push(...wanted);
       return new Map(wanted.map((file) => [file, file.groups]));
     });
@@ -30,7 +35,7 @@ function startTail(memoryBytesMax = 1 << 20) {
       for await (const entries of tail.entriesOf(rows, signal)) lines.push(...entries.map(({ line }) => line));
     return lines.join(' ');
   }
-  return { next, opened };
+  return { next, opened, erased };
 }
 
 test('each line comes once while it moves from a batch to a compacted file, also if it is late or equal to another', async () => {
@@ -59,6 +64,14 @@ test('a listing that fails loses nothing, and lines that leave and return are no
   expect(await next([batch])).toBe('a1');
   expect(await next([])).toBe('');
   expect(await next([await fileOf('a1 a2')])).toBe('a2');
+});
+
+test('a tail goes on when a file was erased, and repeats none of its remaining lines', async () => {
+  const { next, erased } = startTail();
+  const old = await fileOf('a1 a2 a3 a4 a5', 'h');
+  await next([old, await fileOf('b6')]);
+  erased.add(old);
+  expect(await next([await fileOf('a2 a4', 'h'), await fileOf('b6 b7', 'h'), await fileOf('c3')])).toBe('c3 b7');
 });
 
 test('a tail that needs too much memory fails', async () => {

@@ -3,12 +3,14 @@
 // Rows never change, but they move: from batches to hot files, to committed files, to compacted files. So the new lines
 // are those of the files that have appeared, minus those of the files that have gone. Batches and hot files can't be
 // read once they have gone, so the fingerprints of their matching lines are kept. Committed files stay readable for a
-// while, and are read only if compaction has replaced them at the same time as rows were committed to their hour.
+// while, and are read only if the number of rows in their hour has changed as well. `erase` deletes the files that it
+// replaces at once. Then the lines within the times of such a file count as its own.
 
 import { gatherColumn, type RowGroup } from '@signaldb/columns';
 import { type LogEntry, LogQLError, type LogQuery } from '@signaldb/logql';
 import { scanLogs, searchLogs } from '../search/search-logs.ts';
-import { type LogGroup, logGroup } from '../select/log-group.ts';
+import { type LogGroup, logGroup, type TimeRange } from '../select/log-group.ts';
+import { readTimes, rowsWithin } from '../select/times.ts';
 import { PrintPool, printsOfRows } from './line-prints.ts';
 
 /** A file or batch of a listing. */
@@ -18,6 +20,8 @@ export interface TailFile {
   readonly rows: number;
   /** Only for a committed file: its partition. Compaction joins files of one partition. */
   readonly partition?: string | undefined;
+  /** Bounds of its rows' times. An end that isn't known is undefined. */
+  readonly times: { readonly min?: bigint | undefined; readonly max?: bigint | undefined };
 }
 
 /** Opens files of the current listing, or committed files of the previous one. */
@@ -26,6 +30,8 @@ export type OpenTailFiles<File> = (files: readonly File[]) => Promise<ReadonlyMa
 export interface TailOptions {
   /** For fingerprints, and for the lines that are read at one time. */
   readonly memoryBytesMax: number;
+  /** Whether an error in reading a replaced file means that the file was erased. Other errors fail the listing. */
+  readonly isErased?: (error: unknown) => boolean;
 }
 
 /** Rows that are new. */
@@ -38,6 +44,8 @@ const allTimes = { startNs: -(2n ** 63n), endNs: 2n ** 63n - 1n };
 /** Rows that weren't acknowledged yet may leave a listing, if their writer fails, and come back. */
 const listingsToReturn = 600;
 const entriesAtOnce = 1000;
+/** The memory of a matching row: its number, its fingerprint, and the copies of that in a pool. */
+const matchBytes = 24;
 
 export class LogTail<File extends TailFile> {
   readonly #query: LogQuery;
@@ -71,16 +79,21 @@ export class LogTail<File extends TailFile> {
       .filter(({ partition }) => partition !== undefined && partitions.has(partition));
 
     const kept = [this.#gone, ...gone.flatMap(({ prints }) => prints ?? [])];
-    const matches = await this.#match(await open([...wanted, ...replaced]), signal);
-    const pool = new PrintPool([
-      ...kept,
-      ...replaced.flatMap((file) => matches.get(file)!.map(({ prints }) => prints)),
-    ]);
+    const matches = await this.#match(await open(wanted), signal);
+    const { prints: former, erased } = await this.#readReplaced(replaced, signal, open);
+    const pool = new PrintPool([...kept, ...former]);
     // Committed files come first: of two equal lines, the older one has been sent.
     const found = wanted
       .toSorted((a, b) => Number(a.partition === undefined) - Number(b.partition === undefined))
-      .flatMap((file) => matches.get(file)!)
-      .map(({ group, rows, prints }) => ({ group, rows: rows.filter((_, i) => !pool.take(prints[i]!)) }));
+      .flatMap((file) =>
+        matches.get(file)!.map(({ group, rows, prints }) => ({
+          group,
+          rows: rows.filter((_, i) => !pool.take(prints[i]!)),
+          isCommitted: file.partition !== undefined,
+        })),
+      );
+    for (const each of found.filter(({ isCommitted }) => isCommitted))
+      for (const times of erased) each.rows = await rowsOutside(each, times, signal);
 
     const { rest } = pool;
     this.#listingsSinceGone = rest.length > this.#gone.length ? 0 : this.#listingsSinceGone + 1;
@@ -111,14 +124,34 @@ export class LogTail<File extends TailFile> {
     }
   }
 
-  async #match(opened: ReadonlyMap<File, readonly LogGroup[]>, signal: AbortSignal) {
+  /** The fingerprints of committed files that have left the listings, and the times of those that were erased. */
+  async #readReplaced(files: readonly File[], signal: AbortSignal, open: OpenTailFiles<File>) {
+    const prints: Float64Array[] = [];
+    const erased: TimeRange[] = [];
+    let usedBytes = 0;
+    for (const file of files) {
+      try {
+        for (const match of (await this.#match(await open([file]), signal, usedBytes)).get(file)!) {
+          prints.push(match.prints);
+          usedBytes += matchBytes * match.prints.length;
+        }
+      } catch (error) {
+        const { min, max } = file.times;
+        if (min === undefined || max === undefined || !this.#options.isErased?.(error)) throw error;
+        erased.push({ min, max });
+      }
+    }
+    return { prints, erased };
+  }
+
+  async #match(opened: ReadonlyMap<File, readonly LogGroup[]>, signal: AbortSignal, usedBytes = 0) {
     const { memoryBytesMax } = this.#options;
     const matches = new Map<File, (NewRows & { readonly prints: Float64Array })[]>();
-    let bytes = 0;
+    let bytes = usedBytes;
     for (const [file, groups] of opened) {
       matches.set(file, []);
       for await (const { group, rows } of scanLogs(this.#query, { ...this.#options, ...allTimes, groups, signal })) {
-        bytes += 24 * rows.length;
+        bytes += matchBytes * rows.length;
         if (bytes > memoryBytesMax)
           throw new LogQLError(
             'LIMIT',
@@ -137,6 +170,16 @@ function rowGrowth(added: readonly TailFile[], gone: readonly TailFile[]): Map<s
   for (const { partition, rows } of added) growth.set(partition, (growth.get(partition) ?? 0) + rows);
   for (const { partition, rows } of gone) growth.set(partition, (growth.get(partition) ?? 0) - rows);
   return growth;
+}
+
+async function rowsOutside({ group, rows }: NewRows, range: TimeRange, signal: AbortSignal) {
+  const within = rowsWithin(await readTimes(group.rows, signal), rows, range);
+  let next = 0;
+  return rows.filter((row) => {
+    if (row !== within[next]) return true;
+    next++;
+    return false;
+  });
 }
 
 const byTime = (a: NewRows, b: NewRows): number => Number(a.group.times.min - b.group.times.min);

@@ -7,6 +7,7 @@ import { parseLogQuery } from '@signaldb/logql';
 import type { TicketOf } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
 import type { TailRun } from '../answers.ts';
+import { isFileGone } from '../files/fetch-file.ts';
 import { fileId, type TableFile } from '../files/table-file.ts';
 import { Outcome } from '../outcome.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
@@ -35,6 +36,7 @@ function listedFile(file: TableFile): ListedFile {
     file,
     id: fileId(file.source),
     rows: file.rows,
+    times: file.times,
     partition: file.source.kind === 'object' ? partition : undefined,
   };
 }
@@ -60,7 +62,10 @@ async function* follow(
   const { tenant, start: startNs, limit } = ticket;
   const { reader, queryBytesMax: memoryBytesMax } = context;
   const query = parseLogQuery(ticket.q);
-  const tail = new LogTail<ListedFile>(query, { memoryBytesMax });
+  let listedAt = performance.now();
+  // Compaction keeps replaced files for longer. If a client is further behind, skipping a file could drop many lines.
+  const isErased = (error: unknown) => isFileGone(error) && performance.now() - listedAt < failureMsMax;
+  const tail = new LogTail<ListedFile>(query, { memoryBytesMax, isErased });
 
   /** Set-aside rows don't stop a tail: they count as new when they are put back. */
   const withTable = <T>(work: (open: OpenTables, files: readonly TableFile[], signal: AbortSignal) => Promise<T>) =>
@@ -99,6 +104,7 @@ async function* follow(
     });
     workedMs = performance.now() - began;
     if (found === undefined) continue;
+    listedAt = began;
     for (const rows of found) for await (const entries of tail.entriesOf(rows, signal)) yield* entryBatches(entries);
     succeededAt = performance.now();
   }

@@ -1,4 +1,5 @@
 // Loki's HTTP API, for Grafana's data source, Logs Drilldown and logcli.
+import type { Metrics } from '@signaldb/runtime';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { QueryRouteOptions } from '../http/request.ts';
 import type { endpoints } from './endpoints.ts';
@@ -6,6 +7,7 @@ import type { Tails } from './tails.ts';
 
 export interface LokiApiOptions extends QueryRouteOptions {
   readonly version: string;
+  readonly metrics: Metrics;
   /** Called with internal errors, whose messages clients don't get. */
   readonly onError: (error: unknown, url: string) => void;
 }
@@ -27,6 +29,11 @@ const sendText = (reply: FastifyReply, status: number, text: string) =>
 /** Adds the API under `/loki/api/v1`. The result ends the tails, which would keep the server from closing. */
 export function addLokiApi(app: FastifyInstance, options: LokiApiOptions): { close(): Promise<void> } {
   let tails: Promise<Tails> | undefined;
+  options.metrics.gauge({
+    name: 'signaldb_router_tails',
+    help: 'Number of open live tails of logs',
+    collect: async (gauge) => gauge.set((await tails)?.count ?? 0),
+  });
   for (const url of ['/loki/api/v1/push', '/otlp/v1/logs']) {
     const advice = `this is the port for queries. Send lines to ${url} on the acceptor's port for OTLP over HTTP (4318 by default)`;
     // The hook answers before the body is read, whatever its type and size are.

@@ -64,6 +64,11 @@ export class Tails {
     }
   }
 
+  /** The number of open tails. */
+  get count(): number {
+    return this.#running.size;
+  }
+
   /** Ends all tails. */
   close(): void {
     this.#isClosed = true;
