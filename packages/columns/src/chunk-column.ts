@@ -153,16 +153,19 @@ export class ChunkColumn implements Column {
     return this.#placed;
   }
 
-  /** Adds the column's name to errors. A read beyond the end of a damaged page is reported the same way. */
   #guard(decode: () => void): void {
     try {
       decode();
     } catch (error) {
-      if (error instanceof ParquetError || error instanceof ThriftError || error instanceof RangeError)
-        throw new ParquetError(`column ${this.#leaf.names.join('.')}: ${error.message}`);
-      throw error;
+      throw errorInColumn(this.#leaf, error);
     }
   }
 }
+
+/** Adds the column's name to an error. A read beyond the end of a damaged page is reported the same way. */
+export const errorInColumn = ({ names }: Leaf, error: unknown): unknown =>
+  error instanceof ParquetError || error instanceof ThriftError || error instanceof RangeError
+    ? new ParquetError(`column ${names.join('.')}: ${error.message}`)
+    : error;
 
 const sizeOf = ({ bytes }: ChunkPages): number => bytes.reduce((sum, { length }) => sum + length, 0);

@@ -64,6 +64,17 @@ export const pathOf = (...names: readonly string[]): string => names.join('\0');
 /** Columns by path, see `pathOf`. */
 export type Columns = ReadonlyMap<string, Column>;
 
+/** A data page of a column of text, with the rows from `from` to `to` of its row group. */
+export interface TextPage {
+  readonly from: number;
+  readonly to: number;
+  /**
+   * Decodes its rows. `memory` returns a buffer of at least that size, and the column is valid for as long as the buffer
+   * doesn't change. Throws ParquetError.
+   */
+  decode(memory: (size: number) => Buffer): Column;
+}
+
 /** Rows of a file or a batch. They never change. */
 export interface RowGroup {
   readonly rows: number;
@@ -81,6 +92,11 @@ export interface RowGroup {
    * The cache keeps them, not the whole columns.
    */
   readRows(paths: readonly string[], from: number, to: number, signal?: AbortSignal): Promise<Columns>;
+  /**
+   * Fetches the pages of a column of text that have the rows from `from` to `to`. Nothing of them enters the cache.
+   * Undefined if the column is in the cache, or has a dictionary or no offset index.
+   */
+  readPages?(path: string, from: number, to: number, signal?: AbortSignal): Promise<readonly TextPage[] | undefined>;
   /**
    * Keeps a value that is derived from the group's columns in the same cache. `bytes` counts against the cache's limit.
    */

@@ -1,5 +1,14 @@
 export { rowGroupOfBatch } from './arrow-row-group.ts';
-export { bytesOf, type Codes, type Column, type Columns, pathOf, type RowGroup, type Values } from './column.ts';
+export {
+  bytesOf,
+  type Codes,
+  type Column,
+  type Columns,
+  pathOf,
+  type RowGroup,
+  type TextPage,
+  type Values,
+} from './column.ts';
 export { ColumnCache } from './column-cache.ts';
 export { type Constant, withConstants } from './constant-columns.ts';
 export { sliceColumn } from './decoded-column.ts';

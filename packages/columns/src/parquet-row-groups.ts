@@ -9,13 +9,15 @@ import {
   type SchemaElement,
 } from '@signaldb/parquet/scan';
 import { ChunkColumn, type SharedDictionary } from './chunk-column.ts';
-import type { Column, Columns, RowGroup, Values } from './column.ts';
+import type { Column, Columns, RowGroup, TextPage, Values } from './column.ts';
 import type { Charge, ColumnCache } from './column-cache.ts';
 import { ColumnChunks } from './column-chunks.ts';
 import { sliceColumn } from './decoded-column.ts';
 import { type FileLayout, layoutOf } from './file-layout.ts';
 import { unsupportedType } from './leaf.ts';
 import { type ByteRange, readRanges } from './read-ranges.ts';
+
+import { textPagesOf } from './text-pages.ts';
 
 export interface OpenOptions {
   readonly cache: ColumnCache;
@@ -132,6 +134,20 @@ class FileRowGroup implements RowGroup {
     ]);
     const pathsOf = places.map((place) => this.#layout.leaves[place]!.path);
     return new Map(pathsOf.map((path) => [path, some.get(path) ?? sliceColumn(all.get(path)!, from, to)]));
+  }
+
+  async readPages(path: string, from: number, to: number, signal?: AbortSignal): Promise<TextPage[] | undefined> {
+    signal?.throwIfAborted();
+    const [place] = this.leaves.get(path) === 'text' ? this.#places([path]) : [];
+    if (place === undefined || !this.#chunks.indexRange(place) || this.#isDecoded(place)) return undefined;
+    const leaf = this.#layout.leaves[place]!;
+    const [all] = (await orAborted(this.#pagesOf([place]), signal)) as [readonly PageLocation[]];
+    const { start, end, first, fromRow, toRow } = cutPages(all, from, to, this.rows);
+    const chunk = this.#rangeOfChunk(place);
+    if (leaf.maxRepetition > 0 || first !== chunk.start || end > chunk.end) return undefined;
+    const locations = all.filter(({ first_row_index: row }) => row >= fromRow && row < toRow);
+    const bytes = await orAborted(this.#file.read(start, end), signal);
+    return textPagesOf({ leaf, codec: this.#chunks.codec(place), locations, bytes, endRow: toRow });
   }
 
   derived<T>(key: string, make: () => { readonly value: T; readonly bytes: number }): T {

@@ -63,6 +63,20 @@ describe('some rows of a row group', () => {
     expect(await rowsIn(groups[1]!, from, to)).toEqual(expected(10_000 + from, 10_000 + to));
   });
 
+  it('can be decoded page by page into one buffer, if they are text without a dictionary', async () => {
+    const { groups } = await openCounted(file);
+    const memory = Buffer.alloc(1 << 17);
+    const pages = (await groups[1]!.readPages!('id', 4097, 9000))!;
+    expect(pages.map(({ from, to }) => `${from}-${to}`)).toEqual(['4096-8192', '8192-10000']);
+    for (const { from, to, decode } of pages) {
+      const batch = toRecordBatch(new Map([['id', decode(() => memory)]]), to - from);
+      expect(batch.getChild('id')!.toArray()).toEqual(values.id.slice(10_000 + from, 10_000 + to));
+      expect(memory.includes(values.id[10_000 + from]!)).toBe(true);
+    }
+    for (const path of ['service', 'time', 'tags', 'absent'])
+      expect(await groups[1]!.readPages!(path, 0, 10_000)).toBeUndefined();
+  });
+
   it('cost few and small reads', async () => {
     const { groups, reads, cache } = await openCounted(file);
     expect(reads).toHaveLength(1);

@@ -84,6 +84,21 @@ test('a filter reads the pages of the selected rows alone', async () => {
   expect(reads[0]).toBe('4096-8400');
 });
 
+test('the first scan of lines keeps none of them, and later ones give the same answers from the cache', async () => {
+  const [group] = await storeLines([linesOf('a', 1, 4200), linesOf('b', 4201, 9000)], 'file');
+  const reads: string[] = [];
+  const { rows } = group!;
+  const own = { ...watched(group!, reads).rows, readPages: rows.readPages!.bind(rows) };
+  const groups = [{ ...group!, rows: { ...own, known: rows.known.bind(rows), derived: rows.derived.bind(rows) } }];
+  const query = 'sum(sum_over_time({app="b"} |= "00" | logfmt | unwrap n [1m]))';
+  const numbers = Array.from({ length: 9000 }, (_, i) => 4201 + i).filter((n) => String(n).includes('00'));
+  for (const expected of [[], ['4096-13200']]) {
+    expect((await metric(query, { groups })).series[0]!.values[0]).toBe(numbers.reduce((a, b) => a + b));
+    expect(reads).toEqual(expected);
+  }
+  expect(await search('{app=~".+"} | logfmt | n < 4098', { groups })).toEqual([4097, 4096, 4095]);
+});
+
 test('the side file limits the rows that are read', async () => {
   const [reads, stats] = [[] as string[], new Stats()];
   const groups = [

@@ -1,6 +1,7 @@
 // The functions on which @signaldb/columns is built: reading pages of column chunks, and converting Arrow columns to
 // such pages.
 
+export { decompress } from './decode/decompress.ts';
 export { decodeDelta } from './decode/delta.ts';
 export { decodeHybrid, unpack } from './decode/hybrid.ts';
 export { type ListLevel, type SchemaLeaf, schemaLeaves } from './decode/leaves.ts';
@@ -24,6 +25,7 @@ export { getBit } from './format/bits.ts';
 export { type LeafType as StoredLeafType, leafColumns, schemaElements } from './format/column-tree.ts';
 export { type ByteReader, ParquetError, readFooter } from './format/footer.ts';
 export {
+  Codec,
   type ColumnChunk,
   type ColumnMetaData,
   ConvertedType,

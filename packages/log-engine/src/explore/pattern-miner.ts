@@ -9,7 +9,7 @@ const varying = '<_>';
 const wordsMax = 64;
 const wordBytesMax = 100;
 const patternsMax = 1000;
-/** For lines of one shape. Each new kind of line is compared with all of them. */
+/** The limit for patterns with the same delimiters and keys. It bounds the time, because a line is compared with each. */
 const patternsOfShapeMax = 50;
 const knownLinesMax = 50_000;
 

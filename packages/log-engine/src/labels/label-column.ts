@@ -25,6 +25,10 @@ export function newCodes(rows: number, count: number): Codes {
   return count < 0x1_0000 ? new Uint16Array(rows) : new Uint32Array(rows);
 }
 
+/** Whether a row lacks the label. A search of bytes is much faster than `includes`. */
+export const hasZero = (codes: Codes): boolean =>
+  (codes instanceof Uint8Array ? Buffer.from(codes.buffer, codes.byteOffset, codes.length) : codes).includes(0);
+
 /** @param texts by code; the first one is empty */
 export const columnOfTexts = (codes: Codes, texts: readonly string[]): LabelColumn => ({
   codes,
@@ -43,7 +47,7 @@ export function where(column: LabelColumn, keeps: (row: number) => boolean): Lab
 export function firstOf(candidates: readonly (LabelColumn | undefined)[]): LabelColumn | undefined {
   const columns = candidates.filter((column) => column !== undefined);
   const [first] = columns;
-  if (first === undefined || columns.length === 1 || !first.codes.includes(0)) return first;
+  if (first === undefined || columns.length === 1 || !hasZero(first.codes)) return first;
   const count = columns.reduce((sum, column) => sum + column.count, 0);
   const codes = newCodes(first.codes.length, count);
   let base = 0;

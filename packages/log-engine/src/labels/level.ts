@@ -4,7 +4,15 @@
 import type { RowGroup } from '@signaldb/columns';
 import { levelLabel, levelNames, levelOfLine, levelOfSeverity, levelOfText, levels } from '@signaldb/loki-streams';
 import { cached } from './cached.ts';
-import { bytesOfTexts, columnOfTexts, distinct, type LabelColumn, newCodes, TextNumbers } from './label-column.ts';
+import {
+  bytesOfTexts,
+  columnOfTexts,
+  distinct,
+  hasZero,
+  type LabelColumn,
+  newCodes,
+  TextNumbers,
+} from './label-column.ts';
 import { readLines } from './lines.ts';
 import { readOverflow } from './overflow.ts';
 import { isPushedRow, readPushed, scopes, sourcesOf } from './sources.ts';
@@ -38,7 +46,7 @@ export function readLevels(rows: RowGroup, signal?: AbortSignal): Promise<LabelC
 /** In the usual case, all rows have one name for their level, and its codes can serve as they are. */
 async function onlySource(rows: RowGroup, name: string, signal?: AbortSignal): Promise<LabelColumn | undefined> {
   const label = (await readStreamLabel(rows, name, signal)) ?? (await readSentMetadata(rows, name, signal));
-  if (!label || label.count > fewValues || label.codes.includes(0)) return undefined;
+  if (!label || label.count > fewValues || hasZero(label.codes)) return undefined;
   const texts = Array.from({ length: label.count + 1 }, (_, code) => levelOfText(label.text(code)) ?? label.text(code));
   return new Set(texts).size === texts.length ? columnOfTexts(label.codes, texts) : undefined;
 }
@@ -54,7 +62,7 @@ class FoundLevels {
   }
 
   get isComplete(): boolean {
-    return !this.codes.includes(0);
+    return !hasZero(this.codes);
   }
 
   /** Takes the levels from a label. A value that is no known level stays as it is. */

@@ -3,7 +3,7 @@
 import type { RowGroup } from '@signaldb/columns';
 import { levelLabel } from '@signaldb/loki-streams';
 import { cached } from './cached.ts';
-import { distinct, firstOf, type LabelColumn, where } from './label-column.ts';
+import { distinct, firstOf, hasZero, type LabelColumn, where } from './label-column.ts';
 import { readLevels } from './level.ts';
 import { readSentMetadata, readStreamLabel } from './stored-labels.ts';
 
@@ -15,7 +15,7 @@ type Found = Promise<LabelColumn | undefined>;
 /** The values of a stream label or, in rows without it, of structured metadata. Undefined if no row can have it. */
 export async function readLabel(rows: RowGroup, name: string, signal?: AbortSignal): Found {
   const stream = await readStreamLabel(rows, name, signal);
-  if (stream && !stream.codes.includes(0)) return stream;
+  if (stream && !hasZero(stream.codes)) return stream;
   return firstOf([stream, await readRenamed(rows, name, signal), await readOwn(rows, name, signal)]);
 }
 

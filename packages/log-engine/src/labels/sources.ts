@@ -3,7 +3,7 @@
 import type { RowGroup } from '@signaldb/columns';
 import { labelName, pushScope, streamAttributes } from '@signaldb/loki-streams';
 import { cached } from './cached.ts';
-import { distinct, type LabelColumn, where } from './label-column.ts';
+import { distinct, hasZero, type LabelColumn, where } from './label-column.ts';
 import type { Scope } from './overflow.ts';
 import { labelOfColumn } from './value-text.ts';
 
@@ -66,7 +66,7 @@ export async function readPushed(rows: RowGroup, signal?: AbortSignal): Promise<
     const names = distinct(labelOfColumn((await rows.read(['scope_name'], signal)).get('scope_name')!)).value;
     let code = names.count;
     while (code > 0 && names.text(code) !== pushScope) code--;
-    if (code === 0 || (names.count === 1 && !names.codes.includes(0))) return { value: code > 0, bytes: 64 };
+    if (code === 0 || (names.count === 1 && !hasZero(names.codes))) return { value: code > 0, bytes: 64 };
     return { value: Uint8Array.from(names.codes, (each) => (each === code ? 1 : 0)), bytes: rows.rows };
   });
 }

@@ -2,7 +2,7 @@
 
 import type { RowGroup } from '@signaldb/columns';
 import { unknownService } from '@signaldb/loki-streams';
-import { columnOfTexts, firstOf, type LabelColumn } from './label-column.ts';
+import { columnOfTexts, firstOf, hasZero, type LabelColumn } from './label-column.ts';
 import { labelOfOverflow, readOverflow, type Scope } from './overflow.ts';
 import { isPushedRow, readPushed, readSource, readSourceIf, scopes, sourcesOf } from './sources.ts';
 
@@ -11,7 +11,7 @@ type Found = Promise<LabelColumn | undefined>;
 /** The values of a stream label. Undefined if no row can have it. */
 export async function readStreamLabel(rows: RowGroup, name: string, signal?: AbortSignal): Found {
   const sent = firstOf(await Promise.all(readScope(rows, 'resource', name, true, signal)));
-  if (name !== 'service_name' || (sent && !sent.codes.includes(0))) return sent;
+  if (name !== 'service_name' || (sent && !hasZero(sent.codes))) return sent;
   return firstOf([sent, columnOfTexts(new Uint8Array(rows.rows).fill(1), ['', unknownService])]);
 }
 

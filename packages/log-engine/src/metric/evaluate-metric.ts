@@ -15,7 +15,7 @@ import { planOf } from '../select/plan.ts';
 import { RowPipeline } from '../select/row-pipeline.ts';
 import { Run } from '../select/run.ts';
 import { type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
-import { readTimes } from '../select/times.ts';
+
 import { type Collector, collectorOf } from './collectors.ts';
 import { combinationsOf, countRun } from './combinations.ts';
 import { Segments } from './segments.ts';
@@ -41,6 +41,7 @@ class RangeRun {
   readonly #sample: () => number | undefined;
   readonly #collector: Collector;
   readonly #series: SeriesTable;
+  #segmentOfRow = new Int16Array(0);
   #value = 0;
   #bytes = 0;
 
@@ -96,9 +97,11 @@ class RangeRun {
     const collector = this.#collector;
     const common = this.#segments.ofRange(part.group.times);
     if (common === -1) return;
-    const times =
-      common === undefined || collector.needsTimes ? await readTimes(part.slice, this.#run.signal) : undefined;
-    const segments = times ? this.#segments.ofRows(times, rows) : new Int16Array(rows.length).fill(common!);
+    const times = common === undefined || collector.needsTimes ? await this.#run.timesOf(part.slice) : undefined;
+    if (this.#segmentOfRow.length < rows.length) this.#segmentOfRow = new Int16Array(2 * rows.length);
+    const segments = this.#segmentOfRow.subarray(0, rows.length);
+    if (times) this.#segments.ofRows(times, rows, segments);
+    else segments.fill(common!);
     const { load, columns } = await this.#pipeline.open(part);
     const add = (i: number, series: number, value: number) => {
       const at = times && collector.needsTimes ? 2 * times.codes[rows[i]!]! : -1;

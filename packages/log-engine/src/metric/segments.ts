@@ -67,9 +67,8 @@ export class Segments {
     return first === this.#intervalOf(highOf(max), lowOf(max)) ? this.#numbers[first] : undefined;
   }
 
-  /** For each of the rows, its segment, or -1 if it is in no window. */
-  ofRows(times: Times, rows: Rows): Int16Array {
-    const segments = new Int16Array(rows.length);
+  /** Writes the segment of each of the rows, or -1 if it is in no window. */
+  ofRows(times: Times, rows: Rows, segments: Int16Array): void {
     for (let from = 0; from < rows.length; ) {
       const at = 2 * times.codes[rows[from]!]!;
       const interval = this.#intervalOf(times.words[at + 1]!, times.words[at]! >>> 0);
@@ -78,7 +77,6 @@ export class Segments {
       segments.fill(this.#numbers[interval]!, from, to);
       from = to;
     }
-    return segments;
   }
 }
 

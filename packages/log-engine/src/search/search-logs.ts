@@ -8,7 +8,7 @@ import { planOf } from '../select/plan.ts';
 import { byPages, rowsMarked } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { readLinesOf, selectParts } from '../select/select-parts.ts';
-import { highOf, lowOf, readTimes } from '../select/times.ts';
+import { highOf, lowOf } from '../select/times.ts';
 import { FirstRows, type Hit } from './first-rows.ts';
 import { RowFilter } from './row-filter.ts';
 
@@ -39,10 +39,11 @@ async function findRows(query: LogQuery, { range, limit, direction }: Search, ru
   const isBackward = direction === 'backward';
   const bound = () => found.cutoffNs ?? (isBackward ? range.min : range.max);
   const remaining = () => (isBackward ? { ...range, min: bound() } : { ...range, max: bound() });
+  let part: Hit['part'] | undefined;
   for await (const selected of selectParts({ plan, range: remaining, direction, readsLines: filter.readsLines }, run)) {
     const { group, slice, first, rows } = selected;
-    const part = { slice, first };
-    const { codes, longs, words } = await readTimes(slice, run.signal);
+    if (part?.slice !== slice) part = { slice, first };
+    const { codes, longs, words } = await run.timesOf(slice);
     const passes = await filter.open(selected);
     await run.inChunks(rows.length, filter.chunkMax, (from, to) => {
       let [high, low] = [highOf(bound()), lowOf(bound())];
@@ -52,7 +53,8 @@ async function findRows(query: LogQuery, { range, limit, direction }: Search, ru
         const code = codes[row]!;
         const distance = words[2 * code + 1]! - high || (words[2 * code]! >>> 0) - low;
         if ((isBackward ? distance < 0 : distance > 0) || !passes(row)) continue;
-        if (found.add({ timeNs: longs[code]!, group, part, row })) [high, low] = [highOf(bound()), lowOf(bound())];
+        if (found.add({ timeNs: longs[code]!, group, part: part!, row }))
+          [high, low] = [highOf(bound()), lowOf(bound())];
       }
     });
     found.sorted();

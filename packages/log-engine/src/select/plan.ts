@@ -39,8 +39,14 @@ function traceNeedsOf(condition: Condition): Needs | undefined {
   return name === 'trace_id' && operator === '=' && value !== '' ? { type: 'trace', id: value } : undefined;
 }
 
+/** Every line has a service. Grafana selects all lines in this way, and the column needn't be read for it. */
+const selectsAll = ({ name, operator, value }: Matcher): boolean =>
+  name === 'service_name' && ((operator === '=~' && value === '.+') || (operator === '!=' && value === ''));
+
 export function planOf(matchers: readonly Matcher[], all: readonly Stage[]): Plan {
-  const conditions = matchers.map((matcher): Condition => ({ type: 'matcher', matcher }));
+  const conditions = matchers
+    .filter((matcher) => !selectsAll(matcher))
+    .map((matcher): Condition => ({ type: 'matcher', matcher }));
   const lineFilters: LineFilter[] = [];
   const stages: Stage[] = [];
   const isStored = (name: string) => !stages.some((stage) => mayChange(stage, name));

@@ -1,9 +1,11 @@
 // Runs stages on single rows. A row gets only the stored labels that the query uses.
+import type { RowGroup } from '@signaldb/columns';
 import { isParser, type Label, Line, loadLabels, type Names, readsLine, type Stage } from '@signaldb/logql';
 import { GroupLabels, type LabelColumn } from '../labels/index.ts';
+import type { Lines } from './line-filter.ts';
 import type { Run } from './run.ts';
 import type { Selected } from './select-parts.ts';
-import { readTimes, type Times } from './times.ts';
+import type { Times } from './times.ts';
 
 /** A query that uses all labels reads them as columns if a group has at most this many names. Otherwise it goes by row. */
 const columnsMax = 64;
@@ -46,6 +48,9 @@ export class RowPipeline {
   readonly #run: Run;
   #times: Times | undefined;
   #row = 0;
+  #lines: Lines | undefined;
+  /** A scan opens the same slice for each page of its lines. */
+  #last: { readonly slice: RowGroup; readonly opened: OpenRows } | undefined;
 
   constructor(
     stages: readonly Stage[],
@@ -68,27 +73,35 @@ export class RowPipeline {
 
   /** Reads the labels of a part. The result is valid until the next call. */
   async open({ slice, lines }: Selected): Promise<OpenRows> {
+    this.#lines = lines;
+    if (this.#last?.slice !== slice) this.#last = { slice, opened: await this.#openSlice(slice) };
+    return this.#last.opened;
+  }
+
+  #begin(row: number): void {
+    this.#row = row;
+    const lines = this.#lines;
+    const code = lines ? lines.codes[row]! : 0;
+    if (code === 0) this.line.reset(noBytes, 0, 0);
+    else this.line.reset(lines!.values.bytes, lines!.values.starts[code]!, lines!.values.ends[code]!);
+  }
+
+  async #openSlice(slice: RowGroup): Promise<OpenRows> {
     const { line } = this;
     const labels = new GroupLabels(slice, this.#run.signal);
-    if (this.#hasTemplate && this.readsLines) this.#times = await readTimes(slice, this.#run.signal);
-    const { bytes = noBytes, starts, ends } = lines?.values ?? {};
-    const begin = (row: number) => {
-      this.#row = row;
-      const code = lines ? lines.codes[row]! : 0;
-      line.reset(bytes, code && starts![code]!, code && ends![code]!);
-    };
+    if (this.#hasTemplate && this.readsLines) this.#times = await this.#run.timesOf(slice);
     const names = this.#wanted ?? new Set(Object.values(await labels.names()).flat());
     if (this.#wanted === undefined && names.size > columnsMax) {
       const labelsOf = await labels.rowReader();
       const load = (row: number) => {
-        begin(row);
+        this.#begin(row);
         loadLabels(line, labelsOf(row));
       };
       return { load, columns: undefined };
     }
     const sources = (await Promise.all([...names].map((name) => this.#read(labels, name)))).flat();
     const load = (row: number) => {
-      begin(row);
+      this.#begin(row);
       for (let i = 0; i < sources.length; i++) {
         const { label, column, stream } = sources[i]!;
         const code = column.codes[row]!;

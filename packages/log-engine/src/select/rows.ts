@@ -49,7 +49,7 @@ export function sliceOf(group: RowGroup, { from, to }: RowRange): RowGroup {
 }
 
 /** The position of the first row that isn't below `row`. */
-function positionOf(rows: Rows, row: number): number {
+export function positionOf(rows: Rows, row: number): number {
   let [from, to] = [0, rows.length];
   while (from < to) {
     const middle = (from + to) >> 1;

@@ -1,6 +1,9 @@
+import type { RowGroup } from '@signaldb/columns';
 import { LogQLError } from '@signaldb/logql';
 import { TimeSlice } from '@signaldb/scan';
 import { type LogGroup, type RunOptions, Stats } from './log-group.ts';
+
+import { readTimes, type Times } from './times.ts';
 
 /** The number of rows between two looks at the clock is adapted, so that they take about this long. */
 const chunkMs = 2;
@@ -14,6 +17,8 @@ export class Run {
   /** The result of the template function `now`. */
   readonly nowNs = BigInt(Date.now()) * 1_000_000n;
   readonly #slice: TimeSlice;
+  #page = Buffer.alloc(0);
+  #times: { readonly of: RowGroup; readonly times: Promise<Times> } | undefined;
 
   constructor({ groups, signal, stats = new Stats(), memoryBytesMax = 256 << 20 }: RunOptions) {
     this.groups = groups;
@@ -21,6 +26,18 @@ export class Run {
     this.stats = stats;
     this.memoryBytesMax = memoryBytesMax;
     this.#slice = new TimeSlice(signal);
+  }
+
+  /** The memory for the page of lines that is being scanned, of at least this size. */
+  pageMemory(size: number): Buffer {
+    if (this.#page.length < size) this.#page = Buffer.allocUnsafeSlow(Math.ceil(size * 1.25));
+    return this.#page;
+  }
+
+  /** The times of some rows. The last ones are kept, because a scan asks for them with each page of lines. */
+  timesOf(rows: RowGroup): Promise<Times> {
+    if (this.#times?.of !== rows) this.#times = { of: rows, times: readTimes(rows, this.signal) };
+    return this.#times.times;
   }
 
   /** Lets other tasks run if the query has worked for long. Rejects if the query was cancelled. */

@@ -1,17 +1,18 @@
 // Finds the rows that pass the filters of a plan, from the cheapest test to the dearest: bounds of times, the side file,
 // labels, times, lines. Each step reads only the pages that have rows left.
-import { pathOf, type RowGroup } from '@signaldb/columns';
+import { pathOf, type RowGroup, type TextPage } from '@signaldb/columns';
 import { joinNeeds } from '@signaldb/logql';
 import { textOf } from '@signaldb/scan';
 import { GroupLabels } from '../labels/index.ts';
 import { scopes, sourcesOf } from '../labels/sources.ts';
 import { filterLines, type Lines } from './line-filter.ts';
+import { fetchLinePages, portionsOf } from './line-pages.ts';
 import type { LogGroup, TimeRange } from './log-group.ts';
 import type { Plan } from './plan.ts';
-import { byPages, type Part, sliceOf } from './rows.ts';
+import { byPages, type Part, type Rows, sliceOf } from './rows.ts';
 import type { Run } from './run.ts';
 import { matchingRows } from './select-rows.ts';
-import { isWithin, overlaps, readTimes, rowsWithin } from './times.ts';
+import { isWithin, overlaps, rowsWithin } from './times.ts';
 
 /** The greatest number of groups that are opened ahead, so that requests to the object store overlap. */
 const aheadMax = 4;
@@ -30,13 +31,12 @@ async function mayHaveTraceAttribute(rows: RowGroup, signal: AbortSignal | undef
   return false;
 }
 
+/** A part, with the pages of its lines if these are scanned without the cache. */
+type OpenPart = Part & { readonly pages?: readonly TextPage[] | undefined };
+
 /** The parts of a group whose labels match. */
-async function openGroup(
-  group: LogGroup,
-  plan: Plan,
-  paths: readonly string[],
-  { signal, stats }: Run,
-): Promise<Part[]> {
+async function openGroup(group: LogGroup, plan: Plan, readsLines: boolean, run: Run): Promise<OpenPart[]> {
+  const { signal, stats } = run;
   const asksForTrace = plan.traceNeeds && group.rowsWith && !(await mayHaveTraceAttribute(group.rows, signal));
   const needs = joinNeeds('and', [plan.textNeeds, asksForTrace ? plan.traceNeeds : undefined]);
   const whole = [{ from: 0, to: group.rows.rows }];
@@ -49,8 +49,13 @@ async function openGroup(
       const slice = sliceOf(group.rows, range);
       const rows = await matchingRows(slice, plan.conditions, signal);
       const parts = rows.length > 0 ? byPages({ slice, first: range.from, rows }) : [];
-      await Promise.all(parts.map((part) => part.slice.read(paths, signal)));
-      return parts;
+      const withLines = async (part: Part): Promise<OpenPart> => {
+        // The few pages that the side file names probably have a line of the answer, which is read again.
+        const pages = isMost ? await fetchLinePages(group, part, run) : undefined;
+        if (!pages) await part.slice.read(['body'], signal);
+        return { ...part, pages };
+      };
+      return readsLines ? Promise.all(parts.map(withLines)) : parts;
     }),
   );
   return found.flat();
@@ -68,64 +73,70 @@ export interface SelectOptions {
 /** Reads the lines of a part, and counts their bytes. */
 export async function readLinesOf({ slice, rows }: Part, run: Run): Promise<Lines> {
   const lines = await new GroupLabels(slice, run.signal).lines();
-  const {
-    codes,
-    values: { starts, ends },
-  } = lines;
+  return counted(lines, rows, run);
+}
+
+function counted(lines: Lines, rows: Rows, { stats }: Run): Lines {
+  const { codes } = lines;
+  const { starts, ends } = lines.values;
   let bytes = 0;
   for (let i = 0; i < rows.length; i++) bytes += ends[codes[rows[i]!]!]! - starts[codes[rows[i]!]!]!;
-  run.stats.bytes += bytes;
+  stats.bytes += bytes;
   return lines;
 }
 
-/** Rows that have passed the filters. They have their lines if these were asked for, or were filtered. */
+/**
+ * Rows that have passed the filters. They have their lines if these were asked for, or were filtered. The lines are valid
+ * until the next rows are asked for.
+ */
 export interface Selected extends Part {
   readonly group: LogGroup;
   readonly lines: Lines | undefined;
 }
 
-async function narrow(
+async function* narrow(
   group: LogGroup,
-  part: Part,
-  { plan, range, readsLines }: SelectOptions,
+  { pages, ...part }: OpenPart,
+  options: SelectOptions,
   run: Run,
-): Promise<Selected> {
-  let { rows } = part;
-  if (!isWithin(group.times, range())) rows = rowsWithin(await readTimes(part.slice, run.signal), rows, range());
-  run.stats.lines += rows.length;
-  const lines =
-    rows.length > 0 && (readsLines || plan.lineFilters.length > 0)
-      ? await readLinesOf({ ...part, rows }, run)
-      : undefined;
-  for (const filter of plan.lineFilters) if (rows.length > 0) rows = await filterLines(lines!, rows, filter, run);
-  return { ...part, group, rows, lines };
+): AsyncGenerator<Selected> {
+  const { plan, range, direction } = options;
+  const portions = pages ? portionsOf(part, pages, run) : [{ rows: part.rows, readLines: undefined }];
+  for (let { rows, readLines } of direction === 'backward' ? portions.reverse() : portions) {
+    if (!isWithin(group.times, range())) rows = rowsWithin(await run.timesOf(part.slice), rows, range());
+    run.stats.lines += rows.length;
+    let lines: Lines | undefined;
+    if (rows.length > 0 && needsLines(options))
+      lines = readLines ? counted(readLines(), rows, run) : await readLinesOf({ ...part, rows }, run);
+    for (const filter of plan.lineFilters) if (rows.length > 0) rows = await filterLines(lines!, rows, filter, run);
+    if (rows.length > 0) yield { ...part, group, rows, lines };
+    await run.pause();
+  }
 }
+
+const needsLines = ({ plan, readsLines }: SelectOptions): boolean => readsLines || plan.lineFilters.length > 0;
 
 /** Yields the rows that pass the conditions and line filters of a plan, group by group in the order of the direction. */
 export async function* selectParts(options: SelectOptions, run: Run): AsyncGenerator<Selected> {
-  const { plan, range, direction, readsLines } = options;
+  const { plan, range, direction } = options;
   const isNeeded = ({ times }: LogGroup) => overlaps(times, range());
   const groups = run.groups
     .filter(isNeeded)
     .sort(({ times: a }, { times: b }) => Number(direction === 'backward' ? b.max - a.max : a.min - b.min));
-  const paths = readsLines || plan.lineFilters.length > 0 ? ['body'] : [];
-  const opened = new Map<LogGroup, Promise<Part[]>>();
+
+  const opened = new Map<LogGroup, Promise<OpenPart[]>>();
   for (const [i, group] of groups.entries()) {
     if (!isNeeded(group)) continue;
     // Many searches end in the first group, so the number of groups that are opened ahead grows from 0.
     for (const next of groups.slice(i, i + 1 + Math.min(aheadMax, i))) {
       if (opened.has(next) || !isNeeded(next)) continue;
-      const parts = openGroup(next, plan, paths, run);
+      const parts = openGroup(next, plan, needsLines(options), run);
       // If this fails, the query learns it when it comes to the group.
       parts.catch(() => {});
       opened.set(next, parts);
     }
     const parts = await opened.get(group)!;
     opened.delete(group);
-    for (const part of direction === 'backward' ? parts.reverse() : parts) {
-      const selected = await narrow(group, part, options, run);
-      if (selected.rows.length > 0) yield selected;
-      await run.pause();
-    }
+    for (const part of direction === 'backward' ? parts.reverse() : parts) yield* narrow(group, part, options, run);
   }
 }

@@ -3,6 +3,7 @@ import type { RowGroup } from '@signaldb/columns';
 import type { Matcher } from '@signaldb/logql';
 import { and, elementsWith, isEmpty, type Mask, markEqual, not, or, rowsIn } from '@signaldb/scan';
 import { GroupLabels } from '../labels/index.ts';
+import { hasZero } from '../labels/label-column.ts';
 import type { Condition } from './plan.ts';
 import { firstRows, type Rows } from './rows.ts';
 
@@ -20,7 +21,7 @@ async function matchLabel(labels: GroupLabels, { name, operator, value, matches 
   if (stored) markEqual(stored, value, hits);
   else for (let code = 0; code <= count; code++) hits[code] = Number(matches(column.text(code)));
   if (stored && operator === '!=') not(hits);
-  if (!hits.includes(1 - hits[count]!, 1) && (hits[0] === hits[count] || !codes.includes(0))) return hits[count] === 1;
+  if (!hits.includes(1 - hits[count]!, 1) && (hits[0] === hits[count] || !hasZero(codes))) return hits[count] === 1;
   const mask = elementsWith({ codes, length: codes.length, isIdentity: false }, hits);
   return isEmpty(mask) ? false : mask;
 }

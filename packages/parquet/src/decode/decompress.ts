@@ -12,15 +12,20 @@ let scratch = Buffer.alloc(0);
 
 /**
  * Decompresses the body of a page to exactly `size` bytes. Unless `isKept` is set, the result is only valid until the
- * next call. Throws ParquetError.
+ * next call. A function in its place may be asked for the result's memory. Throws ParquetError.
  */
-export function decompress(codec: number, body: Uint8Array, size: number, isKept: boolean): PageBytes {
+export function decompress(
+  codec: number,
+  body: Uint8Array,
+  size: number,
+  isKept: boolean | ((size: number) => Buffer),
+): PageBytes {
   if (!(size >= 0 && size <= pageBytesMax)) throw new ParquetError(`a page has ${size} bytes, which exceeds the limit`);
   switch (codec) {
     case Codec.UNCOMPRESSED:
       return ofSize(body, size);
     case Codec.ZSTD: {
-      const output = isKept ? Buffer.allocUnsafeSlow(size + 8) : scratchFor(size + 8);
+      const output = (isKept === true ? Buffer.allocUnsafeSlow : isKept || scratchFor)(size + 8);
       if (!decompressZstd(body, output, size)) throw new ParquetError('a page compressed with zstd is damaged');
       return new PageBytes(output.subarray(0, size));
     }

@@ -1,0 +1,54 @@
+// Decodes a column of text one page at a time, always into the same memory. Decoding a whole column of log lines takes
+// about twice as long, because the system has to supply new memory for it.
+import { Codec, decompress, type PageLocation, ParquetError, placePages } from '@signaldb/parquet/scan';
+import { errorInColumn } from './chunk-column.ts';
+import type { Column, TextPage } from './column.ts';
+import { DecodedColumn } from './decoded-column.ts';
+import { decodeElements, valuesInPages } from './elements.ts';
+import type { Leaf } from './leaf.ts';
+
+/** Consecutive data pages of a column chunk that has no dictionary and isn't within a list. */
+export interface StoredPages {
+  readonly leaf: Leaf;
+  readonly codec: number;
+  readonly locations: readonly PageLocation[];
+  /** The bytes from the start of the first page on. */
+  readonly bytes: Uint8Array;
+  /** The row after the last page. */
+  readonly endRow: number;
+}
+
+export function textPagesOf({ leaf, codec, locations, bytes, endRow }: StoredPages): TextPage[] {
+  return locations.map(({ offset, compressed_page_size: size, first_row_index: from }, i) => {
+    const to = locations[i + 1]?.first_row_index ?? endRow;
+    const start = offset - locations[0]!.offset;
+    return {
+      from,
+      to,
+      decode: (memory) => decodePage(leaf, codec, bytes.subarray(start, start + size), to - from, memory),
+    };
+  });
+}
+
+function decodePage(
+  leaf: Leaf,
+  codec: number,
+  bytes: Uint8Array,
+  rows: number,
+  memory: (size: number) => Buffer,
+): Column {
+  try {
+    const [stored, ...others] = placePages(bytes);
+    if (!stored || others.length > 0) throw new ParquetError('an offset index does not name its pages');
+    const { header, body } = stored;
+    // Pages of version 2 are compressed only in part.
+    const plain = header.data_page_header && decompress(codec, body, header.uncompressed_page_size, memory).bytes;
+    const pages = [plain ? { header, body: plain } : stored];
+    const sink = leaf.type!.sink!(valuesInPages(pages));
+    const elements = decodeElements(leaf, plain ? Codec.UNCOMPRESSED : codec, pages, 0, sink);
+    if (elements.rows !== rows) throw new ParquetError(`a page has ${elements.rows} rows instead of ${rows}`);
+    return new DecodedColumn(sink.finish(), elements, []);
+  } catch (error) {
+    throw errorInColumn(leaf, error);
+  }
+}
