@@ -5,12 +5,28 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type Database, type Period, startSignaldb, startVictoriaLogs } from './logs/databases.ts';
 import { logRequests } from './logs/lines.ts';
-import { type Question, questionsOf } from './logs/questions.ts';
+import { questionsOf } from './logs/questions.ts';
 import { cpuOf, peakMemoryOf, runTimeMsOf } from './process-usage.ts';
 import { figure, hardware, printTable } from './report.ts';
 import { pause } from './system.ts';
 
 const linesPerSecond = 667;
+/** Queries of these other lines let V8 compile the code, and leave the measured lines out of all caches. */
+const warmUpLines = 200_000;
+const warmUpRounds = 30;
+
+interface Lines {
+  readonly count: number;
+  readonly startNs: bigint;
+  readonly period: Period;
+}
+
+/** Lines that begin at a whole hour and end before a time. Their hours have passed, so all of them are compacted. */
+function linesBefore(endSeconds: number, count: number): Lines {
+  const seconds = 60 * Math.ceil(count / linesPerSecond / 60 + 0.01);
+  const start = Math.floor((endSeconds - seconds) / 3600) * 3600;
+  return { count, startNs: BigInt(start) * 1_000_000_000n, period: { start: start - 60, end: start + seconds } };
+}
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
@@ -23,18 +39,16 @@ export async function main(args: string[]): Promise<void> {
     },
   });
   const lines = Number(values.lines);
-  const seconds = 60 * Math.ceil(lines / linesPerSecond / 60 + 0.01);
-  // The lines are in hours that have passed, so that all of them are compacted.
-  const start = (Math.floor((Date.now() / 1000 - seconds) / 3600) - 2) * 3600;
-  const period = { start: start - 60, end: start + seconds };
+  const measured = linesBefore(Date.now() / 1000 - 2 * 3600, lines);
+  const warmUp = linesBefore(measured.period.start - 3600, Math.min(lines, warmUpLines));
   // npm runs scripts in the root folder, and names the user's folder in INIT_CWD.
   const program = values['victoria-logs'] && resolve(process.env.INIT_CWD ?? '.', values['victoria-logs']);
   if (program) accessSync(program, constants.X_OK);
   const databases = [await startSignaldb(values.memory)];
   try {
     if (program) databases.push(await startVictoriaLogs(program));
-    const storage = await store(databases, lines, start);
-    const queries = await query(databases, questionsOf(lines), period, Number(values.rounds));
+    const storage = await store(databases, [warmUp, measured]);
+    const queries = await query(databases, { measured, warmUp }, Number(values.rounds));
     console.log(`\n${figure(lines)} lines; ${hardware()}.`);
     printTable(storage);
     printTable(queries);
@@ -60,12 +74,20 @@ async function restart(databases: Database[]): Promise<void> {
 }
 
 /** Writes and compacts the lines. Returns the table of results. */
-async function store(databases: Database[], lines: number, start: number): Promise<string[][]> {
+async function store(databases: Database[], all: readonly Lines[]): Promise<string[][]> {
+  const lines = all.reduce((sum, { count }) => sum + count, 0);
   const cpuSince = (before?: readonly number[]) => databases.map(({ pid }, i) => cpuOf(pid).total - (before?.[i] ?? 0));
   console.error('writing …');
   const idle = cpuSince();
-  for (const body of logRequests({ lines, linesPerSecond, startNs: BigInt(start) * 1_000_000_000n }))
-    await Promise.all(databases.map(({ otlpUrl }) => send(otlpUrl, body)));
+  let sent: Promise<unknown> | undefined;
+  for (const { count, startNs } of all)
+    for (const body of logRequests({ lines: count, linesPerSecond, startNs })) {
+      await sent;
+      sent = Promise.all(databases.map(({ otlpUrl }) => send(otlpUrl, body)));
+      // The request leaves before the next one is made.
+      await Promise.race([sent, pause(2)]);
+    }
+  await sent;
   const writing = await Promise.all(databases.map(({ flush }, i) => flush(lines).then(() => cpuSince(idle)[i]!)));
   await restart(databases);
   console.error('compacting …');
@@ -81,39 +103,52 @@ async function store(databases: Database[], lines: number, start: number): Promi
   ];
 }
 
-/** Asks each question once after the restart, and then in further rounds. Returns the table of results. */
+/** Asks all databases each question. Returns their CPU times in milliseconds, by question and database. */
+async function askAll(databases: readonly Database[], { count, period }: Lines, round: number): Promise<number[][]> {
+  const times: number[][] = [];
+  for (const { name, request } of questionsOf(count)) {
+    const asked = request(round);
+    const [own, counts]: [number[], number[]] = [[], []];
+    for (const { pid, ask } of databases) {
+      const before = runTimeMsOf(pid);
+      counts.push(await ask(asked, period));
+      own.push(runTimeMsOf(pid) - before);
+    }
+    times.push(own);
+    if (counts.every((count) => count > 0 && count === counts[0])) continue;
+    console.log(`${name}: the answers are empty or differ: ${counts.join(' and ')} lines`);
+    process.exitCode = 1;
+  }
+  return times;
+}
+
+/** Asks each question after a start, after another start and a warm-up, and in further rounds. Returns the table of results. */
 async function query(
-  databases: readonly Database[],
-  questions: readonly Question[],
-  period: Period,
+  databases: Database[],
+  { measured, warmUp }: Record<'measured' | 'warmUp', Lines>,
   rounds: number,
 ): Promise<string[][]> {
   console.error('querying …');
   // This loads the code and the lists of files. No line matches.
-  for (const database of databases)
-    await database.ask({ query: '{job="none"}', logsql: '{job="none"}', kind: 'lines' }, period);
-  const times = questions.map(() => databases.map((): number[] => []));
-  for (let round = 0; round <= rounds; round++) {
-    for (const [q, { name, request }] of questions.entries()) {
-      const counts: number[] = [];
-      for (const [d, { pid, ask }] of databases.entries()) {
-        const asked = request(round);
-        const before = runTimeMsOf(pid);
-        counts.push(await ask(asked, period));
-        times[q]![d]!.push(runTimeMsOf(pid) - before);
-      }
-      if (counts.every((count) => count > 0 && count === counts[0])) continue;
-      console.log(`${name}: the answers are empty or differ: ${counts.join(' and ')} lines`);
-      process.exitCode = 1;
-    }
-  }
+  const none = { query: '{job="none"}', logsql: '{job="none"}', kind: 'lines' } as const;
+  const open = () => Promise.all(databases.map(({ ask }) => ask(none, measured.period)));
+  await open();
+  const cold = await askAll(databases, measured, 0);
+  await restart(databases);
+  for (let round = 0; round < warmUpRounds; round++) await askAll(databases, warmUp, round);
+  await open();
+  const first = await askAll(databases, measured, 0);
+  const later: number[][][] = [];
+  for (let round = 1; round <= rounds; round++) later.push(await askAll(databases, measured, round));
   const median = (list: readonly number[]) => list.toSorted((a, b) => a - b)[list.length >> 1] ?? NaN;
   return [
-    ['CPU ms', ...databases.flatMap(({ name }) => [`${name}: first`, 'later'])],
-    ...questions.map(({ name }, q) => [
+    ['CPU ms', ...databases.flatMap(({ name }) => [`${name}: after a start`, 'first', 'later'])],
+    ...questionsOf(measured.count).map(({ name }, q) => [
       name,
-      ...times[q]!.flatMap(([first, ...later]) => [first!, median(later)].map(figure)),
+      ...databases.flatMap((_, d) =>
+        [cold[q]![d]!, first[q]![d]!, median(later.map((times) => times[q]![d]!))].map(figure),
+      ),
     ]),
-    ['peak memory, MiB', ...databases.flatMap(({ pid }) => ['', figure(peakMemoryOf(pid) / 2 ** 20)])],
+    ['peak memory, MiB', ...databases.flatMap(({ pid }) => ['', '', figure(peakMemoryOf(pid) / 2 ** 20)])],
   ];
 }

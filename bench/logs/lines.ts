@@ -1,6 +1,6 @@
 // Log lines of 20 services: access logs, logfmt, JSON and stack traces, about 197 bytes on average. Most belong to a trace,
 // which has four lines in different services.
-import { ExportLogsServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/logs/v1/logs_service';
+import { WireWriter } from '@signaldb/otlp';
 import { createRandom, type Random } from '../shop/random.ts';
 
 export type LineFormat = 'access' | 'logfmt' | 'json';
@@ -28,9 +28,14 @@ export const logServices = Object.entries(namesByFormat).flatMap(([format, names
 const linesPerTrace = 4;
 const seeded = (n: number, purpose: number): Random => createRandom(Math.imul(n + 1, 0x9e3779b1) ^ purpose);
 
+const hexOfByte = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+
 function hex(random: Random, words: number): string {
   let text = '';
-  for (let i = 0; i < words; i++) text += (random.next() * 2 ** 32 + 2 ** 32).toString(16).slice(1);
+  for (let i = 0; i < words; i++) {
+    const word = random.next() * 2 ** 32;
+    for (let shift = 24; shift >= 0; shift -= 8) text += hexOfByte[(word >>> shift) & 255];
+  }
   return text;
 }
 
@@ -88,20 +93,10 @@ function bodyOf(
     const size = random.between(100, 20_000);
     return `${address} - ${user} [${time}] "${method} ${path} HTTP/1.1" ${status} ${size} "https://shop.example/" "${random.pick(agents)}"`;
   }
-  const fields = {
-    ts: time,
-    level: level.toLowerCase(),
-    msg: random.pick(messages[level]),
-    method,
-    path,
-    status,
-    duration_ms: duration,
-    user_id: user,
-    request_id: hex(random, 2),
-  };
-  if (service.format === 'json') return JSON.stringify(fields);
-  const pairs = Object.entries(fields).map(([key, value]) => `${key}=${key === 'msg' ? `"${value}"` : value}`);
-  return `${pairs.join(' ')} component=http`;
+  const [name, message, id] = [level.toLowerCase(), random.pick(messages[level]), hex(random, 2)];
+  return service.format === 'json'
+    ? `{"ts":"${time}","level":"${name}","msg":"${message}","method":"${method}","path":"${path}","status":${status},"duration_ms":${duration},"user_id":"${user}","request_id":"${id}"}`
+    : `ts=${time} level=${name} msg="${message}" method=${method} path=${path} status=${status} duration_ms=${duration} user_id=${user} request_id=${id} component=http`;
 }
 
 /** The line with this number. The same arguments give the same line. */
@@ -130,8 +125,47 @@ export interface LogRequestsOptions {
   readonly linesPerRequest?: number;
 }
 
-const text = (value: string) => ({ value: { $case: 'stringValue' as const, value } });
-const attribute = (key: string, value: string) => ({ key, value: text(value) });
+type TimedLine = LogLine & { readonly timeNs: bigint };
+
+/** Writes an ExportLogsServiceRequest with a resource for each pod. The generated encoder is slower than the databases. */
+function encodeRequest(lines: readonly TimedLine[]): Uint8Array {
+  const wire = new WireWriter(400 * lines.length);
+  const scratch = Buffer.alloc(4096);
+  const text = (field: number, value: string, encoding: BufferEncoding = 'utf8') =>
+    wire.range(field, scratch, 0, scratch.write(value, encoding));
+  const message = (field: number, write: () => void) => {
+    const start = wire.open(field);
+    write();
+    wire.close(start);
+  };
+  const attribute = (key: string, value: string) =>
+    message(1, () => {
+      text(1, key);
+      message(2, () => text(1, value));
+    });
+  const record = ({ timeNs, level, body, traceId, spanId }: TimedLine) => {
+    wire.tag(1, 1);
+    wire.fixed64(Number(BigInt.asIntN(32, timeNs)), Number(timeNs >> 32n));
+    wire.tag(2, 0);
+    wire.varint32(severityNumbers[level]);
+    text(3, level);
+    message(5, () => text(1, body));
+    if (traceId) text(9, traceId, 'hex');
+    if (spanId) text(10, spanId, 'hex');
+  };
+  for (const [pod, own] of Map.groupBy(lines, ({ pod }) => pod))
+    message(1, () => {
+      message(1, () => {
+        attribute('service.name', own[0]!.service);
+        attribute('k8s.namespace.name', 'shop');
+        attribute('k8s.pod.name', pod);
+      });
+      message(2, () => {
+        for (const line of own) message(2, () => record(line));
+      });
+    });
+  return wire.written;
+}
 
 /** Creates encoded ExportLogsServiceRequests, in the order of time. */
 export function* logRequests(options: LogRequestsOptions): Generator<Uint8Array> {
@@ -142,27 +176,6 @@ export function* logRequests(options: LogRequestsOptions): Generator<Uint8Array>
       const timeNs = startNs + BigInt(offsetUs) * 1000n;
       return { timeNs, ...logLine(first + i, Number(timeNs / 1_000_000n)) };
     });
-    const resourceLogs = [...Map.groupBy(own, ({ pod }) => pod)].map(([pod, records]) => ({
-      resource: {
-        attributes: [
-          attribute('service.name', records[0]!.service),
-          attribute('k8s.namespace.name', 'shop'),
-          attribute('k8s.pod.name', pod),
-        ],
-      },
-      scopeLogs: [
-        {
-          logRecords: records.map(({ timeNs, level, body, traceId = '', spanId = '' }) => ({
-            timeUnixNano: timeNs,
-            severityNumber: severityNumbers[level],
-            severityText: level,
-            body: text(body),
-            traceId: Buffer.from(traceId, 'hex'),
-            spanId: Buffer.from(spanId, 'hex'),
-          })),
-        },
-      ],
-    }));
-    yield ExportLogsServiceRequest.encode(ExportLogsServiceRequest.fromPartial({ resourceLogs })).finish();
+    yield encodeRequest(own);
   }
 }
