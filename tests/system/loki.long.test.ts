@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -367,6 +367,7 @@ describe('Loki’s API', () => {
       );
     const [first, second] = [await open(), await open()];
     await expect(open()).rejects.toThrow(/^429 .*router.tailsMax/);
+    expect((await loki.ask('../../../metrics')).text).toMatch(/^signaldb_router_tails\S* 2$/m);
     first.socket.close();
     const third = await until(() => open().catch(() => undefined), Boolean);
     const [message] = await until(
@@ -376,6 +377,11 @@ describe('Loki’s API', () => {
     const values = [[String(at(70)), cartLines[2], { structuredMetadata: { detected_level: 'error', user: 'u2' } }]];
     expect(JSON.parse(message!)).toEqual({ encodingFlags: ['categorize-labels'], streams: [{ stream: cart, values }] });
     for (const { socket } of [second, third!]) socket.terminate();
+  });
+
+  it('commits a word index also with a few lines, whose hot file had none', async () => {
+    const names = async () => readdirSync(join(dir, 'warehouse'), { recursive: true, encoding: 'utf8' });
+    await until(names, (all) => all.some((name) => /^other\/logs\b.*\.parquet\.words$/.test(name)));
   });
 
   it('ends a tail whose account is removed', async () => {
@@ -391,6 +397,7 @@ describe('Loki’s API', () => {
     const push = (...entries: [bigint, string][]) => live.push([{ labels: { app: 'live' }, entries }]);
     await push([at(1), 'too old'], [at(2), 'before 1'], [at(3), 'before 2']);
     const tail = await live.tail({ query: '{app="live"} != "hidden"', limit: '2' });
+    const pinged = once(tail.socket, 'ping');
     const sent = ['before 1', 'before 2'];
     for (let round = 0; round < 6; round++) {
       if (round === 2) tail.socket.pause();
@@ -410,6 +417,7 @@ describe('Loki’s API', () => {
     }
     expect(tail.lines.slice(0, 2)).toEqual(sent.slice(0, 2));
     expect(tail.lines.toSorted()).toEqual(sent.toSorted());
+    await pinged;
     expect(await cluster.process('signaldb').kill('SIGTERM')).toBe(0);
     // Grafana connects again after this code.
     expect(await tail.closed).toBe(1006);

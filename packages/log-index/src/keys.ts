@@ -12,26 +12,77 @@ export interface TextKeys {
   readonly words: Keys;
   /** Gets at least one key for each 16 letters, digits and hyphens in a row. */
   readonly ids: Keys;
+  /** The keys that `words` has already. It only saves time. */
+  readonly known?: KnownWords;
 }
 
 const idLengthMin = 16;
 const idGramLength = 8;
 const idWindow = idLengthMin - idGramLength + 1;
 
-// The classes of a byte are bits in different bytes of a number, so that it can hold the classes of eight bytes.
-const isId = 1;
-const isLetter = 1 << 8;
-/** A letter that isn't a hexadecimal digit. Four letters need one of them, or else ids would fill the filter of words. */
-const isBeyondHex = 1 << 16;
-const isBeyondAscii = 1 << 24;
+// The classes of a byte. Its lowest bits are the number of a letter from 1, or 0 for other ASCII.
+const letterBits = 5;
+const letterMask = (1 << letterBits) - 1;
+/** The number of all bytes beyond ASCII, which count as letters. */
+const beyondAscii = letterMask;
+/** Four letters need one after `f`, or else ids would fill the filter of words. */
+const hexLetters = 6;
+const isId = 1 << letterBits;
 
 const classes = Int32Array.from({ length: 256 }, (_, byte) => {
   const character = String.fromCharCode(byte);
-  if (byte >= 0x80) return isLetter | isBeyondHex | isBeyondAscii;
-  if (/[g-z]/i.test(character)) return isId | isLetter | isBeyondHex;
-  if (/[a-f]/i.test(character)) return isId | isLetter;
+  if (byte >= 0x80) return beyondAscii;
+  if (/[a-z]/i.test(character)) return isId | (byte & letterMask);
   return /[0-9-]/.test(character) ? isId : 0;
 });
+
+const gramMask = (1 << (4 * letterBits)) - 1;
+
+/** Marks the runs of four ASCII characters that were seen, by their numbers. Most runs in a block of lines are repeated. */
+export class KnownWords {
+  /** A run is known if it has the current mark. */
+  readonly #marks = new Uint8Array(gramMask + 1);
+  #mark = 1;
+
+  clear(): void {
+    this.#mark = (this.#mark % 255) + 1;
+    if (this.#mark === 1) this.#marks.fill(0);
+  }
+
+  /** Adds the keys of the runs that aren't known. Returns false at a byte beyond ASCII. */
+  addNew(words: Keys, bytes: Uint8Array, start: number, end: number): boolean {
+    const marks = this.#marks;
+    for (let at = start, gram = 0; ; at++) {
+      at = firstUnmarked(marks, this.#mark, bytes, at, end, gram);
+      if (at === end) return true;
+      if (bytes[at]! >= 0x80) return false;
+      gram = 0;
+      for (let i = Math.max(start, at - 3); i <= at; i++)
+        gram = (gram << letterBits) | (classes[bytes[i]!]! & letterMask);
+      marks[gram] = this.#mark;
+      if (at - 3 >= start) addWord(words, bytes, at - 3);
+    }
+  }
+}
+
+/**
+ * The last byte of the first run that lacks the mark, or `end`. This loop is a large part of the CPU time of ingest. It has
+ * no call, and no branch that depends on where words begin and end.
+ */
+function firstUnmarked(
+  marks: Uint8Array,
+  mark: number,
+  bytes: Uint8Array,
+  from: number,
+  end: number,
+  before: number,
+): number {
+  for (let at = from, gram = before; at < end; at++) {
+    gram = ((gram << letterBits) | (classes[bytes[at]!]! & letterMask)) & gramMask;
+    if (marks[gram] !== mark) return at;
+  }
+  return end;
+}
 
 const smallLetters = Uint8Array.from({ length: 256 }, (_, byte) => (byte >= 0x41 && byte <= 0x5a ? byte | 0x20 : byte));
 
@@ -39,7 +90,10 @@ const shortFolded = new Uint8Array(16 << 10);
 
 /** Adds the keys of the UTF-8 text from `start` to `end`. */
 export function addTextKeys(keys: TextKeys, bytes: Uint8Array, start: number, end: number): void {
-  if (addKeys(keys, bytes, start, end, isBeyondAscii)) return;
+  if (keys.known?.addNew(keys.words, bytes, start, end)) {
+    addIds(keys.ids, bytes, start, end);
+    return;
+  }
   const folded = end - start <= shortFolded.length ? shortFolded : new Uint8Array(end - start);
   let length = 0;
   let previous = 0;
@@ -48,69 +102,34 @@ export function addTextKeys(keys: TextKeys, bytes: Uint8Array, start: number, en
     if (isIdeograph(symbol) && isIdeograph(previous)) keys.words.add((previous << 16) | symbol);
     previous = symbol;
   });
-  addKeys(keys, folded, 0, length, 0);
+  for (let at = 0; at + 4 <= length; at++) addWord(keys.words, folded, at);
+  addIds(keys.ids, folded, 0, length);
 }
 
-/** The classes of up to eight bytes. The bits of the first byte are the lowest. */
-function classesAt(bytes: Uint8Array, at: number, end: number): number {
-  if (at + 8 <= end)
-    return (
-      classes[bytes[at]!]! |
-      (classes[bytes[at + 1]!]! << 1) |
-      (classes[bytes[at + 2]!]! << 2) |
-      (classes[bytes[at + 3]!]! << 3) |
-      (classes[bytes[at + 4]!]! << 4) |
-      (classes[bytes[at + 5]!]! << 5) |
-      (classes[bytes[at + 6]!]! << 6) |
-      (classes[bytes[at + 7]!]! << 7)
-    );
-  let all = 0;
-  for (let i = 0; at + i < end; i++) all |= classes[bytes[at + i]!]! << i;
-  return all;
-}
-
-const lowestBit = (bits: number): number => 31 - Math.clz32(bits & (0 - bits));
-
-/**
- * Adds the keys of text with one byte for each character. Returns false if a byte has the class `stopAt`. It takes eight
- * bytes at a time, because this is a large part of the CPU time of ingest.
- */
-function addKeys({ words, ids }: TextKeys, bytes: Uint8Array, start: number, end: number, stopAt: number): boolean {
-  const stopBits = Math.imul(stopAt, 255);
-  // A bit for each of these eight bytes, above three bits for those before them.
-  let letters = 0;
-  let beyondHex = 0;
-  let idLength = 0;
-  for (let at = start; at < end; at += 8) {
-    const all = classesAt(bytes, at, end);
-    if ((all & stopBits) !== 0) return false;
-    letters = (letters >> 8) | (((all >> 8) & 255) << 3);
-    beyondHex = (beyondHex >> 8) | (((all >> 16) & 255) << 3);
-    const pairs = letters & (letters >> 1);
-    const inPairs = beyondHex | (beyondHex >> 1);
-    let starts = pairs & (pairs >> 2) & (inPairs | (inPairs >> 2));
-    for (let gram = 0, next = -1; starts !== 0; starts &= starts - 1) {
-      const first = at - 3 + lowestBit(starts);
-      if (first !== next)
-        gram =
-          (smallLetters[bytes[first]!]! << 16) |
-          (smallLetters[bytes[first + 1]!]! << 8) |
-          smallLetters[bytes[first + 2]!]!;
-      gram = (gram << 8) | smallLetters[bytes[first + 3]!]!;
-      next = first + 1;
-      words.add(gram);
+/** Finds the ids of a text. It looks back from the last byte that an id would have, so it skips most bytes. */
+function addIds(ids: Keys, bytes: Uint8Array, start: number, end: number): void {
+  for (let first = start; first + idLengthMin <= end; ) {
+    let at = first + idLengthMin - 1;
+    while (at >= first && classes[bytes[at]!]! >= isId) at--;
+    if (at < first) {
+      for (at = first + idLengthMin; at < end && classes[bytes[at]!]! >= isId; ) at++;
+      addIdKeys(ids, bytes, first, at);
     }
-    const others = ~all & 255;
-    if (others === 0) {
-      idLength += 8;
-      continue;
-    }
-    const idEnd = at + lowestBit(others);
-    if (idEnd - at + idLength >= idLengthMin) addIdKeys(ids, bytes, at - idLength, idEnd);
-    idLength = Math.clz32(others) - 24;
+    first = at + 1;
   }
-  if (idLength >= idLengthMin) addIdKeys(ids, bytes, end - idLength, end);
-  return true;
+}
+
+/** Adds the key of four bytes, if they are letters and not all hexadecimal digits. */
+function addWord(words: Keys, bytes: Uint8Array, start: number): void {
+  let key = 0;
+  let greatest = 0;
+  for (let at = start; at < start + 4; at++) {
+    const letter = classes[bytes[at]!]! & letterMask;
+    if (letter === 0) return;
+    greatest = Math.max(greatest, letter);
+    key = (key << 8) | smallLetters[bytes[at]!]!;
+  }
+  if (greatest > hexLetters) words.add(key);
 }
 
 const windowHashes = new Int32Array(16);

@@ -1,9 +1,10 @@
 import { expect, it } from '@jest/globals';
 import { bytesReader, createEncoder, ParquetError } from '@signaldb/parquet';
 import { openDuckDbReader } from '@signaldb/parquet/testing/duckdb-reader';
+import type { FileRows } from '@signaldb/parquet/thread';
 import { Table, Utf8, vectorFromArray } from 'apache-arrow';
 import { symbolOf } from './fold.ts';
-import { buildWordIndex, mergeWordIndexes, type Needs } from './index.ts';
+import { buildWordIndex, buildWordIndexOfRows, mergeWordIndexes, type Needs } from './index.ts';
 import { WordIndex } from './word-index.ts';
 
 type Texts = readonly (string | null)[];
@@ -11,8 +12,12 @@ type Texts = readonly (string | null)[];
 async function indexBytes(columns: Record<string, Texts>, rowGroupRowsMax?: number): Promise<Uint8Array> {
   const vectors = Object.entries(columns).map(([name, texts]) => [name, vectorFromArray(texts, new Utf8())]);
   const { batches } = new Table(Object.fromEntries(vectors));
-  const [file] = await createEncoder({ workers: 0 }).encode(batches, { ...(rowGroupRowsMax && { rowGroupRowsMax }) });
-  return buildWordIndex(bytesReader(file!.bytes));
+  const buildOfRows = async (rows: FileRows) => ({ words: buildWordIndexOfRows(rows) });
+  const options = { sideFilesOfRows: ['words'], ...(rowGroupRowsMax && { rowGroupRowsMax }) };
+  const [file] = await createEncoder({ workers: 0, sideFiles: { buildOfRows } }).encode(batches, options);
+  const bytes = await buildWordIndex(bytesReader(file!.bytes));
+  expect(Buffer.compare(file!.sideFiles!.words!, bytes)).toBe(0);
+  return bytes;
 }
 
 const indexOf = async (...args: Parameters<typeof indexBytes>) => new WordIndex(await indexBytes(...args));

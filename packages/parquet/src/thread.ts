@@ -1,6 +1,6 @@
 // For code on the encoder's thread. It doesn't load Apache Arrow, because that would take longer than encoding a file.
 
-export { encodePacked, type GroupedRows } from './encode/encode.ts';
+export { encodePacked, type FileRows, type GroupedRows } from './encode/encode.ts';
 export type { PackedColumn, PackedRows } from './encode/pack.ts';
 export { serveEncoder } from './encode/serve-encoder.ts';
 export { columnNamed } from './encode/sort.ts';

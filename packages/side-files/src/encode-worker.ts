@@ -3,4 +3,4 @@ import { serveEncoder } from '@signaldb/parquet/thread';
 import { buildSideFiles } from '@signaldb/trace-index/thread';
 import { buildForHotFile } from './kinds.ts';
 
-serveEncoder({ build: buildSideFiles, buildFromFile: buildForHotFile });
+serveEncoder({ build: buildSideFiles, buildOfRows: buildForHotFile });

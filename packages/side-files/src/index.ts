@@ -1,4 +1,4 @@
 export { FileJobs } from './file-jobs.ts';
-export { isBuiltFromFile } from './kinds.ts';
+export { isBuiltFromFile, isBuiltOfRows } from './kinds.ts';
 export { mergeSideFiles } from './merge.ts';
 export { signalSideFiles } from './signal-side-files.ts';

@@ -1,6 +1,7 @@
 // The side files that are built from a finished data file. Their modules are loaded at their first use, because most
 // threads need few of them.
 import type { ByteReader, SideFiles } from '@signaldb/parquet';
+import type { FileRows } from '@signaldb/parquet/thread';
 import { summarizedRowsMin } from '@signaldb/trace-engine/summary-format';
 
 /** The side file of one of several files that were joined. */
@@ -13,10 +14,9 @@ export interface SideFilePart {
 export interface SideFileKind {
   /** Builds the side file of a Parquet file whose columns have the table's names. Throws ParquetError. */
   build(file: ByteReader, table: string): Promise<Uint8Array>;
-  /**
-   * Merges side files for a file that `concatFiles` created. Throws ParquetError. A kind without this function is built
-   * only by compaction, not for hot files.
-   */
+  /** Builds the same from the rows of a new file. A kind without this function is built only by compaction. */
+  buildOfRows?(rows: FileRows): Promise<Uint8Array>;
+  /** Merges side files for a file that `concatFiles` created. Throws ParquetError. */
   merge?(parts: readonly SideFilePart[]): Promise<Uint8Array>;
   /** Files with fewer rows get none. */
   readonly rowsMin?: number;
@@ -26,6 +26,7 @@ export interface SideFileKind {
 export const kinds: Readonly<Record<string, SideFileKind>> = {
   wordIndex: {
     build: async (file) => (await import('@signaldb/log-index')).buildWordIndex(file),
+    buildOfRows: async (rows) => (await import('@signaldb/log-index')).buildWordIndexOfRows(rows),
     merge: async (parts) => (await import('@signaldb/log-index')).mergeWordIndexes(parts),
   },
   spanSummary: {
@@ -44,14 +45,17 @@ export const kinds: Readonly<Record<string, SideFileKind>> = {
 export const isBuiltFromFile = (name: string, rows = Number.POSITIVE_INFINITY): boolean =>
   name in kinds && rows >= (kinds[name]!.rowsMin ?? 0);
 
+/** Whether a side file is built from the rows of each new file, apart from encoding them. */
+export const isBuiltOfRows = (name: string): boolean => kinds[name]?.buildOfRows !== undefined;
+
 /**
  * Builds those of the named side files that hot files have. One that can't be built is left out, because rows must be
  * stored without it too. Compaction then tries again, and logs the reason.
  */
-export async function buildForHotFile(file: ByteReader, table: string, names: readonly string[]): Promise<SideFiles> {
+export async function buildForHotFile(rows: FileRows, names: readonly string[]): Promise<SideFiles> {
   const built: Record<string, Uint8Array> = {};
   for (const name of names) {
-    const bytes = kinds[name]?.merge && (await kinds[name].build(file, table).catch(() => undefined));
+    const bytes = await kinds[name]?.buildOfRows?.(rows).catch(() => undefined);
     if (bytes) built[name] = bytes;
   }
   return built;

@@ -1,11 +1,13 @@
 import { expect, it } from '@jest/globals';
-import { bytesReader, ParquetError } from '@signaldb/parquet';
+import { ParquetError } from '@signaldb/parquet';
+import type { PackedRows } from '@signaldb/parquet/thread';
 import { FileJobs, mergeSideFiles } from './index.ts';
 import { buildForHotFile } from './kinds.ts';
 
 it('leaves out a side file that cannot be built, or that a part lacks or has damaged', async () => {
   const junk = new Uint8Array(20);
-  expect(await buildForHotFile(bytesReader(junk), 'logs', ['wordIndex'])).toEqual({});
+  const packed = { rows: 1, columns: undefined } as unknown as PackedRows;
+  expect(await buildForHotFile({ packed, rowGroups: [Int32Array.of(0)] }, ['wordIndex'])).toEqual({});
   expect(await mergeSideFiles([{ sideFiles: {}, firstRowGroup: 0 }])).toEqual({});
   expect(await mergeSideFiles([{ sideFiles: { wordIndex: junk }, firstRowGroup: 0 }])).toEqual({});
 });

@@ -32,6 +32,8 @@ export interface TableDefinition {
   readonly alwaysSet?: readonly string[];
   /** Columns with random content, which can't be compressed well. They get the fastest compression. */
   readonly randomColumns?: readonly string[];
+  /** Columns in which most values differ, each with the parameters of zstd's level 1 that suit it. */
+  readonly variedColumns?: ReadonlyMap<string, { readonly minMatch: number; readonly hashLog: number }>;
   /**
    * The files that are stored with each data file. Each has a name and a suffix that is added to the data file's name.
    */
@@ -53,6 +55,7 @@ export function defineTable({ columns: own, attributes, ...rest }: TableDefiniti
     primaryKey: [],
     alwaysSet: [],
     randomColumns: [],
+    variedColumns: new Map(),
     sideFiles: {},
     ...rest,
     attributes: { ...attributes, resource: 'resource', scope: 'instrumentation scope' },

@@ -5,12 +5,13 @@ import { signalTables } from './signals.ts';
 import { tableProperties } from './table-properties.ts';
 
 /** The options for encoding the files of a signal's table. */
-export const encodeOptionsOf = ({ name, order, timeColumn, randomColumns, sideFiles }: SignalTable) => ({
+export const encodeOptionsOf = ({ order, timeColumn, randomColumns, variedColumns, sideFiles }: SignalTable) => ({
   order,
   timeColumn,
   randomColumns,
+  variedColumns,
   sideFiles: 'groupBy' in order,
-  sideFilesFromFile: { table: name, names: Object.keys(sideFiles) },
+  sideFilesOfRows: Object.keys(sideFiles),
 });
 
 /** The options for creating a signal's table in the catalog. */

@@ -15,7 +15,7 @@ import {
 import { bitWidthOf, encodeHybrid, hybridBytesMax, putRun } from '../format/hybrid.ts';
 import { writeThrift } from '../format/thrift.ts';
 import { statisticsOf } from './bounds.ts';
-import { compressZstd } from './compress.ts';
+import { compressZstd, type MatchSearch } from './compress.ts';
 import type { Dictionary } from './dictionary.ts';
 import { giveInts, takeInts } from './int-pool.ts';
 import type { PackedColumn } from './pack.ts';
@@ -103,12 +103,18 @@ export interface Compression {
    * the result larger.
    */
   readonly randomColumns: readonly string[];
+  readonly variedColumns?: ReadonlyMap<string, MatchSearch> | undefined;
   /** The greatest number of rows in a data page, a power of two. Default 4096. */
   readonly pageRows?: number;
 }
 
-const levelFor = ({ path }: LeafColumn, { zstdLevel, randomColumns }: Compression): number =>
-  path.length === 1 && randomColumns.includes(path[0]!) ? Math.min(zstdLevel, 1) : zstdLevel;
+function levelFor(
+  { path }: LeafColumn,
+  { zstdLevel, randomColumns, variedColumns }: Compression,
+): number | MatchSearch {
+  if (path.length > 1) return zstdLevel;
+  return variedColumns?.get(path[0]!) ?? (randomColumns.includes(path[0]!) ? Math.min(zstdLevel, 1) : zstdLevel);
+}
 
 /** The chunk of a leaf that is null in every row. */
 export function nullChunk(leaf: LeafColumn, rows: number): EncodedChunk {
@@ -243,7 +249,7 @@ function assemble(
   count: number,
   pages: readonly Page[],
   statistics: ColumnMetaData['statistics'],
-  zstdLevel: number,
+  zstdLevel: number | MatchSearch,
 ): EncodedChunk {
   const rawBytes = pages.reduce((sum, page) => sum + page.raw.length, 0);
   const codec = rawBytes < compressBytesMin ? Codec.UNCOMPRESSED : Codec.ZSTD;

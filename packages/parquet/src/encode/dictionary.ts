@@ -23,20 +23,26 @@ export function releaseDictionary({ ids, rows }: Dictionary): void {
  * If few values have repeated after this many, the dictionary is abandoned. Ids of users and sessions often repeat only
  * after some ten thousand rows, and data pages are too small for the compression to find such repetitions.
  */
-const probationValues = 32_768;
+const probationValuesDefault = 32_768;
 const distinctShareMax = 0.7;
 
 /** The distinct values of a column, or undefined if few values repeat (unless `always` is set). */
-export function buildDictionary(column: PackedColumn, physical: number, always = false): Dictionary | undefined {
+export function buildDictionary(
+  column: PackedColumn,
+  physical: number,
+  always = false,
+  probationValues = probationValuesDefault,
+): Dictionary | undefined {
+  const probation = always ? -1 : probationValues;
   switch (physical) {
     case PhysicalType.BYTE_ARRAY:
-      return bytesDictionary(column, always);
+      return bytesDictionary(column, probation);
     case PhysicalType.INT32:
     case PhysicalType.FLOAT:
-      return wordsDictionary(column, words(column), 1, always);
+      return wordsDictionary(column, words(column), 1, probation);
     case PhysicalType.INT64:
     case PhysicalType.DOUBLE:
-      return wordsDictionary(column, words(column), 2, always);
+      return wordsDictionary(column, words(column), 2, probation);
     default:
       return undefined;
   }
@@ -96,7 +102,7 @@ function grown(ints: Int32Array): Int32Array<ArrayBuffer> {
   return larger;
 }
 
-function bytesDictionary(column: PackedColumn, always: boolean): Dictionary | undefined {
+function bytesDictionary(column: PackedColumn, probation: number): Dictionary | undefined {
   const { length, validity } = column;
   const offsets = column.offsets!;
   const bytes = column.values as Uint8Array;
@@ -146,7 +152,7 @@ function bytesDictionary(column: PackedColumn, always: boolean): Dictionary | un
     }
     ids[row] = id >= 0 ? id : slots.add(hash, row, slot);
     previous = row;
-    if (++seen === probationValues && !always && slots.count > seen * distinctShareMax) return slots.abandon(ids);
+    if (++seen === probation && slots.count > seen * distinctShareMax) return slots.abandon(ids);
   }
   return slots.dictionary(ids);
 }
@@ -177,7 +183,7 @@ function wordsDictionary(
   column: PackedColumn,
   values: Int32Array,
   width: 1 | 2,
-  always: boolean,
+  probation: number,
 ): Dictionary | undefined {
   const { length, validity } = column;
   const ids = takeInts(length);
@@ -201,7 +207,7 @@ function wordsDictionary(
       id = slots.table[slot]!;
     }
     ids[row] = id >= 0 ? id : slots.add(hash, row, slot);
-    if (++seen === probationValues && !always && slots.count > seen * distinctShareMax) return slots.abandon(ids);
+    if (++seen === probation && slots.count > seen * distinctShareMax) return slots.abandon(ids);
   }
   return slots.dictionary(ids);
 }

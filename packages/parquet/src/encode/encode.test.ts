@@ -220,6 +220,14 @@ describe('files', () => {
     ]);
   });
 
+  it('are sorted by a text and a time, and equal ones keep their order', () => {
+    const rows = Array.from({ length: 500 }, (_, i) => ({ i, s: `s${i % 3}`, t: BigInt((i * i) % 41) }));
+    const batch = batchOf({ s: [new Utf8(), rows.map(({ s }) => s)], t: [new Int64(), rows.map(({ t }) => t)] });
+    const [file] = encode([batch], { order: ['s', 't'], sourceRows: true });
+    rows.sort((a, b) => a.s.localeCompare(b.s) || Number(a.t - b.t));
+    expect([...file!.sourceRows!]).toEqual(rows.map(({ i }) => i));
+  });
+
   it('are sorted by columns, nulls first', async () => {
     const batch = batchOf({ s: [new Utf8(), ['b', null, 'a', 'b', 'ab']], t: [new Int64(), [2n, 5n, 1n, 1n, 0n]] });
     const [file] = encode([batch], { order: ['s', 't'] });

@@ -7,6 +7,7 @@ import { fileHeader, ParquetError, writeFooter } from '../format/footer.ts';
 import { isLess } from '../format/longs.ts';
 import { type IndexedRowGroup, movedPages, writeOffsetIndexes } from '../format/offset-index.ts';
 import { type Compression, type EncodedChunk, encodeChunk, nullChunk } from './column-chunk.ts';
+import type { MatchSearch } from './compress.ts';
 import { buildDictionary, type Dictionary, releaseDictionary } from './dictionary.ts';
 import type { PackedColumn, PackedRows } from './pack.ts';
 import { createShredder, isAllNull, leafCount } from './shred.ts';
@@ -31,10 +32,15 @@ export interface EncodeOptions {
   readonly zstdLevel?: number;
   /** Columns with random content, such as ids, which can't be compressed well. They get the fastest compression. */
   readonly randomColumns?: readonly string[];
+  /**
+   * Columns in which most values usually differ, such as times and log lines. They get the fastest compression with this
+   * search, and a dictionary only if their first values repeat.
+   */
+  readonly variedColumns?: ReadonlyMap<string, MatchSearch>;
   /** Whether to build side files, with the encoder's function for them. Requires an `order` that groups rows. */
   readonly sideFiles?: boolean;
-  /** Side files to build from each finished file, with the encoder's function for them. */
-  readonly sideFilesFromFile?: { readonly table: string; readonly names: readonly string[] };
+  /** The names of side files to build from the rows of each file, with the encoder's function for them. */
+  readonly sideFilesOfRows?: readonly string[];
   /** Whether to return `sourceRows` for each file. */
   readonly sourceRows?: boolean;
 }
@@ -58,13 +64,17 @@ export interface EncodedFile {
 
 export type SideFiles = Readonly<Record<string, Uint8Array>>;
 
-/** The rows of one file, in groups. */
-export interface GroupedRows {
+/** The rows of one file. */
+export interface FileRows {
   readonly packed: PackedRows;
-  /** The group of each row of `packed`. */
-  readonly groups: Dictionary;
   /** The row numbers in the order of the file, by row group. */
   readonly rowGroups: readonly Int32Array[];
+}
+
+/** The rows of one file, in groups. */
+export interface GroupedRows extends FileRows {
+  /** The group of each row of `packed`. */
+  readonly groups: Dictionary;
 }
 
 /** Builds the side files of a file, such as an index of its groups. */
@@ -76,6 +86,7 @@ export type BuildSideFiles = (rows: GroupedRows) => SideFiles;
  */
 const zstdLevelDefault = 3;
 const rowGroupRowsDefault = 131_072;
+const variedProbationValues = 2048;
 
 interface FilePlan {
   readonly hour?: number;
@@ -95,8 +106,8 @@ export function encodePacked(
   const plans = split(packed, rows, options).map(
     ({ rows: fileRows, ...key }): FilePlan => ({ ...key, rowGroups: cutRowGroups(fileRows, options) }),
   );
-  const { zstdLevel = zstdLevelDefault, randomColumns = [] } = options;
-  const compression = { zstdLevel, randomColumns };
+  const { zstdLevel = zstdLevelDefault, randomColumns = [], variedColumns } = options;
+  const compression = { zstdLevel, randomColumns, variedColumns };
   const chunks = encodeColumns(packed, plans, compression, dictionaries);
   const files = plans.map(
     (plan, i): EncodedFile => ({
@@ -212,9 +223,12 @@ function encodeColumns(
       return;
     }
     const isRandom = compression.randomColumns.includes(node.name);
+    const probation = compression.variedColumns?.has(node.name) ? variedProbationValues : undefined;
     const buffers = leafData(column, node.kind === 'leaf');
     const dictionaries = buffers.map(
-      (data, i) => known.get(data) ?? (isRandom ? undefined : buildDictionary(data, own[i]!.node.leaf!.physical)),
+      (data, i) =>
+        known.get(data) ??
+        (isRandom ? undefined : buildDictionary(data, own[i]!.node.leaf!.physical, false, probation)),
     );
     plans.forEach((plan, f) => {
       plan.rowGroups.forEach((rows, g) => {

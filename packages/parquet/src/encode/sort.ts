@@ -54,15 +54,17 @@ export function orderRows(packed: PackedRows, order: RowOrder): OrderedRows {
   };
   const first = keys[0]!;
   if (keys.length === 1 || !isRank(first)) return { rows: sorted(identity, compare) };
-  return { rows: sortBuckets(identity, first, compare) };
+  const isByTime = keys.length === 2 && columnNamed(packed, order[1]!).physical === PhysicalType.INT64;
+  const sort = (rows: Int32Array) => (isByTime ? mergeSort(rows, keys[1] as Float64Array) : sorted(rows, compare));
+  return { rows: sortBuckets(identity, first, sort) };
 }
 
 const isRank = (key: Float64Array | Int32Array): key is Int32Array => key instanceof Int32Array;
 
 /** Sorts rows by a key with few values (−1 … n): distributes them to buckets, and sorts each bucket. */
-function sortBuckets(rows: Int32Array, rank: Int32Array, compare: (a: number, b: number) => number): Int32Array {
+function sortBuckets(rows: Int32Array, rank: Int32Array, sort: (rows: Int32Array) => void): Int32Array {
   const { placed, starts } = countingSort(rows, rank);
-  for (let b = 0; b + 1 < starts.length; b++) sorted(placed.subarray(starts[b]!, starts[b + 1]!), compare);
+  for (let b = 0; b + 1 < starts.length; b++) sort(placed.subarray(starts[b]!, starts[b + 1]!));
   return placed;
 }
 
@@ -82,6 +84,24 @@ function countingSort(rows: Int32Array, rank: Int32Array): { placed: Int32Array;
 function sorted(rows: Int32Array, compare: (a: number, b: number) => number): Int32Array {
   for (let i = 1; i < rows.length; i++) if (compare(rows[i - 1]!, rows[i]!) > 0) return rows.sort(compare);
   return rows;
+}
+
+/** Sorts in place, by merging the runs that are in order.  That is faster than `sort` with a function. */
+function mergeSort(rows: Int32Array, keys: Float64Array): void {
+  let ends: number[] = [];
+  for (let i = 1; i < rows.length; i++) if (keys[rows[i - 1]!]! > keys[rows[i]!]!) ends.push(i);
+  if (ends.length === 0) return;
+  ends.push(rows.length);
+  for (const from = new Int32Array(rows.length); ends.length > 1; ) {
+    from.set(rows);
+    for (let run = 0; run + 1 < ends.length; run += 2) {
+      const [middle, end] = [ends[run]!, ends[run + 1]!];
+      let left = run > 0 ? ends[run - 1]! : 0;
+      for (let at = left, right = middle; left < middle; at++)
+        rows[at] = right < end && keys[from[right]!]! < keys[from[left]!]! ? from[right++]! : from[left++]!;
+    }
+    ends = ends.filter((_, run, { length }) => run % 2 === 1 || run === length - 1);
+  }
 }
 
 /**

@@ -1,27 +1,38 @@
-import { type ByteReader, bytesReader } from '../format/footer.ts';
-import { type BuildSideFiles, type EncodedFile, type EncodeOptions, encodePacked, type SideFiles } from './encode.ts';
+import {
+  type BuildSideFiles,
+  cutRowGroups,
+  type EncodedFile,
+  type EncodeOptions,
+  encodePacked,
+  type FileRows,
+  type SideFiles,
+} from './encode.ts';
 import type { PackedRows } from './pack.ts';
 
 /** The functions that build side files. */
 export interface SideFileFunctions {
   /** For the option `sideFiles`. */
   readonly build?: BuildSideFiles;
-  /** For the option `sideFilesFromFile`. */
-  readonly buildFromFile?: (file: ByteReader, table: string, names: readonly string[]) => Promise<SideFiles>;
+  /** For the option `sideFilesOfRows`. */
+  readonly buildOfRows?: (rows: FileRows, names: readonly string[]) => Promise<SideFiles>;
 }
 
 /** Encodes rows on the calling thread, and builds the side files that the options ask for. */
 export async function encodeWithSideFiles(
   packed: PackedRows,
   options: EncodeOptions,
-  { build, buildFromFile }: SideFileFunctions = {},
+  { build, buildOfRows }: SideFileFunctions = {},
 ): Promise<EncodedFile[]> {
-  const files = encodePacked(packed, options, build);
-  if (!options.sideFilesFromFile || !buildFromFile) return files;
-  const { table, names } = options.sideFilesFromFile;
-  for (const [i, file] of files.entries()) {
-    const built = await buildFromFile(bytesReader(file.bytes), table, names);
-    if (Object.keys(built).length > 0) files[i] = { ...file, sideFiles: { ...file.sideFiles, ...built } };
+  const names = options.sideFilesOfRows;
+  if (!names?.length || !buildOfRows) return encodePacked(packed, options, build);
+  const files: EncodedFile[] = [];
+  for (const { sourceRows, ...file } of encodePacked(packed, { ...options, sourceRows: true }, build)) {
+    const built = await buildOfRows({ packed, rowGroups: cutRowGroups(sourceRows!, options) }, names);
+    files.push({
+      ...file,
+      ...(options.sourceRows && { sourceRows: sourceRows! }),
+      ...(Object.keys(built).length > 0 && { sideFiles: { ...file.sideFiles, ...built } }),
+    });
   }
   return files;
 }

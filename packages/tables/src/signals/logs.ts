@@ -35,6 +35,11 @@ const records = defineTable({
   timeColumn: 'time',
   order: ['service_name', 'time'],
   randomColumns: ['trace_id', 'span_id'],
+  // With these, the columns are within 3 % of their size at level 3, in a third of its time or less.
+  variedColumns: new Map([
+    ['body', { minMatch: 6, hashLog: 12 }],
+    ...['time', 'observed_time', 'trace_id', 'span_id'].map((name) => [name, { minMatch: 4, hashLog: 6 }] as const),
+  ]),
   sideFiles: { wordIndex: '.words' },
 });
 

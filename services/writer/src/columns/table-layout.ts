@@ -1,6 +1,7 @@
 import { currentSchema, hasDefault, SchemaError, type TableMetadata } from '@signaldb/iceberg';
 import { ConformError } from '@signaldb/otlp-rows';
 import { type EncodedFile, type EncodeOptions, type Encoder, ParquetError } from '@signaldb/parquet';
+import { isBuiltOfRows } from '@signaldb/side-files';
 import { encodeOptionsOf, hourColumn, type SignalTable } from '@signaldb/tables';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import { type Partitioning, type PartitionTuple, partitioningOf, partitionRows } from './partitioning.ts';
@@ -21,6 +22,8 @@ export interface EncodedRows {
 
 /** How rows of a table become files: the columns, their order, and the division into partitions. */
 export class TableLayout {
+  /** Whether provisional files lack a side file. Their rows then have to be encoded again for the table. */
+  readonly defersSideFiles: boolean;
   readonly #options: EncodeOptions;
   readonly #partitioning: Partitioning;
   readonly #specId: number;
@@ -34,13 +37,20 @@ export class TableLayout {
       .map(({ name }) => name);
     this.#partitioning = partitioningOf(metadata);
     this.#options = signal ? encodeOptionsOf(signal) : {};
+    this.defersSideFiles = this.#options.sideFilesOfRows?.some(isBuiltOfRows) ?? false;
   }
 
   /**
    * The types of columns may differ between batches if the table was widened in between. Throws ParquetError for values
-   * that can't be stored. With `sourceRows`, each file says which rows of `batches` it has.
+   * that can't be stored. With `sourceRows`, each file says which rows of `batches` it has. `isProvisional` is
+   * for small files that are only read until the commit. A scan of them costs less than their word index.
    */
-  async encode(encoder: Encoder, batches: readonly RecordBatch[], { sourceRows = false } = {}): Promise<EncodedRows> {
+  async encode(
+    encoder: Encoder,
+    batches: readonly RecordBatch[],
+    { sourceRows = false, isProvisional = false } = {},
+  ): Promise<EncodedRows> {
+    const options = { ...this.#options, sourceRows, ...(isProvisional && { sideFilesOfRows: [] }) };
     const parts: EncodedPart[] = [];
     const schemas: Schema[] = [];
     const byDefaults = Map.groupBy(batches, ({ schema }) =>
@@ -48,7 +58,7 @@ export class TableLayout {
     );
     for (const { schema, batches: alike } of [...byDefaults.values()].flatMap(groupByTypes)) {
       schemas.push(schema);
-      const own = await this.#encodeAlike(encoder, alike, { ...this.#options, schema, sourceRows });
+      const own = await this.#encodeAlike(encoder, alike, { ...options, schema });
       if (sourceRows && alike.length < batches.length) renumber(own, alike, batches);
       parts.push(...own);
     }

@@ -42,6 +42,8 @@ export interface Cut {
    */
   batches: readonly RecordBatch[] | undefined;
   batchBytes: number;
+  /** Whether `batches` is expected to be kept. If it isn't after all, compaction adds the side files that are missing. */
+  isProvisional?: boolean;
 }
 
 /** Approximate memory for one of `runs`. */

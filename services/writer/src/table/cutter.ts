@@ -187,11 +187,13 @@ export class Cutter {
 
   async #make(cut: Cut, rows: readonly ReceivedRows[], bytes: number): Promise<void> {
     const { mergeMemory, hotFiles, metrics } = this.#context;
+    const isSmall = !cut.spareOf && cut.rows < smallCutRowsMax;
+    cut.isProvisional = isSmall && mergeMemory.used + bytes <= mergeMemory.bytesMax;
     const { files, batches } = await makeHotFiles(this.#context, this.#parts, cut, rows);
     if (!cut.log.isLive || cut.state !== 'encoding') return hotFiles.retire(files, false);
     cut.files = files;
     cut.state = 'hot';
-    if (!cut.spareOf && cut.rows < smallCutRowsMax && files.length > 0 && mergeMemory.tryTake(bytes)) {
+    if (isSmall && files.length > 0 && mergeMemory.tryTake(bytes)) {
       cut.batches = batches;
       cut.batchBytes = bytes;
     }

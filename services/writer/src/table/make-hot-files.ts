@@ -115,10 +115,14 @@ async function encodeAndWrite(
   };
   const plainBytes = batches.reduce((sum, batch) => sum + batch.data.byteLength, 0);
   const beganMs = performance.now();
-  const encoded = await keepTrying(async () => layout.encode(encoder, batches, { sourceRows: cut.hasSourceRows }), {
-    ...options,
-    what: `encoding a hot file of ${table.tenant}.${table.name}`,
-  });
+  const encoded = await keepTrying(
+    async () =>
+      layout.encode(encoder, batches, { sourceRows: cut.hasSourceRows, isProvisional: cut.isProvisional ?? false }),
+    {
+      ...options,
+      what: `encoding a hot file of ${table.tenant}.${table.name}`,
+    },
+  );
   metrics.arrow.serialized((performance.now() - beganMs) / batches.length);
   metrics.arrow.compressed({
     encodedBytes: encoded.parts.reduce((sum, part) => sum + part.encoded.bytes.length, 0),
