@@ -6,14 +6,18 @@ export interface Allocator {
   ints(n: number): Int32Array;
 }
 
-/** V8's own `fill` and `set` write shared memory atomically, often byte by byte. The functions of a Buffer are faster. */
 const bufferOf = ({ buffer, byteOffset, byteLength }: ArrayBufferView): Buffer =>
   Buffer.from(buffer, byteOffset, byteLength);
 
-/** Copies the bytes of `source` into allocated memory. */
+/**
+ * Copies the bytes of `source` into allocated memory. `set`, `copy` and `fill` with a number write shared memory
+ * atomically, often byte by byte. Only `fill` with a buffer uses memcpy, which is 15 times faster.
+ */
 export function copyBytes(source: ArrayBufferView, target: ArrayBufferView, atByte: number): void {
-  bufferOf(source).copy(bufferOf(target), atByte);
+  if (source.byteLength > 0) bufferOf(target).fill(bufferOf(source), atByte, atByte + source.byteLength);
 }
+
+const someZeros = new Uint8Array(64);
 
 /** Allocates a separate buffer for each array. */
 export const freshMemory: Allocator = {
@@ -44,7 +48,7 @@ export class PackingBuffer implements Allocator {
 
   zeros(n: number): Uint8Array {
     const bytes = this.bytes(n);
-    bufferOf(bytes).fill(0);
+    bufferOf(bytes).fill(someZeros); // See `copyBytes`.
     return bytes;
   }
 
