@@ -72,9 +72,15 @@ function receive(
       stop(new GrpcError(Status.CANCELLED, 'The client closed the connection', undefined, { cause }));
     ended.catch(stop);
     request.on('data', take);
-    request.once('end', () => resolve(parts.length === 1 ? parts[0]! : Buffer.concat(parts)));
+    const closed = () => gone();
+    request.once('end', () => {
+      // Every request closes, and creating an error for each would take 1 % of the CPU time of ingest.
+      request.off('close', closed);
+      resolve(parts.length === 1 ? parts[0]! : Buffer.concat(parts));
+      parts = [];
+    });
     request.once('error', gone);
-    request.once('close', () => gone());
+    request.once('close', closed);
   });
 }
 
