@@ -25,6 +25,7 @@ export class MetricDecoder extends SignalDecoder {
     metadata: [],
     bytes: 0,
     end: 0,
+    firstRow: 0,
     temporality: 0,
     monotonic: false,
   };
@@ -44,7 +45,8 @@ export class MetricDecoder extends SignalDecoder {
   override item(envelope: Envelope, start: number, end: number): void {
     const { wire } = envelope;
     const header = this.#header;
-    header.nameLength = header.descriptionLength = header.unitLength = header.metadata.length = 0;
+    header.nameLength = header.descriptionLength = header.unitLength = 0;
+    if (header.metadata.length > 0) header.metadata.length = 0;
     header.bytes = 0;
     header.end = end;
     let data = 0;
@@ -77,6 +79,7 @@ export class MetricDecoder extends SignalDecoder {
   #addPoints(envelope: Envelope, points: PointDecoder, data: number, start: number, end: number): void {
     const { wire } = envelope;
     this.#readAggregation(wire, data === 7 ? SUM_FIELDS : GAUGE_FIELDS, start, end);
+    this.#header.firstRow = points.table.rows;
     wire.pos = start;
     while (wire.pos < end) {
       const tag = wire.tag(end);
@@ -88,6 +91,7 @@ export class MetricDecoder extends SignalDecoder {
       points.add(envelope, this.#header, wire.pos, next);
       wire.pos = next;
     }
+    points.finishMetric(this.#header);
   }
 
   /** Temporality and monotonicity follow the points in the message, but the rows of the points need them. */

@@ -23,6 +23,8 @@ export interface MetricHeader {
   /** The total size of these values. */
   bytes: number;
   end: number;
+  /** The row of the metric's first point. */
+  firstRow: number;
   temporality: number;
   monotonic: boolean;
 }
@@ -94,7 +96,7 @@ export class PointDecoder {
     this.#known |= 1 << (tag >>> 3);
   }
 
-  /** Adds the point in [start, end). */
+  /** Adds the point in [start, end). After the last point of a metric, call `finishMetric`. */
   add(envelope: Envelope, header: MetricHeader, start: number, end: number): void {
     const { table } = this;
     const { wire } = envelope;
@@ -102,7 +104,8 @@ export class PointDecoder {
     envelope.spend(header.bytes);
     const row = table.rows;
     this.#timeLo = this.#timeHi = this.#flagBits = 0;
-    this.#addHeader(wire, row, header);
+    if (row === header.firstRow) this.#addTexts(wire, row, header);
+    if (header.metadata.length > 0) this.#addMetadata(wire, row, header);
     wire.pos = start;
     this.#readFields(wire, row, end);
     table.hour.append(row, this.#timeLo, this.#timeHi);
@@ -113,12 +116,23 @@ export class PointDecoder {
     table.rows = row + 1;
   }
 
-  #addHeader(wire: WireReader, row: number, header: MetricHeader): void {
+  /** Copies the texts of a metric from its first row to the others. */
+  finishMetric({ firstRow }: MetricHeader): void {
+    const { rows } = this.table;
+    if (this.#name.rows > firstRow) this.#name.repeat(firstRow, rows);
+    if (this.#description.rows > firstRow) this.#description.repeat(firstRow, rows);
+    if (this.#unit.rows > firstRow) this.#unit.repeat(firstRow, rows);
+  }
+
+  #addTexts(wire: WireReader, row: number, header: MetricHeader): void {
     this.#name.append(row, wire, header.namePos, header.nameLength);
     if (header.descriptionLength > 0) {
       this.#description.append(row, wire, header.descriptionPos, header.descriptionLength);
     }
     if (header.unitLength > 0) this.#unit.append(row, wire, header.unitPos, header.unitLength);
+  }
+
+  #addMetadata(wire: WireReader, row: number, header: MetricHeader): void {
     for (const pos of header.metadata) {
       wire.pos = pos;
       readKeyValue(this.#metadata, row, wire, header.end, this.#entry);
