@@ -73,7 +73,7 @@ export function sideBuckets(histogram: Histogram, side: 'positive' | 'negative')
 }
 
 /** All buckets in ascending order. The zero bucket is included if it has observations, and no other one overlaps it. */
-export function bucketsOf(histogram: Histogram, hasZero = histogram.zeroCount > 0): Bucket[] {
+export function bucketsOf(histogram: Histogram): Bucket[] {
   const { zeroThreshold: edge, zeroCount } = histogram;
   const negative = sideBuckets(histogram, 'negative').map((bucket) =>
     bucket.upper > -edge ? { ...bucket, upper: -edge } : bucket,
@@ -81,7 +81,7 @@ export function bucketsOf(histogram: Histogram, hasZero = histogram.zeroCount > 
   const positive = sideBuckets(histogram, 'positive').map((bucket) =>
     bucket.lower > 0 && bucket.lower < edge ? { ...bucket, lower: edge } : bucket,
   );
-  const zero = hasZero ? [{ lower: -edge, upper: edge, count: zeroCount }] : [];
+  const zero = zeroCount > 0 ? [{ lower: -edge, upper: edge, count: zeroCount }] : [];
   return [...negative.reverse(), ...zero, ...positive];
 }
 
@@ -116,7 +116,10 @@ export const histogramSize = ({ positive, negative }: Histogram): number =>
 
 /** Writes a histogram as a label's value, as in `{count:3, sum:4, (0.5,1]:1, (1,2]:2}`. */
 export function formatHistogram(histogram: Histogram): string {
-  const buckets = bucketsOf(histogram, histogram.zeroCount !== 0).flatMap(({ lower, upper, count }) => {
+  // Unlike in the API's answers, a bucket keeps its bounds where the zero bucket overlaps it.
+  const zero = { lower: -histogram.zeroThreshold, upper: histogram.zeroThreshold, count: histogram.zeroCount };
+  const all = [...sideBuckets(histogram, 'negative').reverse(), zero, ...sideBuckets(histogram, 'positive')];
+  const buckets = all.flatMap(({ lower, upper, count }) => {
     const open = (histogram.bounds ? lower === -Infinity : lower <= 0) ? '[' : '(';
     const close = histogram.bounds || upper >= 0 ? ']' : ')';
     return count === 0
