@@ -28,6 +28,8 @@ interface Fault {
   readonly name: string;
   /** Whether a part of a query meets the conditions of the fault. */
   isMet(part: Part, disagreement: Disagreement): boolean;
+  /** The same query in a form that avoids the fault. Prometheus' answer to it has to be SignalDB's. */
+  readonly avoided?: (query: string) => string;
   /** Pairs of queries that mean the same at `proofMs`. Prometheus answers the first one wrongly. */
   readonly proofs: readonly (readonly [wrong: string, right: string])[];
 }
@@ -44,10 +46,18 @@ const selects = ({ inner }: Part, names: readonly string[]): boolean =>
     ({ node }) =>
       'matchers' in node && node.matchers.some(({ name, matches }) => name === '__name__' && names.some(matches)),
   );
-const withoutConflicts = (answer: ApiAnswer): ApiAnswer => ({
-  ...answer,
-  warnings: (answer.warnings ?? []).filter((text) => !text.includes('conflicting counter resets')),
-});
+/** Whether two answers differ only in annotations that match a pattern. */
+function differOnlyIn({ ours, theirs }: Disagreement, pattern: RegExp): boolean {
+  const others = (texts: readonly string[] = []) => texts.filter((text) => !pattern.test(text));
+  const without = (answer: ApiAnswer) => ({
+    ...answer,
+    warnings: others(answer.warnings),
+    infos: others(answer.infos),
+  });
+  return differenceOf(without(ours), without(theirs)) === undefined;
+}
+const annotationsOf = ({ warnings = [], infos = [] }: ApiAnswer): string[] => [...warnings, ...infos];
+const ofOperator = /incompatible (sample types|bucket layout)|reconciled during (addition|subtraction)/;
 
 const faults: readonly Fault[] = [
   {
@@ -99,15 +109,49 @@ const faults: readonly Fault[] = [
     proofs: [['changes(steady[1m])', 'changes((steady * 1)[1m:15s])']],
   },
   {
+    // The same empty buckets decide whether the zero bucket ends at zero. Arithmetic removes them.
+    name: 'the zero bucket of a histogram with empty buckets on one side',
+    isMet: ({ node }) => isCall(node, 'histogram_quantile', 'histogram_fraction'),
+    avoided: (query) => query.replace(/\)$/, ' * 1)'),
+    proofs: [['histogram_fraction(0, 1, widening)', 'histogram_fraction(0, 1, widening * 1)']],
+  },
+  {
+    // `PostingsForMatchers` sorts the matchers in place, but only if the storage has samples of that time.
+    name: 'absent of a selector with = and != for one label',
+    isMet: ({ node, inner: [first] }) => {
+      const matchers = first && 'matchers' in first.node ? first.node.matchers : [];
+      const isTwice = matchers.some(
+        ({ name, operator }, i) => operator === '=' && matchers.slice(0, i).some((other) => other.name === name),
+      );
+      return isCall(node, 'absent', 'absent_over_time') && isTwice;
+    },
+    proofs: [['absent(nothing{job!="a", job="b"})', 'absent(nothing{job!="a", job="b"} offset 1d)']],
+  },
+  {
     // The first histogram that a query reads counts as "not reset", unless it is the first one of its chunk.
     name: 'the warning about conflicting counter resets',
-    isMet: ({ node }, { ours, theirs }) =>
+    isMet: ({ node }, disagreement) =>
       isCall(node, 'histogram_count', 'histogram_sum', 'histogram_avg') &&
-      differenceOf(withoutConflicts(ours), withoutConflicts(theirs)) === undefined,
+      differOnlyIn(disagreement, /conflicting counter resets/),
     proofs: [
       [
         'histogram_count(sum_over_time(falling[30s] offset -15s))',
         'histogram_count(sum_over_time(falling[30s] offset 45s))',
+      ],
+    ],
+  },
+  {
+    // `VectorBinop` and `VectorscalarBinop` keep only the last annotation of a step, so the order of the series decides.
+    name: 'several annotations of one operator',
+    isMet: ({ node }, disagreement) =>
+      node.kind === 'binary' &&
+      annotationsOf(disagreement.theirs).some((text) => ofOperator.test(text)) &&
+      annotationsOf(disagreement.ours).filter((text) => ofOperator.test(text)).length > 1 &&
+      differOnlyIn(disagreement, ofOperator),
+    proofs: [
+      [
+        '{__name__=~"seconds|steady"} < on () group_left () falling',
+        '(seconds < on () group_left () falling) or (steady < on () group_left () falling)',
       ],
     ],
   },
@@ -131,11 +175,18 @@ function partsOf(node: Expression, startMs: number, edgesMs: Readonly<Record<'st
 }
 
 /** The name of the fault of Prometheus whose conditions a query meets, if there is one. */
-export function faultBehind(disagreement: Disagreement): string | undefined {
-  const { query, when } = disagreement;
+export async function faultBehind(
+  disagreement: Disagreement,
+  prometheus: PrometheusClient,
+): Promise<string | undefined> {
+  const { query, when, ours } = disagreement;
   const edgesMs = typeof when === 'number' ? { start: when, end: when } : { start: when.startMs, end: when.endMs };
   const parts = partsOf(parseQuery(query), edgesMs.start, edgesMs);
-  return faults.find(({ isMet }) => parts.some((part) => isMet(part, disagreement)))?.name;
+  for (const { name, isMet, avoided } of faults) {
+    if (!parts.some((part) => isMet(part, disagreement))) continue;
+    if (!avoided || !differenceOf(ours, await askQuery(prometheus, avoided(query), when))) return name;
+  }
+  return undefined;
 }
 
 function proofSeries(): SentSeries[] {
@@ -152,6 +203,11 @@ function proofSeries(): SentSeries[] {
   return [
     series('seconds', (seconds) => seconds),
     series('steady', (seconds) => (seconds <= 0 ? histogram(1) : histogram(1, 1))),
+    series('widening', (seconds) => ({
+      ...histogram(1),
+      ...{ count: seconds <= 0 ? 2 : 3, zeroThreshold: 0.25, zeroCount: 1 },
+      ...(seconds > 0 && { negative: { indexes: [0], counts: [1] } }),
+    })),
     // It is reset 15 seconds after each full minute.
     series('falling', (seconds) => histogram(1 + ((seconds + 165) % 60))),
   ];

@@ -37,9 +37,13 @@ const between = (series: readonly SentSeries[], startMs: number, endMs: number):
     .map(({ labels, samples }) => ({ labels, samples: samples!.filter(([ms]) => ms >= startMs && ms < endMs) }))
     .filter(({ samples }) => samples.length > 0);
 
-/** Prometheus stores the floats of an entry before its histograms, and drops what is then out of order. */
-const oneSampleEach = (series: readonly SentSeries[]): SentSeries[] =>
-  series.flatMap(({ labels, samples }) => samples!.map((sample) => ({ labels, samples: [sample] })));
+/** If a request has floats and histograms of one series, Prometheus reorders them and drops some, also stale markers. */
+async function writeAsScrapes(client: PrometheusClient, series: readonly SentSeries[]): Promise<void> {
+  for (let i = 0, left = series; left.length > 0; left = left.filter(({ samples }) => samples!.length > i)) {
+    await client.write(left.map(({ labels, samples }) => ({ labels, samples: [samples![i]!] })));
+    i++;
+  }
+}
 
 function randomTimes(random: Random, startMs: number, endMs: number): QueryTimes {
   const unitMs = random.pick([1, 15_000]);
@@ -91,7 +95,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
         const [fromMs, endMs] = [startMs + round * roundMs, startMs + (round + 1) * roundMs];
         if (round === rounds - 2) await until(operations, (all) => all.includes('replace'), 120_000);
         const middleMs = fromMs + random.next() * roundMs;
-        await theirs.write(oneSampleEach(between(series, fromMs, endMs)));
+        await writeAsScrapes(theirs, between(series, fromMs, endMs));
         await ours.write(between(series, middleMs, endMs), 2);
         await ours.write(between(series, fromMs - random.next() * roundMs, middleMs), 1);
         const queries = new RandomQueries(random, middleMs);
@@ -99,7 +103,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
           const [query, when] = [queries.query(), randomTimes(random, random.pick([startMs, fromMs]), endMs)];
           const [a, b] = await Promise.all([askQuery(ours, query, when), askQuery(theirs, query, when)]);
           const difference = differenceOf(a, b);
-          const fault = difference && faultBehind({ query, when, ours: a, theirs: b });
+          const fault = difference && (await faultBehind({ query, when, ours: a, theirs: b }, theirs));
           if (fault) log(`${++explained}. fault of Prometheus (${fault}): ${query}`);
           else if (difference && differences++ < 50)
             log(`${query} at ${JSON.stringify(when)}: ${difference.slice(0, 700)}`);
