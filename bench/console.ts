@@ -8,8 +8,9 @@ import { startBrowser, Tab } from '../tests/interop/console/browser.ts';
 import { type StoredData, startIn, storedIn, untilIdle } from './console/data.ts';
 import { draw } from './console/draw.ts';
 import { type View, viewsOf } from './console/views.ts';
-import { runTimeMsOf } from './process-usage.ts';
+import { cpuOf } from './process-usage.ts';
 import { figure, hardware, printTable } from './report.ts';
+import type { System } from './system.ts';
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
@@ -30,49 +31,50 @@ export async function main(args: string[]): Promise<void> {
   const folder = kept || (await mkdtemp(join(tmpdir(), 'signaldb-bench-console-')));
   try {
     const sizes = { spans: Number(values.spans), lines: Number(values.lines), series: Number(values.series) };
-    const data = await storedIn(folder, sizes);
-    const views = viewsOf(data).filter(({ name }) => new RegExp(values.views).test(name));
-    const table = await measure(folder, data, views, values.requests);
-    const [spans, lines, series] = [data.spans, data.lines, data.series].map(figure);
-    console.log(`\n${spans} spans, ${lines} log lines, ${series} series; ${hardware()}. Times are in milliseconds.`);
-    printTable(table);
+    const report = async (when: string, system: System, data: StoredData) => {
+      const views = viewsOf(data).filter(({ name }) => new RegExp(values.views).test(name));
+      const table = await measure(system, data, views, values.requests);
+      const [spans, lines, series] = [data.spans, data.lines, data.series].map(figure);
+      console.log(`\n${when}: ${spans} spans, ${lines} log lines, ${series} series; ${hardware()}. Times are in ms.`);
+      printTable(table);
+    };
+    const data = await storedIn(folder, sizes, (system, stored) => report('After ingest', system, stored));
+    const system = await startIn(folder);
+    await report('After a restart', system, data).finally(system.stop);
   } finally {
     if (!kept) await rm(folder, { recursive: true, force: true });
   }
 }
 
-/** Starts SignalDB, opens each view for the first time, and then each again. */
-async function measure(folder: string, data: StoredData, views: readonly View[], printsRequests: boolean) {
+/** Opens each view for the first time, and then each again. */
+async function measure(system: System, data: StoredData, views: readonly View[], printsRequests: boolean) {
   await using browser = await startBrowser();
-  const system = await startIn(folder);
-  try {
-    const tab = await Tab.open(browser, system.tempoUrl);
-    const frame = ['loading the console'];
-    for (const load of [() => tab.visit('none'), () => tab.page.reload()]) {
-      await untilIdle(system);
-      const [startMs, before] = [performance.now(), runTimeMsOf(system.pid)];
-      await load();
-      await tab.sees('There is no such page');
-      frame.push('', ...[performance.now() - startMs, runTimeMsOf(system.pid) - before].map(figure));
-    }
-    const rows = views.map(({ name }) => [name]);
-    // The range moves on between the rounds, as "Last hour" does.
-    for (const laterMs of [0, 20_000])
-      for (const [i, { name, path, params, content }] of views.entries()) {
-        const range = { from: String(data.fromMs + laterMs), to: String(data.toMs + laterMs) };
-        const before = runTimeMsOf(system.pid);
-        const drawing = await draw(tab, `#/${path}?${new URLSearchParams({ ...params, ...range })}`, content);
-        rows[i]!.push(...[drawing.contentMs, drawing.completeMs, runTimeMsOf(system.pid) - before].map(figure));
-        for (const { url, startMs, endMs } of printsRequests ? drawing.requests : [])
-          console.error(`${name}: ${Math.round(startMs)} to ${Math.round(endMs)} ms: ${url}`);
-        for (const problem of drawing.problems) {
-          console.log(`${name}: ${problem}`);
-          process.exitCode = 1;
-        }
-      }
-    const headings = (round: string) => [`${round}: content`, 'complete', 'CPU of the server'];
-    return [['view', ...headings('first time'), ...headings('again')], frame, ...rows];
-  } finally {
-    await system.stop();
+  const tab = await Tab.open(browser, system.tempoUrl);
+  const frame = ['loading the console'];
+  for (const load of [() => tab.visit('none'), () => tab.page.reload()]) {
+    await untilIdle(system);
+    const [startMs, before] = [performance.now(), cpuMsOf(system)];
+    await load();
+    await tab.sees('There is no such page');
+    frame.push('', ...[performance.now() - startMs, cpuMsOf(system) - before].map(figure));
   }
+  const rows = views.map(({ name }) => [name]);
+  // The range moves on between the rounds, as "Last hour" does.
+  for (const laterMs of [0, 20_000])
+    for (const [i, { name, path, params, content }] of views.entries()) {
+      const range = { from: String(data.fromMs + laterMs), to: String(data.toMs + laterMs) };
+      const before = cpuMsOf(system);
+      const drawing = await draw(tab, `#/${path}?${new URLSearchParams({ ...params, ...range })}`, content);
+      rows[i]!.push(...[drawing.contentMs, drawing.completeMs, cpuMsOf(system) - before].map(figure));
+      for (const { url, startMs, endMs } of printsRequests ? drawing.requests : [])
+        console.error(`${name}: ${Math.round(startMs)} to ${Math.round(endMs)} ms: ${url}`);
+      for (const problem of drawing.problems) {
+        console.log(`${name}: ${problem}`);
+        process.exitCode = 1;
+      }
+    }
+  const headings = (round: string) => [`${round}: content`, 'complete', 'CPU of the server'];
+  return [['view', ...headings('first time'), ...headings('again')], frame, ...rows];
 }
+
+const cpuMsOf = ({ pid }: System): number => cpuOf(pid).total * 1000;

@@ -31,19 +31,32 @@ const largeTraceSpans = 10_000;
 const metricIntervalMs = 60_000;
 
 /** Starts the single process with the data in this folder, which stays when it stops. */
-export const startIn = (folder: string): Promise<System> =>
-  startSystem({ env: { SIGNALDB_DATA_DIR: join(folder, 'data') } });
+export const startIn = (folder: string, env: Readonly<Record<string, string>> = {}): Promise<System> =>
+  startSystem({ env: { ...env, SIGNALDB_DATA_DIR: join(folder, 'data') } });
 
-/** Describes the data in the folder. If the folder is empty, the data is stored first. */
-export async function storedIn(folder: string, sizes: Sizes): Promise<StoredData> {
+/**
+ * Describes the data in the folder. If the folder is empty, the data is stored first. `whenStored` then gets the process
+ * that has received it, and after that the files are brought into their long-term form.
+ */
+export async function storedIn(
+  folder: string,
+  sizes: Sizes,
+  whenStored: (system: System, data: StoredData) => Promise<void>,
+): Promise<StoredData> {
   const description = join(folder, 'stored.json');
   if (existsSync(description)) return JSON.parse(await readFile(description, 'utf8'));
   await mkdir(folder, { recursive: true });
   if ((await readdir(folder)).length > 0)
     throw new Error(`${folder} has other files than those of a complete run: name an empty folder`);
-  const system = await startIn(folder);
+  let system = await startIn(folder);
   try {
     const data = await store(system, sizes);
+    await whenStored(system, data);
+    await system.stop();
+    console.error('compacting …');
+    const often = { SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '2000', SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000' };
+    system = await startIn(folder, often);
+    await untilIdle(system, 5000);
     await writeFile(description, JSON.stringify(data));
     return data;
   } finally {
@@ -73,15 +86,15 @@ async function store(system: System, sizes: Sizes): Promise<StoredData> {
     (await Promise.all(tables.map((table) => committed(system, table)))).reduce((sum, own) => sum + own.rows, 0) >=
     rows;
   await waitFor('the commits', isCommitted, 1000);
-  await untilIdle(system);
   const [first] = makeTraceRequests(traces);
   const { traceId } = ExportTraceServiceRequest.decode(first!).resourceSpans[0]!.scopeSpans[0]!.spans[0]!;
   return { ...sizes, fromMs: toMs - 3_600_000, toMs, traceId: Buffer.from(traceId).toString('hex'), largeTraceId };
 }
 
-/** Waits until the process has had almost nothing to do for a second, so that no compaction is under way. */
-export async function untilIdle({ pid }: System): Promise<void> {
-  for (let before = -Infinity; Math.abs(runTimeMsOf(pid) - before) > 80; await pause(1000)) before = runTimeMsOf(pid);
+/** Waits until the process has had almost nothing to do for this long. */
+export async function untilIdle({ pid }: System, pauseMs = 1000): Promise<void> {
+  for (let before = -Infinity; Math.abs(runTimeMsOf(pid) - before) > 0.08 * pauseMs; await pause(pauseMs))
+    before = runTimeMsOf(pid);
 }
 
 /** Sends four requests at a time. A busy server gets a request again. */
