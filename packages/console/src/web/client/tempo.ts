@@ -1,4 +1,5 @@
 // The Tempo API: docs/traceql.md.
+import { hasHints } from '../model/queries.ts';
 import type { Labels, Series } from '../model/series.ts';
 import { type Attributes, type OtlpTrace, valueText } from '../model/span-tree.ts';
 import { secondsOf } from '../model/time-range.ts';
@@ -31,9 +32,16 @@ export async function searchTraces(q: string, limit: number, signal: AbortSignal
 export const getTrace = (id: string, signal: AbortSignal) =>
   getJson<{ trace: OtlpTrace; message?: string }>(`api/v2/traces/${encodeURIComponent(id)}`, {}, signal);
 
+/** The parameter `exemplars` can't turn them off: 0 means the default. */
+const withoutExemplars = (q: string): string => (hasHints(q) ? q : `${q}\nwith(exemplars=false)`);
+
 /** `message` says why series are missing, if some are. */
-export async function spanMetrics(q: string, signal: AbortSignal): Promise<{ series: Series[]; message?: string }> {
-  const params = { q, step: `${view.range.stepSeconds}s`, exemplars: 0, ...secondsOf(view.range) };
+export async function spanMetrics(
+  q: string,
+  signal: AbortSignal,
+  stepSeconds = view.range.stepSeconds,
+): Promise<{ series: Series[]; message?: string }> {
+  const params = { q: withoutExemplars(q), step: `${stepSeconds}s`, ...secondsOf(view.range) };
   const found = await getJson<{ series?: SeriesJson[]; message?: string }>('api/metrics/query_range', params, signal);
   const series = (found.series ?? []).map((one) => ({
     labels: labelsOf(one),
@@ -50,7 +58,7 @@ export async function spanTotals(
   signal: AbortSignal,
   fromMs = view.range.fromMs,
 ): Promise<{ labels: Labels; value: number }[]> {
-  const params = { q, exemplars: 0, ...secondsOf({ ...view.range, fromMs }) };
+  const params = { q: withoutExemplars(q), ...secondsOf({ ...view.range, fromMs }) };
   const { series = [] } = await getJson<{ series?: SeriesJson[] }>('api/metrics/query', params, signal);
   return series.map((one) => ({ labels: labelsOf(one), value: Number(one.value ?? 0) }));
 }

@@ -25,6 +25,8 @@ interface LoadOptions {
   readonly everyMs?: number | undefined;
   /** Doesn't load again when the view is refreshed or its range changes. */
   readonly isTimeless?: boolean;
+  /** Starts when this has loaded, because it depends on the answer or matters less. */
+  readonly after?: Pick<Load<unknown>, 'isLoading'>;
 }
 
 /**
@@ -34,7 +36,7 @@ interface LoadOptions {
 export function useLoad<T>(
   load: (signal: AbortSignal) => Promise<T>,
   inputs: readonly unknown[],
-  { everyMs, isTimeless }: LoadOptions = {},
+  { everyMs, isTimeless, after }: LoadOptions = {},
 ): Load<T> {
   const [attempt, setAttempt] = useState(0);
   const [outcome, setOutcome] = useState<Outcome<T>>();
@@ -43,6 +45,7 @@ export function useLoad<T>(
   const run = JSON.stringify([subject, attempt, isTimeless || [view.nowMs, view.range]]);
   // The request is sent before the browser draws, so that the server works in the meantime.
   useLayoutEffect(() => {
+    if (after?.isLoading) return;
     const controller = new AbortController();
     const { signal } = controller;
     running.current = controller;
@@ -64,7 +67,7 @@ export function useLoad<T>(
       clearTimeout(timer);
       controller.abort();
     };
-  }, [run, everyMs]);
+  }, [run, everyMs, after?.isLoading]);
   const current = outcome?.run === run ? outcome : undefined;
   return {
     data: outcome?.subject === subject ? outcome.data : undefined,

@@ -3,7 +3,7 @@ import { formatBytes, formatMs, formatNumber, formatShare } from './format.ts';
 import { layoutGraph } from './graph-layout.ts';
 import { indented, splitAtWords, withoutColors } from './log-text.ts';
 import { errorOffset, isTraceMetrics, logQuery, matcher, metricQuery, traceQuery } from './queries.ts';
-import { withGaps } from './series.ts';
+import { quantileOfBuckets, withGaps } from './series.ts';
 import { deepestError, hexId, spanTree, unfoldedRows } from './span-tree.ts';
 import { readSqlAnswer } from './sql-answer.ts';
 import { isPlainRead, withRange } from './sql-text.ts';
@@ -18,6 +18,16 @@ it('formats numbers', () => {
 
 it('interrupts a line where samples are missing', () => {
   expect(withGaps([10, 20, 60, 70], 10)).toEqual([10, 20, 30, 60, 70]);
+});
+
+it('estimates quantiles within their buckets', () => {
+  const buckets = [
+    [8, 10],
+    [4, 0],
+    [2, 10],
+  ] as const;
+  expect([0.25, 0.5, 0.75, 1].map((p) => +quantileOfBuckets(p, buckets).toFixed(2))).toEqual([1.41, 1.93, 5.66, 7.73]);
+  expect(quantileOfBuckets(0.5, [[2, 0]])).toBeNaN();
 });
 
 it('reads time ranges, and refuses invalid ones', () => {

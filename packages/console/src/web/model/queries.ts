@@ -33,6 +33,8 @@ export function traceQuery(form: { service: string; name: string; status: string
 export const withoutStrings = (query: string): string =>
   query.replace(/"(?:\\.|[^"\\])*"|`[^`]*`|(?:#|\/\/).*/g, '').trim();
 
+export const hasHints = (query: string): boolean => /\bwith\s*\(/.test(withoutStrings(query));
+
 export const isTraceMetrics = (query: string): boolean =>
   /\|\s*(rate|compare|\w+_over_time)\s*\(/.test(withoutStrings(query));
 

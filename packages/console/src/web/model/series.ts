@@ -7,7 +7,7 @@ export interface Series {
   readonly points: ReadonlyMap<number, number>;
 }
 
-export const totalOf = (series: readonly Series[]): number =>
+export const totalOf = (series: readonly Pick<Series, 'points'>[]): number =>
   series.reduce((sum, { points }) => [...points.values()].reduce((a, b) => a + b, sum), 0);
 
 /** Adds series up, time by time. */
@@ -15,6 +15,20 @@ export function sumOf(series: readonly Pick<Series, 'points'>[]): Map<number, nu
   const sum = new Map<number, number>();
   for (const { points } of series) for (const [time, value] of points) sum.set(time, (sum.get(time) ?? 0) + value);
   return sum;
+}
+
+/**
+ * Estimates a quantile from buckets, each with the count of the values above half its bound and up to it. The true value
+ * is in the same bucket. NaN if there are no values.
+ */
+export function quantileOfBuckets(p: number, buckets: readonly (readonly [bound: number, count: number])[]): number {
+  let rank = p * buckets.reduce((sum, [, count]) => sum + count, 0);
+  for (const [bound, count] of buckets.toSorted(([a], [b]) => a - b)) {
+    // The values are taken to be spread evenly, so a single one is in the middle.
+    if (count > 0 && rank <= count) return bound * 2 ** (Math.min(rank, count - 0.5) / count - 1);
+    rank -= count;
+  }
+  return Number.NaN;
 }
 
 /** The sorted times, with a further one in each gap of more than a step, at which a line is interrupted. */

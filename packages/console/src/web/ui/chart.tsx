@@ -32,18 +32,25 @@ interface ChartProps {
   /** The times to show, in seconds. Default: the view's range, which dragging then changes. */
   readonly span?: readonly [number, number];
   readonly hasLegend?: boolean;
+  /** The distance between points. Default: the view's step. */
+  readonly stepSeconds?: number | undefined;
 }
 
 const tooltipLineHeight = 17;
 const powersOfTwo = Array.from({ length: 64 }, (_, power) => 2 ** power);
 const cssColor = (name: string) => () => getComputedStyle(document.body).getPropertyValue(name);
 
-function dataOf(lines: readonly ChartLine[], hasBars: boolean, isSparse: boolean): uPlot.AlignedData {
+function dataOf(
+  lines: readonly ChartLine[],
+  hasBars: boolean,
+  isSparse: boolean,
+  stepSeconds: number,
+): uPlot.AlignedData {
   const known = lines.flatMap(({ points }) => [...points.keys()]);
   // uPlot takes the width of bars from the least distance between two times.
-  if (hasBars && known.length > 0) known.push(known[0]! - view.range.stepSeconds);
+  if (hasBars && known.length > 0) known.push(known[0]! - stepSeconds);
   const sorted = [...new Set(known)].sort((a, b) => a - b);
-  const times = hasBars || isSparse ? sorted : withGaps(sorted, view.range.stepSeconds);
+  const times = hasBars || isSparse ? sorted : withGaps(sorted, stepSeconds);
   const sums = times.map(() => 0);
   const values = lines.map(({ points }) =>
     times.map((time, i) => {
@@ -108,7 +115,10 @@ export function Chart(props: ChartProps) {
   const [cursor, setCursor] = useState<{ seconds: number; left: number }>();
   const isAlone = props.lines.some(({ name }) => name === only);
   const lines = isAlone ? props.lines.filter(({ name }) => name === only) : props.lines;
-  const data = useMemo(() => dataOf(lines, hasBars, props.span !== undefined), [props.lines, only]);
+  const data = useMemo(
+    () => dataOf(lines, hasBars, props.span !== undefined, props.stepSeconds ?? view.range.stepSeconds),
+    [props.lines, only],
+  );
   const highestMark = Math.max(0, ...marks.map(({ value }) => value));
 
   useLayoutEffect(() => {

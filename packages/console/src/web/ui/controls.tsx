@@ -75,6 +75,8 @@ export function Select(props: {
   label: string;
   value: string;
   options: readonly Option[];
+  /** Called when the pointer or the focus comes to it. */
+  onReach?(): void;
   onChange(value: string): void;
 }) {
   const options = props.options.map((option) => (typeof option === 'string' ? ([option, option] as const) : option));
@@ -83,6 +85,8 @@ export function Select(props: {
     <select
       aria-label={props.label}
       value={props.value}
+      onPointerEnter={props.onReach}
+      onFocus={props.onReach}
       onChange={(event) => props.onChange(event.currentTarget.value)}
     >
       {options.map(([value, text]) => (

@@ -62,7 +62,7 @@ export function LogsPage() {
             change(mode === 'query' ? { q: query.replaceAll('\n', ' '), text: '', filter: [] } : { q: '' })
           }
         />
-        {param('q') ? <QueryForm error={found.error} /> : <SearchForm />}
+        {param('q') ? <QueryForm error={found.error} /> : <SearchForm lines={lines} />}
         {!isMetric && (
           <Button
             icon={isLive ? 'pause' : 'play'}
@@ -126,15 +126,19 @@ function QueryForm({ error }: { error: string | undefined }) {
   );
 }
 
-function SearchForm() {
+function SearchForm({ lines = [] }: { lines: readonly LogLine[] | undefined }) {
   const [text, setText] = useDraft(param('text'));
-  const services = useLoad((signal) => logLabelValues('service_name', signal), []).data ?? [];
+  // Listing all services delays the lines. Until the user reaches the menu, it has those of the lines shown.
+  const [isWanted, setIsWanted] = useState(false);
+  const all = useLoad(async (signal) => (isWanted ? logLabelValues('service_name', signal) : undefined), [isWanted]);
+  const services = all.data ?? [...new Set(lines.flatMap(({ stream }) => stream.service_name ?? []))].sort();
   const choice = (label: string, name: string, all: string, values: readonly string[]) => {
     const own = filters().find((filter) => filter.startsWith(`${name}="`)) ?? '';
     const options = values.map((value) => [matcher(name, value), value] as const);
     return (
       <Select
         label={label}
+        onReach={() => setIsWanted(isWanted || name === 'service_name')}
         value={own}
         options={[['', all], ...options]}
         onChange={(to) => change({ filter: [...filters().filter((other) => other !== own), to], line: '' })}

@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks';
-import { useLoad } from '../../client/use-load.ts';
+import { type Load, useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select, view } from '../../client/view.ts';
 import { formatRate, formatSecond, formatShare } from '../../model/format.ts';
 import { colorOf } from '../../model/series.ts';
@@ -13,16 +13,15 @@ const [servicesMax, callsMax] = [100, 300];
 /** From this share of errors on, a service or a call is marked. */
 const failingShare = 0.02;
 
-export function ServiceMap({ services }: { services: readonly ServiceFigures[] }) {
+export function ServiceMap({ services, after }: { services: readonly ServiceFigures[]; after: Load<unknown> }) {
   const isWhole = param('map') !== '';
   const load = useLoad(
     async (signal) => {
-      // After the range has changed, the services are those of the former one for a moment.
-      const startMs = isWhole ? undefined : mapStartMs(services);
-      const sinceMs = startMs !== undefined && startMs < view.range.toMs ? startMs : undefined;
+      const sinceMs = isWhole ? undefined : mapStartMs(services);
       return { sinceMs, calls: await loadCalls(sinceMs ?? view.range.fromMs, signal) };
     },
     [isWhole],
+    { after },
   );
   const { sinceMs, calls = [] } = load.data ?? {};
   const notes = [

@@ -1,5 +1,6 @@
 // Rates, errors and durations of services, counted from their spans.
-import { spanMetrics, spanSeries, spanTotals } from '../../client/tempo.ts';
+import { loadDurations } from '../../client/durations.ts';
+import { spanMetrics, spanTotals } from '../../client/tempo.ts';
 import { view } from '../../client/view.ts';
 import { isRequest } from '../../model/queries.ts';
 import { colorOf, sumOf, totalOf } from '../../model/series.ts';
@@ -46,14 +47,12 @@ export async function loadServices(
   return { found, message };
 }
 
-export async function loadDurations(signal: AbortSignal) {
-  const query = (quantiles: string) => `{ ${isRequest} } | quantile_over_time(duration, ${quantiles}) by(${service})`;
-  const [series, totals] = await Promise.all([
-    spanSeries(query('.95'), signal),
-    spanTotals(query('.5, .95, .99'), signal),
-  ]);
+export async function loadServiceDurations(estimates: boolean, signal: AbortSignal) {
+  const query = { spans: `{ ${isRequest} }`, by: service, charted: [0.95], totalled: [0.5, 0.95, 0.99] };
+  const { series, totals, ...about } = await loadDurations(query, estimates, signal);
   const seconds = new Map(totals.map(({ labels, value }) => [`${labels.p} ${labels[service] ?? ''}`, value]));
   return {
+    ...about,
     lines: series.map(({ labels: { [service]: name = '' }, points }) => ({ name, color: colorOf(name), points })),
     secondsOf: (name: string, quantile: number) => seconds.get(`${quantile} ${name}`) ?? Number.NaN,
   };
@@ -69,7 +68,7 @@ export interface Call {
 }
 
 /** Finding the parents of spans takes a second for a million, so the map first reads about this many requests. */
-const mappedRequestsMax = 50_000;
+const mappedRequestsMax = 20_000;
 
 /** When the newest requests begin that the map reads at first. Undefined if it reads them all. */
 export function mapStartMs(services: readonly ServiceFigures[]): number | undefined {

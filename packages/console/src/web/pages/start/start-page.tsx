@@ -1,16 +1,18 @@
 import { useMemo } from 'preact/hooks';
+import { shouldEstimate } from '../../client/durations.ts';
 import { listTables } from '../../client/sql.ts';
-import { useLoad } from '../../client/use-load.ts';
+import { type Load, useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select } from '../../client/view.ts';
 import { formatNumber, formatRate, formatSeconds, formatShare } from '../../model/format.ts';
 import { matcher } from '../../model/queries.ts';
 import { errorColor } from '../../model/series.ts';
 import { Chart, Sparkline } from '../../ui/chart.tsx';
+import { ExactButton } from '../../ui/exact-button.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Meter, Panel, ServiceName } from '../../ui/panel.tsx';
 import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
 import { ServiceMap } from './service-map.tsx';
-import { loadDurations, loadServices, type ServiceFigures } from './services.ts';
+import { loadServiceDurations, loadServices, type ServiceFigures } from './services.ts';
 import { Welcome } from './welcome.tsx';
 
 const chartedMax = 12;
@@ -30,7 +32,7 @@ export function StartPage() {
           return (
             <>
               {message && <Notice>Some services are missing: {message}</Notice>}
-              <Overview services={found} />
+              <Overview services={found} after={services} />
             </>
           );
         if (tables.length === 0) return <Welcome />;
@@ -53,18 +55,27 @@ export function StartPage() {
   );
 }
 
-function Overview({ services }: { services: readonly ServiceFigures[] }) {
-  const durations = useLoad(loadDurations, []);
+function Overview({ services, after }: { services: readonly ServiceFigures[]; after: Load<unknown> }) {
+  const estimates = shouldEstimate(services.reduce((sum, { requests }) => sum + requests, 0));
+  const durations = useLoad((signal) => loadServiceDurations(estimates, signal), [estimates], { after });
+  const isEstimated = durations.data?.isEstimated;
   const charted = useMemo(() => {
     const busiest = services.toSorted((a, b) => b.requests - a.requests).slice(0, chartedMax);
     const failing = services.slice(0, chartedMax).filter(({ errors }, i) => errors > 0 || i === 0);
-    const names = new Set(busiest.map(({ name }) => name));
-    const slowest = durations.data?.lines.filter(({ name }) => names.has(name)) ?? [];
-    return { rates: busiest.map(({ rate }) => rate), errors: failing.map(({ errorShare }) => errorShare), slowest };
-  }, [services, durations.data]);
+    return { rates: busiest.map(({ rate }) => rate), errors: failing.map(({ errorShare }) => errorShare) };
+  }, [services]);
+  const slowest = useMemo(
+    () => charted.rates.flatMap(({ name }) => durations.data?.lines.find((line) => line.name === name) ?? []),
+    [charted, durations.data],
+  );
   const quantile = (p: number): Column<ServiceFigures> => {
     const sortBy = ({ name }: ServiceFigures) => durations.data?.secondsOf(name, p) ?? Number.NaN;
-    return { title: `p${p * 100}`, isNumber: true, sortBy, cell: (row) => formatSeconds(sortBy(row)) };
+    return {
+      title: `${isEstimated ? '≈ ' : ''}p${p * 100}`,
+      isNumber: true,
+      sortBy,
+      cell: (row) => formatSeconds(sortBy(row)),
+    };
   };
   const columns: Column<ServiceFigures>[] = [
     {
@@ -121,16 +132,28 @@ function Overview({ services }: { services: readonly ServiceFigures[] }) {
         <Panel title="Error rate" note={note}>
           <Chart label="Share of failed requests by service" lines={charted.errors} format={formatShare} height={150} />
         </Panel>
-        <Panel title="Duration" note="95th percentile">
+        <Panel
+          title="Duration"
+          note={isEstimated ? 'p95, estimated' : '95th percentile'}
+          actions={isEstimated && <ExactButton />}
+        >
           <Loaded load={durations}>
-            {() => <Chart label="Duration by service" lines={charted.slowest} format={formatSeconds} height={150} />}
+            {({ stepSeconds }) => (
+              <Chart
+                label="Duration by service"
+                stepSeconds={stepSeconds}
+                lines={slowest}
+                format={formatSeconds}
+                height={150}
+              />
+            )}
           </Loaded>
         </Panel>
       </div>
       <Panel title="Services" note="Click an error rate to see the failed traces" class="bounded">
         <DataTable label="Services" columns={columns} rows={services} />
       </Panel>
-      <ServiceMap services={services} />
+      <ServiceMap services={services} after={after} />
     </>
   );
 }

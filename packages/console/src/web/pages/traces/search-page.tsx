@@ -1,12 +1,14 @@
+import { loadDurations, shouldEstimate } from '../../client/durations.ts';
 import { type FoundTrace, searchTraces, spanMetrics, spanSeries, tagValues } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, go, linkTo, param } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
 import { formatCount, formatMs, formatSeconds, formatTime, msOfNs } from '../../model/format.ts';
-import { isTraceMetrics, traceQuery, withoutStrings } from '../../model/queries.ts';
-import { colorAt, errorColor, sumOf } from '../../model/series.ts';
+import { hasHints, isTraceMetrics, traceQuery } from '../../model/queries.ts';
+import { colorAt, errorColor, sumOf, totalOf } from '../../model/series.ts';
 import { Chart } from '../../ui/chart.tsx';
 import { Button, Form, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
+import { ExactButton } from '../../ui/exact-button.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Badge, Meter, Panel, ServiceName } from '../../ui/panel.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
@@ -34,8 +36,8 @@ const countOf = ({ serviceStats = {} }: FoundTrace, what: 'spanCount' | 'errorCo
 
 export function SearchPage() {
   const query = param('q') || traceQuery(formOf());
-  const hasHints = /\bwith\s*\(/.test(withoutStrings(query));
-  const order = hasHints ? '' : param('order');
+  const isHinted = hasHints(query);
+  const order = isHinted ? '' : param('order');
   const found = useLoad(
     async (signal) => {
       if (isTraceMetrics(query)) return { metrics: await spanMetrics(query, signal) };
@@ -55,14 +57,14 @@ export function SearchPage() {
         />
         {param('q') ? <QueryForm error={found.error} /> : <FieldForm />}
       </div>
-      {traces?.length && !hasHints ? <Charts query={query} traces={traces} /> : null}
+      {traces?.length && !isHinted ? <Charts query={query} traces={traces} /> : null}
       {found.data?.metrics?.message && <Notice>{found.data.metrics.message}</Notice>}
       <Panel
         title="Results"
         note={note}
         class="fill"
         actions={
-          traces && !hasHints && <Tabs value={order} options={orders} onChange={(to) => change({ order: to })} />
+          traces && !isHinted && <Tabs value={order} options={orders} onChange={(to) => change({ order: to })} />
         }
       >
         <Loaded load={found}>
@@ -132,13 +134,6 @@ function FieldForm() {
 }
 
 function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[] }) {
-  const durations = useLoad(
-    async (signal) =>
-      (await spanSeries(`${query}\n| quantile_over_time(duration, .5, .95, .99)`, signal)).map(
-        ({ labels, points }, i) => ({ name: `p${Number(labels.p) * 100}`, color: colorAt(i + 1), points }),
-      ),
-    [query],
-  );
   const counts = useLoad(
     async (signal) => {
       const series = await spanSeries(`${query}\n| count_over_time() by(status)`, signal);
@@ -150,6 +145,21 @@ function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[
     },
     [query],
   );
+  const estimates = shouldEstimate(totalOf(counts.data ?? []));
+  const durations = useLoad(
+    async (signal) => {
+      const { series, ...about } = await loadDurations({ spans: query, charted: [0.5, 0.95, 0.99] }, estimates, signal);
+      const lines = series.map(({ labels, points }, i) => ({
+        name: `p${Number(labels.p) * 100}`,
+        color: colorAt(i + 1),
+        points,
+      }));
+      return { ...about, lines };
+    },
+    [query, estimates],
+    { after: counts },
+  );
+  const isEstimated = durations.data?.isEstimated;
   const marks = traces.map((trace) => ({
     seconds: msOfNs(trace.startTimeUnixNano) / 1000,
     value: (trace.durationMs ?? 0) / 1000,
@@ -164,10 +174,21 @@ function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[
           {(lines) => <Chart label="Matching spans over time" lines={lines} hasBars height={140} />}
         </Loaded>
       </Panel>
-      <Panel title="Duration" note="Lines are matching spans, dots are the traces below">
+      <Panel
+        title="Duration"
+        note={`Lines are ${isEstimated ? 'estimates' : 'matching spans'}, dots are the traces below`}
+        actions={isEstimated && <ExactButton />}
+      >
         <Loaded load={durations}>
-          {(lines) => (
-            <Chart label="Duration over time" lines={lines} marks={marks} format={formatSeconds} height={140} />
+          {({ lines, stepSeconds }) => (
+            <Chart
+              label="Duration over time"
+              stepSeconds={stepSeconds}
+              lines={lines}
+              marks={marks}
+              format={formatSeconds}
+              height={140}
+            />
           )}
         </Loaded>
       </Panel>

@@ -130,8 +130,10 @@ function Overview({ tree: { rows, durationMs }, zoom }: { tree: SpanTree; zoom: 
       for (const [i, row] of rows.entries()) {
         if (row.isError !== isError) continue;
         const width = Math.max(3, shareOf(row.durationMs) * canvasWidth);
+        const left = Math.min(shareOf(row.offsetMs) * canvasWidth, canvasWidth - width);
         context.fillStyle = colorOfSpan(row);
-        context.fillRect(shareOf(row.offsetMs) * canvasWidth, 6 + i * step, width, Math.max(2, step * 0.7));
+        // Whole pixels need no blending, which takes long for thousands of bars.
+        context.fillRect(left | 0, (6 + i * step) | 0, width | 0, Math.max(2, step * 0.7) | 0);
       }
   }, [rows]);
   const msAt = ({ clientX }: PointerEvent) => {

@@ -1,0 +1,66 @@
+// Percentiles of the durations of spans. Exact ones read every span. For many spans, they are estimated from a histogram,
+// which the server can count from the summaries of its files.
+import { quantileOfBuckets, type Series, sumOf } from '../model/series.ts';
+import { spanMetrics, spanSeries, spanTotals } from './tempo.ts';
+import { param, view } from './view.ts';
+
+interface Durations {
+  readonly isEstimated: boolean;
+  readonly stepSeconds: number;
+  /** In seconds, with the quantile as the label `p`. */
+  readonly series: readonly Series[];
+  readonly totals: readonly { readonly labels: Series['labels']; readonly value: number }[];
+}
+
+interface DurationQuery {
+  readonly spans: string;
+  /** The field to group by. */
+  readonly by?: string;
+  /** The quantiles over time, and those of the whole range. */
+  readonly charted: readonly number[];
+  readonly totalled?: readonly number[];
+}
+
+const exactSpansMax = 100_000;
+
+export const shouldEstimate = (spans: number): boolean => spans > exactSpansMax && !param('exact');
+
+export async function loadDurations(query: DurationQuery, estimates: boolean, signal: AbortSignal): Promise<Durations> {
+  const { spans, by, charted, totalled = [] } = query;
+  const measured = (call: string) => `${spans}\n| ${call}${by ? ` by(${by})` : ''}`;
+  const { stepSeconds } = view.range;
+  // A histogram has a dozen series for each line. Longer steps keep its answer small.
+  const histogram =
+    estimates && (await spanMetrics(measured('histogram_over_time(duration)'), signal, 2 * stepSeconds));
+  if (histogram && !histogram.message)
+    return { isEstimated: true, stepSeconds: 2 * stepSeconds, ...estimated(histogram.series, query) };
+  const exact = (quantiles: readonly number[]) => measured(`quantile_over_time(duration, ${quantiles})`);
+  const [series, totals] = await Promise.all([
+    spanSeries(exact(charted), signal),
+    totalled.length > 0 ? spanTotals(exact(totalled), signal) : [],
+  ]);
+  return { isEstimated: false, stepSeconds, series, totals };
+}
+
+function estimated(histogram: readonly Series[], { by = '', charted, totalled = [] }: DurationQuery) {
+  const groups = [...Map.groupBy(histogram, ({ labels }) => labels[by] ?? '')].map(([name, own]) => {
+    const quantile = (p: number, countOf: (points: Series['points']) => number) =>
+      quantileOfBuckets(
+        p,
+        own.map(({ labels, points }) => [Number(labels.__bucket), countOf(points)]),
+      );
+    return { labelsOf: (p: number) => ({ [by]: name, p: String(p) }), times: [...sumOf(own).keys()], quantile };
+  });
+  const total = (points: Series['points']) => [...points.values()].reduce((a, b) => a + b, 0);
+  return {
+    series: groups.flatMap(({ labelsOf, times, quantile }) =>
+      charted.map((p) => ({
+        labels: labelsOf(p),
+        points: new Map(times.map((time) => [time, quantile(p, (points) => points.get(time) ?? 0)])),
+      })),
+    ),
+    totals: groups.flatMap(({ labelsOf, quantile }) =>
+      totalled.map((p) => ({ labels: labelsOf(p), value: quantile(p, total) })),
+    ),
+  };
+}
