@@ -189,6 +189,9 @@ function wordsDictionary(
   const ids = takeInts(length);
   const slots = new Slots();
   let seen = 0;
+  let id = -1;
+  let previousLow = 0;
+  let previousHigh = 0;
   for (let row = 0; row < length; row++) {
     if (validity !== undefined && !getBit(validity, row)) {
       ids[row] = -1;
@@ -196,17 +199,23 @@ function wordsDictionary(
     }
     const low = values[row * width]!;
     const high = width === 2 ? values[row * 2 + 1]! : 0;
-    let hash = Math.imul(low, 0x9e3779b1) ^ Math.imul(high, 0x85ebca6b);
-    hash ^= hash >>> 15;
-    let slot = hash & slots.mask;
-    let id = slots.table[slot]!;
-    while (id >= 0) {
-      const first = slots.rows[id]! * width;
-      if (values[first] === low && (width === 1 || values[first + 1] === high)) break;
-      slot = (slot + 1) & slots.mask;
+    // Times, hours and flags usually equal those of the previous row.
+    if (id < 0 || low !== previousLow || high !== previousHigh) {
+      let hash = Math.imul(low, 0x9e3779b1) ^ Math.imul(high, 0x85ebca6b);
+      hash ^= hash >>> 15;
+      let slot = hash & slots.mask;
       id = slots.table[slot]!;
+      while (id >= 0) {
+        const first = slots.rows[id]! * width;
+        if (values[first] === low && (width === 1 || values[first + 1] === high)) break;
+        slot = (slot + 1) & slots.mask;
+        id = slots.table[slot]!;
+      }
+      if (id < 0) id = slots.add(hash, row, slot);
+      previousLow = low;
+      previousHigh = high;
     }
-    ids[row] = id >= 0 ? id : slots.add(hash, row, slot);
+    ids[row] = id;
     if (++seen === probation && slots.count > seen * distinctShareMax) return slots.abandon(ids);
   }
   return slots.dictionary(ids);
