@@ -43,14 +43,21 @@ export class TableLayout {
   /**
    * The types of columns may differ between batches if the table was widened in between. Throws ParquetError for values
    * that can't be stored. With `sourceRows`, each file says which rows of `batches` it has. `isProvisional` is
-   * for small files that are only read until the commit. A scan of them costs less than their word index.
+   * for small files that are only read until the commit. A scan of them costs less than their word index. With
+   * `isHot`, metrics keep their order: such a file has about one row for each series, and compaction sorts it soon.
    */
   async encode(
     encoder: Encoder,
     batches: readonly RecordBatch[],
-    { sourceRows = false, isProvisional = false } = {},
+    { sourceRows = false, isProvisional = false, isHot = false } = {},
   ): Promise<EncodedRows> {
-    const options = { ...this.#options, sourceRows, ...(isProvisional && { sideFilesOfRows: [] }) };
+    const keepsOrder = isHot && 'seriesBy' in (this.#options.order ?? []);
+    const options = {
+      ...this.#options,
+      sourceRows,
+      ...(keepsOrder && { order: [] }),
+      ...(isProvisional && { sideFilesOfRows: [] }),
+    };
     const parts: EncodedPart[] = [];
     const schemas: Schema[] = [];
     const byDefaults = Map.groupBy(batches, ({ schema }) =>

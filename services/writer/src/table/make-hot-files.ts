@@ -117,7 +117,11 @@ async function encodeAndWrite(
   const beganMs = performance.now();
   const encoded = await keepTrying(
     async () =>
-      layout.encode(encoder, batches, { sourceRows: cut.hasSourceRows, isProvisional: cut.isProvisional ?? false }),
+      layout.encode(encoder, batches, {
+        sourceRows: cut.hasSourceRows,
+        isProvisional: cut.isProvisional ?? false,
+        isHot: true,
+      }),
     {
       ...options,
       what: `encoding a hot file of ${table.tenant}.${table.name}`,
