@@ -69,6 +69,31 @@ async function send(url: string, body: Uint8Array): Promise<void> {
   }
 }
 
+function* requestsOf(all: readonly Lines[]): Generator<Uint8Array, undefined> {
+  for (const { count, startNs } of all) yield* logRequests({ lines: count, linesPerSecond, startNs });
+}
+
+/** 600,000 lines. */
+const requestsInTurn = 300;
+
+/** The databases take turns, so that each gets the requests as fast as it takes them, and has the machine to itself. */
+async function write(databases: readonly Database[], all: readonly Lines[]): Promise<void> {
+  const requests = requestsOf(all);
+  const take = (count: number) => Array.from({ length: count }, () => requests.next().value ?? []).flat();
+  for (let turn = take(requestsInTurn); turn.length > 0; ) {
+    const next: Uint8Array[] = [];
+    for (const database of databases) {
+      for (const body of turn) {
+        const sent = send(database.otlpUrl, body);
+        // The next turn is made while the last database works. The pause lets the request leave first.
+        if (database === databases.at(-1)) await Promise.race([sent, pause(2)]).then(() => next.push(...take(1)));
+        await sent;
+      }
+    }
+    turn = next;
+  }
+}
+
 async function restart(databases: Database[]): Promise<void> {
   for (const [i, database] of databases.entries()) databases[i] = await database.restart();
 }
@@ -79,15 +104,7 @@ async function store(databases: Database[], all: readonly Lines[]): Promise<stri
   const cpuSince = (before?: readonly number[]) => databases.map(({ pid }, i) => cpuOf(pid).total - (before?.[i] ?? 0));
   console.error('writing …');
   const idle = cpuSince();
-  let sent: Promise<unknown> | undefined;
-  for (const { count, startNs } of all)
-    for (const body of logRequests({ lines: count, linesPerSecond, startNs })) {
-      await sent;
-      sent = Promise.all(databases.map(({ otlpUrl }) => send(otlpUrl, body)));
-      // The request leaves before the next one is made.
-      await Promise.race([sent, pause(2)]);
-    }
-  await sent;
+  await write(databases, all);
   const writing = await Promise.all(databases.map(({ flush }, i) => flush(lines).then(() => cpuSince(idle)[i]!)));
   await restart(databases);
   console.error('compacting …');
