@@ -2,6 +2,7 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import type { RowGroup } from '@signaldb/columns';
 import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
+import { countLogs } from './explore/index.ts';
 import { evaluateMetric, type MetricOptions } from './metric/evaluate-metric.ts';
 import { type SearchOptions, searchLogs } from './search/search-logs.ts';
 import { type LogGroup, Stats } from './select/log-group.ts';
@@ -73,7 +74,7 @@ test('a search stops at its limit, without opening older groups', async () => {
 test('a search without a filter reads the lines of the found rows alone', async () => {
   const reads: string[] = [];
   expect(await search('{app=~".+"} | logfmt', { groups: [watched(older!, reads)] })).toEqual([8400, 8399, 8398]);
-  expect(reads).toEqual(['8192-8400']);
+  expect(reads).toEqual(['8397-8400']);
 });
 
 test('a filter reads the pages of the selected rows alone', async () => {
@@ -97,6 +98,12 @@ test('the first scan of lines keeps none of them, and later ones give the same a
     expect(reads).toEqual(expected);
   }
   expect(await search('{app=~".+"} | logfmt | n < 4098', { groups })).toEqual([4097, 4096, 4095]);
+});
+
+test('statistics count the bytes of all pages', async () => {
+  const [group] = await storeLines([linesOf('a', 1000, 9000)], 'file');
+  const totals = await countLogs(parseLogQuery('{app="a"}'), { groups: [group!], ...range });
+  expect(totals).toMatchObject({ entries: 9000, bytes: 9000 * 'level=info n=1000'.length });
 });
 
 test('the side file limits the rows that are read', async () => {

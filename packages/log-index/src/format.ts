@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib';
 import { ParquetError } from '@signaldb/parquet/thread';
 import type { Filter } from './filter.ts';
 
-/** The rows of a block. Data pages have as many. */
+/** The rows of a block. Data pages end where blocks end. */
 export const blockRows = 4096;
 
 export interface Block {

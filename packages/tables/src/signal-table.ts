@@ -32,8 +32,11 @@ export interface TableDefinition {
   readonly alwaysSet?: readonly string[];
   /** Columns with random content, which can't be compressed well. They get the fastest compression. */
   readonly randomColumns?: readonly string[];
-  /** Columns in which most values differ, each with the parameters of zstd's level 1 that suit it. */
-  readonly variedColumns?: ReadonlyMap<string, { readonly minMatch: number; readonly hashLog: number }>;
+  /** Columns in which most values differ, each with the parameters of zstd's level 1 and the size of pages that suit it. */
+  readonly variedColumns?: ReadonlyMap<
+    string,
+    { readonly minMatch: number; readonly hashLog: number; readonly pageRows?: number }
+  >;
   /**
    * The files that are stored with each data file. Each has a name and a suffix that is added to the data file's name.
    */

@@ -63,12 +63,17 @@ export async function listLabels(
 export async function listLabelValues(query: LogQuery, name: string, options: ScanOptions): Promise<string[]> {
   const memory = new ListMemory(options);
   const found = new Set<string>();
-  for await (const streams of scanStreams(query, options))
-    for (const stream of streams) {
-      const value = stream.get(name);
-      if (value === undefined || found.has(value)) continue;
+  for await (const { group, rows } of scanLogs(query, options)) {
+    const column = await new GroupLabels(group.rows, options.signal).stream(name);
+    if (!column) continue;
+    const isUsed = new Uint8Array(column.count + 1);
+    for (let i = 0; i < rows.length; i++) isUsed[column.codes[rows[i]!]!] = 1;
+    for (let code = 1; code <= column.count; code++) {
+      const value = isUsed[code] === 1 ? column.text(code) : '';
+      if (value === '' || found.has(value)) continue;
       memory.add(value.length);
       found.add(value);
     }
+  }
   return [...found].sort();
 }

@@ -1,21 +1,34 @@
 // How many lines and bytes a selector has. The bytes are those of the lines, as for `bytes_over_time`.
 
-import type { RowGroup } from '@signaldb/columns';
+import type { Column, RowGroup } from '@signaldb/columns';
 import type { LogQuery, MetricResult } from '@signaldb/logql';
+import type { TextValues } from '@signaldb/scan';
 import { cached, GroupLabels } from '../labels/index.ts';
 import { type ScanOptions, scanLogs } from '../search/search-logs.ts';
+import { readLinePages } from '../select/line-pages.ts';
+import { Run } from '../select/run.ts';
 import { ListMemory } from './list-memory.ts';
 import { streamKey, streamsOfRows } from './streams.ts';
 import { readSteps, Totals } from './totals.ts';
 
 /** The lengths stay in the cache long after the lines, which take fifty times as much. */
-function readLengths(rows: RowGroup, signal?: AbortSignal): Promise<Uint32Array> {
+function readLengths(rows: RowGroup, run: Run): Promise<Uint32Array> {
+  const { signal } = run;
   return cached(rows, 'lengths of lines', async () => {
-    const { codes, values } = await new GroupLabels(rows, signal).lines();
     const lengths = new Uint32Array(rows.rows);
-    for (let row = 0; row < lengths.length; row++) {
-      const code = codes[row]!;
-      if (code !== 0) lengths[row] = values.ends[code]! - values.starts[code]!;
+    const add = (from: number, { codes, values }: Pick<Column, 'codes' | 'values'>) => {
+      const { starts, ends } = values as TextValues;
+      for (let i = 0; i < codes.length; i++)
+        if (codes[i] !== 0) lengths[from + i] = ends[codes[i]!]! - starts[codes[i]!]!;
+    };
+    const pages = await readLinePages(rows, 0, rows.rows, signal);
+    if (!pages) add(0, await new GroupLabels(rows, signal).lines());
+    for (const page of pages ?? []) {
+      add(
+        page.from,
+        page.decode((size) => run.pageMemory(size)),
+      );
+      await run.pause();
     }
     return { value: lengths, bytes: lengths.byteLength };
   });
@@ -24,6 +37,7 @@ function readLengths(rows: RowGroup, signal?: AbortSignal): Promise<Uint32Array>
 /** Counts streams, groups (as `chunks`), lines and their bytes. */
 export async function countLogs(query: LogQuery, options: ScanOptions) {
   const memory = new ListMemory(options);
+  const run = new Run(options);
   const streams = new Set<string>();
   const groups = new Set<string>();
   let [entries, bytes] = [0, 0];
@@ -32,7 +46,7 @@ export async function countLogs(query: LogQuery, options: ScanOptions) {
       if (!streams.has(key)) memory.add(key.length);
       streams.add(key);
     }
-    const lengths = await readLengths(group.rows, options.signal);
+    const lengths = await readLengths(group.rows, run);
     for (const row of rows) bytes += lengths[row]!;
     entries += rows.length;
     groups.add(group.key);
@@ -103,6 +117,7 @@ export async function measureVolume(query: LogQuery, options: VolumeOptions): Pr
   const { signal, stepNs, endNs, limit } = options;
   const stepMs = stepNs === undefined ? undefined : Math.max(1, Number(stepNs / 1_000_000n));
   const memory = new ListMemory(options);
+  const run = new Run(options);
   const found = new Map<string, Totals>();
   const totalsOf = (labels: readonly string[]): Totals => {
     const key = JSON.stringify(labels);
@@ -114,7 +129,7 @@ export async function measureVolume(query: LogQuery, options: VolumeOptions): Pr
   };
   for await (const { group, rows } of scanLogs(query, options)) {
     const { codes, seriesOf } = await classify(new GroupLabels(group.rows, signal), query, rows, options);
-    const lengths = await readLengths(group.rows, signal);
+    const lengths = await readLengths(group.rows, run);
     const stepOf = stepMs === undefined ? () => 0 : await readSteps(group.rows, stepMs, signal);
     const ofClass: Totals[][] = [];
     for (let i = 0; i < rows.length; ) {

@@ -79,7 +79,7 @@ export function readStreams(rows: RowGroup, signal?: AbortSignal): Promise<Strea
     const [resource, pushed] = await Promise.all([readScope(rows, 'resource', read, signal), readPushed(rows, signal)]);
     const codes = new Uint32Array(rows.rows);
     const labels: LabelSet[] = [];
-    const byCodes = new Map<string, number>();
+    const byCodes = new Map<number | string, number>();
     const byLabels = new Map<string, number>();
     const streamOf = (row: number): number => {
       const own = new Map<string, string>();
@@ -90,18 +90,28 @@ export function readStreams(rows: RowGroup, signal?: AbortSignal): Promise<Strea
       if (!byLabels.has(key)) byLabels.set(key, labels.push(stream) - 1);
       return byLabels.get(key)!;
     };
-    const columns = resource.columns.map(({ column }) => column.codes);
     const { overflow } = resource;
+    const columns = resource.columns.map(({ column }) => column);
+    // The key of a row's codes is a number if that is exact, because a text for each row is slow.
+    const isExact = !overflow && columns.reduce((product, { count }) => product * (count + 1), 2) < 2 ** 53;
+    const numberOf = (row: number): number => {
+      let number = isPushedRow(pushed, row) ? 1 : 0;
+      for (let i = 0; i < columns.length; i++) number = number * (columns[i]!.count + 1) + columns[i]!.codes[row]!;
+      return number;
+    };
+    const textOf = (row: number): string => {
+      let text = isPushedRow(pushed, row) ? 'p' : '';
+      for (const column of columns) text += `${column.codes[row]},`;
+      return text + (overflow?.numbers.subarray(overflow.offsets[row], overflow.offsets[row + 1]).join() ?? '');
+    };
     for (let row = 0; row < codes.length; row++) {
       let isSame = row > 0 && overflow === undefined;
-      for (let i = 0; isSame && i < columns.length; i++) isSame = columns[i]![row] === columns[i]![row - 1];
+      for (let i = 0; isSame && i < columns.length; i++) isSame = columns[i]!.codes[row] === columns[i]!.codes[row - 1];
       if (isSame) {
         codes[row] = codes[row - 1]!;
         continue;
       }
-      let key = isPushedRow(pushed, row) ? 'p' : '';
-      for (const column of columns) key += `${column[row]},`;
-      if (overflow) key += overflow.numbers.subarray(overflow.offsets[row], overflow.offsets[row + 1]).join();
+      const key = isExact ? numberOf(row) : textOf(row);
       let stream = byCodes.get(key);
       if (stream === undefined) {
         stream = streamOf(row);
@@ -125,7 +135,7 @@ export async function readRowLabels(
   signal?: AbortSignal,
 ): Promise<(row: number) => RowLabels> {
   const isWhole = 2 * (to - from) > group.rows;
-  const [rows, first] = isWhole ? [group, 0] : [someRows(group, from, to), from];
+  const [rows, first] = isWhole ? [group, 0] : [await someRows(group, from, to, signal), from];
   const read = (source: Source) => {
     if (source.scope !== 'resource') return readSource(rows, source, signal);
     return source.isStreamAttribute ? undefined : readSourceIf(rows, source, false, signal);
@@ -155,14 +165,26 @@ function renameClashes(metadata: Map<string, string>, stream: LabelSet): void {
   for (const [name, value] of clashes) if (!stream.has(name + clashSuffix)) metadata.set(name + clashSuffix, value);
 }
 
-/** Some rows of a group as a group of their own. What is derived from them is kept only as long as the result. */
-function someRows(group: RowGroup, from: number, to: number): RowGroup {
+/**
+ * Some rows of a group as a group of their own. What is derived from them is kept only as long as the result. The columns
+ * of labels are fetched together, which takes fewer requests.
+ */
+async function someRows(group: RowGroup, from: number, to: number, signal?: AbortSignal): Promise<RowGroup> {
   const derived = new Map<string, { readonly value: unknown }>();
+  const fetched = await group.readRows(
+    sourcesOf(group).map(({ path }) => path),
+    from,
+    to,
+    signal,
+  );
   return {
     rows: to - from,
     leaves: group.leaves,
     range: (path) => group.range(path),
-    read: (paths, signal) => group.readRows(paths, from, to, signal),
+    read: async (paths, signal) =>
+      paths.every((path) => fetched.has(path))
+        ? new Map(paths.map((path) => [path, fetched.get(path)!]))
+        : group.readRows(paths, from, to, signal),
     readRows: (paths, start, end, signal) => group.readRows(paths, from + start, from + end, signal),
     known: <T>(key: string) => derived.get(key) as { readonly value: T } | undefined,
     derived<T>(key: string, make: () => { readonly value: T }): T {

@@ -8,6 +8,8 @@ export interface Hit {
   /** The slice in which it was found. */
   readonly part: Omit<Part, 'rows'>;
   readonly row: number;
+  /** Its line, if the search has read it and it is short. */
+  readonly line: string | undefined;
 }
 
 /** Of two rows with the same time, the one that was stored later counts as newer. */

@@ -3,9 +3,10 @@
 import { asLogQLError, compileEntries, type LogEntry, type LogQuery } from '@signaldb/logql';
 import { textOf } from '@signaldb/scan';
 import { labelsOfRows } from '../labels/index.ts';
+import type { Lines } from '../select/line-filter.ts';
 import type { LogGroup, RunOptions, TimeRange } from '../select/log-group.ts';
 import { planOf } from '../select/plan.ts';
-import { byPages, rowsMarked } from '../select/rows.ts';
+import { byPages, type Part, rowsMarked, sliceOf } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { readLinesOf, selectParts } from '../select/select-parts.ts';
 import { highOf, lowOf } from '../select/times.ts';
@@ -32,6 +33,22 @@ const objectBytes = 100;
 /** With an interval, this many rows are searched at a time. */
 const intervalBatch = 5000;
 
+/** Longer lines are read again for the answer, which counts their memory. */
+const keptLineBytesMax = 1024;
+
+function shortLine({ codes, values }: Lines, row: number): string | undefined {
+  const code = codes[row]!;
+  return values.ends[code]! - values.starts[code]! <= keptLineBytesMax ? textOf(values, code) : undefined;
+}
+
+/** Reads the pages from the first row of a part to its last. The result gives the line of the part's nth row. */
+async function lineReader({ slice, rows }: Part, run: Run): Promise<(n: number) => string> {
+  const from = rows[0]!;
+  const own = { slice: sliceOf(slice, { from, to: rows.at(-1)! + 1 }), rows: rows.map((row) => row - from) };
+  const { codes, values } = await readLinesOf(own, run);
+  return (n) => textOf(values, codes[own.rows[n]!]!);
+}
+
 async function findRows(query: LogQuery, { range, limit, direction }: Search, run: Run): Promise<readonly Hit[]> {
   const plan = planOf(query.matchers, query.stages);
   const filter = new RowFilter(plan.stages, run);
@@ -41,7 +58,7 @@ async function findRows(query: LogQuery, { range, limit, direction }: Search, ru
   const remaining = () => (isBackward ? { ...range, min: bound() } : { ...range, max: bound() });
   let part: Hit['part'] | undefined;
   for await (const selected of selectParts({ plan, range: remaining, direction, readsLines: filter.readsLines }, run)) {
-    const { group, slice, first, rows } = selected;
+    const { group, slice, first, rows, lines } = selected;
     if (part?.slice !== slice) part = { slice, first };
     const { codes, longs, words } = await run.timesOf(slice);
     const passes = await filter.open(selected);
@@ -53,7 +70,8 @@ async function findRows(query: LogQuery, { range, limit, direction }: Search, ru
         const code = codes[row]!;
         const distance = words[2 * code + 1]! - high || (words[2 * code]! >>> 0) - low;
         if ((isBackward ? distance < 0 : distance > 0) || !passes(row)) continue;
-        if (found.add({ timeNs: longs[code]!, group, part: part!, row }))
+        const line = lines && shortLine(lines, row);
+        if (found.add({ timeNs: longs[code]!, group, part: part!, row, line }))
           [high, low] = [highOf(bound()), lowOf(bound())];
       }
     });
@@ -95,14 +113,15 @@ async function readEntries(query: LogQuery, hits: readonly Hit[], run: Run): Pro
     own.sort((a, b) => a.row - b.row);
     let done = 0;
     for (const part of byPages({ ...found, rows: Uint32Array.from(own, ({ row }) => row) })) {
-      const [{ codes, values }, labels] = await Promise.all([
-        readLinesOf(part, run),
+      const hasLines = own.slice(done, done + part.rows.length).every(({ line }) => line !== undefined);
+      const [lineOf, labels] = await Promise.all([
+        hasLines ? undefined : lineReader(part, run),
         labelsOfRows(part.slice, part.rows, run.signal),
       ]);
       await run.inChunks(part.rows.length, 64, (from, to) => {
         for (let i = from; i < to; i++) {
           const hit = own[done++]!;
-          const entry = entryOf({ timeNs: hit.timeNs, line: textOf(values, codes[part.rows[i]!]!), ...labels[i]! });
+          const entry = entryOf({ timeNs: hit.timeNs, line: hit.line ?? lineOf!(i), ...labels[i]! });
           bytes += entry ? bytesOf(entry) : 0;
           run.checkMemory(bytes, 'ask for fewer lines');
           entries.set(hit, entry);

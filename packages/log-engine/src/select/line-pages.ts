@@ -1,6 +1,6 @@
 // A scan of many lines decodes them page by page and keeps none. So it needs little new memory, and doesn't displace other
 // columns from the cache. Lines that are scanned a second time are likely to be asked for again, so they are kept.
-import type { TextPage } from '@signaldb/columns';
+import type { RowGroup, TextPage } from '@signaldb/columns';
 import type { TextValues } from '@signaldb/scan';
 import type { Lines } from './line-filter.ts';
 import type { LogGroup } from './log-group.ts';
@@ -9,14 +9,18 @@ import type { Run } from './run.ts';
 
 const scannedKey = 'lines were scanned';
 
+/** Fetches the pages with the lines of some rows. Undefined if the lines aren't stored as such pages, or are cached. */
+export const readLinePages = async (rows: RowGroup, from: number, to: number, signal: AbortSignal | undefined) =>
+  rows.leaves.has('body_value') ? undefined : rows.readPages?.('body', from, to, signal);
+
 /** Fetches the pages with the lines of a part. Undefined if its lines should be read as a column. */
 export async function fetchLinePages(
   { rows }: LogGroup,
   { slice, first }: Part,
   run: Run,
 ): Promise<readonly TextPage[] | undefined> {
-  if (rows.leaves.has('body_value') || slice.known(scannedKey)) return undefined;
-  const pages = await rows.readPages?.('body', first, first + slice.rows, run.signal);
+  if (slice.known(scannedKey)) return undefined;
+  const pages = await readLinePages(rows, first, first + slice.rows, run.signal);
   if (pages) slice.derived(scannedKey, () => ({ value: true, bytes: 200 }));
   return pages;
 }

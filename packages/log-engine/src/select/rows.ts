@@ -4,7 +4,7 @@ import type { RowGroup, RowRange } from '@signaldb/columns';
 /** Numbers of rows, in ascending order. The array may be shared, so it must not be changed. */
 export type Rows = Uint32Array;
 
-/** The writer starts a new page of `logs` after this many rows. Other files are read correctly too, only with more bytes. */
+/** The writer starts new pages of `logs` at the multiples of this many rows. Other files are read correctly too, only with more bytes. */
 const pageRows = 4096;
 
 let counting = new Uint32Array(0);

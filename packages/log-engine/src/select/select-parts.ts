@@ -50,8 +50,7 @@ async function openGroup(group: LogGroup, plan: Plan, readsLines: boolean, run: 
       const rows = await matchingRows(slice, plan.conditions, signal);
       const parts = rows.length > 0 ? byPages({ slice, first: range.from, rows }) : [];
       const withLines = async (part: Part): Promise<OpenPart> => {
-        // The few pages that the side file names probably have a line of the answer, which is read again.
-        const pages = isMost ? await fetchLinePages(group, part, run) : undefined;
+        const pages = await fetchLinePages(group, part, run);
         if (!pages) await part.slice.read(['body'], signal);
         return { ...part, pages };
       };
@@ -71,7 +70,7 @@ export interface SelectOptions {
 }
 
 /** Reads the lines of a part, and counts their bytes. */
-export async function readLinesOf({ slice, rows }: Part, run: Run): Promise<Lines> {
+export async function readLinesOf({ slice, rows }: Omit<Part, 'first'>, run: Run): Promise<Lines> {
   const lines = await new GroupLabels(slice, run.signal).lines();
   return counted(lines, rows, run);
 }

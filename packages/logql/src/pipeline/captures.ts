@@ -13,11 +13,11 @@ function findLong({ bytes, end }: Line, find: (bytes: Buffer) => number, from: n
 }
 
 /** The first position of a literal in the rest of the line, or -1. */
-function findShort({ bytes, end }: Line, literal: Buffer, from: number): number {
+function findShort(line: Line, literal: Buffer, from: number): number {
+  const { bytes, end } = line;
   const { length } = literal;
-  const first = literal[0];
-  for (let at = from; at <= end - length; at++) {
-    if (bytes[at] !== first) continue;
+  const first = literal[0]!;
+  for (let at = line.find(first, from); at <= end - length; at = line.find(first, at + 1)) {
     let same = 1;
     while (same < length && bytes[at + same] === literal[same]) same++;
     if (same === length) return at;

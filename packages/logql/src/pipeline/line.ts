@@ -98,6 +98,8 @@ export class Line extends LabelMap {
   readonly errorIsKept: Label;
   readonly options: LineOptions;
   #text: string | undefined;
+  #viewed: Buffer = noBytes;
+  #view: DataView = new DataView(new ArrayBuffer(0));
   readonly #pinned = new Map<string, Label>();
   readonly #others = new Map<string, Label>();
   #keys: ByteCache<Key> | undefined;
@@ -245,6 +247,26 @@ export class Line extends LabelMap {
   /** Whether a label is one of the two that describe an error. */
   isOfError(label: Label): boolean {
     return label === this.error || label === this.errorDetails;
+  }
+
+  /** The first position of a byte in the line from `from` on, or the line's end. It tests four bytes at a time. */
+  find(byte: number, from: number): number {
+    const { bytes, end } = this;
+    if (this.#viewed !== bytes) {
+      this.#viewed = bytes;
+      this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    }
+    const view = this.#view;
+    const fourTimes = Math.imul(byte, 0x01010101);
+    let at = from;
+    for (; at + 4 <= end; at += 4) {
+      const others = view.getInt32(at, true) ^ fourTimes;
+      // The lowest bit that is set belongs to the first byte that is 0.
+      const zeros = (others - 0x01010101) & ~others & 0x80808080;
+      if (zeros !== 0) return at + ((31 - Math.clz32(zeros & -zeros)) >> 3);
+    }
+    while (at < end && bytes[at] !== byte) at++;
+    return at;
   }
 
   /** Whether a part of the line equals these bytes. */

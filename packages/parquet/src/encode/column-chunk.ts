@@ -75,7 +75,8 @@ export function encodeChunk(
     valueBytes = plainBytes(leaf, values);
   }
   const levelBytes = values.definition ? values.count / 8 : 0;
-  for (const part of pageParts(values, rows, valueBytes + levelBytes, leaf.maxDefinition, compression.pageRows))
+  const pageRows = compression.variedColumns?.get(leaf.path[0]!)?.pageRows ?? compression.pageRows;
+  for (const part of pageParts(values, rows, valueBytes + levelBytes, leaf.maxDefinition, pageRows))
     pages.push(dataPage(leaf, values, part, encoding, put));
   const chunk = assemble(leaf, values.count, pages, statistics, levelFor(leaf, compression));
   if (used) {
@@ -96,6 +97,12 @@ function plainBytes(leaf: LeafColumn, { column, positions }: LeafValues): number
   return bytes;
 }
 
+/** How a column is stored in which most values differ. */
+export interface VariedColumn extends MatchSearch {
+  /** The greatest number of rows in its data pages, a power of two. Default: as in other columns. */
+  readonly pageRows?: number;
+}
+
 export interface Compression {
   readonly zstdLevel: number;
   /**
@@ -103,7 +110,7 @@ export interface Compression {
    * the result larger.
    */
   readonly randomColumns: readonly string[];
-  readonly variedColumns?: ReadonlyMap<string, MatchSearch> | undefined;
+  readonly variedColumns?: ReadonlyMap<string, VariedColumn> | undefined;
   /** The greatest number of rows in a data page, a power of two. Default 4096. */
   readonly pageRows?: number;
 }

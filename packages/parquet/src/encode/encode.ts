@@ -6,8 +6,8 @@ import { createdBy } from '../format/doubtful-bounds.ts';
 import { fileHeader, ParquetError, writeFooter } from '../format/footer.ts';
 import { isLess } from '../format/longs.ts';
 import { type IndexedRowGroup, movedPages, writeOffsetIndexes } from '../format/offset-index.ts';
-import { type Compression, type EncodedChunk, encodeChunk, nullChunk } from './column-chunk.ts';
-import type { MatchSearch } from './compress.ts';
+import { type Compression, type EncodedChunk, encodeChunk, nullChunk, type VariedColumn } from './column-chunk.ts';
+
 import { buildDictionary, type Dictionary, releaseDictionary } from './dictionary.ts';
 import type { PackedColumn, PackedRows } from './pack.ts';
 import { createShredder, isAllNull, leafCount } from './shred.ts';
@@ -36,7 +36,7 @@ export interface EncodeOptions {
    * Columns in which most values usually differ, such as times and log lines. They get the fastest compression with this
    * search, and a dictionary only if their first values repeat.
    */
-  readonly variedColumns?: ReadonlyMap<string, MatchSearch>;
+  readonly variedColumns?: ReadonlyMap<string, VariedColumn>;
   /** Whether to build side files, with the encoder's function for them. Requires an `order` that groups rows. */
   readonly sideFiles?: boolean;
   /** The names of side files to build from the rows of each file, with the encoder's function for them. */

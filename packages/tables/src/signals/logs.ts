@@ -4,6 +4,8 @@ import { int32, int64, ns, optional, originColumns, overflow, required, text } f
 import type { Signal } from '../signal.ts';
 import { defineTable } from '../signal-table.ts';
 
+const shortValues: { minMatch: number; hashLog: number; pageRows?: number } = { minMatch: 4, hashLog: 6 };
+
 const records = defineTable({
   name: 'logs',
   comment: 'Log records, one per row',
@@ -37,8 +39,12 @@ const records = defineTable({
   randomColumns: ['trace_id', 'span_id'],
   // With these, the columns are within 3 % of their size at level 3, in a third of its time or less.
   variedColumns: new Map([
-    ['body', { minMatch: 6, hashLog: 12 }],
-    ...['time', 'observed_time', 'trace_id', 'span_id'].map((name) => [name, { minMatch: 4, hashLog: 6 }] as const),
+    // One line costs the decompression of its page. Still smaller pages would make real logs a tenth larger.
+    ['body', { minMatch: 6, hashLog: 12, pageRows: 2048 }],
+    ['time', shortValues],
+    ['observed_time', shortValues],
+    ['trace_id', shortValues],
+    ['span_id', shortValues],
   ]),
   sideFiles: { wordIndex: '.words' },
 });
