@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { planFiles, type TableMetadata } from '@signaldb/iceberg';
 import { openStore } from '@signaldb/object-store';
 import { sideFileOf, sortedRunOf } from '@signaldb/tables';
+import { cpuOf } from '../process-usage.ts';
 import { waitFor } from '../subjects/wait-for.ts';
 import { committed, folderBytes, freePorts, type System, startSystem } from '../system.ts';
 
@@ -28,7 +29,8 @@ export interface Database {
 }
 
 const compactionMsMax = 3_600_000;
-const unchangedMsMax = 600_000;
+/** SignalDB has nothing more to compact if it uses less than a CPU-second in this time. */
+const idleMs = 10_000;
 const tables = ['metrics_gauge', 'metrics_sum', 'metrics_histogram'];
 
 /** The paths of the data files in the tables' current snapshots. */
@@ -65,14 +67,15 @@ export async function startSignaldb(memoryBytesMax: string | undefined): Promise
       await waitFor('the commits', async () => (await rows()).reduce((a, b) => a + b) >= points, 1000);
     },
     async compact() {
-      let [listed, listedAt] = ['', 0];
+      let [busyCpu, busyAt] = [0, 0];
       const isCompacted = async () => {
         const files = await dataFiles(system);
-        if (listed !== String(files)) [listed, listedAt] = [String(files), performance.now()];
+        const cpu = cpuOf(system.pid).total;
+        if (cpu - busyCpu >= 1) [busyCpu, busyAt] = [cpu, performance.now()];
         const runs = new Set(files.map((path) => sortedRunOf(path)?.uuid));
         const hours = new Set(files.map((path) => dirname(path)));
         // Compaction doesn't rewrite a large run for a few further rows.
-        return !runs.has(undefined) && (runs.size === hours.size || performance.now() - listedAt > unchangedMsMax);
+        return !runs.has(undefined) && (runs.size === hours.size || performance.now() - busyAt > idleMs);
       };
       await waitFor('the compaction', isCompacted, 2000, compactionMsMax);
       const paths = (await dataFiles(system)).flatMap((path) => [path, sideFileOf(path, 'seriesIndex')]);
