@@ -100,12 +100,12 @@ export function checkSeries(
 }
 
 /**
- * Whether a message is the one that follows `msg:`, or matches the pattern that follows `regex:`. Older scripts leave out
- * the position at its end.
+ * Whether a message is the one that follows `msg:`, or matches the pattern that follows `regex:`. Scripts may leave out
+ * what Prometheus adds only in its API's answers: the position, and the details of a repaired histogram.
  */
 export function matchesMessage({ detail }: Expectation, message: string): boolean {
   const [, mode, text] = /^(msg|regex):\s*(.*)$/.exec(detail) ?? [];
-  const forms = [message, message.replace(/ \(\d+:\d+\)$/, '')];
+  const forms = [message, message.replace(/(, from buckets .*)? \(\d+:\d+\)$/, '')];
   return mode === undefined || forms.some((form) => (mode === 'msg' ? form === text : new RegExp(text!).test(form)));
 }
 
