@@ -1,15 +1,42 @@
-import { setImmediate } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 
 /**
  * How long a query works before other tasks get a turn. During ingest, each pause takes tens of milliseconds, so most
  * searches should need none.
  */
 const workMsMax = 20;
+/** A query that has worked for this long leaves a quarter of the time to other tasks, if they need it. */
+const longMs = 300;
+const pauseMsPerWorkMs = 1 / 3;
+/** The longest pause, however long the work before it was. */
+const pauseMsMax = 100;
+/** Other tasks that use less of the time than this have enough. */
+const busyShareMin = 0.3;
+/** A turn of the event loop in which nothing happens is shorter than this. */
+const emptyTurnMs = 0.2;
+
+/** The pause that all long queries of this thread share, so that they don't use each other's. */
+let sharedPause: Promise<void> | undefined;
+let sharedPauseEndMs = 0;
+
+/** A request needs many turns of the event loop to arrive. With one for each slice, ingest would nearly stop. */
+async function whileOthersWork(msMax: number): Promise<void> {
+  const endMs = performance.now() + msMax;
+  let share: number;
+  do {
+    const before = performance.eventLoopUtilization();
+    await sleep(2);
+    share = performance.eventLoopUtilization(before).utilization;
+  } while (share > busyShareMin && performance.now() < endMs);
+  sharedPause = undefined;
+  sharedPauseEndMs = performance.now();
+}
 
 /** Pauses a query from time to time, so that other tasks get a turn. Reading columns that are in memory never waits by itself. */
 export class TimeSlice {
   readonly #signal: AbortSignal | undefined;
   #pausedAt = performance.now();
+  #workedMs = 0;
 
   constructor(signal: AbortSignal | undefined) {
     this.#signal = signal;
@@ -17,8 +44,15 @@ export class TimeSlice {
 
   /** Pauses if the query has worked for long. Rejects if it was cancelled meanwhile. */
   async pause(): Promise<void> {
-    if (performance.now() - this.#pausedAt < workMsMax) return;
+    const nowMs = performance.now();
+    const sliceMs = nowMs - Math.max(this.#pausedAt, sharedPauseEndMs);
+    if (sliceMs < workMsMax) return;
+    this.#workedMs += sliceMs;
     await setImmediate();
+    if (this.#workedMs > longMs) {
+      if (performance.now() - nowMs > emptyTurnMs) sharedPause ??= whileOthersWork(Math.min(sliceMs * pauseMsPerWorkMs, pauseMsMax));
+      await sharedPause;
+    }
     this.#signal?.throwIfAborted();
     this.#pausedAt = performance.now();
   }
