@@ -93,7 +93,7 @@ it(
 );
 
 it(
-  'keeps a rollup’s table from other pipelines',
+  'keeps a rollup’s table from other pipelines and other windows',
   async () => {
     const refusalOf = async (file: string) => {
       const response = await client.call('PUT', 'pipelines/second', file.replace('name: payments', 'name: second'));
@@ -105,6 +105,8 @@ it(
     expect(await refusalOf(sink)).toContain('spec.sinks[0].config.table');
     const source = example.replace('payments_by_hour', 'other').replace('table: payments', 'table: payments_by_hour');
     expect(await refusalOf(source)).toContain('would add up');
+    const minutes = await client.call('PUT', 'pipelines/payments', example.replace('every: 1h', 'every: 1m'));
+    expect(await minutes.text()).toContain('windows of another length');
   },
   timeoutMs,
 );

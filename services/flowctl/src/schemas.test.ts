@@ -96,6 +96,8 @@ describe('the binary form', () => {
     expect(fields.map((field) => `${field} ${field.nullable}`)).toEqual(['id: Int64 false', 'tags: List<Utf8> true']);
     const stored = await registerFile({ key: 'ARROW:schema', value: bytesOf(v2).toString('base64') });
     expect(stored?.schemaFingerprint).toBe(fingerprintOf(v2));
+    const serialized = await registerSchema({ ...ipc('parquet', v1), schemaFormat: 'parquet' });
+    expect(serialized).toMatchObject({ schemaFormat: 'parquet', schemaFingerprint: fingerprintOf(v1) });
   });
 
   it.each<[string, Partial<binary.SchemaInfo>]>([
@@ -104,7 +106,7 @@ describe('the binary form', () => {
     ['a part of a schema', { schemaDefinition: bytesOf(v2).subarray(0, 40) }],
     ['no definition', { schemaDefinition: Buffer.alloc(0) }],
     ['a malformed fingerprint', { schemaDefinition: Buffer.alloc(0), schemaFingerprint: 'abc' }],
-    ['the wrong format', { schemaFormat: 'parquet' }],
+    ['a damaged Parquet file', { schemaFormat: 'parquet', schemaDefinition: Buffer.from('PAR1\0\0') }],
     ['an unknown format', { schemaFormat: 'avro' }],
     ['no event type', { eventType: '' }],
   ])('refuses %s, and keeps nothing of the registration', async (_what, more) => {

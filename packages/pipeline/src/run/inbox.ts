@@ -50,7 +50,7 @@ export class Inbox {
       const partBytes = Math.ceil((bytes * part.numRows) / rows.numRows);
       first += part.numRows;
       if (this.#filling) this.#filling.parts.push(part);
-      else this.#timer = setTimeout(() => this.#cut(), waitMs);
+      else this.#timer = setTimeout(() => void this.#cutInTurn(), waitMs);
       this.#filling ??= { eventType, parts: [part], rows: 0, bytes: 0 };
       this.#filling.rows += part.numRows;
       this.#filling.bytes += partBytes;
@@ -64,6 +64,13 @@ export class Inbox {
   async drain(): Promise<void> {
     this.#cut();
     await orAborted(Promise.all(this.#handled), this.#options.signal);
+  }
+
+  /** While the step is busy, the batch can grow without waiting any longer. Many small ones would slow the step further. */
+  async #cutInTurn(): Promise<void> {
+    const filling = this.#filling;
+    await this.#handled.at(-this.#options.atOnce);
+    if (this.#filling === filling) this.#cut();
   }
 
   #cut(): void {

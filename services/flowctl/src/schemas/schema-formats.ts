@@ -29,7 +29,7 @@ export async function parseSchema({ eventType, schemaFormat, schemaDefinition }:
     const format = (schemaFormat || 'arrow-json').slice(0, 100);
     throw new GrpcError(
       Status.INVALID_ARGUMENT,
-      `schema_definition can't be read: ${(error as Error).message} (event type "${eventType}", schema_format "${format}").`,
+      `schema_definition can't be read: ${(error as GrpcError).details ?? (error as Error).message} (event type "${eventType}", schema_format "${format}").`,
       undefined,
       { cause: error },
     );
@@ -45,8 +45,12 @@ async function readDefinition(format: string, definition: string): Promise<Schem
       return decodeSchemaBytes(Buffer.from(definition, 'base64'));
     case 'arrow_ipc':
       return decodeSchemaBytes(withoutFileHeader(Buffer.from(definition, 'base64')));
-    case 'parquet':
-      return schemaOfParquet(Buffer.from(definition, 'base64'));
+    case 'parquet': {
+      // The format is that of the events. Their schema may be given as for `arrow_ipc`.
+      const bytes = Buffer.from(definition, 'base64');
+      const isFile = bytes.toString('latin1', 0, 4) === 'PAR1' || bytes.toString('latin1', bytes.length - 4) === 'PAR1';
+      return isFile ? schemaOfParquet(bytes) : decodeSchemaBytes(withoutFileHeader(bytes));
+    }
     default:
       throw new Error('the format is unknown; there are arrow_ipc, parquet, arrow-json and arrow-ipc');
   }

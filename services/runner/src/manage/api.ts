@@ -28,7 +28,7 @@ import { stepTypes } from '../steps/step-types.ts';
 import { changePipeline, newPipelineId, specOf, withFile } from './changes.ts';
 import { progressOf } from './managed-pipeline.ts';
 import { fieldOf, type OwnPipeline, permissionProblems } from './own-pipelines.ts';
-import { rollupProblems } from './rollup-tables.ts';
+import { rollupProblems, windowProblems } from './rollup-tables.ts';
 import { statusOf } from './status.ts';
 import type { Supervisor } from './supervisor.ts';
 
@@ -142,6 +142,7 @@ async function checkAndApply(
   const refused = [
     ...(verb === 'apply' ? permissionProblems(spec, options.host.config) : []),
     ...(await rollupProblems(options.host, { tenant, id: '' }, spec)),
+    ...(await windowProblems(options.host, tenant, spec)),
   ];
   const problems = refused.length > 0 ? refused : await stepProblems(options, spec, request, signal);
   if (problems.length > 0 || verb === 'check') return { problems };

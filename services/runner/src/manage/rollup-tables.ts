@@ -66,6 +66,22 @@ function problemOf(use: TableUse, writer: TableUse, { steps }: PipelineSpec): st
     : undefined;
 }
 
+/** The rollups of a changed file that would mix windows of two lengths in their table. */
+export async function windowProblems(host: RunnerHost, tenant: string, spec: PipelineSpec): Promise<PipelineProblem[]> {
+  const before = (await host.controlPlane.pipelines.list(tenant)).find(({ name }) => name === spec.name);
+  if (!before) return [];
+  const everyOf = ({ step }: TableUse) => (step.config as { every: number }).every;
+  const former = usesOf(before, specOf(before)).filter(isRollup);
+  const problems: PipelineProblem[] = [];
+  for (const use of usesOf(before, spec).filter(isRollup)) {
+    const hasChanged = former.some((other) => other.table === use.table && everyOf(other) !== everyOf(use));
+    if (!hasChanged || !(await loadTable(host.catalog, tenant, use.table))) continue;
+    const message = `the table ${use.table} has windows of another length. Name a new table, or pause the pipeline and drop this one`;
+    problems.push({ line: use.step.line, field: `${fieldOf(use.step)}.config.every`, message });
+  }
+  return problems;
+}
+
 /** A pipeline from the settings is stored without a check. It must not stop the one that has the table already. */
 async function keepsTable({ catalog }: RunnerHost, use: TableUse, other: TableUse): Promise<boolean> {
   const { properties = {} } = (await loadTable(catalog, use.pipeline.tenant, use.table)) ?? {};

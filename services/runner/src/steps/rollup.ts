@@ -1,5 +1,6 @@
 // A rollup keeps no state but its table. Each round aggregates its own rows, adds the table's rows of the same groups,
 // and replaces these. So a row counts in the window of its own time, however late it comes.
+import { MisfitError } from '@signaldb/fit-rows';
 import { concatBatches } from '@signaldb/flight';
 import {
   arrowBatchType,
@@ -131,7 +132,12 @@ class Rollup implements Processor {
     this.#mergeAtBytes = groupBytes.merged;
     await this.transaction.prepare(first.schema);
     for await (const rows of this.#queries.rows(this.#mergeQuery(this.#config.table))) {
-      await this.transaction.write(rows);
+      await this.transaction.write(rows).catch((error: unknown) => {
+        if (!(error instanceof MisfitError)) throw error;
+        throw new PermanentError(
+          `its totals don't fit the table ${this.#config.table}: ${error.message}. Cast the input, as in sum(x::DOUBLE), and name a new table`,
+        );
+      });
       await emit({ eventType: arrowBatchType, rows });
     }
   }
@@ -173,7 +179,9 @@ class Rollup implements Processor {
       throw new PermanentError(
         `config.time names a column of the type ${timeType}. Name a timestamp, or an integer of nanoseconds since 1970`,
       );
-    const us = DataType.isInt(timeType) ? `(${required(time)}::BIGINT // 1000)` : `epoch_us(${required(time)})`;
+    const us = DataType.isInt(timeType)
+      ? `(${required(time)}::BIGINT // 1000)`
+      : `coalesce(epoch_us(${required(time)}), error(${quoteText(`${time} is infinite`)}))`;
     const everyUs = every * 1000;
     const window = `make_timestamp(${us} - (${us} % ${everyUs} + ${everyUs}) % ${everyUs})::TIMESTAMPTZ`;
     const keys = by.map(

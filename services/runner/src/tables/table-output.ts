@@ -128,6 +128,9 @@ export class TableOutput implements SinkTransaction {
       throw new PermanentError(
         `its rows have no column "${absent}". They have: ${fields.map((field) => field.name).join(', ')}`,
       );
+    const names = fields.map((field) => field.name.toLowerCase());
+    const twice = names.find((column, i) => names.indexOf(column) < i);
+    if (twice !== undefined) throw new PermanentError(`its rows have two columns "${twice}". Rename one with AS`);
     let metadata = await this.#load();
     if (!metadata && isCheck) return undefined;
     metadata ??= await this.#create(fields);
