@@ -27,12 +27,12 @@ beforeAll(async () => {
   });
   await cluster.ready();
   client = createSystemClient({ ports: cluster.ports });
-}, 60_000);
+});
 afterAll(async () => {
   await client?.close();
   await cluster?.stop();
   rmSync(dir, { recursive: true, force: true });
-}, 60_000);
+});
 
 /** The sum of a service's metric over all series whose labels match a pattern. Undefined if there are none. */
 async function metric(service: ServiceName, name: string, labels = ''): Promise<number | undefined> {
@@ -66,7 +66,7 @@ it('a wrong clock', () => shows(above(359), 'router', 'clock_offset_seconds'), s
 it('SQL that takes too much memory', async () => {
   await expect(client.sql('SELECT len(range(300000000))')).rejects.toThrow();
   await shows(is(1), 'querier', 'querier_sql_processes_ended_total', 'reason="memory"');
-}, 60_000);
+});
 
 it('rows that don’t reach their table, and an object store that is away', async () => {
   await cluster.process('s3').kill();
@@ -91,10 +91,10 @@ it('a damaged write-ahead log', async () => {
   cluster.process('acceptor').start();
   await cluster.process('acceptor').ready();
   await shows(is(1), 'acceptor', 'acceptor_log_damaged_parts_total');
-}, 60_000);
+});
 
 it('a control plane that is away', async () => {
   await cluster.process('flowctl').kill();
   for (const service of ['acceptor', 'writer', 'querier', 'router'] as const)
     await shows(is(0), service, 'control_plane_connected');
-}, 60_000);
+});

@@ -96,12 +96,12 @@ describe.each([{ processes: 'one' }, { processes: 'five' }] as const)(
       await cluster.ready();
       flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`);
       client = createFlightSqlClient(flight);
-    }, 60_000);
+    });
     afterAll(async () => {
       await flight?.close();
       await cluster?.stop();
       rmSync(dir, { recursive: true, force: true });
-    }, 60_000);
+    });
 
     async function rows(sql: string): Promise<unknown[][]> {
       const found: unknown[][] = [];
@@ -192,6 +192,6 @@ describe.each([{ processes: 'one' }, { processes: 'five' }] as const)(
       expect(await rows('SELECT key, name FROM new')).toEqual([[1, 'c']]);
       await expect(rows('FROM old')).rejects.toMatchObject({ code: 5 });
       await expect(client.update('ALTER TABLE new DROP COLUMN key')).rejects.toThrow('part of the primary key');
-    }, 60_000);
+    });
   },
 );

@@ -62,12 +62,12 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
       ...many,
     });
     await cluster.ready();
-  }, 60_000);
+  });
   afterAll(async () => {
     for (const client of clients) await client.close();
     await cluster?.stop();
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   const user = (token?: string) =>
     createSystemClient({ ports: cluster.ports, ...(token && { authorization: bearer(token) }) });
@@ -180,7 +180,7 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
     expect(await run('maintain', '--token', secrets.admin)).toContain(
       'Wrong object store: the server keeps its tables in',
     );
-  }, 120_000);
+  });
 
   it('ends the open streams of an account that is removed', async () => {
     const ended = Promise.withResolvers<void>();
@@ -218,7 +218,7 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
     });
     expect(await uploadFailed).toMatchObject([{ code: 'ECONNRESET' }]);
     ended.resolve();
-  }, 60_000);
+  });
 
   const rowsOf = async (client: FlightClient, ticket: Uint8Array, options: object) => {
     let rows = 0;
@@ -262,7 +262,7 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
       });
       expect(await cancelFlightInfo(two!, info, options)).toMatch(/^CANCELL/);
       await expect(rowsOf(one!, info.endpoints[0]!.ticket, options)).rejects.toMatchObject({ code: Status.CANCELLED });
-    }, 60_000);
+    });
   }
 
   it('writes no secret into a log', () => {

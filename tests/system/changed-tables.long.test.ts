@@ -33,12 +33,12 @@ describe('Tables that are changed while rows are on their way to them', () => {
     flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`);
     client = createFlightSqlClient(flight);
     catalog = createRestCatalogClient({ uri: `http://127.0.0.1:${cluster.ports.flowctlHttp}` });
-  }, 60_000);
+  });
   afterAll(async () => {
     await flight?.close();
     await cluster?.stop();
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   async function ids(table: string, as = client): Promise<number[]> {
     const found: number[] = [];

@@ -23,14 +23,14 @@ describe.each<['one' | 'five', ProcessName[]]>([
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-client-'));
     cluster = await startCluster({ dir, processes, ports: 'free', auth });
-    await cluster.ready(60_000);
+    await cluster.ready();
     db = connect(address(), { user: 'ada', password: auth.users[0]!.password });
-  }, 90_000);
+  });
   afterAll(async () => {
     await db?.close();
     await cluster?.stop();
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
   const address = () => `grpc://127.0.0.1:${cluster.ports.routerFlight}`;
 
   it('writes each row once, in order, although the server is killed again and again', async () => {
@@ -83,7 +83,7 @@ describe.each<['one' | 'five', ProcessName[]]>([
     await entrance.restart();
     await (await stream.write([{ id: -3 }])).reached();
     await stream.close();
-  }, 60_000);
+  });
 
   it('has the rights of its account', async () => {
     await using reader = connect(address(), { token: auth.tokens[0]!.token, tenant: 'acme' });
@@ -93,5 +93,5 @@ describe.each<['one' | 'five', ProcessName[]]>([
     await expect(write.reached()).rejects.toMatchObject({ code: Status.PERMISSION_DENIED });
     await using stranger = connect(address(), { user: 'ada', password: 'a guess' });
     await expect(stranger.tables.list()).rejects.toMatchObject({ code: Status.UNAUTHENTICATED });
-  }, 60_000);
+  });
 });

@@ -25,12 +25,12 @@ describe('the client library', () => {
       fail: (error) => expect(error).toBeUndefined(),
     });
     db = connect(`grpc://127.0.0.1:${signaldb.router.flightPort}`);
-  }, 30_000);
+  });
   afterAll(async () => {
     await db?.close();
     await signaldb?.close();
     rmSync(dir, { recursive: true, force: true });
-  }, 30_000);
+  });
 
   it('writes objects to a primary-key table, and tells each level', async () => {
     await db.tables.create('users', { id: 'int64', name: 'utf8' }, { primaryKey: 'id' });

@@ -11,12 +11,12 @@ let cluster: Cluster;
 beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), 'signaldb-cluster-'));
   cluster = await startCluster({ dir, ports: 'free', acceptors: 2, writers: 2 });
-  await cluster.ready(60_000);
-}, 90_000);
+  await cluster.ready();
+});
 afterAll(async () => {
   await cluster?.stop('SIGKILL');
   rmSync(dir, { recursive: true, force: true });
-}, 60_000);
+});
 
 async function sendTo(acceptor: ProcessName): Promise<void> {
   const client = createSystemClient({ ports: cluster.portsOf(acceptor) });
@@ -38,7 +38,7 @@ it('takes data through each acceptor, those that were added later too', async ()
   await cluster.process(added).ready();
   for (const name of ['acceptor', 'acceptor-2', added] as const) await sendTo(name);
   expect(await countTraces()).toBe(3);
-}, 60_000);
+});
 
 it('removes a process with its data folder, and never uses its name again', async () => {
   const first = await cluster.add('writer');
@@ -49,4 +49,4 @@ it('removes a process with its data folder, and never uses its name again', asyn
   expect(existsSync(folder)).toBe(false);
   expect(() => cluster.process(first)).toThrow(first);
   expect(await cluster.add('writer')).not.toBe(first);
-}, 60_000);
+});

@@ -16,14 +16,14 @@ describe('without the control plane', () => {
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-away-'));
     cluster = await startCluster({ dir, ports: 'free', queriers: 2 });
-    await cluster.ready(60_000);
+    await cluster.ready();
     user = createSystemClient({ ports: cluster.ports });
-  }, 90_000);
+  });
   afterAll(async () => {
     await user?.close();
     await cluster?.stop('SIGKILL');
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   async function send(traces: number): Promise<void> {
     for (let i = 0; i < traces; i++) {
@@ -60,12 +60,12 @@ describe('without the control plane', () => {
     }
     const tables = await user.sql('SHOW TABLES');
     expect(tables.map(({ name }) => name)).toContain('traces');
-  }, 120_000);
+  });
 
   it('everything is there once when it is back', async () => {
     cluster.process('flowctl').start();
     await cluster.process('flowctl').ready();
     await send(5);
     await expectAll();
-  }, 60_000);
+  });
 });

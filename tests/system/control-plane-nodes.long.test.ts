@@ -24,14 +24,14 @@ describe('a control plane on three nodes', () => {
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-nodes-'));
     cluster = await startCluster({ dir, ports: 'free', controlPlanes: 3 });
-    await cluster.ready(60_000);
+    await cluster.ready();
     user = createSystemClient({ ports: cluster.ports });
-  }, 90_000);
+  });
   afterAll(async () => {
     await user?.close();
     await cluster?.stop('SIGKILL');
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   /** The node whose own metrics say that it serves the control plane. */
   async function leader(): Promise<ProcessName> {
@@ -75,7 +75,7 @@ describe('a control plane on three nodes', () => {
       const response = await fetch(`http://127.0.0.1:${flowctlHttp}/v1/namespaces`);
       expect(await response.json()).toEqual({ namespaces: [['default']] });
     }
-  }, 60_000);
+  });
 
   it('goes on when the node that serves it is killed, and takes it back without its disk', async () => {
     for (let round = 0; round < 3; round++) {
@@ -86,7 +86,7 @@ describe('a control plane on three nodes', () => {
       expect(await leader()).not.toBe(lost);
       rmSync(cluster.dataDirOf(lost), { recursive: true });
       cluster.process(lost).start();
-      await cluster.process(lost).ready(60_000);
+      await cluster.process(lost).ready();
       await write();
       await expectAll();
     }
@@ -98,9 +98,9 @@ describe('a control plane on three nodes', () => {
     await write();
     await expectAll();
     cluster.process(former).start();
-    await cluster.process(former).ready(60_000);
+    await cluster.process(former).ready();
     await expectAll();
-  }, 120_000);
+  });
 });
 
 it('turns one node into three, and goes back to one from what a single node has', async () => {
@@ -110,7 +110,7 @@ it('turns one node into three, and goes back to one from what a single node has'
     const cluster = await startCluster({ dir, ports: 'free', controlPlanes });
     const user = createSystemClient({ ports: cluster.ports });
     try {
-      await cluster.ready(60_000);
+      await cluster.ready();
       const { traceId, request } = shopTrace();
       await user.sendTracesGrpc(request);
       acknowledged.push(traceId);
@@ -156,7 +156,7 @@ it('replicates with TLS and authentication only among its own nodes', async () =
     flags: { flowctl: [...tls, '--tls-ca-file', `${certificate}.crt`] },
   });
   try {
-    await cluster.ready(60_000);
+    await cluster.ready();
     const { flowctlNodes } = cluster.ports;
     const ca = readFileSync(`${certificate}.crt`);
     const stranger = connectFlight(`grpc+tls://127.0.0.1:${flowctlNodes}`, { tls: { ca } });
@@ -169,4 +169,4 @@ it('replicates with TLS and authentication only among its own nodes', async () =
     await cluster.stop('SIGKILL');
     rmSync(dir, { recursive: true, force: true });
   }
-}, 120_000);
+});

@@ -23,12 +23,12 @@ export function describeSystem(processes: 'one' | 'five'): void {
       cluster = await startCluster({ dir, processes, ports: 'free', store: 'local' });
       await cluster.ready();
       user = createSystemClient({ ports: cluster.ports });
-    }, 60_000);
+    });
     afterAll(async () => {
       await user?.close();
       await cluster?.stop();
       rmSync(dir, { recursive: true, force: true });
-    }, 60_000);
+    });
 
     const spansOf = (body: { batches?: { scopeSpans?: { spans?: unknown[] }[] }[] }) =>
       (body.batches ?? []).flatMap(({ scopeSpans = [] }) => scopeSpans.flatMap(({ spans = [] }) => spans));
@@ -183,7 +183,7 @@ export function describeSystem(processes: 'one' | 'five'): void {
         (sent) => sent,
       );
       expect(await countOf(after)).toBeGreaterThanOrEqual(after.spans);
-    }, 120_000);
+    });
 
     if (processes === 'five')
       it('accepts while writer and control plane are away, and has it all, once, when they are back', async () => {
@@ -197,7 +197,7 @@ export function describeSystem(processes: 'one' | 'five'): void {
           const count = () => countOf(trace).catch(() => -1);
           expect(await until(count, (spans) => spans >= trace.spans)).toBe(trace.spans);
         }
-      }, 60_000);
+      });
 
     it('ends in order within 10 s, and starts again with everything', async () => {
       const trace = shopTrace('last');
@@ -213,6 +213,6 @@ export function describeSystem(processes: 'one' | 'five'): void {
           (spans) => spans >= 0,
         ),
       ).toBe(trace.spans);
-    }, 120_000);
+    });
   });
 }

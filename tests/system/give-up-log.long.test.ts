@@ -18,12 +18,12 @@ beforeAll(async () => {
     acceptors: 2,
     flags: { acceptor: ['--acceptor-copies', '0'] },
   });
-  await cluster.ready(60_000);
-}, 90_000);
+  await cluster.ready();
+});
 afterAll(async () => {
   await cluster?.stop('SIGKILL');
   rmSync(dir, { recursive: true, force: true });
-}, 60_000);
+});
 
 const signaldb = (...args: string[]) => signaldbCommand(cluster, ...args);
 
@@ -60,4 +60,4 @@ it('fails for the tables that lost rows alone, until an operator gives the log u
   } finally {
     await Promise.all([user, other, toLost].map((client) => client.close()));
   }
-}, 60_000);
+});

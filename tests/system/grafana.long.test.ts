@@ -38,13 +38,13 @@ describe('Grafana', () => {
     user = createSystemClient({ ports: cluster.ports });
     client = new Client(`127.0.0.1:${cluster.ports.routerHttp}`, credentials.createInsecure());
     for (const { request } of traces) await user.sendTracesGrpc(request);
-  }, 90_000);
+  });
   afterAll(async () => {
     client?.close();
     await user?.close();
     await cluster?.stop('SIGKILL');
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   async function stream<Q, A>({ path, requestSerialize, responseDeserialize }: Method<Q, A>, request: Q): Promise<A[]> {
     const metadata = new Metadata();

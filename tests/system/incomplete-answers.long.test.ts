@@ -20,18 +20,18 @@ describe('while acknowledged rows can’t be read', () => {
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-incomplete-'));
     cluster = await startCluster({ dir, ports: 'free' });
-    await cluster.ready(60_000);
+    await cluster.ready();
     user = createSystemClient({ ports: cluster.ports });
     await user.sendTracesGrpc(before.request);
     expect((await user.tempo('/api/search')).body.traces).toHaveLength(1);
     await cluster.process('writer').kill();
     await user.sendTracesGrpc(after.request);
-  }, 90_000);
+  });
   afterAll(async () => {
     await user?.close();
     await cluster?.stop('SIGKILL');
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   const readiness = async (service: ServiceName, query = '') => {
     const response = await fetch(`http://127.0.0.1:${cluster.ports.ops[service]}/readyz${query}`);
@@ -66,14 +66,14 @@ describe('while acknowledged rows can’t be read', () => {
     })();
     await expect(answered).rejects.toMatchObject({ code: 14, details: expect.stringContaining('incomplete') });
     client.close();
-  }, 30_000);
+  });
 
   it('those who answer queries are not ready, and those who accept data are', async () => {
     expect((await readiness('acceptor')).status).toBe(200);
     for (const service of ['querier', 'router'] as const)
       expect(await readiness(service)).toEqual({ status: 503, text: expect.stringMatching(/writer/) });
     expect((await readiness('router', '?exclude=router.queries')).status).toBe(200);
-  }, 30_000);
+  });
 
   it('answers are complete when the writer is back', async () => {
     cluster.process('writer').start();
@@ -87,5 +87,5 @@ describe('while acknowledged rows can’t be read', () => {
       () => readiness('router'),
       ({ status }) => status === 200,
     );
-  }, 60_000);
+  });
 });

@@ -20,15 +20,15 @@ describe('a cluster that loses disks', () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-lost-disks-'));
     const flags = { acceptor: ['--acceptor-durability', 'replicated', '--acceptor-recover-after-ms', '1000'] };
     cluster = await startCluster({ dir, ports: 'free', acceptors: 3, flags });
-    await cluster.ready(60_000);
+    await cluster.ready();
     user = createSystemClient({ ports: cluster.ports });
     await until(logs, (all) => all.length === 3 && all.every(({ copies }) => copies.length === 2));
-  }, 90_000);
+  });
   afterAll(async () => {
     await user?.close();
     await cluster?.stop('SIGKILL');
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   interface ListedLog {
     readonly acceptorId: string;
@@ -84,7 +84,7 @@ describe('a cluster that loses disks', () => {
     });
     cluster.process('writer').start();
     await expectAll();
-  }, 90_000);
+  });
 
   it('takes an acceptor back whose rows were committed from a copy', async () => {
     const open = async () => (await logs()).filter(({ state }) => state !== 'drained');
@@ -96,5 +96,5 @@ describe('a cluster that loses disks', () => {
     await cluster.process('acceptor-3').ready();
     await underLoad(async () => {});
     await expectAll();
-  }, 90_000);
+  });
 });

@@ -27,7 +27,7 @@ describe('a cluster that loses a process', () => {
     for (const process of cluster?.processes.values() ?? []) process.signal('SIGCONT');
     await cluster?.stop('SIGKILL');
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   /** Sends traces to an acceptor until it is stopped. Traces that aren't acknowledged may be stored or not. */
   function load(acceptor: ProcessName): { stop(): Promise<void> } {

@@ -27,13 +27,13 @@ describe('the commands for stored data', () => {
     await cluster.ready();
     client = createSystemClient({ ports: cluster.ports });
     flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`);
-  }, 60_000);
+  });
   afterAll(async () => {
     await client?.close();
     await flight?.close();
     await cluster?.stop();
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   const command = (...args: string[]) =>
     signaldbCommand(
@@ -71,7 +71,7 @@ describe('the commands for stored data', () => {
       expect(Object.keys(times)).toEqual(['memory', 'disk', 'object_storage', 'iceberg_committed']);
       if (process.env.TEST_LOG) process.stderr.write(`${JSON.stringify(times)}\n`);
     }
-  }, 60_000);
+  });
 
   it('show the write-ahead log while the acceptor writes it', async () => {
     for (let i = 0; i < 3; i++) await client.sendTracesGrpc(shopTrace().request);
@@ -90,7 +90,7 @@ describe('the commands for stored data', () => {
       code: 1,
       stdout: expect.stringContaining('unreadable bytes; LSN 1'),
     });
-  }, 60_000);
+  });
 
   it('maintain tables beside the writer', async () => {
     const dry = await command('maintain', '--dry-run', '--writer-compact-files-min', '4');
@@ -111,7 +111,7 @@ describe('the commands for stored data', () => {
     expect(await command('maintain', '--table', 'numbers', '--dry-run')).toBe('Looked at 1 tables.\n');
     await expect(command('maintain', '--table', 'number')).rejects.toThrow('There is no such table');
     await write(100, 'iceberg_committed');
-  }, 60_000);
+  });
 
   it('erase rows by a condition from every file, those that were just written included', async () => {
     await write(7, 'disk');
@@ -130,7 +130,7 @@ describe('the commands for stored data', () => {
     const ids: number[] = [];
     for await (const batch of await left) for (const row of batch) ids.push(Number(row.id));
     expect(ids).toEqual([0, 1, 2, 3, 4, 5, 6, 8, 9, 10, 11, 100]);
-  }, 60_000);
+  });
 
   it('leave rows alone that are on their way while their table is altered', async () => {
     const sql = createFlightSqlClient(flight);
@@ -157,7 +157,7 @@ describe('the commands for stored data', () => {
     expect(await rows()).toEqual(expected);
     await command('maintain', '--table', 'numbers', '--writer-compact-files-min', '2');
     expect(await rows()).toEqual(expected);
-  }, 60_000);
+  });
 
   it('delete a tenant with everything that it has', async () => {
     const folder = join(cluster.storeFolder!, 'default');
@@ -177,5 +177,5 @@ describe('the commands for stored data', () => {
       async () => (await client.tempo(`/api/traces/${traceId}`)).status,
       (status) => status === 200,
     );
-  }, 60_000);
+  });
 });

@@ -46,17 +46,17 @@ describe('five services that share a configuration file and an environment', () 
     });
     await cluster.ready();
     client = createSystemClient({ ports: cluster.ports });
-  }, 90_000);
+  });
   afterAll(async () => {
     await client?.close();
     await cluster?.stop();
-  }, 60_000);
+  });
 
   it('reach a writer that listens on an IPv6 address', async () => {
     const { request, traceId } = shopTrace();
     await client.sendTracesGrpc(request);
     expect((await client.tempo(`/api/traces/${traceId}`)).status).toBe(200);
-  }, 30_000);
+  });
 
   it('stop a router only after load balancers could notice', async () => {
     const router = cluster.process('router');
@@ -65,7 +65,7 @@ describe('five services that share a configuration file and an environment', () 
     await until(isReady, (ready) => !ready);
     expect((await client.tempo('/api/search?limit=1')).status).toBe(200);
     expect(await router.exited).toBe(0);
-  }, 30_000);
+  });
 });
 
 it.each(['SIGTERM', 'SIGKILL'] as const)(

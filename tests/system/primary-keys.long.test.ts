@@ -58,12 +58,12 @@ describe.each([
     await cluster.ready();
     flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`);
     client = createFlightSqlClient(flight);
-  }, 60_000);
+  });
   afterAll(async () => {
     await flight?.close();
     await cluster?.stop();
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   /** Repeats a call that fails while a process restarts. Rows that are written twice have the same effect as once. */
   async function again<T>(work: () => Promise<T>): Promise<T> {
@@ -116,7 +116,7 @@ describe.each([
     await write('users', [{ id: 1, name: 'ida' }]);
     await write('users', [{ id: 2, name: 'tim' }]);
     expect(await rows('SELECT count(*), max(name) FROM users')).toEqual([[2, 'tim']]);
-  }, 60_000);
+  });
 
   it('is changed by SQL', async () => {
     await client.update('CREATE TABLE items (id BIGINT, shop VARCHAR, price DOUBLE NOT NULL, PRIMARY KEY (shop, id))');
@@ -135,7 +135,7 @@ describe.each([
       ['a', 1, 13],
       ['c', 7, 7],
     ]);
-  }, 60_000);
+  });
 
   it('takes keys of any type that can be compared exactly', async () => {
     const keys: Readonly<Record<string, readonly [string, string]>> = {
@@ -175,7 +175,7 @@ describe.each([
       await committing.close();
     }
     expect(found).toEqual(Object.fromEntries(Object.keys(keys).map((type) => [type, ['b,c', 'c,d', 'd,e', 'e']])));
-  }, 120_000);
+  });
 
   it('has the current rows of a large table, also for queries at the same time as writes', async () => {
     await create('large');
@@ -205,7 +205,7 @@ describe.each([
       await writing;
       expect(await Promise.all([found(), found(), found()])).toEqual([wanted(), wanted(), wanted()]);
     }
-  }, 120_000);
+  });
 
   it('equals a map after random changes, with processes killed in between', async () => {
     await create('model');

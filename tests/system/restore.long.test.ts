@@ -18,7 +18,7 @@ beforeEach(() => {
 afterEach(async () => {
   for (const item of opened.splice(0)) await item.close();
   rmSync(base, { recursive: true, force: true });
-}, 60_000);
+});
 
 async function start(dir: string): Promise<{ cluster: Cluster; user: SystemClient }> {
   const flags = { signaldb: ['--writer-commit-interval-ms', '300'] };
@@ -104,5 +104,5 @@ describe('a data folder', () => {
     expect([restored.status, String(restored.stderr)]).toEqual([0, '']);
     expect(String(restored.stdout)).toContain('Table default.traces: ');
     await expectAll((await start(dir)).user, [trace]);
-  }, 120_000);
+  });
 });

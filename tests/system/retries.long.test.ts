@@ -28,14 +28,14 @@ describe('a write that is repeated after an acceptor died', () => {
       querier: ['--querier-log-move-wait-ms-max', '30000'],
     };
     cluster = await startCluster({ dir, ports: 'free', acceptors: 2, flags });
-    await cluster.ready(60_000);
+    await cluster.ready();
     user = createSystemClient({ ports: cluster.ports });
-  }, 90_000);
+  });
   afterAll(async () => {
     await user?.close();
     await cluster?.stop('SIGKILL');
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   /** The number that a query returns. The query is repeated until its answer is complete. */
   const count = async (query: string): Promise<number> => {
@@ -79,7 +79,7 @@ describe('a write that is repeated after an acceptor died', () => {
       await client.sendTracesGrpc(request).finally(() => client.close());
     };
     await checkOnce(write, `SELECT count(*) FROM traces WHERE trace_id = '${traceId}'`, 3);
-  }, 120_000);
+  });
 
   /** Writes four rows under an idempotency key. */
   async function writeRows(acceptor: ProcessName, table: string): Promise<void> {
@@ -100,7 +100,7 @@ describe('a write that is repeated after an acceptor died', () => {
   it('is stored once when it comes through Flight with an idempotency key', async () => {
     await user.sql('CREATE TABLE orders (id BIGINT)');
     await checkOnce((acceptor) => writeRows(acceptor, 'orders'), 'SELECT count(*) FROM orders', 4);
-  }, 120_000);
+  });
 
   it('is stored once when the same acceptor has forgotten it, as its folder was restored from an older copy', async () => {
     await user.sql('CREATE TABLE returns (id BIGINT)');
@@ -116,7 +116,7 @@ describe('a write that is repeated after an acceptor died', () => {
     await acceptor.restart();
     await writeRows('acceptor-2', 'returns');
     expect(await count('SELECT count(*) FROM returns')).toBe(4);
-  }, 120_000);
+  });
 
   describe('with a writer for each acceptor', () => {
     /** A WAL chooses its writer by a hash of their ids. The second writer gets an id that one of the two WALs chooses. */
@@ -127,7 +127,7 @@ describe('a write that is repeated after an acceptor died', () => {
       let number = 0;
       while (!isChosenOnce(`writer-${number}`)) number++;
       const added = cluster.process(await cluster.add('writer'));
-      await added.ready(60_000);
+      await added.ready();
       await added.kill('SIGTERM');
       writeFileSync(join(cluster.dataDirOf('writer-2'), 'identity'), `writer-${number}\n`);
       await added.restart();
@@ -151,7 +151,7 @@ describe('a write that is repeated after an acceptor died', () => {
       const counts = () => Promise.all([`SELECT count(*) ${spans}`, 'SELECT count(*) FROM refunds'].map(count));
       await until(counts, ([stored, refunds]) => stored === 120 && refunds === 4, 60_000);
       expect(await count(`SELECT count(DISTINCT span_id) ${spans}`)).toBe(120);
-    }, 120_000);
+    });
 
     it('needs no repeated query while the writers are replaced one after the other', async () => {
       const clients = acceptors.map((name) => createSystemClient({ ports: cluster.portsOf(name) }));

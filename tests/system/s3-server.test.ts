@@ -24,7 +24,7 @@ beforeAll(async () => {
   await server.ready();
   store = createS3Store({ endpoint, bucket: 'bucket', accessKey: 'a', secretKey: 'bbbbbbbb', createBucket: true });
   await store.ready();
-}, 30_000);
+});
 afterAll(async () => {
   await store?.close();
   await server?.kill();

@@ -57,4 +57,4 @@ it('work as they are written', async () => {
     await cluster.stop();
     rmSync(dir, { recursive: true, force: true });
   }
-}, 90_000);
+});

@@ -44,4 +44,4 @@ it('are read with the rows that are there now, replaced and dropped', async () =
     await cluster.stop();
     rmSync(dir, { recursive: true, force: true });
   }
-}, 60_000);
+});

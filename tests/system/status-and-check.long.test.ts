@@ -12,12 +12,12 @@ let cluster: Cluster;
 beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), 'signaldb-status-'));
   cluster = await startCluster({ dir, processes: 'five', ports: 'free', store: 'local' });
-  await cluster.ready(60_000);
-}, 90_000);
+  await cluster.ready();
+});
 afterAll(async () => {
   await cluster?.stop();
   rmSync(dir, { recursive: true, force: true });
-}, 60_000);
+});
 
 it('signaldb check finds its own trace, and signaldb status shows the cluster afterwards', async () => {
   const { ports } = cluster;

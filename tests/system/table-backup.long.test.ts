@@ -29,7 +29,7 @@ afterAll(async () => {
     await cluster.stop();
   }
   rmSync(dir, { recursive: true, force: true });
-}, 60_000);
+});
 
 async function start(name: string, tenant: string): Promise<Site> {
   const flags = { signaldb: ['--writer-commit-interval-ms', '300'] };

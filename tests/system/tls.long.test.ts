@@ -96,12 +96,12 @@ describe('five services with TLS among themselves, whose clients show certificat
     );
     cluster = await startCluster({ dir, ports, auth, flags });
     await cluster.ready();
-  }, 60_000);
+  });
   afterAll(async () => {
     for (const client of clients) await client.close();
     await cluster?.stop();
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   it('write and read', async () => {
     const sql = connect({ ca: cert, cert, key });
@@ -112,7 +112,7 @@ describe('five services with TLS among themselves, whose clients show certificat
         return batch.getChildAt(0)?.get(0);
     };
     expect(await until(sum, (found) => found !== null)).toBe(3n);
-  }, 30_000);
+  });
 
   it('write and read through the client library', async () => {
     await using db = connectClient(`grpc+tls://127.0.0.1:${cluster.ports.routerFlight}`, {
@@ -121,7 +121,7 @@ describe('five services with TLS among themselves, whose clients show certificat
     await using stream = db.writeStream('t');
     await (await stream.write([{ n: 100 }])).reached();
     expect(await db.query('SELECT n FROM t WHERE n > ?', [50]).toArray()).toEqual([{ n: 100n }]);
-  }, 30_000);
+  });
 
   it.each(['http/1.1', 'h2'])('know who asks over %s by the certificate', async (protocol) => {
     const origin = `https://127.0.0.1:${cluster.ports.routerHttp}`;
@@ -137,7 +137,7 @@ describe('five services with TLS among themselves, whose clients show certificat
     await expect(runSignaldb('erase', 'acme', 't', 'n = 2', '--flight-url', flightUrl, ...tls)).rejects.toMatchObject({
       stderr: expect.stringContaining('This erases 1 rows of acme.t for good. Nothing was changed.'),
     });
-  }, 30_000);
+  });
 
   it('don’t talk to who shows no certificate', async () => {
     await expect(connect({ ca: cert }).query('SELECT 1')).rejects.toMatchObject({ code: Status.UNAVAILABLE });
@@ -172,5 +172,5 @@ describe('five services with TLS among themselves, whose clients show certificat
     const sql = connect({ ca: renewed.cert, ...renewed });
     expect(await sql.update('INSERT INTO t VALUES (3)')).toBe(1);
     expect(await sql.query('SELECT n FROM t')).toBeDefined();
-  }, 90_000);
+  });
 });

@@ -40,12 +40,12 @@ beforeAll(async () => {
   });
   await cluster.ready(readyWithinMs);
   user = createSystemClient({ ports: cluster.ports });
-}, 120_000);
+});
 afterAll(async () => {
   await user?.close();
   await cluster?.stop('SIGKILL');
   rmSync(dir, { recursive: true, force: true });
-}, 60_000);
+});
 
 it('services of neighbouring minor versions work together, during an upgrade and on the way back', async () => {
   const steps = [

@@ -35,12 +35,12 @@ describe.each(['one', 'five'] as const)('Writes by Flight SQL, SignalDB as %s', 
     await cluster.ready();
     flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`);
     client = createFlightSqlClient(flight);
-  }, 60_000);
+  });
   afterAll(async () => {
     await flight?.close();
     await cluster?.stop();
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   const update = (sql: string) => client.update(sql, headers);
   async function rows(sql: string): Promise<unknown[]> {
@@ -98,7 +98,7 @@ describe.each(['one', 'five'] as const)('Writes by Flight SQL, SignalDB as %s', 
       (id) => id !== undefined && id !== null && Number(id) > 0,
     );
     expect(await catalog.tableExists('acme', 'again')).toBe(false);
-  }, 60_000);
+  });
 
   it('takes a bulk ingest, and keeps it', async () => {
     const batches = Array.from({ length: 20 }, (_, i) => rowsFrom(i * 1000, 1000));
@@ -113,7 +113,7 @@ describe.each(['one', 'five'] as const)('Writes by Flight SQL, SignalDB as %s', 
     const { metadata } = await catalog.loadTable('acme', 'bulk');
     const current = metadata.snapshots?.find((snapshot) => snapshot['snapshot-id'] === metadata['current-snapshot-id']);
     expect(Number(current?.summary['total-records'])).toBe(20_005);
-  }, 60_000);
+  });
 
   it('has what was acknowledged once, and nothing twice, after processes were killed', async () => {
     await update('CREATE TABLE survivors (id BIGINT, name VARCHAR)');
@@ -137,7 +137,7 @@ describe.each(['one', 'five'] as const)('Writes by Flight SQL, SignalDB as %s', 
     expect(found.filter(([, count]) => count !== 1)).toEqual([]);
     const ids = new Set(found.map(([id]) => id));
     expect(acknowledged.filter((id) => !ids.has(id))).toEqual([]);
-  }, 120_000);
+  });
 
   const outlives = processes === 'five' ? it : it.skip;
   outlives(

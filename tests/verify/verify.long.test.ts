@@ -16,7 +16,7 @@ let cluster: Cluster;
 beforeAll(async () => {
   cluster = await startCluster({ dir, processes: 'one', ports: 'free' });
   await cluster.ready(60_000);
-}, 90_000);
+});
 
 afterAll(async () => {
   await cluster.stop();
@@ -37,4 +37,4 @@ it('finds every answer right, until there is a trace that it has not written', a
   const [request] = requestsOf([foreign], 1);
   await sendOtlp(target, 'gRPC', { signal: 'traces', request: request! });
   expect(await difference).toMatch(/were counted|too many|missing/);
-}, 120_000);
+});

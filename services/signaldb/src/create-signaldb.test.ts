@@ -56,7 +56,7 @@ it('writer and querier open no port', async () => {
   await start(`--writer-flight-port=${port}`, `--querier-flight-port=${port}`);
   blocked.close();
   expect([signaldb!.writer.flightPort, signaldb!.router.flightPort]).toEqual([undefined, expect.any(Number)]);
-}, 30_000);
+});
 
 async function listServices(address: string, clusterKey: ClusterKey): Promise<number> {
   const plane = connectControlPlane(address, { clusterKey });
@@ -81,4 +81,4 @@ it('a key that was given out without authentication is worth nothing with it', a
     await expect(listServices(closed, stranger)).rejects.toMatchObject({ code: Status.UNAUTHENTICATED });
   expect(await listServices(closed, new ClusterKey(readOwnClusterKey(dir)))).toBeGreaterThan(0);
   expect(statSync(join(dir, 'cluster-key')).mode & 0o777).toBe(0o600);
-}, 30_000);
+});

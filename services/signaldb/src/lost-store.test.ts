@@ -68,4 +68,4 @@ it('no public endpoint says where the folder of the object store was', async () 
     await signaldb.close();
     rmSync(dir, { recursive: true, force: true });
   }
-}, 60_000);
+});

@@ -151,7 +151,7 @@ describe('a table that keeps failing does not hold up others', () => {
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
     await stream.acknowledged(lsn);
-  }, 120_000);
+  });
 
   it('while it can not be reached, and takes its rows afterwards', async () => {
     const uuid = await makeTable('away');

@@ -89,7 +89,7 @@ describe('appendFiles', () => {
     expect(Object.values(marksOf(metadata)).map(({ lsn }) => lsn)).toEqual(Array(8).fill(5));
     expect(metadata.snapshots.at(-1)!.summary['total-records']).toBe('400');
     expect(metadata.snapshots.at(-1)!['sequence-number']).toBe(40);
-  }, 60_000);
+  });
 
   it.each(['before', 'after'] as const)('resolves an outcome lost %s the commit took effect', async (when) => {
     const test = await createTestTable();

@@ -128,5 +128,5 @@ describe('files that can not be put together', () => {
     expect(await duckdb.query(await harness.files('default', 'traces'), 'select count(*) from FILES')).toEqual([
       ['90000'],
     ]);
-  }, 120_000);
+  });
 });

@@ -202,7 +202,7 @@ it('is right after other engines have changed the table, after a restart and aft
   const summary = currentSnapshot(metadata)!.summary;
   expect(Number(summary['total-data-files'])).toBeLessThan(12);
   expect(Number(summary['total-delete-files'])).toBeLessThan(20);
-}, 120_000);
+});
 
 it('deletes copies of rows that another engine has changed while they were compacted, and not the changed rows', async () => {
   const { client } = await harness.start();
@@ -461,7 +461,7 @@ it('has one row for each key also when rows go to other partitions', async () =>
     if (lsn % 4 === 0) expect(await stored()).toEqual(Object.fromEntries(model));
   }
   expect(await stored()).toEqual(Object.fromEntries(model));
-}, 120_000);
+});
 
 it('deletes no rows without a version, as those of a signal to whose table somebody gives a key', async () => {
   const { client, writer } = await harness.start({ compactFilesMin: 2 });

@@ -76,7 +76,7 @@ it('takes back what was written and not synced, and nothing else', async () => {
   expect(readFileSync(join(dataDir, 'log'), 'utf8')).toBe('synced bytes');
   expect(readFileSync(join(dataDir, 'old'), 'utf8')).toBe('from before');
   expect(await shim.losePower('it')).toBe(0);
-}, 20_000);
+});
 
 it('steps the clock and fills the disk of a running process', async () => {
   const process = run(`
@@ -103,4 +103,4 @@ it('steps the clock and fills the disk of a running process', async () => {
   } finally {
     await process.kill();
   }
-}, 20_000);
+});
