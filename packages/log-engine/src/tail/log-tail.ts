@@ -3,8 +3,8 @@
 // Rows never change, but they move: from batches to hot files, to committed files, to compacted files. So the new lines
 // are those of the files that have appeared, minus those of the files that have gone. Batches and hot files can't be
 // read once they have gone, so the fingerprints of their matching lines are kept. Committed files stay readable for a
-// while, and are read only if the number of rows in their hour has changed as well. `erase` deletes the files that it
-// replaces at once. Then the lines within the times of such a file count as its own.
+// while, and are read only if the number of rows in their hour has changed as well. `erase` may be told to delete
+// replaced files at once. Then the lines within the times of such a file count as its own.
 
 import { gatherColumn, type RowGroup } from '@signaldb/columns';
 import { type LogEntry, LogQLError, type LogQuery } from '@signaldb/logql';

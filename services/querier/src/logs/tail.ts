@@ -63,7 +63,7 @@ async function* follow(
   const { reader, queryBytesMax: memoryBytesMax } = context;
   const query = parseLogQuery(ticket.q);
   let listedAt = performance.now();
-  // Compaction keeps replaced files for longer. If a client is further behind, skipping a file could drop many lines.
+  // If a client is far behind, skipping the times of a deleted file could drop many lines, so its tail ends.
   const isErased = (error: unknown) => isFileGone(error) && performance.now() - listedAt < failureMsMax;
   const tail = new LogTail<ListedFile>(query, { memoryBytesMax, isErased });
 
