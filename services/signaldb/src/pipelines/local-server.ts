@@ -41,7 +41,7 @@ export function runLocally(
   follow: (reached: Pick<ApiConfig, 'router' | 'url'>) => Promise<void>,
 ): Promise<void> {
   // The pipeline's state would be lost among the services' notes.
-  const log = config.log.level === 'info' ? { ...config.log, level: 'warn' } : config.log;
+  const log = config.log.level === 'auto' ? { ...config.log, level: 'warn' } : config.log;
   const runner = { ...config.runner, files: [...new Set([...config.runner.files, file])] };
   return withLocalServer({ ...config, runner, log } as SignaldbConfig, async (signaldb) => {
     await signaldb.runner.settingsApplied;
