@@ -48,6 +48,7 @@ export async function queries(tab: Tab): Promise<void> {
     .getByRole('link', { name: /^Open the trace of the exemplar 0\.8/ })
     .first()
     .click();
+  await tab.click('option', /payment\/Charge/);
   await tab.sees('connection pool exhausted');
   await page.goBack();
   await page.getByRole('textbox', { name: 'PromQL' }).fill('');
