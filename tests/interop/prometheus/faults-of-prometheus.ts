@@ -116,6 +116,13 @@ const faults: readonly Fault[] = [
     proofs: [['histogram_fraction(0, 1, widening)', 'histogram_fraction(0, 1, widening * 1)']],
   },
   {
+    // `detectReset` looks only at the first of the buckets that have disappeared. A counter's total would fall too.
+    name: 'a reset of a gauge histogram behind an empty bucket',
+    isMet: (part, { ours, theirs }) =>
+      isCall(part.node, 'rate', 'increase', 'irate', 'resets') && selects(part, ['waiting']) && ours.code === theirs.code,
+    proofs: [['resets(moving[30s])', 'resets((moving * 1)[30s:15s])']],
+  },
+  {
     // `PostingsForMatchers` sorts the matchers in place, but only if the storage has samples of that time.
     name: 'absent of a selector with = and != for one label',
     isMet: ({ node, inner: [first] }) => {
@@ -207,6 +214,10 @@ function proofSeries(): SentSeries[] {
       ...histogram(1),
       ...{ count: seconds <= 0 ? 2 : 3, zeroThreshold: 0.25, zeroCount: 1 },
       ...(seconds > 0 && { negative: { indexes: [0], counts: [1] } }),
+    })),
+    series('moving', (seconds) => ({
+      ...(seconds < 0 ? histogram(0, 1) : { schema: -1, count: 1, sum: 1, negative: { indexes: [0], counts: [1] } }),
+      hint: 'gauge',
     })),
     // It is reset 15 seconds after each full minute.
     series('falling', (seconds) => histogram(1 + ((seconds + 165) % 60))),
