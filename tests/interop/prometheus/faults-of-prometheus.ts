@@ -119,7 +119,9 @@ const faults: readonly Fault[] = [
     // `detectReset` looks only at the first of the buckets that have disappeared. A counter's total would fall too.
     name: 'a reset of a gauge histogram behind an empty bucket',
     isMet: (part, { ours, theirs }) =>
-      isCall(part.node, 'rate', 'increase', 'irate', 'resets') && selects(part, ['waiting']) && ours.code === theirs.code,
+      isCall(part.node, 'rate', 'increase', 'irate', 'resets') &&
+      selects(part, ['waiting']) &&
+      ours.code === theirs.code,
     proofs: [['resets(moving[30s])', 'resets((moving * 1)[30s:15s])']],
   },
   {
