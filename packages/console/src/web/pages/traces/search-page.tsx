@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks';
 import { loadDurations, shouldEstimate } from '../../client/durations.ts';
 import { type FoundTrace, searchTraces, spanMetrics, spanSeries, tagValues } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
@@ -105,7 +106,10 @@ function FieldForm() {
   const [id, setId] = useDraft('');
   const ofService = traceQuery({ service: form.service, name: '', status: '', min: '' });
   const services = useLoad((signal) => tagValues('resource.service.name', '', signal), []).data ?? [];
-  const names = useLoad((signal) => tagValues('name', ofService, signal), [ofService]).data ?? [];
+  // Listing a service's operations delays the search, so it waits until the user reaches their menu.
+  const [isWanted, setIsWanted] = useState(false);
+  const names =
+    useLoad(async (signal) => (isWanted ? tagValues('name', ofService, signal) : []), [ofService, isWanted]).data ?? [];
   return (
     <Form
       class="row grow"
@@ -119,6 +123,7 @@ function FieldForm() {
       />
       <Select
         label="Operation"
+        onReach={() => setIsWanted(true)}
         value={form.name}
         options={[['', 'All operations'], ...names]}
         onChange={(name) => change({ name })}
