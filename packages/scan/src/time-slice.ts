@@ -50,7 +50,8 @@ export class TimeSlice {
     this.#workedMs += sliceMs;
     await setImmediate();
     if (this.#workedMs > longMs) {
-      if (performance.now() - nowMs > emptyTurnMs) sharedPause ??= whileOthersWork(Math.min(sliceMs * pauseMsPerWorkMs, pauseMsMax));
+      if (performance.now() - nowMs > emptyTurnMs)
+        sharedPause ??= whileOthersWork(Math.min(sliceMs * pauseMsPerWorkMs, pauseMsMax));
       await sharedPause;
     }
     this.#signal?.throwIfAborted();
