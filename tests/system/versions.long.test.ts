@@ -28,6 +28,8 @@ async function replace(name: ProcessName, version: string): Promise<void> {
 }
 
 beforeAll(async () => {
+  // A compiled program has its version built in.
+  delete process.env.TEST_PROGRAMS;
   dir = mkdtempSync(join(tmpdir(), 'signaldb-versions-'));
   const preload = `--import=${join(import.meta.dirname, 'claim-version.ts')}`;
   cluster = await startCluster({
