@@ -17,25 +17,28 @@ const emptyTurnMs = 0.2;
 
 /** The pause that all long queries of this thread share, so that they don't use each other's. */
 let sharedPause: Promise<void> | undefined;
-let sharedPauseEndMs = 0;
+/** The length of all such pauses so far. It doesn't count as work. */
+let sharedPausesMs = 0;
 
 /** A request needs many turns of the event loop to arrive. With one for each slice, ingest would nearly stop. */
 async function whileOthersWork(msMax: number): Promise<void> {
-  const endMs = performance.now() + msMax;
+  const beganMs = performance.now();
   let share: number;
   do {
     const before = performance.eventLoopUtilization();
     await sleep(2);
     share = performance.eventLoopUtilization(before).utilization;
-  } while (share > busyShareMin && performance.now() < endMs);
+  } while (share > busyShareMin && performance.now() - beganMs < msMax);
   sharedPause = undefined;
-  sharedPauseEndMs = performance.now();
+  sharedPausesMs += performance.now() - beganMs;
 }
+
+const workClockMs = (): number => performance.now() - sharedPausesMs;
 
 /** Pauses a query from time to time, so that other tasks get a turn. Reading columns that are in memory never waits by itself. */
 export class TimeSlice {
   readonly #signal: AbortSignal | undefined;
-  #pausedAt = performance.now();
+  #pausedAt = workClockMs();
   #workedMs = 0;
 
   constructor(signal: AbortSignal | undefined) {
@@ -45,7 +48,7 @@ export class TimeSlice {
   /** Pauses if the query has worked for long. Rejects if it was cancelled meanwhile. */
   async pause(): Promise<void> {
     const nowMs = performance.now();
-    const sliceMs = nowMs - Math.max(this.#pausedAt, sharedPauseEndMs);
+    const sliceMs = nowMs - sharedPausesMs - this.#pausedAt;
     if (sliceMs < workMsMax) return;
     this.#workedMs += sliceMs;
     await setImmediate();
@@ -55,6 +58,6 @@ export class TimeSlice {
       await sharedPause;
     }
     this.#signal?.throwIfAborted();
-    this.#pausedAt = performance.now();
+    this.#pausedAt = workClockMs();
   }
 }
