@@ -19,7 +19,7 @@ if (!(isForTests || services.includes(service)) || !target) {
 
 const mainOf = (name: string): string => join(root, 'services', name, 'src', 'main.ts');
 const staysOutside = isForTests ? /^(?:@duckdb\/|@aws-sdk\/|@kubernetes\/|koffi|esbuild)/ : /^(?!@signaldb\/)[^./]/;
-/** What packages in CommonJS expect of their module. */
+/** Bundled CommonJS packages use `require` and `__dirname`, which an ES module lacks. */
 const commonJs = `import { createRequire as requireFor } from 'node:module';
 const require = requireFor(import.meta.url), __dirname = import.meta.dirname;`;
 

@@ -24,7 +24,7 @@ function canUseSummaries({ function: name, field, by, pipeline }: Metrics, { fir
   return isPerSpan && isCounted && hasWholeSeconds && [found, ...by].every(isOfClass);
 }
 
-/** Replaces groups by their examples, where these give the same samples. */
+/** Replaces row groups by the far fewer rows of their summaries, wherever the query gets the same samples from those. */
 export async function withSummaries(
   groups: readonly SpanGroup[],
   metrics: Metrics,

@@ -30,7 +30,7 @@ const required = ['trace_id', 'span_id', 'start_time', 'duration_ns'];
 const copied = [...required, 'parent_span_id', 'service_name', 'name', 'kind', 'status_code'];
 const resourceKeys = pathOf('resource_overflow', 'key');
 
-/** With fewer spans for each example, a summary saves too little. */
+/** A summary has one row, the example, for all spans that are alike. If these are fewer on average, it saves too little. */
 const spansPerExampleMin = 16;
 /** Within this time, differences of start times are exact as doubles. */
 const extentNsMax = 100n * 86_400n * nsPerSecond;

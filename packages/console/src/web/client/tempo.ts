@@ -52,7 +52,7 @@ export async function spanMetrics(
 
 export const spanSeries = async (q: string, signal: AbortSignal) => (await spanMetrics(q, signal)).series;
 
-/** One value for each series, up to the end of the range. */
+/** Runs a TraceQL metrics query as one step that ends with the time range, so that each series has one value. */
 export async function spanTotals(
   q: string,
   signal: AbortSignal,
