@@ -726,6 +726,9 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
+      p-limit:
+        specifier: 7.3.3
+        version: 7.3.3
     devDependencies:
       '@duckdb/node-api':
         specifier: 1.5.6-r.1
@@ -1297,6 +1300,9 @@ importers:
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/access
+      '@signaldb/async':
+        specifier: workspace:*
+        version: link:../../packages/async
       '@signaldb/cluster':
         specifier: workspace:*
         version: link:../../packages/cluster

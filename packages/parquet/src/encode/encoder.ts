@@ -1,10 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { type Field, type RecordBatch, Schema } from 'apache-arrow';
+import pLimit from 'p-limit';
 import { ParquetError } from '../format/footer.ts';
 import type { EncodedFile, EncodeOptions } from './encode.ts';
 import { layoutOf, ownBuffersOf, type PackedColumn, type PackedRows, packBatches, packColumns } from './pack.ts';
-import { type PackingBuffer, PackingBufferPool } from './packing-buffer.ts';
+import { type PackingBuffer, SharedPackingBuffer } from './packing-buffer.ts';
 import { encodeWithSideFiles, type SideFileFunctions } from './with-side-files.ts';
 
 export interface EncoderOptions {
@@ -41,13 +42,12 @@ export interface Encoder {
 }
 
 export interface EncodeRequest {
-  readonly id: number;
   readonly packed: PackedRows;
   readonly options: EncodeOptions;
 }
 export type EncodeReply =
-  | { readonly id: number; readonly files: EncodedFile[] }
-  | { readonly id: number; readonly error: { readonly name: string; readonly message: string } };
+  | { readonly files: EncodedFile[] }
+  | { readonly error: { readonly name: string; readonly message: string } };
 
 /** The columns of all batches, in order of appearance. Throws ParquetError if a column has different types. */
 export function unionSchema(batches: readonly RecordBatch[]): Schema {
@@ -110,98 +110,56 @@ async function packInTurns(
   return { ...layoutOf(batches, schema), data };
 }
 
-interface Waiting {
-  /** The memory with the packed rows. Nobody else may use it until the thread has answered. */
-  readonly memory: PackingBuffer;
-  resolve(files: EncodedFile[]): void;
-  reject(error: Error): void;
-}
-
-/** A worker thread and the calls that wait for it. It starts with the first call, and again after a crash. */
+/** A worker thread, which takes one call at a time. It starts with the first call, and again after a crash. */
 class EncodeThread {
   readonly #module: URL;
+  readonly #memory = new SharedPackingBuffer();
+  readonly #inTurn = pLimit(1);
   #worker: Worker | undefined;
-  #waiting = new Map<number, Waiting>();
-  #lastId = 0;
-  readonly #buffers = new PackingBufferPool();
 
   constructor(module: URL) {
     this.#module = module;
   }
 
   get pending(): number {
-    return this.#waiting.size;
+    return this.#inTurn.activeCount + this.#inTurn.pendingCount;
   }
 
   run(batches: readonly RecordBatch[], schema: Schema, options: EncodeOptions): Promise<EncodedFile[]> {
-    const memory = this.#buffers.take();
-    const id = ++this.#lastId;
-    return new Promise((resolve, reject) => {
-      this.#waiting.set(id, { resolve, reject, memory });
-      packInTurns(batches, schema, memory).then(
-        (packed) => this.#send({ id, packed, options }),
-        (error: Error) => {
-          const waiting = this.#waiting.get(id);
-          this.#waiting.delete(id);
-          waiting?.reject(error);
-        },
-      );
+    return this.#inTurn(async () => {
+      const memory = this.#memory.take();
+      const packed = await packInTurns(batches, schema, memory);
+      this.#memory.note(memory);
+      const reply = await this.#ask({ packed, options });
+      if ('files' in reply) return reply.files;
+      const { name, message } = reply.error;
+      throw name === 'ParquetError' ? new ParquetError(message) : Object.assign(new Error(message), { name });
     });
   }
 
-  #send(request: EncodeRequest): void {
-    const waiting = this.#waiting.get(request.id);
-    if (!waiting) return; // The thread has crashed meanwhile, and the caller knows it.
-    this.#buffers.note(waiting.memory);
+  async #ask(request: EncodeRequest): Promise<EncodeReply> {
     this.#worker ??= this.#start();
-    this.#worker.ref();
-    this.#worker.postMessage(request, [...ownBuffersOf(request.packed.data)]);
+    const worker = this.#worker;
+    const { promise, resolve, reject } = Promise.withResolvers<EncodeReply>();
+    const onExit = (code: number) => reject(new Error(`the encoder's thread ended with code ${code}`));
+    worker.on('message', resolve).on('error', reject).on('exit', onExit).ref();
+    try {
+      worker.postMessage(request, [...ownBuffersOf(request.packed.data)]);
+      return await promise;
+    } finally {
+      worker.off('message', resolve).off('error', reject).off('exit', onExit).unref();
+    }
   }
 
   #start(): Worker {
     const worker = new Worker(this.#module);
-    worker.on('message', (reply: EncodeReply) => this.#answer(reply));
-    const died = (error: Error) => {
+    const forget = () => {
       if (this.#worker === worker) this.#worker = undefined;
-      const waiting = [...this.#waiting.values()];
-      this.#waiting.clear();
-      for (const { reject } of waiting) reject(error);
     };
-    worker.on('error', (error: Error) => died(error));
-    worker.on('exit', (code) => died(new Error(`the encoder's thread ended with code ${code}`)));
-    return worker;
+    return worker.on('error', forget).on('exit', forget);
   }
 
-  #answer(reply: EncodeReply): void {
-    const waiting = this.#waiting.get(reply.id);
-    this.#waiting.delete(reply.id);
-    if (waiting) this.#buffers.give(waiting.memory);
-    if (this.#waiting.size === 0) this.#worker?.unref();
-    if ('files' in reply) waiting?.resolve(reply.files);
-    else
-      waiting?.reject(
-        reply.error.name === 'ParquetError'
-          ? new ParquetError(reply.error.message)
-          : Object.assign(new Error(reply.error.message), { name: reply.error.name }),
-      );
+  close(): Promise<void> {
+    return this.#inTurn(async () => void (await this.#worker?.terminate()));
   }
-
-  async close(): Promise<void> {
-    await Promise.allSettled([...this.#waiting.values()].map((w) => new Promise<void>((done) => chain(w, done))));
-    const worker = this.#worker;
-    this.#worker = undefined;
-    await worker?.terminate();
-  }
-}
-
-function chain(waiting: Waiting, done: () => void): void {
-  const { resolve, reject } = waiting;
-  waiting.resolve = (files) => {
-    resolve(files);
-    done();
-  };
-  waiting.reject = (error) => {
-    reject(error);
-    done();
-  };
 }

@@ -58,31 +58,29 @@ export class PackingBuffer implements Allocator {
   }
 }
 
-const keptMax = 2;
 const bufferBytesMax = 128 << 20;
 const granule = 1 << 20;
 
 /**
- * The buffers that are filled for one thread, one at a time. Their size follows the recent demand. They are shared with
- * the thread and not transferred, because V8 scans its heap after each transfer of a large buffer.
+ * The buffer that is filled for a thread, for one call after the other. Its size follows the recent demand. It is shared
+ * with the thread and not transferred, because V8 scans its heap after each transfer of a large buffer. A buffer that is
+ * replaced stays in memory until both threads have collected their garbage, so it is replaced rarely.
  */
-export class PackingBufferPool {
-  readonly #free: SharedArrayBuffer[] = [];
+export class SharedPackingBuffer {
+  #buffer = new SharedArrayBuffer(0);
   #wanted = 0;
 
+  /** Arrays from earlier calls must not be used from now on. */
   take(): PackingBuffer {
-    const kept = this.#free.pop();
-    const size = Math.min(Math.ceil((this.#wanted * 1.2) / granule) * granule, bufferBytesMax);
-    return new PackingBuffer(kept && kept.byteLength >= this.#wanted ? kept : new SharedArrayBuffer(size));
+    const { byteLength } = this.#buffer;
+    // Pages that were never written take no memory, so room to grow costs nothing.
+    const size = Math.min(Math.ceil((2 * this.#wanted) / granule) * granule, bufferBytesMax);
+    if (byteLength < Math.min(this.#wanted, size) || byteLength > 4 * size) this.#buffer = new SharedArrayBuffer(size);
+    return new PackingBuffer(this.#buffer);
   }
 
-  /** Records how much of a buffer was needed. */
+  /** Records how much of the buffer was needed. */
   note({ bytesWanted }: PackingBuffer): void {
     this.#wanted = Math.max(bytesWanted, this.#wanted * 0.9);
-  }
-
-  give({ buffer }: PackingBuffer): void {
-    const isTooLarge = buffer.byteLength > 4 * this.#wanted + granule;
-    if (this.#free.length < keptMax && buffer.byteLength > 0 && !isTooLarge) this.#free.push(buffer);
   }
 }

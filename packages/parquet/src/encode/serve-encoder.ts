@@ -6,16 +6,16 @@ import { encodeWithSideFiles, type SideFileFunctions } from './with-side-files.t
 export function serveEncoder(functions?: SideFileFunctions): void {
   const port = parentPort;
   if (!port) throw new Error('this module must run in a worker thread');
-  const answer = async ({ id, packed, options }: EncodeRequest) => {
+  const answer = async ({ packed, options }: EncodeRequest) => {
     try {
       const files = await encodeWithSideFiles(packed, options, functions);
       const buffers = files.flatMap(({ bytes, sideFiles = {} }) =>
         [bytes, ...Object.values(sideFiles)].map(({ buffer }) => buffer as ArrayBuffer),
       );
-      port.postMessage({ id, files } satisfies EncodeReply, buffers);
+      port.postMessage({ files } satisfies EncodeReply, buffers);
     } catch (error) {
       const { name, message } = error as Error;
-      port.postMessage({ id, error: { name, message } } satisfies EncodeReply);
+      port.postMessage({ error: { name, message } } satisfies EncodeReply);
     }
   };
   port.on('message', (request: EncodeRequest) => void answer(request));
