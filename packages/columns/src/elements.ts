@@ -72,13 +72,15 @@ interface EncodedChunk {
 function decodeFlat({ leaf, codec, pages, distinct, sink, codeMax, total }: EncodedChunk): Elements {
   let codes: Codes | undefined;
   let at = 0;
+  const levels = { maxDefinition: leaf.maxDefinition, maxRepetition: 0, wantsValueRows: leaf.maxDefinition === 1 };
   for (const placed of pages) {
-    const page = openDataPage(placed, codec, leaf, sink?.keepsPages ?? false);
+    const page = openDataPage(placed, codec, levels, sink?.keepsPages ?? false);
     const first = takeValues(page, sink);
-    if (!codes && (first !== at + 1 || page.definition)) codes = identityCodes(codeMax, total, at);
+    if (!codes && (first !== at + 1 || page.present < page.count)) codes = identityCodes(codeMax, total, at);
     if (codes) {
       const present = first === undefined ? readCodes(page, distinct) : numbersFrom(first, page.present);
-      codes.set(page.definition ? spread(present, page.definition, leaf.maxDefinition) : present, at);
+      if (page.valueRows) scatter(present, page.valueRows, codes.subarray(at));
+      else codes.set(page.definition ? spread(present, page.definition, leaf.maxDefinition) : present, at);
     }
     at += page.count;
   }
@@ -119,6 +121,10 @@ function readCodes({ bytes, encoding, present }: DataPage, distinct: number): In
     decodeHybrid(bytes, end, 1, codes, 1);
   } else throw new ParquetError(`truth values in the encoding ${encoding} are not supported`);
   return codes;
+}
+
+function scatter(present: Int32Array, rows: Int32Array, codes: Codes): void {
+  for (let i = 0; i < rows.length; i++) codes[rows[i]!] = present[i]!;
 }
 
 /**

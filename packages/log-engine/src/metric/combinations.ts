@@ -40,15 +40,22 @@ const rowsPerCombination = 4;
 
 /**
  * Counts the rows from `from` on that are in the same segment, by their combination. Returns the end of these rows, or
- * `from` if they are too few to gain from it.
+ * `from` if they are too few to gain from it. `isOneRun` says that all rows are in one segment.
  */
-export function countRun(numbers: Codes, segments: Int16Array, from: number, counts: Uint32Array): number {
+export function countRun(
+  numbers: Codes,
+  segments: Int16Array,
+  from: number,
+  counts: Uint32Array,
+  isOneRun: boolean,
+): number {
   const segment = segments[from];
   const enough = from + rowsPerCombination * counts.length;
   // The probes only save time. The loop below finds the true end.
   if (segments[enough] !== segment || segments[from + 1] !== segment) return from;
   counts.fill(0);
   let to = from;
+  if (isOneRun) for (; to < segments.length; to++) counts[numbers[to]!]!++;
   for (; to < segments.length && segments[to] === segment; to++) counts[numbers[to]!]!++;
   return to;
 }

@@ -142,7 +142,9 @@ class RangeRun {
         const segment = segments[from]!;
         next = Math.max(
           from + 1,
-          collector.addEqual && segment >= 0 && count <= countedMax ? countRun(numbers, segments, from, counts) : 0,
+          collector.addEqual && segment >= 0 && count <= countedMax
+            ? countRun(numbers, segments, from, counts, !times)
+            : 0,
         );
         if (segment < 0) continue;
         if (next === from + 1) {

@@ -3,6 +3,7 @@
 import { pathOf, type RowGroup, type TextPage } from '@signaldb/columns';
 import { joinNeeds } from '@signaldb/logql';
 import { textOf } from '@signaldb/scan';
+import { cached } from '../labels/cached.ts';
 import { GroupLabels } from '../labels/index.ts';
 import { scopes, sourcesOf } from '../labels/sources.ts';
 import { filterLines, type Lines } from './line-filter.ts';
@@ -31,13 +32,19 @@ async function mayHaveTraceAttribute(rows: RowGroup, signal: AbortSignal | undef
   return false;
 }
 
+const hasOnlyTraceColumn = (rows: RowGroup, signal: AbortSignal | undefined): Promise<boolean> =>
+  cached(rows, 'has only the column trace_id', async () => ({
+    value: !(await mayHaveTraceAttribute(rows, signal)),
+    bytes: 200,
+  }));
+
 /** A part, with the pages of its lines if these are scanned without the cache. */
 type OpenPart = Part & { readonly pages?: readonly TextPage[] | undefined };
 
 /** The parts of a group whose labels match. */
 async function openGroup(group: LogGroup, plan: Plan, readsLines: boolean, run: Run): Promise<OpenPart[]> {
   const { signal, stats } = run;
-  const asksForTrace = plan.traceNeeds && group.rowsWith && !(await mayHaveTraceAttribute(group.rows, signal));
+  const asksForTrace = plan.traceNeeds && group.rowsWith && (await hasOnlyTraceColumn(group.rows, signal));
   const needs = joinNeeds('and', [plan.textNeeds, asksForTrace ? plan.traceNeeds : undefined]);
   const whole = [{ from: 0, to: group.rows.rows }];
   const ranges = ((needs && (await group.rowsWith?.(needs))) ?? whole).filter(({ from, to }) => from < to);

@@ -6,6 +6,9 @@ import type { PageBytes } from './page-bytes.ts';
 /** Shorter runs are written faster with a loop. */
 const fillMin = 32;
 
+/** The length of a run. Most headers are small, and integers are faster. */
+const lengthOf = (header: number): number => (header < 0x4000_0000 ? header >> 1 : Math.floor(header / 2));
+
 /**
  * Decodes values of `width` bits from the page's position until `out` is full, and adds `plus` to each. Returns the
  * greatest decoded value before the addition, so that the caller can check it. Throws ParquetError if there are too few
@@ -22,10 +25,10 @@ export function decodeHybrid(page: PageBytes, end: number, width: number, out: I
   let greatest = 0;
   for (let i = 0; i < count; ) {
     const header = page.varint(end);
-    const length = Math.floor(header / 2);
-    if (header % 2 === 1) {
+    const length = lengthOf(header);
+    if ((header & 1) === 1) {
       const values = Math.min(length * 8, count - i);
-      const start = page.skip(Math.ceil((values * width) / 8), end);
+      const start = page.skip(values === length * 8 ? length * width : Math.ceil((values * width) / 8), end);
       greatest = Math.max(greatest, unpack(page, start, width, out, i, values, plus));
       page.at = Math.min(end, start + length * width);
       i += values;
@@ -40,6 +43,38 @@ export function decodeHybrid(page: PageBytes, end: number, width: number, out: I
     }
   }
   return greatest;
+}
+
+/**
+ * Decodes `count` values of one bit, and writes the positions of those that are 1 to `out`, which needs room for
+ * `count + 8`. Returns their number. Throws ParquetError if there are too few values before `end`.
+ */
+export function decodeOnes(page: PageBytes, end: number, count: number, out: Int32Array): number {
+  const { bytes } = page;
+  let ones = 0;
+  for (let i = 0; i < count; ) {
+    const header = page.varint(end);
+    const length = lengthOf(header);
+    if ((header & 1) === 0) {
+      const value = bytes[page.skip(1, end)]! & 1;
+      const next = Math.min(count, i + length);
+      if (value === 1) for (; i < next; i++) out[ones++] = i;
+      i = next;
+      continue;
+    }
+    const size = Math.min(length, (count - i + 7) >> 3);
+    for (let at = page.skip(size, end), last = at + size; at < last; at++, i += 8) {
+      const byte = bytes[at]!;
+      // Without branches, because nulls are unpredictable.
+      for (let bit = 0; bit < 8; bit++) {
+        out[ones] = i + bit;
+        ones += (byte >> bit) & 1;
+      }
+    }
+  }
+  // The last byte may have bits beyond the end.
+  while (ones > 0 && out[ones - 1]! >= count) ones--;
+  return ones;
 }
 
 /** How often `value` is repeated by the run at the page's position; 0 if another run is there. */
@@ -71,6 +106,19 @@ export function unpack(
   const mask = maskOf(width);
   let greatest = 0;
   let bit = at * 8;
+  // Four narrow values come from one word.
+  for (; width <= 6 && from + 4 <= end; from += 4, bit += 4 * width) {
+    const word = view.getInt32(bit >>> 3, true) >> (bit & 7);
+    const a = word & mask;
+    const b = (word >> width) & mask;
+    const c = (word >> (2 * width)) & mask;
+    const d = (word >> (3 * width)) & mask;
+    if ((a | b | c | d) > greatest) greatest = Math.max(greatest, a, b, c, d);
+    out[from] = a + plus;
+    out[from + 1] = b + plus;
+    out[from + 2] = c + plus;
+    out[from + 3] = d + plus;
+  }
   if (width <= 25)
     for (let i = from; i < end; i++, bit += width) {
       const value = (view.getInt32(bit >>> 3, true) >>> (bit & 7)) & mask;

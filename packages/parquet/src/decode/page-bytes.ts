@@ -31,6 +31,13 @@ export class PageBytes {
 
   /** Reads an unsigned integer of at most 53 bits. */
   varint(end: number): number {
+    const first = this.bytes[this.at]!;
+    if (!(first < 128 && this.at < end)) return this.#longVarint(end);
+    this.at++;
+    return first;
+  }
+
+  #longVarint(end: number): number {
     let value = 0;
     for (let factor = 1; factor <= 2 ** 49; factor *= 128) {
       const byte = this.bytes[this.skip(1, end)]!;

@@ -4,7 +4,7 @@ import { Codec, Encoding, type PageHeader, PageType, pageHeaderType } from '../f
 import { bitWidthOf } from '../format/hybrid.ts';
 import { readThrift } from '../format/thrift.ts';
 import { decompress } from './decompress.ts';
-import { decodeHybrid, repeatsOf } from './hybrid.ts';
+import { decodeHybrid, decodeOnes, repeatsOf } from './hybrid.ts';
 import { PageBytes } from './page-bytes.ts';
 import { ScratchInts } from './scratch.ts';
 
@@ -24,6 +24,8 @@ export interface DataPage {
   readonly present: number;
   /** Absent if there are only values. */
   readonly definition?: Int32Array;
+  /** In place of `definition`, see `LeafLevels`: the positions of the values among the levels. */
+  readonly valueRows?: Int32Array;
   /** Absent outside of lists. */
   readonly repetition?: Int32Array;
   readonly encoding: number;
@@ -34,6 +36,8 @@ export interface DataPage {
 export interface LeafLevels {
   readonly maxDefinition: number;
   readonly maxRepetition: number;
+  /** Asks for `valueRows`, which is much faster for columns with many nulls. Only if `maxDefinition` is 1. */
+  readonly wantsValueRows?: boolean;
 }
 
 const definitions = new ScratchInts();
@@ -78,9 +82,10 @@ function openVersion1(
   header: PageHeader,
   body: Uint8Array,
   codec: number,
-  { maxDefinition, maxRepetition }: LeafLevels,
+  leaf: LeafLevels,
   isKept: boolean,
 ): DataPage {
+  const { maxDefinition, maxRepetition } = leaf;
   const { definition_level_encoding, repetition_level_encoding, encoding } = header.data_page_header!;
   if (
     (maxDefinition > 0 && definition_level_encoding !== Encoding.RLE) ||
@@ -97,8 +102,8 @@ function openVersion1(
   };
   const repetition =
     maxRepetition > 0 ? levelsAt(bytes, ...rangeOfLevels(), maxRepetition, repetitions.take(count)) : undefined;
-  const definition = maxDefinition > 0 ? definitionsAt(bytes, ...rangeOfLevels(), maxDefinition, count) : undefined;
-  return pageOf(count, encoding, bytes, maxDefinition, definition, repetition);
+  const definition = maxDefinition > 0 ? definitionsAt(bytes, ...rangeOfLevels(), leaf, count) : undefined;
+  return pageOf(count, encoding, bytes, leaf, definition, repetition);
 }
 
 /** In version 2, the levels precede the compressed part. */
@@ -107,9 +112,10 @@ function openVersion2(
   own: NonNullable<PageHeader['data_page_header_v2']>,
   body: Uint8Array,
   codec: number,
-  { maxDefinition, maxRepetition }: LeafLevels,
+  leaf: LeafLevels,
   isKept: boolean,
 ): DataPage {
+  const { maxDefinition, maxRepetition } = leaf;
   const count = countOf(header);
   const middle = own.repetition_levels_byte_length;
   const end = middle + own.definition_levels_byte_length;
@@ -118,12 +124,12 @@ function openVersion2(
   const levels = new PageBytes(body.subarray(0, end));
   const repetition =
     maxRepetition > 0 ? levelsAt(levels, 0, middle, maxRepetition, repetitions.take(count)) : undefined;
-  const definition = maxDefinition > 0 ? definitionsAt(levels, middle, end, maxDefinition, count) : undefined;
+  const definition = maxDefinition > 0 ? definitionsAt(levels, middle, end, leaf, count) : undefined;
   const values = body.subarray(end);
   const isCompressed = own.is_compressed !== false && values.length > 0;
   const size = header.uncompressed_page_size - end;
   const bytes = decompress(isCompressed ? codec : Codec.UNCOMPRESSED, values, size, isKept);
-  return pageOf(count, own.encoding, bytes, maxDefinition, definition, repetition);
+  return pageOf(count, own.encoding, bytes, leaf, definition, repetition);
 }
 
 /** Decodes levels and moves the position after them. */
@@ -135,19 +141,22 @@ function levelsAt(bytes: PageBytes, start: number, end: number, max: number, lev
   return levels;
 }
 
-/** Definition levels, or undefined if one run says that no value is null, as in most pages. */
+/** Definition levels or the rows of the values. Undefined if one run says that no value is null, as in most pages. */
 function definitionsAt(
   bytes: PageBytes,
   start: number,
   end: number,
-  max: number,
+  { maxDefinition: max, wantsValueRows }: LeafLevels,
   count: number,
 ): Int32Array | undefined {
   bytes.at = start;
-  if (count === 0 || repeatsOf(bytes, end, bitWidthOf(max), max) < count)
-    return levelsAt(bytes, start, end, max, definitions.take(count));
+  const hasNulls = count === 0 || repeatsOf(bytes, end, bitWidthOf(max), max) < count;
+  if (hasNulls && !wantsValueRows) return levelsAt(bytes, start, end, max, definitions.take(count));
+  bytes.at = start;
+  const room = hasNulls ? definitions.take(count + 8) : undefined;
+  const rows = room?.subarray(0, decodeOnes(bytes, end, count, room));
   bytes.at = end;
-  return undefined;
+  return rows;
 }
 
 /**
@@ -164,10 +173,13 @@ function pageOf(
   count: number,
   encoding: number,
   bytes: PageBytes,
-  maxDefinition: number,
+  { maxDefinition, wantsValueRows }: LeafLevels,
   definition: Int32Array | undefined,
   repetition: Int32Array | undefined,
 ): DataPage {
+  if (wantsValueRows && definition && definition.length < count)
+    return { count, present: definition.length, valueRows: definition, encoding, bytes };
+  if (wantsValueRows) return { count, present: count, encoding, bytes };
   const present = definition ? countEqual(definition, maxDefinition) : count;
   return {
     count,

@@ -55,15 +55,17 @@ export function numbersText(numbers: readonly number[]): string {
   return text;
 }
 
-export function numbersIn(bytes: Uint8Array, start: number, end: number): number[] {
-  const numbers: number[] = [];
-  let [number, unit] = [0, 1];
-  for (let at = start; at < end; at++) {
-    number += (bytes[at]! & 31) * unit;
+/** Reads the numbers of a text to `numbers`, from `at` on. There are at most as many as characters. Returns their end. */
+export function readNumbers(text: Uint8Array, numbers: Float64Array, at: number): number {
+  let number = 0;
+  let unit = 1;
+  for (let i = 0; i < text.length; i++) {
+    number += (text[i]! & 31) * unit;
     unit *= 32;
-    if (bytes[at]! >= 0x40) continue;
-    numbers.push(number);
-    [number, unit] = [0, 1];
+    if (text[i]! >= 0x40) continue;
+    numbers[at++] = number;
+    number = 0;
+    unit = 1;
   }
-  return numbers;
+  return at;
 }

@@ -8,7 +8,7 @@ import {
   divisionPath,
   divisions,
   type Examples,
-  numbersIn,
+  readNumbers,
   rowGroupPath,
   secondOf,
   withoutHeader,
@@ -49,20 +49,32 @@ export function countedSeconds(spans: Spans): CountedSeconds | undefined {
   if (column === undefined) return undefined;
   return spans.derived('counted seconds', () => {
     const { bytes, starts, ends } = column.values as TextValues;
-    const lists = Array.from(column.codes, (code) => numbersIn(bytes, starts[code]!, ends[code]!));
-    const size = lists.reduce((sum, { length }) => sum + length / 2, 0);
+    const texts = Array.from(column.codes, (code) => bytes.subarray(starts[code], ends[code]));
+    const numbers = new Float64Array(texts.reduce((sum, { length }) => sum + length, 0));
+    let end = 0;
+    const rowEnds = texts.map((text) => (end = readNumbers(text, numbers, end)));
+    const size = end >> 1;
     const value = { rows: new Uint32Array(size), seconds: new Float64Array(size), counts: new Uint32Array(size) };
     const startOf = startReader(spans);
-    let entry = 0;
-    for (const [row, numbers] of lists.entries()) {
-      let second = Number(secondOf(startOf(row))) - 2 * numbers[0]!;
-      for (let i = 0; i < numbers.length; i += 2, entry++) {
-        second += numbers[i]!;
-        value.rows[entry] = row;
-        value.seconds[entry] = second;
-        value.counts[entry] = numbers[i + 1]!;
-      }
+    for (const [row, to] of rowEnds.entries()) {
+      const from = rowEnds[row - 1] ?? 0;
+      value.rows.fill(row, from >> 1, to >> 1);
+      addEntries(value, numbers, from, to, Number(secondOf(startOf(row))) - 2 * numbers[from]!);
     }
     return { value, bytes: 16 * size };
   });
+}
+
+function addEntries(
+  { seconds, counts }: CountedSeconds,
+  numbers: Float64Array,
+  from: number,
+  to: number,
+  second: number,
+) {
+  for (let i = from; i < to; i += 2) {
+    second += numbers[i]!;
+    seconds[i >> 1] = second;
+    counts[i >> 1] = numbers[i + 1]!;
+  }
 }

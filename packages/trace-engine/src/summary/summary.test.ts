@@ -8,7 +8,7 @@ import { evaluateMetrics } from '../metrics/evaluate-metrics.ts';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { buildSummary } from './build-summary.ts';
-import { numbersIn, numbersText } from './format.ts';
+import { numbersText, readNumbers } from './format.ts';
 import { openSummary, summaryKind } from './read-summary.ts';
 
 const second = 1_000_000_000n;
@@ -108,5 +108,7 @@ it('refuses a summary with a changed bit, or a part of one', () => {
 
 it('writes numbers as the format says', () => {
   expect(numbersText([0, 31, 32, 1000])).toBe(' ?@!H?');
-  expect(numbersIn(Buffer.from(' ?@!H?'), 0, 6)).toEqual([0, 31, 32, 1000]);
+  const numbers = new Float64Array(5);
+  expect(readNumbers(Buffer.from(' ?@!H?'), numbers, 1)).toBe(5);
+  expect([...numbers]).toEqual([0, 0, 31, 32, 1000]);
 });
