@@ -8,6 +8,9 @@ import { join } from 'node:path';
  * whole heap each time such buffers have grown by some 32 MB, which is several times a second at full load. With these
  * flags the buffers count as part of the heap, and V8 collects when both together have grown by a third. This saves a
  * quarter of the CPU time that ingest takes, for a third more memory at full load.
+ *
+ * A young generation of 8 MB is as fast as the default, and takes 90 MB less in each busy thread. Bytecode is kept, because
+ * V8 would otherwise discard the query engines whenever nobody has queried for half a minute.
  */
 export const serverFlags: readonly string[] = JSON.parse(
   readFileSync(join(import.meta.dirname, 'server-flags.json'), 'utf8'),

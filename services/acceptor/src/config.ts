@@ -76,7 +76,7 @@ const settings = defineConfig({
     .default(65_536)
     .describe('A batch is sent to the writer when it has this many rows'),
   batchBytesMax: fromBudget().describe(
-    'A batch is sent to the writer when it has this many bytes. Default: half of forwardBytesMax, up to 64MiB',
+    'A batch is sent to the writer when it has this many bytes. Default: half of forwardBytesMax, up to 8MiB',
   ),
   batchAgeMsMax: milliseconds(200).describe(
     'A batch is sent to the writer at the latest after this time, in milliseconds',
@@ -182,7 +182,7 @@ export function withMemory(settings: AcceptorSettings, memory: MemoryBudget): Ac
     requestBytesMax: settings.requestBytesMax ?? Math.min(64 * MiB, Math.floor(inflightBytesMax / 2)),
     flightMessageBytesMax: settings.flightMessageBytesMax ?? Math.min(256 * MiB, Math.floor(memory.bytesMax / 8)),
     forwardBytesMax: memory.part('acceptor.forwarding', settings.forwardBytesMax),
-    batchBytesMax: settings.batchBytesMax ?? Math.min(64 * MiB, Math.floor(forBatches / 2)),
+    batchBytesMax: settings.batchBytesMax ?? Math.min(8 * MiB, Math.floor(forBatches / 2)),
     logQueueBytesMax: memory.part('acceptor.wal-queue', settings.logQueueBytesMax),
   };
 }

@@ -52,7 +52,7 @@ export class MemoryBudget implements BudgetSize {
     this.source = size.source;
     this.services = services;
     this.#process = process;
-    this.#parts = divideBudget(this.bytesMax, services);
+    this.#parts = divideBudget(this.bytesMax, services, this.source === 'machine');
     this.guard = new MemoryGuard({
       bytesMax: this.bytesMax,
       process,

@@ -116,6 +116,11 @@ export class MemoryGuard {
     return () => Math.max(0, this.#ownBytes - before);
   }
 
+  /** How much the process may grow before `check` has anything to do. */
+  get spareBytes(): number {
+    return Math.max(0, (levels.collect - this.#demand) * this.#options.bytesMax);
+  }
+
   check(): void {
     const wasShort = this.isShort || this.#wantedShare > 0;
     const lastMs = this.#checkedAtMs ?? this.#options.now();

@@ -7,6 +7,8 @@ interface PartRule {
   readonly weight: number;
   /** More than this wouldn't help. The rest goes to the other parts. */
   readonly bytesMax?: number;
+  /** For a cache: the limit if no setting and no container has given the process its budget. */
+  readonly unaskedBytesMax?: number;
 }
 
 /** All consumers of memory, as `service.name`. A new line takes its part from the others. */
@@ -19,10 +21,10 @@ const rules = {
   'writer.recent-rows': { weight: 2, bytesMax: 64 * MiB },
   'writer.compaction': { weight: 2, bytesMax: 128 * MiB },
   'writer.keys': { weight: 2, bytesMax: 256 * MiB },
-  'querier.columns': { weight: 10 },
+  'querier.columns': { weight: 10, unaskedBytesMax: 320 * MiB },
   'querier.footers': { weight: 2, bytesMax: 640 * MiB },
   'querier.trace-filters': { weight: 3, bytesMax: 128 * MiB },
-  'querier.side-files': { weight: 3 },
+  'querier.side-files': { weight: 3, unaskedBytesMax: 128 * MiB },
   // Not only a cache: a query fails if the traces of its time range don't fit.
   'querier.trace-places': { weight: 10, bytesMax: 128 * MiB },
   'querier.keys': { weight: 1, bytesMax: 192 * MiB },
@@ -41,7 +43,11 @@ const processBytes = (services: number): number => (96 + 32 * services) * MiB;
 const dividedShare = 0.88;
 
 /** Divides a budget among the parts of some services. Sizes are whole MiB, and at least 1 MiB. */
-export function divideBudget(bytesMax: number, services: readonly string[]): Map<MemoryPart, number> {
+export function divideBudget(
+  bytesMax: number,
+  services: readonly string[],
+  isUnasked = false,
+): Map<MemoryPart, number> {
   const all = Object.entries(rules) as [MemoryPart, PartRule][];
   const own = all.filter(([name]) => services.includes(name.split('.', 1)[0]!));
   const sizes = new Map(own.map(([name]) => [name, 0]));
@@ -53,7 +59,8 @@ export function divideBudget(bytesMax: number, services: readonly string[]): Map
   const fullAt = ({ weight, bytesMax = Number.MAX_SAFE_INTEGER }: PartRule) => bytesMax / weight;
   for (const [name, rule] of own.toSorted(([, a], [, b]) => fullAt(a) - fullAt(b))) {
     const bytes = rule.weight * Math.min(fullAt(rule), bytesLeft / weightLeft);
-    sizes.set(name, Math.max(1, Math.round(bytes / MiB)) * MiB);
+    const size = Math.min(bytes, (isUnasked && rule.unaskedBytesMax) || bytes);
+    sizes.set(name, Math.max(1, Math.round(size / MiB)) * MiB);
     bytesLeft -= bytes;
     weightLeft -= rule.weight;
   }

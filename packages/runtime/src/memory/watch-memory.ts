@@ -10,8 +10,9 @@ export interface WatchMemoryOptions extends Pick<MemoryBudgetOptions, 'services'
   readonly metrics: Metrics;
 }
 
-/** One thread fills at most some 30 MB in this time. */
-const checkMs = 20;
+/** The guard looks again before two threads can have filled what is spare. Each look wakes an idle process. */
+const filledBytesPerMsMax = 3 * 2 ** 20;
+const [checkMsMin, checkMsMax] = [20, 250];
 const containerCheckMs = 200;
 const tidyMs = 5000;
 const warnMsMin = 60_000;
@@ -32,13 +33,18 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   if (container && source === 'container')
     setInterval(() => memory.noteContainer(container.usedBytes()), containerCheckMs).unref();
   let warnedAtMs = Number.NEGATIVE_INFINITY;
-  setInterval(() => {
+  const check = () => {
     guard.check();
+    setTimeout(
+      check,
+      Math.round(Math.max(checkMsMin, Math.min(checkMsMax, guard.spareBytes / filledBytesPerMsMax))),
+    ).unref();
     if (!guard.isShort || performance.now() - warnedAtMs < warnMsMin) return;
     warnedAtMs = performance.now();
     const usedBytes = Object.fromEntries(memory.usage().map(({ part, usedBytes }) => [part, usedBytes]));
     logger.warn({ usedBytes }, `${guard.shortage}: ingest is slowed, and queries wait`);
-  }, checkMs).unref();
+  };
+  setTimeout(check, checkMsMin).unref();
   return memory;
 }
 
