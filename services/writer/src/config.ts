@@ -53,11 +53,13 @@ export const writerConfig = defineConfig({
     .default(65_536)
     .describe('A hot file is written when a table has this many waiting rows from one write-ahead log'),
   cutBytesMin: fromBudget().describe(
-    'A hot file is written when a table has this many waiting bytes from one write-ahead log. Default: a quarter of memoryBytesMax, up to 64MiB',
+    'A hot file is written when a table has this many waiting bytes from one write-ahead log. Default: a quarter of memoryBytesMax, up to 48MiB',
   ),
   cutIntervalMs: milliseconds()
-    .default(1000)
-    .describe('Rows are written to a hot file at the latest after this time, in milliseconds'),
+    .optional()
+    .describe(
+      'Rows are written to a hot file at the latest after this time, in milliseconds. Default: when their commit is due, after 5 seconds at most, and after one second while many rows are waiting',
+    ),
   barrierIntervalMs: milliseconds()
     .default(100)
     .describe(
@@ -70,7 +72,7 @@ export const writerConfig = defineConfig({
     ),
   commitIntervalMs: milliseconds()
     .default(5000)
-    .describe('Hot files are committed to their table at the latest after this time, in milliseconds'),
+    .describe('Hot files are committed to their table when their first row has waited this long, in milliseconds'),
   awaitedCommitIntervalMs: milliseconds()
     .default(500)
     .describe(
@@ -209,7 +211,7 @@ export function withMemory(
   return {
     ...settings,
     memoryBytesMax: memory.part('writer.rows', settings.memoryBytesMax),
-    cutBytesMin: settings.cutBytesMin ?? Math.min(64 * 2 ** 20, Math.floor(forCuts / 4)),
+    cutBytesMin: settings.cutBytesMin ?? Math.min(48 * 2 ** 20, Math.floor(forCuts / 4)),
     mergeBytesMax: memory.part('writer.merging', settings.mergeBytesMax),
     recentBytesMax: memory.part('writer.recent-rows', settings.recentBytesMax),
     keyIndexBytesMax: memory.part('writer.keys', settings.keyIndexBytesMax ?? forKeys),

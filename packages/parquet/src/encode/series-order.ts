@@ -72,7 +72,7 @@ export class SeriesSort {
 
   /** Appends ranks below `count` to the keys, as a further digit. */
   #refine(ranks: Int32Array, count: number): void {
-    if (this.#count * count > keysMax) this.#renumber();
+    if (this.#count * count > this.#keys.length) this.#renumber();
     if (this.#count * count > keysMax) {
       const base = Math.floor(keysMax / this.#count);
       this.#refine(
@@ -90,8 +90,14 @@ export class SeriesSort {
     this.#count *= count;
   }
 
-  /** Replaces the keys by their ranks. Only the first row of each run of equal keys is sorted, by a radix sort. */
+  /** Replaces the keys by their ranks. */
   #renumber(): void {
+    if (this.#count > 2 * this.#keys.length) this.#renumberSparse();
+    else this.#count = rankInPlace(this.#keys, this.#count);
+  }
+
+  /** Only the first row of each run of equal keys is sorted, by a radix sort. */
+  #renumberSparse(): void {
     const keys = this.#keys;
     let firsts = takeInts(keys.length);
     let spare = takeInts(keys.length);
@@ -117,6 +123,17 @@ export class SeriesSort {
     giveInts(firsts);
     giveInts(spare);
   }
+}
+
+/** Replaces keys below `count` by their ranks. Returns the number of these, and at least 1. */
+function rankInPlace(keys: Int32Array, count: number): number {
+  const ranks = takeInts(count).fill(0);
+  for (let row = 0; row < keys.length; row++) ranks[keys[row]!] = 1;
+  let used = 0;
+  for (let key = 0; key < count; key++) if (ranks[key] === 1) ranks[key] = used++;
+  if (used < count) for (let row = 0; row < keys.length; row++) keys[row] = ranks[keys[row]!]!;
+  giveInts(ranks);
+  return Math.max(1, used);
 }
 
 /** Writes the rank of each row's value among the distinct values, from 1. Null is 0. */

@@ -6,9 +6,11 @@ import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { commitTable } from './commit.ts';
 
-const tickMs = 50;
+const [tickMsMin, tickMsMax] = [50, 200];
+/** Rows wait for their commit in memory, so that a light load makes one file of them. These limit that wait. */
+const [cutMsMax, busyCutMsMax, busyMemoryShare] = [5000, 1000, 1 / 8];
 /** About how long a pipeline takes for a small round. */
-const pipelineMs = 500;
+const pipelineMs = 700;
 
 /** Cuts and commits rows when it is time. Commits take turns, see `CommitSlots`. */
 export interface Schedule {
@@ -32,21 +34,30 @@ interface Allowance {
 }
 
 export function startSchedule(context: WriterContext, tables: TableSet, fail: (error: unknown) => void): Schedule {
-  const { config, hotFiles, recentBatches } = context;
+  const { config, hotFiles, recentBatches, memory } = context;
+  const tickMs = Math.max(
+    tickMsMin,
+    Math.min(tickMsMax, config.commitIntervalMs / 20, (config.cutIntervalMs ?? cutMsMax) / 20),
+  );
   const running = new Map<TableWriter, Promise<boolean>>();
 
   /** The rows of a table that pipelines read are due in their sinks after the interval, so they are committed earlier. */
   function intervalMsOf({ state }: TableWriter): number {
-    const { commitIntervalMs, cutIntervalMs } = config;
+    const { commitIntervalMs } = config;
     const isRead =
       state.isOpen && Object.keys(state.metadata.properties).some((name) => name.startsWith(readerPropertyPrefix));
-    return isRead ? Math.max(commitIntervalMs / 2, commitIntervalMs - cutIntervalMs - pipelineMs) : commitIntervalMs;
+    return isRead ? Math.max(commitIntervalMs / 2, commitIntervalMs - pipelineMs) : commitIntervalMs;
+  }
+
+  function cutMsOf(table: TableWriter): number {
+    const isBusy = memory.used > busyMemoryShare * memory.bytesMax;
+    return config.cutIntervalMs ?? Math.min(intervalMsOf(table), isBusy ? busyCutMsMax : cutMsMax);
   }
 
   function isDue(table: TableWriter, now: number, isEarly: boolean): boolean {
     let bytes = 0;
     for (const { cuts } of table.parts) {
-      if (cuts[0] && (isEarly || now - cuts[0].madeAt >= intervalMsOf(table))) return true;
+      if (cuts[0] && (isEarly || now - cuts[0].since >= intervalMsOf(table))) return true;
       for (const cut of cuts) bytes += cutBytes(cut);
     }
     return bytes >= config.commitBytesMin;
@@ -100,8 +111,12 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
     const now = performance.now();
     const isEarly = areNotesLarge();
     for (const table of tables.all()) {
-      table.cutter.cutAged(now);
-      if (!running.has(table) && isDue(table, now, isEarly)) commit(table).catch(failed);
+      const commitIfDue = () => {
+        if (!running.has(table) && isDue(table, now, isEarly)) commit(table).catch(failed);
+      };
+      const cutMs = cutMsOf(table);
+      table.cutter.cutAged(now - cutMs, { isCommitDue: cutMs >= intervalMsOf(table) })?.then(commitIfDue, failed);
+      commitIfDue();
       hasten(table);
     }
     recentBatches.sweep();
@@ -114,7 +129,8 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
     async flush() {
       const flushTable = async (table: TableWriter) => {
         await table.cutter.flush();
-        while (!table.isIdle) if (!(await commit(table))) await sleep(tickMs, undefined, { signal: context.stopping });
+        while (!table.isIdle)
+          if (!(await commit(table))) await sleep(tickMsMin, undefined, { signal: context.stopping });
       };
       await Promise.all([...tables.all()].map(flushTable));
     },

@@ -43,7 +43,8 @@ export async function sourcesOf(
   cuts: readonly Cut[],
 ): Promise<Source[]> {
   const small = cuts.filter((cut) => cut.batches);
-  if (small.length < (layout.defersSideFiles ? 1 : 2)) return cuts.flatMap((cut) => cut.files.map(hotSource));
+  const lacksSideFiles = layout.defersSideFiles && small.some((cut) => cut.isProvisional);
+  if (small.length < 2 && !lacksSideFiles) return cuts.flatMap((cut) => cut.files.map(hotSource));
   const batches = small.flatMap((cut) => cut.batches!).map((batch) => planned.refit(batch));
   const { parts } = await layout.encode(encoder, batches);
   return [

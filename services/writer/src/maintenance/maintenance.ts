@@ -7,6 +7,7 @@ import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { TableSet } from '../table/table-set.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { allTables } from './all-tables.ts';
+import { Bursts } from './bursts.ts';
 import { compactionMemory } from './compaction.ts';
 import { Deletions } from './deletions.ts';
 import { firstVisit, isDue, maintainTable, type Visits } from './maintain-table.ts';
@@ -28,6 +29,7 @@ export interface MaintenanceOptions {
 /** The pause after a table's first failure. It doubles with each further failure, up to the maximum. */
 const failurePauseMs = 60_000;
 const failurePauseMsMax = 3_600_000;
+const burstCheckMs = 1000;
 
 /** The failures of a table that has a problem of its own, and when its maintenance is tried again. */
 interface Failures {
@@ -55,6 +57,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   /** The UUIDs of signals' tables that were dropped. They stay open here until rows arrive again. */
   const dropped = new Set<string>();
   const deletions = new Deletions(context.store, config.deleteGraceMs);
+  const bursts = new Bursts(tables);
   let allVisitedMs = Number.NEGATIVE_INFINITY;
   let uploadsCleanedMs = Number.NEGATIVE_INFINITY;
   let running: Promise<void> | undefined;
@@ -87,6 +90,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   }
 
   async function round(isWhole: boolean): Promise<void> {
+    bursts.forget();
     await forgetDropped();
     const isAllTurn = isWhole || performance.now() - allVisitedMs >= config.allTablesIntervalMs;
     if (isAllTurn) dropped.clear();
@@ -196,16 +200,18 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
     next = undefined;
     if (!stopping.aborted) await run(true);
   };
-  const timer =
-    config.maintenanceIntervalMs > 0 ? setInterval(() => void run(false), config.maintenanceIntervalMs) : undefined;
-  timer?.unref();
+  const startTimers = () => [
+    setInterval(() => void run(false), config.maintenanceIntervalMs).unref(),
+    setInterval(() => void (bursts.hasEnded && run(false)), burstCheckMs).unref(),
+  ];
+  const timers = config.maintenanceIntervalMs > 0 ? startTimers() : [];
   return {
     run() {
       next ??= runAnew();
       return next;
     },
     async close() {
-      clearInterval(timer);
+      for (const timer of timers) clearInterval(timer);
       stop.abort(new Error('maintenance was stopped'));
       await next;
       await running;

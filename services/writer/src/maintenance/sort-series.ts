@@ -12,7 +12,7 @@ import {
 } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { type ColumnNode, columnsOfIceberg, hasOtherEncodings, ParquetError, whyNotSortable } from '@signaldb/parquet';
-import { sideFileOf, sortedFileName, versionFields } from '@signaldb/tables';
+import { sideFileOf, sortedFileName, timeColumnOf, versionFields } from '@signaldb/tables';
 import { type ColdFile, discardColdFiles, storeFile } from '../commit/cold-files.ts';
 import { groupSources, type Source } from '../commit/sources.ts';
 import { expectRewritable, isOwnFile, NotRewritableError, openDataFile } from '../files/foreign-files.ts';
@@ -20,6 +20,7 @@ import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { buildSideFile } from './add-side-files.ts';
 import type { FileRun } from './choose-runs.ts';
+import { endOfRows } from './row-times.ts';
 
 /** The order of a table's rows, if compaction sorts them by series. */
 export function seriesOrderOf({ state: { signal, metadata } }: MaintainedTable) {
@@ -56,6 +57,8 @@ export async function sortSeries(
   const order = seriesOrderOf(table)!;
   const remove = runs.flatMap(({ files }) => files);
   const columns = columnsOfIceberg([...currentSchema(metadata).fields, ...versionFields]);
+  const timeColumn = timeColumnOf(metadata, true);
+  const endOf = (file: DataFile) => (timeColumn && endOfRows(file, metadata, timeColumn)) ?? 0;
   const folder = context.hotFiles.scratchPath();
   const cold: ColdFile[] = [];
   await mkdir(folder);
@@ -63,7 +66,11 @@ export async function sortSeries(
     const pathOf = (file: DataFile) => join(folder, `old-${remove.indexOf(file)}`);
     for (const file of remove) await download(context, metadata, columns, file, pathOf(file));
     const sorted = runs.filter((run) => run.isSorted).map(({ files }) => files.map(pathOf));
-    const unsorted = runs.filter((run) => !run.isSorted).flatMap(({ files }) => files.map(pathOf));
+    // In the order of time, the samples of most series need no sorting.
+    const unsorted = runs
+      .flatMap(({ isSorted, files }) => (isSorted ? [] : files))
+      .sort((a, b) => endOf(a) - endOf(b))
+      .map(pathOf);
     const job = { folder, sorted, unsorted, columns, order, bytesMax: context.config.rewriteBytesMax };
     await storeRun(
       context,

@@ -19,6 +19,8 @@ interface CutOptions {
   /** Why the table can't take the rows. */
   readonly reason?: Error;
   readonly batchesMax?: number;
+  /** Whether the file will be committed at once, so that it needs its final form. */
+  readonly isCommitDue?: boolean;
   readonly spareOf?: Cut['spareOf'];
 }
 
@@ -57,18 +59,21 @@ export class Cutter {
     }
   }
 
-  /** Cuts the rows that have waited long enough. */
-  cutAged(now: number): void {
-    const isAged = (part: LogTable) =>
-      part.waitingRows > 0 && now - part.waitingSince >= this.#context.config.cutIntervalMs;
-    const aged = this.#logs.all.filter(isAged);
-    if (aged.length === 0 || this.#isCuttingAged) return;
+  /**
+   * Cuts the rows of all WALs if some have been waiting since `sinceMs`. Then it returns a promise that resolves when the
+   * files exist.
+   */
+  cutAged(sinceMs: number, options: Pick<CutOptions, 'isCommitDue'>): Promise<void> | undefined {
+    const isAged = (part: LogTable) => part.waitingRows > 0 && part.waitingSince <= sinceMs;
+    if (this.#isCuttingAged || !this.#logs.all.some(isAged)) return undefined;
     this.#isCuttingAged = true;
-    this.#discardDropped()
+    const parts = this.#logs.all;
+    return this.#discardDropped()
       .catch(() => {}) // The commit tries again.
-      .finally(() => {
+      .then(async () => {
         this.#isCuttingAged = false;
-        for (const part of aged) this.cut(part);
+        for (const part of parts) this.cut(part, options);
+        await Promise.all(parts.flatMap((part) => part.cuts.map((cut) => cut.ready)));
       });
   }
 
@@ -139,7 +144,7 @@ export class Cutter {
 
   /** Makes hot files of the waiting rows. If the table can't take them, `reason` says why, and they are set aside. */
   cut(part: LogTable, options: CutOptions = {}): void {
-    const { reason = part.refusal?.reason, batchesMax, spareOf } = options;
+    const { reason = part.refusal?.reason, batchesMax, spareOf, isCommitDue = false } = options;
     if (part.state === 'new' || (part.state === 'opening' && !reason)) return;
     const since = part.waitingSince;
     const taken = part.take(batchesMax);
@@ -168,7 +173,7 @@ export class Cutter {
     };
     part.cuts.push(cut);
     this.#context.memory.take(notesBytes(cut));
-    cut.ready = (reason ? this.#giveUp(part, cut, taken.rows, reason) : this.#make(cut, taken.rows, taken.bytes))
+    cut.ready = (reason ? this.#giveUp(part, cut, taken.rows, reason) : this.#make(cut, taken, isCommitDue))
       .catch((error) => {
         // The stream has ended, or the rows could neither be stored nor set aside. They will be sent again.
         if (cut.log.isLive)
@@ -185,10 +190,14 @@ export class Cutter {
       });
   }
 
-  async #make(cut: Cut, rows: readonly ReceivedRows[], bytes: number): Promise<void> {
+  async #make(
+    cut: Cut,
+    { rows, bytes }: { rows: readonly ReceivedRows[]; bytes: number },
+    isCommitDue: boolean,
+  ): Promise<void> {
     const { mergeMemory, hotFiles, metrics } = this.#context;
     const isSmall = !cut.spareOf && cut.rows < smallCutRowsMax;
-    cut.isProvisional = isSmall && mergeMemory.used + bytes <= mergeMemory.bytesMax;
+    cut.isProvisional = isSmall && !isCommitDue && mergeMemory.used + bytes <= mergeMemory.bytesMax;
     const { files, batches } = await makeHotFiles(this.#context, this.#parts, cut, rows);
     if (!cut.log.isLive || cut.state !== 'encoding') return hotFiles.retire(files, false);
     cut.files = files;
