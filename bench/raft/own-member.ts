@@ -2,25 +2,29 @@
 import { addFlightService } from '@signaldb/flight';
 import { createGrpcServer } from '@signaldb/grpc';
 import { createArrowFlightTransport, createClientService, createRaftServer, type StateMachine } from '@signaldb/raft';
-import { readPut } from './put-message.ts';
+import { keyOfPut } from './put-message.ts';
 
 class KeyValues implements StateMachine<void> {
-  #values = new Map<string, Uint8Array>();
+  /** The last command for each key. */
+  #puts = new Map<string, Uint8Array>();
 
   apply(command: Uint8Array): void {
-    const { key, value } = readPut(command);
-    this.#values.set(key, value);
+    this.#puts.set(keyOfPut(command), command);
   }
 
+  /** Each command follows its length. JSON would stop the member for a second per 100 MB. */
   snapshot(): Uint8Array {
-    return Buffer.from(
-      JSON.stringify([...this.#values].map(([key, value]) => [key, Buffer.from(value).toString('latin1')])),
-    );
+    const lengthOf = ({ length }: Uint8Array) => new Uint8Array(Uint32Array.of(length).buffer);
+    return Buffer.concat([...this.#puts.values()].flatMap((put) => [lengthOf(put), put]));
   }
 
   restore(data: Uint8Array): void {
-    const entries = JSON.parse(Buffer.from(data).toString()) as [string, string][];
-    this.#values = new Map(entries.map(([key, value]) => [key, Buffer.from(value, 'latin1')]));
+    const view = new DataView(data.buffer, data.byteOffset);
+    this.#puts = new Map();
+    for (let at = 0, end = 0; at < data.length; at = end) {
+      end = at + 4 + view.getUint32(at, true);
+      this.apply(data.subarray(at + 4, end));
+    }
   }
 }
 

@@ -9,12 +9,5 @@ export function encodePut(key: string, value: Uint8Array): Buffer {
   return Buffer.concat([Buffer.from([0x0a, key.length]), Buffer.from(key), Buffer.from([0x12, ...length]), value]);
 }
 
-export function readPut(message: Uint8Array): { key: string; value: Uint8Array } {
-  const keyEnd = 2 + message[1]!;
-  let at = keyEnd + 1;
-  while (message[at]! > 127) at++;
-  return {
-    key: Buffer.from(message.buffer, message.byteOffset + 2, message[1]!).toString(),
-    value: message.slice(at + 1),
-  };
-}
+export const keyOfPut = (message: Uint8Array): string =>
+  Buffer.from(message.buffer, message.byteOffset + 2, message[1]!).toString();

@@ -309,8 +309,14 @@ export class Replica<Result> {
     const { snapshotEntries, snapshotLogBytes = 128 * 2 ** 20 } = this.#options;
     return (
       this.#applied - snapshot.index >= snapshotEntries ||
-      this.#appliedBytes >= Math.max(snapshotLogBytes, snapshot.data.length)
+      this.#appliedBytes >= this.#snapshotShare * Math.max(snapshotLogBytes, snapshot.data.length)
     );
+  }
+
+  /** A large snapshot stops its member. Each has another share of the limit, so that a majority keeps working. */
+  get #snapshotShare(): number {
+    const { voters } = this.#node.log;
+    return 1 - Math.max(0, voters.indexOf(this.#node.options.id)) / (2 * Math.max(1, voters.length));
   }
 
   #apply({ index, term, command }: Entry): void {
@@ -328,7 +334,8 @@ export class Replica<Result> {
 
   #takeSnapshot(): void {
     this.#appliedBytes = 0;
-    const machine = Buffer.from(this.#options.machine.snapshot());
+    const state = this.#options.machine.snapshot();
+    const machine = Buffer.from(state.buffer, state.byteOffset, state.byteLength);
     this.#node.compact(this.#applied, ReplicaState.encode({ sessions: this.#sessions.toWire(), machine }).finish());
   }
 
