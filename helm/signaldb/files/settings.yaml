@@ -40,7 +40,7 @@ writer.repeatsMax: { default: 200000, isInteger: true, minimum: 0 }
 writer.hotBytesMax: { unit: bytes, default: 8589934592, isInteger: true, minimum: 1 }
 writer.cutRowsMin: { default: 65536, isInteger: true, minimum: 1 }
 writer.cutBytesMin: { unit: bytes, isInteger: true, minimum: 1 }
-writer.cutIntervalMs: { unit: milliseconds, default: 1000, isInteger: true, minimum: 0 }
+writer.cutIntervalMs: { unit: milliseconds, isInteger: true, minimum: 0 }
 writer.barrierIntervalMs: { unit: milliseconds, default: 100, isInteger: true, minimum: 0 }
 writer.barrierTimeoutMs: { unit: milliseconds, default: 4000, isInteger: true, minimum: 0 }
 writer.commitIntervalMs: { unit: milliseconds, default: 5000, isInteger: true, minimum: 0 }
@@ -102,6 +102,7 @@ router.flightPort: { default: 8082, isInteger: true, minimum: 0, maximum: 65535 
 router.stopDelayMs: { unit: milliseconds, default: 3000, isInteger: true, minimum: 0, maximum: 5000 }
 router.connectionAgeMsMax: { unit: milliseconds, default: 0, isInteger: true, minimum: 0 }
 router.queryTimeoutMs: { unit: milliseconds, default: 60000, isInteger: true, minimum: 1 }
+router.splitAfterMs: { unit: milliseconds, default: 100, isInteger: true, minimum: 0 }
 router.searchLimitDefault: { default: 20, isInteger: true, minimum: 1 }
 router.searchLimitMax: { default: 10000, isInteger: true, minimum: 1 }
 router.spansPerSpanSetDefault: { default: 3, isInteger: true, minimum: 1 }

@@ -92,7 +92,9 @@ export {
 export {
   cancelQuery,
   checkReady,
+  type DivideRequest,
   describeStatement,
+  divideTimes,
   listTenantTables,
   type PlanRequest,
   planStatement,

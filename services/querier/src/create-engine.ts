@@ -24,6 +24,7 @@ import { OverflowNumbers } from './sql/schemas/overflow-numbers.ts';
 import { SqlService } from './sql/sql-service.ts';
 import { StoredViews } from './sql/views/stored-views.ts';
 import { createTableReader } from './tables/create-table-reader.ts';
+import { bordersOf } from './tables/divide-times.ts';
 import { SpanGroups } from './traces/span-groups.ts';
 import { traceAnswers } from './traces/trace-answers.ts';
 
@@ -154,6 +155,7 @@ export function createEngine(
       guard,
       answers,
       tail: logTail(logs),
+      divide: (request) => bordersOf(reader, request),
       sql,
       metrics: counted,
       logger,

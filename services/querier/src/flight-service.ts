@@ -5,7 +5,9 @@ import {
   actionService,
   cancelQuery,
   checkReady,
+  type DivideRequest,
   describeStatement,
+  divideTimes,
   listTenantTables,
   planStatement,
   schemaText,
@@ -30,6 +32,7 @@ export interface FlightServiceOptions {
   readonly answers: Answers;
   readonly tail: Tail;
   readonly sql: SqlService;
+  readonly divide: (request: DivideRequest) => Promise<bigint[]>;
   readonly guard: QueryGuard;
   readonly metrics: QuerierMetrics;
   readonly logger: Logger;
@@ -68,6 +71,9 @@ export function createFlightService(options: FlightServiceOptions): Partial<Flig
       actionHandler(planStatement, (request, { signal }) =>
         timed(options, 'plan', signal, () => sql.plan(request, signal)),
       ),
+      actionHandler(divideTimes, async (request, { signal }) => ({
+        borders: await timed(options, 'divide', signal, () => options.divide(request)),
+      })),
       actionHandler(checkReady, async () => {
         const problems = await problemsOf(options.probes);
         if (problems.length > 0) throw new GrpcError(Status.UNAVAILABLE, problems.join('; '));

@@ -12,6 +12,8 @@ export class Outcome {
   inspectedTraces = 0;
   /** How many traces a search matches, if it counts them. */
   matchedTraces: number | undefined;
+  /** For a part of a search. */
+  ranks: Readonly<Record<string, string>> | undefined;
   /** Whether rows were left out because they exceed the limit in the ticket. */
   isCut = false;
   /** Includes the stages of repeated attempts, since they took time too. */
@@ -68,6 +70,7 @@ export class Outcome {
       reasons: this.reasons,
       ...(this.isCut && { isCut: true }),
       metrics: { inspectedBytes, inspectedFiles, inspectedSpans, inspectedTraces, matchedTraces },
+      ranks: this.ranks,
       stages: [...this.stages.done],
     });
   }

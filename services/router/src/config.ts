@@ -12,6 +12,14 @@ export const routerConfig = defineConfig({
   queryTimeoutMs: milliseconds()
     .default(60_000)
     .describe('How long a query of the Tempo, Loki or Prometheus API may take, in milliseconds'),
+  splitAfterMs: z
+    .number()
+    .int()
+    .min(0)
+    .default(100)
+    .describe(
+      'With several queriers, a search or range query that takes longer than this is divided among them, in milliseconds',
+    ),
   searchLimitDefault: z
     .number()
     .int()

@@ -76,7 +76,10 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     info: { type: 'processor', role: 'router' },
   });
   // In the single process, the querier lets queries wait for the same memory.
-  const source = queriersOf(cluster, clusterKey, inproc ? undefined : memory.guard);
+  const source = {
+    ...queriersOf(cluster, clusterKey, inproc ? undefined : memory.guard),
+    splitAfterMs: config.splitAfterMs,
+  };
   const queries = createProbe(() => queryProblem(source), { intervalMs: 2000, timeoutMs: 10_000 });
   const removeCheck = readiness.add('router.queries', () => queries.check());
 

@@ -14,7 +14,7 @@ import type { RecordBatch, Schema } from 'apache-arrow';
 
 /** A complete answer, if it is small. */
 export interface Answer {
-  readonly schema: Schema | undefined;
+  readonly schema?: Schema | undefined;
   readonly batches: readonly RecordBatch[];
   readonly outcome: QueryOutcome;
 }
@@ -26,6 +26,8 @@ export type Querier = Pick<FlightClient, 'location' | 'doGet' | 'doAction'>;
 export interface QuerierSource {
   /** In the order in which to try them. Empty if there are none. */
   queriers(): readonly Querier[];
+  /** After this time, `askQueriers` divides a query among the queriers. Default: never. */
+  readonly splitAfterMs?: number;
 }
 
 /**
@@ -68,7 +70,7 @@ export async function runAction<Request, Result>(
   source: QuerierSource,
   action: Action<Request, Result>,
   request: Request,
-  options: { readonly signal?: AbortSignal } = {},
+  options: { readonly signal?: AbortSignal; readonly timeoutMs?: number } = {},
 ): Promise<Result[]> {
   const tried = new Tried();
   for (const querier of source.queriers()) {
@@ -128,7 +130,7 @@ export async function collect(messages: AsyncIterable<FlightMessage>): Promise<A
   return { schema, batches, outcome };
 }
 
-/** Joins the outcomes of several tenants. The result is partial if one of them is. */
+/** Joins the outcomes of several tenants or parts. The result is partial if one of them is. */
 export function joinOutcomes(outcomes: readonly QueryOutcome[]): QueryOutcome {
   const total = (name: keyof QueryOutcome['metrics']) =>
     outcomes.reduce((sum, { metrics }) => sum + (metrics[name] ?? 0), 0);

@@ -2,8 +2,9 @@
 import { z } from 'zod';
 import type { Action } from '../action.ts';
 import { answerMessage, type Content, emptyRequest, fields, requestMessage } from '../message.ts';
-import { count, tenantName, text } from '../values.ts';
+import { count, nanoseconds, tenantName, text } from '../values.ts';
 import { announcement, shareTicket, statement } from './sql/sql-tickets.ts';
+import { limit, times } from './ticket-fields.ts';
 
 const describeRequest = requestMessage('describe request', fields({ tenant: tenantName, sql: z.string() }));
 const description = answerMessage(
@@ -77,6 +78,21 @@ export const planStatement: Action<PlanRequest, StatementPlan> = {
   description: 'returns tickets that several queriers can answer side by side, for a large result',
   request: planRequest,
   result: plan,
+};
+
+const divideRequest = requestMessage(
+  'divide request',
+  fields({ tenant: tenantName, signal: z.enum(['traces', 'logs', 'metrics']), ...times, parts: limit }),
+);
+export type DivideRequest = Content<typeof divideRequest>;
+const division = answerMessage('answer to divide', fields({ borders: z.array(nanoseconds) }));
+
+/** Divides a range of times into parts with about as many rows. Returns the times between them, in ascending order. */
+export const divideTimes: Action<DivideRequest, Content<typeof division>> = {
+  type: 'divide',
+  description: 'returns the times at which a long query can be divided among queriers',
+  request: divideRequest,
+  result: division,
 };
 
 /** Fails with the reasons if the next query would fail. */

@@ -62,8 +62,10 @@ describe('compare()', () => {
     const [group] = storeTraces([{ traceId: 'a'.repeat(32), spans }], { groups: 1, random: seededRandom(1) });
     const valuesOf = async (valueBytesMax: number) => {
       const comparer = new SpanComparer(query.series as Compare, { steps: timeSteps(range), valueBytesMax });
-      const read = await readSpans(group!, comparer.paths(group!));
-      await comparer.add(read, allRows(read.rows));
+      for (const pass of comparer.passes) {
+        const read = await readSpans(group!, pass.paths(group!));
+        await pass.add(read, allRows(read.rows));
+      }
       const values = comparer
         .finish()
         .series.flatMap(({ labels }) => labels.filter(([, value]) => value !== undefined));

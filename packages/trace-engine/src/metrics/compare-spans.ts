@@ -1,10 +1,11 @@
-import { pathOf } from '@signaldb/columns';
+import { type Codes, pathOf } from '@signaldb/columns';
 import { and, type Mask, rowsIn, TimeSlice } from '@signaldb/scan';
 import {
   type Compare,
   type Field,
   type Intrinsic,
   labelOf,
+  planOf,
   type Series,
   type TimeSteps,
   type Value,
@@ -13,24 +14,20 @@ import { visitOverflow } from '../fields/overflow.ts';
 import { selectSpans } from '../filter/select-spans.ts';
 import { codesOfRows } from '../pipeline/group-rows.ts';
 import { pathsOfExpression, pathsOfField, pathsOfPipeline } from '../run/paths.ts';
+import { isOfSpanAlone } from '../run/pipeline-run.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import { keepStartsIn } from '../run/times.ts';
 import { isUnsent } from '../spans/sources.ts';
 import type { Spans } from '../spans/spans.ts';
+import type { Collector } from './collector.ts';
 import { samplesMax } from './series-table.ts';
 import { stepsOfRows } from './steps-of-rows.ts';
 import { type Side, ValueCounts } from './value-counts.ts';
 
 const at = { line: 1, column: 1 };
-const intrinsics: readonly Intrinsic[] = [
-  'span:name',
-  'span:kind',
-  'span:status',
-  'span:statusMessage',
-  'trace:rootName',
-  'trace:rootService',
-];
-const builtIn = intrinsics.map((intrinsic): Field => ({ node: 'intrinsic', intrinsic, at }));
+const intrinsicsOf = (...names: Intrinsic[]) => names.map((intrinsic): Field => ({ node: 'intrinsic', intrinsic, at }));
+const ofSpans = intrinsicsOf('span:name', 'span:kind', 'span:status', 'span:statusMessage');
+const ofRoots = intrinsicsOf('trace:rootName', 'trace:rootService');
 
 const sides: readonly Side[] = ['selection', 'baseline'];
 const sideOf = (cell: number): Side => (cell % 2 === 1 ? 'selection' : 'baseline');
@@ -82,30 +79,46 @@ export class SpanComparer {
     this.#slice = new TimeSlice(signal);
   }
 
-  /** The comparison includes the names of roots. */
-  readonly needsWholeTraces = true;
+  /**
+   * The passes over the spans. The names of roots need whole traces, which may have to be collected from several groups. So
+   * they get a pass of their own that reads few columns, unless the query needs whole traces anyway.
+   */
+  get passes(): readonly Collector[] {
+    const { pipeline, selection } = this.#compare;
+    const pass = (fields: readonly Field[], hasAttributes: boolean): Collector => ({
+      needsWholeTraces: fields.includes(ofRoots[0]!),
+      paths: (group) => [
+        ...pathsOfPipeline(pipeline),
+        ...pathsOfExpression(selection),
+        ...fields.flatMap(pathsOfField),
+        ...(hasAttributes ? this.#attributePaths(group) : []),
+      ],
+      add: (spans, mask) => this.#add(spans, mask, fields, hasAttributes),
+    });
+    const { isPerSpan, facts } = planOf(pipeline);
+    const isOfSpans = isPerSpan && facts.size === 0 && isOfSpanAlone(selection);
+    return isOfSpans ? [pass(ofSpans, true), pass(ofRoots, false)] : [pass([...ofSpans, ...ofRoots], true)];
+  }
 
-  /** The columns of a group to compare: all of its attributes. */
-  readonly paths = (group: SpanGroup): readonly string[] => {
+  /** The columns of all attributes of a group. */
+  #attributePaths(group: SpanGroup): readonly string[] {
     for (const path of group.rows.leaves.keys()) {
       const scope = scopes.find((prefix) => path.startsWith(`${prefix}.`));
       if (scope !== undefined) this.#note(attribute(scope, path.slice(scope.length + 1)));
       if (path === 'service_name') this.#note(attribute('resource', 'service.name'));
     }
     return [
-      ...pathsOfPipeline(this.#compare.pipeline),
-      ...pathsOfExpression(this.#compare.selection),
-      ...[...builtIn, ...this.#stored.values()].flatMap(pathsOfField),
+      ...[...this.#stored.values()].flatMap(pathsOfField),
       ...scopes.flatMap((scope) => [pathOf(`${scope}_overflow`, 'key'), pathOf(`${scope}_overflow`, 'value')]),
     ];
-  };
+  }
 
   #note(field: Field): void {
     this.#stored.set(labelOf(field), field);
   }
 
   /** @throws TooManyAttributesError */
-  async add(spans: Spans, found: Mask): Promise<void> {
+  async #add(spans: Spans, found: Mask, fields: readonly Field[], hasAttributes: boolean): Promise<void> {
     const { selection, within } = this.#compare;
     const stepped = stepsOfRows(spans, found, this.#steps);
     if (stepped === undefined) return;
@@ -115,11 +128,11 @@ export class SpanComparer {
     const cells = new Uint32Array(mask.length);
     for (let row = 0; row < cells.length; row++) cells[row] = 2 * (steps[row]! - first) + selected[row]!;
     const rows: CountedRows = { mask, rows: rowsIn(mask), cells, width: 2 * count, first };
-    for (const field of [...builtIn, ...this.#stored.values()]) {
+    for (const field of hasAttributes ? [...fields, ...this.#stored.values()] : fields) {
       await this.#slice.pause();
       this.#countField(spans, field, rows);
     }
-    for (const scope of scopes) this.#countOverflow(spans, scope, rows);
+    if (hasAttributes) for (const scope of scopes) this.#countOverflow(spans, scope, rows);
   }
 
   #countField(spans: Spans, field: Field, { mask, rows, cells, width, first }: CountedRows): void {
@@ -138,12 +151,13 @@ export class SpanComparer {
       if (known[code] === 0) known[code] = numberOf(code);
       if (known[code] !== notCounted) counts!.add(sideOf(cell), known[code]!, first + (cell >> 1), count);
     };
-    if (known.length * width > rows.length) {
-      for (let i = 0; i < rows.length; i++) add(codes[rows[i]!]!, cells[rows[i]!]!, 1);
+    if (known.length * width > 4 * rows.length) {
+      // Most attributes are missing in most rows.
+      const skipped = valueAt(0) === undefined ? 0 : -1;
+      for (let i = 0; i < rows.length; i++) if (codes[rows[i]!] !== skipped) add(codes[rows[i]!]!, cells[rows[i]!]!, 1);
     } else {
       // Neighbouring spans start in few steps, so most rows have a value and a step that others have, too.
-      const found = new Uint32Array(known.length * width);
-      for (let i = 0; i < rows.length; i++) found[codes[rows[i]!]! * width + cells[rows[i]!]!]!++;
+      const found = countCells(codes, rows, cells, new Uint32Array(known.length * width), width);
       for (let at = 0; at < found.length; at++) if (found[at]! > 0) add(Math.floor(at / width), at % width, found[at]!);
     }
     this.#forgetRareValues();
@@ -223,4 +237,18 @@ export class SpanComparer {
       }),
     );
   }
+}
+
+/** Adds each row to `found`, at its code times `width` plus its cell. */
+function countCells(
+  codes: Codes,
+  rows: Uint32Array,
+  cells: Uint32Array,
+  found: Uint32Array,
+  width: number,
+): Uint32Array {
+  if (rows.length === cells.length)
+    for (let row = 0; row < cells.length; row++) found[Math.imul(codes[row]!, width) + cells[row]!]!++;
+  else for (let i = 0; i < rows.length; i++) found[Math.imul(codes[rows[i]!]!, width) + cells[rows[i]!]!]!++;
+  return found;
 }

@@ -1,4 +1,3 @@
-import type { Mask } from '@signaldb/scan';
 import {
   type Compare,
   compareText,
@@ -19,7 +18,7 @@ import type { SpanGroup, TimeRange } from '../run/span-group.ts';
 import { groupsWithin } from '../run/times.ts';
 import type { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';
-import type { Spans } from '../spans/spans.ts';
+import type { Collector } from './collector.ts';
 import { SpanComparer } from './compare-spans.ts';
 import { FirstSeries } from './first-series.ts';
 import { SpanMeasurer } from './measure-spans.ts';
@@ -110,20 +109,6 @@ interface SeriesOptions extends Omit<MetricsOptions, 'tenants'> {
   readonly tenants: readonly TenantInUse[];
 }
 
-/** Collects matching spans, group by group. */
-interface Collector {
-  /** The columns of a group that the collector reads. */
-  readonly paths: (group: SpanGroup) => readonly string[];
-  /** Whether it needs information that requires all spans of a trace. */
-  readonly needsWholeTraces: boolean;
-  /** `selection` is the same for the same mask of the same spans. */
-  add(spans: Spans, mask: Mask, selection?: string): void | Promise<void>;
-  /** Whether the result for a selection of a group is kept from an earlier query. */
-  hasKept?(group: SpanGroup, selection: string): boolean;
-  /** Adds the kept result. Returns false if there is none. */
-  addKept?(group: SpanGroup, selection: string): boolean;
-}
-
 /** Groups whose results are kept needn't be read. */
 function visitsOf(collector: Collector, selection: string | undefined): Visits {
   if (selection === undefined || collector.addKept === undefined) return {};
@@ -142,7 +127,7 @@ async function seriesOf(node: Metrics | Compare, options: SeriesOptions): Promis
   if (node.node === 'compare') {
     const valueBytesMax = options.tenants[0]?.traceLimit?.sideBytesMax;
     const comparer = new SpanComparer(node, { ...options, valueBytesMax });
-    await collect(node, comparer, options);
+    for (const pass of comparer.passes) await collect(node, pass, options);
     return comparer.finish();
   }
   const exemplarsMax = Math.min(options.query.exemplarsMax ?? options.exemplarsMax, options.exemplarsMax);

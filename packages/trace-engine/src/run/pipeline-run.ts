@@ -6,6 +6,7 @@ import { spansetsOfTraces } from '../pipeline/spansets.ts';
 import type { GroupTraces } from '../spans/group-traces.ts';
 import type { Spans } from '../spans/spans.ts';
 import { gatherTraces } from './gather-traces.ts';
+import { pathsOfExpression } from './paths.ts';
 import { keptSelection, keyOfQuery, selectsNothing } from './selections.ts';
 import { readSpans, type SpanGroup } from './span-group.ts';
 import { TraceLimit } from './trace-limit.ts';
@@ -85,9 +86,12 @@ export class PipelineRun {
     const { paths, signal } = this.#options;
     const selectsSome = ({ rows }: SpanGroup): boolean => !selectsNothing(rows, this.#foundKey);
     const willRead = (group: SpanGroup): boolean => selectsSome(group) && isNeeded?.(group) !== false;
+    // The ids of spans are a third of a file. While no span matches, only the columns of the condition are fetched.
+    const tested = this.#found && pathsOfExpression(this.#found);
+    let isMatching = true;
     const readAfter = readAhead({
       groups,
-      paths,
+      paths: (group) => (isMatching ? paths(group) : tested!),
       isNeeded: willRead,
       bytesMax: this.#options.limit?.sideBytesMax,
       signal,
@@ -99,16 +103,19 @@ export class PipelineRun {
       await this.#slice.pause();
       if (next === 'skip' || !selectsSome(group)) continue;
       readAfter(i);
-      yield* this.#findInGroup(group, await readSpans(group, paths(group), signal));
+      let spans = await readSpans(group, isMatching ? paths(group) : tested!, signal);
+      const candidates = this.#found
+        ? keptSelection(spans, this.#foundKey, () => selectSpans(spans, this.#found))
+        : allRows(spans.rows);
+      const hasCandidates = !isEmpty(candidates);
+      if (hasCandidates && !isMatching) spans = await readSpans(group, paths(group), signal);
+      isMatching = hasCandidates || tested === undefined;
+      if (hasCandidates) yield* this.#findInGroup(group, spans, candidates);
     }
   }
 
-  async *#findInGroup(group: SpanGroup, spans: Spans): AsyncGenerator<Found> {
+  async *#findInGroup(group: SpanGroup, spans: Spans, candidates: Mask): AsyncGenerator<Found> {
     const { pipeline, places } = this.#options;
-    const candidates = this.#found
-      ? keptSelection(spans, this.#foundKey, () => selectSpans(spans, this.#found))
-      : allRows(spans.rows);
-    if (isEmpty(candidates)) return;
     if (this.#looksAtSpans) {
       yield { spans, group, mask: candidates, selection: this.#foundKey };
       return;

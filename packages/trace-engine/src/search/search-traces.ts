@@ -20,6 +20,11 @@ export interface SearchOptions {
   readonly groups: readonly SpanGroup[];
   /** Only traces that overlap this range are found. Their matching spans may be outside of it. */
   readonly times: TimeRange;
+  /**
+   * Of the matching spans within `times`, only those count that start in this range. Those outside of `times` count if it
+   * has no `min`. So searches in adjacent parts find together what one search finds.
+   */
+  readonly part?: TimeRange | undefined;
   /** The greatest number of traces. */
   readonly limit: number;
   /** The greatest number of spans to return for each spanset. */
@@ -37,6 +42,8 @@ export interface SearchResult {
   readonly traces: readonly FoundTrace[];
   /** The number of matching traces, if the query requests it. */
   readonly total?: number;
+  /** By the ids of the traces. They are those with the greatest ranks. */
+  readonly ranks: ReadonlyMap<string, bigint>;
   /** The groups that were read. */
   readonly inspected: readonly SpanGroup[];
 }
@@ -68,13 +75,18 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
         const countsOwn = query.wantsTotal && found.group !== undefined;
         ranking.add(found, countsOwn ? (await placesOfAll()).sharedIn(found.group) : undefined);
       }
-      if (ranking.isFull) return;
+      if (ranking.isFull || options.part?.min !== undefined) return;
       const border = await borderGroups(groups, options.times, placesOfAll, signal);
       for (const group of border) inspected.add(group);
       for await (const found of wholeTracesRun(options, placesOfAll).findIn(border)) ranking.addOutside(found);
     });
     const traces = await inStage('describe', () => describeTraces({ ...options, ids: ranking.ids, placesOfAll }));
-    return { traces, inspected: [...inspected], ...(query.wantsTotal && { total: ranking.total }) };
+    return {
+      traces,
+      ranks: ranking.ranks,
+      inspected: [...inspected],
+      ...(query.wantsTotal && { total: ranking.total }),
+    };
   } finally {
     (await inUse?.catch(() => undefined))?.release();
   }
@@ -101,11 +113,18 @@ class Ranking {
   /** The ids of the other matching traces, because several groups may have spans that match. */
   readonly #divided = new Set<string>();
   readonly #isAscending: boolean;
+  readonly #searched: TimeRange;
 
   constructor(options: SearchOptions) {
     this.#options = options;
     this.#top = new TopTraces(options.limit);
     this.#isAscending = options.query.order.ascending;
+    const { times, part } = options;
+    this.#searched = { min: part?.min ?? times.min, max: part?.max ?? times.max };
+  }
+
+  get ranks(): ReadonlyMap<string, bigint> {
+    return this.#top.ranks;
   }
 
   get ids(): readonly string[] {
@@ -118,7 +137,7 @@ class Ranking {
 
   /** The groups that may contain matching spans, the most relevant first. */
   order(groups: readonly SpanGroup[]): readonly SpanGroup[] {
-    const wanted = groups.filter((group) => overlaps(group, this.#options.times));
+    const wanted = groups.filter((group) => overlaps(group, this.#searched));
     return wanted.sort((a, b) => (this.#bestRank(a) > this.#bestRank(b) ? -1 : 1));
   }
 
@@ -164,7 +183,7 @@ class Ranking {
 
   /** @param shared the fingerprints of traces that other groups may have, too. Only needed to count traces. Default: all */
   add({ spans, mask: found, group }: Found, shared?: ReadonlySet<number>): void {
-    const { times, query } = this.#options;
+    const [times, { query }] = [this.#searched, this.#options];
     const mask = group && isWithin(group, times) ? found : keepStartsIn(spans, times, found);
     const { traces } = spans;
     const ranks = query.order.by === 'time' ? this.#ranksByTime(spans, mask) : this.#ranksByDuration(spans, mask);

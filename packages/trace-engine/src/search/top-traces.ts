@@ -27,6 +27,10 @@ export class TopTraces {
     return this.#ranked.map(({ id }) => id);
   }
 
+  get ranks(): ReadonlyMap<string, bigint> {
+    return this.#ranks;
+  }
+
   /** Adds a trace if its rank is high enough. If it is already there, the higher rank counts. */
   offer(id: string, rank: bigint): void {
     const known = this.#ranks.get(id);

@@ -159,6 +159,15 @@ export class TableReader {
     }
   }
 
+  /** The files of a table's snapshot that may have rows of these times. No read barrier is passed. */
+  async committedFiles(tenant: string, name: string, times: TimeRange): Promise<TableSnapshot['files']> {
+    try {
+      return (await takeSnapshot(this.#options, { tenant, name, times }, { files: [], gaps: [] }))?.files ?? [];
+    } catch (error) {
+      throw readError(error);
+    }
+  }
+
   /** Gives access to files that are already known. Close it when the query has ended. */
   openFiles({ tenant, reader = 'engine', signal }: FilesRequest): Pick<OpenTables, 'files' | 'close'> {
     const files = this.#options.access.open(tenant, reader, signal);

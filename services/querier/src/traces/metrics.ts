@@ -3,6 +3,7 @@ import { anyValueOf, columnsOfMetrics, evaluateMetrics, spanNodes } from '@signa
 import { type Labels, parseMetricsQuery, type Series } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../answers.ts';
+import { widen } from '../time-range.ts';
 import type { QueryContext } from './context.ts';
 import { readQuery } from './read-query.ts';
 import { useSpansOf } from './use-spans.ts';
@@ -18,13 +19,16 @@ export async function queryMetrics(
     ({ series }) => spanNodes(series).map(({ pipeline }) => pipeline),
   );
   const { start: startNs, end: endNs, step: stepNs } = ticket;
-  const options = { times: { min: startNs, max: endNs }, columns: columnsOfMetrics(query) };
+  const range = { startNs, endNs, ...(stepNs !== undefined && { stepNs }) };
+  // The first and the last step reach beyond the range.
+  const times = widen({ min: startNs, max: endNs }, 2n * (stepNs ?? 0n));
+  const options = { times, columns: columnsOfMetrics(query) };
   return useSpansOf(context, [ticket.tenant, ...(ticket.otherTenants ?? [])], options, run, async (tenants) => {
     const { series, isCut, steps, inspected } = await run.outcome.stages.run('measure', () =>
       evaluateMetrics({
         query,
         tenants,
-        range: { startNs, endNs, ...(stepNs !== undefined && { stepNs }) },
+        range,
         seriesMax: ticket.limit,
         exemplarsMax: ticket.exemplars,
         signal: run.signal,

@@ -15,6 +15,7 @@ export async function searchTraces(
 ): Promise<RecordBatch> {
   const query = searchOf(ticket);
   const times = { min: ticket.start, max: ticket.end };
+  const part = ticket.part && { min: ticket.part.start, max: ticket.part.end };
   return useSpans(
     context,
     { ticket, times, columns: columnsOfSearch(query), withLongSpans: true },
@@ -23,8 +24,9 @@ export async function searchTraces(
       const [limit, spansMax] = [Math.min(ticket.limit, context.config.searchLimitMax), ticket.spss];
       const { signal, outcome } = run;
       const inStage = <T>(stage: string, work: () => Promise<T>) => outcome.stages.run(stage, work);
-      const options = { ...inUse, query, times, limit, spansMax, signal, inStage };
-      const { traces, inspected, total } = await search(options);
+      const options = { ...inUse, query, times, part, limit, spansMax, signal, inStage };
+      const { traces, ranks, inspected, total } = await search(options);
+      if (part) run.outcome.ranks = Object.fromEntries([...ranks].map(([id, rank]) => [id, String(rank)]));
       run.outcome.inspectedTraces += traces.length;
       run.outcome.matchedTraces = total;
       run.outcome.addGroups(inspected);

@@ -5,7 +5,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { RouterConfig } from '../config.ts';
 import { one, type QueryString, refuse } from '../http/params.ts';
 import { checkComplete, clientGone, type QueryRouteOptions, tenants } from '../http/request.ts';
-import { collect, runTicket } from '../querier-pool.ts';
+import { askQueriers } from '../split/ask-queriers.ts';
 import { paramsOf } from './params.ts';
 
 type WithoutTenants<T> = T extends unknown ? Omit<T, 'tenant' | 'otherTenants'> : never;
@@ -52,8 +52,10 @@ export class Call {
   async ask(ticket: LogTicket): Promise<readonly RecordBatch[]> {
     const [tenant, ...otherTenants] = tenants(this.request);
     const options = { signal: clientGone(this.reply), timeoutMs: this.config.queryTimeoutMs };
-    const { batches, outcome } = await collect(
-      runTicket(this.#options.source, { ...ticket, tenant: tenant!, otherTenants }, options),
+    const { batches, outcome } = await askQueriers(
+      this.#options.source,
+      { ...ticket, tenant: tenant!, otherTenants },
+      options,
     );
     checkComplete(this.request, this.reply, outcome);
     this.#metrics = outcome.metrics;

@@ -17,7 +17,7 @@ import type { RecordBatch } from 'apache-arrow';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { one, type QueryString, refuse } from '../http/params.ts';
 import { accountOf, checkComplete, clientGone, type QueryRouteOptions } from '../http/request.ts';
-import { collect, runTicket } from '../querier-pool.ts';
+import { askQueriers } from '../split/ask-queriers.ts';
 import { invalid, Params, unescapeName } from './params.ts';
 import { answerParts, labelsJson, listParts, resultParts, valueText } from './result-json.ts';
 
@@ -45,8 +45,8 @@ class Call {
     const { source, config } = this.#options;
     const wantedMs = this.params.durationMs('timeout') ?? Infinity;
     const timeoutMs = Math.max(1, Math.min(wantedMs, config.queryTimeoutMs));
-    const messages = runTicket(source, ticket, { signal: clientGone(this.#reply), timeoutMs });
-    const { batches, outcome } = await collect(messages).catch((error) => {
+    const asked = askQueriers(source, ticket, { signal: clientGone(this.#reply), timeoutMs });
+    const { batches, outcome } = await asked.catch((error) => {
       if (error?.code !== Status.DEADLINE_EXCEEDED || wantedMs >= config.queryTimeoutMs) throw error;
       throw new GrpcError(error.code, `the query took longer than ${timeoutMs} ms (parameter "timeout")`);
     });

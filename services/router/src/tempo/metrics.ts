@@ -3,7 +3,8 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { type KeyValueJson, metricsRows, type QueryOutcome, type TicketOf } from '@signaldb/protocol';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
-import { collect, type QuerierSource, runTicket } from '../querier-pool.ts';
+import type { QuerierSource } from '../querier-pool.ts';
+import { askQueriers } from '../split/ask-queriers.ts';
 import { checkTraceQL } from './check-traceql.ts';
 
 export interface MetricsQuery {
@@ -88,7 +89,7 @@ export async function queryMetrics(source: QuerierSource, query: MetricsQuery): 
     // Answers of instant queries have no place for exemplars.
     exemplars: stepNs === undefined ? 0 : Math.min(exemplarsWanted, query.exemplarsMax),
   };
-  const { batches, outcome } = await collect(runTicket(source, ticket, { timeoutMs, ...(signal && { signal }) }));
+  const { batches, outcome } = await askQueriers(source, ticket, { timeoutMs, signal });
   const series = batches.flatMap((batch) => seriesOf(batch, query.q));
   const cut = outcome.isCut && {
     cut: `the query has too many series, so only the first ones in the order of their labels were calculated (at most ${query.seriesMax} in an answer, setting router.seriesMax); group by fields with fewer values, add conditions, or choose a longer step`,

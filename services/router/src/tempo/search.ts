@@ -3,7 +3,8 @@ import { type QueryOutcome, type ServiceStats, type SpanSetJson, searchRows, typ
 import { parseSearch } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import { type TimeRange, ticketRange } from '../http/params.ts';
-import { collect, joinOutcomes, type QuerierSource, runTicket } from '../querier-pool.ts';
+import { joinOutcomes, type QuerierSource } from '../querier-pool.ts';
+import { askQueriers } from '../split/ask-queriers.ts';
 import { checkTraceQL } from './check-traceql.ts';
 import { typeUnifier } from './uniform-types.ts';
 
@@ -46,12 +47,7 @@ export async function search(source: QuerierSource, query: SearchQuery): Promise
   const order = q === undefined ? undefined : checkTraceQL(() => parseSearch(q)).order;
   const answers = await Promise.all(
     query.tenants.map((tenant) =>
-      collect(
-        runTicket(source, ticketOf(query, tenant), {
-          timeoutMs: query.timeoutMs,
-          ...(query.signal && { signal: query.signal }),
-        }),
-      ),
+      askQueriers(source, ticketOf(query, tenant), { timeoutMs: query.timeoutMs, signal: query.signal }),
     ),
   );
   let traces = answers.flatMap((answer) => answer.batches.flatMap(summaries));

@@ -24,6 +24,11 @@ export const traceTickets = {
     spss: limit,
     minDurationNs: nanoseconds.optional(),
     maxDurationNs: nanoseconds.optional(),
+    /**
+     * Of the matching spans within the range, only those count that start within these times. The part without a start
+     * also has the matching spans outside of the range. The outcome then has `ranks`.
+     */
+    part: fields(times).optional(),
   }),
   /** The series of a TraceQL metrics query. */
   metrics: fields({
