@@ -1,12 +1,12 @@
 // `npm run bench logs [-- --lines 2000000 --victoria-logs PATH]`: measures ingest, storage and LogQL. SignalDB and
 // VictoriaLogs store the same lines, compact them, restart, and get the same questions.
-import { accessSync, constants } from 'node:fs';
-import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type Database, type Period, startSignaldb, startVictoriaLogs } from './logs/databases.ts';
 import { logRequests } from './logs/lines.ts';
 import { questionsOf } from './logs/questions.ts';
+import { postUntilAccepted, protobufHeaders } from './post.ts';
 import { cpuOf, peakMemoryOf, runTimeMsOf } from './process-usage.ts';
+import { programAt } from './program.ts';
 import { figure, hardware, printTable } from './report.ts';
 import { pause } from './system.ts';
 
@@ -41,9 +41,7 @@ export async function main(args: string[]): Promise<void> {
   const lines = Number(values.lines);
   const measured = linesBefore(Date.now() / 1000 - 2 * 3600, lines);
   const warmUp = linesBefore(measured.period.start - 3600, Math.min(lines, warmUpLines));
-  // npm runs scripts in the root folder, and names the user's folder in INIT_CWD.
-  const program = values['victoria-logs'] && resolve(process.env.INIT_CWD ?? '.', values['victoria-logs']);
-  if (program) accessSync(program, constants.X_OK);
+  const program = values['victoria-logs'] && programAt(values['victoria-logs']);
   const databases = [await startSignaldb(values.memory)];
   try {
     if (program) databases.push(await startVictoriaLogs(program));
@@ -54,18 +52,6 @@ export async function main(args: string[]): Promise<void> {
     printTable(queries);
   } finally {
     await Promise.all(databases.map((database) => database.stop()));
-  }
-}
-
-/** A busy database gets the request again. */
-async function send(url: string, body: Uint8Array): Promise<void> {
-  for (; ; await pause(200)) {
-    const headers = { 'content-type': 'application/x-protobuf' };
-    const response = await fetch(url, { method: 'POST', headers, body: body as Uint8Array<ArrayBuffer> });
-    const text = await response.text();
-    if (response.ok) return;
-    if (response.status !== 429 && response.status !== 503)
-      throw new Error(`${url} answered ${response.status}: ${text}`);
   }
 }
 
@@ -84,7 +70,7 @@ async function write(databases: readonly Database[], all: readonly Lines[]): Pro
     const next: Uint8Array[] = [];
     for (const database of databases) {
       for (const body of turn) {
-        const sent = send(database.otlpUrl, body);
+        const sent = postUntilAccepted(database.otlpUrl, protobufHeaders, body);
         // The next turn is made while the last database works. The pause lets the request leave first.
         if (database === databases.at(-1)) await Promise.race([sent, pause(2)]).then(() => next.push(...take(1)));
         await sent;

@@ -1,14 +1,13 @@
 // `npm run bench metrics [-- --pods 250 --steps 200 --prometheus PATH --victoria-metrics PATH]`: measures ingest, storage and
 // PromQL. SignalDB and each peer in turn store the same samples, compact them, restart, and get the same requests.
-import { accessSync, constants } from 'node:fs';
-import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { remoteWriteHeaders } from '@signaldb/otlp-rows/testing/remote-write';
 import { type Database, peerNames, startPeer, startSignaldb } from './metrics/databases.ts';
 import { type Question, questionsOf, summaryOf } from './metrics/questions.ts';
 import { pointsPerPod, type ScrapeOptions, scrapes, seriesPerPod } from './metrics/scrapes.ts';
+import { postUntilAccepted, protobufHeaders } from './post.ts';
 import { cpuOf, peakMemoryOf, runTimeMsOf } from './process-usage.ts';
+import { programAt } from './program.ts';
 import { figure, hardware, printTable } from './report.ts';
 
 const hourMs = 3_600_000;
@@ -40,9 +39,7 @@ export async function main(args: string[]): Promise<void> {
   const starts = [() => startSignaldb(values.memory)];
   for (const name of peerNames) {
     if (values[name] === undefined) continue;
-    // npm runs scripts in the root folder, and names the user's folder in INIT_CWD.
-    const program = resolve(process.env.INIT_CWD ?? '.', values[name]);
-    accessSync(program, constants.X_OK);
+    const program = programAt(values[name]);
     starts.push(() => startPeer(name, program));
   }
   const questions = questionsOf(load);
@@ -83,7 +80,7 @@ async function run(
     const idle = cpuOf(pid).total;
     const [url, headers] = load.isRemoteWrite
       ? [database.remoteWriteUrl, remoteWriteHeaders[1]]
-      : [database.otlpUrl, { 'content-type': 'application/x-protobuf' }];
+      : [database.otlpUrl, protobufHeaders];
     for (const requests of scrapes(load))
       await Promise.all(Array.from({ length: requestsAtOnce }, () => sendEach(url, headers, requests)));
     await database.flush(load.isRemoteWrite ? samples : load.pods * load.steps * pointsPerPod);
@@ -111,17 +108,9 @@ async function run(
   }
 }
 
-/** Takes requests from the list and sends them, until none is left. A busy database gets a request again. */
+/** Takes requests from the list and sends them, until none is left. */
 async function sendEach(url: string, headers: Record<string, string>, requests: Uint8Array[]): Promise<void> {
-  for (let body = requests.pop(); body; body = requests.pop()) {
-    const response = await fetch(url, { method: 'POST', headers, body: body as Uint8Array<ArrayBuffer> });
-    const text = await response.text();
-    if (response.ok) continue;
-    if (response.status !== 429 && response.status !== 503)
-      throw new Error(`${url} answered ${response.status}: ${text}`);
-    requests.push(body);
-    await sleep(200);
-  }
+  for (let body = requests.pop(); body; body = requests.pop()) await postUntilAccepted(url, headers, body);
 }
 
 /** Asks each question once, and then repeats each. The first half of the repetitions warms the compiler up. */

@@ -44,7 +44,13 @@ function statOf(path: string, isMain: boolean): { name: string; seconds: number 
   return { name, seconds: (Number(fields[11]) + Number(fields[12])) / ticksPerSecond };
 }
 
+/** The memory that the process has now, in bytes. It includes the mapped parts of its program. */
+export const memoryOf = (pid: number): number => statusBytes(pid, 'VmRSS');
+
 /** The most memory that the process has had at any time, in bytes. */
-export function peakMemoryOf(pid: number): number {
-  return Number(/VmHWM:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) * 1024;
+export const peakMemoryOf = (pid: number): number => statusBytes(pid, 'VmHWM');
+
+function statusBytes(pid: number, field: string): number {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  return Number(new RegExp(`${field}:\\s+(\\d+) kB`).exec(status)?.[1] ?? 0) * 1024;
 }

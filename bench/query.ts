@@ -3,8 +3,10 @@
 // Without a peer, the repeated requests also run during ingest at full rate.
 import { parseArgs } from 'node:util';
 import { ExportTraceServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/trace/v1/trace_service';
+import { untilIdle } from './console/data.ts';
 import { keepSending } from './load.ts';
 import { sendAll } from './otlp-sender.ts';
+import { peakMemoryOf } from './process-usage.ts';
 import { differences } from './query/answers.ts';
 import { type Measurement, measure, measureRepeated } from './query/measure.ts';
 import { type Question, questionsOf, type StoredData, stepSeconds } from './query/questions.ts';
@@ -48,11 +50,14 @@ export async function main(args: string[]): Promise<void> {
     let subject = await start();
     try {
       await store(subject, load);
+      const storingBytes = peakMemoryOf(subject.pid);
       subject = await subject.restart();
       console.error(`querying ${subject.name} …`);
       const measured: Measurement[] = [];
       for (const question of questions) measured.push(await measure(subject, question, rounds));
       own ??= measured;
+      const [storing, querying] = [storingBytes, peakMemoryOf(subject.pid)].map((bytes) => figure(bytes / 2 ** 20));
+      console.log(`${subject.name}: at most ${storing} MiB of memory while storing, and ${querying} while querying.`);
       const column = (heading: string, time: (measurement: Measurement) => number | undefined) =>
         columns.push({ heading, timesMs: measured.map(time) });
       column(`${subject.name}: cold`, ({ coldMs }) => coldMs);
@@ -104,6 +109,7 @@ async function store(subject: Subject, load: TraceRequestsOptions): Promise<void
   const { refused } = await sendAll(makeTraceRequests(load), { url: subject.otlpGrpcUrl, concurrency: 8 });
   if (refused > 0) throw new Error(`${subject.name} refused ${refused} requests`);
   await subject.stored(spans);
+  await untilIdle(subject, 2000);
 }
 
 /** Another process sends, so that the measured times aren't those of the sender. */

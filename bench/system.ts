@@ -129,7 +129,7 @@ export async function freePorts(count: number): Promise<number[]> {
 
 /** The rows and bytes of a table's current snapshot, according to the Iceberg catalog. */
 export async function committed(
-  system: System,
+  system: Pick<System, 'catalogUrl'>,
   table: string,
   namespace = 'default',
 ): Promise<{ rows: number; bytes: number; files: number; deletes: number }> {

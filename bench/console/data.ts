@@ -1,10 +1,11 @@
-// The spans, log lines and series that the console's benchmark looks at. All of them are in the same 50 minutes.
+// The spans, log lines and series that the benchmarks of all three signals look at. All of them are in the same 50 minutes.
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ExportTraceServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/trace/v1/trace_service';
 import { logRequests } from '../logs/lines.ts';
 import { pointsPerPod, scrapes, seriesPerPod } from '../metrics/scrapes.ts';
+import { postUntilAccepted, protobufHeaders } from '../post.ts';
 import { runTimeMsOf } from '../process-usage.ts';
 import { makeTraceRequests } from '../spans.ts';
 import { waitFor } from '../subjects/wait-for.ts';
@@ -42,20 +43,21 @@ export async function storedIn(
   folder: string,
   sizes: Sizes,
   whenStored: (system: System, data: StoredData) => Promise<void>,
+  env: Readonly<Record<string, string>> = {},
 ): Promise<StoredData> {
   const description = join(folder, 'stored.json');
   if (existsSync(description)) return JSON.parse(await readFile(description, 'utf8'));
   await mkdir(folder, { recursive: true });
   if ((await readdir(folder)).length > 0)
     throw new Error(`${folder} has other files than those of a complete run: name an empty folder`);
-  let system = await startIn(folder);
+  let system = await startIn(folder, env);
   try {
     const data = await store(system, sizes);
     await whenStored(system, data);
     await system.stop();
     console.error('compacting …');
     const often = { SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '2000', SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000' };
-    system = await startIn(folder, often);
+    system = await startIn(folder, { ...env, ...often });
     await untilIdle(system, 5000);
     await writeFile(description, JSON.stringify(data));
     return data;
@@ -64,7 +66,10 @@ export async function storedIn(
   }
 }
 
-async function store(system: System, sizes: Sizes): Promise<StoredData> {
+type Addresses = Pick<System, 'otlpHttpUrl' | 'catalogUrl'>;
+
+/** Sends the data, and waits until it is committed. */
+export async function store(system: Addresses, sizes: Sizes): Promise<StoredData> {
   const { spans, lines, series } = sizes;
   const toMs = Date.now();
   const startMs = toMs - (seconds + 60) * 1000;
@@ -92,23 +97,15 @@ async function store(system: System, sizes: Sizes): Promise<StoredData> {
 }
 
 /** Waits until the process has had almost nothing to do for this long. */
-export async function untilIdle({ pid }: System, pauseMs = 1000): Promise<void> {
+export async function untilIdle({ pid }: Pick<System, 'pid'>, pauseMs = 1000): Promise<void> {
   for (let before = -Infinity; Math.abs(runTimeMsOf(pid) - before) > 0.08 * pauseMs; await pause(pauseMs))
     before = runTimeMsOf(pid);
 }
 
-/** Sends four requests at a time. A busy server gets a request again. */
-async function send({ otlpHttpUrl }: System, signal: string, queue: IterableIterator<Uint8Array>): Promise<void> {
-  const headers = { 'content-type': 'application/x-protobuf' };
+/** Sends four requests at a time. */
+async function send({ otlpHttpUrl }: Addresses, signal: string, queue: IterableIterator<Uint8Array>): Promise<void> {
   const sendEach = async () => {
-    for (const body of queue as Iterable<Uint8Array<ArrayBuffer>>)
-      for (; ; await pause(200)) {
-        const response = await fetch(`${otlpHttpUrl}/v1/${signal}`, { method: 'POST', headers, body });
-        const text = await response.text();
-        if (response.ok) break;
-        if (response.status !== 429 && response.status !== 503)
-          throw new Error(`SignalDB answered ${signal} with ${response.status}: ${text}`);
-      }
+    for (const body of queue) await postUntilAccepted(`${otlpHttpUrl}/v1/${signal}`, protobufHeaders, body);
   };
   await Promise.all(Array.from({ length: 4 }, sendEach));
 }

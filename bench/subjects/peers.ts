@@ -1,6 +1,5 @@
 // The programs that `ingest` and `query` measure beside SignalDB. To add one, write its `Subject` and list it here.
-import { accessSync, constants } from 'node:fs';
-import { resolve } from 'node:path';
+import { programAt } from '../program.ts';
 import { startSignaldb } from './signaldb.ts';
 import type { StartSubject, Subject } from './subject.ts';
 import { startTempo } from './tempo.ts';
@@ -25,13 +24,7 @@ export function chosenPeers(flags: Partial<Record<PeerName, string | undefined>>
   return names.flatMap((name) => {
     const path = flags[name];
     if (path === undefined) return [];
-    // npm runs scripts in the root folder, and names the user's folder in INIT_CWD.
-    const program = resolve(process.env.INIT_CWD ?? '.', path);
-    try {
-      accessSync(program, constants.X_OK);
-    } catch (cause) {
-      throw new Error(`--${name} needs the path of a program, but ${program} can't be run`, { cause });
-    }
+    const program = programAt(path);
     return [() => peers[name](program)];
   });
 }
