@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Catalog } from '../catalog/catalog.ts';
+import type { Catalog, LoadTableResult } from '../catalog/catalog.ts';
 import { CatalogError } from '../catalog-error.ts';
 import { marksOf } from '../metadata/marks.ts';
 import { planFiles } from '../scan/plan-files.ts';
@@ -45,6 +45,21 @@ describe('appendFiles', () => {
       'signaldb.log.log1': '{"lsn":9,"epoch":1}',
     });
     expect(second.snapshotId).toBe(snapshot['snapshot-id']);
+  });
+
+  it('commits if the manifest list of the known snapshot was deleted, but not if that of the current one was', async () => {
+    const test = await createTestTable();
+    const append = async (name: string, base?: LoadTableResult) => {
+      const result = await appendFiles({ ...test, ...table, files: [dataFile(name)], base });
+      return { result, list: test.store.keyOf(result.metadata.snapshots.at(-1)!['manifest-list']!) };
+    };
+    const old = await append('a');
+    await append('b');
+    await test.store.delete([old.list]);
+    const current = await append('c', old.result);
+    expect(await filesOf(test)).toEqual(['a', 'b', 'c']);
+    await test.store.delete([current.list]);
+    await expect(append('d', current.result)).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
   it('refuses when a mark moved, and leaves nothing behind', async () => {

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { backoffMs } from '@signaldb/async';
+import { ObjectStoreError } from '@signaldb/object-store';
 import type { Catalog, CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
 import { CatalogError, isCatalogError } from '../catalog-error.ts';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
@@ -56,7 +57,17 @@ export async function commitWithRetry(options: CommitLoopOptions): Promise<Commi
   for (let count = 1; ; count++) {
     options.signal?.throwIfAborted();
     if (unknown.some((attempt) => attempt.isCommitted(base.metadata))) return { ...base, committed: true };
-    const attempt = await options.prepare(base.metadata);
+    let attempt: CommitAttempt | undefined;
+    try {
+      attempt = await options.prepare(base.metadata);
+    } catch (error) {
+      // Another program may have expired the known snapshot, and deleted its manifests.
+      if (!(error instanceof ObjectStoreError && error.code === 'NOT_FOUND') || count >= attemptsMax) throw error;
+      const now = sameTable(base, await reload(options, unknown.length > 0 ? unknownMsMax : 0), options);
+      if (now.metadata['current-snapshot-id'] === base.metadata['current-snapshot-id']) throw error;
+      base = now;
+      continue;
+    }
     if (!attempt) return { ...base, committed: unknown.length > 0 };
     try {
       return { ...(await catalog.commitTable(namespace, table, attempt.request)), committed: true };
