@@ -10,7 +10,7 @@ const keptMax = 2;
 const idleMs = 10_000;
 
 /** The threads of the SQL process. Each runs one query at a time. */
-export class RowThreads {
+class RowThreads {
   readonly #idle: Worker[] = [];
 
   /** Starts a thread in advance, so that the first query needn't wait for it. */
@@ -48,6 +48,8 @@ export class RowThreads {
     if (this.#idle.length > keptMax) void this.#idle.shift()!.terminate();
   }
 }
+
+export const threads = new RowThreads();
 
 function start(): Worker {
   const file = import.meta.url.endsWith('.ts') ? './row-thread.ts' : './row-thread.js';

@@ -1,6 +1,4 @@
-// The process that runs the SQL of one tenant. If a query uses too much memory, hangs or crashes, only this process is
-// affected. `sandbox.ts` starts it.
-
+// Answers the querier's messages in the process that runs the SQL of one tenant.
 import { writeFileSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { type Connection, type Database, DuckDbError, openDatabase } from '@signaldb/duckdb';
@@ -20,7 +18,7 @@ import {
 } from './process-messages.ts';
 import { RowGate } from './row-gate.ts';
 import { slotsPerLane } from './row-slots.ts';
-import { RowThreads } from './row-threads.ts';
+import { threads } from './row-threads.ts';
 
 type Of<K extends ToProcess['type']> = Extract<ToProcess, { type: K }>;
 
@@ -45,15 +43,9 @@ let database: Database | undefined;
 let reportedBytes = 0;
 let residentBytesMax = Number.POSITIVE_INFINITY;
 const running = new Map<number, Running>();
-const threads = new RowThreads();
 
 endFirst();
 flushCompileCache(); // Node would do it at an orderly exit, but this process is killed.
-// A terminal sends SIGINT to all of its processes, and service managers do the same with SIGTERM. The querier ends this
-// process when its queries are finished.
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => {});
-// The querier has ended. An orderly exit would wait for DuckDB's threads, which may take long.
-process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
 process.on('message', (message: ToProcess) => {
   switch (message.type) {
     case 'open':
@@ -94,7 +86,6 @@ function open(message: Of<'open'>): void {
   const { settings } = message;
   limit(message);
   database = openDatabase({ ...settings, sqlBytesMax, concurrentCallsMax: callsAtOnce });
-  threads.warm();
   send({ type: 'opened' });
   setInterval(watchMemory, watchIntervalMs);
 }
