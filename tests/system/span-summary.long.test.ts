@@ -1,7 +1,8 @@
+import { randomBytes } from 'node:crypto';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from '@jest/globals';
+import { afterEach, expect, it } from '@jest/globals';
 import { createSystemClient } from './client.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { shopTrace } from './shop-trace.ts';
@@ -9,7 +10,7 @@ import { until } from './until.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-summary-'));
 let cluster: Cluster;
-afterAll(async () => {
+afterEach(async () => {
   await cluster.stop('SIGKILL');
   rmSync(dir, { recursive: true, force: true });
 });
@@ -53,5 +54,37 @@ it('counts spans from the summary that maintenance builds, and scans their file 
   };
   expect(await askWithout(summary!.replace(/\.summary$/, ''))).toEqual(scanned);
   expect(await askWithout(summary!)).toEqual(scanned);
+  await user.close();
+});
+
+it('builds summaries right after an import, and at light load writes one hot file for each commit', async () => {
+  const flags = { signaldb: ['--writer-maintenance-interval-ms', '1h', '--writer-commit-interval-ms', '2s'] };
+  cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
+  await cluster.ready();
+  const user = createSystemClient({ ports: cluster.ports });
+  const filesIn = (...pattern: string[]) => globSync(join(dir, ...pattern));
+  const committed = async () => filesIn('warehouse', '**', '*.trace-filter');
+  const { request } = shopTrace();
+  const { spans } = request.resourceSpans[0]!.scopeSpans[0]!;
+  const send = (count: number) => {
+    const hour = BigInt(Math.floor(Date.now() / 3_600_000) - 1) * 3_600_000_000_000n;
+    const times = { startTimeUnixNano: hour, endTimeUnixNano: hour + 1n };
+    spans.splice(0, spans.length, { ...spans[0]!, ...times, attributes: [], events: [], traceId: randomBytes(16) });
+    for (let i = 1; i < count; i++) spans.push(spans[0]!);
+    return user.sendTracesHttp({ resourceSpans: request.resourceSpans.slice(0, 1) }, 'protobuf');
+  };
+  await until(
+    () => send(1).then(committed),
+    ({ length }) => length >= 2,
+  );
+  // The rows of the next commit may have their file too.
+  const hot = filesIn('writer', '**', '*.parquet').filter((path) => !path.includes('trace-index'));
+  expect(hot.length).toBeLessThanOrEqual((await committed()).length + 1);
+
+  for (let i = 0; i < 10; i++) await send(26_000);
+  await until(
+    async () => filesIn('warehouse', '**', '*.summary'),
+    ({ length }) => length > 0,
+  );
   await user.close();
 });

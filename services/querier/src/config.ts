@@ -22,7 +22,7 @@ export const querierConfig = defineConfig({
   advertisedHost: advertisedHost(),
   threads: fromBudget().describe('Threads of one SQL query. Default: 2, or 1 if SQL has less than 384MiB'),
   memoryBytesMax: fromBudget().describe(
-    'Memory for decoded columns of spans, which make later queries of traces faster, in bytes. Default: a part of memory.bytesMax',
+    'Memory for decoded columns, which make later queries of TraceQL, LogQL and PromQL faster, in bytes. Default: a part of memory.bytesMax; up to 320MiB if that isn’t set and no container limits it',
   ),
   queryTimeoutMs: milliseconds(60_000).describe('How long a look-up or search may take, in milliseconds'),
   sqlMemoryBytesMax: fromBudget().describe(

@@ -122,7 +122,9 @@ export const writerConfig = defineConfig({
     ),
   maintenanceIntervalMs: milliseconds()
     .default(60_000)
-    .describe('Time between runs of retention, compaction and snapshot expiry, in milliseconds. 0 turns them off'),
+    .describe(
+      'Time between runs of retention, compaction and snapshot expiry, in milliseconds. A run also follows the end of a large import. 0 turns them off',
+    ),
   allTablesIntervalMs: milliseconds()
     .default(300_000)
     .describe('How often tables are maintained that this writer doesn’t write to, in milliseconds'),

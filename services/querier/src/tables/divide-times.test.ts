@@ -1,0 +1,17 @@
+import { expect, it } from '@jest/globals';
+import { divideRows } from './divide-times.ts';
+
+const file = (rows: number, min?: bigint, max?: bigint) => ({ rows, times: { min, max } });
+
+it.each([
+  ['one file', [file(100, 0n, 99n)], {}, 4, [25n, 50n, 75n]],
+  ['rows at the end of the range', [file(100, 900n, 999n)], { min: 0n, max: 1000n }, 2, [950n]],
+  ['a busy time', [file(10, 0n, 99n), file(90, 100n, 189n)], {}, 2, [140n]],
+  ['a part of a file', [file(100, 0n, 99n)], { min: 60n }, 2, [80n]],
+  ['times before 1970', [file(100, -100n, -1n)], {}, 2, [-50n]],
+  ['rows of one moment', [file(100, 5n, 5n)], {}, 3, []],
+  ['no rows in the range', [file(100, 0n, 99n)], { min: 100n }, 2, []],
+  ['a file without bounds', [file(100)], {}, 2, []],
+])('divides %s', (_, files, range, parts, borders) => {
+  expect(divideRows(files, range, parts)).toEqual(borders);
+});
