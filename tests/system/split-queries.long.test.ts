@@ -51,7 +51,14 @@ beforeAll(async () => {
       samples: [[1000 * second, i]],
     })),
   );
-  for (const table of ['traces', 'logs', 'metrics_gauge']) {
+  const dataPoints = seconds.map((second) => ({ timeUnixNano: String(ns(second)), asInt: 1 }));
+  const metrics = [{ name: 'sold', sum: { aggregationTemporality: 1, isMonotonic: true, dataPoints } }];
+  await fetch(`http://127.0.0.1:${cluster.ports.otlpHttp}/v1/metrics`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ resourceMetrics: [{ scopeMetrics: [{ metrics }] }] }),
+  });
+  for (const table of ['traces', 'logs', 'metrics_gauge', 'metrics_sum']) {
     const url = `http://127.0.0.1:${cluster.ports.flowctlHttp}/v1/namespaces/default/tables/${table}`;
     await until(
       async () => (await fetch(url)).text(),
@@ -105,6 +112,8 @@ it.each<[string, string, Record<string, string>]>([
   ['log_metrics', logs, { query: `sum by (even) (count_over_time(${all} | logfmt [1m]))` }],
   ['log_metrics', logs, { query: `sum by (service_name) (rate({service_name=~"early|late"} [40s] offset 10s))` }],
   ['promql', promql, { query: 'rate(orders_total[1m])' }],
+  ['promql', promql, { query: 'increase(sold_total[1m])' }],
+  ['promql', promql, { query: 'sold_total' }],
   ['promql', promql, { query: 'max_over_time(sum(orders_total)[2m:7s])' }],
 ])('three queriers answer a ticket %s as one does: %s %j', async (kind, path, params) => {
   const whole = await ask('router-2', path, params);
@@ -133,4 +142,15 @@ it('applies the limit of series to all parts together', async () => {
   const params = { query: `sum by (service_name) (rate(${all} [15s]))` };
   expect(await ask('router', logs, params)).toMatch(/series/);
   expect(await ask('router', logs, params)).toEqual(await ask('router-2', logs, params));
+});
+
+it('gives the part of a querier that hangs to another one', async () => {
+  const params = { query: 'rate(orders_total[1m])' };
+  const whole = await ask('router-2', promql, params);
+  process.kill(cluster.process('querier-3').pid!, 'SIGSTOP');
+  // The queriers take turns in planning, so one of these waits for the stopped one.
+  const answers = [0, 1, 2].map(() => ask('router', promql, params));
+  expect(await Promise.any(answers)).toEqual(whole);
+  process.kill(cluster.process('querier-3').pid!, 'SIGCONT');
+  await Promise.all(answers);
 });

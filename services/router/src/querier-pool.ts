@@ -32,14 +32,16 @@ export interface QuerierSource {
 
 /**
  * Runs a ticket and returns the messages of the answer. If a querier can't be reached or has no room for another query,
- * the next one is tried, as long as no message has arrived.
+ * the next one is tried, as long as no message has arrived. `spentMs` is the part of `timeoutMs` that has passed already.
  * @throws GrpcError UNAVAILABLE if there is no querier
  */
 export async function* runTicket(
   source: QuerierSource,
   ticket: Ticket,
-  options: { readonly signal?: AbortSignal; readonly timeoutMs?: number },
+  { spentMs = 0, ...limits }: { readonly signal?: AbortSignal; readonly timeoutMs?: number; readonly spentMs?: number },
 ): AsyncGenerator<FlightMessage> {
+  const { timeoutMs } = limits;
+  const options = { ...limits, ...(timeoutMs !== undefined && { timeoutMs: Math.max(1, timeoutMs - spentMs) }) };
   const body = ticketMessage.encode(ticket);
   const tried = new Tried();
   for (const querier of source.queriers()) {
@@ -51,7 +53,7 @@ export async function* runTicket(
       }
       return;
     } catch (error) {
-      if (isOwnDeadline(error, options.timeoutMs)) throw tooLong(options.timeoutMs);
+      if (isOwnDeadline(error, options.timeoutMs)) throw tooLong(timeoutMs);
       if (started) throw error;
       tried.failed(querier, error);
     }

@@ -101,7 +101,9 @@ export function unpack(
   const end = from + count;
   if (width === 1) {
     unpackBits(bytes, at, out, from, end, plus);
-    return 1;
+    let first = from;
+    while (first < end && out[first] === plus) first++;
+    return first < end ? 1 : 0;
   }
   const mask = maskOf(width);
   let greatest = 0;

@@ -61,8 +61,11 @@ export async function* readSeries(
   const selection = { matchers, startMs, endMs: lastTimeMs(ends), seriesMax: session.seriesAvailable, signal };
   // A range usually begins in the middle of a counter. Prometheus knows that from its storage, and warns accordingly.
   const firstHint = kind === 'range' ? 'not_reset' : 'unknown';
-  const converted = (series: StoredSeries) =>
-    keepsDeltas && !series.deltaStartsMs?.includes(NaN) ? series : runningTotals(series, startMs, series.stale);
+  const converted = (series: StoredSeries) => {
+    if (keepsDeltas && !series.deltaStartsMs?.includes(NaN)) return series;
+    session.options.onRunningTotals?.();
+    return runningTotals(series, startMs, series.stale);
+  };
   for await (const stored of source.select(selection)) {
     const batch = stored.some(({ deltaStartsMs }) => deltaStartsMs) ? stored.map(converted) : stored;
     signal?.throwIfAborted();

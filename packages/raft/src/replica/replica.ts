@@ -30,7 +30,7 @@ export interface ReplicaOptions<Result> {
   readonly snapshotEntries: number;
   /**
    * The size of the commands after which a snapshot is taken, although there are fewer entries. If the last snapshot was larger, its size
-   * applies. Default 128 MiB.
+   * applies. Each member uses between half and all of it. Default 128 MiB.
    */
   readonly snapshotLogBytes?: number;
   /** How long `propose`, `read` and `changeMembership` try. Default: 10 election time-outs. */

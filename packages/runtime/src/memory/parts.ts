@@ -7,7 +7,7 @@ interface PartRule {
   readonly weight: number;
   /** More than this wouldn't help. The rest goes to the other parts. */
   readonly bytesMax?: number;
-  /** For a cache: the limit if no setting and no container has given the process its budget. */
+  /** The limit if no setting and no container has given the process its budget. */
   readonly unaskedBytesMax?: number;
 }
 
@@ -15,8 +15,8 @@ interface PartRule {
 const rules = {
   'acceptor.requests': { weight: 9, bytesMax: 128 * MiB },
   'acceptor.wal-queue': { weight: 2, bytesMax: 64 * MiB },
-  'acceptor.forwarding': { weight: 4, bytesMax: 128 * MiB },
-  'writer.rows': { weight: 6, bytesMax: 256 * MiB },
+  'acceptor.forwarding': { weight: 4, bytesMax: 128 * MiB, unaskedBytesMax: 64 * MiB },
+  'writer.rows': { weight: 6, bytesMax: 256 * MiB, unaskedBytesMax: 192 * MiB },
   'writer.merging': { weight: 2, bytesMax: 64 * MiB },
   'writer.recent-rows': { weight: 2, bytesMax: 64 * MiB },
   'writer.compaction': { weight: 2, bytesMax: 128 * MiB },

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { Tidier } from './tidier.ts';
 
-it('collects garbage only in a quiet process that has grown, and not again for memory that is in use', () => {
+it('collects garbage only in a quiet or large process that has grown, and not again for memory that is in use', () => {
   const mib = { used: 100, garbage: 0, freed: 0 };
   let collections = 0;
   const tidier = new Tidier({
@@ -25,4 +25,14 @@ it('collects garbage only in a quiet process that has grown, and not again for m
   expect(after({})).toEqual([2, 100]);
   expect(after({ used: 500 })).toEqual([3, 500]);
   expect(after({ garbage: 40 })).toEqual([3, 540]);
+
+  const limited = (change: Partial<typeof mib>) => {
+    Object.assign(mib, change);
+    tidier.limit();
+    return [collections, mib.used + mib.garbage + mib.freed];
+  };
+  expect(limited({ garbage: 260 })).toEqual([3, 760]);
+  expect(limited({ garbage: 280 })).toEqual([4, 500]);
+  expect(limited({ used: 2000 })).toEqual([5, 2000]);
+  expect(limited({ garbage: 280 })).toEqual([5, 2280]);
 });

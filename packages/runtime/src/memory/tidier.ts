@@ -4,6 +4,8 @@ import type { ProcessMemory } from './process-memory.ts';
 const quietShareMax = 0.25;
 const growthBytesMin = 16 * 2 ** 20;
 const growthShareMin = 0.1;
+/** See `limit`. */
+const [usualBytesMax, largeGrowthShare] = [768 * 2 ** 20, 0.15];
 
 /**
  * Keeps a process small while it has little to do. V8 lets hundreds of megabytes of unused buffers wait for its next full
@@ -20,13 +22,24 @@ export class Tidier {
 
   /** Call this every few seconds, with the share of a core that the process has used since the last call. */
   check(cpuShare: number): void {
+    this.#keepBelow((least) =>
+      cpuShare > quietShareMax ? Infinity : least + Math.max(growthBytesMin, growthShareMin * least),
+    );
+  }
+
+  /** Collects at any load, but only once the process is large. Call it several times a second. */
+  limit(): void {
+    this.#keepBelow((least) => Math.max(usualBytesMax, (1 + largeGrowthShare) * least));
+  }
+
+  #keepBelow(bytesMaxOf: (leastBytes: number) => number): void {
     const process = this.#process;
-    this.#leastBytes = Math.min(this.#leastBytes, process.bytes());
-    const hasGrown = () =>
-      process.bytes() - this.#leastBytes > Math.max(growthBytesMin, growthShareMin * this.#leastBytes);
-    if (cpuShare > quietShareMax || !hasGrown()) return;
+    const bytes = process.bytes();
+    this.#leastBytes = Math.min(this.#leastBytes, bytes);
+    const bytesMax = bytesMaxOf(this.#leastBytes);
+    if (bytes <= bytesMax) return;
     process.releaseFreed();
-    if (!hasGrown()) return;
+    if (process.bytes() <= bytesMax) return;
     process.collectGarbage();
     process.releaseFreed();
     this.#leastBytes = process.bytes();

@@ -21,7 +21,8 @@ const warnMsMin = 60_000;
 export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions): MemoryBudget {
   const own = processMemory();
   const memory = new MemoryBudget({ ...options, process: own });
-  keepTidy(new Tidier(own));
+  const tidier = new Tidier(own);
+  keepTidy(tidier);
   const { bytesMax, source, guard } = memory;
   logger.info({ bytesMax, source }, 'memory budget');
   const container = findContainer();
@@ -35,6 +36,7 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   let warnedAtMs = Number.NEGATIVE_INFINITY;
   const check = () => {
     guard.check();
+    if (source === 'machine') tidier.limit();
     setTimeout(
       check,
       Math.round(Math.max(checkMsMin, Math.min(checkMsMax, guard.spareBytes / filledBytesPerMsMax))),

@@ -16,7 +16,7 @@ export class NumberedValues {
   #hashes = new Int32Array(64);
   /** A hash table with the number + 1 of each text. */
   #slots = new Uint32Array(128);
-  readonly #others = new Map<string, number>();
+  readonly #others = new Map<string | bigint | number, number>();
   readonly #otherValues = new Map<number, Value>();
 
   get size(): number {
@@ -33,11 +33,12 @@ export class NumberedValues {
       const bytes = Buffer.from(value);
       return this.numberOfText(bytes, 0, bytes.length);
     }
-    const key = keyOf(value);
+    // Numbers are their own keys, which is much faster than a text for each.
+    const key = typeof value === 'bigint' || typeof value === 'number' ? value : keyOf(value);
     const known = this.#others.get(key);
     if (known !== undefined) return known;
     const number = this.#add(this.#startOf(this.#size), 0);
-    this.#memory += 4 * key.length;
+    this.#memory += typeof key === 'string' ? 4 * key.length : 0;
     this.#others.set(key, number);
     this.#otherValues.set(number, value);
     return number;

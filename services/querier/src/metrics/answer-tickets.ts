@@ -57,6 +57,9 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
       limits: { samplesMax, seriesMax, stepsMax },
       signal: run.signal,
       pause: () => store.slice.pause(),
+      onRunningTotals() {
+        run.outcome.dependsOnStart = true;
+      },
       ...(lookbackMs !== undefined && { lookbackMs }),
     };
     return stepMs === undefined ? instantQuery(q, endMs, options) : rangeQuery(q, { startMs, endMs, stepMs }, options);

@@ -13,6 +13,9 @@ interface AskOptions {
 
 /** Each part passes the read barrier, and the router holds all their answers. */
 const partsMax = 8;
+const planningMsMax = 1000;
+/** How often a part checks that its querier is still in the cluster. */
+const checkMs = 1000;
 
 function splitOf(ticket: Ticket): Split | undefined {
   switch (ticket.kind) {
@@ -42,12 +45,16 @@ export async function askQueriers(
 ): Promise<Answer> {
   const { splitAfterMs } = source;
   const queriers = source.queriers();
-  const ask = (some: readonly Querier[], own: Ticket, stop?: AbortSignal) => {
-    const signals = [signal, stop].filter((one) => one !== undefined);
-    const options = { timeoutMs, ...(signals[0] && { signal: signals[1] ? AbortSignal.any(signals) : signals[0] }) };
-    const answer = collect(runTicket({ queriers: () => some }, own, options));
-    answer.catch(() => {}); // Nobody waits for a cancelled one.
-    return answer;
+  const beganMs = performance.now();
+  const ask: Ask = (some, own, ...stops) => {
+    const signals = signal ? [signal, ...stops] : stops;
+    const spentMs = Math.floor(performance.now() - beganMs);
+    const options = {
+      timeoutMs,
+      spentMs,
+      ...(signals[0] && { signal: signals[1] ? AbortSignal.any(signals) : signals[0] }),
+    };
+    return unobserved(collect(runTicket({ queriers: () => some }, own, options)));
   };
   const split = queriers.length > 1 && splitAfterMs !== undefined ? splitOf(ticket) : undefined;
   if (!split) return ask(queriers, ticket);
@@ -59,10 +66,8 @@ export async function askQueriers(
 
   // The first querier is busy. If the times can't be divided, for example by a querier of the previous version, it goes on.
   const request = { ...split.rows, tenant: ticket.tenant, parts: Math.min(partsMax, queriers.length) };
-  const planned = runAction({ queriers: () => from(queriers, 1) }, divideTimes, request, {
-    timeoutMs,
-    ...(signal && { signal }),
-  }).then(
+  const options = { timeoutMs: Math.min(timeoutMs, whole ? planningMsMax : timeoutMs), ...(signal && { signal }) };
+  const planned = runAction({ queriers: () => from(queriers, 1) }, divideTimes, request, options).then(
     ([division]) => split.parts(division!.borders),
     () => [],
   );
@@ -70,14 +75,36 @@ export async function askQueriers(
   if (parts.length < 2) return whole ?? ask(queriers, ticket);
   stopWhole.abort();
   try {
-    // A querier gets the same part each time, so that its cache has the rows.
-    const sorted = queriers.toSorted((a, b) => (a.location < b.location ? -1 : 1));
-    const joined = await split.join(parts.map((part, i) => ask(from(sorted, i), part, stopParts.signal)));
+    const askOne: Ask = (some, part, stop) => ask(some, part, stop!, stopParts.signal);
+    const joined = await split.join(parts.map((part, i) => unobserved(askForPart(source, askOne, part, i))));
     if (joined) return joined;
   } finally {
     stopParts.abort();
   }
-  return ask(queriers, ticket);
+  return ask(source.queriers(), ticket);
+}
+
+type Ask = (queriers: readonly Querier[], ticket: Ticket, ...stops: AbortSignal[]) => Promise<Answer>;
+
+/** A querier gets the same part each time, so that its cache has the rows. One that hangs would stop every long query. */
+async function askForPart(source: QuerierSource, ask: Ask, part: Ticket, number: number): Promise<Answer> {
+  for (;;) {
+    const sorted = source.queriers().toSorted((a, b) => (a.location < b.location ? -1 : 1));
+    const queriers = from(sorted, number % sorted.length);
+    const stop = new AbortController();
+    const pending = ask(queriers, part, stop.signal);
+    do {
+      const answer = await orAfter(pending, checkMs);
+      if (answer) return answer;
+    } while (source.queriers().some(({ location }) => location === queriers[0]!.location));
+    stop.abort();
+  }
+}
+
+/** Nobody waits for an answer that was cancelled, so its failure mustn't count as unhandled. */
+function unobserved(answer: Promise<Answer>): Promise<Answer> {
+  answer.catch(() => {});
+  return answer;
 }
 
 /** All queriers, beginning with one of them. */

@@ -54,6 +54,7 @@ async function joinMatrices(
   isValid: (joined: Matrix) => boolean,
 ): Promise<Answer | undefined> {
   const answers = await Promise.all(pending);
+  if (answers.some(({ outcome }) => outcome.dependsOnStart)) return undefined;
   const parts = answers.map(({ batches }) => parsePromqlResult(batches));
   if (!parts.every((part): part is Matrix => part.type === 'matrix')) return undefined;
   const byLabels = Map.groupBy(

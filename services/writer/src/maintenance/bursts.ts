@@ -14,17 +14,22 @@ export class Bursts {
     this.#tables = tables;
   }
 
-  /** Whether a burst has ended since `forget` was called. */
-  get hasEnded(): boolean {
-    const isAfterBurst = (table: TableWriter) => rowsOf(table) - (this.#knownRows.get(table) ?? 0) >= burstRowsMin;
-    return [...this.#tables.all()].some((table) => table.isIdle && isAfterBurst(table));
+  /** Whether a burst has ended since `forget` was called. Call it every second: a table's rows count from the first call. */
+  check(): boolean {
+    const unknown = this.#open.filter((table) => !this.#knownRows.has(table));
+    for (const table of unknown) this.#knownRows.set(table, rowsOf(table));
+    return this.#open.some((table) => table.isIdle && rowsOf(table) - this.#knownRows.get(table)! >= burstRowsMin);
   }
 
   /** Call this when a round of maintenance begins. */
   forget(): void {
-    for (const table of this.#tables.all()) this.#knownRows.set(table, rowsOf(table));
+    for (const table of this.#open) this.#knownRows.set(table, rowsOf(table));
+  }
+
+  get #open(): TableWriter[] {
+    return [...this.#tables.all()].filter(({ state }) => state.isOpen && state.signal);
   }
 }
 
 const rowsOf = ({ state }: TableWriter): number =>
-  state.isOpen && state.signal ? Number(currentSnapshot(state.metadata)?.summary['total-records'] ?? 0) : 0;
+  Number(currentSnapshot(state.metadata)?.summary['total-records'] ?? 0);

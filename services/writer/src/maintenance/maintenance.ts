@@ -202,7 +202,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   };
   const startTimers = () => [
     setInterval(() => void run(false), config.maintenanceIntervalMs).unref(),
-    setInterval(() => void (bursts.hasEnded && run(false)), burstCheckMs).unref(),
+    setInterval(() => void (bursts.check() && run(false)), burstCheckMs).unref(),
   ];
   const timers = config.maintenanceIntervalMs > 0 ? startTimers() : [];
   return {

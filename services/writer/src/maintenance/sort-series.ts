@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import {
   currentSchema,
   type DataFile,
+  deserializeValue,
   FilesChangedError,
   hasDefault,
   replaceFiles,
@@ -12,7 +13,7 @@ import {
 } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { type ColumnNode, columnsOfIceberg, hasOtherEncodings, ParquetError, whyNotSortable } from '@signaldb/parquet';
-import { sideFileOf, sortedFileName, timeColumnOf, versionFields } from '@signaldb/tables';
+import { sideFileOf, sortedFileName, versionFields } from '@signaldb/tables';
 import { type ColdFile, discardColdFiles, storeFile } from '../commit/cold-files.ts';
 import { groupSources, type Source } from '../commit/sources.ts';
 import { expectRewritable, isOwnFile, NotRewritableError, openDataFile } from '../files/foreign-files.ts';
@@ -20,7 +21,6 @@ import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { buildSideFile } from './add-side-files.ts';
 import type { FileRun } from './choose-runs.ts';
-import { endOfRows } from './row-times.ts';
 
 /** The order of a table's rows, if compaction sorts them by series. */
 export function seriesOrderOf({ state: { signal, metadata } }: MaintainedTable) {
@@ -57,8 +57,11 @@ export async function sortSeries(
   const order = seriesOrderOf(table)!;
   const remove = runs.flatMap(({ files }) => files);
   const columns = columnsOfIceberg([...currentSchema(metadata).fields, ...versionFields]);
-  const timeColumn = timeColumnOf(metadata, true);
-  const endOf = (file: DataFile) => (timeColumn && endOfRows(file, metadata, timeColumn)) ?? 0;
+  const timeId = currentSchema(metadata).fields.find(({ name }) => name === order.time)?.id;
+  const endOf = (file: DataFile) => {
+    const bound = timeId === undefined ? undefined : file['upper-bounds']?.get(timeId);
+    return bound ? Number(deserializeValue('long', bound)) : 0;
+  };
   const folder = context.hotFiles.scratchPath();
   const cold: ColdFile[] = [];
   await mkdir(folder);

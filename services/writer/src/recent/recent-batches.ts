@@ -21,6 +21,8 @@ interface Listed {
 
 /** Small batches are joined up to this number of rows. */
 const joinedRowsMax = 16_384;
+/** After the drop of a table, queries leave out whole batches by the time of their newest row. */
+const joinedMsMax = 1000;
 /** How long a query may fetch a batch after it has listed it. */
 const graceMs = 10_000;
 
@@ -152,7 +154,8 @@ export class RecentBatches {
 
 function areJoined(before: readonly FittedRows[], last: readonly FittedRows[]): boolean {
   const [a, b] = [rowsOf(before), rowsOf(last)];
-  return a < 2 * b && a + b <= joinedRowsMax;
+  const [first, newest] = [before[0]!.received.runs[0]!, last.at(-1)!.received.runs.at(-1)!];
+  return a < 2 * b && a + b <= joinedRowsMax && newest.acceptedMs - first.acceptedMs <= joinedMsMax;
 }
 
 function timesOf(batch: RecordBatch, column: string): TimeRange {

@@ -38,11 +38,12 @@ export class LogTable {
   awaitedLsn = 0;
   /** Uncommitted cuts, oldest first. */
   cuts: Cut[] = [];
+  /** When the oldest waiting row arrived, by `performance.now()`. */
+  waitingSince = 0;
   #skipThrough = 0;
   #waiting: Waiting[] = [];
   #rows = 0;
   #bytes = 0;
-  #since = 0;
   readonly #timeColumn: string | undefined;
 
   constructor(log: LogStream, timeColumn: string | undefined) {
@@ -57,11 +58,6 @@ export class LogTable {
 
   get waitingBytes(): number {
     return this.#bytes;
-  }
-
-  /** When the oldest waiting row arrived, by `performance.now()`. */
-  get waitingSince(): number {
-    return this.#since;
   }
 
   get firstWaiting(): ReceivedRows | undefined {
@@ -111,7 +107,7 @@ export class LogTable {
   }
 
   add(rows: ReceivedRows, bytes: number): void {
-    if (this.#waiting.length === 0) this.#since = performance.now();
+    if (this.#waiting.length === 0) this.waitingSince = performance.now();
     this.#waiting.push({ rows, bytes });
     this.#count(rows.batch.numRows, bytes);
     this.#skipThrough = Math.max(this.#skipThrough, rows.lastLsn);

@@ -239,9 +239,11 @@ export class TableWriter {
     part.state = 'open';
     this.logs.setMark(part, mark);
     this.#repeated.settleLostWrites(part, mark?.lsn ?? 0);
+    const { waitingSince } = part;
     const waiting = part.take();
     this.#context.memory.give(waiting?.bytes ?? 0);
     for (const rows of waiting?.rows ?? []) this.#sort(part, rows);
+    part.waitingSince = waitingSince;
     this.#repeated.review();
     this.handle.patience.open.succeeded();
     this.cutter.cutIfLarge(part);
