@@ -9,8 +9,9 @@ import { join } from 'node:path';
  * flags the buffers count as part of the heap, and V8 collects when both together have grown by a third. This saves a
  * quarter of the CPU time that ingest takes, for a third more memory at full load.
  *
- * A young generation of 8 MB is as fast as the default, and takes 90 MB less in each busy thread. Bytecode is kept, because
- * V8 would otherwise discard the query engines whenever nobody has queried for half a minute.
+ * A young generation of 8 MB is as fast as the default, and takes 90 MB less in each busy thread. It is too small to be
+ * worth collecting with several threads. Bytecode is kept, because V8 would otherwise discard the query engines whenever
+ * nobody has queried for half a minute.
  */
 export const serverFlags: readonly string[] = JSON.parse(
   readFileSync(join(import.meta.dirname, 'server-flags.json'), 'utf8'),
