@@ -72,7 +72,13 @@ class RangeRun {
       onNew,
     });
     const readsLines = this.#pipeline.readsLines || sampling.value === 'bytes';
-    this.#select = { plan, range: () => this.#segments.range, direction: 'forward', readsLines };
+    const readAhead: SelectOptions['readAhead'] = async ({ times }, slice) => {
+      const common = this.#segments.ofRange(times);
+      if (common === -1) return;
+      const needsTimes = common === undefined || this.#collector.needsTimes;
+      await Promise.all([needsTimes && slice.read(['time'], run.signal), this.#pipeline.readAhead(slice)]);
+    };
+    this.#select = { plan, range: () => this.#segments.range, direction: 'forward', readsLines, readAhead };
   }
 
   /** Reads until the end, or until there are more than `seriesMax` series. */

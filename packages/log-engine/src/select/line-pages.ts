@@ -8,6 +8,8 @@ import { type Part, positionOf, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
 
 const scannedKey = 'lines were scanned';
+/** A scan keeps the lines of this many stored bytes. With more, its last lines would displace its first ones. */
+const keptBytesMax = 16 << 20;
 
 /** Fetches the pages with the lines of some rows. Undefined if the lines aren't stored as such pages, or are cached. */
 export const readLinePages = async (rows: RowGroup, from: number, to: number, signal: AbortSignal | undefined) =>
@@ -15,13 +17,15 @@ export const readLinePages = async (rows: RowGroup, from: number, to: number, si
 
 /** Fetches the pages with the lines of a part. Undefined if its lines should be read as a column. */
 export async function fetchLinePages(
-  { rows }: LogGroup,
+  { rows, bytes }: LogGroup,
   { slice, first }: Part,
   run: Run,
 ): Promise<readonly TextPage[] | undefined> {
-  if (slice.known(scannedKey)) return undefined;
+  run.scannedBytes += (bytes * slice.rows) / rows.rows;
+  const mayKeep = run.scannedBytes <= keptBytesMax;
+  if (mayKeep && slice.known(scannedKey)) return undefined;
   const pages = await readLinePages(rows, first, first + slice.rows, run.signal);
-  if (pages) slice.derived(scannedKey, () => ({ value: true, bytes: 200 }));
+  if (pages && mayKeep) slice.derived(scannedKey, () => ({ value: true, bytes: 200 }));
   return pages;
 }
 

@@ -78,6 +78,12 @@ export class RowPipeline {
     return this.#last.opened;
   }
 
+  /** Brings the labels that the query names into the cache. */
+  readAhead(slice: RowGroup): Promise<unknown> {
+    const labels = new GroupLabels(slice, this.#run.signal);
+    return Promise.all([...(this.#wanted ?? [])].map((name) => labels.label(name)));
+  }
+
   #begin(row: number): void {
     this.#row = row;
     const lines = this.#lines;

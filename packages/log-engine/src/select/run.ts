@@ -16,6 +16,8 @@ export class Run {
   readonly memoryBytesMax: number;
   /** The result of the template function `now`. */
   readonly nowNs = BigInt(Date.now()) * 1_000_000n;
+  /** The stored size of the parts whose lines the query has asked for. */
+  scannedBytes = 0;
   readonly #slice: TimeSlice;
   #page = Buffer.alloc(0);
   #times: { readonly of: RowGroup; readonly times: Promise<Times> } | undefined;

@@ -42,7 +42,8 @@ const hasOnlyTraceColumn = (rows: RowGroup, signal: AbortSignal | undefined): Pr
 type OpenPart = Part & { readonly pages?: readonly TextPage[] | undefined };
 
 /** The parts of a group whose labels match. */
-async function openGroup(group: LogGroup, plan: Plan, readsLines: boolean, run: Run): Promise<OpenPart[]> {
+async function openGroup(group: LogGroup, options: SelectOptions, run: Run): Promise<OpenPart[]> {
+  const { plan, readAhead } = options;
   const { signal, stats } = run;
   const asksForTrace = plan.traceNeeds && group.rowsWith && (await hasOnlyTraceColumn(group.rows, signal));
   const needs = joinNeeds('and', [plan.textNeeds, asksForTrace ? plan.traceNeeds : undefined]);
@@ -61,7 +62,12 @@ async function openGroup(group: LogGroup, plan: Plan, readsLines: boolean, run: 
         if (!pages) await part.slice.read(['body'], signal);
         return { ...part, pages };
       };
-      return readsLines ? Promise.all(parts.map(withLines)) : parts;
+      const [opened] = await Promise.all([
+        needsLines(options) ? Promise.all(parts.map(withLines)) : parts,
+        // Line filters may leave no row of a part.
+        ...(readAhead && plan.lineFilters.length === 0 ? parts.map((part) => readAhead(group, part.slice)) : []),
+      ]);
+      return opened;
     }),
   );
   return found.flat();
@@ -74,6 +80,8 @@ export interface SelectOptions {
   readonly direction: 'backward' | 'forward';
   /** Whether the caller reads the lines of the parts. */
   readonly readsLines: boolean;
+  /** Brings the other columns that the caller will read of a slice into the cache. */
+  readonly readAhead?: (group: LogGroup, slice: RowGroup) => Promise<unknown>;
 }
 
 /** Reads the lines of a part, and counts their bytes. */
@@ -124,7 +132,7 @@ const needsLines = ({ plan, readsLines }: SelectOptions): boolean => readsLines 
 
 /** Yields the rows that pass the conditions and line filters of a plan, group by group in the order of the direction. */
 export async function* selectParts(options: SelectOptions, run: Run): AsyncGenerator<Selected> {
-  const { plan, range, direction } = options;
+  const { range, direction } = options;
   const isNeeded = ({ times }: LogGroup) => overlaps(times, range());
   const groups = run.groups
     .filter(isNeeded)
@@ -136,7 +144,7 @@ export async function* selectParts(options: SelectOptions, run: Run): AsyncGener
     // Many searches end in the first group, so the number of groups that are opened ahead grows from 0.
     for (const next of groups.slice(i, i + 1 + Math.min(aheadMax, i))) {
       if (opened.has(next) || !isNeeded(next)) continue;
-      const parts = openGroup(next, plan, needsLines(options), run);
+      const parts = openGroup(next, options, run);
       // If this fails, the query learns it when it comes to the group.
       parts.catch(() => {});
       opened.set(next, parts);
