@@ -59,12 +59,12 @@ def has_dots(tree):
     return "." in tree.get("column", "") or any(has_dots(tree[side]) for side in ("left", "right") if side in tree)
 
 
-def arrow_filter(tree):
+def arrow_filter(tree, stored):
     node = tree["node"]
     if node in ("and", "or"):
-        left, right = arrow_filter(tree["left"]), arrow_filter(tree["right"])
+        left, right = arrow_filter(tree["left"], stored), arrow_filter(tree["right"], stored)
         return left & right if node == "and" else left | right
-    field = pc.field(tree["column"])
+    field = pc.field(stored[tree["column"]])
     if node == "null":
         return field.is_null()
     if node == "in":
@@ -98,6 +98,10 @@ def dataset(table):
     return ds.dataset(paths, schema=pa.unify_schemas(schemas)) if paths else None
 
 
+def stored_names(table, files):
+    return {table.schema().find_field(int(field.metadata[b"PARQUET:field_id"])).name: field.name for field in files.schema}
+
+
 def ids(rows, column):
     return [str(one) for one in rows[column].to_pylist()]
 
@@ -111,7 +115,7 @@ def read(name, asked, folder, duck):
     def by_arrow(tree):
         if isinstance(files, str):
             return files
-        return ids(files.to_table(columns=[column], filter=arrow_filter(tree)), column) if files else []
+        return ids(files.to_table(columns=[column], filter=arrow_filter(tree, stored_names(table, files))), column) if files else []
 
     def by_iceberg(tree):
         if has_dots(tree):
@@ -123,7 +127,7 @@ def read(name, asked, folder, duck):
             lambda: table.scan().to_arrow(),
             lambda one: by_iceberg(one["tree"]),
         ),
-        "pyarrow": (lambda: files.to_table(), lambda one: by_arrow(one["tree"])),
+        "pyarrow": (lambda: files.to_table().rename_columns(list(stored_names(table, files))), lambda one: by_arrow(one["tree"])),
         "DuckDB": (
             lambda: duck.execute(f"FROM {scan}").fetch_arrow_table(),
             lambda one: [str(i) for (i,) in duck.execute(f"SELECT {column} FROM {scan} WHERE {one['sql']}").fetchall()],

@@ -130,20 +130,18 @@ async function compare(
   answer: ReaderAnswer,
   { rows, conditions, expected, spell }: Expectation,
 ): Promise<void> {
-  const whole = answer.rows.endsWith('.arrow')
-    ? differenceOf(
-        expected,
-        decodeIpcStream(await readFile(answer.rows))
-          .batches.flatMap(plainRows)
-          .map(spell),
-      )
-    : answer.rows;
+  const read = answer.rows.endsWith('.arrow')
+    ? decodeIpcStream(await readFile(answer.rows)).batches.flatMap(plainRows)
+    : undefined;
+  const whole = read ? differenceOf(expected, read.map(spell)) : answer.rows;
+  // SignalDB's SQL shows numbers of the overflow column in their attribute's column. In the files, it has NULL for them.
+  const stored = read && table !== userTable ? read : rows;
   if (whole !== undefined) report({ through, question: `all rows of ${table}`, difference: whole });
   answer.conditions.forEach((found, i) => {
     if (found === null) return;
     const condition = conditions[i]!;
     const nan = through.startsWith('DuckDB') ? 'greatest' : 'unordered';
-    const matching = rows.filter((row) => holds(condition, row, nan) === true).map((row) => String(row[id]));
+    const matching = stored.filter((row) => holds(condition, row, nan) === true).map((row) => String(row[id]));
     const difference = typeof found === 'string' ? found : differenceOf(matching, found);
     if (difference !== undefined)
       report({ through, question: `${id} of ${table} where ${conditionSql(condition)}`, difference });

@@ -70,6 +70,8 @@ export function withOverflow(column: TableColumn, overflow: NumberKinds): TableC
   const numberType = numberTypes.get(type);
   if (numberType === undefined || ((overflow.get(name) ?? 0) & numberType.kinds) === 0) return column;
   const entries = quoteIdentifier(overflowColumnOf(name));
-  const json = `list_filter(${entries}, lambda entry: entry.key = ${quoteLiteral(name.slice(name.indexOf('.') + 1))})[1].value`;
+  const sent = `list_filter(${entries}, lambda entry: entry.key = ${quoteLiteral(name.slice(name.indexOf('.') + 1))})[1].value`;
+  // DuckDB reads the JSON number -0 as an integer, which has no sign.
+  const json = `replace(${sent}, ':-0}', ':-0.0}')`;
   return { ...column, shown: { type, expression: (stored) => `coalesce(${stored}, ${numberType.ofJson(json)})` } };
 }

@@ -59,6 +59,16 @@ describe('an attribute that is sent as integer and as double', () => {
     expect(valuesOf(await querier.sql(sql, { tenant }))).toEqual(expected);
   });
 
+  it('keeps the sign of a zero', async () => {
+    await write('zero', { total: 1 });
+    await world.commit();
+    const attributes = [{ key: 'total', value: { doubleValue: '-0' } }];
+    const spans = [{ traceId: '1'.repeat(32), spanId: '1'.repeat(16), name: 'zero', attributes }];
+    await world.write('traces', { resourceSpans: [{ scopeSpans: [{ spans }] }] }, 'zero');
+    const sql = `SELECT signbit("span.total") FROM traces WHERE name = 'zero'`;
+    expect(valuesOf(await querier.sql(sql, { tenant: 'zero' }))).toEqual([[true]]);
+  });
+
   it('has them in all parts of a split result', async () => {
     const sql = 'SELECT "span.total" FROM traces WHERE "span.total" > 0';
     const [plan] = await querier.call(planStatement, { tenant, sql, sharesMax: 2 });
