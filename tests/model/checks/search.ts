@@ -146,7 +146,5 @@ function expectedTrace(
 function overlaps(first: SpanInTrace, range: Range | undefined): boolean {
   if (!range) return true;
   const start = startOf(first);
-  return (
-    start + first.trace.duration >= BigInt(range.start) * 1_000_000_000n && start <= BigInt(range.end) * 1_000_000_000n
-  );
+  return first.trace.end >= BigInt(range.start) * 1_000_000_000n && start <= BigInt(range.end) * 1_000_000_000n;
 }

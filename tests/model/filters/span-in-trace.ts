@@ -9,6 +9,8 @@ export interface TraceFacts {
   readonly rootService: string | null;
   /** The time from the earliest start to the latest end, in nanoseconds, limited to what can be stored. */
   readonly duration: bigint;
+  /** The latest end of a span. */
+  readonly end: bigint;
   /** The number of children by span id, for spans that have any. */
   readonly childCounts: ReadonlyMap<string, bigint>;
 }
@@ -53,7 +55,7 @@ function factsOf(spans: readonly SpanItem[]): TraceFacts {
     const length = signed(span.record.endTimeUnixNano - span.record.startTimeUnixNano);
     return least(startOf(span) + (length > 0 ? length : 0n), latest);
   });
-  const duration = ends.reduce((a, b) => (a > b ? a : b)) - startOf(spans[0]!);
+  const end = ends.reduce((a, b) => (a > b ? a : b));
   const childCounts = new Map<string, bigint>();
   for (const span of spans) {
     const parent = parentOf(span);
@@ -62,7 +64,8 @@ function factsOf(spans: readonly SpanItem[]): TraceFacts {
   return {
     rootName: root?.record.name ?? null,
     rootService: root ? serviceOf(root) : null,
-    duration: least(duration, latest),
+    duration: least(end - startOf(spans[0]!), latest),
+    end,
     childCounts,
   };
 }

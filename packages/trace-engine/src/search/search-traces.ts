@@ -9,7 +9,7 @@ import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';
 import { startReader } from '../spans/column-readers.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';
-import { traceDurations, traceFacts } from '../spans/trace-facts.ts';
+import { traceDurations, traceEnds, traceFacts } from '../spans/trace-facts.ts';
 import { borderGroups } from './border-groups.ts';
 import { describeTraces, type FoundTrace } from './describe-traces.ts';
 import { TopTraces } from './top-traces.ts';
@@ -161,9 +161,10 @@ class Ranking {
     const inside = keepStartsIn(spans, times, mask.slice());
     const counted = new Set(Array.from(rowsIn(inside), (row) => traces.ofRow[row]!));
     const [{ firstRows }, startOf, durationOf] = [traceFacts(spans), startReader(spans), traceDurations(spans)];
+    const endOf = traceEnds(spans);
     for (const [trace, rows] of Map.groupBy(rowsIn(andNot(mask, inside)), (row) => traces.ofRow[row]!)) {
       const [start, duration] = [startOf(firstRows[trace]!), durationOf(trace)];
-      if (!overlaps({ times: { min: start, max: start + duration } }, times)) continue;
+      if (!overlaps({ times: { min: start, max: endOf(trace) } }, times)) continue;
       const id = traces.id(trace);
       if (query.wantsTotal && !counted.has(trace)) this.#divided.add(id);
       if (query.order.by === 'duration') this.#top.offer(id, this.#isAscending ? -duration : duration);

@@ -67,14 +67,14 @@ const atMost = (value: bigint, max: bigint): bigint => (value > max ? max : valu
 
 /** Returns a function for the exact durations of traces in nanoseconds. */
 export function traceDurations(spans: Spans): (trace: number) => bigint {
-  const { firstRows, lastRows } = traceFacts(spans);
-  const [startOf, durationOf] = [startReader(spans), longReader(spans, 'duration_ns')];
-  return (trace) => {
-    if (firstRows[trace] === none) return 0n;
-    const [start, last] = [startOf(firstRows[trace]!), startOf(lastRows[trace]!)];
-    const duration = atLeast0(durationOf(lastRows[trace]!) ?? 0n);
-    return atMost(atMost(last + duration, timeMax) - start, timeMax);
-  };
+  const [{ firstRows }, startOf, endOf] = [traceFacts(spans), startReader(spans), traceEnds(spans)];
+  return (trace) => (firstRows[trace] === none ? 0n : atMost(endOf(trace) - startOf(firstRows[trace]!), timeMax));
+}
+
+/** The latest end of a span, for each trace that has spans. */
+export function traceEnds(spans: Spans): (trace: number) => bigint {
+  const [{ lastRows }, startOf, durationOf] = [traceFacts(spans), startReader(spans), longReader(spans, 'duration_ns')];
+  return (trace) => atMost(startOf(lastRows[trace]!) + atLeast0(durationOf(lastRows[trace]!) ?? 0n), timeMax);
 }
 
 /** Durations in nanoseconds. */
