@@ -12,7 +12,7 @@ export class Outcome {
   inspectedTraces = 0;
   /** How many traces a search matches, if it counts them. */
   matchedTraces: number | undefined;
-  /** See `queryOutcome`. */
+  /** Whether the values depend on where the range begins, as those of delta metrics do. */
   dependsOnStart: boolean | undefined;
   /** For a part of a search. */
   ranks: Readonly<Record<string, string>> | undefined;

@@ -40,7 +40,7 @@ export const queryOutcome = answerMessage(
       /** How many traces a search matches, beyond its limit; only if its query asks for it. */
       matchedTraces: z.number().optional(),
     }),
-    /** A range query that begins later would have other values at the same times, so it can't be divided. */
+    /** Set if the values depend on where the range begins, as those of delta metrics do. Such a query can't be divided. */
     dependsOnStart: z.boolean().optional(),
     /** For a part of a search, by the id of each trace: a decimal integer. Of all parts' traces, those with the greatest win. */
     ranks: z.record(z.string(), z.string()).optional(),

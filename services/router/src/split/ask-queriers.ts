@@ -11,8 +11,9 @@ interface AskOptions {
   readonly timeoutMs: number;
 }
 
-/** Each part passes the read barrier, and the router holds all their answers. */
+/** More parts would cost too much: each passes the read barrier, and the router keeps all their answers in memory. */
 const partsMax = 8;
+/** How long a query that is already running waits for the borders of its parts. */
 const planningMsMax = 1000;
 /** How often a part checks that its querier is still in the cluster. */
 const checkMs = 1000;
@@ -64,7 +65,8 @@ export async function askQueriers(
   const soon = whole && (await orAfter(whole, splitAfterMs!));
   if (soon) return soon;
 
-  // The first querier is busy. If the times can't be divided, for example by a querier of the previous version, it goes on.
+  // The first querier is busy with the whole query, so the second is asked for borders. If it has none, for example
+  // because it is of the previous version, the whole query goes on.
   const request = { ...split.rows, tenant: ticket.tenant, parts: Math.min(partsMax, queriers.length) };
   const options = { timeoutMs: Math.min(timeoutMs, whole ? planningMsMax : timeoutMs), ...(signal && { signal }) };
   const planned = runAction({ queriers: () => from(queriers, 1) }, divideTimes, request, options).then(
@@ -86,7 +88,10 @@ export async function askQueriers(
 
 type Ask = (queriers: readonly Querier[], ticket: Ticket, ...stops: AbortSignal[]) => Promise<Answer>;
 
-/** A querier gets the same part each time, so that its cache has the rows. One that hangs would stop every long query. */
+/**
+ * Asks for the part with this number. It goes to the same querier each time, so that its rows are in that cache. If the
+ * querier hangs and drops out of the cluster, another one is asked.
+ */
 async function askForPart(source: QuerierSource, ask: Ask, part: Ticket, number: number): Promise<Answer> {
   for (;;) {
     const sorted = source.queriers().toSorted((a, b) => (a.location < b.location ? -1 : 1));
@@ -101,13 +106,13 @@ async function askForPart(source: QuerierSource, ask: Ask, part: Ticket, number:
   }
 }
 
-/** Nobody waits for an answer that was cancelled, so its failure mustn't count as unhandled. */
+/** Keeps the failure of an abandoned answer from ending the process. Whoever awaits the answer still gets its error. */
 function unobserved(answer: Promise<Answer>): Promise<Answer> {
   answer.catch(() => {});
   return answer;
 }
 
-/** All queriers, beginning with one of them. */
+/** Rotates the list so that it begins at index `first`. The other queriers are tried if that one fails. */
 const from = (queriers: readonly Querier[], first: number): Querier[] => [
   ...queriers.slice(first),
   ...queriers.slice(0, first),

@@ -27,7 +27,7 @@ export function splitLogSearch(ticket: TicketOf<'log_search'>): Split | undefine
   };
 }
 
-/** Only a search for the newest traces is divided. It mustn't count all of them. */
+/** Undefined if the search wants another order than newest first, or the total number of matches. */
 export function splitTraceSearch(ticket: TicketOf<'search'>): Split | undefined {
   const { q, start, end, limit } = ticket;
   const query = q === undefined ? undefined : parseSearch(q);
@@ -49,7 +49,7 @@ export function splitTraceSearch(ticket: TicketOf<'search'>): Split | undefined 
         if (found.size >= limit) break;
         const answer = await pending;
         const { ranks } = answer.outcome;
-        // A querier of the previous version has searched all times.
+        // A querier of the previous version ignores `part` and sends no ranks. Its answer is that of the whole search.
         if (ranks === undefined) return answer;
         taken.push(answer);
         // A trace has its greatest rank in the newest part that finds it.
