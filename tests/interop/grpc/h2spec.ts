@@ -25,6 +25,8 @@ const knownDeviations: Readonly<Record<string, string>> = {
   'Sends HEADERS frame that depend on itself': 'RFC 9113 has no priorities any more; nghttp2 ignores the field',
   'Sends a PRIORITY frame with 0x0 stream identifier': 'RFC 9113 has no priorities any more; nghttp2 ignores the frame',
   'Sends a PING frame with ACK': 'Node closes the connection at an answer to no ping',
+  'Sends multiple WINDOW_UPDATE frames increasing the flow control window to above 2^31-1':
+    'Node closes the connection with another error code, also in a plain server of node:http2',
   'Sends multiple WINDOW_UPDATE frames increasing the flow control window to above 2^31-1 on a stream':
     'Node closes the connection',
 };

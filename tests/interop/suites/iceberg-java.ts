@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -168,7 +169,9 @@ async function append(
       [1, serializeValue('timestamptz', BigInt(hour) * 3_600_000_000n)],
     ]);
   const file = {
-    'file-path': `${metadata.location}/data/part-${part}.parquet`,
+    // The file doesn't exist. It is described like those of the writer, whose footers the catalog has no reason to read.
+    'file-path': `${metadata.location}/data/${randomUUID()}.parquet`,
+    'split-offsets': [4],
     'file-size-in-bytes': 1000,
     'record-count': 10,
     partition: [partitionOf(hour)],
