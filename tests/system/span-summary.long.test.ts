@@ -15,7 +15,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-it('counts spans from the summary that maintenance builds, and scans their file if the summary is damaged', async () => {
+it('counts spans and values from the side files that maintenance builds, and scans if these are damaged', async () => {
   const flags = { signaldb: ['--writer-maintenance-interval-ms', '500', '--writer-commit-interval-ms', '500'] };
   cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
   await cluster.ready();
@@ -31,29 +31,32 @@ it('counts spans from the summary that maintenance builds, and scans their file 
       return ofResource;
     });
   await user.sendTracesHttp({ resourceSpans }, 'protobuf');
-  const ask = async () => {
-    const q = encodeURIComponent('{ status = error } | count_over_time() by (resource.service.name)');
-    const { body } = await user.tempo(`/api/metrics/query_range?q=${q}&start=${hour}&end=${hour + 600}&step=20s`);
+  const seriesOf = async (query: string) => {
+    const q = encodeURIComponent(query);
+    const { body } = await user.tempo(`/api/metrics/query_range?q=${q}&start=${hour}&end=${hour + 600}&step=60s`);
     return body.series.map(({ labels, samples }: Record<string, unknown>) => ({ labels, samples }));
   };
-  const scanned = await ask();
+  const counts = '{ status = error } | count_over_time() by (resource.service.name)';
+  const comparison = '{} | compare({ status = error })';
+  const [scanned, compared] = [await seriesOf(counts), await seriesOf(comparison)];
+  expect(compared.length).toBeGreaterThan(20);
   const sums = scanned.map(({ samples }: { samples: { value?: number }[] }) =>
     samples.reduce((sum, { value = 0 }) => sum + value, 0),
   );
   expect(sums).toEqual([1000, 6000]);
 
-  const findSummaries = async () => globSync(join(dir, 'warehouse', '**', '*.summary'));
-  const [summary] = await until(findSummaries, ({ length }) => length > 0);
+  const findCounts = async () => globSync(join(dir, 'warehouse', '**', '*.values'));
+  const [values] = await until(findCounts, ({ length }) => length > 0);
+  const data = values!.replace(/\.values$/, '');
   /** Asks after a restart, while a file has zeros between its first bytes and its last tenth. */
   const askWithout = async (file: string) => {
     const bytes = readFileSync(file);
     await cluster.process('signaldb').kill('SIGTERM');
     writeFileSync(file, Buffer.from(bytes).fill(0, 4, Math.floor(bytes.length * 0.9)));
     await cluster.process('signaldb').restart();
-    return ask().finally(() => writeFileSync(file, bytes));
+    return Promise.all([counts, comparison].map(seriesOf)).finally(() => writeFileSync(file, bytes));
   };
-  expect(await askWithout(summary!.replace(/\.summary$/, ''))).toEqual(scanned);
-  expect(await askWithout(summary!)).toEqual(scanned);
+  for (const file of [data, `${data}.summary`, values!]) expect(await askWithout(file)).toEqual([scanned, compared]);
   await user.close();
 });
 

@@ -17,3 +17,4 @@ export { type OpenOptions, openRowGroups } from './parquet-row-groups.ts';
 export { bytesInBatch, toRecordBatch } from './record-batch.ts';
 export { RemainingRows, type RowRange } from './remaining-rows.ts';
 export { createSharedValues } from './shared-values.ts';
+export { SomeRows } from './some-rows.ts';

@@ -33,6 +33,11 @@ export const kinds: Readonly<Record<string, SideFileKind>> = {
     build: async (file) => (await import('@signaldb/trace-engine/build-summary')).buildSummary(file),
     rowsMin: summarizedRowsMin,
   },
+  spanValues: {
+    build: async (file) => (await import('@signaldb/trace-engine/build-values')).buildValueCounts(file),
+    merge: async (parts) => (await import('@signaldb/trace-engine/values-format')).mergeValueCounts(parts),
+    rowsMin: summarizedRowsMin,
+  },
   seriesIndex: {
     async build(file, table) {
       const { buildSeriesIndex } = await import('@signaldb/metric-engine/index-file');

@@ -1,5 +1,5 @@
 export { SlowPatternError } from '@signaldb/scan';
-export { TooManyAttributesError } from './metrics/compare-spans.ts';
+export { TooManyAttributesError } from './compare/count-attributes.ts';
 export {
   evaluateMetrics,
   type MetricsOptions,
@@ -19,4 +19,5 @@ export type { FoundSpan, FoundSpanset, FoundTrace, KeyValueJson } from './search
 export { type SearchOptions, type SearchResult, searchTraces } from './search/search-traces.ts';
 export { type Examples, summarizedRowsMin } from './summary/format.ts';
 export { openSummary, summaryKind } from './summary/read-summary.ts';
+export { valueCountsKind } from './summary/values-format.ts';
 export { type AttributePlace, attributeNames, type FieldValue, fieldValues } from './tags.ts';

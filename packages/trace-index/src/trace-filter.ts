@@ -34,6 +34,8 @@ export interface TraceFilter {
    * thousand look-ups returns a wrong one. The id may be in upper or lower case.
    */
   lookup(traceIdHex: string): TraceMatch[];
+  /** Like `lookup`, for the fingerprint of an id. */
+  withFingerprint(fingerprint: number): TraceMatch[];
   /** Returns a function for the fingerprints of the traces in a row group, see {@link traceFingerprint}. */
   fingerprints(): (rowGroup: number) => Uint32Array;
 }
@@ -145,27 +147,30 @@ function open(bytes: Uint8Array) {
 /** Opens a filter without copying it, so `bytes` must not change. Throws ParquetError for invalid bytes. */
 export function openTraceFilter(bytes: Uint8Array): TraceFilter {
   const { n, fingerprints, rowGroups, minTime, maxTime, firstRow, rowCount } = open(bytes);
+  const withFingerprint = (wanted: number): TraceMatch[] => {
+    let low = 0;
+    for (let high = n; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if (fingerprints[middle]! < wanted) low = middle + 1;
+      else high = middle;
+    }
+    const matches: TraceMatch[] = [];
+    for (let i = low; i < n && fingerprints[i] === wanted; i++)
+      matches.push({
+        rowGroups: [rowGroups[i]!],
+        ...(rowCount(i) > 0 && { rows: { from: firstRow(i), to: firstRow(i) + rowCount(i) } }),
+        minTime: minTime(i) - roundingNsMax,
+        maxTime: maxTime(i) + roundingNsMax,
+      });
+    return matches;
+  };
   return {
     entries: n,
     lookup(traceIdHex) {
       const id = Buffer.from(traceIdHex);
-      const wanted = traceFingerprint(id, 0, id.length);
-      let low = 0;
-      for (let high = n; low < high; ) {
-        const middle = (low + high) >>> 1;
-        if (fingerprints[middle]! < wanted) low = middle + 1;
-        else high = middle;
-      }
-      const matches: TraceMatch[] = [];
-      for (let i = low; i < n && fingerprints[i] === wanted; i++)
-        matches.push({
-          rowGroups: [rowGroups[i]!],
-          ...(rowCount(i) > 0 && { rows: { from: firstRow(i), to: firstRow(i) + rowCount(i) } }),
-          minTime: minTime(i) - roundingNsMax,
-          maxTime: maxTime(i) + roundingNsMax,
-        });
-      return matches;
+      return withFingerprint(traceFingerprint(id, 0, id.length));
     },
+    withFingerprint,
     fingerprints() {
       const counts: number[] = [];
       for (let i = 0; i < n; i++) counts[rowGroups[i]!] = (counts[rowGroups[i]!] ?? 0) + 1;

@@ -20,7 +20,14 @@ export { parseUnfinished } from './tolerant.ts';
 export { checkFilter } from './types.ts';
 export { aggregate, aggregateOf, bucketOf, numbersOf } from './values/aggregate.ts';
 export { compileExpression, type ReadField } from './values/evaluate.ts';
-export { type Exemplar, evaluateSeries, keyOfLabels, type Labels, type Series } from './values/series.ts';
+export {
+  type Exemplar,
+  evaluateSeries,
+  keyOfLabels,
+  type Labels,
+  listedCountMin,
+  type Series,
+} from './values/series.ts';
 export { type MetricsRange, stepOf, type TimeSteps, timeSteps } from './values/time-steps.ts';
 export { calculateFields, calculateScalars, isDuration, isDurationScalar } from './values/units.ts';
 export {

@@ -63,7 +63,12 @@ const spans = defineTable({
   primaryKey: ['trace_id', 'span_id'],
   alwaysSet: ['name', 'kind', 'duration_ns', 'status_code', 'flags'],
   randomColumns: ['trace_id', 'span_id', 'parent_span_id'],
-  sideFiles: { traceIndex: '.trace-index.parquet', traceFilter: '.trace-filter', spanSummary: '.summary' },
+  sideFiles: {
+    traceIndex: '.trace-index.parquet',
+    traceFilter: '.trace-filter',
+    spanSummary: '.summary',
+    spanValues: '.values',
+  },
 });
 
 export const traces: Signal = {

@@ -7,12 +7,13 @@ import {
   evaluateMetrics as referenceMetrics,
   seededRandom,
 } from '@signaldb/traceql/reference';
+import { evaluateMetrics } from '../metrics/evaluate-metrics.ts';
 import { readSpans } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
-import { SpanComparer, TooManyAttributesError } from './compare-spans.ts';
-import { evaluateMetrics } from './evaluate-metrics.ts';
+import { SpanComparer } from './compare-spans.ts';
+import { TooManyAttributesError } from './count-attributes.ts';
 
 const query = parseMetricsQuery('{} | compare({ status = error }, 2)');
 const range = { startNs: epochNs - 1n, endNs: epochNs + 1_000_000n };

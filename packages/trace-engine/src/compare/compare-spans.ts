@@ -1,59 +1,29 @@
-import { type Codes, pathOf } from '@signaldb/columns';
 import { and, type Mask, rowsIn, TimeSlice } from '@signaldb/scan';
-import {
-  type Compare,
-  type Field,
-  type Intrinsic,
-  labelOf,
-  planOf,
-  type Series,
-  type TimeSteps,
-  type Value,
-} from '@signaldb/traceql';
-import { visitOverflow } from '../fields/overflow.ts';
+import { type Compare, type Field, labelOf, planOf, type Series, type TimeSteps, type Value } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
-import { codesOfRows } from '../pipeline/group-rows.ts';
+import type { Collector } from '../metrics/collector.ts';
+import { samplesMax } from '../metrics/series-table.ts';
+import { stepsOfRows } from '../metrics/steps-of-rows.ts';
 import { pathsOfExpression, pathsOfField, pathsOfPipeline } from '../run/paths.ts';
 import { isOfSpanAlone } from '../run/pipeline-run.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import { keepStartsIn } from '../run/times.ts';
-import { isUnsent } from '../spans/sources.ts';
 import type { Spans } from '../spans/spans.ts';
-import type { Collector } from './collector.ts';
-import { samplesMax } from './series-table.ts';
-import { stepsOfRows } from './steps-of-rows.ts';
-import { type Side, ValueCounts } from './value-counts.ts';
+import {
+  attributesIn,
+  type CountedRows,
+  countField,
+  countOverflow,
+  expectRoomBeside,
+  ofRoots,
+  ofSpans,
+  overflowPaths,
+} from './count-attributes.ts';
+import { addStored, type StoredCells } from './stored-counts.ts';
+import { sides, ValueCounts } from './value-counts.ts';
 
-const at = { line: 1, column: 1 };
-const intrinsicsOf = (...names: Intrinsic[]) => names.map((intrinsic): Field => ({ node: 'intrinsic', intrinsic, at }));
-const ofSpans = intrinsicsOf('span:name', 'span:kind', 'span:status', 'span:statusMessage');
-const ofRoots = intrinsicsOf('trace:rootName', 'trace:rootService');
-
-const sides: readonly Side[] = ['selection', 'baseline'];
-const sideOf = (cell: number): Side => (cell % 2 === 1 ? 'selection' : 'baseline');
-
-type Scope = 'resource' | 'span';
-const scopes: readonly Scope[] = ['resource', 'span'];
-const attribute = (scope: Scope, name: string): Field => ({ node: 'attribute', scope, name, at });
-
-/** Thrown when spans have more attributes than can be compared. */
-export class TooManyAttributesError extends Error {}
-
-/** A query that would compare more attributes is refused. */
-const attributesMax = 10_000;
 const valueBytesDefault = 128 << 20;
-/** Instead of the number of a value that isn't counted. */
-const notCounted = -1;
-
-interface CountedRows {
-  readonly mask: Mask;
-  /** The rows in the mask. */
-  readonly rows: Uint32Array;
-  /** For each row, twice the number of its step, counted from `first`, plus 1 if the row is in the selection. */
-  readonly cells: Uint32Array;
-  readonly width: number;
-  readonly first: number;
-}
+const rootLabels = ofRoots.map(labelOf);
 
 export interface CompareOptions {
   readonly steps: TimeSteps;
@@ -68,7 +38,9 @@ export class SpanComparer {
   readonly #steps: TimeSteps;
   readonly #counts = new Map<string, ValueCounts>();
   /** The attributes that have columns in any group, by their labels. */
-  readonly #stored = new Map<string, Field>();
+  readonly #inColumns = new Map<string, Field>();
+  /** If only some attributes are counted: their labels. */
+  #only: ReadonlySet<string> | undefined;
   readonly #slice: TimeSlice;
   readonly #valueBytesMax: number;
 
@@ -84,108 +56,95 @@ export class SpanComparer {
    * they get a pass of their own that reads few columns, unless the query needs whole traces anyway.
    */
   get passes(): readonly Collector[] {
+    const { isPerSpan, facts } = planOf(this.#compare.pipeline);
+    if (!isPerSpan || facts.size > 0 || !isOfSpanAlone(this.#compare.selection))
+      return [this.#pass([...ofSpans, ...ofRoots], true)];
+    const needsSpans = this.#only === undefined || [...this.#only].some((label) => !rootLabels.includes(label));
+    const needsRoots = rootLabels.some((label) => this.#wants(label));
+    return [...(needsSpans ? [this.spanPass] : []), ...(needsRoots ? [this.rootPass()] : [])];
+  }
+
+  get spanPass(): Collector {
+    return this.#pass(ofSpans, true);
+  }
+
+  /** @param weight -1 takes back what was counted */
+  rootPass(weight: 1 | -1 = 1): Collector {
+    return this.#pass(ofRoots, false, weight);
+  }
+
+  #pass(fields: readonly Field[], hasAttributes: boolean, weight: 1 | -1 = 1): Collector {
     const { pipeline, selection } = this.#compare;
-    const pass = (fields: readonly Field[], hasAttributes: boolean): Collector => ({
+    const wanted = () =>
+      [...fields, ...(hasAttributes ? this.#inColumns.values() : [])].filter((field) => this.#wants(labelOf(field)));
+    return {
       needsWholeTraces: fields.includes(ofRoots[0]!),
-      paths: (group) => [
-        ...pathsOfPipeline(pipeline),
-        ...pathsOfExpression(selection),
-        ...fields.flatMap(pathsOfField),
-        ...(hasAttributes ? this.#attributePaths(group) : []),
-      ],
-      add: (spans, mask) => this.#add(spans, mask, fields, hasAttributes),
-    });
-    const { isPerSpan, facts } = planOf(pipeline);
-    const isOfSpans = isPerSpan && facts.size === 0 && isOfSpanAlone(selection);
-    return isOfSpans ? [pass(ofSpans, true), pass(ofRoots, false)] : [pass([...ofSpans, ...ofRoots], true)];
+      paths: (group: SpanGroup) => {
+        if (hasAttributes) for (const field of attributesIn(group.rows)) this.#inColumns.set(labelOf(field), field);
+        return [
+          ...pathsOfPipeline(pipeline),
+          ...pathsOfExpression(selection),
+          ...wanted().flatMap(pathsOfField),
+          ...(hasAttributes ? overflowPaths : []),
+        ];
+      },
+      add: async (spans, mask) => {
+        const rows = this.#rowsOf(spans, mask, weight);
+        if (rows === undefined) return;
+        for (const field of wanted()) {
+          await this.#slice.pause();
+          countField(spans, field, rows, () => this.#countsOf(labelOf(field)));
+          this.#forgetRareValues();
+        }
+        if (!hasAttributes) return;
+        const isLeft = (label: string) => this.#wants(label) && !this.#inColumns.has(label);
+        countOverflow(spans, rows, (label) => (isLeft(label) ? this.#countsOf(label) : undefined));
+        this.#forgetRareValues();
+      },
+    };
   }
 
-  /** The columns of all attributes of a group. */
-  #attributePaths(group: SpanGroup): readonly string[] {
-    for (const path of group.rows.leaves.keys()) {
-      const scope = scopes.find((prefix) => path.startsWith(`${prefix}.`));
-      if (scope !== undefined) this.#note(attribute(scope, path.slice(scope.length + 1)));
-      if (path === 'service_name') this.#note(attribute('resource', 'service.name'));
-    }
-    return [
-      ...[...this.#stored.values()].flatMap(pathsOfField),
-      ...scopes.flatMap((scope) => [pathOf(`${scope}_overflow`, 'key'), pathOf(`${scope}_overflow`, 'value')]),
-    ];
+  #wants(label: string): boolean {
+    return this.#only?.has(label) ?? true;
   }
 
-  #note(field: Field): void {
-    this.#stored.set(labelOf(field), field);
-  }
-
-  /** @throws TooManyAttributesError */
-  async #add(spans: Spans, found: Mask, fields: readonly Field[], hasAttributes: boolean): Promise<void> {
+  #rowsOf(spans: Spans, found: Mask, weight: 1 | -1): CountedRows | undefined {
     const { selection, within } = this.#compare;
     const stepped = stepsOfRows(spans, found, this.#steps);
-    if (stepped === undefined) return;
+    if (stepped === undefined) return undefined;
     const { mask, steps, first, count } = stepped;
     const selected = and(selectSpans(spans, selection), mask);
     if (within !== undefined) keepStartsIn(spans, { min: within.from + 1n, max: within.to }, selected);
     const cells = new Uint32Array(mask.length);
     for (let row = 0; row < cells.length; row++) cells[row] = 2 * (steps[row]! - first) + selected[row]!;
-    const rows: CountedRows = { mask, rows: rowsIn(mask), cells, width: 2 * count, first };
-    for (const field of hasAttributes ? [...fields, ...this.#stored.values()] : fields) {
-      await this.#slice.pause();
-      this.#countField(spans, field, rows);
-    }
-    if (hasAttributes) for (const scope of scopes) this.#countOverflow(spans, scope, rows);
+    return { mask, rows: rowsIn(mask), cells, width: 2 * count, first, weight };
   }
 
-  #countField(spans: Spans, field: Field, { mask, rows, cells, width, first }: CountedRows): void {
-    const { codes, codeMax, valueAt, texts } = codesOfRows(spans, field, mask);
-    if (codes === undefined) return;
-    let counts: ValueCounts | undefined;
-    const numberOf = (code: number): number => {
-      const isText = texts !== undefined && texts.starts[code]! < texts.ends[code]!;
-      const value = isText ? undefined : valueAt(code);
-      if (!isText && (value === undefined || isUnsent(field, value))) return notCounted;
-      counts ??= this.#countsOf(labelOf(field));
-      return isText ? counts.numberOfText(texts.bytes, texts.starts[code]!, texts.ends[code]!) : counts.numberOf(value);
-    };
-    const known = new Int32Array(codeMax + 1);
-    const add = (code: number, cell: number, count: number): void => {
-      if (known[code] === 0) known[code] = numberOf(code);
-      if (known[code] !== notCounted) counts!.add(sideOf(cell), known[code]!, first + (cell >> 1), count);
-    };
-    if (known.length * width > 4 * rows.length) {
-      // Most attributes are missing in most rows.
-      const skipped = valueAt(0) === undefined ? 0 : -1;
-      for (let i = 0; i < rows.length; i++) if (codes[rows[i]!] !== skipped) add(codes[rows[i]!]!, cells[rows[i]!]!, 1);
-    } else {
-      // Neighbouring spans start in few steps, so most rows have a value and a step that others have, too.
-      const found = countCells(codes, rows, cells, new Uint32Array(known.length * width), width);
-      for (let at = 0; at < found.length; at++) if (found[at]! > 0) add(Math.floor(at / width), at % width, found[at]!);
-    }
+  /** Adds the stored counts of a row group. @throws TooManyAttributesError */
+  async addStored(stored: StoredCells, withRoots: boolean): Promise<void> {
+    await this.#slice.pause();
+    for (const attribute of stored.attributes)
+      if (withRoots || !rootLabels.includes(attribute.label))
+        addStored(attribute, stored, () => this.#countsOf(attribute.label));
     this.#forgetRareValues();
   }
 
-  /** Counts the attributes that have no columns. */
-  #countOverflow(spans: Spans, scope: Scope, { mask, cells, first }: CountedRows): void {
-    visitOverflow(spans, `${scope}_overflow`, mask, (name) => {
-      const label = labelOf(attribute(scope, name));
-      if (this.#stored.has(label)) return undefined;
-      const counts = this.#countsOf(label);
-      const known = new Map<number | undefined, number>();
-      return (row, value, code) => {
-        const number = (code === undefined ? undefined : known.get(code)) ?? counts.numberOf(value());
-        known.set(code, number);
-        counts.add(sideOf(cells[row]!), number, first + (cells[row]! >> 1));
-      };
-    });
-    this.#forgetRareValues();
+  /**
+   * Stored counts lack rare values. Forgets the attributes whose answer may depend on these, and returns whether there are
+   * any. From then on, the passes count only them.
+   */
+  forgetUncertain(): boolean {
+    const { top } = this.#compare;
+    const uncertain = [...this.#counts].filter(([, counts]) => !sides.every((side) => counts.isCertain(side, top)));
+    this.#only = new Set(uncertain.map(([label]) => label));
+    for (const label of this.#only) this.#counts.delete(label);
+    return uncertain.length > 0;
   }
 
   #countsOf(label: string): ValueCounts {
     let counts = this.#counts.get(label);
     if (counts === undefined) {
-      if (this.#counts.size >= attributesMax)
-        throw new TooManyAttributesError(
-          `the spans have more than ${attributesMax} different attributes, too many to compare: narrow the spans down, for instance to one service`,
-        );
+      expectRoomBeside(this.#counts.size);
       counts = new ValueCounts(this.#steps.count);
       this.#counts.set(label, counts);
     }
@@ -237,18 +196,4 @@ export class SpanComparer {
       }),
     );
   }
-}
-
-/** Adds each row to `found`, at its code times `width` plus its cell. */
-function countCells(
-  codes: Codes,
-  rows: Uint32Array,
-  cells: Uint32Array,
-  found: Uint32Array,
-  width: number,
-): Uint32Array {
-  if (rows.length === cells.length)
-    for (let row = 0; row < cells.length; row++) found[Math.imul(codes[row]!, width) + cells[row]!]!++;
-  else for (let i = 0; i < rows.length; i++) found[Math.imul(codes[rows[i]!]!, width) + cells[rows[i]!]!]!++;
-  return found;
 }

@@ -6,6 +6,8 @@ const isEscaped = (byte: number): boolean => byte < 0x20 || byte === quote || by
 /** The memory of a value besides its text, including its counts. */
 const valueBytes = 256;
 
+const shortText = Buffer.allocUnsafe(4096);
+
 /** Numbers different values from 0. Texts are kept as bytes, because a string for each takes several times longer. */
 export class NumberedValues {
   #size = 0;
@@ -30,8 +32,9 @@ export class NumberedValues {
 
   numberOf(value: Value): number {
     if (typeof value === 'string') {
-      const bytes = Buffer.from(value);
-      return this.numberOfText(bytes, 0, bytes.length);
+      // A buffer for each text takes longer than finding it.
+      const bytes = 3 * value.length <= shortText.length ? shortText : Buffer.allocUnsafe(3 * value.length);
+      return this.numberOfText(bytes, 0, bytes.write(value));
     }
     // Numbers are their own keys, which is much faster than a text for each.
     const key = typeof value === 'bigint' || typeof value === 'number' ? value : keyOf(value);

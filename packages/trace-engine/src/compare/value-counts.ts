@@ -1,19 +1,28 @@
-import type { Value } from '@signaldb/traceql';
-import { CountTable } from './count-table.ts';
+import { keyOf, listedCountMin, type Value } from '@signaldb/traceql';
+import { CountTable } from '../metrics/count-table.ts';
 import { NumberedValues } from './numbered-values.ts';
 
-export type Side = 'selection' | 'baseline';
+export const sides = ['selection', 'baseline'] as const;
+export type Side = (typeof sides)[number];
 
-/** Stands for the values that were forgotten. */
-const others = 0;
+/** The number for the values that were forgotten, or that stored counts lack. */
+export const others = 0;
 /** Values are sorted when there are this many more than needed. */
 const spareMin = 1000;
+
+/** How many spans with one value were at most counted as `others`. */
+interface Lacking {
+  most: number;
+  /** By the key of a value: the part of `most` that is from row groups in which the value was counted. */
+  readonly ruledOut: Map<string, number>;
+}
 
 /** How often the values of one attribute occur, by step, in the selection and in the baseline. */
 export class ValueCounts {
   readonly #steps: number;
   #values = withOthers();
   #tables: Readonly<Record<Side, CountTable>> = { selection: new CountTable(), baseline: new CountTable() };
+  readonly #lacking: Partial<Record<Side, Lacking>> = {};
 
   constructor(steps: number) {
     this.#steps = steps;
@@ -40,47 +49,90 @@ export class ValueCounts {
   }
 
   add(side: Side, value: number, step: number, count = 1): void {
-    this.#tables[side].add(value * this.#steps + step, count);
+    (side === 'selection' ? this.#tables.selection : this.#tables.baseline).add(value * this.#steps + step, count);
+  }
+
+  /** Notes that in a row group, up to `most` spans with the same value were counted as `others`, but none of `counted`. */
+  noteLacking(side: Side, most: number, counted: readonly Value[]): void {
+    this.#lacking[side] ??= { most: 0, ruledOut: new Map() };
+    const lacking = this.#lacking[side];
+    lacking.most += most;
+    for (const key of counted.map(keyOf)) lacking.ruledOut.set(key, (lacking.ruledOut.get(key) ?? 0) + most);
+  }
+
+  /** Whether `summary` is the same whatever the values are that `noteLacking` was told about. */
+  isCertain(side: Side, top: number): boolean {
+    const { most = 0, ruledOut } = this.#lacking[side] ?? {};
+    if (most === 0) return true;
+    const frequencies = this.#frequencies(side);
+    const listed = this.#listed(frequencies, top);
+    const needed = listed.length === top ? frequencies[listed.at(-1)!]! : listedCountMin(sumOf(frequencies));
+    const isSettled = (count: number, value: number): boolean => {
+      if (value === others || count + most < needed) return true;
+      const lacks = most - (ruledOut!.get(keyOf(this.#values.valueAt(value))) ?? 0);
+      return lacks === 0 || count + lacks < needed;
+    };
+    return most < needed && frequencies.every(isSettled);
+  }
+
+  /** Visits the counts of a side, in no particular order. */
+  #forEach(side: Side, visit: (value: number, step: number, count: number) => void): void {
+    const steps = this.#steps;
+    this.#tables[side].forEach((key, count) => {
+      const value = Math.floor(key / steps);
+      visit(value, key - value * steps, count);
+    });
   }
 
   /** Forgets the rarer half of the values of each side. They still count in the totals. */
   forgetRare(): void {
     const [values, tables] = [this.#values, this.#tables];
     const keptOfSide = Math.floor(this.size / 4);
-    const kept = new Set([...this.#ranked('selection', keptOfSide), ...this.#ranked('baseline', keptOfSide)]);
+    const kept = new Set(sides.flatMap((side) => this.#ranked(this.#frequencies(side), keptOfSide, 1)));
     this.#values = withOthers();
     this.#tables = { selection: new CountTable(), baseline: new CountTable() };
     const numbers = new Uint32Array(values.size).fill(others);
     for (const value of kept) numbers[value] = this.#values.numberFrom(values, value);
-    for (const side of ['selection', 'baseline'] as const)
-      for (const [key, count] of tables[side].entries())
+    for (const side of sides)
+      tables[side].forEach((key, count) => {
         this.add(side, numbers[Math.floor(key / this.#steps)]!, key % this.#steps, count);
+      });
   }
 
   /** The most frequent values of a side with their counts by step, and the counts of all values. Undefined if the side has none. */
   summary(side: Side, top: number) {
-    const table = this.#tables[side];
-    if (table.size === 0) return undefined;
+    if (this.#tables[side].size === 0) return undefined;
     const total = new Float64Array(this.#steps);
-    const counts = new Map(this.#ranked(side, top).map((value) => [value, new Float64Array(this.#steps)]));
-    for (const [key, count] of table.entries()) {
-      total[key % this.#steps]! += count;
-      const ofValue = counts.get(Math.floor(key / this.#steps));
-      if (ofValue !== undefined) ofValue[key % this.#steps] = count;
-    }
+    const listed = this.#listed(this.#frequencies(side), top);
+    const counts = new Map(listed.map((value) => [value, new Float64Array(this.#steps)]));
+    this.#forEach(side, (value, step, count) => {
+      total[step]! += count;
+      const ofValue = counts.get(value);
+      if (ofValue !== undefined) ofValue[step] = count;
+    });
     return { total, values: [...counts].map(([value, own]) => ({ value: this.#values.valueAt(value), counts: own })) };
   }
 
+  /** The count of each value in all steps. */
+  #frequencies(side: Side): Float64Array {
+    const frequencies = new Float64Array(this.size);
+    this.#forEach(side, (value, _step, count) => {
+      frequencies[value]! += count;
+    });
+    return frequencies;
+  }
+
+  #listed(frequencies: Float64Array, top: number): readonly number[] {
+    return this.#ranked(frequencies, top, listedCountMin(sumOf(frequencies)));
+  }
+
   /** The numbers of the most frequent values. */
-  #ranked(side: Side, top: number): readonly number[] {
-    const frequency = new Float64Array(this.size);
-    for (const [key, count] of this.#tables[side].entries()) frequency[Math.floor(key / this.#steps)]! += count;
-    frequency[others] = 0;
+  #ranked(frequency: Float64Array, top: number, countMin: number): readonly number[] {
     const order = (a: number, b: number) => frequency[b]! - frequency[a]! || this.#values.compareKeys(a, b);
     let first: number[] = [];
     let last: number | undefined;
-    for (let value = 0; value < frequency.length; value++) {
-      if (frequency[value] === 0 || (last !== undefined && order(value, last) > 0)) continue;
+    for (let value = others + 1; value < frequency.length; value++) {
+      if (frequency[value]! < countMin || (last !== undefined && order(value, last) > 0)) continue;
       first.push(value);
       // There may be hundreds of thousands, most of which are rare.
       if (first.length < 2 * top + spareMin) continue;
@@ -90,6 +142,8 @@ export class ValueCounts {
     return first.sort(order).slice(0, top);
   }
 }
+
+const sumOf = (numbers: Float64Array): number => numbers.reduce((a, b) => a + b, 0);
 
 function withOthers(): NumberedValues {
   const values = new NumberedValues();

@@ -114,7 +114,9 @@ function columnReader(column: Column, meaning: Meaning, ofList: JoinElements): F
   if (lists.length === 0) return (row) => scalar(codes[row]!);
   return (row) => {
     const [start, end] = elementsOfRow(column, row);
-    return ofList(Array.from(codes.subarray(start, end), scalar));
+    const elements: (Scalar | undefined)[] = [];
+    for (let i = start; i < end; i++) elements.push(scalar(codes[i]!));
+    return ofList(elements);
   };
 }
 

@@ -27,6 +27,12 @@ export class CountTable {
       if (this.#keys[slot] !== -1) yield [this.#keys[slot]!, this.#counts[slot]!];
   }
 
+  /** Like `entries`, and faster. */
+  forEach(visit: (key: number, count: number) => void): void {
+    const [keys, counts] = [this.#keys, this.#counts];
+    for (let slot = 0; slot < keys.length; slot++) if (keys[slot] !== -1) visit(keys[slot]!, counts[slot]!);
+  }
+
   #slotOf(key: number): number {
     const mask = this.#keys.length - 1;
     const low = key | 0;

@@ -6,20 +6,19 @@ import {
   type Metrics,
   type MetricsQuery,
   type MetricsRange,
-  planOf,
   type Series,
   type SeriesExpression,
   type TimeSteps,
   timeSteps,
 } from '@signaldb/traceql';
+import { evaluateCompare } from '../compare/evaluate-compare.ts';
 import { spanNodes } from '../run/paths.ts';
-import { PipelineRun, type Visits } from '../run/pipeline-run.ts';
 import type { SpanGroup, TimeRange } from '../run/span-group.ts';
 import { groupsWithin } from '../run/times.ts';
 import type { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';
+import { collect } from './collect.ts';
 import type { Collector } from './collector.ts';
-import { SpanComparer } from './compare-spans.ts';
 import { FirstSeries } from './first-series.ts';
 import { SpanMeasurer } from './measure-spans.ts';
 import { samplesMax, TooManySeriesError } from './series-table.ts';
@@ -109,27 +108,13 @@ interface SeriesOptions extends Omit<MetricsOptions, 'tenants'> {
   readonly tenants: readonly TenantInUse[];
 }
 
-/** Groups whose results are kept needn't be read. */
-function visitsOf(collector: Collector, selection: string | undefined): Visits {
-  if (selection === undefined || collector.addKept === undefined) return {};
-  return {
-    begin: (group) => (collector.addKept!(group, selection) ? 'skip' : 'read'),
-    isNeeded: (group) => !collector.hasKept?.(group, selection),
-  };
-}
-
 interface FoundSeries {
   readonly series: readonly Series[];
   readonly isCut: boolean;
 }
 
 async function seriesOf(node: Metrics | Compare, options: SeriesOptions): Promise<FoundSeries> {
-  if (node.node === 'compare') {
-    const valueBytesMax = options.tenants[0]?.traceLimit?.sideBytesMax;
-    const comparer = new SpanComparer(node, { ...options, valueBytesMax });
-    for (const pass of comparer.passes) await collect(node, pass, options);
-    return comparer.finish();
-  }
+  if (node.node === 'compare') return evaluateCompare(node, options);
   const exemplarsMax = Math.min(options.query.exemplarsMax ?? options.exemplarsMax, options.exemplarsMax);
   const seriesMax = Math.min(options.seriesMax, Math.floor(samplesMax / options.steps.count));
   try {
@@ -162,26 +147,4 @@ async function firstSeriesOf(node: Metrics, options: SeriesOptions): Promise<Fou
     .map((series) => ({ series, key: keyOfLabels(series.labels) }))
     .sort((a, b) => compareText(a.key, b.key));
   return { series: all.slice(0, options.seriesMax).map(({ series }) => series), isCut: all.length > options.seriesMax };
-}
-
-async function collect(
-  node: Metrics | Compare,
-  collector: Collector,
-  { tenants, signal }: SeriesOptions,
-  replace = async (groups: readonly SpanGroup[]): Promise<readonly SpanGroup[]> => groups,
-): Promise<void> {
-  for (const { inspected, places, traceLimit } of tenants) {
-    const run = new PipelineRun({
-      pipeline: node.pipeline,
-      plan: planOf(node.pipeline),
-      paths: collector.paths,
-      wantsWholeTraces: collector.needsWholeTraces,
-      places,
-      limit: traceLimit,
-      signal,
-    });
-    const groups = await replace(inspected);
-    for await (const { spans, mask, selection } of run.findIn(groups, visitsOf(collector, run.selection)))
-      await collector.add(spans, mask, selection);
-  }
 }

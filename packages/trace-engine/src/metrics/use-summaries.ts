@@ -7,7 +7,7 @@ const isIntrinsic = (expression: FieldExpression | undefined, ...names: readonly
   expression?.node === 'intrinsic' && names.includes(expression.intrinsic);
 
 /** Whether an expression has the same value for all spans that an example stands for. */
-function isOfClass(expression: FieldExpression | undefined): boolean {
+export function isOfClass(expression: FieldExpression | undefined): boolean {
   if (expression === undefined || expression.node === 'literal') return true;
   if (expression.node === 'logical') return expression.operands.every(isOfClass);
   if (expression.node === 'exists' && isIntrinsic(expression.operand, 'span:parentID')) return true;
@@ -15,6 +15,15 @@ function isOfClass(expression: FieldExpression | undefined): boolean {
   if ('left' in expression) return isOfClass(expression.left) && isOfClass(expression.right);
   if (expression.node === 'attribute') return expression.scope === 'resource' && expression.name === 'service.name';
   return isIntrinsic(expression, 'span:name', 'span:kind', 'span:status');
+}
+
+export function needsNames(expressions: readonly (FieldExpression | undefined)[]): boolean {
+  let needs = false;
+  for (const expression of expressions)
+    visitExpression(expression, (field) => {
+      needs ||= isIntrinsic(field, 'span:name');
+    });
+  return needs;
 }
 
 function canUseSummaries({ function: name, field, by, pipeline }: Metrics, { first, stepNs }: TimeSteps): boolean {
@@ -31,17 +40,13 @@ export async function withSummaries(
   steps: TimeSteps,
 ): Promise<readonly SpanGroup[]> {
   if (!canUseSummaries(metrics, steps)) return groups;
-  let needsNames = false;
-  for (const expression of [planOf(metrics.pipeline).found, ...metrics.by])
-    visitExpression(expression, (field) => {
-      needsNames ||= isIntrinsic(field, 'span:name');
-    });
+  const hasNames = needsNames([planOf(metrics.pipeline).found, ...metrics.by]);
   const needsDurations = metrics.field !== undefined;
-  if (needsNames && needsDurations) return groups;
+  if (hasNames && needsDurations) return groups;
   return Promise.all(
     groups.map(async (group) => {
       const { name, duration } = (await group.examples?.()) ?? {};
-      const examples = needsNames ? name : needsDurations ? duration : (name ?? duration);
+      const examples = hasNames ? name : needsDurations ? duration : (name ?? duration);
       return examples ? { ...spanGroup(`${group.key} examples`, examples), hasExamples: true } : group;
     }),
   );

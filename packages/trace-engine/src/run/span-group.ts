@@ -25,13 +25,17 @@ export interface SpanGroup {
   readonly onRead?: (() => void) | undefined;
   /** The group's part of its file's summary, if there is one: a span for each class of spans that are alike. */
   readonly examples?: (() => Promise<Partial<Record<'name' | 'duration', RowGroup>> | undefined>) | undefined;
-  /** Whether the rows are such examples. */
+  /** The group's part of its file's counts of values, if there is one. It is for `unpackCounts`. */
+  readonly valueCounts?: (() => Promise<Uint8Array | undefined>) | undefined;
+  /** Ranges that have all rows of the traces with these fingerprints. Undefined if they aren't known. */
+  readonly rowsOfTraces?: ((fingerprints: readonly number[]) => Promise<readonly RowRange[] | undefined>) | undefined;
+  /** Whether the rows are the examples of a summary. */
   readonly hasExamples?: boolean;
 }
 
 const [earliest, latest] = [-(2n ** 63n), 2n ** 63n - 1n];
 
-export interface SpanGroupOptions {
+export interface SpanGroupOptions extends Pick<SpanGroup, 'examples' | 'valueCounts' | 'rowsOfTraces'> {
   readonly bytes?: number;
   /** Bounds to use if the rows themselves have none. */
   readonly times?: TimeRange;
@@ -39,12 +43,11 @@ export interface SpanGroupOptions {
   readonly fingerprints?: () => Promise<Uint32Array | undefined>;
   readonly traceRows?: RowRange | undefined;
   readonly onRead?: () => void;
-  readonly examples?: SpanGroup['examples'];
 }
 
 /** Creates a group of rows. `key` is its unique and permanent name. */
 export function spanGroup(key: string, rows: RowGroup, options: SpanGroupOptions = {}): SpanGroup {
-  const { times = {}, bytes = 0, fingerprints, traceRows, onRead, examples } = options;
+  const { times = {}, bytes = 0, fingerprints, traceRows, onRead, examples, valueCounts, rowsOfTraces } = options;
   return {
     key,
     rows,
@@ -52,6 +55,8 @@ export function spanGroup(key: string, rows: RowGroup, options: SpanGroupOptions
     traceRows,
     onRead,
     examples,
+    valueCounts,
+    rowsOfTraces,
     times: rows.range('start_time') ?? { min: times.min ?? earliest, max: times.max ?? latest },
     async fingerprints() {
       const known = await fingerprints?.();

@@ -13,7 +13,7 @@ import { type ByteReader, createEncoder } from '@signaldb/parquet';
 import { textOf } from '@signaldb/scan';
 import { bucketOf } from '@signaldb/traceql';
 import { Int32, RecordBatch, Utf8, vectorFromArray } from 'apache-arrow';
-import { readSpans, spanGroup } from '../run/span-group.ts';
+import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { numbersByValue, type Spans } from '../spans/spans.ts';
 import {
   countsPath,
@@ -46,14 +46,17 @@ export async function buildSummary(file: ByteReader): Promise<Uint8Array> {
   return withHeader(encoded!.bytes);
 }
 
+export const canBeSummarized = ({ times, rows }: SpanGroup): boolean =>
+  times.max - times.min <= extentNsMax && required.every((path) => rows.leaves.has(path));
+
 /** The examples of a row group, for each division into classes that is worth it. */
 async function summarize(rows: RowGroup, ordinal: number): Promise<RecordBatch[]> {
   const group = spanGroup('', rows);
-  if (group.times.max - group.times.min > extentNsMax || !required.every((path) => rows.leaves.has(path))) return [];
+  if (!canBeSummarized(group)) return [];
   const spans = await readSpans(group, [...copied, resourceKeys]);
   if (!isUsual(spans)) return [];
   const durations = numbersOfRows(spans.required('duration_ns'));
-  const common = commonClasses(spans);
+  const [common, seconds] = [commonClasses(spans), secondsOfRows(spans)];
   return divisions.flatMap((division, number) => {
     const classes = divided(common, division === 'name' ? spans.columns('name')[0]?.codes : bucketsOf(durations));
     if (classes.count * spansPerExampleMin > spans.rows) return [];
@@ -64,7 +67,7 @@ async function summarize(rows: RowGroup, ordinal: number): Promise<RecordBatch[]
       ...Object.fromEntries(schema.names.map((name, i) => [name, data.children[i]!])),
       [rowGroupPath]: constant(ordinal),
       [divisionPath]: constant(number),
-      [countsPath]: vectorFromArray(countsOf(spans, classes, examples), new Utf8()).data[0]!,
+      [countsPath]: vectorFromArray(countsOf(seconds, classes, examples), new Utf8()).data[0]!,
     });
   });
 }
@@ -82,7 +85,7 @@ function longestOf({ count, ofRow }: Classes, durations: Float64Array): Uint32Ar
 }
 
 /** Whether every span has its times, and its service nowhere but in the column. Other engines may write other rows. */
-function isUsual(spans: Spans): boolean {
+export function isUsual(spans: Spans): boolean {
   const keys = spans.columns(resourceKeys)[0]?.values;
   for (let key = 1; keys?.kind === 'text' && key <= keys.count; key++)
     if (textOf(keys, key) === 'service.name') return false;
@@ -135,23 +138,29 @@ function divided(classes: Classes, codes: ArrayLike<number> | undefined): Classe
   return { count: numbers.size, ofRow };
 }
 
-/** For each class, the text of the column `counts`. */
-function countsOf({ epoch, starts }: Spans, { count, ofRow }: Classes, examples: Uint32Array): string[] {
-  const beforeNs = Number(secondOf(epoch) * nsPerSecond - epoch);
-  const secondAt = (row: number): number => {
+/** The second of each span since 1970, see `secondOf`. */
+export function secondsOfRows({ epoch, starts }: Spans): Float64Array {
+  const [first, beforeNs] = [Number(secondOf(epoch)), Number(secondOf(epoch) * nsPerSecond - epoch)];
+  const seconds = new Float64Array(starts.length);
+  for (let row = 0; row < seconds.length; row++) {
     const afterNs = starts[row]! - beforeNs;
     // The remainder is exact, whereas a quotient could round a nanosecond away.
     const rest = afterNs % 1e9;
-    return (afterNs - rest) / 1e9 + (rest > 0 ? 1 : 0);
-  };
+    seconds[row] = first + (afterNs - rest) / 1e9 + (rest > 0 ? 1 : 0);
+  }
+  return seconds;
+}
+
+/** For each class, the text of the column `counts`. */
+function countsOf(secondAt: Float64Array, { count, ofRow }: Classes, examples: Uint32Array): string[] {
   const bySecond = Array.from({ length: count }, () => new Map<number, number>());
   for (let row = 0; row < ofRow.length; row++) {
-    const [counts, second] = [bySecond[ofRow[row]!]!, secondAt(row)];
+    const [counts, second] = [bySecond[ofRow[row]!]!, secondAt[row]!];
     counts.set(second, (counts.get(second) ?? 0) + 1);
   }
   return bySecond.map((counts, number) => {
     const seconds = [...counts.keys()].sort((a, b) => a - b);
-    const first = secondAt(examples[number]!) - seconds[0]!;
+    const first = secondAt[examples[number]!]! - seconds[0]!;
     return numbersText(
       seconds.flatMap((second, i) => [i === 0 ? first : second - seconds[i - 1]!, counts.get(second)!]),
     );

@@ -26,23 +26,24 @@ export const nsPerSecond = 1_000_000_000n;
 /** The first whole second that isn't before a time. Steps include their end, so all spans of a second share their step. */
 export const secondOf = (ns: bigint): bigint => ns / nsPerSecond + (ns % nsPerSecond > 0n ? 1n : 0n);
 
-const magic = Buffer.from('SDBS\x01\0\0\0', 'latin1');
-const headerBytes = magic.length + 4;
+const headerBytes = 12;
+/** The letters of a kind of side file, and its version. */
+const beginningOf = (magic: string): Buffer => Buffer.from(`${magic}\x01\0\0\0`, 'latin1');
 
-export function withHeader(parquet: Uint8Array): Uint8Array {
-  const bytes = Buffer.concat([magic, Buffer.alloc(4), parquet]);
-  bytes.writeUInt32LE(crc32(parquet), magic.length);
+export function withHeader(content: Uint8Array, magic = 'SDBS'): Uint8Array {
+  const bytes = Buffer.concat([beginningOf(magic), Buffer.alloc(4), content]);
+  bytes.writeUInt32LE(crc32(content), 8);
   return bytes;
 }
 
-/** The Parquet file within a summary. Throws ParquetError if it is damaged or of another version. */
-export function withoutHeader(bytes: Uint8Array): Uint8Array {
+/** What follows the header. Throws ParquetError if it is damaged or of another version. */
+export function withoutHeader(bytes: Uint8Array, magic = 'SDBS'): Uint8Array {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  const parquet = bytes.subarray(headerBytes);
-  const isKnown = bytes.length >= headerBytes && magic.equals(buffer.subarray(0, magic.length));
-  if (!isKnown || buffer.readUInt32LE(magic.length) !== crc32(parquet))
+  const content = bytes.subarray(headerBytes);
+  const isKnown = bytes.length >= headerBytes && beginningOf(magic).equals(buffer.subarray(0, 8));
+  if (!isKnown || buffer.readUInt32LE(8) !== crc32(content))
     throw new ParquetError('a summary of spans is damaged, or has an unknown version');
-  return parquet;
+  return content;
 }
 
 /** Writes whole numbers from 0 as text: five bits in each character, lowest first. Characters from @ on continue a number. */
@@ -56,7 +57,7 @@ export function numbersText(numbers: readonly number[]): string {
 }
 
 /** Reads the numbers of a text to `numbers`, from `at` on. There are at most as many as characters. Returns their end. */
-export function readNumbers(text: Uint8Array, numbers: Float64Array, at: number): number {
+export function readNumbers(text: Uint8Array, numbers: Float64Array | Int32Array, at: number): number {
   let number = 0;
   let unit = 1;
   for (let i = 0; i < text.length; i++) {

@@ -17,7 +17,7 @@ import {
 /** For `FileAccess.sideFile`. The result is for `openSummary`. */
 export const summaryKind = {
   name: 'spanSummary',
-  open: withoutHeader,
+  open: (bytes: Uint8Array): Uint8Array => withoutHeader(bytes),
   bytesOf: ({ length }: Uint8Array): number => length,
 };
 

@@ -120,3 +120,6 @@ function top({ node, count }: SeriesExpression & { node: 'topk' | 'bottomk' }, s
   }
   return sortSeries(series.map((one, i) => ({ ...one, samples: one.samples.map((_, step) => kept[i]!.get(step)) })));
 }
+
+/** How many spans of a side must have a value for `compare()` to list it, if `total` of them have the attribute. */
+export const listedCountMin = (total: number): number => (total < 100_000 ? 1 : Math.ceil(total / 1000));

@@ -9,11 +9,13 @@ import {
   summarizedRowsMin,
   summaryKind,
   type TracePlaces,
+  valueCountsKind,
 } from '@signaldb/trace-engine';
 import type { TraceFilter, TraceMatch } from '@signaldb/trace-index';
 import type { RecordBatch } from 'apache-arrow';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { FileAccess } from '../files/file-access.ts';
+import type { SideFileKind } from '../files/side-files.ts';
 import { fileId, storedSource, type TableFile } from '../files/table-file.ts';
 import { noteRowsRead } from '../query-stages.ts';
 import type { RowGroups, StoredRows } from '../row-groups/row-groups.ts';
@@ -138,18 +140,27 @@ export class SpanGroups {
       fingerprints: async () => (await this.#fingerprintsOf(file))?.(i),
       traceRows: matching && rows instanceof RemainingRows ? rows.rangeOf(matching) : matching,
       onRead: () => noteRowsRead({ file: key, key: `${key} ${i}` }),
-      // A summary counts deleted rows too.
-      examples: rows instanceof RemainingRows ? undefined : async () => (await this.#summaryOf(file))?.get(i),
+      // Side files count deleted rows too.
+      ...(!(rows instanceof RemainingRows) && {
+        examples: async () => (await this.#summaryOf(file))?.get(i),
+        valueCounts: async () => (await this.#sideFileOf(file, valueCountsKind))?.get(i),
+        rowsOfTraces: async (fingerprints: readonly number[]) =>
+          rowsOfTraces(await this.#filterOf(file), i, fingerprints),
+      }),
     });
   }
 
-  async #summaryOf({ source, rows }: TableFile): Promise<ReadonlyMap<number, Examples> | undefined> {
-    if (source.kind !== 'object' || rows < summarizedRowsMin) return undefined;
-    const { access, rowGroups } = this.#options;
-    const bytes = await access.sideFile(source, summaryKind);
+  async #sideFileOf<T>({ source, rows }: TableFile, kind: SideFileKind<T>): Promise<T | undefined> {
+    return source.kind === 'object' && rows >= summarizedRowsMin
+      ? this.#options.access.sideFile(source, kind)
+      : undefined;
+  }
+
+  async #summaryOf(file: TableFile): Promise<ReadonlyMap<number, Examples> | undefined> {
+    const bytes = await this.#sideFileOf(file, summaryKind);
     if (bytes === undefined) return undefined;
-    const key = `${fileId(source)} summary`;
-    const summary = this.#summaries.get(bytes) ?? openSummary(bytes, { cache: rowGroups.cache, key });
+    const key = `${fileId(file.source)} summary`;
+    const summary = this.#summaries.get(bytes) ?? openSummary(bytes, { cache: this.#options.rowGroups.cache, key });
     this.#summaries.set(bytes, summary);
     return summary;
   }
@@ -179,4 +190,15 @@ function rowsOfMatches(matches: readonly TraceMatch[]): RowRange | undefined {
   const ranges = matches.flatMap(({ rows }) => rows ?? []);
   if (ranges.length < matches.length) return undefined;
   return { from: Math.min(...ranges.map(({ from }) => from)), to: Math.max(...ranges.map(({ to }) => to)) };
+}
+
+/** The rows that traces have in a row group. Undefined if the filter doesn't say. */
+function rowsOfTraces(
+  filter: TraceFilter | undefined,
+  rowGroup: number,
+  fingerprints: readonly number[],
+): RowRange[] | undefined {
+  const matches = filter && fingerprints.flatMap((fingerprint) => filter.withFingerprint(fingerprint));
+  const ranges = matches?.filter(({ rowGroups }) => rowGroups.includes(rowGroup)).map(({ rows }) => rows);
+  return ranges?.every((range) => range !== undefined) ? ranges : undefined;
 }

@@ -1,6 +1,6 @@
 import type { Compare } from '../../ast.ts';
 import { labelOfAttribute } from '../../format.ts';
-import type { Series } from '../../values/series.ts';
+import { listedCountMin, type Series } from '../../values/series.ts';
 import type { TimeSteps } from '../../values/time-steps.ts';
 import { compareText, keyOf, type Value } from '../../values/values.ts';
 import type { FoundSpan } from './found-spans.ts';
@@ -33,7 +33,9 @@ export function compareSpans(
       exemplars: [],
     });
     return [...Map.groupBy(entries, ({ name }) => name)].flatMap(([name, ofName]) => {
-      const byValue = [...Map.groupBy(ofName, ({ value }) => keyOf(value))];
+      const byValue = [...Map.groupBy(ofName, ({ value }) => keyOf(value))].filter(
+        ([, { length }]) => length >= listedCountMin(ofName.length),
+      );
       const ranked = byValue.toSorted(([a, x], [b, y]) => y.length - x.length || compareText(a, b)).slice(0, top);
       return [
         ...ranked.map(([, some]) => series(type, name, some[0]!.value, some)),

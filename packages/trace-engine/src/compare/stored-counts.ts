@@ -1,0 +1,111 @@
+// Decides whether the stored counts of a row group answer a comparison, and adds them.
+import type { RowGroup } from '@signaldb/columns';
+import { ScratchInts } from '@signaldb/parquet/scan';
+import { type Compare, labelOf, planOf, statusCodes, type TimeSteps } from '@signaldb/traceql';
+import { selectSpans } from '../filter/select-spans.ts';
+import { isOfClass, needsNames } from '../metrics/use-summaries.ts';
+import { pathsOfExpression } from '../run/paths.ts';
+import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
+import { hasValue } from '../spans/span-links.ts';
+import type { Spans } from '../spans/spans.ts';
+import { readNumbers } from '../summary/format.ts';
+import { classCount, type StoredAttribute, unpackCounts, valueOfStored } from '../summary/values-format.ts';
+import { attributesIn, sideOf } from './count-attributes.ts';
+import { others, type Side, sides, type ValueCounts } from './value-counts.ts';
+
+/** The counts of a row group, and where a query counts their cells. */
+export interface StoredCells {
+  readonly attributes: readonly StoredAttribute[];
+  /** Undefined for a class whose spans aren't compared. */
+  readonly sideOfClass: readonly (Side | undefined)[];
+  /** For each cell, twice its step, plus 1 if it is in the selection. -1 if it isn't counted. */
+  readonly targets: Int32Array;
+}
+
+export const columnLabels = (rows: RowGroup): string[] => attributesIn(rows).map(labelOf).sort();
+
+/** The class of each span, see `classCount`. */
+export function classesOf(spans: Spans): Uint8Array {
+  const classes = new Uint8Array(spans.rows);
+  const [[parents], [statuses]] = [spans.columns('parent_span_id'), spans.columns('status_code')];
+  const hasParent = parents ? hasValue(parents) : () => false;
+  for (let row = 0; row < classes.length; row++) classes[row] = hasParent(row) ? 0 : 2;
+  if (statuses?.values.kind !== 'long') return classes;
+  const { codes, values } = statuses;
+  for (let row = 0; row < classes.length; row++)
+    if (values.words[2 * codes[row]!] === statusCodes.error) classes[row]!++;
+  return classes;
+}
+
+/** Whether stored counts can answer a comparison, if the spans of each class turn out to be on the same side. */
+export function mayUseStoredCounts({ pipeline, selection, within }: Compare): boolean {
+  const { isPerSpan, found, facts } = planOf(pipeline);
+  return isPerSpan && facts.size === 0 && within === undefined && isOfClass(found) && isOfClass(selection);
+}
+
+/** Fetches what `storedCells` needs. Undefined if the group has no counts, or they don't fit the conditions. */
+export async function fetchCounts(group: SpanGroup, { pipeline, selection }: Compare, signal?: AbortSignal) {
+  const conditions = [planOf(pipeline).found, selection];
+  const [packed, { name, duration } = {}] = await Promise.all([group.valueCounts?.(), group.examples?.()]);
+  const rows = needsNames(conditions) ? name : (name ?? duration);
+  if (packed === undefined || rows === undefined) return undefined;
+  const paths = ['parent_span_id', 'status_code', ...conditions.flatMap(pathsOfExpression)];
+  const examples = await readSpans(spanGroup('', rows), paths, signal);
+  const [found, selected] = conditions.map((condition) => selectSpans(examples, condition));
+  const sideOfClass = new Map<number, Side | undefined>();
+  for (const [row, own] of classesOf(examples).entries()) {
+    const side = found![row] === 0 ? undefined : selected![row] === 1 ? 'selection' : 'baseline';
+    if (sideOfClass.has(own) && sideOfClass.get(own) !== side) return undefined;
+    sideOfClass.set(own, side);
+  }
+  return { packed, sideOfClass: Array.from({ length: classCount }, (_, own) => sideOfClass.get(own)) };
+}
+
+/** Undefined if a step begins within a slice, or the group's columns have changed since they were counted. */
+export function storedCells(
+  { packed, sideOfClass }: NonNullable<Awaited<ReturnType<typeof fetchCounts>>>,
+  rows: RowGroup,
+  { first, stepNs, count }: TimeSteps,
+): StoredCells | undefined {
+  const { columns, slices, attributes } = unpackCounts(packed);
+  const stepOf = (time: string): number => {
+    const after = BigInt(time) - first;
+    return Math.max(-1, Math.min(count, Number(after / stepNs + (after % stepNs > 0n ? 1n : 0n))));
+  };
+  if (slices.some(([from, to]) => stepOf(from) !== stepOf(to))) return undefined;
+  if (columns.join('\0') !== columnLabels(rows).join('\0')) return undefined;
+  const steps = slices.map(([from]) => stepOf(from));
+  const targets = Int32Array.from({ length: slices.length * classCount }, (_, cell) => {
+    const [step, side] = [steps[Math.floor(cell / classCount)]!, sideOfClass[cell % classCount]];
+    return side === undefined || step < 0 || step >= count ? -1 : 2 * step + (side === 'selection' ? 1 : 0);
+  });
+  return { attributes, sideOfClass, targets };
+}
+
+const scratch = new ScratchInts();
+
+/** Adds the counts of an attribute. `countsOf` is called if any of them belongs to the query. */
+export function addStored(
+  { values, everywhere, lacking, counts: text }: StoredAttribute,
+  { sideOfClass, targets }: StoredCells,
+  countsOf: () => ValueCounts,
+): void {
+  const numbers = scratch.take(text.length);
+  const end = readNumbers(Buffer.from(text, 'latin1'), numbers, 0);
+  let counts: ValueCounts | undefined;
+  for (let at = 0, place = -1; at < end; place++) {
+    let value = place < 0 ? others : -1;
+    for (let left = numbers[at++]!, cell = 0; left > 0; left--, at += 2) {
+      cell += numbers[at]!;
+      const target = targets[cell]!;
+      if (target < 0) continue;
+      counts ??= countsOf();
+      if (value < 0) value = counts.numberOf(valueOfStored(values[place]!));
+      counts.add(sideOf(target), value, target >> 1, numbers[at + 1]!);
+    }
+  }
+  for (const side of sides) {
+    const most = lacking.reduce((sum, own, i) => sum + (sideOfClass[i] === side ? own : 0), 0);
+    if (most > 0) counts?.noteLacking(side, most, values.slice(0, everywhere).map(valueOfStored));
+  }
+}

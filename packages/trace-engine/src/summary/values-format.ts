@@ -1,0 +1,97 @@
+// The counts of the values in a file of spans. docs/formats/span-values.md describes them.
+import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import type { Keyword, Scalar, Value } from '@signaldb/traceql';
+import { withHeader, withoutHeader } from './format.ts';
+
+/** Spans are counted in four classes: 1 is added for an error, and 2 for having no parent. */
+export const classCount = 4;
+
+export interface StoredAttribute {
+  /** As `compare()` names it. */
+  readonly label: string;
+  readonly values: readonly StoredValue[];
+  /** So many of the first values are counted in all classes. The others are counted in those whose `lacking` is 0. */
+  readonly everywhere: number;
+  /** For each class, how many spans have the most frequent value that isn't counted. */
+  readonly lacking: readonly number[];
+  /** Numbers, see `numbersText`. For the values that aren't counted, and then for each value: its number of cells, and each cell's distance from the one before and its count. */
+  readonly counts: string;
+}
+
+/** The counts of a row group. The cell of a span is its slice times `classCount`, plus its class. */
+export interface StoredCounts {
+  /** The labels of the attributes that have a column, sorted. */
+  readonly columns: readonly string[];
+  /** The first and the last start time of each slice, in nanoseconds since 1970. */
+  readonly slices: readonly (readonly [string, string])[];
+  readonly attributes: readonly StoredAttribute[];
+}
+
+type StoredValue = string | readonly string[];
+
+function textOf(value: Scalar): string {
+  if (typeof value === 'object') return `${value.type === 'kind' ? 'k' : 's'}${value.code}`;
+  return `${{ string: 't', bigint: 'i', number: 'd', boolean: 'b' }[typeof value as string]}${value}`;
+}
+
+function scalarOf(text: string): Scalar {
+  const [type, rest] = [text[0], text.slice(1)];
+  if (type === 't') return rest;
+  if (type === 'i') return BigInt(rest);
+  if (type === 'd') return Number(rest);
+  if (type === 'b') return rest === 'true';
+  return { type: type === 'k' ? 'kind' : 'status', code: Number(rest) } satisfies Keyword;
+}
+
+export const storedOf = (value: Value): StoredValue =>
+  Array.isArray(value) ? value.map(textOf) : textOf(value as Scalar);
+
+export const valueOfStored = (stored: StoredValue): Value =>
+  typeof stored === 'string' ? scalarOf(stored) : stored.map(scalarOf);
+
+export const packCounts = (counts: StoredCounts): Uint8Array => zstdCompressSync(JSON.stringify(counts));
+export const unpackCounts = (packed: Uint8Array): StoredCounts => JSON.parse(zstdDecompressSync(packed).toString());
+
+/** The packed counts of a file, by the numbers of its row groups. Some may have none. */
+export type FileCounts = ReadonlyMap<number, Uint8Array>;
+
+const magic = 'SDBV';
+
+export function writeValueCounts(groups: FileCounts): Uint8Array {
+  const parts = [...groups].flatMap(([ordinal, packed]) => {
+    const head = Buffer.alloc(8);
+    head.writeUInt32LE(ordinal, 0);
+    head.writeUInt32LE(packed.length, 4);
+    return [head, packed];
+  });
+  return withHeader(Buffer.concat(parts), magic);
+}
+
+/** Throws ParquetError if the bytes are damaged or of another version. */
+export function openValueCounts(bytes: Uint8Array): FileCounts {
+  const rest = withoutHeader(bytes, magic);
+  const view = new DataView(rest.buffer, rest.byteOffset, rest.length);
+  const groups = new Map<number, Uint8Array>();
+  for (let at = 0; at < rest.length; at += 8 + view.getUint32(at + 4, true))
+    groups.set(view.getUint32(at, true), rest.subarray(at + 8, at + 8 + view.getUint32(at + 4, true)));
+  return groups;
+}
+
+/** The side file for files whose row groups were joined. Throws ParquetError. */
+export const mergeValueCounts = (
+  parts: readonly { readonly bytes: Uint8Array; readonly firstRowGroup: number }[],
+): Uint8Array =>
+  writeValueCounts(
+    new Map(
+      parts.flatMap(({ bytes, firstRowGroup }) =>
+        [...openValueCounts(bytes)].map(([ordinal, packed]) => [firstRowGroup + ordinal, packed] as const),
+      ),
+    ),
+  );
+
+/** For `FileAccess.sideFile`. */
+export const valueCountsKind = {
+  name: 'spanValues',
+  open: openValueCounts,
+  bytesOf: (groups: FileCounts): number => [...groups.values()].reduce((sum, { length }) => sum + length + 128, 0),
+};
