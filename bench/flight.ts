@@ -7,10 +7,9 @@ import { cacheDir } from '../tests/interop/iceberg-venv.ts';
 import { pythonVenv } from '../tests/interop/python-venv.ts';
 import { inProcess } from './flight/in-process.ts';
 import { loopback } from './flight/loopback.ts';
+import { adbcPackages } from './flight/peers.ts';
 import type { BatchSize } from './flight/service.ts';
 import { sqlRows } from './flight/sql-rows.ts';
-
-const packages = ['pyarrow==26.0.1', 'duckdb==1.5.5', 'adbc-driver-flightsql==1.13.0', 'adbc-driver-manager==1.13.0'];
 
 /** Used for comparison if the network isn't measured in the same run. */
 const unmeasured: ReadonlyMap<BatchSize, number> = new Map([
@@ -31,7 +30,7 @@ export async function main(args: string[]): Promise<void> {
   const { quick } = values;
   const rounds = Number(values.rounds ?? (quick ? 1 : 5));
   const parts = values.only.split(',');
-  const { python } = await pythonVenv(cacheDir, packages, console.error);
+  const { python } = await pythonVenv(cacheDir, adbcPackages, console.error);
   console.log(
     `${cpus().length} × ${cpus()[0]?.model}; Node ${process.version}; ${packages.join(', ')}; ${rounds} rounds`,
   );

@@ -10,6 +10,7 @@ import { peakMemoryOf } from './process-usage.ts';
 import { differences } from './query/answers.ts';
 import { type Measurement, measure, measureRepeated } from './query/measure.ts';
 import { type Question, questionsOf, type StoredData, stepSeconds } from './query/questions.ts';
+import { measureSmallSql } from './query/small-sql.ts';
 import { figure, hardware, printTable } from './report.ts';
 import { makeTraceRequests, type TraceRequestsOptions } from './spans.ts';
 import { chosenPeers, peerFlags } from './subjects/peers.ts';
@@ -79,6 +80,7 @@ export async function main(args: string[]): Promise<void> {
   }
   console.log(`\n${figure(load.requests * spansPerRequest)} spans; ${hardware()}. Times are in milliseconds.`);
   print(questions, columns);
+  console.log(await measureSmallSql().catch((error: Error) => `SQL through ADBC wasn't measured: ${error.message}`));
   if (mismatches.length > 0) {
     console.log(`These answers differ, so their times aren't comparable:\n- ${mismatches.join('\n- ')}`);
     process.exitCode = 1;

@@ -1,6 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 
+/** What the peers in Python need. */
+export const adbcPackages = [
+  'pyarrow==26.0.1',
+  'duckdb==1.5.5',
+  'adbc-driver-flightsql==1.13.0',
+  'adbc-driver-manager==1.13.0',
+];
+
 /** A process that prints lines and can receive lines. */
 export class Peer {
   readonly #child: ChildProcess;

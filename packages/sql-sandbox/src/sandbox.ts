@@ -55,6 +55,7 @@ const cancelGraceMsDefault = 2000;
 const stuckFactor = 15;
 const limitStepBytes = 8 << 20;
 const textMax = 4000;
+const [keptTreesMax, keptTreeLengthMax] = [16, 64 << 10];
 
 /**
  * A separate process for one tenant's SQL, with a locked DuckDB. If a statement makes DuckDB use too much memory, hang
@@ -66,6 +67,8 @@ export class Sandbox {
   readonly #onMemory: () => void;
   readonly #rows: RowFile;
   readonly #calls = new Map<number, Call>();
+  /** The last parsed statements. A client of Flight SQL has each one prepared, planned and run. */
+  readonly #trees = new Map<string, string>();
   readonly #opened = Promise.withResolvers<void>();
   readonly #ended: Promise<void>;
   #nextId = 1;
@@ -132,10 +135,16 @@ export class Sandbox {
 
   /** Parses SELECT statements. @throws DuckDbError */
   async parse(sql: string): Promise<SyntaxTree> {
+    // The tree is sent as text, because it may be nested too deeply for a message.
+    return JSON.parse(this.#trees.get(sql) ?? (await this.#parsed(sql)));
+  }
+
+  async #parsed(sql: string): Promise<string> {
     const message = await this.#call((id) => ({ type: 'parse', id, sql }));
     if (message.type !== 'parsed') throw unexpected(message);
-    // The tree is sent as text, because it may be nested too deeply for a message.
-    return JSON.parse(message.tree);
+    if (sql.length + message.tree.length <= keptTreeLengthMax) this.#trees.set(sql, message.tree);
+    if (this.#trees.size > keptTreesMax) this.#trees.delete(this.#trees.keys().next().value!);
+    return message.tree;
   }
 
   /** Creates views, and describes statements that may use them. @throws DuckDbError */
