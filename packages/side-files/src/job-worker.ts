@@ -1,6 +1,7 @@
 // The entry point of the thread of `FileJobs`.
 import { parentPort } from 'node:worker_threads';
 import { type JobReply, type JobRequest, jobs } from './jobs.ts';
+import { keepThreadSmall } from './thread-garbage.ts';
 
 async function answer({ name: job, job: options }: JobRequest): Promise<JobReply> {
   try {
@@ -11,6 +12,7 @@ async function answer({ name: job, job: options }: JobRequest): Promise<JobReply
   }
 }
 
+keepThreadSmall();
 parentPort!.on(
   'message',
   (request: JobRequest) => void answer(request).then((reply) => parentPort!.postMessage(reply)),

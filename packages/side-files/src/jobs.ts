@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { ByteReader } from '@signaldb/parquet';
 import { ParquetError, type SortFilesOptions, sortFiles } from '@signaldb/parquet/thread';
 import { kinds } from './kinds.ts';
+import { collectIfGrown } from './thread-garbage.ts';
 
 export interface SortJob extends SortFilesOptions {
   /** An empty folder for the new files. The caller deletes it. */
@@ -50,6 +51,7 @@ function diskReader(path: string): ByteReader {
     size,
     async read(start, end) {
       if (!(start >= 0 && start <= end && end <= size)) throw new ParquetError('a file is cut short');
+      collectIfGrown();
       const bytes = Buffer.allocUnsafe(end - start);
       const file = openSync(path, 'r');
       try {

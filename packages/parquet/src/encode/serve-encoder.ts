@@ -1,6 +1,9 @@
 import { parentPort } from 'node:worker_threads';
 import type { EncodeReply, EncodeRequest } from './encoder.ts';
+import { dropUnusedInts } from './int-pool.ts';
 import { encodeWithSideFiles, type SideFileFunctions } from './with-side-files.ts';
+
+const poolCheckMs = 10_000;
 
 /** Runs the encoder's side of a worker thread of `createEncoder`. Throws outside of a worker thread. */
 export function serveEncoder(functions?: SideFileFunctions): void {
@@ -19,4 +22,5 @@ export function serveEncoder(functions?: SideFileFunctions): void {
     }
   };
   port.on('message', (request: EncodeRequest) => void answer(request));
+  setInterval(dropUnusedInts, poolCheckMs).unref();
 }
