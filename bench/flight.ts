@@ -32,7 +32,7 @@ export async function main(args: string[]): Promise<void> {
   const parts = values.only.split(',');
   const { python } = await pythonVenv(cacheDir, adbcPackages, console.error);
   console.log(
-    `${cpus().length} × ${cpus()[0]?.model}; Node ${process.version}; ${packages.join(', ')}; ${rounds} rounds`,
+    `${cpus().length} × ${cpus()[0]?.model}; Node ${process.version}; ${adbcPackages.join(', ')}; ${rounds} rounds`,
   );
   console.log('Each cell: the median of the rounds (least–most).');
   const network = parts.includes('loopback')

@@ -80,6 +80,8 @@ export interface RowGroup {
   readonly rows: number;
   /** The kinds of the leaf columns that have a value in any row, by path. */
   readonly leaves: ReadonlyMap<string, Values['kind']>;
+  /** The field ids of a file's columns, by name. They stay the same when a column is renamed. */
+  readonly fieldIds?: ReadonlyMap<string, number | undefined>;
   /** Bounds of an integer column. They may be wider than the range of its values. */
   range(path: string): { readonly min: bigint; readonly max: bigint } | undefined;
   /**

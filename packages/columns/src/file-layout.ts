@@ -1,4 +1,4 @@
-import { ParquetError, type SchemaElement, schemaLeaves } from '@signaldb/parquet/scan';
+import { fileFields, ParquetError, type SchemaElement, schemaLeaves } from '@signaldb/parquet/scan';
 import type { Values } from './column.ts';
 import type { ColumnChunks } from './column-chunks.ts';
 import { type Leaf, leafOf } from './leaf.ts';
@@ -11,6 +11,8 @@ export interface FileLayout {
   readonly leaves: readonly Leaf[];
   /** The positions of the leaves, by path. */
   readonly byPath: ReadonlyMap<string, number>;
+  /** See `RowGroup`. */
+  readonly fieldIds: ReadonlyMap<string, number | undefined>;
   /** The kinds of the leaves that have values in a row group, by path. */
   kindsIn(chunks: ColumnChunks): Kinds;
 }
@@ -33,6 +35,7 @@ export const layoutOf = (schema: readonly SchemaElement[]): FileLayout =>
     return {
       leaves,
       byPath,
+      fieldIds: new Map(fileFields(schema).map(({ name, id }) => [name, id])),
       kindsIn(chunks) {
         const present = leaves.map((_, i) => chunks.hasValue(i));
         return kinds(

@@ -85,6 +85,10 @@ class FileRowGroup implements RowGroup {
     this.leaves = layout.kindsIn(this.#chunks);
   }
 
+  get fieldIds(): ReadonlyMap<string, number | undefined> {
+    return this.#layout.fieldIds;
+  }
+
   range(path: string): { readonly min: bigint; readonly max: bigint } | undefined {
     const place = this.#layout.byPath.get(path);
     return place !== undefined && this.#layout.leaves[place]!.type?.hasBounds ? this.#chunks.bounds(place) : undefined;

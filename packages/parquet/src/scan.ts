@@ -23,6 +23,7 @@ export { putPlain, Scratch } from './encode/values.ts';
 export { chunkStart } from './files/concat.ts';
 export { getBit } from './format/bits.ts';
 export { type LeafType as StoredLeafType, leafColumns, schemaElements } from './format/column-tree.ts';
+export { fileFields } from './format/file-fields.ts';
 export { type ByteReader, ParquetError, readFooter } from './format/footer.ts';
 export {
   Codec,

@@ -20,7 +20,7 @@ import {
   overflowPaths,
 } from './count-attributes.ts';
 import { addStored, type StoredCells } from './stored-counts.ts';
-import { sides, ValueCounts } from './value-counts.ts';
+import { type Side, sides, ValueCounts } from './value-counts.ts';
 
 const valueBytesDefault = 128 << 20;
 const rootLabels = ofRoots.map(labelOf);
@@ -166,34 +166,30 @@ export class SpanComparer {
   finish(): { readonly series: Series[]; readonly isCut: boolean } {
     const { top } = this.#compare;
     let room = Math.floor(samplesMax / this.#steps.count);
-    const fitting = [...this.#counts]
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .filter(([, { size }]) => {
-        room -= 2 * Math.min(size, top + 1);
-        return room >= 0;
-      });
-    return { series: this.#seriesOf(fitting), isCut: fitting.length < this.#counts.size };
+    const series: Series[] = [];
+    for (const [name, counts] of [...this.#counts].sort(([a], [b]) => (a < b ? -1 : 1))) {
+      const listed = sides.map((side) => counts.listed(side, top));
+      room -= listed.reduce((sum, own) => sum + (own ? own.length + 1 : 0), 0);
+      if (room < 0) return { series, isCut: true };
+      for (const [i, side] of sides.entries())
+        if (listed[i]) for (const one of seriesOf(name, side, counts, listed[i])) series.push(one);
+    }
+    return { series, isCut: false };
   }
+}
 
-  #seriesOf(attributes: readonly (readonly [name: string, counts: ValueCounts])[]): Series[] {
-    const { top } = this.#compare;
-    return attributes.flatMap(([name, counts]) =>
-      sides.flatMap((side): Series[] => {
-        const summary = counts.summary(side, top);
-        if (summary === undefined) return [];
-        const series = (metaType: string, value: Value, samples: Float64Array): Series => ({
-          labels: [
-            ['__meta_type', metaType],
-            [name, value],
-          ],
-          samples: [...samples],
-          exemplars: [],
-        });
-        return [
-          ...summary.values.map(({ value, counts: own }) => series(side, value, own)),
-          series(`${side}_total`, undefined, summary.total),
-        ];
-      }),
-    );
-  }
+function seriesOf(name: string, side: Side, counts: ValueCounts, listed: readonly number[]): Series[] {
+  const { values, total } = counts.summary(side, listed);
+  const series = (metaType: string, value: Value, samples: Float64Array): Series => ({
+    labels: [
+      ['__meta_type', metaType],
+      [name, value],
+    ],
+    samples: [...samples],
+    exemplars: [],
+  });
+  return [
+    ...values.map(({ value, counts: own }) => series(side, value, own)),
+    series(`${side}_total`, undefined, total),
+  ];
 }

@@ -39,12 +39,17 @@ export async function evaluateCompare(
 async function countTenant(node: Compare, comparer: SpanComparer, tenant: CollectedTenant, options: Options) {
   const { steps, signal } = options;
   const scanned: SpanGroup[] = [];
+  const unneeded = new Set<SpanGroup>();
   const shared = new Map<SpanGroup, SpanGroup>();
   for (let at = 0; at < tenant.inspected.length; at += groupsAtOnce) {
     const groups = tenant.inspected.slice(at, at + groupsAtOnce);
     const fetched = await Promise.all(groups.map((group) => fetchCounts(group, node, signal)));
     for (const [i, group] of groups.entries()) {
       const stored = fetched[i] && storedCells(fetched[i], group.rows, steps);
+      if (stored?.targets.every((target) => target < 0)) {
+        unneeded.add(group);
+        continue;
+      }
       const some = stored && (await sharedPart(group, await tenant.places()));
       if (stored) await comparer.addStored(stored, some !== undefined);
       else scanned.push(group);
@@ -56,7 +61,10 @@ async function countTenant(node: Compare, comparer: SpanComparer, tenant: Collec
     tenants: [{ inspected, places, traceLimit: tenant.traceLimit }],
   });
   await collect(node, comparer.spanPass, over(scanned));
-  const forRoots = tenant.inspected.map((group) => shared.get(group) ?? group).filter(({ rows }) => rows.rows > 0);
+  const forRoots = tenant.inspected
+    .filter((group) => !unneeded.has(group))
+    .map((group) => shared.get(group) ?? group)
+    .filter(({ rows }) => rows.rows > 0);
   const places = async () => withReplaced(await tenant.places(), shared);
   await collect(node, comparer.rootPass(), over(forRoots, places));
   const takeBack = comparer.rootPass(-1);

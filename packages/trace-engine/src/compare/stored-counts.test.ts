@@ -5,7 +5,19 @@ import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { traceFingerprint } from '@signaldb/trace-index';
 import { keyOfLabels, parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
-import { Bool, Field, Float64, Int32, Int64, List, Struct, Table, Utf8, vectorFromArray } from 'apache-arrow';
+import {
+  Bool,
+  type DataType,
+  Field,
+  Float64,
+  Int32,
+  Int64,
+  List,
+  Struct,
+  Table,
+  Utf8,
+  vectorFromArray,
+} from 'apache-arrow';
 import { evaluateMetrics } from '../metrics/evaluate-metrics.ts';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
@@ -36,7 +48,7 @@ const spans = Array.from({ length: 4 * rowsPerGroup }, (_, i) => {
     mixed: random(3) === 0 ? pick('/', '/cart') : `/item/${random(1e5)}`,
     // It is frequent in all spans, but rare in the first group.
     late: random(group === 0 ? 5000 : 20) === 0 ? 7n : BigInt(10 + random(1e5)),
-    ratio: pick(0.5, Number.NaN, null),
+    ratio: pick(-0, Number.NaN, null),
     flag: pick(true, false, null),
     list: i % 50 === 0 ? pick(['a'], ['a', 'b']) : null,
     overflow: i % 100 === 0 ? [{ key: 'odd key', value: pick('{"intValue":"1"}', '{"stringValue":"1"}') }] : null,
@@ -49,7 +61,7 @@ let groups: SpanGroup[];
 const read = new Set<string>();
 
 beforeAll(async () => {
-  const column = (key: keyof (typeof spans)[0], type: Parameters<typeof vectorFromArray>[1]) =>
+  const column = (key: keyof (typeof spans)[0], type: DataType) =>
     vectorFromArray(spans.map((span) => span[key]) as unknown[], type);
   const pair = new Struct([new Field('key', new Utf8()), new Field('value', new Utf8())]);
   const { batches } = new Table({
@@ -154,10 +166,19 @@ it.each<[string, (group: SpanGroup) => SpanGroup]>([
   for (const i of [0, 3]) expect(await compare(errors, groups.with(i, change(groups[i]!)))).toEqual(expected);
 });
 
-it('scans a group that has lost a column since it was counted', async () => {
-  const leaves = new Map([...groups[2]!.rows.leaves].filter(([path]) => path !== 'span.list'));
-  await compare(errors, groups.with(2, { ...groups[2]!, rows: { ...groups[2]!.rows, leaves } }));
-  expect(scanned('span.ratio')).toEqual([2]);
+it('scans a group whose columns have changed since it was counted', async () => {
+  const { rows } = groups[2]!;
+  const leaves = new Map([...rows.leaves].filter(([path]) => path !== 'span.list'));
+  for (const change of [{ leaves }, { fieldIds: new Map([['span.list', 7]]) }]) {
+    await compare(errors, groups.with(2, { ...groups[2]!, rows: { ...rows, ...change } }));
+    expect(scanned('span.ratio')).toEqual([2]);
+  }
+});
+
+it('reads nothing if no span matches', async () => {
+  const unplaced = groups.map((group) => ({ ...group, fingerprints: () => Promise.reject(new Error('not needed')) }));
+  expect(await compare('{ name = "none" } | compare({ status = error })', unplaced)).toEqual([]);
+  expect(read.size).toBe(0);
 });
 
 it('reads version 1, joins it, and refuses it with a changed bit', () => {

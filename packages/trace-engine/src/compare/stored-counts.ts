@@ -4,7 +4,7 @@ import { ScratchInts } from '@signaldb/parquet/scan';
 import { type Compare, labelOf, planOf, statusCodes, type TimeSteps } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
 import { isOfClass, needsNames } from '../metrics/use-summaries.ts';
-import { pathsOfExpression } from '../run/paths.ts';
+import { pathsOfExpression, pathsOfField } from '../run/paths.ts';
 import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { hasValue } from '../spans/span-links.ts';
 import type { Spans } from '../spans/spans.ts';
@@ -22,7 +22,11 @@ export interface StoredCells {
   readonly targets: Int32Array;
 }
 
-export const columnLabels = (rows: RowGroup): string[] => attributesIn(rows).map(labelOf).sort();
+/** See `StoredCounts.columns`. */
+export const countedColumns = (rows: RowGroup): string[] =>
+  attributesIn(rows)
+    .map((field) => `${labelOf(field)} ${rows.fieldIds?.get(pathsOfField(field)[0]!) ?? ''}`)
+    .sort();
 
 /** The class of each span, see `classCount`. */
 export function classesOf(spans: Spans): Uint8Array {
@@ -73,7 +77,7 @@ export function storedCells(
     return Math.max(-1, Math.min(count, Number(after / stepNs + (after % stepNs > 0n ? 1n : 0n))));
   };
   if (slices.some(([from, to]) => stepOf(from) !== stepOf(to))) return undefined;
-  if (columns.join('\0') !== columnLabels(rows).join('\0')) return undefined;
+  if (columns.join('\0') !== countedColumns(rows).join('\0')) return undefined;
   const steps = slices.map(([from]) => stepOf(from));
   const targets = Int32Array.from({ length: slices.length * classCount }, (_, cell) => {
     const [step, side] = [steps[Math.floor(cell / classCount)]!, sideOfClass[cell % classCount]];

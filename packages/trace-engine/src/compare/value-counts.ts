@@ -1,4 +1,4 @@
-import { keyOf, listedCountMin, type Value } from '@signaldb/traceql';
+import { listedCountMin, type Value } from '@signaldb/traceql';
 import { CountTable } from '../metrics/count-table.ts';
 import { NumberedValues } from './numbered-values.ts';
 
@@ -13,8 +13,8 @@ const spareMin = 1000;
 /** How many spans with one value were at most counted as `others`. */
 interface Lacking {
   most: number;
-  /** By the key of a value: the part of `most` that is from row groups in which the value was counted. */
-  readonly ruledOut: Map<string, number>;
+  /** By the number of a value: the part of `most` that is from row groups in which the value was counted. */
+  ruledOut: Map<number, number>;
 }
 
 /** How often the values of one attribute occur, by step, in the selection and in the baseline. */
@@ -57,10 +57,11 @@ export class ValueCounts {
     this.#lacking[side] ??= { most: 0, ruledOut: new Map() };
     const lacking = this.#lacking[side];
     lacking.most += most;
-    for (const key of counted.map(keyOf)) lacking.ruledOut.set(key, (lacking.ruledOut.get(key) ?? 0) + most);
+    for (const value of counted.map((own) => this.numberOf(own)))
+      lacking.ruledOut.set(value, (lacking.ruledOut.get(value) ?? 0) + most);
   }
 
-  /** Whether `summary` is the same whatever the values are that `noteLacking` was told about. */
+  /** Whether the listed values and their counts are the same, whatever the values are that `noteLacking` was told about. */
   isCertain(side: Side, top: number): boolean {
     const { most = 0, ruledOut } = this.#lacking[side] ?? {};
     if (most === 0) return true;
@@ -69,7 +70,7 @@ export class ValueCounts {
     const needed = listed.length === top ? frequencies[listed.at(-1)!]! : listedCountMin(sumOf(frequencies));
     const isSettled = (count: number, value: number): boolean => {
       if (value === others || count + most < needed) return true;
-      const lacks = most - (ruledOut!.get(keyOf(this.#values.valueAt(value))) ?? 0);
+      const lacks = most - (ruledOut!.get(value) ?? 0);
       return lacks === 0 || count + lacks < needed;
     };
     return most < needed && frequencies.every(isSettled);
@@ -93,17 +94,25 @@ export class ValueCounts {
     this.#tables = { selection: new CountTable(), baseline: new CountTable() };
     const numbers = new Uint32Array(values.size).fill(others);
     for (const value of kept) numbers[value] = this.#values.numberFrom(values, value);
+    for (const lacking of Object.values(this.#lacking)) {
+      const left = [...lacking.ruledOut].filter(([value]) => kept.has(value));
+      lacking.ruledOut = new Map(left.map(([value, part]) => [numbers[value]!, part]));
+    }
     for (const side of sides)
       tables[side].forEach((key, count) => {
         this.add(side, numbers[Math.floor(key / this.#steps)]!, key % this.#steps, count);
       });
   }
 
-  /** The most frequent values of a side with their counts by step, and the counts of all values. Undefined if the side has none. */
-  summary(side: Side, top: number) {
-    if (this.#tables[side].size === 0) return undefined;
+  /** The numbers of the values of a side that are listed. Undefined if the side has no values at all. */
+  listed(side: Side, top: number): readonly number[] | undefined {
+    const frequencies = this.#frequencies(side);
+    return sumOf(frequencies) === 0 ? undefined : this.#listed(frequencies, top);
+  }
+
+  /** Some values of a side with their counts by step, and the counts of all values. */
+  summary(side: Side, listed: readonly number[]) {
     const total = new Float64Array(this.#steps);
-    const listed = this.#listed(this.#frequencies(side), top);
     const counts = new Map(listed.map((value) => [value, new Float64Array(this.#steps)]));
     this.#forEach(side, (value, step, count) => {
       total[step]! += count;

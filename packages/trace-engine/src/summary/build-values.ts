@@ -14,7 +14,7 @@ import {
   overflowPaths,
   TooManyAttributesError,
 } from '../compare/count-attributes.ts';
-import { classesOf, columnLabels } from '../compare/stored-counts.ts';
+import { classesOf, countedColumns } from '../compare/stored-counts.ts';
 import { pathsOfField } from '../run/paths.ts';
 import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { Spans } from '../spans/spans.ts';
@@ -26,6 +26,8 @@ import { classCount, packCounts, type StoredAttribute, writeValueCounts } from '
 const sliceSeconds = [1, 5, 15, 60, 300, 3600];
 /** The shortest slices are chosen that have this many spans on average. */
 const spansPerSliceMin = 2000;
+/** These limit the memory of building. The attributes in the overflow columns are counted all at once. */
+const [rowsMax, overflowValuesMax] = [262_144, 262_144];
 /** Larger counts aren't stored. */
 const bytesPerSpanMax = 3;
 
@@ -46,11 +48,12 @@ export async function buildValueCounts(file: ByteReader): Promise<Uint8Array> {
 
 async function countGroup(rows: RowGroup): Promise<Uint8Array | undefined> {
   const group = spanGroup('', rows);
-  if (!canBeSummarized(group)) return undefined;
+  if (rows.rows > rowsMax || !canBeSummarized(group)) return undefined;
   const read = await readSpans(group, [...[...ofSpans, ...ofRoots].flatMap(pathsOfField), ...overflowPaths]);
   // These keep what is derived from them, which the empty cache doesn't.
   const spans = new Spans({ rows: read.rows, epoch: read.epoch, columns: read.columns });
-  const sliced = isUsual(spans) ? slicesOf(spans) : undefined;
+  const inOverflow = overflowPaths.reduce((sum, path) => sum + (spans.columns(path)[0]?.length ?? 0), 0) / 2;
+  const sliced = isUsual(spans) && inOverflow <= overflowValuesMax ? slicesOf(spans) : undefined;
   if (sliced === undefined) return undefined;
   const { slices, cells } = sliced;
   const mask = allRows(spans.rows);
@@ -62,11 +65,15 @@ async function countGroup(rows: RowGroup): Promise<Uint8Array | undefined> {
     first: 0,
     weight: 1,
   };
-  const columns = columnLabels(rows);
-  return packCounts({ columns, slices, attributes: await countAttributes(group, spans, counted, new Set(columns)) });
+  return packCounts({
+    columns: countedColumns(rows),
+    slices,
+    attributes: await countAttributes(group, spans, counted),
+  });
 }
 
-async function countAttributes(group: SpanGroup, spans: Spans, counted: CountedRows, columns: ReadonlySet<string>) {
+async function countAttributes(group: SpanGroup, spans: Spans, counted: CountedRows): Promise<StoredAttribute[]> {
+  const columns = new Set(attributesIn(group.rows).map(labelOf));
   const attributes: StoredAttribute[] = [];
   const open = new Map<string, CellCounts>();
   const countsOf = (label: string): CellCounts => {
@@ -79,6 +86,7 @@ async function countAttributes(group: SpanGroup, spans: Spans, counted: CountedR
     open.clear();
   };
   for (const field of [...ofSpans, ...ofRoots]) countField(spans, field, counted, () => countsOf(labelOf(field)));
+  store();
   countOverflow(spans, counted, (label) => (columns.has(label) ? undefined : countsOf(label)));
   // One column is in memory at a time.
   for (const field of attributesIn(group.rows)) {

@@ -12,13 +12,14 @@ const valuesMax = 2000;
 export class CellCounts implements Counts {
   readonly #width: number;
   readonly #values = new NumberedValues();
-  /** By value times `#width` plus cell. The value 0 stands for those that aren't stored. */
-  #counts: Uint32Array;
+  /** A value, a cell and a count for each call of `add`. A number for each value and cell would take far more memory. */
+  #entries = new Uint32Array(3 * 16);
+  #end = 0;
 
   /** @param width the number of cells */
   constructor(width: number) {
     this.#width = width;
-    this.#counts = new Uint32Array(4 * width);
+    // 0 stands for the values that aren't stored.
     this.#values.numberOf(undefined);
   }
 
@@ -32,21 +33,22 @@ export class CellCounts implements Counts {
 
   /** The side is the last bit of the cell, and the step the others. */
   add(side: Side, value: number, step: number, count = 1): void {
-    if (value * this.#width >= this.#counts.length) {
-      const counts = new Uint32Array(4 * value * this.#width);
-      counts.set(this.#counts);
-      this.#counts = counts;
+    if (this.#end === this.#entries.length) {
+      const entries = new Uint32Array(2 * this.#end);
+      entries.set(this.#entries);
+      this.#entries = entries;
     }
-    this.#counts[value * this.#width + 2 * step + (side === 'selection' ? 1 : 0)]! += count;
+    this.#entries[this.#end++] = value;
+    this.#entries[this.#end++] = 2 * step + (side === 'selection' ? 1 : 0);
+    this.#entries[this.#end++] = count;
   }
 
-  /** Leaves out the rare values. Call it once, at the end. */
+  /** The counts without those of rare values. */
   stored(label: string): StoredAttribute {
-    const [counts, width, { size }] = [this.#counts, this.#width, this.#values];
+    const [entries, { size }] = [this.#entries, this.#values];
     const byClass = new Uint32Array(size * classCount);
-    for (let value = 1; value < size; value++)
-      for (let cell = 0; cell < width; cell++)
-        byClass[value * classCount + (cell % classCount)]! += counts[value * width + cell]!;
+    for (let at = 0; at < this.#end; at += 3)
+      byClass[entries[at]! * classCount + (entries[at + 1]! % classCount)]! += entries[at + 2]!;
     const rareMax = Array.from({ length: classCount }, (_, own) => rareCountMax(byClass, own));
     const lacking = new Array<number>(classCount).fill(0);
     const [everywhere, somewhere]: [number[], number[]] = [[], []];
@@ -58,10 +60,7 @@ export class CellCounts implements Counts {
       for (let own = 0; own < classCount && !isFrequent; own++) {
         const count = byClass[value * classCount + own]!;
         if (rareMax[own] === 0) isLeft ||= count > 0;
-        else if (count > 0) {
-          lacking[own] = Math.max(lacking[own]!, count);
-          this.#leaveOut(value, own);
-        }
+        else lacking[own] = Math.max(lacking[own]!, count);
       }
       if (isFrequent) everywhere.push(value);
       else if (isLeft) somewhere.push(value);
@@ -72,32 +71,37 @@ export class CellCounts implements Counts {
       values: values.map((value) => storedOf(this.#values.valueAt(value))),
       everywhere: everywhere.length,
       lacking,
-      counts: numbersText(this.#numbersOf([0, ...values])),
+      counts: numbersText(numbersOf(this.#cellsOf(values, everywhere.length, lacking), this.#width)),
     };
   }
 
-  #leaveOut(value: number, ownClass: number): void {
-    for (let cell = ownClass; cell < this.#width; cell += classCount) {
-      this.#counts[cell]! += this.#counts[value * this.#width + cell]!;
-      this.#counts[value * this.#width + cell] = 0;
+  /** The count of each cell: first for the values that aren't stored, and then for each of `values`. */
+  #cellsOf(values: readonly number[], everywhere: number, lacking: readonly number[]): Uint32Array {
+    const places = new Uint32Array(this.#values.size);
+    for (const [i, value] of values.entries()) places[value] = i + 1;
+    const [entries, cells] = [this.#entries, new Uint32Array((values.length + 1) * this.#width)];
+    for (let at = 0; at < this.#end; at += 3) {
+      const [place, cell] = [places[entries[at]!]!, entries[at + 1]!];
+      const isStored = place <= everywhere || lacking[cell % classCount] === 0;
+      cells[(isStored ? place : 0) * this.#width + cell]! += entries[at + 2]!;
     }
+    return cells;
   }
+}
 
-  /** See `StoredAttribute.counts`. */
-  #numbersOf(values: readonly number[]): number[] {
-    const numbers: number[] = [];
-    for (const value of values) {
-      const head = numbers.push(0) - 1;
-      for (let cell = 0, before = 0; cell < this.#width; cell++) {
-        const count = this.#counts[value * this.#width + cell]!;
-        if (count === 0) continue;
-        numbers.push(cell - before, count);
-        numbers[head]!++;
-        before = cell;
-      }
+/** See `StoredAttribute.counts`. */
+function numbersOf(cells: Uint32Array, width: number): number[] {
+  const numbers: number[] = [];
+  for (let start = 0; start < cells.length; start += width) {
+    const head = numbers.push(0) - 1;
+    for (let cell = 0, before = 0; cell < width; cell++) {
+      if (cells[start + cell] === 0) continue;
+      numbers.push(cell - before, cells[start + cell]!);
+      numbers[head]!++;
+      before = cell;
     }
-    return numbers;
   }
+  return numbers;
 }
 
 /** Values with up to this many spans in a class aren't stored. */

@@ -20,7 +20,7 @@ export interface StoredAttribute {
 
 /** The counts of a row group. The cell of a span is its slice times `classCount`, plus its class. */
 export interface StoredCounts {
-  /** The labels of the attributes that have a column, sorted. */
+  /** For each attribute that has a column: its label, a space, and the column's field id if it has one. They are sorted. */
   readonly columns: readonly string[];
   /** The first and the last start time of each slice, in nanoseconds since 1970. */
   readonly slices: readonly (readonly [string, string])[];
@@ -30,6 +30,7 @@ export interface StoredCounts {
 type StoredValue = string | readonly string[];
 
 function textOf(value: Scalar): string {
+  if (Object.is(value, -0)) return 'd-0';
   if (typeof value === 'object') return `${value.type === 'kind' ? 'k' : 's'}${value.code}`;
   return `${{ string: 't', bigint: 'i', number: 'd', boolean: 'b' }[typeof value as string]}${value}`;
 }
