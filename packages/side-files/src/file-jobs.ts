@@ -6,6 +6,9 @@ import type { JobReply, JobRequest, Jobs } from './jobs.ts';
 // The file is next to this one: as source code during development, compiled in a container image.
 const module = new URL(import.meta.url.endsWith('.ts') ? './job-worker.ts' : './job-worker.js', import.meta.url);
 
+/** A thread holds about 60 MB, and its start costs a fraction of a second. */
+const keptAfterMs = 10_000;
+
 /**
  * Runs long jobs on files in a thread of their own, so that ingest never waits for them. The thread starts with the first
  * job. The caller runs one job at a time.
@@ -13,7 +16,7 @@ const module = new URL(import.meta.url.endsWith('.ts') ? './job-worker.ts' : './
 export class FileJobs {
   readonly #hasThread: boolean;
   #worker: Worker | undefined;
-  #isUsed = false;
+  #usedMs = 0;
 
   /** Without a thread, jobs run on the calling one. */
   constructor({ hasThread }: { readonly hasThread: boolean }) {
@@ -38,10 +41,11 @@ export class FileJobs {
 
   async #ask(request: JobRequest, signal: AbortSignal): Promise<JobReply> {
     this.#worker ??= this.#start();
-    this.#isUsed = true;
+    const beganMs = performance.now();
     this.#worker.postMessage(request);
     try {
       const [reply] = await once(this.#worker, 'message', { signal });
+      this.#usedMs += performance.now() - beganMs;
       return reply;
     } catch (error) {
       await this.close();
@@ -59,10 +63,10 @@ export class FileJobs {
     return worker;
   }
 
-  /** Ends the thread if it had no job since the last call. Starting it again takes longer than most jobs. */
-  async closeIfUnused(): Promise<void> {
-    if (!this.#isUsed) await this.close();
-    this.#isUsed = false;
+  /** Ends the thread unless its jobs since the last call took long. A new one has to compile its code again. */
+  async closeIfLittleUsed(): Promise<void> {
+    if (this.#usedMs < keptAfterMs) await this.close();
+    this.#usedMs = 0;
   }
 
   /** Ends the thread, which frees its memory. A later job starts a new one. */

@@ -14,6 +14,8 @@ export interface ProcessMemory {
   collectGarbage(): void;
   /** Returns memory that was freed to the operating system. */
   releaseFreed(): void;
+  /** Says whether the process has little to do. Its threads then keep less of the memory that they free. */
+  setQuiet?(isQuiet: boolean): void;
 }
 
 /** V8's limit includes the young generation, which can't hold what stays. */
@@ -33,25 +35,39 @@ export function processMemory(): ProcessMemory {
       // Another thread frees the buffers of a collection. The next collection waits for it.
       collect({ type: 'minor' });
     },
-    releaseFreed: findMallocTrim(),
+    ...mallocFunctions(),
   };
 }
 
 /** Koffi's settings can't change once a library is loaded. `@signaldb/duckdb` needs stacks of this size. */
 const stackBytes = 8 << 20;
 
+/** Options of `mallopt`. Setting one of them ends their adaptation, which soon reaches `mappedBytesMin` and twice that. */
+const [trimThreshold, mmapThreshold] = [-1, -3];
+const mappedBytesMin = 32 << 20;
+/** The free memory at the end of each thread's heap, which `malloc_trim` doesn't return. */
+const quietEndBytesMax = 1 << 20;
+
 /**
  * The GNU C library keeps freed buffers unless they are at the end of its heap: a third of the memory during ingest.
  * `malloc_trim` returns them. Other C libraries have no such function, and return memory by themselves.
  */
-function findMallocTrim(): () => void {
-  if (process.platform !== 'linux') return () => {};
+function mallocFunctions(): Pick<ProcessMemory, 'releaseFreed' | 'setQuiet'> {
+  if (process.platform !== 'linux') return { releaseFreed() {} };
   if (koffi.config().async_stack_size !== stackBytes)
     koffi.config({ sync_stack_size: stackBytes, async_stack_size: stackBytes });
   try {
-    const trim = koffi.load(null).func('malloc_trim', 'int', ['size_t']);
-    return () => void trim(0);
+    const library = koffi.load(null);
+    const trim = library.func('malloc_trim', 'int', ['size_t']);
+    const setOption = library.func('mallopt', 'int', ['int', 'int']);
+    return {
+      releaseFreed: () => void trim(0),
+      setQuiet(isQuiet) {
+        setOption(mmapThreshold, mappedBytesMin);
+        setOption(trimThreshold, isQuiet ? quietEndBytesMax : 2 * mappedBytesMin);
+      },
+    };
   } catch {
-    return () => {};
+    return { releaseFreed() {} };
   }
 }

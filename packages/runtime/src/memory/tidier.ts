@@ -22,6 +22,7 @@ export class Tidier {
 
   /** Call this every few seconds, with the share of a core that the process has used since the last call. */
   check(cpuShare: number): void {
+    this.#process.setQuiet?.(cpuShare <= quietShareMax);
     this.#keepBelow((least) =>
       cpuShare > quietShareMax ? Infinity : least + Math.max(growthBytesMin, growthShareMin * least),
     );

@@ -188,7 +188,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
 
   const run = (isWhole: boolean) => {
     running ??= round(isWhole)
-      .finally(() => Promise.all([closeDatabase(), jobs.closeIfUnused()]))
+      .finally(() => Promise.all([closeDatabase(), jobs.closeIfLittleUsed()]))
       .finally(() => {
         running = undefined;
       });
