@@ -1,8 +1,9 @@
 // Runs a comparison over the spans of tenants. Where a row group has stored counts that fit, they replace its scan.
-import { SomeRows } from '@signaldb/columns';
+
 import { type Compare, planOf, type Series, type TimeSteps } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
 import { type CollectedTenant, collect } from '../metrics/collect.ts';
+import { partWithTraces } from '../run/rows-of-traces.ts';
 import { readSpans, type SpanGroup } from '../run/span-group.ts';
 import type { PlacesInUse } from '../run/trace-places.ts';
 import { SpanComparer } from './compare-spans.ts';
@@ -16,8 +17,6 @@ interface Options {
 
 /** The counts of this many groups are fetched at the same time. */
 const groupsAtOnce = 64;
-/** If a group has more traces in common with others, reading their rows one by one takes longer than reading all. */
-const sharedMax = 200;
 
 /** @throws TooManyAttributesError, TooManyTracesError */
 export async function evaluateCompare(
@@ -50,7 +49,7 @@ async function countTenant(node: Compare, comparer: SpanComparer, tenant: Collec
         unneeded.add(group);
         continue;
       }
-      const some = stored && (await sharedPart(group, await tenant.places()));
+      const some = stored && (await partWithTraces(group, [...(await tenant.places()).sharedIn(group)]));
       if (stored) await comparer.addStored(stored, some !== undefined);
       else scanned.push(group);
       if (some) shared.set(group, some);
@@ -73,13 +72,6 @@ async function countTenant(node: Compare, comparer: SpanComparer, tenant: Collec
     const spans = await readSpans(some, takeBack.paths(some), signal);
     await takeBack.add(spans, selectSpans(spans, planOf(node.pipeline).found));
   }
-}
-
-/** Rows of a group that include those of all its traces that other groups have too. Undefined if they aren't few. */
-async function sharedPart(group: SpanGroup, places: PlacesInUse): Promise<SpanGroup | undefined> {
-  const fingerprints = [...places.sharedIn(group)];
-  const ranges = fingerprints.length > sharedMax ? undefined : await group.rowsOfTraces?.(fingerprints);
-  return ranges && { ...group, rows: new SomeRows(group.rows, ranges) };
 }
 
 /** The same places, with other groups in the place of some. */

@@ -166,6 +166,14 @@ it.each<[string, (group: SpanGroup) => SpanGroup]>([
   for (const i of [0, 3]) expect(await compare(errors, groups.with(i, change(groups[i]!)))).toEqual(expected);
 });
 
+it('reads only the rows of shared traces from groups outside the range', async () => {
+  const ask = (own: readonly SpanGroup[]) => compare(errors, own.map(withoutCounts), second, 32n);
+  const expected = await ask(groups.map((group) => ({ ...group, rowsOfTraces: undefined })));
+  expect(scanned('name')).toEqual([0, 2, 3]);
+  expect(await ask(groups)).toEqual(expected);
+  expect(scanned('name')).toEqual([3]);
+});
+
 it('scans a group whose columns have changed since it was counted', async () => {
   const { rows } = groups[2]!;
   const leaves = new Map([...rows.leaves].filter(([path]) => path !== 'span.list'));

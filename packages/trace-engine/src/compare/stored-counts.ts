@@ -98,18 +98,41 @@ export function addStored(
   const end = readNumbers(Buffer.from(text, 'latin1'), numbers, 0);
   let counts: ValueCounts | undefined;
   for (let at = 0, place = -1; at < end; place++) {
-    let value = place < 0 ? others : -1;
-    for (let left = numbers[at++]!, cell = 0; left > 0; left--, at += 2) {
-      cell += numbers[at]!;
-      const target = targets[cell]!;
-      if (target < 0) continue;
-      counts ??= countsOf();
-      if (value < 0) value = counts.numberOf(valueOfStored(values[place]!));
-      counts.add(sideOf(target), value, target >> 1, numbers[at + 1]!);
-    }
+    const next = at + 1 + 2 * numbers[at]!;
+    const found = addUp(numbers, at + 1, next, targets);
+    at = next;
+    if (found === 0) continue;
+    counts ??= countsOf();
+    const value = place < 0 ? others : counts.numberOf(valueOfStored(values[place]!));
+    for (let i = next - 2 * found; i < next; i += 2)
+      counts.add(sideOf(numbers[i]!), value, numbers[i]! >> 1, numbers[i + 1]!);
   }
   for (const side of sides) {
     const most = lacking.reduce((sum, own, i) => sum + (sideOfClass[i] === side ? own : 0), 0);
     if (most > 0) counts?.noteLacking(side, most, values.slice(0, everywhere).map(valueOfStored));
   }
+}
+
+/**
+ * Replaces the pairs of a cell's distance and its count by pairs of a target and its count, which end at `to`. Returns their
+ * number. Most neighbouring slices are in the same step, so there are far fewer.
+ */
+function addUp(numbers: Int32Array, from: number, to: number, targets: Int32Array): number {
+  let cell = 0;
+  for (let at = from; at < to; at += 2) cell += numbers[at]!;
+  let first = to;
+  for (let at = to - 2; at >= from; at -= 2) {
+    const [target, count] = [targets[cell]!, numbers[at + 1]!];
+    cell -= numbers[at]!;
+    if (target < 0) continue;
+    // The pair before the last may be the same side's.
+    if (first < to && numbers[first] === target) numbers[first + 1]! += count;
+    else if (first + 2 < to && numbers[first + 2] === target) numbers[first + 3]! += count;
+    else {
+      first -= 2;
+      numbers[first] = target;
+      numbers[first + 1] = count;
+    }
+  }
+  return (to - first) / 2;
 }

@@ -2,6 +2,7 @@ import { TimeSlice } from '@signaldb/scan';
 import type { GroupTraces } from '../spans/group-traces.ts';
 import type { Spans } from '../spans/spans.ts';
 import { CollectedTraces } from './collected-traces.ts';
+import { partWithTraces } from './rows-of-traces.ts';
 import { readSpans, type SpanGroup } from './span-group.ts';
 import type { TraceLimit } from './trace-limit.ts';
 import type { PlacesInUse } from './trace-places.ts';
@@ -11,6 +12,8 @@ export interface GatherOptions {
   /** The columns of a group that are needed. */
   readonly paths: (group: SpanGroup) => readonly string[];
   readonly limit: TraceLimit;
+  /** Whether the query reads a group only for these traces. Then only their rows are read, if they are known. */
+  readonly isBeside?: (group: SpanGroup) => boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -44,7 +47,7 @@ export async function* gatherTraces(
 async function gatherFirst(
   traces: GroupTraces,
   numbers: readonly number[],
-  { places, paths, limit, signal }: GatherOptions,
+  { places, paths, limit, isBeside, signal }: GatherOptions,
 ): Promise<{ readonly spans: Spans; readonly count: number }> {
   const collected = new CollectedTraces(traces, numbers, limit);
   const slice = new TimeSlice(signal);
@@ -53,8 +56,14 @@ async function gatherFirst(
     const needed = some
       .map(({ group, wanted }) => ({ group, paths: paths(group), wanted: wanted.filter(collected.needs) }))
       .filter(({ wanted }) => wanted.length > 0);
-    const read = await Promise.all(needed.map((place) => readSpans(place.group, place.paths, signal)));
-    for (const [i, spans] of read.entries()) collected.add(spans, needed[i]!.paths, needed[i]!.wanted);
+    const read = await Promise.all(
+      needed.map(async ({ group, paths: own, wanted }) => {
+        const fingerprints = wanted.map((trace) => traces.fingerprints[trace]!);
+        const part = (isBeside?.(group) && (await partWithTraces(group, fingerprints))) || group;
+        return part.rows.rows > 0 ? readSpans(part, own, signal) : undefined;
+      }),
+    );
+    for (const [i, spans] of read.entries()) if (spans) collected.add(spans, needed[i]!.paths, needed[i]!.wanted);
   }
   return collected.finish();
 }

@@ -59,6 +59,7 @@ export class PipelineRun {
   readonly #options: PipelineRunOptions;
   /** Traces from several groups that have been processed. */
   readonly #done = new Set<string>();
+  #groups: ReadonlySet<SpanGroup> = new Set();
   readonly #looksAtSpans: boolean;
   readonly #slice: TimeSlice;
   /** A condition that selected spans meet, as far as it can be checked without the rest of their trace. */
@@ -84,6 +85,7 @@ export class PipelineRun {
   /** Selects spans of the groups, one group after the other. Traces in several groups are evaluated as a whole. */
   async *findIn(groups: readonly SpanGroup[], { begin, isNeeded }: Visits = {}): AsyncGenerator<Found> {
     const { paths, signal } = this.#options;
+    this.#groups = new Set(groups);
     const selectsSome = ({ rows }: SpanGroup): boolean => !selectsNothing(rows, this.#foundKey);
     const willRead = (group: SpanGroup): boolean => selectsSome(group) && isNeeded?.(group) !== false;
     // The ids of spans are a third of a file. While no span matches, only the columns of the condition are fetched.
@@ -148,7 +150,9 @@ export class PipelineRun {
 
   async *#gather(traces: GroupTraces, numbers: readonly number[]): AsyncGenerator<Spans> {
     const { paths, places, limit = new TraceLimit(), signal } = this.#options;
-    if (numbers.length > 0) yield* gatherTraces(traces, numbers, { places: await places(), paths, limit, signal });
+    if (numbers.length === 0) return;
+    const isBeside = (group: SpanGroup): boolean => !this.#groups.has(group);
+    yield* gatherTraces(traces, numbers, { places: await places(), paths, limit, isBeside, signal });
   }
 }
 
