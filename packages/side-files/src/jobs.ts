@@ -36,6 +36,7 @@ export const jobs = {
   sideFile({ name, table, path, footer }: SideFileJob): Promise<Uint8Array> {
     const file = diskReader(path);
     const read = async (start: number, end: number): Promise<Uint8Array> => {
+      collectIfGrown();
       if (end <= file.size) return file.read(start, end);
       const own = await file.read(Math.min(start, file.size), file.size);
       return Buffer.concat([own, footer.subarray(Math.max(0, start - file.size), end - file.size)]);
@@ -51,7 +52,6 @@ function diskReader(path: string): ByteReader {
     size,
     async read(start, end) {
       if (!(start >= 0 && start <= end && end <= size)) throw new ParquetError('a file is cut short');
-      collectIfGrown();
       const bytes = Buffer.allocUnsafe(end - start);
       const file = openSync(path, 'r');
       try {
