@@ -43,6 +43,9 @@ describe('Sandbox', () => {
   it('parses, describes and runs', async () => {
     const sandbox = start();
     expect((await sandbox.parse('SELECT 1')).statements).toHaveLength(1);
+    // A statement is parsed once, and each caller gets a tree of its own.
+    Object.assign(await sandbox.parse('SELECT 1'), { statements: [] });
+    expect((await sandbox.parse('SELECT 1')).statements).toHaveLength(1);
     await expect(sandbox.parse('SELECT 1 +')).rejects.toMatchObject({ kind: 'Parser', position: { column: 11 } });
     const view = "CREATE TEMP VIEW v AS SELECT 'x' AS a, ?::INTEGER AS b".replace('?', '7');
     const [described] = await sandbox.describe([view], ['SELECT * FROM v WHERE b = ?']);
@@ -126,7 +129,7 @@ describe('Sandbox', () => {
 
   it('ends itself when it takes more than is left of the budget', async () => {
     const sandbox = start();
-    while (sandbox.residentBytes === 0) await sandbox.parse('SELECT 1');
+    for (let i = 0; sandbox.residentBytes === 0; i++) await sandbox.parse(`SELECT ${i}`);
     sandbox.limitGrowth(100 << 20);
     await expect(run(sandbox, 'SELECT len(range(300000000))')).rejects.toMatchObject({
       code: Status.RESOURCE_EXHAUSTED,

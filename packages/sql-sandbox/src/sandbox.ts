@@ -135,6 +135,7 @@ export class Sandbox {
 
   /** Parses SELECT statements. @throws DuckDbError */
   async parse(sql: string): Promise<SyntaxTree> {
+    if (this.#end !== undefined) throw this.#end;
     // The tree is sent as text, because it may be nested too deeply for a message.
     return JSON.parse(this.#trees.get(sql) ?? (await this.#parsed(sql)));
   }

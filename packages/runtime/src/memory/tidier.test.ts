@@ -4,6 +4,7 @@ import { Tidier } from './tidier.ts';
 it('collects garbage only in a quiet or large process that has grown, and not again for memory that is in use', () => {
   const mib = { used: 100, garbage: 0, freed: 0 };
   let collections = 0;
+  const quiet: boolean[] = [];
   const tidier = new Tidier({
     bytes: () => (mib.used + mib.garbage + mib.freed) * 2 ** 20,
     heapShare: () => 0,
@@ -12,6 +13,7 @@ it('collects garbage only in a quiet or large process that has grown, and not ag
       Object.assign(mib, { garbage: 0, freed: mib.freed + mib.garbage });
     },
     releaseFreed: () => void Object.assign(mib, { freed: 0 }),
+    setQuiet: (isQuiet) => void quiet.push(isQuiet),
   });
   const after = (change: Partial<typeof mib>, cpuShare = 0.05) => {
     Object.assign(mib, change);
@@ -23,6 +25,7 @@ it('collects garbage only in a quiet or large process that has grown, and not ag
   expect(after({ freed: 50 })).toEqual([1, 110]);
   expect(after({ garbage: 300 }, 0.9)).toEqual([1, 400]);
   expect(after({})).toEqual([2, 100]);
+  expect(quiet).toEqual([true, true, true, false, true]);
   expect(after({ used: 500 })).toEqual([3, 500]);
   expect(after({ garbage: 40 })).toEqual([3, 540]);
 
