@@ -1,11 +1,12 @@
 export { SlowPatternError } from '@signaldb/scan';
 export { TooManyAttributesError } from './compare/count-attributes.ts';
+export { valueCountsKind } from './compare/values-format.ts';
 export {
   evaluateMetrics,
   type MetricsOptions,
   type MetricsResult,
   type SpansOfTenant,
-} from './metrics/evaluate-metrics.ts';
+} from './evaluate-metrics.ts';
 export { TooManySeriesError } from './metrics/series-table.ts';
 export { TooManySpansetsError } from './pipeline/relate-sets.ts';
 export { type ReadTraceOptions, readTrace, type TraceRows } from './read-trace.ts';
@@ -19,5 +20,4 @@ export type { FoundSpan, FoundSpanset, FoundTrace, KeyValueJson } from './search
 export { type SearchOptions, type SearchResult, searchTraces } from './search/search-traces.ts';
 export { type Examples, summarizedRowsMin } from './summary/format.ts';
 export { openSummary, summaryKind } from './summary/read-summary.ts';
-export { valueCountsKind } from './summary/values-format.ts';
 export { type AttributePlace, attributeNames, type FieldValue, fieldValues } from './tags.ts';

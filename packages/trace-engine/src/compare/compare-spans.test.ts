@@ -7,7 +7,7 @@ import {
   evaluateMetrics as referenceMetrics,
   seededRandom,
 } from '@signaldb/traceql/reference';
-import { evaluateMetrics } from '../metrics/evaluate-metrics.ts';
+import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { readSpans } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';

@@ -18,13 +18,13 @@ import {
   Utf8,
   vectorFromArray,
 } from 'apache-arrow';
-import { evaluateMetrics } from '../metrics/evaluate-metrics.ts';
+import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { buildSummary } from '../summary/build-summary.ts';
-import { buildValueCounts } from '../summary/build-values.ts';
 import { openSummary, summaryKind } from '../summary/read-summary.ts';
-import { mergeValueCounts, openValueCounts, unpackCounts, valueOfStored } from '../summary/values-format.ts';
+import { buildValueCounts } from './build-values.ts';
+import { mergeValueCounts, openValueCounts, unpackCounts, valueOfStored } from './values-format.ts';
 
 const second = 1_000_000_000n;
 const startNs = 1_700_000_040n * second;

@@ -9,9 +9,9 @@ import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { hasValue } from '../spans/span-links.ts';
 import type { Spans } from '../spans/spans.ts';
 import { readNumbers } from '../summary/format.ts';
-import { classCount, type StoredAttribute, unpackCounts, valueOfStored } from '../summary/values-format.ts';
 import { attributesIn, sideOf } from './count-attributes.ts';
 import { others, type Side, sides, type ValueCounts } from './value-counts.ts';
+import { classCount, type StoredAttribute, unpackCounts, valueOfStored } from './values-format.ts';
 
 /** The counts of a row group, and where a query counts their cells. */
 export interface StoredCells {

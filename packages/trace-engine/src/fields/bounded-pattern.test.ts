@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { boundedMatches, SlowPatternError } from '@signaldb/scan';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
-import { evaluateMetrics } from '../metrics/evaluate-metrics.ts';
+import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';

@@ -1,10 +1,10 @@
 import { expect, it } from '@jest/globals';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
+import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
-import { evaluateMetrics } from './evaluate-metrics.ts';
 
 const random = seededRandom(1);
 const minuteNs = 60_000_000_000n;

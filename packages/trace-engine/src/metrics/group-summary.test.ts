@@ -1,11 +1,11 @@
 import { expect, it, jest } from '@jest/globals';
 import { type MetricsRange, parseMetricsQuery } from '@signaldb/traceql';
 import { evaluateMetrics as referenceMetrics, seededRandom } from '@signaldb/traceql/reference';
+import { evaluateMetrics } from '../evaluate-metrics.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan, spanIdOf } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
-import { evaluateMetrics } from './evaluate-metrics.ts';
 
 const random = seededRandom(1);
 const minuteNs = 60_000_000_000n;

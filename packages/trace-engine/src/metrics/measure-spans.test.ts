@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { type PlainSpan, seededRandom, showSeries } from '@signaldb/traceql/reference';
+import { evaluateMetrics, type MetricsOptions } from '../evaluate-metrics.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan, spanIdOf } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
-import { evaluateMetrics, type MetricsOptions } from './evaluate-metrics.ts';
 
 const seriesOf = async (...query: Parameters<typeof evaluate>) => (await evaluate(...query)).series;
 

@@ -7,10 +7,10 @@ import {
   evaluateMetrics as referenceMetrics,
   seededRandom,
 } from '@signaldb/traceql/reference';
+import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { storeTraces } from '../testing/store-traces.ts';
-import { evaluateMetrics } from './evaluate-metrics.ts';
 
 const seed = Number(process.env.SEED ?? 1);
 const rounds = Number(process.env.ROUNDS ?? 3);

@@ -4,7 +4,7 @@ import { ColumnCache, openRowGroups } from '@signaldb/columns';
 import { batchOf, encode } from '@signaldb/parquet/testing/batches';
 import { parseMetricsQuery, parseSearch } from '@signaldb/traceql';
 import { Int64, Utf8 } from 'apache-arrow';
-import { evaluateMetrics } from '../metrics/evaluate-metrics.ts';
+import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { searchTraces } from '../search/search-traces.ts';
 import { collectGarbage } from '../testing/collect-garbage.ts';
 import { spanIdOf } from '../testing/plain-span.ts';

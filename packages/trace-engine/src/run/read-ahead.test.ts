@@ -6,7 +6,7 @@ import { bytesReader } from '@signaldb/parquet';
 import { encode } from '@signaldb/parquet/testing/batches';
 import { parseMetricsQuery, parseSearch } from '@signaldb/traceql';
 import { randomTrace, resourceSpansOf, seededRandom } from '@signaldb/traceql/reference';
-import { evaluateMetrics } from '../metrics/evaluate-metrics.ts';
+import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { searchTraces } from '../search/search-traces.ts';
 import { type SpanGroup, spanGroup } from './span-group.ts';
 import { TracePlaces } from './trace-places.ts';

@@ -4,7 +4,7 @@ import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { keyOfLabels, parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
 import { Int32, Int64, Table, Utf8, vectorFromArray } from 'apache-arrow';
-import { evaluateMetrics } from '../metrics/evaluate-metrics.ts';
+import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { buildSummary } from './build-summary.ts';

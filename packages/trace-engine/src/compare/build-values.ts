@@ -3,6 +3,11 @@ import { ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { allRows, rowsIn } from '@signaldb/scan';
 import { labelOf } from '@signaldb/traceql';
+import { pathsOfField } from '../run/paths.ts';
+import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
+import { Spans } from '../spans/spans.ts';
+import { canBeSummarized, isUsual, secondsOfRows } from '../summary/build-summary.ts';
+import { CellCounts } from './cell-counts.ts';
 import {
   attributesIn,
   type CountedRows,
@@ -13,13 +18,8 @@ import {
   ofSpans,
   overflowPaths,
   TooManyAttributesError,
-} from '../compare/count-attributes.ts';
-import { classesOf, countedColumns } from '../compare/stored-counts.ts';
-import { pathsOfField } from '../run/paths.ts';
-import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
-import { Spans } from '../spans/spans.ts';
-import { canBeSummarized, isUsual, secondsOfRows } from './build-summary.ts';
-import { CellCounts } from './cell-counts.ts';
+} from './count-attributes.ts';
+import { classesOf, countedColumns } from './stored-counts.ts';
 import { classCount, packCounts, type StoredAttribute, writeValueCounts } from './values-format.ts';
 
 /** The lengths of slices in seconds. Usual steps are multiples of them. */

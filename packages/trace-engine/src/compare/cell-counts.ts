@@ -1,8 +1,8 @@
 import type { Value } from '@signaldb/traceql';
-import type { Counts } from '../compare/count-attributes.ts';
-import { NumberedValues } from '../compare/numbered-values.ts';
-import type { Side } from '../compare/value-counts.ts';
-import { numbersText } from './format.ts';
+import { numbersText } from '../summary/format.ts';
+import type { Counts } from './count-attributes.ts';
+import { NumberedValues } from './numbered-values.ts';
+import type { Side } from './value-counts.ts';
 import { classCount, type StoredAttribute, storedOf } from './values-format.ts';
 
 /** Of more values in a class, only those are stored that more than one in this many spans have. */

@@ -11,18 +11,18 @@ import {
   type TimeSteps,
   timeSteps,
 } from '@signaldb/traceql';
-import { evaluateCompare } from '../compare/evaluate-compare.ts';
-import { spanNodes } from '../run/paths.ts';
-import type { SpanGroup, TimeRange } from '../run/span-group.ts';
-import { groupsWithin } from '../run/times.ts';
-import type { TraceLimit } from '../run/trace-limit.ts';
-import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';
-import { collect } from './collect.ts';
-import type { Collector } from './collector.ts';
-import { FirstSeries } from './first-series.ts';
-import { SpanMeasurer } from './measure-spans.ts';
-import { samplesMax, TooManySeriesError } from './series-table.ts';
-import { withSummaries } from './use-summaries.ts';
+import { evaluateCompare } from './compare/evaluate-compare.ts';
+import { collect } from './metrics/collect.ts';
+import type { Collector } from './metrics/collector.ts';
+import { FirstSeries } from './metrics/first-series.ts';
+import { SpanMeasurer } from './metrics/measure-spans.ts';
+import { samplesMax, TooManySeriesError } from './metrics/series-table.ts';
+import { withSummaries } from './metrics/use-summaries.ts';
+import { spanNodes } from './run/paths.ts';
+import type { SpanGroup, TimeRange } from './run/span-group.ts';
+import { groupsWithin } from './run/times.ts';
+import type { TraceLimit } from './run/trace-limit.ts';
+import type { PlacesInUse, TracePlaces } from './run/trace-places.ts';
 
 /** How many times as many series as an answer can have may be counted, if `topk()` or a comparison selects from them. */
 const selectableFactor = 10;
