@@ -25,7 +25,7 @@ import { classCount, packCounts, type StoredAttribute, writeValueCounts } from '
 /** The lengths of slices in seconds. Usual steps are multiples of them. */
 const sliceSeconds = [1, 5, 15, 60, 300, 3600];
 /** The shortest slices are chosen that have this many spans on average. */
-const spansPerSliceMin = 2000;
+const spansPerSliceMin = 1000;
 /** These limit the memory of building. The attributes in the overflow columns are counted all at once. */
 const [rowsMax, overflowValuesMax] = [262_144, 262_144];
 /** Larger counts aren't stored. */
