@@ -31,7 +31,7 @@ export class CellCounts implements Counts {
     return this.#values.numberOfText(bytes, start, end);
   }
 
-  /** The side is the last bit of the cell, and the step the others. */
+  /** `countField` splits a cell into a side (its last bit) and a step (its other bits). This joins them again. */
   add(side: Side, value: number, step: number, count = 1): void {
     if (this.#end === this.#entries.length) {
       const entries = new Uint32Array(2 * this.#end);
@@ -43,7 +43,7 @@ export class CellCounts implements Counts {
     this.#entries[this.#end++] = count;
   }
 
-  /** The counts without those of rare values. */
+  /** The attribute as the side file stores it. Rare values are counted together, without their texts. */
   stored(label: string): StoredAttribute {
     const [entries, { size }] = [this.#entries, this.#values];
     const byClass = new Uint32Array(size * classCount);

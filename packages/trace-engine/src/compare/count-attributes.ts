@@ -64,7 +64,7 @@ const notCounted = -1;
 /** Codes have one of three types. Loops that see only one type are several times faster. */
 const wideCodes = new ScratchInts();
 
-/** Counts the values of a field. `countsOf` is called if it has any. */
+/** Counts the values of a field. `countsOf` is only called if a row has a value. */
 export function countField(spans: Spans, field: Field, counted: CountedRows, countsOf: () => Counts): void {
   const { mask, rows, cells, width, first, weight } = counted;
   const { codes: narrow, codeMax, valueAt, texts } = codesOfRows(spans, field, mask);

@@ -74,7 +74,7 @@ async function countTenant(node: Compare, comparer: SpanComparer, tenant: Collec
   }
 }
 
-/** The same places, with other groups in the place of some. */
+/** Makes `places` name the part of a group that `replaced` has for it, instead of the whole group. */
 function withReplaced(places: PlacesInUse, replaced: ReadonlyMap<SpanGroup, SpanGroup>): PlacesInUse {
   const originals = new Map([...replaced].map(([original, other]) => [other, original]));
   const originalOf = (group: SpanGroup): SpanGroup => originals.get(group) ?? group;

@@ -47,7 +47,10 @@ export function mayUseStoredCounts({ pipeline, selection, within }: Compare): bo
   return isPerSpan && facts.size === 0 && within === undefined && isOfClass(found) && isOfClass(selection);
 }
 
-/** Fetches what `storedCells` needs. Undefined if the group has no counts, or they don't fit the conditions. */
+/**
+ * Fetches a group's stored counts, and finds out from its summary whether each class of spans is in the selection or in
+ * the baseline. Undefined if the group has no counts, or if the query's conditions divide a class.
+ */
 export async function fetchCounts(group: SpanGroup, { pipeline, selection }: Compare, signal?: AbortSignal) {
   const conditions = [planOf(pipeline).found, selection];
   const [packed, { name, duration } = {}] = await Promise.all([group.valueCounts?.(), group.examples?.()]);
@@ -65,7 +68,10 @@ export async function fetchCounts(group: SpanGroup, { pipeline, selection }: Com
   return { packed, sideOfClass: Array.from({ length: classCount }, (_, own) => sideOfClass.get(own)) };
 }
 
-/** Undefined if a step begins within a slice, or the group's columns have changed since they were counted. */
+/**
+ * Unpacks stored counts and assigns their slices of time to the query's steps. Undefined if a step begins within a slice,
+ * or the group's columns have changed since they were counted.
+ */
 export function storedCells(
   { packed, sideOfClass }: NonNullable<Awaited<ReturnType<typeof fetchCounts>>>,
   rows: RowGroup,

@@ -192,7 +192,7 @@ function rowsOfMatches(matches: readonly TraceMatch[]): RowRange | undefined {
   return { from: Math.min(...ranges.map(({ from }) => from)), to: Math.max(...ranges.map(({ to }) => to)) };
 }
 
-/** The rows that traces have in a row group. Undefined if the filter doesn't say. */
+/** The rows that traces have in a row group. Undefined if the file has no trace filter, or one without rows (version 1). */
 function rowsOfTraces(
   filter: TraceFilter | undefined,
   rowGroup: number,
