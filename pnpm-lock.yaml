@@ -1617,6 +1617,9 @@ importers:
       '@signaldb/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../../packages/cluster
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight

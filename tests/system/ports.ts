@@ -1,4 +1,4 @@
-import { freePorts } from './free-ports.ts';
+import { freePorts } from '@signaldb/cluster/testing/free-ports';
 
 export const serviceNames = ['flowctl', 'writer', 'acceptor', 'querier', 'router'] as const;
 /** In the order in which they start. They stop in the opposite order. */

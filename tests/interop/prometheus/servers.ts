@@ -1,9 +1,9 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePorts } from '@signaldb/cluster/testing/free-ports';
 import { stringify } from 'yaml';
 import { type Cluster, ServiceProcess, startCluster } from '../../system/cluster.ts';
-import { freePorts } from '../../system/free-ports.ts';
 
 /** Runs SignalDB in one process, or in five with `PROCESSES=five`, with these flags of the writer. */
 export async function withSignaldb(

@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePorts } from '@signaldb/cluster/testing/free-ports';
 import { createSystemClient } from '../../system/client.ts';
 import { startCluster } from '../../system/cluster.ts';
-import { freePorts } from '../../system/free-ports.ts';
 import { buildCollector, startCollector } from '../opentelemetry/collector.ts';
 import { checkDeployedCollectors } from '../opentelemetry/deployed-collectors.ts';
 import { pythonVenv } from '../python-venv.ts';

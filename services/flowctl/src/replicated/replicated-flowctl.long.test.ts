@@ -1,11 +1,9 @@
-import { randomInt } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { freePorts } from '@signaldb/cluster/testing/free-ports';
 import { createRestCatalogClient, readStoreRecord, storeRecordKey } from '@signaldb/iceberg';
 import { createLocalStore } from '@signaldb/object-store';
 import {
@@ -40,22 +38,6 @@ afterEach(async () => {
   failures.length = 0;
   rmSync(dir, { recursive: true, force: true });
 });
-
-/** Operating systems choose the ports of outgoing connections above these. */
-async function freePorts(count: number): Promise<number[]> {
-  const servers: Server[] = [];
-  while (servers.length < count) {
-    const server = createServer().listen(randomInt(12_000, 32_000), '127.0.0.1');
-    const isFree = once(server, 'listening').then(
-      () => true,
-      () => false,
-    );
-    if (await isFree) servers.push(server);
-  }
-  const found = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return found;
-}
 
 const store = () => createLocalStore({ dir: join(dir, 'warehouse') });
 const catalogAt = (name: string) =>
