@@ -1,7 +1,7 @@
 // Answers the querier's messages in the process that runs the SQL of one tenant.
 import { writeFileSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
-import { type Connection, type Database, DuckDbError, openDatabase } from '@signaldb/duckdb';
+import { type Connection, DuckDbError } from '@signaldb/duckdb';
 import { encodeSchemaBytes } from '@signaldb/flight/codec';
 import { privateBytes } from '@signaldb/runtime/private-bytes';
 import { DataType, type Schema } from 'apache-arrow';
@@ -16,6 +16,7 @@ import {
   type FromProcess,
   type ToProcess,
 } from './process-messages.ts';
+import { RenewedDatabase } from './renewed-database.ts';
 import { RowGate } from './row-gate.ts';
 import { slotsPerLane } from './row-slots.ts';
 import { threads } from './row-threads.ts';
@@ -39,7 +40,7 @@ const callsAtOnce = 6;
 /** The interruption is repeated, because a query that is just starting misses it. */
 const interruptIntervalMs = 10;
 
-let database: Database | undefined;
+let database: RenewedDatabase | undefined;
 let reportedBytes = 0;
 let residentBytesMax = Number.POSITIVE_INFINITY;
 const running = new Map<number, Running>();
@@ -85,7 +86,7 @@ function limit(message: Of<'open' | 'limit'>): void {
 function open(message: Of<'open'>): void {
   const { settings } = message;
   limit(message);
-  database = openDatabase({ ...settings, sqlBytesMax, concurrentCallsMax: callsAtOnce });
+  database = new RenewedDatabase({ ...settings, sqlBytesMax, concurrentCallsMax: callsAtOnce });
   send({ type: 'opened' });
   setInterval(watchMemory, watchIntervalMs);
 }
@@ -128,12 +129,7 @@ function answer(id: number, work: () => Promise<void>): void {
 
 async function withConnection<T>(work: (connection: Connection) => Promise<T>): Promise<T> {
   if (database === undefined) throw new Error('no database is open');
-  const connection = database.connect();
-  try {
-    return await work(connection);
-  } finally {
-    await connection.close();
-  }
+  return database.withConnection(work);
 }
 
 async function parse({ id, sql }: Of<'parse'>): Promise<void> {
