@@ -106,6 +106,10 @@ export class ColumnCache {
     return before - this.#bytes;
   }
 
+  deleteWhere(matches: (key: string) => boolean): void {
+    for (const entry of this.#list.filter(({ key }) => matches(key))) this.#remove(entry);
+  }
+
   #grow(bytes: number): void {
     this.#bytes += bytes;
     this.#keepWithin(this.#bytesMax);

@@ -91,6 +91,10 @@ export function createEngine(
     manifestBytesMax: Math.min(64 << 20, memory.bytesMax / 64),
     onBarrier: counted.barrier,
     onTable: (name, columns) => arrow.columns(name, columns),
+    onFilesGone(isGone) {
+      access.forget(isGone);
+      rowGroups.forget(isGone);
+    },
   });
   const duck = new DuckPool(
     openDatabase({

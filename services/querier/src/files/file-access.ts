@@ -112,6 +112,14 @@ export class FileAccess {
   info(source: StoredSource, path: string): Promise<FileInfo> {
     return this.#infos.get(fileId(source), () => readFileInfo(path));
   }
+
+  /** Drops what is kept of some files, in memory and on disk. The keys begin with the ids of files. */
+  forget(isGone: (key: string) => boolean): void {
+    this.#infos.deleteWhere(isGone);
+    this.#filters.deleteWhere(isGone);
+    this.#sideFiles.forget(isGone);
+    this.#localFiles.forget(isGone);
+  }
 }
 
 const fetchesAtOnce = 8;

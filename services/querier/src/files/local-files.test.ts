@@ -206,3 +206,18 @@ describe('LocalFiles', () => {
     await expect(files.pin('t', object('a'), 100)).resolves.toBeDefined();
   });
 });
+
+it('deletes the copies of files that are gone, but not while a query uses them', async () => {
+  const files = open();
+  const pin = async (key) => {
+    await put(key);
+    return files.pin('shop', object(key), 100);
+  };
+  const [gone, used, other] = [await pin('gone-1'), await pin('gone-2'), await pin('other')];
+  gone.release();
+  other.release();
+  files.forget((id) => id.startsWith('s3://bucket/gone'));
+  expect(files.bytes).toBe(200);
+  while (existsSync(gone.path)) await sleep(1);
+  expect([used, other].map(({ path }) => existsSync(path))).toEqual([true, true]);
+});

@@ -27,6 +27,8 @@ interface Entry {
   readonly path: string;
   readonly marks: RowMarks;
   readonly ready: Promise<void>;
+  /** Unknown for a copy of an earlier process, until it is used. */
+  id?: string;
   bytes: number;
   pins: number;
 }
@@ -117,6 +119,7 @@ export class LocalFiles {
       this.#entries.delete(path);
       this.#entries.set(path, entry);
     }
+    entry.id = fileId(source);
     entry.pins++;
     const release = this.#releaser(entry);
     try {
@@ -126,6 +129,11 @@ export class LocalFiles {
       release();
       throw error;
     }
+  }
+
+  /** Deletes the copies of the files with these ids, unless a query uses them. */
+  forget(isGone: (id: string) => boolean): void {
+    void this.#dropUnused(({ id }) => id !== undefined && isGone(id));
   }
 
   #releaser(entry: Entry): () => void {
@@ -188,8 +196,8 @@ export class LocalFiles {
     return (await stat(path)).size;
   }
 
-  async #dropUnused(): Promise<void> {
-    const unused = [...this.#entries].filter(([, { pins }]) => pins === 0);
+  async #dropUnused(matches: (entry: Entry) => boolean = () => true): Promise<void> {
+    const unused = [...this.#entries].filter(([, entry]) => entry.pins === 0 && matches(entry));
     for (const [path, { bytes }] of unused) {
       this.#entries.delete(path);
       this.#bytes -= bytes;

@@ -29,6 +29,10 @@ export class Lru<V> {
     this.#ready.delete(key);
   }
 
+  deleteWhere(matches: (key: string) => boolean): void {
+    for (const key of [...this.#ready.keys()].filter(matches)) this.#ready.delete(key);
+  }
+
   get(key: string, make: () => Promise<V>): Promise<V> {
     const known = this.#ready.get(key) ?? this.#pending.get(key);
     if (known !== undefined) return known;

@@ -52,6 +52,10 @@ export class SideFiles {
     return (isStale ? await get() : entry).opened as T | undefined;
   }
 
+  forget(isGone: (key: string) => boolean): void {
+    this.#entries.deleteWhere(isGone);
+  }
+
   async #read<T>(side: StoredSource, kind: SideFileKind<T>): Promise<Entry> {
     try {
       const opened = kind.open(await readWhole(this.#origins, side));

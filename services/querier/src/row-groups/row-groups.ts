@@ -83,6 +83,12 @@ export class RowGroups {
   ofBatch(file: TableFile, batch: RecordBatch): RowGroup {
     return rowGroupOfBatch(batch, { cache: this.cache, key: fileId(file.source) });
   }
+
+  /** Drops the footers and columns of some files and batches. The keys begin with their ids. */
+  forget(isGone: (key: string) => boolean): void {
+    this.#files.deleteWhere(isGone);
+    this.cache.deleteWhere(isGone);
+  }
 }
 
 /** @param deleted the numbers of the deleted rows, in ascending order */

@@ -23,6 +23,7 @@ export interface TableReaderDeps {
   /** Called after each barrier with its duration and the number of WALs and services that didn't answer. */
   readonly onBarrier?: (seconds: number, gaps: number) => void;
   readonly onTable?: TableReaderOptions['onTable'];
+  readonly onFilesGone?: TableReaderOptions['onFilesGone'];
 }
 
 /** How long an acceptor that didn't answer isn't asked again, if its WAL is in sync. */
@@ -74,6 +75,7 @@ export function createTableReader(deps: TableReaderDeps): TableReader {
     access,
     logMoveWaitMsMax,
     onTable: deps.onTable,
+    onFilesGone: deps.onFilesGone,
     barrier: new SharedBarrier(ask),
   });
 }

@@ -12,6 +12,7 @@ import type { FileAccess, OpenFiles } from '../files/file-access.ts';
 import type { FileReader } from '../files/local-files.ts';
 import { Outcome } from '../outcome.ts';
 import { allTime, nsPerMs, type TimeRange } from '../time-range.ts';
+import { type IsGone, ListedFiles } from './listed-files.ts';
 import { listedRowsOf } from './listed-rows.ts';
 import { type TableOverview, tableOverview } from './table-overview.ts';
 import {
@@ -60,6 +61,8 @@ export interface TableReaderOptions extends SnapshotOptions {
   readonly logMoveWaitMsMax: number;
   /** Called for each table that is opened, with `<tenant>/<table>` and its columns. */
   readonly onTable?: ((name: string, columns: TableSnapshot['columns']) => void) | undefined;
+  /** Called now and then, when files that queries have used have left their tables. */
+  readonly onFilesGone?: ((isGone: IsGone) => void) | undefined;
 }
 
 const attemptsMax = 3;
@@ -74,11 +77,16 @@ const faultsOfOneTable: readonly number[] = [Status.DATA_LOSS, Status.UNIMPLEMEN
  */
 export class TableReader {
   readonly #options: TableReaderOptions;
+  readonly #listed: ListedFiles;
   /** The tenant whose tables were opened last. */
   #lastTenant = 'default';
 
   constructor(options: TableReaderOptions) {
     this.#options = options;
+    this.#listed = new ListedFiles({
+      committedFiles: (tenant, name, times) => this.committedFiles(tenant, name, times),
+      onGone: (isGone) => options.onFilesGone?.(isGone),
+    });
   }
 
   /**
@@ -189,6 +197,7 @@ export class TableReader {
     for (const snapshot of taken) {
       if (snapshot === undefined) continue;
       tables.set(snapshot.name, snapshot);
+      void this.#listed.note(tenant, snapshot.name, snapshot.files);
       for (const reason of [...snapshot.reasons, ...snapshot.setAside]) outcome.addReason(reason);
     }
     return { tables, ...this.openFiles(request) };

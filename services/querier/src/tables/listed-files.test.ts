@@ -1,0 +1,70 @@
+import { expect, it } from '@jest/globals';
+import { overlaps } from '../time-range.ts';
+import { ListedFiles } from './listed-files.ts';
+
+const cold = (uri, hour) => ({ source: { kind: 'object', uri }, times: { min: BigInt(hour), max: BigInt(hour) } });
+const [old, small, merged] = [cold('s3://old', 1), cold('s3://small', 5), cold('s3://merged', 5)];
+const hot = { source: { kind: 'hot', name: '7' }, times: small.times };
+
+function setUp(keys) {
+  const world = { seconds: 0, table: [old, small], cached: keys, listings: [] };
+  const listed = new ListedFiles({
+    now: () => 1000 * world.seconds,
+    async committedFiles(_tenant, _table, times) {
+      world.listings.push(world.seconds);
+      return world.table.filter((file) => overlaps(file.times, times));
+    },
+    onGone(isGone) {
+      world.cached = world.cached.filter((key) => !isGone(key));
+    },
+  });
+  const queryAt = (seconds, files) => {
+    world.seconds = seconds;
+    return listed.note('shop', 'traces', files);
+  };
+  return { world, queryAt };
+}
+
+it('drops what belongs to replaced and committed files, and keeps files that no query has needed lately', async () => {
+  const { world, queryAt } = setUp([
+    's3://old',
+    's3://old.filter',
+    's3://small',
+    's3://small\0name',
+    'hot:7',
+    's3://merged',
+  ]);
+  await queryAt(0, [old, small, hot]);
+  world.table = [old, merged];
+  await queryAt(10, [merged]);
+  expect(world.cached).toHaveLength(6);
+  await queryAt(30, [merged]);
+  expect(world.cached).toEqual(['s3://old', 's3://old.filter', 's3://merged']);
+});
+
+it('keeps files that queries still list, although the table does not have them', async () => {
+  const { world, queryAt } = setUp(['hot:7']);
+  for (const seconds of [0, 30, 60]) await queryAt(seconds, [hot]);
+  expect(world).toMatchObject({ cached: ['hot:7'], listings: [] });
+});
+
+it('checks an unused file less and less often, and notices when it is gone', async () => {
+  const { world, queryAt } = setUp(['s3://old']);
+  await queryAt(0, [old]);
+  for (let seconds = 30; seconds < 480; seconds += 30) await queryAt(seconds, []);
+  expect(world).toMatchObject({ cached: ['s3://old'], listings: [30, 60, 120, 240] });
+  world.table = [];
+  await queryAt(480, []);
+  expect(world.cached).toEqual([]);
+});
+
+it('keeps the files of a table that cannot be read, and checks them again later', async () => {
+  const { world, queryAt } = setUp(['s3://small']);
+  await queryAt(0, [small]);
+  world.table = undefined;
+  await queryAt(30, []);
+  expect(world.cached).toEqual(['s3://small']);
+  world.table = [];
+  await queryAt(60, []);
+  expect(world.cached).toEqual([]);
+});

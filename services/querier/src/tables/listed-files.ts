@@ -1,0 +1,81 @@
+import { fileId, type TableFile } from '../files/table-file.ts';
+import { hull, type TimeRange } from '../time-range.ts';
+
+/** Whether an entry of a cache belongs to a file that is gone. Such keys begin with the file's id. */
+export type IsGone = (key: string) => boolean;
+
+export interface ListedFilesOptions {
+  /** The files that a table has now, at least those with rows of these times. */
+  readonly committedFiles: (tenant: string, table: string, times: TimeRange) => Promise<readonly TableFile[]>;
+  readonly onGone: (isGone: IsGone) => void;
+  readonly now?: () => number;
+}
+
+interface Listed {
+  readonly id: string;
+  readonly tenant: string;
+  readonly table: string;
+  readonly times: TimeRange;
+  /** When a query last listed it. */
+  listedMs: number;
+  checkedMs: number;
+}
+
+/** The shortest time between two checks, and for which a file has to be unused before it is checked. */
+const checkMs = 30_000;
+
+/**
+ * Finds the files that queries have used and that have left their tables since. Commits and compaction replace files
+ * all the time, so a dashboard that refreshes itself would otherwise fill every cache with them.
+ */
+export class ListedFiles {
+  readonly #options: ListedFilesOptions;
+  readonly #now: () => number;
+  readonly #files = new Map<string, Listed>();
+  #checkedMs: number;
+
+  constructor(options: ListedFilesOptions) {
+    this.#options = options;
+    this.#now = options.now ?? (() => performance.now());
+    this.#checkedMs = this.#now();
+  }
+
+  /** Notes the files and batches of a query. Now and then, this checks the others. Nobody has to wait for that. */
+  async note(tenant: string, table: string, files: readonly TableFile[]): Promise<void> {
+    const now = this.#now();
+    for (const { source, times } of files) {
+      const id = fileId(source);
+      const known = this.#files.get(id);
+      if (known) known.listedMs = now;
+      else this.#files.set(id, { id, tenant, table, times, listedMs: now, checkedMs: now });
+    }
+    if (now - this.#checkedMs < checkMs) return;
+    this.#checkedMs = Number.POSITIVE_INFINITY;
+    await this.#check(now);
+    this.#checkedMs = this.#now();
+  }
+
+  /** Each check of an unused file waits twice as long as the one before, so old parts of a table are rarely listed. */
+  async #check(now: number): Promise<void> {
+    const isDue = ({ listedMs, checkedMs }: Listed) => now - listedMs >= Math.max(checkMs, 2 * (checkedMs - listedMs));
+    const due = Map.groupBy([...this.#files.values()].filter(isDue), ({ tenant, table }) => `${tenant}/${table}`);
+    const gone = new Set<string>();
+    for (const files of due.values()) {
+      for (const file of files) file.checkedMs = now;
+      // If the table can't be read now, its files stay until the next check.
+      for (const { id } of await this.#goneOf(files).catch(() => [])) gone.add(id);
+    }
+    if (gone.size === 0) return;
+    for (const id of gone) this.#files.delete(id);
+    const lengths = [...new Set([...gone].map(({ length }) => length))];
+    this.#options.onGone((key) => lengths.some((length) => gone.has(key.slice(0, length))));
+  }
+
+  /** An uncommitted file counts as gone too. If a query needs it again, it is read again. */
+  async #goneOf(files: readonly Listed[]): Promise<Listed[]> {
+    const { tenant, table } = files[0]!;
+    const committed = await this.#options.committedFiles(tenant, table, files.map(({ times }) => times).reduce(hull));
+    const ids = new Set(committed.map(({ source }) => fileId(source)));
+    return files.filter(({ id }) => !ids.has(id));
+  }
+}
