@@ -2,18 +2,19 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import type { Connection } from '@signaldb/duckdb';
 import { RenewedDatabase } from './renewed-database.ts';
 
 let dir: string;
 const settings = { parquet_metadata_cache: true };
 const open = () => new RenewedDatabase({ settings, threads: 1 }, { checkMs: 0, spareBytes: 0 });
-const valueOfQuery = async (connection, sql) =>
+const valueOfQuery = async (connection: Connection, sql: string) =>
   (await (await connection.query(sql, { stream: false })).table()).getChildAt(0)?.get(0);
-const footerBytes = (connection) =>
+const footerBytes = (connection: Connection) =>
   valueOfQuery(connection, "SELECT memory_usage_bytes::DOUBLE FROM duckdb_memory() WHERE tag = 'OBJECT_CACHE'");
 
 /** Reads a file, and returns what the footers take then. */
-const read = (database, file) =>
+const read = (database: RenewedDatabase, file: number) =>
   database.withConnection(async (connection) => {
     expect(await valueOfQuery(connection, `SELECT sum(i)::INTEGER FROM '${dir}/${file}.parquet'`)).toBe(45);
     return footerBytes(connection);

@@ -209,7 +209,7 @@ describe('LocalFiles', () => {
 
 it('deletes the copies of files that are gone, but not while a query uses them', async () => {
   const files = open();
-  const pin = async (key) => {
+  const pin = async (key: string) => {
     await put(key);
     return files.pin('shop', object(key), 100);
   };

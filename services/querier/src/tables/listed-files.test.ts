@@ -1,16 +1,24 @@
 import { expect, it } from '@jest/globals';
+import type { TableFile } from '../files/table-file.ts';
 import { overlaps } from '../time-range.ts';
 import { ListedFiles } from './listed-files.ts';
 
-const cold = (uri, hour) => ({ source: { kind: 'object', uri }, times: { min: BigInt(hour), max: BigInt(hour) } });
+const cold = (uri: string, hour: number): TableFile => ({
+  source: { kind: 'object', uri },
+  times: { min: BigInt(hour), max: BigInt(hour) },
+  rows: 1,
+  bytes: 1,
+  hasTraceFilter: true,
+});
 const [old, small, merged] = [cold('s3://old', 1), cold('s3://small', 5), cold('s3://merged', 5)];
-const hot = { source: { kind: 'hot', name: '7' }, times: small.times };
+const hot: TableFile = { ...small, source: { kind: 'hot', name: '7', path: '/7', location: 'grpc://writer' } };
 
-function setUp(keys) {
-  const world = { seconds: 0, table: [old, small], cached: keys, listings: [] };
+function setUp(keys: string[]) {
+  const world = { seconds: 0, table: [old, small], isReadable: true, cached: keys, listings: [] as number[] };
   const listed = new ListedFiles({
     now: () => 1000 * world.seconds,
     async committedFiles(_tenant, _table, times) {
+      if (!world.isReadable) throw new Error('the catalog does not answer');
       world.listings.push(world.seconds);
       return world.table.filter((file) => overlaps(file.times, times));
     },
@@ -18,7 +26,7 @@ function setUp(keys) {
       world.cached = world.cached.filter((key) => !isGone(key));
     },
   });
-  const queryAt = (seconds, files) => {
+  const queryAt = (seconds: number, files: TableFile[]) => {
     world.seconds = seconds;
     return listed.note('shop', 'traces', files);
   };
@@ -61,10 +69,11 @@ it('checks an unused file less and less often, and notices when it is gone', asy
 it('keeps the files of a table that cannot be read, and checks them again later', async () => {
   const { world, queryAt } = setUp(['s3://small']);
   await queryAt(0, [small]);
-  world.table = undefined;
+  world.table = [];
+  world.isReadable = false;
   await queryAt(30, []);
   expect(world.cached).toEqual(['s3://small']);
-  world.table = [];
+  world.isReadable = true;
   await queryAt(60, []);
   expect(world.cached).toEqual([]);
 });
