@@ -67,6 +67,8 @@ export class LocalFiles {
   readonly #origins: FileOrigins;
   readonly #bytesMax: number;
   readonly #entries = new Map<string, Entry>();
+  /** The deletions that are under way, by path. */
+  readonly #deleting = new Map<string, Promise<unknown>>();
   #bytes = 0;
   /** Copies are forced to disk one after another in the background, so that queries don't wait for a busy disk. */
   #syncing: Promise<void> = Promise.resolve();
@@ -149,7 +151,7 @@ export class LocalFiles {
   #fetch(path: string, source: StoredSource, bytes: number, { mayLink, hasMarks }: FetchOptions): Entry {
     this.fetches++;
     this.#makeRoom(bytes);
-    const ready = mkdir(join(path, '..'), { recursive: true })
+    const ready = Promise.all([this.#deleting.get(path), mkdir(join(path, '..'), { recursive: true })])
       .then(() => this.#fetchWithSpace(source, path, { mayLink, hasMarks }))
       .then((size) => {
         this.#bytes += size - entry.bytes;
@@ -197,12 +199,19 @@ export class LocalFiles {
   }
 
   async #dropUnused(matches: (entry: Entry) => boolean = () => true): Promise<void> {
-    const unused = [...this.#entries].filter(([, entry]) => entry.pins === 0 && matches(entry));
-    for (const [path, { bytes }] of unused) {
-      this.#entries.delete(path);
-      this.#bytes -= bytes;
-    }
-    await Promise.all(unused.map(([path]) => unlink(path).catch(() => {})));
+    const unused = [...this.#entries.values()].filter((entry) => entry.pins === 0 && matches(entry));
+    await Promise.all(unused.map((entry) => this.#delete(entry)));
+  }
+
+  /** Never rejects. */
+  #delete({ path, bytes }: Entry): Promise<unknown> {
+    this.#entries.delete(path);
+    this.#bytes -= bytes;
+    const deleting = unlink(path)
+      .catch(() => {})
+      .then(() => this.#deleting.delete(path));
+    this.#deleting.set(path, deleting);
+    return deleting;
   }
 
   #makeRoom(bytes: number): void {
@@ -216,11 +225,9 @@ export class LocalFiles {
 
   #shrink(bytesMax = this.#bytesMax): void {
     if (this.#bytes <= bytesMax) return;
-    for (const [path, entry] of this.#entries) {
+    for (const entry of this.#entries.values()) {
       if (entry.pins > 0) continue;
-      this.#entries.delete(path);
-      this.#bytes -= entry.bytes;
-      unlink(path).catch(() => {});
+      void this.#delete(entry);
       if (this.#bytes <= bytesMax) return;
     }
   }

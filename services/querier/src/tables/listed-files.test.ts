@@ -1,11 +1,12 @@
 import { expect, it } from '@jest/globals';
 import type { TableFile } from '../files/table-file.ts';
-import { overlaps } from '../time-range.ts';
+import { overlaps, type TimeRange } from '../time-range.ts';
 import { ListedFiles } from './listed-files.ts';
 
+const hourNs = 3_600_000_000_000n;
 const cold = (uri: string, hour: number): TableFile => ({
   source: { kind: 'object', uri },
-  times: { min: BigInt(hour), max: BigInt(hour) },
+  times: { min: BigInt(hour) * hourNs, max: BigInt(hour) * hourNs },
   rows: 1,
   bytes: 1,
   hasTraceFilter: true,
@@ -15,11 +16,13 @@ const hot: TableFile = { ...small, source: { kind: 'hot', name: '7', path: '/7',
 
 function setUp(keys: string[]) {
   const world = { seconds: 0, table: [old, small], isReadable: true, cached: keys, listings: [] as number[] };
+  const ranges: TimeRange[] = [];
   const listed = new ListedFiles({
     now: () => 1000 * world.seconds,
     async committedFiles(_tenant, _table, times) {
       if (!world.isReadable) throw new Error('the catalog does not answer');
       world.listings.push(world.seconds);
+      ranges.push(times);
       return world.table.filter((file) => overlaps(file.times, times));
     },
     onGone(isGone) {
@@ -30,7 +33,7 @@ function setUp(keys: string[]) {
     world.seconds = seconds;
     return listed.note('shop', 'traces', files);
   };
-  return { world, queryAt };
+  return { world, ranges, queryAt };
 }
 
 it('drops what belongs to replaced and committed files, and keeps files that no query has needed lately', async () => {
@@ -76,4 +79,12 @@ it('keeps the files of a table that cannot be read, and checks them again later'
   world.isReadable = true;
   await queryAt(60, []);
   expect(world.cached).toEqual([]);
+});
+
+it('lists neither the days between two files nor the times of uncommitted ones', async () => {
+  const { ranges, queryAt } = setUp([]);
+  const later = cold('s3://later', 2000);
+  await queryAt(0, [old, later, hot]);
+  await queryAt(30, []);
+  expect(ranges).toEqual([old.times, later.times]);
 });

@@ -1,5 +1,5 @@
 import { fileId, type TableFile } from '../files/table-file.ts';
-import { hull, type TimeRange } from '../time-range.ts';
+import { hull, nsPerMs, type TimeRange } from '../time-range.ts';
 
 /** Whether an entry of a cache belongs to a file that is gone. Such keys begin with the file's id. */
 export type IsGone = (key: string) => boolean;
@@ -16,13 +16,18 @@ interface Listed {
   readonly tenant: string;
   readonly table: string;
   readonly times: TimeRange;
-  /** When a query last listed it. */
+  readonly isCommitted: boolean;
+  /** When the last query that listed it ended. */
   listedMs: number;
   checkedMs: number;
 }
 
 /** The shortest time between two checks, and for which a file has to be unused before it is checked. */
 const checkMs = 30_000;
+const dayNs = 86_400_000n * nsPerMs;
+
+/** Files are checked day by day, so that the time between an old file and a new one isn't listed. */
+const groupOf = ({ tenant, table, times }: Listed): string => `${tenant}/${table}/${(times.min ?? 0n) / dayNs}`;
 
 /**
  * Finds the files that queries have used and that have left their tables since. Commits and compaction replace files
@@ -40,14 +45,17 @@ export class ListedFiles {
     this.#checkedMs = this.#now();
   }
 
-  /** Notes the files and batches of a query. Now and then, this checks the others. Nobody has to wait for that. */
+  /** Notes the files and batches of a query that has ended. Now and then, this checks the others. Nobody has to wait for that. */
   async note(tenant: string, table: string, files: readonly TableFile[]): Promise<void> {
     const now = this.#now();
     for (const { source, times } of files) {
       const id = fileId(source);
       const known = this.#files.get(id);
       if (known) known.listedMs = now;
-      else this.#files.set(id, { id, tenant, table, times, listedMs: now, checkedMs: now });
+      else {
+        const isCommitted = source.kind === 'object';
+        this.#files.set(id, { id, tenant, table, times, isCommitted, listedMs: now, checkedMs: now });
+      }
     }
     if (now - this.#checkedMs < checkMs) return;
     this.#checkedMs = Number.POSITIVE_INFINITY;
@@ -58,9 +66,11 @@ export class ListedFiles {
   /** Each check of an unused file waits twice as long as the one before, so old parts of a table are rarely listed. */
   async #check(now: number): Promise<void> {
     const isDue = ({ listedMs, checkedMs }: Listed) => now - listedMs >= Math.max(checkMs, 2 * (checkedMs - listedMs));
-    const due = Map.groupBy([...this.#files.values()].filter(isDue), ({ tenant, table }) => `${tenant}/${table}`);
-    const gone = new Set<string>();
-    for (const files of due.values()) {
+    const due = [...this.#files.values()].filter(isDue);
+    // An uncommitted file will be gone soon. If a query needs it again, it is read again.
+    const gone = new Set(due.filter(({ isCommitted }) => !isCommitted).map(({ id }) => id));
+    const committed = due.filter(({ isCommitted }) => isCommitted);
+    for (const files of Map.groupBy(committed, groupOf).values()) {
       for (const file of files) file.checkedMs = now;
       // If the table can't be read now, its files stay until the next check.
       for (const { id } of await this.#goneOf(files).catch(() => [])) gone.add(id);
@@ -71,7 +81,6 @@ export class ListedFiles {
     this.#options.onGone((key) => lengths.some((length) => gone.has(key.slice(0, length))));
   }
 
-  /** An uncommitted file counts as gone too. If a query needs it again, it is read again. */
   async #goneOf(files: readonly Listed[]): Promise<Listed[]> {
     const { tenant, table } = files[0]!;
     const committed = await this.#options.committedFiles(tenant, table, files.map(({ times }) => times).reduce(hull));

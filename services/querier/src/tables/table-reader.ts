@@ -197,10 +197,14 @@ export class TableReader {
     for (const snapshot of taken) {
       if (snapshot === undefined) continue;
       tables.set(snapshot.name, snapshot);
-      void this.#listed.note(tenant, snapshot.name, snapshot.files);
       for (const reason of [...snapshot.reasons, ...snapshot.setAside]) outcome.addReason(reason);
     }
-    return { tables, ...this.openFiles(request) };
+    const { files } = this.openFiles(request);
+    const close = (): void => {
+      files.close();
+      for (const [name, snapshot] of tables) void this.#listed.note(tenant, name, snapshot.files);
+    };
+    return { tables, files, close };
   }
 }
 
