@@ -9,6 +9,7 @@ import { type ObjectStore, ObjectStoreError, writeThenRename } from '@signaldb/o
 import { fetchHotFile } from '@signaldb/protocol';
 import { noteBytesRead } from '../query-stages.ts';
 import { fetchPositions } from './fetch-positions.ts';
+import { fromWriter } from './from-writer.ts';
 import type { StoredSource } from './table-file.ts';
 
 const fetchTimeoutMs = 60_000;
@@ -113,5 +114,5 @@ async function copied(from: string, to: string): Promise<boolean> {
 function hotFileChunks({ clients }: FileOrigins, source: StoredSource & { kind: 'hot' }): AsyncIterable<Uint8Array> {
   const { type, request } = fetchHotFile;
   const action = { type, body: request.encode({ name: source.name }) };
-  return clients.get(source.location).doAction(action, { timeoutMs: fetchTimeoutMs });
+  return fromWriter(clients.get(source.location).doAction(action, { timeoutMs: fetchTimeoutMs }));
 }

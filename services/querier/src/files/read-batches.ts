@@ -2,6 +2,7 @@ import type { FlightClients } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { recentBatches } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
+import { fromWriter } from './from-writer.ts';
 import type { BatchSource, TableFile } from './table-file.ts';
 
 const fetchTimeoutMs = 60_000;
@@ -28,7 +29,7 @@ export async function readBatches(
       const byName = new Map(wanted.map((file) => [file.source.name, file]));
       const ticket = recentBatches.encode({ names: [...byName.keys()], columns, traceId });
       const options = { timeoutMs: fetchTimeoutMs, ...(signal && { signal }) };
-      for await (const { batch, appMetadata } of clients.get(location).doGet(ticket, options)) {
+      for await (const { batch, appMetadata } of fromWriter(clients.get(location).doGet(ticket, options), signal)) {
         const file = appMetadata && byName.get(Buffer.from(appMetadata).toString());
         if (file && batch) batches.set(file, batch);
       }
