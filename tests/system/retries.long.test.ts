@@ -164,7 +164,8 @@ describe('a write that is repeated after an acceptor died', () => {
             user.sql("SELECT count(*) AS n FROM traces WHERE service_name = 'rolling'"),
             fetch(`http://127.0.0.1:${cluster.ports.routerHttp}/api/traces/${traceId}`),
           ]);
-          expect([Number(rows[0]!.n), trace.status, await trace.text()]).toEqual([3 * sent, 200, expect.any(String)]);
+          const body = await trace.text();
+          expect([Number(rows[0]!.n), trace.status, trace.ok ? '' : body]).toEqual([3 * sent, 200, '']);
         }
       };
       const replace = async () => {
