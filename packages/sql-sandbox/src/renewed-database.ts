@@ -1,6 +1,6 @@
 import { type Connection, type Database, type DatabaseOptions, openDatabase } from '@signaldb/duckdb';
 
-/** How often the size of the footers is checked at most, and what they may take without a reason. */
+/** The shortest time between two checks of the footer cache, and how far it may exceed twice its first size. */
 const defaults = { checkMs: 30_000, spareBytes: 16 << 20 };
 
 async function footerBytes(connection: Connection): Promise<number> {
@@ -10,9 +10,9 @@ async function footerBytes(connection: Connection): Promise<number> {
 }
 
 /**
- * A database that keeps nothing but footers between connections. DuckDB keeps those of all files that it has ever read,
- * up to its memory limit, and can't be told to drop some. Most of these files soon leave their table. So the database
- * is replaced between two calls, once the footers take twice as much as at the first check, which has those in use.
+ * A DuckDB instance that is replaced when its cache of Parquet footers has grown. DuckDB keeps the footer of every file
+ * that it has read, even after the file is deleted, and can't be told to drop some. The cache's size at the first check
+ * stands for the files in use. Once it has more than doubled, a new instance is opened between two calls.
  */
 export class RenewedDatabase {
   readonly #options: DatabaseOptions;
@@ -51,7 +51,7 @@ export class RenewedDatabase {
 
   async #check(): Promise<void> {
     this.#checkedMs = performance.now();
-    // A database that can't answer this is replaced too.
+    // If the query fails, NaN fails the comparison below, so a broken instance is replaced too.
     const bytes = await this.#connected(footerBytes).catch(() => Number.NaN);
     this.#firstBytes ??= bytes;
     if (bytes <= 2 * this.#firstBytes + this.#limits.spareBytes) return;

@@ -203,7 +203,7 @@ export class LocalFiles {
     await Promise.all(unused.map((entry) => this.#delete(entry)));
   }
 
-  /** Never rejects. */
+  /** Never rejects: the copy may be gone already, and one that can't be deleted only takes disk space. */
   #delete({ path, bytes }: Entry): Promise<unknown> {
     this.#entries.delete(path);
     this.#bytes -= bytes;

@@ -5,7 +5,7 @@ import { hull, nsPerMs, type TimeRange } from '../time-range.ts';
 export type IsGone = (key: string) => boolean;
 
 export interface ListedFilesOptions {
-  /** The files that a table has now, at least those with rows of these times. */
+  /** Lists the files in the table's current snapshot. Files outside the time range may be left out. */
   readonly committedFiles: (tenant: string, table: string, times: TimeRange) => Promise<readonly TableFile[]>;
   readonly onGone: (isGone: IsGone) => void;
   readonly now?: () => number;
@@ -17,7 +17,7 @@ interface Listed {
   readonly table: string;
   readonly times: TimeRange;
   readonly isCommitted: boolean;
-  /** When the last query that listed it ended. */
+  /** When the last query that used this file ended. */
   listedMs: number;
   checkedMs: number;
 }
@@ -26,7 +26,7 @@ interface Listed {
 const checkMs = 30_000;
 const dayNs = 86_400_000n * nsPerMs;
 
-/** Files are checked day by day, so that the time between an old file and a new one isn't listed. */
+/** Each day is listed separately. One listing for an old file and a new one would read all manifests between them. */
 const groupOf = ({ tenant, table, times }: Listed): string => `${tenant}/${table}/${(times.min ?? 0n) / dayNs}`;
 
 /**
@@ -45,7 +45,10 @@ export class ListedFiles {
     this.#checkedMs = this.#now();
   }
 
-  /** Notes the files and batches of a query that has ended. Now and then, this checks the others. Nobody has to wait for that. */
+  /**
+   * Records the files and batches that a finished query used. At most every 30 seconds, it also checks whether the
+   * unused files are still in their tables. Callers needn't await that.
+   */
   async note(tenant: string, table: string, files: readonly TableFile[]): Promise<void> {
     const now = this.#now();
     for (const { source, times } of files) {
