@@ -137,13 +137,13 @@ importers:
         version: link:../packages/client
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../packages/cluster
+        version: link:../packages/platform/cluster
       '@signaldb/columns':
         specifier: workspace:*
-        version: link:../packages/columns
+        version: link:../packages/query/columns
       '@signaldb/duckdb':
         specifier: workspace:*
-        version: link:../packages/duckdb
+        version: link:../packages/query/duckdb
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../packages/flight
@@ -155,19 +155,19 @@ importers:
         version: link:../packages/grpc
       '@signaldb/iceberg':
         specifier: workspace:*
-        version: link:../packages/iceberg
+        version: link:../packages/storage/iceberg
       '@signaldb/object-store':
         specifier: workspace:*
-        version: link:../packages/object-store
+        version: link:../packages/storage/object-store
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../packages/otlp
+        version: link:../packages/ingest/otlp
       '@signaldb/otlp-rows':
         specifier: workspace:*
-        version: link:../packages/otlp-rows
+        version: link:../packages/ingest/otlp-rows
       '@signaldb/parquet':
         specifier: workspace:*
-        version: link:../packages/parquet
+        version: link:../packages/storage/parquet
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../proto
@@ -176,16 +176,16 @@ importers:
         version: link:../packages/raft
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../packages/runtime
+        version: link:../packages/platform/runtime
       '@signaldb/side-files':
         specifier: workspace:*
-        version: link:../packages/side-files
+        version: link:../packages/storage/side-files
       '@signaldb/tables':
         specifier: workspace:*
-        version: link:../packages/tables
+        version: link:../packages/storage/tables
       '@signaldb/trace-index':
         specifier: workspace:*
-        version: link:../packages/trace-index
+        version: link:../packages/storage/trace-index
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -263,40 +263,10 @@ importers:
         version: link:../../packages/flight
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
+        version: link:../../packages/platform/runtime
       '@signaldb/signaldb':
         specifier: workspace:*
         version: link:../../services/signaldb
-
-  packages/access:
-    dependencies:
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../async
-      '@signaldb/cluster':
-        specifier: workspace:*
-        version: link:../cluster
-      '@signaldb/flight':
-        specifier: workspace:*
-        version: link:../flight
-      '@signaldb/grpc':
-        specifier: workspace:*
-        version: link:../grpc
-      '@signaldb/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@signaldb/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
-
-  packages/async:
-    dependencies:
-      p-limit:
-        specifier: 7.3.3
-        version: 7.3.3
 
   packages/client:
     dependencies:
@@ -316,63 +286,8 @@ importers:
         specifier: 21.2.0
         version: 21.2.0
 
-  packages/cluster:
-    dependencies:
-      '@grpc/grpc-js':
-        specifier: 1.14.7
-        version: 1.14.7
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../async
-      '@signaldb/flight':
-        specifier: workspace:*
-        version: link:../flight
-      '@signaldb/grpc':
-        specifier: workspace:*
-        version: link:../grpc
-      '@signaldb/proto':
-        specifier: workspace:*
-        version: link:../../proto
-      '@signaldb/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@signaldb/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      '@signaldb/tables':
-        specifier: workspace:*
-        version: link:../tables
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-
-  packages/columns:
-    dependencies:
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../async
-      '@signaldb/parquet':
-        specifier: workspace:*
-        version: link:../parquet
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
-    devDependencies:
-      '@signaldb/otlp-rows':
-        specifier: workspace:*
-        version: link:../otlp-rows
-      '@signaldb/proto':
-        specifier: workspace:*
-        version: link:../../proto
-
   packages/component:
     dependencies:
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../async
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../flight
@@ -384,7 +299,7 @@ importers:
         version: link:../../proto
       '@signaldb/schema':
         specifier: workspace:*
-        version: link:../schema
+        version: link:../storage/schema
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -440,36 +355,6 @@ importers:
         specifier: 1.6.32
         version: 1.6.32
 
-  packages/duckdb:
-    dependencies:
-      '@duckdb/node-api':
-        specifier: 1.5.6-r.1
-        version: 1.5.6-r.1
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../async
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-      koffi:
-        specifier: 3.3.4
-        version: 3.3.4
-
-  packages/fit-rows:
-    dependencies:
-      '@signaldb/flight':
-        specifier: workspace:*
-        version: link:../flight
-      '@signaldb/iceberg':
-        specifier: workspace:*
-        version: link:../iceberg
-      '@signaldb/tables':
-        specifier: workspace:*
-        version: link:../tables
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-
   packages/flight:
     dependencies:
       '@bufbuild/protobuf':
@@ -508,7 +393,7 @@ importers:
     devDependencies:
       '@signaldb/duckdb':
         specifier: workspace:*
-        version: link:../duckdb
+        version: link:../query/duckdb
 
   packages/grpc:
     dependencies:
@@ -520,14 +405,454 @@ importers:
         specifier: 1.14.7
         version: 1.14.7
 
-  packages/iceberg:
+  packages/ingest/fit-rows:
     dependencies:
-      '@signaldb/async':
+      '@signaldb/flight':
         specifier: workspace:*
-        version: link:../async
+        version: link:../../flight
+      '@signaldb/iceberg':
+        specifier: workspace:*
+        version: link:../../storage/iceberg
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../../storage/tables
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+
+  packages/ingest/loki-streams:
+    dependencies:
+      '@signaldb/otlp':
+        specifier: workspace:*
+        version: link:../otlp
+
+  packages/ingest/otlp:
+    devDependencies:
+      '@signaldb/proto':
+        specifier: workspace:*
+        version: link:../../../proto
+
+  packages/ingest/otlp-rows:
+    dependencies:
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../../flight
+      '@signaldb/otlp':
+        specifier: workspace:*
+        version: link:../otlp
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../../storage/tables
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+    devDependencies:
+      '@signaldb/proto':
+        specifier: workspace:*
+        version: link:../../../proto
+      snappyjs:
+        specifier: 0.7.0
+        version: 0.7.0
+
+  packages/ingest/wal: {}
+
+  packages/pipelines/pipeline:
+    dependencies:
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../../platform/cluster
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../../flight
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
+      '@signaldb/schema':
+        specifier: workspace:*
+        version: link:../../storage/schema
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+
+  packages/pipelines/pipeline-steps:
+    dependencies:
+      '@kubernetes/client-node':
+        specifier: 2.0.2
+        version: 2.0.2(bare-buffer@3.7.4)
+      '@signaldb/client':
+        specifier: workspace:*
+        version: link:../../client
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../../platform/cluster
+      '@signaldb/component':
+        specifier: workspace:*
+        version: link:../../component
+      '@signaldb/duckdb':
+        specifier: workspace:*
+        version: link:../../query/duckdb
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../../flight
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../../grpc
+      '@signaldb/otlp':
+        specifier: workspace:*
+        version: link:../../ingest/otlp
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../ingest/otlp-rows
+      '@signaldb/pipeline':
+        specifier: workspace:*
+        version: link:../pipeline
+      '@signaldb/proto':
+        specifier: workspace:*
+        version: link:../../../proto
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
+      '@signaldb/schema':
+        specifier: workspace:*
+        version: link:../../storage/schema
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../../storage/tables
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+      nice-grpc:
+        specifier: 2.2.0
+        version: 2.2.0
+      protobufjs:
+        specifier: 7.6.6
+        version: 7.6.6
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+
+  packages/platform/access:
+    dependencies:
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../../flight
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../../grpc
+      '@signaldb/iceberg':
+        specifier: workspace:*
+        version: link:../../storage/iceberg
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
+
+  packages/platform/cluster:
+    dependencies:
+      '@grpc/grpc-js':
+        specifier: 1.14.7
+        version: 1.14.7
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../../flight
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../../grpc
+      '@signaldb/proto':
+        specifier: workspace:*
+        version: link:../../../proto
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../../storage/tables
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+
+  packages/platform/operations:
+    dependencies:
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../../grpc
+      '@signaldb/iceberg':
+        specifier: workspace:*
+        version: link:../../storage/iceberg
+      '@signaldb/object-store':
+        specifier: workspace:*
+        version: link:../../storage/object-store
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+
+  packages/platform/runtime:
+    dependencies:
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../../grpc
+      koffi:
+        specifier: 3.3.4
+        version: 3.3.4
+      p-limit:
+        specifier: 7.3.3
+        version: 7.3.3
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
+      prom-client:
+        specifier: 15.1.3
+        version: 15.1.3
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+
+  packages/protocol:
+    dependencies:
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../flight
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../grpc
+      '@signaldb/proto':
+        specifier: workspace:*
+        version: link:../../proto
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+
+  packages/query/columns:
+    dependencies:
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../../storage/parquet
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
+    devDependencies:
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../ingest/otlp-rows
+      '@signaldb/proto':
+        specifier: workspace:*
+        version: link:../../../proto
+
+  packages/query/duckdb:
+    dependencies:
+      '@duckdb/node-api':
+        specifier: 1.5.6-r.1
+        version: 1.5.6-r.1
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+      koffi:
+        specifier: 3.3.4
+        version: 3.3.4
+
+  packages/query/log-engine:
+    dependencies:
+      '@signaldb/columns':
+        specifier: workspace:*
+        version: link:../columns
+      '@signaldb/logql':
+        specifier: workspace:*
+        version: link:../logql
+      '@signaldb/loki-streams':
+        specifier: workspace:*
+        version: link:../../ingest/loki-streams
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../promql
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../query-kit
+    devDependencies:
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../ingest/otlp-rows
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../../storage/parquet
+
+  packages/query/logql:
+    dependencies:
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../promql
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../query-kit
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
+      re2js:
+        specifier: 2.10.0
+        version: 2.10.0
+
+  packages/query/metric-engine:
+    dependencies:
+      '@signaldb/columns':
+        specifier: workspace:*
+        version: link:../columns
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../promql
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../query-kit
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../../storage/tables
+    devDependencies:
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../ingest/otlp-rows
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../../storage/parquet
+
+  packages/query/promql:
+    dependencies:
+      re2js:
+        specifier: 2.10.0
+        version: 2.10.0
+
+  packages/query/query-kit:
+    dependencies:
+      '@signaldb/columns':
+        specifier: workspace:*
+        version: link:../columns
+      re2js:
+        specifier: 2.10.0
+        version: 2.10.0
+
+  packages/query/sql-sandbox:
+    dependencies:
+      '@signaldb/duckdb':
+        specifier: workspace:*
+        version: link:../duckdb
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../../flight
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../../grpc
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+
+  packages/query/trace-engine:
+    dependencies:
+      '@signaldb/columns':
+        specifier: workspace:*
+        version: link:../columns
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../../storage/parquet
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../query-kit
+      '@signaldb/trace-index':
+        specifier: workspace:*
+        version: link:../../storage/trace-index
+      '@signaldb/traceql':
+        specifier: workspace:*
+        version: link:../traceql
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+    devDependencies:
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../ingest/otlp-rows
+
+  packages/query/traceql:
+    dependencies:
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../query-kit
+    devDependencies:
+      re2js:
+        specifier: 2.10.0
+        version: 2.10.0
+
+  packages/raft:
+    dependencies:
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../flight
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../grpc
+      '@signaldb/proto':
+        specifier: workspace:*
+        version: link:../../proto
+      '@signaldb/wal':
+        specifier: workspace:*
+        version: link:../ingest/wal
+
+  packages/storage/iceberg:
+    dependencies:
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../object-store
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -548,11 +873,8 @@ importers:
         specifier: workspace:*
         version: link:../iceberg-catalog
 
-  packages/iceberg-catalog:
+  packages/storage/iceberg-catalog:
     dependencies:
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../async
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../iceberg
@@ -562,41 +884,19 @@ importers:
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../parquet
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
     devDependencies:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
 
-  packages/log-engine:
+  packages/storage/log-index:
     dependencies:
       '@signaldb/columns':
         specifier: workspace:*
-        version: link:../columns
-      '@signaldb/logql':
-        specifier: workspace:*
-        version: link:../logql
-      '@signaldb/loki-streams':
-        specifier: workspace:*
-        version: link:../loki-streams
-      '@signaldb/promql':
-        specifier: workspace:*
-        version: link:../promql
-      '@signaldb/scan':
-        specifier: workspace:*
-        version: link:../scan
-    devDependencies:
-      '@signaldb/otlp-rows':
-        specifier: workspace:*
-        version: link:../otlp-rows
-      '@signaldb/parquet':
-        specifier: workspace:*
-        version: link:../parquet
-
-  packages/log-index:
-    dependencies:
-      '@signaldb/columns':
-        specifier: workspace:*
-        version: link:../columns
+        version: link:../../query/columns
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../parquet
@@ -605,50 +905,7 @@ importers:
         specifier: 21.2.0
         version: 21.2.0
 
-  packages/logql:
-    dependencies:
-      '@signaldb/promql':
-        specifier: workspace:*
-        version: link:../promql
-      '@signaldb/scan':
-        specifier: workspace:*
-        version: link:../scan
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
-      re2js:
-        specifier: 2.10.0
-        version: 2.10.0
-
-  packages/loki-streams:
-    dependencies:
-      '@signaldb/otlp':
-        specifier: workspace:*
-        version: link:../otlp
-
-  packages/metric-engine:
-    dependencies:
-      '@signaldb/columns':
-        specifier: workspace:*
-        version: link:../columns
-      '@signaldb/promql':
-        specifier: workspace:*
-        version: link:../promql
-      '@signaldb/scan':
-        specifier: workspace:*
-        version: link:../scan
-      '@signaldb/tables':
-        specifier: workspace:*
-        version: link:../tables
-    devDependencies:
-      '@signaldb/otlp-rows':
-        specifier: workspace:*
-        version: link:../otlp-rows
-      '@signaldb/parquet':
-        specifier: workspace:*
-        version: link:../parquet
-
-  packages/object-store:
+  packages/storage/object-store:
     dependencies:
       '@aws-sdk/credential-provider-http':
         specifier: 3.973.1
@@ -656,12 +913,9 @@ importers:
       '@aws-sdk/credential-provider-node':
         specifier: 3.973.1
         version: 3.973.1
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../async
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../runtime
+        version: link:../../platform/runtime
       lru-cache:
         specifier: 11.5.3
         version: 11.5.3
@@ -669,59 +923,7 @@ importers:
         specifier: 8.0.7
         version: 8.0.7
 
-  packages/operations:
-    dependencies:
-      '@signaldb/cluster':
-        specifier: workspace:*
-        version: link:../cluster
-      '@signaldb/grpc':
-        specifier: workspace:*
-        version: link:../grpc
-      '@signaldb/iceberg':
-        specifier: workspace:*
-        version: link:../iceberg
-      '@signaldb/object-store':
-        specifier: workspace:*
-        version: link:../object-store
-      '@signaldb/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@signaldb/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      yaml:
-        specifier: 2.9.1
-        version: 2.9.1
-
-  packages/otlp:
-    devDependencies:
-      '@signaldb/proto':
-        specifier: workspace:*
-        version: link:../../proto
-
-  packages/otlp-rows:
-    dependencies:
-      '@signaldb/flight':
-        specifier: workspace:*
-        version: link:../flight
-      '@signaldb/otlp':
-        specifier: workspace:*
-        version: link:../otlp
-      '@signaldb/tables':
-        specifier: workspace:*
-        version: link:../tables
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-    devDependencies:
-      '@signaldb/proto':
-        specifier: workspace:*
-        version: link:../../proto
-      snappyjs:
-        specifier: 0.7.0
-        version: 0.7.0
-
-  packages/parquet:
+  packages/storage/parquet:
     dependencies:
       apache-arrow:
         specifier: 21.2.0
@@ -734,244 +936,31 @@ importers:
         specifier: 1.5.6-r.1
         version: 1.5.6-r.1
 
-  packages/pipeline:
-    dependencies:
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../async
-      '@signaldb/cluster':
-        specifier: workspace:*
-        version: link:../cluster
-      '@signaldb/flight':
-        specifier: workspace:*
-        version: link:../flight
-      '@signaldb/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@signaldb/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      '@signaldb/schema':
-        specifier: workspace:*
-        version: link:../schema
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
-
-  packages/pipeline-steps:
-    dependencies:
-      '@kubernetes/client-node':
-        specifier: 2.0.2
-        version: 2.0.2(bare-buffer@3.7.4)
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../async
-      '@signaldb/client':
-        specifier: workspace:*
-        version: link:../client
-      '@signaldb/cluster':
-        specifier: workspace:*
-        version: link:../cluster
-      '@signaldb/component':
-        specifier: workspace:*
-        version: link:../component
-      '@signaldb/duckdb':
-        specifier: workspace:*
-        version: link:../duckdb
-      '@signaldb/flight':
-        specifier: workspace:*
-        version: link:../flight
-      '@signaldb/grpc':
-        specifier: workspace:*
-        version: link:../grpc
-      '@signaldb/otlp':
-        specifier: workspace:*
-        version: link:../otlp
-      '@signaldb/otlp-rows':
-        specifier: workspace:*
-        version: link:../otlp-rows
-      '@signaldb/pipeline':
-        specifier: workspace:*
-        version: link:../pipeline
-      '@signaldb/proto':
-        specifier: workspace:*
-        version: link:../../proto
-      '@signaldb/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@signaldb/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      '@signaldb/schema':
-        specifier: workspace:*
-        version: link:../schema
-      '@signaldb/tables':
-        specifier: workspace:*
-        version: link:../tables
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-      nice-grpc:
-        specifier: 2.2.0
-        version: 2.2.0
-      protobufjs:
-        specifier: 7.6.6
-        version: 7.6.6
-      yaml:
-        specifier: 2.9.1
-        version: 2.9.1
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
-
-  packages/promql:
-    dependencies:
-      re2js:
-        specifier: 2.10.0
-        version: 2.10.0
-
-  packages/protocol:
-    dependencies:
-      '@signaldb/flight':
-        specifier: workspace:*
-        version: link:../flight
-      '@signaldb/grpc':
-        specifier: workspace:*
-        version: link:../grpc
-      '@signaldb/proto':
-        specifier: workspace:*
-        version: link:../../proto
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
-
-  packages/raft:
-    dependencies:
-      '@signaldb/flight':
-        specifier: workspace:*
-        version: link:../flight
-      '@signaldb/grpc':
-        specifier: workspace:*
-        version: link:../grpc
-      '@signaldb/proto':
-        specifier: workspace:*
-        version: link:../../proto
-      '@signaldb/wal':
-        specifier: workspace:*
-        version: link:../wal
-
-  packages/runtime:
-    dependencies:
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../async
-      '@signaldb/grpc':
-        specifier: workspace:*
-        version: link:../grpc
-      koffi:
-        specifier: 3.3.4
-        version: 3.3.4
-      pino:
-        specifier: 10.4.0
-        version: 10.4.0
-      prom-client:
-        specifier: 15.1.3
-        version: 15.1.3
-      yaml:
-        specifier: 2.9.1
-        version: 2.9.1
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
-
-  packages/scan:
-    dependencies:
-      '@signaldb/columns':
-        specifier: workspace:*
-        version: link:../columns
-      re2js:
-        specifier: 2.10.0
-        version: 2.10.0
-
-  packages/schema:
+  packages/storage/schema:
     dependencies:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
 
-  packages/set-aside:
-    dependencies:
-      '@signaldb/object-store':
-        specifier: workspace:*
-        version: link:../object-store
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-
-  packages/side-files:
+  packages/storage/side-files:
     dependencies:
       '@signaldb/log-index':
         specifier: workspace:*
         version: link:../log-index
       '@signaldb/metric-engine':
         specifier: workspace:*
-        version: link:../metric-engine
+        version: link:../../query/metric-engine
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../parquet
       '@signaldb/trace-engine':
         specifier: workspace:*
-        version: link:../trace-engine
+        version: link:../../query/trace-engine
       '@signaldb/trace-index':
         specifier: workspace:*
         version: link:../trace-index
 
-  packages/sql-sandbox:
-    dependencies:
-      '@signaldb/duckdb':
-        specifier: workspace:*
-        version: link:../duckdb
-      '@signaldb/flight':
-        specifier: workspace:*
-        version: link:../flight
-      '@signaldb/grpc':
-        specifier: workspace:*
-        version: link:../grpc
-      '@signaldb/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@signaldb/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-
-  packages/startup:
-    dependencies:
-      '@signaldb/access':
-        specifier: workspace:*
-        version: link:../access
-      '@signaldb/cluster':
-        specifier: workspace:*
-        version: link:../cluster
-      '@signaldb/iceberg':
-        specifier: workspace:*
-        version: link:../iceberg
-      '@signaldb/object-store':
-        specifier: workspace:*
-        version: link:../object-store
-      '@signaldb/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-
-  packages/tables:
+  packages/storage/tables:
     dependencies:
       '@signaldb/iceberg':
         specifier: workspace:*
@@ -981,44 +970,19 @@ importers:
         version: link:../object-store
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../otlp
+        version: link:../../ingest/otlp
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
     devDependencies:
       '@signaldb/flight':
         specifier: workspace:*
-        version: link:../flight
+        version: link:../../flight
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
         version: link:../iceberg-catalog
 
-  packages/trace-engine:
-    dependencies:
-      '@signaldb/columns':
-        specifier: workspace:*
-        version: link:../columns
-      '@signaldb/parquet':
-        specifier: workspace:*
-        version: link:../parquet
-      '@signaldb/scan':
-        specifier: workspace:*
-        version: link:../scan
-      '@signaldb/trace-index':
-        specifier: workspace:*
-        version: link:../trace-index
-      '@signaldb/traceql':
-        specifier: workspace:*
-        version: link:../traceql
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-    devDependencies:
-      '@signaldb/otlp-rows':
-        specifier: workspace:*
-        version: link:../otlp-rows
-
-  packages/trace-index:
+  packages/storage/trace-index:
     dependencies:
       '@signaldb/parquet':
         specifier: workspace:*
@@ -1027,18 +991,6 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
-
-  packages/traceql:
-    dependencies:
-      '@signaldb/scan':
-        specifier: workspace:*
-        version: link:../scan
-    devDependencies:
-      re2js:
-        specifier: 2.10.0
-        version: 2.10.0
-
-  packages/wal: {}
 
   proto:
     dependencies:
@@ -1053,16 +1005,13 @@ importers:
     dependencies:
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/access
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../../packages/async
+        version: link:../../packages/platform/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/cluster
+        version: link:../../packages/platform/cluster
       '@signaldb/fit-rows':
         specifier: workspace:*
-        version: link:../../packages/fit-rows
+        version: link:../../packages/ingest/fit-rows
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1071,16 +1020,16 @@ importers:
         version: link:../../packages/grpc
       '@signaldb/iceberg':
         specifier: workspace:*
-        version: link:../../packages/iceberg
+        version: link:../../packages/storage/iceberg
       '@signaldb/loki-streams':
         specifier: workspace:*
-        version: link:../../packages/loki-streams
+        version: link:../../packages/ingest/loki-streams
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../../packages/otlp
+        version: link:../../packages/ingest/otlp
       '@signaldb/otlp-rows':
         specifier: workspace:*
-        version: link:../../packages/otlp-rows
+        version: link:../../packages/ingest/otlp-rows
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -1089,19 +1038,16 @@ importers:
         version: link:../../packages/protocol
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
+        version: link:../../packages/platform/runtime
       '@signaldb/schema':
         specifier: workspace:*
-        version: link:../../packages/schema
-      '@signaldb/startup':
-        specifier: workspace:*
-        version: link:../../packages/startup
+        version: link:../../packages/storage/schema
       '@signaldb/tables':
         specifier: workspace:*
-        version: link:../../packages/tables
+        version: link:../../packages/storage/tables
       '@signaldb/wal':
         specifier: workspace:*
-        version: link:../../packages/wal
+        version: link:../../packages/ingest/wal
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -1114,25 +1060,22 @@ importers:
         version: 1.14.7
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
-        version: link:../../packages/iceberg-catalog
+        version: link:../../packages/storage/iceberg-catalog
       '@signaldb/object-store':
         specifier: workspace:*
-        version: link:../../packages/object-store
+        version: link:../../packages/storage/object-store
 
   services/flowctl:
     dependencies:
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/access
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../../packages/async
+        version: link:../../packages/platform/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/cluster
+        version: link:../../packages/platform/cluster
       '@signaldb/columns':
         specifier: workspace:*
-        version: link:../../packages/columns
+        version: link:../../packages/query/columns
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1141,19 +1084,19 @@ importers:
         version: link:../../packages/grpc
       '@signaldb/iceberg':
         specifier: workspace:*
-        version: link:../../packages/iceberg
+        version: link:../../packages/storage/iceberg
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
-        version: link:../../packages/iceberg-catalog
+        version: link:../../packages/storage/iceberg-catalog
       '@signaldb/object-store':
         specifier: workspace:*
-        version: link:../../packages/object-store
+        version: link:../../packages/storage/object-store
       '@signaldb/operations':
         specifier: workspace:*
-        version: link:../../packages/operations
+        version: link:../../packages/platform/operations
       '@signaldb/parquet':
         specifier: workspace:*
-        version: link:../../packages/parquet
+        version: link:../../packages/storage/parquet
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -1165,19 +1108,16 @@ importers:
         version: link:../../packages/raft
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
+        version: link:../../packages/platform/runtime
       '@signaldb/schema':
         specifier: workspace:*
-        version: link:../../packages/schema
-      '@signaldb/startup':
-        specifier: workspace:*
-        version: link:../../packages/startup
+        version: link:../../packages/storage/schema
       '@signaldb/tables':
         specifier: workspace:*
-        version: link:../../packages/tables
+        version: link:../../packages/storage/tables
       '@signaldb/wal':
         specifier: workspace:*
-        version: link:../../packages/wal
+        version: link:../../packages/ingest/wal
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -1199,19 +1139,16 @@ importers:
     dependencies:
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/access
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../../packages/async
+        version: link:../../packages/platform/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/cluster
+        version: link:../../packages/platform/cluster
       '@signaldb/columns':
         specifier: workspace:*
-        version: link:../../packages/columns
+        version: link:../../packages/query/columns
       '@signaldb/duckdb':
         specifier: workspace:*
-        version: link:../../packages/duckdb
+        version: link:../../packages/query/duckdb
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1223,61 +1160,55 @@ importers:
         version: link:../../packages/grpc
       '@signaldb/iceberg':
         specifier: workspace:*
-        version: link:../../packages/iceberg
+        version: link:../../packages/storage/iceberg
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
-        version: link:../../packages/iceberg-catalog
+        version: link:../../packages/storage/iceberg-catalog
       '@signaldb/log-engine':
         specifier: workspace:*
-        version: link:../../packages/log-engine
+        version: link:../../packages/query/log-engine
       '@signaldb/log-index':
         specifier: workspace:*
-        version: link:../../packages/log-index
+        version: link:../../packages/storage/log-index
       '@signaldb/logql':
         specifier: workspace:*
-        version: link:../../packages/logql
+        version: link:../../packages/query/logql
       '@signaldb/metric-engine':
         specifier: workspace:*
-        version: link:../../packages/metric-engine
+        version: link:../../packages/query/metric-engine
       '@signaldb/object-store':
         specifier: workspace:*
-        version: link:../../packages/object-store
+        version: link:../../packages/storage/object-store
       '@signaldb/parquet':
         specifier: workspace:*
-        version: link:../../packages/parquet
+        version: link:../../packages/storage/parquet
       '@signaldb/promql':
         specifier: workspace:*
-        version: link:../../packages/promql
+        version: link:../../packages/query/promql
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../../packages/query/query-kit
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
-      '@signaldb/scan':
-        specifier: workspace:*
-        version: link:../../packages/scan
-      '@signaldb/set-aside':
-        specifier: workspace:*
-        version: link:../../packages/set-aside
+        version: link:../../packages/platform/runtime
       '@signaldb/sql-sandbox':
         specifier: workspace:*
-        version: link:../../packages/sql-sandbox
-      '@signaldb/startup':
-        specifier: workspace:*
-        version: link:../../packages/startup
+        version: link:../../packages/query/sql-sandbox
       '@signaldb/tables':
         specifier: workspace:*
-        version: link:../../packages/tables
+        version: link:../../packages/storage/tables
       '@signaldb/trace-engine':
         specifier: workspace:*
-        version: link:../../packages/trace-engine
+        version: link:../../packages/query/trace-engine
       '@signaldb/trace-index':
         specifier: workspace:*
-        version: link:../../packages/trace-index
+        version: link:../../packages/storage/trace-index
       '@signaldb/traceql':
         specifier: workspace:*
-        version: link:../../packages/traceql
+        version: link:../../packages/query/traceql
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -1290,22 +1221,19 @@ importers:
     devDependencies:
       '@signaldb/otlp-rows':
         specifier: workspace:*
-        version: link:../../packages/otlp-rows
+        version: link:../../packages/ingest/otlp-rows
       '@signaldb/side-files':
         specifier: workspace:*
-        version: link:../../packages/side-files
+        version: link:../../packages/storage/side-files
 
   services/router:
     dependencies:
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/access
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../../packages/async
+        version: link:../../packages/platform/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/cluster
+        version: link:../../packages/platform/cluster
       '@signaldb/console':
         specifier: workspace:*
         version: link:../../packages/console
@@ -1320,22 +1248,22 @@ importers:
         version: link:../../packages/grpc
       '@signaldb/logql':
         specifier: workspace:*
-        version: link:../../packages/logql
+        version: link:../../packages/query/logql
       '@signaldb/operations':
         specifier: workspace:*
-        version: link:../../packages/operations
+        version: link:../../packages/platform/operations
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../../packages/otlp
+        version: link:../../packages/ingest/otlp
       '@signaldb/otlp-rows':
         specifier: workspace:*
-        version: link:../../packages/otlp-rows
+        version: link:../../packages/ingest/otlp-rows
       '@signaldb/parquet':
         specifier: workspace:*
-        version: link:../../packages/parquet
+        version: link:../../packages/storage/parquet
       '@signaldb/promql':
         specifier: workspace:*
-        version: link:../../packages/promql
+        version: link:../../packages/query/promql
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -1344,16 +1272,13 @@ importers:
         version: link:../../packages/protocol
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
-      '@signaldb/startup':
-        specifier: workspace:*
-        version: link:../../packages/startup
+        version: link:../../packages/platform/runtime
       '@signaldb/tables':
         specifier: workspace:*
-        version: link:../../packages/tables
+        version: link:../../packages/storage/tables
       '@signaldb/traceql':
         specifier: workspace:*
-        version: link:../../packages/traceql
+        version: link:../../packages/query/traceql
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -1375,16 +1300,13 @@ importers:
     dependencies:
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/access
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../../packages/async
+        version: link:../../packages/platform/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/cluster
+        version: link:../../packages/platform/cluster
       '@signaldb/fit-rows':
         specifier: workspace:*
-        version: link:../../packages/fit-rows
+        version: link:../../packages/ingest/fit-rows
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1396,25 +1318,22 @@ importers:
         version: link:../../packages/grpc
       '@signaldb/iceberg':
         specifier: workspace:*
-        version: link:../../packages/iceberg
+        version: link:../../packages/storage/iceberg
       '@signaldb/pipeline':
         specifier: workspace:*
-        version: link:../../packages/pipeline
+        version: link:../../packages/pipelines/pipeline
       '@signaldb/pipeline-steps':
         specifier: workspace:*
-        version: link:../../packages/pipeline-steps
+        version: link:../../packages/pipelines/pipeline-steps
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
-      '@signaldb/startup':
-        specifier: workspace:*
-        version: link:../../packages/startup
+        version: link:../../packages/platform/runtime
       '@signaldb/tables':
         specifier: workspace:*
-        version: link:../../packages/tables
+        version: link:../../packages/storage/tables
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -1429,13 +1348,10 @@ importers:
         version: link:../acceptor
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/access
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../../packages/async
+        version: link:../../packages/platform/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/cluster
+        version: link:../../packages/platform/cluster
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1450,19 +1366,19 @@ importers:
         version: link:../../packages/grpc
       '@signaldb/iceberg':
         specifier: workspace:*
-        version: link:../../packages/iceberg
+        version: link:../../packages/storage/iceberg
       '@signaldb/object-store':
         specifier: workspace:*
-        version: link:../../packages/object-store
+        version: link:../../packages/storage/object-store
       '@signaldb/operations':
         specifier: workspace:*
-        version: link:../../packages/operations
+        version: link:../../packages/platform/operations
       '@signaldb/pipeline':
         specifier: workspace:*
-        version: link:../../packages/pipeline
+        version: link:../../packages/pipelines/pipeline
       '@signaldb/pipeline-steps':
         specifier: workspace:*
-        version: link:../../packages/pipeline-steps
+        version: link:../../packages/pipelines/pipeline-steps
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
@@ -1477,10 +1393,10 @@ importers:
         version: link:../runner
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
-      '@signaldb/set-aside':
+        version: link:../../packages/platform/runtime
+      '@signaldb/tables':
         specifier: workspace:*
-        version: link:../../packages/set-aside
+        version: link:../../packages/storage/tables
       '@signaldb/writer':
         specifier: workspace:*
         version: link:../writer
@@ -1492,16 +1408,13 @@ importers:
     dependencies:
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/access
-      '@signaldb/async':
-        specifier: workspace:*
-        version: link:../../packages/async
+        version: link:../../packages/platform/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/cluster
+        version: link:../../packages/platform/cluster
       '@signaldb/duckdb':
         specifier: workspace:*
-        version: link:../../packages/duckdb
+        version: link:../../packages/query/duckdb
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1510,34 +1423,28 @@ importers:
         version: link:../../packages/grpc
       '@signaldb/iceberg':
         specifier: workspace:*
-        version: link:../../packages/iceberg
+        version: link:../../packages/storage/iceberg
       '@signaldb/object-store':
         specifier: workspace:*
-        version: link:../../packages/object-store
+        version: link:../../packages/storage/object-store
       '@signaldb/otlp-rows':
         specifier: workspace:*
-        version: link:../../packages/otlp-rows
+        version: link:../../packages/ingest/otlp-rows
       '@signaldb/parquet':
         specifier: workspace:*
-        version: link:../../packages/parquet
+        version: link:../../packages/storage/parquet
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
-      '@signaldb/set-aside':
-        specifier: workspace:*
-        version: link:../../packages/set-aside
+        version: link:../../packages/platform/runtime
       '@signaldb/side-files':
         specifier: workspace:*
-        version: link:../../packages/side-files
-      '@signaldb/startup':
-        specifier: workspace:*
-        version: link:../../packages/startup
+        version: link:../../packages/storage/side-files
       '@signaldb/tables':
         specifier: workspace:*
-        version: link:../../packages/tables
+        version: link:../../packages/storage/tables
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -1547,16 +1454,16 @@ importers:
     devDependencies:
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
-        version: link:../../packages/iceberg-catalog
+        version: link:../../packages/storage/iceberg-catalog
       '@signaldb/trace-index':
         specifier: workspace:*
-        version: link:../../packages/trace-index
+        version: link:../../packages/storage/trace-index
 
   tests/chaos:
     dependencies:
       '@signaldb/duckdb':
         specifier: workspace:*
-        version: link:../../packages/duckdb
+        version: link:../../packages/query/duckdb
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1568,10 +1475,10 @@ importers:
         version: link:../../packages/grpc
       '@signaldb/iceberg':
         specifier: workspace:*
-        version: link:../../packages/iceberg
+        version: link:../../packages/storage/iceberg
       '@signaldb/object-store':
         specifier: workspace:*
-        version: link:../../packages/object-store
+        version: link:../../packages/storage/object-store
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -1595,7 +1502,7 @@ importers:
         version: 1.14.7
       '@signaldb/duckdb':
         specifier: workspace:*
-        version: link:../../packages/duckdb
+        version: link:../../packages/query/duckdb
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1604,10 +1511,10 @@ importers:
         version: link:../../packages/grpc
       '@signaldb/sql-sandbox':
         specifier: workspace:*
-        version: link:../../packages/sql-sandbox
+        version: link:../../packages/query/sql-sandbox
       '@signaldb/traceql':
         specifier: workspace:*
-        version: link:../../packages/traceql
+        version: link:../../packages/query/traceql
 
   tests/interop:
     dependencies:
@@ -1619,7 +1526,7 @@ importers:
         version: link:../../packages/client
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/cluster
+        version: link:../../packages/platform/cluster
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1631,31 +1538,31 @@ importers:
         version: link:../../packages/grpc
       '@signaldb/iceberg':
         specifier: workspace:*
-        version: link:../../packages/iceberg
+        version: link:../../packages/storage/iceberg
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
-        version: link:../../packages/iceberg-catalog
+        version: link:../../packages/storage/iceberg-catalog
       '@signaldb/object-store':
         specifier: workspace:*
-        version: link:../../packages/object-store
+        version: link:../../packages/storage/object-store
       '@signaldb/otlp-rows':
         specifier: workspace:*
-        version: link:../../packages/otlp-rows
+        version: link:../../packages/ingest/otlp-rows
       '@signaldb/promql':
         specifier: workspace:*
-        version: link:../../packages/promql
+        version: link:../../packages/query/promql
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
+        version: link:../../packages/platform/runtime
       '@signaldb/tables':
         specifier: workspace:*
-        version: link:../../packages/tables
+        version: link:../../packages/storage/tables
       '@signaldb/wal':
         specifier: workspace:*
-        version: link:../../packages/wal
+        version: link:../../packages/ingest/wal
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -1682,13 +1589,13 @@ importers:
         version: link:../../packages/flight-sql
       '@signaldb/iceberg':
         specifier: workspace:*
-        version: link:../../packages/iceberg
+        version: link:../../packages/storage/iceberg
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
+        version: link:../../packages/platform/runtime
       '@signaldb/signaldb':
         specifier: workspace:*
         version: link:../../services/signaldb
@@ -1700,7 +1607,7 @@ importers:
     dependencies:
       '@signaldb/wal':
         specifier: workspace:*
-        version: link:../../packages/wal
+        version: link:../../packages/ingest/wal
 
   tests/soak:
     dependencies:
@@ -1715,10 +1622,10 @@ importers:
         version: link:../../packages/grpc
       '@signaldb/iceberg':
         specifier: workspace:*
-        version: link:../../packages/iceberg
+        version: link:../../packages/storage/iceberg
       '@signaldb/object-store':
         specifier: workspace:*
-        version: link:../../packages/object-store
+        version: link:../../packages/storage/object-store
 
   tests/system:
     dependencies:
@@ -1733,7 +1640,7 @@ importers:
         version: link:../../packages/client
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/cluster
+        version: link:../../packages/platform/cluster
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1745,16 +1652,16 @@ importers:
         version: link:../../packages/grpc
       '@signaldb/iceberg':
         specifier: workspace:*
-        version: link:../../packages/iceberg
+        version: link:../../packages/storage/iceberg
       '@signaldb/loki-streams':
         specifier: workspace:*
-        version: link:../../packages/loki-streams
+        version: link:../../packages/ingest/loki-streams
       '@signaldb/object-store':
         specifier: workspace:*
-        version: link:../../packages/object-store
+        version: link:../../packages/storage/object-store
       '@signaldb/otlp-rows':
         specifier: workspace:*
-        version: link:../../packages/otlp-rows
+        version: link:../../packages/ingest/otlp-rows
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -1763,13 +1670,13 @@ importers:
         version: link:../../services/runner
       '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
+        version: link:../../packages/platform/runtime
       '@signaldb/signaldb':
         specifier: workspace:*
         version: link:../../services/signaldb
       '@signaldb/traceql':
         specifier: workspace:*
-        version: link:../../packages/traceql
+        version: link:../../packages/query/traceql
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -1784,16 +1691,16 @@ importers:
     dependencies:
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../../packages/otlp
+        version: link:../../packages/ingest/otlp
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
       '@signaldb/trace-engine':
         specifier: workspace:*
-        version: link:../../packages/trace-engine
+        version: link:../../packages/query/trace-engine
       '@signaldb/traceql':
         specifier: workspace:*
-        version: link:../../packages/traceql
+        version: link:../../packages/query/traceql
 
 packages:
 

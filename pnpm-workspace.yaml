@@ -1,6 +1,11 @@
 packages:
   - proto
   - packages/*
+  - packages/ingest/*
+  - packages/storage/*
+  - packages/query/*
+  - packages/pipelines/*
+  - packages/platform/*
   - services/*
   - bench
   - tests/*

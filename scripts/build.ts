@@ -26,10 +26,10 @@ const require = requireFor(import.meta.url), __dirname = import.meta.dirname;`;
 await build({
   entryPoints: {
     ...(isForTests ? Object.fromEntries(services.map((name) => [name, mainOf(name)])) : { main: mainOf(service) }),
-    'encode-worker': join(root, 'packages', 'side-files', 'src', 'encode-worker.ts'),
-    'job-worker': join(root, 'packages', 'side-files', 'src', 'job-worker.ts'),
-    'sql-process': join(root, 'packages', 'sql-sandbox', 'src', 'sql-process.ts'),
-    'row-thread': join(root, 'packages', 'sql-sandbox', 'src', 'row-thread.ts'),
+    'encode-worker': join(root, 'packages', 'storage', 'side-files', 'src', 'encode-worker.ts'),
+    'job-worker': join(root, 'packages', 'storage', 'side-files', 'src', 'job-worker.ts'),
+    'sql-process': join(root, 'packages', 'query', 'sql-sandbox', 'src', 'sql-process.ts'),
+    'row-thread': join(root, 'packages', 'query', 'sql-sandbox', 'src', 'row-thread.ts'),
   },
   outdir: target,
   bundle: true,

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ConfigLeaf, configLeaves, controlPlaneConfig, z } from '../packages/runtime/src/index.ts';
+import { type ConfigLeaf, configLeaves, controlPlaneConfig, z } from '../packages/platform/runtime/src/index.ts';
 import { signaldbConfig } from '../services/signaldb/src/config.ts';
 
 const root = join(import.meta.dirname, '..');

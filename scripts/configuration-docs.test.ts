@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { topLevelNames } from '../packages/runtime/src/config/other-services.ts';
+import { topLevelNames } from '../packages/platform/runtime/src/config/other-services.ts';
 import { signaldbConfig } from '../services/signaldb/src/config.ts';
 import { configurationFile, configurationPage } from './configuration-docs.ts';
 

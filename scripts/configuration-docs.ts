@@ -1,7 +1,7 @@
 // Writes docs/configuration.md from the services' configuration schemas.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { controlPlaneConfig, defineConfig, describeConfig } from '../packages/runtime/src/index.ts';
+import { controlPlaneConfig, defineConfig, describeConfig } from '../packages/platform/runtime/src/index.ts';
 import { signaldbConfig } from '../services/signaldb/src/config.ts';
 
 const services = ['acceptor', 'writer', 'querier', 'router', 'flowctl', 'runner'];

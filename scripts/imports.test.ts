@@ -72,8 +72,8 @@ it.each<[string, () => Promise<void>, string]>([
   ],
   [
     'an import that the package.json lacks',
-    () => write('packages/wal', [], "import pino from 'pino';"),
-    'packages/wal/index.ts: "pino" is not in packages/wal/package.json',
+    () => write('packages/ingest/wal', [], "import pino from 'pino';"),
+    'packages/ingest/wal/index.ts: "pino" is not in packages/ingest/wal/package.json',
   ],
   [
     'a dependency that only tests may use',

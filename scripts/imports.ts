@@ -41,7 +41,7 @@ interface Source {
 export function importFaults(root: string): ImportFault[] {
   const packages = layers.flatMap((layer, index) => [
     ...readPackage(root, layer, index),
-    ...foldersIn(join(root, layer)).flatMap((folder) => readPackage(root, join(layer, folder), index)),
+    ...packagesBelow(root, layer, index),
   ]);
   const byName = new Map(packages.map((found) => [found.name, found]));
   const files = packages.flatMap(({ sources }) => sources);
@@ -86,6 +86,15 @@ function foldersIn(folder: string): string[] {
   } catch {
     return [];
   }
+}
+
+/** A folder without a `package.json` is a group of packages, such as `packages/query`. */
+function packagesBelow(root: string, group: string, layer: number): Package[] {
+  return foldersIn(join(root, group)).flatMap((name) => {
+    const folder = join(group, name);
+    if (existsSync(join(root, folder, 'package.json'))) return readPackage(root, folder, layer);
+    return group === 'packages' ? packagesBelow(root, folder, layer) : [];
+  });
 }
 
 function readPackage(root: string, folder: string, layer: number): Package[] {

@@ -1,8 +1,8 @@
 // Creates npm packages of the libraries as tarballs: npm run pack -- --help
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { readArguments } from './arguments.ts';
 import { writeSharedEntries } from './shared-entries.ts';
@@ -30,7 +30,8 @@ interface Manifest {
 }
 
 const isGenerated = (name: string): boolean => name === '@signaldb/proto';
-const folderOf = (name: string): string => (isGenerated(name) ? 'proto' : name.replace('@signaldb', 'packages'));
+const folderOf = (name: string): string =>
+  isGenerated(name) ? 'proto' : dirname(globSync(`packages/{,*/}${basename(name)}/package.json`, { cwd: root })[0]!);
 const sourcesOf = (name: string): string => (isGenerated(name) ? 'gen' : 'src');
 const manifestOf = (name: string): Manifest =>
   JSON.parse(readFileSync(join(root, folderOf(name), 'package.json'), 'utf8'));

@@ -36,7 +36,7 @@ export function unusedExports(sources: readonly NamedSource[]): string[] {
   return texts.flatMap(({ path, text }) => {
     if (!isProduct(path)) return [];
     // A new package has no callers at first.
-    if (path.startsWith('packages/') && !inUse.has(path.split('/')[1]!)) return [];
+    if (path.startsWith('packages/') && !inUse.has(packageOf(path))) return [];
     const names = new Set([...text.matchAll(exportPattern)].map(([, name]) => name!));
     return [...names].flatMap((name) => {
       const others = users.get(name)!.filter((other) => other !== path);
@@ -48,6 +48,8 @@ export function unusedExports(sources: readonly NamedSource[]): string[] {
     });
   });
 }
+
+const packageOf = (path: string): string => /([^/]+)\/src\//.exec(path)?.[1] ?? '';
 
 /** The packages of this repository that a source imports, by their folders. */
 const packagesIn = (text: string): string[] => [...text.matchAll(/'@signaldb\/([a-z-]+)/g)].map(([, name]) => name!);

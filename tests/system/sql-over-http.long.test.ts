@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { tableFromIPC } from 'apache-arrow';
-import { bytesReader, readFooter } from '../../packages/parquet/src/index.ts';
+import { bytesReader, readFooter } from '../../packages/storage/parquet/src/index.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { runSignaldb } from './signaldb-command.ts';
 

@@ -1,4 +1,4 @@
-import { pause } from '@signaldb/async';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Status } from '@signaldb/grpc';
 import { ControlPlaneService, type ServiceInfo } from '@signaldb/proto/flowctl/arrow';
 import { ClientError, createClient } from 'nice-grpc';
@@ -46,7 +46,8 @@ export async function register({ endpoint, token, info, metrics, signal }: Regis
   }
 
   async function keepReporting(): Promise<void> {
-    for (await pause(heartbeatIntervalMs, signal); !signal.aborted; await pause(heartbeatIntervalMs, signal))
+    // The pause rejects when the signal aborts.
+    while (await sleep(heartbeatIntervalMs, true, { signal }).catch(() => false))
       await report().catch((error) => {
         if (error.name === 'AbortError' || signal.aborted) return;
         if (!(error instanceof ClientError)) return warnOnce(`a heartbeat failed: ${error}`);

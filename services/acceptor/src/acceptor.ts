@@ -1,5 +1,4 @@
 import { type Access, openAccess } from '@signaldb/access';
-import { orAfter } from '@signaldb/async';
 import {
   advertisedAddress,
   ClusterKey,
@@ -19,6 +18,7 @@ import {
   StartupError,
   type TlsMaterial,
 } from '@signaldb/runtime';
+import { orAfter } from '@signaldb/runtime/async';
 import { createAdmission } from './admission.ts';
 import { logEnds } from './barrier.ts';
 import { type AcceptorConfig, type AcceptorSettings, withMemory } from './config.ts';

@@ -1,7 +1,7 @@
-import { createBackoff } from '@signaldb/async';
 import type { ControlPlane, Membership } from '@signaldb/cluster';
 import { emptyClusterState, type LsnRange, lostRangesMax } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
+import { createBackoff } from '@signaldb/runtime/async';
 import type { Log } from '@signaldb/wal';
 
 type LogGaps = Pick<Log, 'skipped' | 'recovery' | 'trimmedLsn'>;

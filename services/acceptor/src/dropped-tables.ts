@@ -1,5 +1,5 @@
-import { orAfter } from '@signaldb/async';
 import { type Catalog, isCatalogError } from '@signaldb/iceberg';
+import { orAfter } from '@signaldb/runtime/async';
 import { acceptedAfterProperty } from '@signaldb/tables';
 import type { KnownWrite } from '@signaldb/wal';
 import type { Progress } from './forward/progress.ts';

@@ -1,5 +1,5 @@
-import { defineConfig, path, runService } from '@signaldb/runtime';
-import { clusterConfig, enterCluster, openDataDir } from '@signaldb/startup';
+import { clusterConfig, enterCluster } from '@signaldb/access/enter-cluster';
+import { defineConfig, openDataDir, path, runService } from '@signaldb/runtime';
 import { createAcceptor } from './acceptor.ts';
 import { acceptorConfig } from './config.ts';
 import { walCommands } from './wal/wal-commands.ts';

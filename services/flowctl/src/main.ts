@@ -1,18 +1,18 @@
 import { createAccess, requireClusterKey } from '@signaldb/access';
 import { ClusterKey } from '@signaldb/cluster';
-import { storeConfig } from '@signaldb/object-store';
+import { defaultWarehouse, openWarehouse, storeConfig } from '@signaldb/object-store';
 import { clusterCommands } from '@signaldb/operations';
 import {
   authConfig,
   commonConfig,
   defineCommand,
   defineConfig,
+  openDataDir,
   path,
   runService,
   tlsConfig,
   watchTls,
 } from '@signaldb/runtime';
-import { defaultWarehouse, openDataDir, openWarehouse } from '@signaldb/startup';
 import { backupDescription, runBackup } from './backup/run-backup.ts';
 import { restoreCommandLine, restoreDescription, restoreSettings, runRestore } from './backup/run-restore.ts';
 import { flowctlConfig } from './config.ts';

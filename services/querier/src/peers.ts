@@ -1,8 +1,8 @@
-import { orAfter } from '@signaldb/async';
 import type { ControlPlane, FlightClients, JoinedService, Membership } from '@signaldb/cluster';
 import type { FlightClient } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { emptyClusterState } from '@signaldb/protocol';
+import { orAfter } from '@signaldb/runtime/async';
 import type { KnownState } from './barrier/ask-logs.ts';
 
 /** If the control plane takes longer than this, a query continues with the last known state. */

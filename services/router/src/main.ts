@@ -1,5 +1,5 @@
+import { clusterConfig, enterCluster } from '@signaldb/access/enter-cluster';
 import { defineConfig, runService } from '@signaldb/runtime';
-import { clusterConfig, enterCluster } from '@signaldb/startup';
 import { routerConfig } from './config.ts';
 import { createRouter } from './create-router.ts';
 

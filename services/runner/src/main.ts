@@ -1,5 +1,5 @@
-import { defineConfig, path, runService } from '@signaldb/runtime';
-import { clusterConfig, enterCluster, openDataDir } from '@signaldb/startup';
+import { clusterConfig, enterCluster } from '@signaldb/access/enter-cluster';
+import { defineConfig, openDataDir, path, runService } from '@signaldb/runtime';
 import { runnerConfig } from './config.ts';
 import { createRunner } from './create-runner.ts';
 

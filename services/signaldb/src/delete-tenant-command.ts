@@ -6,7 +6,7 @@ import { type Catalog, checkName, isCatalogError, isKeyOf } from '@signaldb/iceb
 import { type ObjectStore, openConfiguredStore } from '@signaldb/object-store';
 import { checkClusterStore, clusterCommandConfig, flag, isConfirmed, withCluster } from '@signaldb/operations';
 import { defineCommand, defineConfig, z } from '@signaldb/runtime';
-import { SetAsideFiles } from '@signaldb/set-aside';
+import { SetAsideFiles } from '@signaldb/tables/set-aside';
 import { signaldbConfig } from './config.ts';
 
 /** `signaldb tenant delete <tenant>`: deletes all data of a tenant that isn't needed any more. */

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { openConfiguredStore } from '@signaldb/object-store';
 import { checkClusterStore, isConfirmed, textTable } from '@signaldb/operations';
 import { defineCommand, defineConfig, z } from '@signaldb/runtime';
-import { type SetAsideFile, SetAsideFiles } from '@signaldb/set-aside';
+import { type SetAsideFile, SetAsideFiles } from '@signaldb/tables/set-aside';
 import { type SignaldbConfig, signaldbConfig } from './config.ts';
 
 const flag = (description: string) => z.boolean().default(false).describe(description);

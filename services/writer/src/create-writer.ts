@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import type { Access } from '@signaldb/access';
-import { orAfter } from '@signaldb/async';
 import {
   type ControlPlane,
   createRequestMetrics,
@@ -25,8 +24,9 @@ import {
   type Readiness,
   type TlsMaterial,
 } from '@signaldb/runtime';
-import { SetAsideFiles } from '@signaldb/set-aside';
+import { orAfter } from '@signaldb/runtime/async';
 import { signalSideFiles } from '@signaldb/side-files';
+import { SetAsideFiles } from '@signaldb/tables/set-aside';
 import { writerFlightService } from './api/flight-service.ts';
 import { startSchedule } from './commit/schedule.ts';
 import { type WriterSettings, withMemory } from './config.ts';

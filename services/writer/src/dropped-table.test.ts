@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { recordBatchOf } from '@signaldb/flight';
 import { arrowToIcebergSchema } from '@signaldb/iceberg';
-import { encodeSetAside, setAsideKey } from '@signaldb/set-aside';
+import { encodeSetAside, setAsideKey } from '@signaldb/tables/set-aside';
 import { Field, Int64, Schema, vectorFromArray } from 'apache-arrow';
 import { askHotFiles, type LogRows, openStream, spansOf } from './testing/acceptor.ts';
 import { type Harness, openHarness } from './testing/harness.ts';

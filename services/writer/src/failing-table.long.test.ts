@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { type FlightClient, recordBatchOf } from '@signaldb/flight';
 import { type Catalog, CatalogError, storeColumns } from '@signaldb/iceberg';
-import { encodeSetAside, setAsideKey } from '@signaldb/set-aside';
+import { encodeSetAside, setAsideKey } from '@signaldb/tables/set-aside';
 import {
   Field,
   FixedSizeBinary,

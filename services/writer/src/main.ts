@@ -1,6 +1,6 @@
-import { storeConfig } from '@signaldb/object-store';
-import { defineConfig, path, runService } from '@signaldb/runtime';
-import { clusterConfig, enterCluster, openDataDir, openWarehouse } from '@signaldb/startup';
+import { clusterConfig, enterCluster } from '@signaldb/access/enter-cluster';
+import { openWarehouse, storeConfig } from '@signaldb/object-store';
+import { defineConfig, openDataDir, path, runService } from '@signaldb/runtime';
 import { writerConfig } from './config.ts';
 import { createWriter } from './create-writer.ts';
 

@@ -8,7 +8,7 @@ import type { SuiteContext } from '../suite.ts';
 export const name = 'object-store';
 
 const root = join(import.meta.dirname, '..', '..', '..');
-const tests = 'packages/object-store/src/object-store.test.ts';
+const tests = 'packages/storage/object-store/src/object-store.test.ts';
 
 export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
   const env = {

@@ -1,4 +1,3 @@
-import { createBackoff } from '@signaldb/async';
 import type { FlightClient, FlightMessage } from '@signaldb/flight';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import {
@@ -10,6 +9,7 @@ import {
   logCopyPiece,
 } from '@signaldb/protocol';
 import { type Logger, WakeUp } from '@signaldb/runtime';
+import { createBackoff } from '@signaldb/runtime/async';
 import type { Log, LogPosition, PackedPiece } from '@signaldb/wal';
 import type { SharedPieces } from './shared-pieces.ts';
 

@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Turns } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { LogCopyPiece } from '@signaldb/protocol';
+import { Turns } from '@signaldb/runtime/async';
 import { type CheckedCopy, createLogIo, expandLogCopy, type LogCopy, openLogCopy } from '@signaldb/wal';
 
 export interface KeptCopyOptions {

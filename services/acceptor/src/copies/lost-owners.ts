@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pause } from '@signaldb/async';
 import type { ControlPlane } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { type CopyOffer, isRecovered, type LogEnd, type LogEntry } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
+import { pause } from '@signaldb/runtime/async';
 import type { KeptCopies } from './kept-copies.ts';
 import type { KeptCopy } from './kept-copy.ts';
 import { createLostRecords, type LostRecordsOptions } from './lost-records.ts';

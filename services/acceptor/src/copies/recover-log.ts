@@ -1,8 +1,8 @@
-import { aborted, createBackoff } from '@signaldb/async';
 import type { ControlPlane, FlightClients, Membership } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { type LogEnd, lostRangesMax } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
+import { aborted, createBackoff } from '@signaldb/runtime/async';
 import { type Log, type LogRecord, openLog } from '@signaldb/wal';
 import { lostLsnsOf } from '../admission.ts';
 import { type Forwarder, startForwarder } from '../forward/forwarder.ts';

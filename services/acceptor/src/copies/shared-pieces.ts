@@ -1,5 +1,5 @@
-import { Turns } from '@signaldb/async';
 import { copyPieceBytesMax } from '@signaldb/protocol';
+import { Turns } from '@signaldb/runtime/async';
 import { type Log, type LogPosition, type PackedPiece, packPiece } from '@signaldb/wal';
 
 /**

@@ -1,8 +1,8 @@
-import { Turns } from '@signaldb/async';
 import { type ControlPlane, refusesConnections } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { isBehind, type LogBehind, type LogEntry, type LogTable } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
+import { Turns } from '@signaldb/runtime/async';
 import { Refusal } from '../refusal.ts';
 import type { Uncommitted } from './uncommitted.ts';
 

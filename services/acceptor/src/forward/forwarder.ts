@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { aborted, createBackoff } from '@signaldb/async';
 import { type ControlPlane, type FlightClients, type Membership, rendezvous } from '@signaldb/cluster';
 import type { LogBehind, LogStreamAck, LsnRange, ServiceEntry } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
+import { aborted, createBackoff } from '@signaldb/runtime/async';
 import type { Log } from '@signaldb/wal';
 import type { Coverage } from './coverage.ts';
 import type { Cut } from './live-buffer.ts';

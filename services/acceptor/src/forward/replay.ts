@@ -1,4 +1,4 @@
-import { createBackoff } from '@signaldb/async';
+import { createBackoff } from '@signaldb/runtime/async';
 import { type Log, type LogRecord, WalError } from '@signaldb/wal';
 import { formerFingerprint } from '../wal/batch-fingerprint.ts';
 import { contentOf, decodeArrowPayload, repeatKeys } from '../wal/log-record.ts';

@@ -1,5 +1,5 @@
-import { createBackoff } from '@signaldb/async';
 import type { Logger } from '@signaldb/runtime';
+import { createBackoff } from '@signaldb/runtime/async';
 import type { Log } from '@signaldb/wal';
 
 /**

@@ -1,6 +1,6 @@
-import { orAfter } from '@signaldb/async';
 import type { ObjectStore } from '@signaldb/object-store';
 import type { Logger } from '@signaldb/runtime';
+import { orAfter } from '@signaldb/runtime/async';
 import type { Machine } from '../state/machine.ts';
 import { writeBackup } from './backup-store.ts';
 

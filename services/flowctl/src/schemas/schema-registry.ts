@@ -1,7 +1,7 @@
-import { Turns } from '@signaldb/async';
 import type { SchemaOverview } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { SchemaInfo, SchemaQuery, ServiceInfo } from '@signaldb/protocol';
+import { Turns } from '@signaldb/runtime/async';
 import { CompatibilityLevel, compatibility } from '@signaldb/schema';
 import { checkEventType, evolutionModeOf } from '../membership/validate.ts';
 import type { Machine } from '../state/machine.ts';

@@ -1,7 +1,7 @@
-import { orAfter, pause } from '@signaldb/async';
 import { readStoreRecord, serializeStoreRecord, storeRecordKey } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { type Logger, programVersion } from '@signaldb/runtime';
+import { orAfter, pause } from '@signaldb/runtime/async';
 import { type Machine, proposeOrThrow } from '../state/machine.ts';
 import { isRecordChanged, recordedNamespaces } from './recorded-names.ts';
 

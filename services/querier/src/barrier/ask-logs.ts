@@ -1,4 +1,3 @@
-import { createBackoff } from '@signaldb/async';
 import { connectionFailure, type FlightClients } from '@signaldb/cluster';
 import type { FlightClient } from '@signaldb/flight';
 import {
@@ -11,7 +10,8 @@ import {
   type LogEntry,
   type ServiceEntry,
 } from '@signaldb/protocol';
-import type { SetAsideSummary } from '@signaldb/set-aside';
+import { createBackoff } from '@signaldb/runtime/async';
+import type { SetAsideSummary } from '@signaldb/tables/set-aside';
 import type { TimeRange } from '../time-range.ts';
 import type { Gap } from './gap.ts';
 import type { HotFile, RecentBatch } from './hot-file.ts';

@@ -1,4 +1,4 @@
-import type { SetAsideSummary } from '@signaldb/set-aside';
+import type { SetAsideSummary } from '@signaldb/tables/set-aside';
 import type { Gap } from './gap.ts';
 
 export interface SetAsideOptions {

@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
-import { Turns } from '@signaldb/async';
 import { recordBatchOf } from '@signaldb/flight';
 import { readDeletionVector } from '@signaldb/iceberg';
 import { type ObjectStore, writeThenRename } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
+import { Turns } from '@signaldb/runtime/async';
 import { Field, Int64, makeData, Schema } from 'apache-arrow';
 import type { VectorPlace } from './table-file.ts';
 

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
-import { orAborted } from '@signaldb/async';
 import type { RowRange } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
+import { orAborted } from '@signaldb/runtime/async';
 import { openTraceFilter, type TraceFilter } from '@signaldb/trace-index';
 import type { RecordBatch } from 'apache-arrow';
 import pMap from 'p-map';

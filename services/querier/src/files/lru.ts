@@ -1,4 +1,4 @@
-import { orAborted } from '@signaldb/async';
+import { orAborted } from '@signaldb/runtime/async';
 import { LRUCache } from 'lru-cache';
 
 /**

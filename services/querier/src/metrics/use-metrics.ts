@@ -1,7 +1,7 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { labelNameOf, type MetricStore, metricTables, type Times } from '@signaldb/metric-engine';
 import { PromQLError } from '@signaldb/promql';
-import { TimeSlice } from '@signaldb/scan';
+import { TimeSlice } from '@signaldb/query-kit';
 import type { QueryRun } from '../answers.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import { nsPerMs, type TimeRange } from '../time-range.ts';

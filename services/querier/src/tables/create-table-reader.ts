@@ -1,7 +1,7 @@
-import { orAfter } from '@signaldb/async';
 import { type Catalog, createManifestReader } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { SetAsideFiles } from '@signaldb/set-aside';
+import { orAfter } from '@signaldb/runtime/async';
+import { SetAsideFiles } from '@signaldb/tables/set-aside';
 import { askLogs, type TailRequest } from '../barrier/ask-logs.ts';
 import { RecentFailures } from '../barrier/recent-failures.ts';
 import { SharedBarrier } from '../barrier/shared-barrier.ts';

@@ -1,7 +1,7 @@
-import { orAfter } from '@signaldb/async';
 import { type Catalog, isCatalogError } from '@signaldb/iceberg';
 import type { StoredCatalog } from '@signaldb/iceberg-catalog';
 import type { Logger } from '@signaldb/runtime';
+import { orAfter } from '@signaldb/runtime/async';
 
 export interface ReachableCatalogOptions {
   /** The catalog of the control plane. */

@@ -1,8 +1,8 @@
-import { createBackoff } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { isCatalogError, MarkError } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
 import type { TablePart } from '@signaldb/protocol';
+import { createBackoff } from '@signaldb/runtime/async';
 import { signalTableOf } from '@signaldb/tables';
 import pMap from 'p-map';
 import type { TailRequest } from '../barrier/ask-logs.ts';

@@ -1,6 +1,7 @@
 // Lets several queriers answer one long query. docs/design/read-path.md has the reasons.
-import { orAfter } from '@signaldb/async';
+
 import { divideTimes, type Ticket } from '@signaldb/protocol';
+import { orAfter } from '@signaldb/runtime/async';
 import { type Answer, collect, type Querier, type QuerierSource, runAction, runTicket } from '../querier-pool.ts';
 import { splitLogSearch, splitTraceSearch } from './searches.ts';
 import { splitLogMetrics, splitPromql, splitSpanMetrics } from './series.ts';

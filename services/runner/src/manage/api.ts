@@ -1,5 +1,5 @@
 // Answers the requests of users, which routers pass on. The router has checked the user's rights.
-import { orAborted, orAfter } from '@signaldb/async';
+
 import { ArrowMeter } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
@@ -23,6 +23,7 @@ import type {
   PipelineStatus,
 } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
+import { orAborted, orAfter } from '@signaldb/runtime/async';
 import type { RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
 import { changePipeline, newPipelineId, specOf, withFile } from './changes.ts';

@@ -1,4 +1,3 @@
-import { backoffMs, pause } from '@signaldb/async';
 import { createArrowMeter, type ExportedArrowMeter } from '@signaldb/cluster';
 import {
   newRunState,
@@ -13,6 +12,7 @@ import {
 } from '@signaldb/pipeline';
 import type { PipelineChange, PipelineRecord } from '@signaldb/protocol';
 import type { Logger, Metrics } from '@signaldb/runtime';
+import { backoffMs, pause } from '@signaldb/runtime/async';
 import type { RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
 import { type OwnPipeline, permissionProblems } from './own-pipelines.ts';

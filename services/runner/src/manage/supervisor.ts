@@ -1,6 +1,6 @@
-import { aborted, orAfter } from '@signaldb/async';
 import type { PipelineRecord } from '@signaldb/protocol';
 import { WakeUp } from '@signaldb/runtime';
+import { aborted, orAfter } from '@signaldb/runtime/async';
 import { type ManagedOptions, ManagedPipeline } from './managed-pipeline.ts';
 
 export interface SupervisorOptions extends Omit<ManagedOptions, 'stepBytesMax'> {

@@ -1,6 +1,6 @@
-import { orAborted } from '@signaldb/async';
 import { type FlightClient, type FlightMessage, fittingBatches } from '@signaldb/flight';
 import { type TransactionMessage, transactionMessage } from '@signaldb/protocol';
+import { orAborted } from '@signaldb/runtime/async';
 import type { RecordBatch } from 'apache-arrow';
 
 /** The rows of one round on their way to a writer. If the signal aborts before the commit, the writer discards them. */

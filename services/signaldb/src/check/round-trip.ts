@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { createBackoff } from '@signaldb/async';
 import { ClusterKey, clusterFetch, type OwnCertificate } from '@signaldb/cluster';
 import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { type Credentials, diagnose, notAuthenticated } from '@signaldb/operations';
+import { createBackoff } from '@signaldb/runtime/async';
 import { explainFlightError } from '../flight-endpoint.ts';
 
 /** The addresses of a SignalDB and the credentials for it. */

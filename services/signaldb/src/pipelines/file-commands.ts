@@ -1,12 +1,12 @@
 // The commands that take a pipeline from its first file to its start.
 import { writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { pause } from '@signaldb/async';
 import { flag, textTable } from '@signaldb/operations';
 import { deadLettersType, deliveryOf, permissionsOf, unknown } from '@signaldb/pipeline';
 import type { PipelineCheck, PipelineStatus } from '@signaldb/protocol';
 import { presets, stepTypes } from '@signaldb/runner';
 import { callerDir, defineCommand, defineConfig, programCall, z } from '@signaldb/runtime';
+import { pause } from '@signaldb/runtime/async';
 import { type ApiConfig, apiConfig, callApi, pathOf, print, UnreachableError } from './api-client.ts';
 import { runLocally } from './local-server.ts';
 import { readPipelineFile, refuse, warn } from './pipeline-file.ts';

@@ -1,7 +1,7 @@
 // SignalDB within a command.
 import { once } from 'node:events';
-import { orAfter, pause } from '@signaldb/async';
 import { createLogger, createMetrics, createReadiness, type Logger } from '@signaldb/runtime';
+import { orAfter, pause } from '@signaldb/runtime/async';
 import type { SignaldbConfig } from '../config.ts';
 import { createSignaldb, type Signaldb } from '../create-signaldb.ts';
 import { type ApiConfig, print } from './api-client.ts';

@@ -1,6 +1,6 @@
-import { pause } from '@signaldb/async';
 import { clusterCommandConfig, flag, withCluster } from '@signaldb/operations';
 import { type Command, defineConfig, z } from '@signaldb/runtime';
+import { pause } from '@signaldb/runtime/async';
 import { apiConfig, print } from './api-client.ts';
 import { listPipelines } from './manage-commands.ts';
 import { pipelinesText } from './status-text.ts';

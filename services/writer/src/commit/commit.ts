@@ -1,7 +1,7 @@
-import { within } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { appendFiles, isCatalogError, MarkMovedError, sameMark, type TableMetadata } from '@signaldb/iceberg';
 import type { LogStreamLevel } from '@signaldb/protocol';
+import { within } from '@signaldb/runtime/async';
 import { unionFields } from '../columns/schema-groups.ts';
 import { isUnstorable } from '../columns/table-layout.ts';
 import type { Slot } from '../pacing/commit-slots.ts';

@@ -1,6 +1,6 @@
 // Knows the keys of a primary-key table's rows and where these are. Commits need this to delete the rows that newer
 // ones replace.
-import { Turns } from '@signaldb/async';
+
 import type { Connection } from '@signaldb/duckdb';
 import {
   type DataFile,
@@ -12,6 +12,7 @@ import {
   unneededDeletes,
 } from '@signaldb/iceberg';
 import { ParquetError } from '@signaldb/parquet';
+import { Turns } from '@signaldb/runtime/async';
 import { partitionKey } from '../columns/partitioning.ts';
 import { writeDeletes } from './delete-files.ts';
 import { IndexedFiles, type IndexedFilesDeps } from './indexed-files.ts';

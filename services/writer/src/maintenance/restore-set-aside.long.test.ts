@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { recordBatchOf } from '@signaldb/flight';
 import { type Catalog, planFiles, storeColumns } from '@signaldb/iceberg';
-import { encodeSetAside, setAsideKey } from '@signaldb/set-aside';
+import { encodeSetAside, setAsideKey } from '@signaldb/tables/set-aside';
 import { type DataType, Field, Int64, Schema, Utf8, vectorFromArray } from 'apache-arrow';
 import { askHotFiles, openStream } from '../testing/acceptor.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';

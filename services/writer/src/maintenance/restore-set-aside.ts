@@ -1,8 +1,8 @@
 // Adds rows that were set aside to their table when it can take them.
 import { appendFiles, type TableMetadata } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import type { SetAsideFile } from '@signaldb/set-aside';
 import { lastDropMs } from '@signaldb/tables';
+import type { SetAsideFile } from '@signaldb/tables/set-aside';
 import { RecordBatch, RecordBatchReader, Schema } from 'apache-arrow';
 import { storeSources } from '../commit/cold-files.ts';
 import { encodedSource } from '../commit/sources.ts';

@@ -1,6 +1,6 @@
 import { type LogStreamLevel, type LogStreamOpening, type LsnRange, logStreamLevels } from '@signaldb/protocol';
 import { WakeUp } from '@signaldb/runtime';
-import type { SetAsideFile } from '@signaldb/set-aside';
+import type { SetAsideFile } from '@signaldb/tables/set-aside';
 
 /** The rows that a WAL has brought for one table. */
 export interface TablePart {

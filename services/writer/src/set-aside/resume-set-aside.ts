@@ -1,6 +1,6 @@
 // If rows were set aside and their acknowledgement was lost, they are sent again when the WAL's next stream begins.
 import type { Membership } from '@signaldb/cluster';
-import type { SetAsideFile } from '@signaldb/set-aside';
+import type { SetAsideFile } from '@signaldb/tables/set-aside';
 import { keepTrying } from '../pacing/retry.ts';
 import type { LogStream } from '../rows/log-stream.ts';
 import { rangeWith } from '../rows/lsn-range.ts';

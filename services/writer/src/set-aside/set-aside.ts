@@ -1,4 +1,4 @@
-import { encodeSetAside, type SetAsideRows, setAsideKey } from '@signaldb/set-aside';
+import { encodeSetAside, type SetAsideRows, setAsideKey } from '@signaldb/tables/set-aside';
 import type { RecordBatch } from 'apache-arrow';
 import { keepTrying } from '../pacing/retry.ts';
 import type { LogStream } from '../rows/log-stream.ts';

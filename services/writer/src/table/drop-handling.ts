@@ -1,5 +1,5 @@
-import { within } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
+import { within } from '@signaldb/runtime/async';
 import { lastDropMs } from '@signaldb/tables';
 import type { LogTable } from '../rows/log-table.ts';
 import type { Run } from '../rows/runs.ts';

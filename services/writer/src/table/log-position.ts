@@ -1,8 +1,8 @@
 // Finds out which rows of a WAL a table already has. This must be known before any of the others are committed.
 
-import { within } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { appendFiles, type Mark } from '@signaldb/iceberg';
+import { within } from '@signaldb/runtime/async';
 import { isUnstorable } from '../columns/table-layout.ts';
 import { keepTrying } from '../pacing/retry.ts';
 import type { LogTable } from '../rows/log-table.ts';

@@ -1,5 +1,5 @@
-import { Turns } from '@signaldb/async';
 import type { LoadTableResult } from '@signaldb/iceberg';
+import { Turns } from '@signaldb/runtime/async';
 import { signalTableOf, userTableProperty } from '@signaldb/tables';
 import { TableState, type TableStateDeps } from './table-state.ts';
 

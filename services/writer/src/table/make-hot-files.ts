@@ -1,7 +1,7 @@
 // Writes received rows to hot files, after fitting them to the table's columns. Rows that the table can't store are set
 // aside.
 
-import { within } from '@signaldb/async';
+import { within } from '@signaldb/runtime/async';
 import type { RecordBatch } from 'apache-arrow';
 import { areNewer } from '../columns/current-columns.ts';
 import { type EncodedPart, isUnstorable, type TableLayout } from '../columns/table-layout.ts';

@@ -9,7 +9,7 @@ import {
   type TableUpdate,
 } from '@signaldb/iceberg';
 import type { LsnRange } from '@signaldb/protocol';
-import type { SetAsideFile } from '@signaldb/set-aside';
+import type { SetAsideFile } from '@signaldb/tables/set-aside';
 import type { MaintenanceContext } from '../writer-context.ts';
 import type { MaintainedTable } from './maintained-table.ts';
 

@@ -1,5 +1,5 @@
-import { Turns } from '@signaldb/async';
 import type { Mark } from '@signaldb/iceberg';
+import { Turns } from '@signaldb/runtime/async';
 import { Patience } from '../pacing/patience.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { tableKey } from './table-key.ts';

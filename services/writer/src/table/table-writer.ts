@@ -1,6 +1,6 @@
-import { within } from '@signaldb/async';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Mark, sameMark } from '@signaldb/iceberg';
+import { within } from '@signaldb/runtime/async';
 import type { RecordBatch } from 'apache-arrow';
 import { isUnstorable } from '../columns/table-layout.ts';
 import type { LogStream } from '../rows/log-stream.ts';

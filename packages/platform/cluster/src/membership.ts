@@ -1,0 +1,255 @@
+import { type GrpcError, Status } from '@signaldb/grpc';
+import {
+  type ClusterState,
+  emptyClusterState,
+  type Registration,
+  type ServiceEntry,
+  type ServiceInfo,
+  serviceInfo,
+} from '@signaldb/protocol';
+import { createBackoff, orAfter, pause } from '@signaldb/runtime/async';
+import { ClusterClock } from './cluster-clock.ts';
+import type { ControlPlane } from './control-plane.ts';
+import { rendezvous } from './rendezvous.ts';
+import { schemaRefusal } from './signal-events.ts';
+
+/** How long leaving may take if the control plane doesn't answer. */
+const leaveTimeoutMs = 1000;
+
+/** The part of a logger that membership uses. A pino logger fits. */
+export interface MembershipLogger {
+  info(fields: object, message: string): void;
+  warn(fields: object, message: string): void;
+}
+
+/** What a service tells the control plane about itself. */
+interface Member {
+  readonly info: ServiceInfo;
+  /** Values to send with each heartbeat. */
+  readonly metrics?: () => Record<string, number>;
+  /** Called each time that the control plane refuses the service because of its schemas. */
+  readonly onSchemaRefusal?: () => void;
+}
+
+export interface MembershipOptions {
+  readonly controlPlane: ControlPlane;
+  readonly logger?: MembershipLogger;
+  /** Default: a third of the lease. */
+  readonly heartbeatIntervalMs?: number;
+}
+
+/** A service's registration in the cluster, and its view of the other services. */
+export interface Membership {
+  readonly serviceId: string;
+  /** The epoch of the registration; 0 before the first one. */
+  readonly epoch: number;
+  /** Whether the control plane answered the last heartbeat or registration. */
+  readonly registered: boolean;
+  /**
+   * Why the control plane has refused to register this service so far, for example because of its version. After the
+   * first registration, only a refusal because of its schemas counts.
+   */
+  readonly refusal: string | undefined;
+  /**
+   * How far this machine's clock is ahead of the control plane's, according to the last heartbeat. Undefined before the
+   * first.
+   */
+  readonly clockOffsetMs: number | undefined;
+  /** The time by the control plane's clock. */
+  readonly clock: Pick<ClusterClock, 'now' | 'known'>;
+  /** The latest known state. It is kept while the control plane can't be reached. */
+  readonly state: ClusterState;
+  /** Resolves with the first registration and the first state. */
+  readonly ready: Promise<void>;
+  /**
+   * Calls the listener after each change of the state and after each registration. Returns a function that removes the
+   * listener.
+   */
+  onChange(listener: (state: ClusterState) => void): () => void;
+  /** The healthy services of a role. */
+  services(role: string): ServiceEntry[];
+  /** The healthy service of a role to which a key belongs (rendezvous hashing), or any healthy one without a key. */
+  pick(role: string, key?: string): ServiceEntry | undefined;
+  /** Unregisters and stops. May be called twice. */
+  leave(): Promise<void>;
+}
+
+/**
+ * Keeps a service registered from `join` until it leaves. Heartbeats and the watch run in the background. They
+ * survive outages of the control plane, and the service registers again if the control plane no longer knows it.
+ * Before `join`, the service sees an empty cluster.
+ */
+export function createMembership({
+  controlPlane,
+  logger,
+  heartbeatIntervalMs,
+}: MembershipOptions): Membership & { join(member: Member): void } {
+  const stop = new AbortController();
+  const listeners = new Set<(state: ClusterState) => void>();
+  const firstRegistration = Promise.withResolvers<void>();
+  const firstState = Promise.withResolvers<void>();
+  let own = serviceInfo({});
+  let metrics: Member['metrics'];
+  let onSchemaRefusal: Member['onSchemaRefusal'];
+  let running: Promise<unknown> | undefined;
+  let registration: Registration | undefined;
+  let registered = false;
+  let clockOffsetMs: number | undefined;
+  const clock = new ClusterClock();
+  let refusal: string | undefined;
+  /** The message that was logged about an outage, so that it is logged only once. */
+  let outage: string | undefined;
+  let state = emptyClusterState;
+
+  function markReached(): void {
+    if (outage) logger?.info({}, 'connected to the control plane again');
+    outage = undefined;
+    refusal = undefined;
+    registered = true;
+  }
+
+  async function register(): Promise<void> {
+    if (stop.signal.aborted) return;
+    registration = await controlPlane.register(own);
+    own = { ...own, serviceId: registration.serviceId };
+    markReached();
+    logger?.info({ serviceId: registration.serviceId, epoch: registration.epoch }, 'registered');
+    firstRegistration.resolve();
+    tell(state);
+  }
+
+  async function beat(): Promise<void> {
+    if (!registration) await register();
+    if (!registration) return;
+    try {
+      const beganMs = performance.now();
+      const sentMs = Date.now();
+      const { timeMs } = await controlPlane.heartbeat({
+        serviceId: registration.serviceId,
+        epoch: registration.epoch,
+        metrics: metrics?.() ?? {},
+      });
+      // The best estimate is that the control plane read its clock half-way through the call.
+      if (timeMs !== undefined) clockOffsetMs = (sentMs + Date.now()) / 2 - timeMs;
+      clock.learn(timeMs ?? sentMs, { beganMs, endedMs: performance.now() });
+      markReached();
+    } catch (error) {
+      if (!isForgotten(error)) throw error;
+      await register();
+    }
+  }
+
+  function noteOutage({ code, message, details }: GrpcError): void {
+    const isRefused = code === Status.FAILED_PRECONDITION;
+    const next = isRefused
+      ? 'the control plane refuses this service, will keep trying'
+      : 'cannot reach the control plane, will keep trying';
+    if (next !== outage) logger?.warn({ reason: message }, next);
+    outage = next;
+    const isIncompatible = isRefused && details.includes(schemaRefusal);
+    if (isIncompatible) onSchemaRefusal?.();
+    refusal = isIncompatible || (isRefused && !registration) ? details : undefined;
+    registered = false;
+  }
+
+  async function keepRegistered(): Promise<void> {
+    const backoff = createBackoff();
+    while (!stop.signal.aborted) {
+      try {
+        await beat();
+        backoff.reset();
+        await pause(heartbeatIntervalMs ?? (registration?.leaseMs ?? 9000) / 3, stop.signal);
+      } catch (error) {
+        if (stop.signal.aborted) return;
+        noteOutage(error as GrpcError);
+        await backoff.wait(stop.signal);
+      }
+    }
+  }
+
+  function tell(next: ClusterState): void {
+    for (const listener of [...listeners]) {
+      try {
+        listener(next);
+      } catch (error) {
+        logger?.warn({ err: error }, 'a listener for the cluster state threw an error');
+      }
+    }
+  }
+
+  async function keepWatching(): Promise<void> {
+    const backoff = createBackoff();
+    while (!stop.signal.aborted) {
+      try {
+        for await (const next of controlPlane.watch(stop.signal)) {
+          state = next;
+          firstState.resolve();
+          backoff.reset();
+          tell(next);
+        }
+      } catch (error) {
+        if (!stop.signal.aborted) logger?.warn({ err: error }, 'the watch of the cluster state was interrupted');
+      }
+      await backoff.wait(stop.signal);
+    }
+  }
+
+  let leaving: Promise<void> | undefined;
+  const services = (role: string) => state.services.filter((service) => service.role === role && service.healthy);
+
+  return {
+    join(member) {
+      own = member.info;
+      metrics = member.metrics;
+      onSchemaRefusal = member.onSchemaRefusal;
+      running = Promise.all([keepRegistered(), keepWatching()]);
+    },
+    get serviceId() {
+      return own.serviceId;
+    },
+    get epoch() {
+      return registration?.epoch ?? 0;
+    },
+    get registered() {
+      return registered;
+    },
+    get refusal() {
+      return refusal;
+    },
+    get clockOffsetMs() {
+      return clockOffsetMs;
+    },
+    clock,
+    get state() {
+      return state;
+    },
+    ready: Promise.all([firstRegistration.promise, firstState.promise]).then(() => {}),
+    onChange(listener) {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    services,
+    pick(role, key) {
+      const candidates = services(role);
+      return key === undefined
+        ? candidates[Math.floor(Math.random() * candidates.length)]
+        : rendezvous(key, candidates, (s) => s.serviceId);
+    },
+    leave() {
+      leaving ??= leave();
+      return leaving;
+    },
+  };
+
+  async function leave(): Promise<void> {
+    stop.abort();
+    await orAfter(running, leaveTimeoutMs);
+    if (registration) await controlPlane.unregister(registration.serviceId).catch(() => {});
+    registered = false;
+  }
+}
+
+function isForgotten(error: unknown): boolean {
+  const { code } = error as GrpcError;
+  return code === Status.NOT_FOUND || code === Status.FAILED_PRECONDITION;
+}

@@ -1,0 +1,178 @@
+// Log queries. The first pass finds the rows, with as few columns and fields as it can. The second pass reads all labels
+// of these rows, and runs the whole pipeline on them.
+import { asLogQLError, compileEntries, type LogEntry, type LogQuery } from '@signaldb/logql';
+import { textOf } from '@signaldb/query-kit';
+import { labelsOfRows } from '../labels/index.ts';
+import type { Lines } from '../select/line-filter.ts';
+import type { LogGroup, RunOptions, TimeRange } from '../select/log-group.ts';
+import { planOf } from '../select/plan.ts';
+import { byPages, type Part, rowsMarked, sliceOf } from '../select/rows.ts';
+import { Run } from '../select/run.ts';
+import { readLinesOf, selectParts } from '../select/select-parts.ts';
+import { highOf, lowOf } from '../select/times.ts';
+import { FirstRows, type Hit } from './first-rows.ts';
+import { RowFilter } from './row-filter.ts';
+
+export interface ScanOptions extends RunOptions {
+  readonly startNs: bigint;
+  /** The first time that isn't included. */
+  readonly endNs: bigint;
+}
+
+export interface SearchOptions extends ScanOptions {
+  readonly limit: number;
+  readonly direction: 'backward' | 'forward';
+  /** Lines that follow the previous line of the answer by less than this are left out. */
+  readonly intervalNs?: bigint | undefined;
+}
+
+type Search = Pick<SearchOptions, 'limit' | 'direction'> & { readonly range: TimeRange };
+
+/** The memory of an entry or a label, besides its texts. */
+const objectBytes = 100;
+/** With an interval, this many rows are searched at a time. */
+const intervalBatch = 5000;
+
+/** Longer lines are read again for the answer, which counts their memory. */
+const keptLineBytesMax = 1024;
+
+function shortLine({ codes, values }: Lines, row: number): string | undefined {
+  const code = codes[row]!;
+  return values.ends[code]! - values.starts[code]! <= keptLineBytesMax ? textOf(values, code) : undefined;
+}
+
+/** Reads the pages from the first row of a part to its last. The result gives the line of the part's nth row. */
+async function lineReader({ slice, rows }: Part, run: Run): Promise<(n: number) => string> {
+  const from = rows[0]!;
+  const own = { slice: sliceOf(slice, { from, to: rows.at(-1)! + 1 }), rows: rows.map((row) => row - from) };
+  const { codes, values } = await readLinesOf(own, run);
+  return (n) => textOf(values, codes[own.rows[n]!]!);
+}
+
+async function findRows(query: LogQuery, { range, limit, direction }: Search, run: Run): Promise<readonly Hit[]> {
+  const plan = planOf(query.matchers, query.stages);
+  const filter = new RowFilter(plan.stages, run);
+  const found = new FirstRows(limit, direction);
+  const isBackward = direction === 'backward';
+  const bound = () => found.cutoffNs ?? (isBackward ? range.min : range.max);
+  const remaining = () => (isBackward ? { ...range, min: bound() } : { ...range, max: bound() });
+  let part: Hit['part'] | undefined;
+  for await (const selected of selectParts({ plan, range: remaining, direction, readsLines: filter.readsLines }, run)) {
+    const { group, slice, first, rows, lines } = selected;
+    if (part?.slice !== slice) part = { slice, first };
+    const { codes, longs, words } = await run.timesOf(slice);
+    const passes = await filter.open(selected);
+    await run.inChunks(rows.length, filter.chunkMax, (from, to) => {
+      let [high, low] = [highOf(bound()), lowOf(bound())];
+      for (let i = from; i < to; i++) {
+        // Rows are mostly in the order of their times, so this order soon gives a cutoff that excludes the others.
+        const row = rows[isBackward ? rows.length - 1 - i : i]!;
+        const code = codes[row]!;
+        const distance = words[2 * code + 1]! - high || (words[2 * code]! >>> 0) - low;
+        if ((isBackward ? distance < 0 : distance > 0) || !passes(row)) continue;
+        const line = lines && shortLine(lines, row);
+        if (found.add({ timeNs: longs[code]!, group, part: part!, row, line }))
+          [high, low] = [highOf(bound()), lowOf(bound())];
+      }
+    });
+    found.sorted();
+  }
+  return found.sorted();
+}
+
+async function findSpacedRows(query: LogQuery, search: Search, intervalNs: bigint, run: Run): Promise<readonly Hit[]> {
+  const kept: Hit[] = [];
+  let { min, max } = search.range;
+  while (kept.length < search.limit && min <= max) {
+    const hits = await findRows(query, { ...search, limit: intervalBatch, range: { min, max } }, run);
+    for (const hit of hits) {
+      if (hit.timeNs < min || hit.timeNs > max) continue;
+      kept.push(hit);
+      if (search.direction === 'backward') max = hit.timeNs - intervalNs;
+      else min = hit.timeNs + intervalNs;
+    }
+    if (hits.length < intervalBatch) break;
+  }
+  return kept.slice(0, search.limit);
+}
+
+function bytesOf({ line, stream, metadata, parsed }: LogEntry): number {
+  let bytes = objectBytes + 2 * line.length;
+  // Entries share their stream here, but an answer repeats its labels for each of them.
+  for (const [name, value] of stream) bytes += name.length + value.length;
+  for (const labels of [metadata, parsed])
+    for (const [name, value] of labels) bytes += objectBytes + name.length + value.length;
+  return bytes;
+}
+
+async function readEntries(query: LogQuery, hits: readonly Hit[], run: Run): Promise<LogEntry[]> {
+  const entryOf = compileEntries(query.stages, run.nowNs);
+  const entries = new Map<Hit, LogEntry | undefined>();
+  let bytes = 0;
+  for (const [found, own] of Map.groupBy(hits, ({ part }) => part)) {
+    own.sort((a, b) => a.row - b.row);
+    let done = 0;
+    for (const part of byPages({ ...found, rows: Uint32Array.from(own, ({ row }) => row) })) {
+      const hasLines = own.slice(done, done + part.rows.length).every(({ line }) => line !== undefined);
+      const [lineOf, labels] = await Promise.all([
+        hasLines ? undefined : lineReader(part, run),
+        labelsOfRows(part.slice, part.rows, run.signal),
+      ]);
+      await run.inChunks(part.rows.length, 64, (from, to) => {
+        for (let i = from; i < to; i++) {
+          const hit = own[done++]!;
+          const entry = entryOf({ timeNs: hit.timeNs, line: hit.line ?? lineOf!(i), ...labels[i]! });
+          bytes += entry ? bytesOf(entry) : 0;
+          run.checkMemory(bytes, 'ask for fewer lines');
+          entries.set(hit, entry);
+        }
+      });
+    }
+  }
+  return hits.flatMap((hit) => entries.get(hit) ?? []);
+}
+
+/**
+ * Answers a log query with the newest lines, or for the direction `forward` the oldest, in that order.
+ * @throws LogQLError if it exceeds a limit
+ */
+export async function searchLogs(query: LogQuery, options: SearchOptions): Promise<LogEntry[]> {
+  const { startNs, endNs, limit, direction, intervalNs = 0n } = options;
+  const run = new Run(options);
+  const search = { range: { min: startNs, max: endNs - 1n }, limit, direction };
+  if (limit <= 0) return [];
+  try {
+    return await readEntries(
+      query,
+      await (intervalNs > 0n ? findSpacedRows(query, search, intervalNs, run) : findRows(query, search, run)),
+      run,
+    );
+  } catch (error) {
+    throw asLogQLError(error);
+  }
+}
+
+/** Yields the rows that pass a query, in ascending order, newest group first. A group may come several times, with other rows. */
+export async function* scanLogs(
+  query: LogQuery,
+  options: ScanOptions,
+): AsyncGenerator<{ group: LogGroup; rows: Uint32Array }> {
+  const run = new Run(options);
+  const plan = planOf(query.matchers, query.stages);
+  const filter = new RowFilter(plan.stages, run);
+  const range = () => ({ min: options.startNs, max: options.endNs - 1n });
+  try {
+    for await (const part of selectParts({ plan, range, direction: 'backward', readsLines: filter.readsLines }, run)) {
+      const passes = await filter.open(part);
+      const marks = new Uint8Array(part.rows.length);
+      await run.inChunks(marks.length, filter.chunkMax, (from, to) => {
+        for (let i = from; i < to; i++) marks[i] = passes(part.rows[i]!) ? 1 : 0;
+      });
+      const rows = rowsMarked(part.rows, marks);
+      for (let i = 0; i < rows.length; i++) rows[i]! += part.first;
+      if (rows.length > 0) yield { group: part.group, rows };
+    }
+  } catch (error) {
+    throw asLogQLError(error);
+  }
+}

@@ -1,0 +1,136 @@
+// Line filters on bytes. A text is searched in all lines of a column at once, and only the lines that have it are decoded.
+import type { Codes } from '@signaldb/columns';
+import { finderOf, type LineFilter, type Needs } from '@signaldb/logql';
+import { or, type TextValues, textOf } from '@signaldb/query-kit';
+import { type Rows, rowsMarked } from './rows.ts';
+import type { Run } from './run.ts';
+
+/** The line of row r is the value `codes[r]`. */
+export interface Lines {
+  readonly codes: Codes;
+  readonly values: TextValues;
+}
+
+/** Returns the position of the next match in some bytes, or -1. */
+type Search = (from: number) => number;
+/** Prepares a search in some bytes. `length` is the least length of a match. */
+interface Needle {
+  readonly length: number;
+  readonly within: (bytes: Buffer) => Search;
+}
+
+/** With fewer rows than this share of the values between them, each line is searched by itself. */
+const denseShare = 1 / 8;
+/** The bytes that one search covers at most. */
+const spanBytesMax = 64 << 20;
+/** With more alternatives, testing each line is faster than searching for each of them. */
+const alternativesMax = 16;
+
+/** The Kelvin sign and the long s are the only other characters that equal an ASCII letter when case is ignored. */
+const otherForms: Readonly<Record<string, string>> = { k: '(?:k|\\xe2\\x84\\xaa)', s: '(?:s|\\xc5\\xbf)' };
+
+/** If case is ignored, the needle is the longest part of the text that is ASCII. */
+function needleOf(text: string, ignoreCase: boolean): Needle | undefined {
+  if (!ignoreCase) {
+    const wanted = Buffer.from(text);
+    const find = finderOf<Buffer>(wanted);
+    return { length: wanted.length, within: (bytes) => (from) => find(bytes, from) };
+  }
+  const part = text
+    .split(/[^ -~]+/)
+    .reduce((a, b) => (b.length > a.length ? b : a))
+    .slice(0, 32)
+    .toLowerCase();
+  if (part === '') return undefined;
+  const pattern = new RegExp(
+    part.replace(/[ks]|\W/g, (character) => otherForms[character] ?? `\\${character}`),
+    'gi',
+  );
+  const within = (bytes: Buffer): Search => {
+    const characters = bytes.toString('latin1');
+    return (from) => {
+      pattern.lastIndex = from;
+      return pattern.exec(characters)?.index ?? -1;
+    };
+  };
+  return { length: part.length, within };
+}
+
+/** The least and the greatest code of the rows, if one search can cover their values. */
+function spanOf({ codes, values: { starts, ends } }: Lines, rows: Rows): [number, number] | undefined {
+  let [first, last] = [Infinity, 0];
+  for (let i = 0; i < rows.length; i++) {
+    const code = codes[rows[i]!]!;
+    if (code < first && code > 0) first = code;
+    if (code > last) last = code;
+  }
+  if (last === 0 || rows.length < (last - first) * denseShare || ends[last]! - starts[first]! > spanBytesMax)
+    return undefined;
+  for (let code = first; code < last; code++) if (ends[code]! > starts[code + 1]!) return undefined;
+  return [first, last];
+}
+
+/** For each of the rows, 1 if its line has the needle. */
+function markContaining(lines: Lines, rows: Rows, { length, within }: Needle): Uint8Array {
+  const { codes } = lines;
+  const { bytes, starts, ends } = lines.values;
+  const marks = new Uint8Array(rows.length);
+  const span = spanOf(lines, rows);
+  if (!span)
+    return marks.map((_, i) =>
+      Number(within(bytes.subarray(starts[codes[rows[i]!]!], ends[codes[rows[i]!]!]))(0) >= 0),
+    );
+  const [first, last] = span;
+  const base = starts[first]!;
+  const search = within(bytes.subarray(base, ends[last]));
+  let found = search(0);
+  if (found < 0) return marks;
+  const hits = new Uint8Array(last + 1);
+  for (let code = first; found >= 0; ) {
+    while (ends[code]! < base + found + length) code++;
+    // A match may also begin before the value, in its length or in the previous value.
+    const isInside = starts[code]! <= base + found;
+    if (isInside) hits[code] = 1;
+    found = search((isInside ? ends[code]! : starts[code]!) - base);
+  }
+  for (let i = 0; i < marks.length; i++) marks[i] = hits[codes[rows[i]!]!]!;
+  return marks;
+}
+
+const lengthOf = (needs: Needs): number => (needs.type === 'text' ? needs.text.length : 0);
+
+/** For each of the rows, 1 if its line may have what is needed. Undefined if no line can be excluded. */
+function markCandidates(lines: Lines, rows: Rows, needs: Needs | undefined): Uint8Array | undefined {
+  if (needs?.type === 'text') {
+    const needle = needleOf(needs.text, needs.ignoreCase);
+    return needle && markContaining(lines, rows, needle);
+  }
+  if (needs?.type === 'and')
+    return markCandidates(
+      lines,
+      rows,
+      needs.of.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a)),
+    );
+  if (needs?.type !== 'or' || needs.of.length > alternativesMax) return undefined;
+  const all = needs.of.map((part) => markCandidates(lines, rows, part));
+  return all.every((marks) => marks !== undefined) ? all.reduce(or) : undefined;
+}
+
+/** The rows whose lines pass a filter. */
+export async function filterLines(lines: Lines, rows: Rows, { operator, tests }: LineFilter, run: Run): Promise<Rows> {
+  const matched = new Uint8Array(rows.length);
+  for (const { kind, needs, matches } of tests) {
+    const candidates = markCandidates(lines, rows, needs);
+    await run.pause();
+    if (candidates && (kind === 'text' || !candidates.includes(1))) {
+      or(matched, candidates);
+      continue;
+    }
+    await run.inChunks(rows.length, 2048, (from, to) => {
+      for (let i = from; i < to; i++)
+        if (matched[i] === 0 && candidates?.[i] !== 0 && matches(textOf(lines.values, lines.codes[rows[i]!]!)))
+          matched[i] = 1;
+    });
+  }
+  return rowsMarked(rows, matched, operator[0] === '|' ? 1 : 0);
+}

@@ -1,0 +1,51 @@
+// A scan of many lines decodes them page by page and keeps none. So it needs little new memory, and doesn't displace other
+// columns from the cache. Lines that are scanned a second time are likely to be asked for again, so they are kept.
+import type { RowGroup, TextPage } from '@signaldb/columns';
+import type { TextValues } from '@signaldb/query-kit';
+import type { Lines } from './line-filter.ts';
+import type { LogGroup } from './log-group.ts';
+import { type Part, positionOf, type Rows } from './rows.ts';
+import type { Run } from './run.ts';
+
+const scannedKey = 'lines were scanned';
+/** A scan keeps the lines of this many stored bytes. With more, its last lines would displace its first ones. */
+const keptBytesMax = 16 << 20;
+
+/** Fetches the pages with the lines of some rows. Undefined if the lines aren't stored as such pages, or are cached. */
+export const readLinePages = async (rows: RowGroup, from: number, to: number, signal: AbortSignal | undefined) =>
+  rows.leaves.has('body_value') ? undefined : rows.readPages?.('body', from, to, signal);
+
+/** Fetches the pages with the lines of a part. Undefined if its lines should be read as a column. */
+export async function fetchLinePages(
+  { rows, bytes }: LogGroup,
+  { slice, first }: Part,
+  run: Run,
+): Promise<readonly TextPage[] | undefined> {
+  run.scannedBytes += (bytes * slice.rows) / rows.rows;
+  const mayKeep = run.scannedBytes <= keptBytesMax;
+  if (mayKeep && slice.known(scannedKey)) return undefined;
+  const pages = await readLinePages(rows, first, first + slice.rows, run.signal);
+  if (pages && mayKeep) slice.derived(scannedKey, () => ({ value: true, bytes: 200 }));
+  return pages;
+}
+
+/** Some rows of a part, and a way to read their lines. */
+export interface Portion {
+  readonly rows: Rows;
+  /** The lines are valid until those of the next portion of the query are read. */
+  readonly readLines: () => Lines;
+}
+
+/** Divides the rows of a part by its pages. */
+export function portionsOf({ slice, first, rows }: Part, pages: readonly TextPage[], run: Run): Portion[] {
+  const codes = new Uint32Array(slice.rows);
+  return pages.map((page) => {
+    const [from, to] = [Math.max(0, page.from - first), Math.min(slice.rows, page.to - first)];
+    const readLines = () => {
+      const column = page.decode((size) => run.pageMemory(size));
+      codes.set(column.codes.subarray(first + from - page.from, first + to - page.from), from);
+      return { codes, values: column.values as TextValues };
+    };
+    return { rows: rows.subarray(positionOf(rows, from), positionOf(rows, to)), readLines };
+  });
+}

@@ -1,0 +1,68 @@
+import type { RowGroup } from '@signaldb/columns';
+import { LogQLError } from '@signaldb/logql';
+import { TimeSlice } from '@signaldb/query-kit';
+import { type LogGroup, type RunOptions, Stats } from './log-group.ts';
+
+import { readTimes, type Times } from './times.ts';
+
+/** The number of rows between two looks at the clock is adapted, so that they take about this long. */
+const chunkMs = 2;
+
+/** The limits and counters of one query. */
+export class Run {
+  readonly groups: readonly LogGroup[];
+  readonly signal: AbortSignal | undefined;
+  readonly stats: Stats;
+  readonly memoryBytesMax: number;
+  /** The result of the template function `now`. */
+  readonly nowNs = BigInt(Date.now()) * 1_000_000n;
+  /** The stored size of the parts whose lines the query has asked for. */
+  scannedBytes = 0;
+  readonly #slice: TimeSlice;
+  #page = Buffer.alloc(0);
+  #times: { readonly of: RowGroup; readonly times: Promise<Times> } | undefined;
+
+  constructor({ groups, signal, stats = new Stats(), memoryBytesMax = 256 << 20 }: RunOptions) {
+    this.groups = groups;
+    this.signal = signal;
+    this.stats = stats;
+    this.memoryBytesMax = memoryBytesMax;
+    this.#slice = new TimeSlice(signal);
+  }
+
+  /** The memory for the page of lines that is being scanned, of at least this size. */
+  pageMemory(size: number): Buffer {
+    if (this.#page.length < size) this.#page = Buffer.allocUnsafeSlow(Math.ceil(size * 1.25));
+    return this.#page;
+  }
+
+  /** The times of some rows. The last ones are kept, because a scan asks for them with each page of lines. */
+  timesOf(rows: RowGroup): Promise<Times> {
+    if (this.#times?.of !== rows) this.#times = { of: rows, times: readTimes(rows, this.signal) };
+    return this.#times.times;
+  }
+
+  /** Lets other tasks run if the query has worked for long. Rejects if the query was cancelled. */
+  pause(): Promise<void> {
+    this.signal?.throwIfAborted();
+    return this.#slice.pause();
+  }
+
+  /** Calls `work` for all numbers below `count`, in chunks of at most `chunkMax`, with pauses between them. */
+  async inChunks(count: number, chunkMax: number, work: (from: number, to: number) => void): Promise<void> {
+    for (let from = 0, size = Math.max(1, chunkMax >> 8); from < count; ) {
+      const to = Math.min(count, from + size);
+      const began = performance.now();
+      work(from, to);
+      size = performance.now() - began < chunkMs ? Math.min(chunkMax, size * 4) : Math.max(1, size >> 1);
+      from = to;
+      await this.pause();
+    }
+  }
+
+  /** @throws LogQLError if the bytes exceed the query's memory */
+  checkMemory(bytes: number, remedy: string): void {
+    if (bytes > this.memoryBytesMax)
+      throw new LogQLError('LIMIT', `the query needs more than ${this.memoryBytesMax} bytes of memory; ${remedy}`);
+  }
+}

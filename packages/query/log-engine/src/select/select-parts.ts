@@ -1,0 +1,156 @@
+// Finds the rows that pass the filters of a plan, from the cheapest test to the dearest: bounds of times, the side file,
+// labels, times, lines. Each step reads only the pages that have rows left.
+import { pathOf, type RowGroup, type TextPage } from '@signaldb/columns';
+import { joinNeeds } from '@signaldb/logql';
+import { textOf } from '@signaldb/query-kit';
+import { cached } from '../labels/cached.ts';
+import { GroupLabels } from '../labels/index.ts';
+import { scopes, sourcesOf } from '../labels/sources.ts';
+import { filterLines, type Lines } from './line-filter.ts';
+import { fetchLinePages, portionsOf } from './line-pages.ts';
+import type { LogGroup, TimeRange } from './log-group.ts';
+import type { Plan } from './plan.ts';
+import { byPages, type Part, type Rows, sliceOf } from './rows.ts';
+import type { Run } from './run.ts';
+import { matchingRows } from './select-rows.ts';
+import { isWithin, overlaps, rowsWithin } from './times.ts';
+
+/** The greatest number of groups that are opened ahead, so that requests to the object store overlap. */
+const aheadMax = 4;
+
+/** The side file knows the column `trace_id`, but an attribute can give the same label. */
+async function mayHaveTraceAttribute(rows: RowGroup, signal: AbortSignal | undefined): Promise<boolean> {
+  if (sourcesOf(rows).some(({ name, scope }) => name === 'trace_id' && scope !== 'field')) return true;
+  for (const { values } of (
+    await rows.read(
+      scopes.map((scope) => pathOf(`${scope}_overflow`, 'key')),
+      signal,
+    )
+  ).values())
+    for (let code = 1; values.kind === 'text' && code <= values.count; code++)
+      if (/^trace(?:.+id)?$/s.test(textOf(values, code))) return true;
+  return false;
+}
+
+const hasOnlyTraceColumn = (rows: RowGroup, signal: AbortSignal | undefined): Promise<boolean> =>
+  cached(rows, 'has only the column trace_id', async () => ({
+    value: !(await mayHaveTraceAttribute(rows, signal)),
+    bytes: 200,
+  }));
+
+/** A part, with the pages of its lines if these are scanned without the cache. */
+type OpenPart = Part & { readonly pages?: readonly TextPage[] | undefined };
+
+/** The parts of a group whose labels match. */
+async function openGroup(group: LogGroup, options: SelectOptions, run: Run): Promise<OpenPart[]> {
+  const { plan, readAhead } = options;
+  const { signal, stats } = run;
+  const asksForTrace = plan.traceNeeds && group.rowsWith && (await hasOnlyTraceColumn(group.rows, signal));
+  const needs = joinNeeds('and', [plan.textNeeds, asksForTrace ? plan.traceNeeds : undefined]);
+  const whole = [{ from: 0, to: group.rows.rows }];
+  const ranges = ((needs && (await group.rowsWith?.(needs))) ?? whole).filter(({ from, to }) => from < to);
+  if (ranges.length > 0) stats.groupsRead++;
+  else stats.groupsSkipped++;
+  const isMost = ranges.reduce((sum, { from, to }) => sum + to - from, 0) > 0.75 * group.rows.rows;
+  const found = await Promise.all(
+    (isMost ? whole : ranges).map(async (range) => {
+      const slice = sliceOf(group.rows, range);
+      const rows = await matchingRows(slice, plan.conditions, signal);
+      const parts = rows.length > 0 ? byPages({ slice, first: range.from, rows }) : [];
+      const withLines = async (part: Part): Promise<OpenPart> => {
+        const pages = await fetchLinePages(group, part, run);
+        if (!pages) await part.slice.read(['body'], signal);
+        return { ...part, pages };
+      };
+      const [opened] = await Promise.all([
+        needsLines(options) ? Promise.all(parts.map(withLines)) : parts,
+        // Line filters may leave no row of a part.
+        ...(readAhead && plan.lineFilters.length === 0 ? parts.map((part) => readAhead(group, part.slice)) : []),
+      ]);
+      return opened;
+    }),
+  );
+  return found.flat();
+}
+
+export interface SelectOptions {
+  readonly plan: Plan;
+  /** The times that are of interest. It is asked again for each part, because a search narrows it. */
+  readonly range: () => TimeRange;
+  readonly direction: 'backward' | 'forward';
+  /** Whether the caller reads the lines of the parts. */
+  readonly readsLines: boolean;
+  /** Brings the other columns that the caller will read of a slice into the cache. */
+  readonly readAhead?: (group: LogGroup, slice: RowGroup) => Promise<unknown>;
+}
+
+/** Reads the lines of a part, and counts their bytes. */
+export async function readLinesOf({ slice, rows }: Omit<Part, 'first'>, run: Run): Promise<Lines> {
+  const lines = await new GroupLabels(slice, run.signal).lines();
+  return counted(lines, rows, run);
+}
+
+function counted(lines: Lines, rows: Rows, { stats }: Run): Lines {
+  const { codes } = lines;
+  const { starts, ends } = lines.values;
+  let bytes = 0;
+  for (let i = 0; i < rows.length; i++) bytes += ends[codes[rows[i]!]!]! - starts[codes[rows[i]!]!]!;
+  stats.bytes += bytes;
+  return lines;
+}
+
+/**
+ * Rows that have passed the filters. They have their lines if these were asked for, or were filtered. The lines are valid
+ * until the next rows are asked for.
+ */
+export interface Selected extends Part {
+  readonly group: LogGroup;
+  readonly lines: Lines | undefined;
+}
+
+async function* narrow(
+  group: LogGroup,
+  { pages, ...part }: OpenPart,
+  options: SelectOptions,
+  run: Run,
+): AsyncGenerator<Selected> {
+  const { plan, range, direction } = options;
+  const portions = pages ? portionsOf(part, pages, run) : [{ rows: part.rows, readLines: undefined }];
+  for (let { rows, readLines } of direction === 'backward' ? portions.reverse() : portions) {
+    if (!isWithin(group.times, range())) rows = rowsWithin(await run.timesOf(part.slice), rows, range());
+    run.stats.lines += rows.length;
+    let lines: Lines | undefined;
+    if (rows.length > 0 && needsLines(options))
+      lines = readLines ? counted(readLines(), rows, run) : await readLinesOf({ ...part, rows }, run);
+    for (const filter of plan.lineFilters) if (rows.length > 0) rows = await filterLines(lines!, rows, filter, run);
+    if (rows.length > 0) yield { ...part, group, rows, lines };
+    await run.pause();
+  }
+}
+
+const needsLines = ({ plan, readsLines }: SelectOptions): boolean => readsLines || plan.lineFilters.length > 0;
+
+/** Yields the rows that pass the conditions and line filters of a plan, group by group in the order of the direction. */
+export async function* selectParts(options: SelectOptions, run: Run): AsyncGenerator<Selected> {
+  const { range, direction } = options;
+  const isNeeded = ({ times }: LogGroup) => overlaps(times, range());
+  const groups = run.groups
+    .filter(isNeeded)
+    .sort(({ times: a }, { times: b }) => Number(direction === 'backward' ? b.max - a.max : a.min - b.min));
+
+  const opened = new Map<LogGroup, Promise<OpenPart[]>>();
+  for (const [i, group] of groups.entries()) {
+    if (!isNeeded(group)) continue;
+    // Many searches end in the first group, so the number of groups that are opened ahead grows from 0.
+    for (const next of groups.slice(i, i + 1 + Math.min(aheadMax, i))) {
+      if (opened.has(next) || !isNeeded(next)) continue;
+      const parts = openGroup(next, options, run);
+      // If this fails, the query learns it when it comes to the group.
+      parts.catch(() => {});
+      opened.set(next, parts);
+    }
+    const parts = await opened.get(group)!;
+    opened.delete(group);
+    for (const part of direction === 'backward' ? parts.reverse() : parts) yield* narrow(group, part, options, run);
+  }
+}

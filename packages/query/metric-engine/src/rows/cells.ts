@@ -1,0 +1,127 @@
+// Single values of columns. A column that is absent, or has another type, reads as null.
+import type { Column, Columns, Values } from '@signaldb/columns';
+import { pathOf } from '@signaldb/columns';
+import { textOf } from '@signaldb/query-kit';
+
+/** The milliseconds of a time in nanoseconds, rounded down. A double can't hold the nanoseconds, so 2^32 is split. */
+export const millisecondsOf = (words: Int32Array, code: number): number =>
+  words[2 * code + 1]! * 4294 + Math.floor((words[2 * code + 1]! * 967_296 + (words[2 * code]! >>> 0)) / 1e6);
+
+/** An unsigned 64-bit number, as the nearest double. */
+export const countOf = (words: Int32Array, code: number): number =>
+  (words[2 * code + 1]! >>> 0) * 2 ** 32 + (words[2 * code]! >>> 0);
+
+/** The number in a row or element. Integers are read as unsigned. */
+export function numberAt(column: Column | undefined, at: number): number | undefined {
+  const code = column?.codes[at];
+  if (!code) return undefined;
+  const { values } = column!;
+  if (values.kind === 'double') return values.doubles[code];
+  return values.kind === 'long' ? countOf(values.words, code) : undefined;
+}
+
+/** The lower 32 bits of an integer, with their sign. Null is 0. */
+export function integerAt(column: Column | undefined, at: number): number {
+  const code = column?.codes[at];
+  return code && column!.values.kind === 'long' ? column!.values.words[2 * code]! : 0;
+}
+
+export function timeMsAt(column: Column | undefined, at: number): number | undefined {
+  const code = column?.codes[at];
+  return code && column!.values.kind === 'long' ? millisecondsOf(column!.values.words, code) : undefined;
+}
+
+/** The text in a row or element. Null is "". */
+export function textAt(column: Column | undefined, at: number): string {
+  const code = column?.codes[at];
+  return code && column!.values.kind === 'text' ? textOf(column!.values, code) : '';
+}
+
+/** Converts the elements of a list. `level` counts the lists around it. */
+export function mapList<T>(column: Column | undefined, at: number, convert: (element: number) => T, level = 0): T[] {
+  const offsets = column?.lists[level];
+  const list: T[] = [];
+  for (let i = offsets?.[at] ?? 0, end = offsets?.[at + 1] ?? 0; i < end; i++) list.push(convert(i));
+  return list;
+}
+
+export const numbersAt = (column: Column | undefined, row: number): number[] =>
+  mapList(column, row, (element) => numberAt(column, element) ?? 0);
+
+/** A value as the text of a label. */
+export function labelTextOf(values: Values, code: number): string {
+  switch (values.kind) {
+    case 'text':
+      return textOf(values, code);
+    case 'long':
+      return String(values.longs[code]);
+    case 'double':
+      return String(values.doubles[code]);
+    default:
+      return String(code === 2);
+  }
+}
+
+/** An array attribute as the text of a label, in JSON. An empty list is null, which is "". */
+export function listTextAt(column: Column, row: number): string {
+  const { values, codes } = column;
+  const elements = mapList(column, row, (element) => {
+    const text = codes[element] ? labelTextOf(values, codes[element]!) : 'null';
+    return values.kind === 'text' && codes[element] ? JSON.stringify(text) : text;
+  });
+  return elements.length > 0 ? `[${elements.join(',')}]` : '';
+}
+
+/** OTLP's `AnyValue` in JSON. */
+interface AnyValue {
+  readonly stringValue?: string;
+  readonly bytesValue?: string;
+  readonly boolValue?: boolean;
+  readonly intValue?: string | number;
+  readonly doubleValue?: string | number;
+  readonly arrayValue?: { readonly values?: readonly AnyValue[] };
+  readonly kvlistValue?: { readonly values?: readonly { readonly key?: string; readonly value?: AnyValue }[] };
+}
+
+function jsonOf(value: AnyValue | undefined): string {
+  if (value?.arrayValue) return `[${(value.arrayValue.values ?? []).map(jsonOf).join(',')}]`;
+  if (value?.kvlistValue) {
+    const entries = (value.kvlistValue.values ?? []).map(
+      ({ key, value }) => `${JSON.stringify(key ?? '')}:${jsonOf(value)}`,
+    );
+    return `{${entries.sort().join(',')}}`;
+  }
+  const text = value?.stringValue ?? value?.bytesValue;
+  return text === undefined
+    ? String(value?.intValue ?? value?.doubleValue ?? value?.boolValue ?? null)
+    : JSON.stringify(text);
+}
+
+/** A value in OTLP's JSON as the text of a label. Other engines may have stored any text, which is then used as it is. */
+function textOfAnyValue(json: string): string {
+  try {
+    const value = JSON.parse(json) as AnyValue;
+    const text = value.stringValue ?? value.bytesValue;
+    return typeof text === 'string' ? text : jsonOf(value).replace(/^null$/, '');
+  } catch {
+    return json;
+  }
+}
+
+/** The paths of the two columns of a list of keys and values. */
+export const entryPaths = (...names: string[]): [string, string] => [
+  pathOf(...names, 'key'),
+  pathOf(...names, 'value'),
+];
+
+/** The entries of a list of keys and values in OTLP's JSON, as texts. */
+export function entriesAt(
+  columns: Columns,
+  paths: readonly [string, string],
+  at: number,
+  level = 0,
+): [string, string][] {
+  const keys = columns.get(paths[0]);
+  const values = columns.get(paths[1]);
+  return mapList(keys, at, (element) => [textAt(keys, element), textOfAnyValue(textAt(values, element))], level);
+}

@@ -1,0 +1,79 @@
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { boundedMatches, SlowPatternError } from '@signaldb/query-kit';
+import { parseMetricsQuery } from '@signaldb/traceql';
+import { seededRandom } from '@signaldb/traceql/reference';
+import { evaluateMetrics } from '../evaluate-metrics.ts';
+import { TracePlaces } from '../run/trace-places.ts';
+import { epochNs, plainSpan } from '../testing/plain-span.ts';
+import { storeTraces } from '../testing/store-traces.ts';
+import { boundedPattern } from './bounded-pattern.ts';
+
+/** An expression that takes some time for each character, by a clock of its own. */
+function slowPattern(msPerCharacter: number) {
+  const lengths: number[] = [];
+  let nowMs = 0;
+  const matches = (value: string): boolean => {
+    lengths.push(value.length);
+    nowMs += value.length * msPerCharacter;
+    return value.endsWith('x');
+  };
+  return { lengths, matches: boundedMatches(matches, { nowMs: () => nowMs, cpuMs: () => nowMs }) };
+}
+
+describe('a regular expression', () => {
+  it('matches long and short values', () => {
+    const { matches } = boundedPattern('(a|b)+x');
+    expect(['abx', `${'ab'.repeat(10_000)}x`, 'ab', 'x'].map(matches)).toEqual([true, true, false, false]);
+  });
+
+  it('may take long for many values', () => {
+    const { matches, lengths } = slowPattern(0.001);
+    for (let i = 0; i < 10_000; i++) matches('a'.repeat(999));
+    expect(lengths).toHaveLength(10_000);
+  });
+
+  it('is ended if it takes long for few values', () => {
+    const { matches, lengths } = slowPattern(0.2);
+    expect(() => {
+      for (let i = 0; i < 10_000; i++) matches('a'.repeat(100));
+    }).toThrow(SlowPatternError);
+    expect(lengths.length).toBeLessThan(200);
+  });
+
+  it('may take long if its thread waits for a processor', () => {
+    let nowMs = 0;
+    const matches = boundedMatches(() => true, { nowMs: () => (nowMs += 2000), cpuMs: () => nowMs / 1e6 });
+    expect(Array.from({ length: 10 }, () => matches('GET'))).not.toContain(false);
+  });
+
+  it('isn’t applied to a whole long value if it takes long for a part', () => {
+    const { matches, lengths } = slowPattern(0.2);
+    expect(() => matches('a'.repeat(1_000_000))).toThrow(SlowPatternError);
+    expect(lengths).toEqual([1000, 4000, 16_000, 16_000]);
+  });
+});
+
+describe('the limit of time', () => {
+  afterEach(() => {
+    jest.restoreAllMocks();
+  });
+
+  it.each(['{ name =~ "(wor|k)+" } | rate()', '{ (name =~ "(wor|k)+") = true } | rate()'])(
+    'applies to all row groups of %s together',
+    async (q) => {
+      const traces = Array.from({ length: 10 }, (_, i) => ({ traceId: `${i}`.repeat(32), spans: [plainSpan(i + 1)] }));
+      const groups = traces.flatMap((trace) => storeTraces([trace], { groups: 1, random: seededRandom(1) }));
+      let nowMs = 0;
+      jest.spyOn(performance, 'now').mockImplementation(() => (nowMs += 300));
+      jest.spyOn(process, 'threadCpuUsage').mockImplementation(() => ({ user: performance.now() * 1000, system: 0 }));
+      const answer = evaluateMetrics({
+        query: parseMetricsQuery(q),
+        tenants: [{ groups, places: new TracePlaces() }],
+        range: { startNs: epochNs, endNs: epochNs + 1000n },
+        seriesMax: 10,
+        exemplarsMax: 0,
+      });
+      await expect(answer).rejects.toThrow(SlowPatternError);
+    },
+  );
+});

@@ -1,0 +1,84 @@
+import { allRows, and, andNot, isEmpty, type Mask, noRows, not, or } from '@signaldb/query-kit';
+import {
+  compileExpression,
+  type Field,
+  type FieldExpression,
+  typeOfScalar,
+  valueOfLiteral,
+  visitExpression,
+} from '@signaldb/traceql';
+import { patternsOf } from '../fields/bounded-pattern.ts';
+import { haveField, matchField } from '../fields/match-field.ts';
+import { type FieldReader, fieldReader } from '../fields/read-field.ts';
+import { isOfType, testAgainst } from '../fields/value-test.ts';
+import type { Spans } from '../spans/spans.ts';
+
+type Comparison = FieldExpression & { readonly node: 'comparison' };
+
+/** The spans that meet a resolved condition, or all if there is none. The mask belongs to the caller. */
+export function selectSpans(spans: Spans, condition: FieldExpression | undefined): Mask {
+  if (condition === undefined) return allRows(spans.rows);
+  switch (condition.node) {
+    case 'literal':
+      return valueOfLiteral(condition.literal) === true ? allRows(spans.rows) : noRows(spans.rows);
+    case 'not':
+      return not(selectSpans(spans, condition.operand));
+    case 'logical':
+      return selectByAll(spans, condition);
+    case 'exists':
+      return isField(condition.operand) ? haveField(spans, condition.operand) : selectRowByRow(spans, condition);
+    case 'comparison':
+      return selectByComparison(spans, condition);
+    default:
+      return selectRowByRow(spans, condition);
+  }
+}
+
+function selectByAll(spans: Spans, { operator, operands }: FieldExpression & { node: 'logical' }): Mask {
+  const [first, ...others] = operands;
+  const mask = selectSpans(spans, first);
+  for (const operand of others) {
+    if (operator === '||') or(mask, selectSpans(spans, operand));
+    // If no span meets one condition, the columns of the following ones aren't decoded.
+    else if (isEmpty(mask)) break;
+    else and(mask, selectSpans(spans, operand));
+  }
+  return mask;
+}
+
+function selectByComparison(spans: Spans, comparison: Comparison): Mask {
+  const { operator, left, right } = comparison;
+  if (!isField(left) || right.node !== 'literal') return selectRowByRow(spans, comparison);
+  const { literal } = right;
+  if (operator !== '!=' && operator !== '!~') return matchField(spans, left, testAgainst(operator, literal));
+  const comparable = isOfType(typeOfScalar(valueOfLiteral(literal)!));
+  const equal = testAgainst(operator === '!=' ? '=' : '=~', literal);
+  return andNot(matchField(spans, left, comparable), matchField(spans, left, equal));
+}
+
+const isField = (expression: FieldExpression): expression is Field =>
+  expression.node === 'attribute' || expression.node === 'intrinsic' || expression.node === 'parent';
+
+/**
+ * Evaluates conditions that can't be decided by distinct values: comparisons of fields with each other, and arithmetic.
+ */
+function selectRowByRow(spans: Spans, condition: FieldExpression): Mask {
+  const evaluate = expressionReader(spans, condition);
+  const mask = noRows(spans.rows);
+  for (let row = 0; row < mask.length; row++) if (evaluate(row) === true) mask[row] = 1;
+  return mask;
+}
+
+/** Returns a function that evaluates an expression for a row. */
+export function expressionReader(spans: Spans, expression: FieldExpression): FieldReader {
+  if (isField(expression)) return fieldReader(spans, expression);
+  const readers = new Map<Field, FieldReader>();
+  visitExpression(expression, (field) => readers.set(field, fieldReader(spans, field)));
+  const evaluate = compileExpression(expression, patternsOf(expression));
+  let at = 0;
+  const read = (field: Field) => readers.get(field)!(at);
+  return (row) => {
+    at = row;
+    return evaluate(read);
+  };
+}

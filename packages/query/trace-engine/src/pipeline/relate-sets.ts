@@ -1,0 +1,119 @@
+// Structural operators within spansets: `by()` can divide a trace into as many of them as it has spans.
+
+import { isEmpty, type Mask, maskOf, noRows, or } from '@signaldb/query-kit';
+import type { Relation, SpansetOperator } from '@signaldb/traceql';
+import { none } from '../spans/span-links.ts';
+import { spanTrees } from '../spans/span-trees.ts';
+import type { Spans } from '../spans/spans.ts';
+import { combineRelated, relate } from './relate.ts';
+import type { Spansets } from './spansets.ts';
+
+/** Thrown when spansets would take too long to relate. */
+export class TooManySpansetsError extends Error {}
+
+/** Relates only spans of the same spanset. The time grows with the number of spans, however many spansets there are. */
+export function relateInSets(spans: Spans, operator: SpansetOperator, left: Mask, right: Mask, sets: Spansets): Mask {
+  const isFar = operator.endsWith('>>') || operator.endsWith('<<');
+  const { isOdd } = isFar ? spanTrees(spans) : { isOdd: undefined };
+  const ofOdd = (side: Mask): Mask => maskOf(side.length, (row) => side[row]! & isOdd![spans.traces.ofRow[row]!]!);
+  const [oddLeft, oddRight] = isOdd?.includes(1) ? [ofOdd(left), ofOdd(right)] : [];
+  const found = combineRelated(operator, left, right, (relation, of) => finders[relation](spans, of, sets));
+  if (oddLeft === undefined || oddRight === undefined) return found;
+  for (let row = 0; row < found.length; row++) found[row]! &= isOdd![spans.traces.ofRow[row]!]! ^ 1;
+  return isEmpty(oddRight) ? found : or(found, relateSetBySet(spans, operator, oddLeft, oddRight, sets));
+}
+
+/** Finds the spans that have a relation to one of some spans in their own spanset. */
+type Finder = (spans: Spans, of: Mask, sets: Spansets) => Mask;
+
+const finders: Readonly<Record<Relation, Finder>> = {
+  '>': ({ links: { nodes, nodeOf, parentNodeOf } }, of, { setOf }) => {
+    const parents = new Set<number>();
+    for (let row = 0; row < of.length; row++) if (of[row] === 1) parents.add(setOf[row]! * nodes + nodeOf[row]!);
+    return maskOf(of.length, (row) => {
+      const parent = parentNodeOf[row]!;
+      return parent !== none && parent !== nodeOf[row] && parents.has(setOf[row]! * nodes + parent) ? 1 : 0;
+    });
+  },
+  '<': ({ links: { nodes, nodeOf, parentNodeOf } }, of, { setOf }) => {
+    const parents = new Set<number>();
+    for (let row = 0; row < of.length; row++) {
+      const parent = parentNodeOf[row]!;
+      if (of[row] === 1 && parent !== none && parent !== nodeOf[row]) parents.add(setOf[row]! * nodes + parent);
+    }
+    return maskOf(of.length, (row) => (parents.has(setOf[row]! * nodes + nodeOf[row]!) ? 1 : 0));
+  },
+  '~': ({ links: { nodes, nodeOf, parentNodeOf } }, of, { setOf }) => {
+    // One child of each parent in each spanset; `none` if there are several.
+    const children = new Map<number, number>();
+    for (let row = 0; row < of.length; row++) {
+      if (of[row] === 0 || parentNodeOf[row] === none) continue;
+      const family = setOf[row]! * nodes + parentNodeOf[row]!;
+      const other = children.get(family) ?? nodeOf[row]!;
+      children.set(family, other === nodeOf[row] ? other : none);
+    }
+    return maskOf(of.length, (row) => {
+      if (parentNodeOf[row] === none) return 0;
+      const child = children.get(setOf[row]! * nodes + parentNodeOf[row]!);
+      return child !== undefined && child !== nodeOf[row] ? 1 : 0;
+    });
+  },
+  '>>': (spans, of, { setOf, count }) => {
+    const { nodes, lastPlaces } = spanTrees(spans);
+    const { starts, rows } = spans.links.spansOf;
+    const found = noRows(of.length);
+    // Up to where the spans lie below one that was passed, by spanset.
+    const reach = new Int32Array(count).fill(none);
+    for (let place = 0; place < nodes.length; place++) {
+      const node = nodes[place]!;
+      for (let i = starts[node]!; i < starts[node + 1]!; i++)
+        found[rows[i]!] = reach[setOf[rows[i]!]!]! >= place ? 1 : 0;
+      for (let i = starts[node]!; i < starts[node + 1]!; i++) {
+        const set = setOf[rows[i]!]!;
+        if (of[rows[i]!] === 1 && lastPlaces[node]! > reach[set]!) reach[set] = lastPlaces[node]!;
+      }
+    }
+    return found;
+  },
+  '<<': (spans, of, { setOf, count }) => {
+    const { nodes, lastPlaces } = spanTrees(spans);
+    const { starts, rows } = spans.links.spansOf;
+    const found = noRows(of.length);
+    // The place of the span that was passed last, by spanset.
+    const next = new Int32Array(count).fill(nodes.length);
+    for (let place = nodes.length - 1; place >= 0; place--) {
+      const node = nodes[place]!;
+      for (let i = starts[node]!; i < starts[node + 1]!; i++)
+        found[rows[i]!] = next[setOf[rows[i]!]!]! <= lastPlaces[node]! ? 1 : 0;
+      for (let i = starts[node]!; i < starts[node + 1]!; i++) if (of[rows[i]!] === 1) next[setOf[rows[i]!]!] = place;
+    }
+    return found;
+  },
+};
+
+/** The limit for the number of rows that are read. It is reached after about two seconds. */
+const stepsMax = 2 ** 27;
+
+/**
+ * Relates spans of traces that aren't trees, because they have cycles or spans with equal ids. A trace may have several
+ * spansets. The first ones of all traces are processed together, then the second ones, and so on.
+ */
+function relateSetBySet(spans: Spans, operator: SpansetOperator, left: Mask, right: Mask, sets: Spansets): Mask {
+  const { setOf, count } = sets;
+  const places = new Int32Array(count).fill(none);
+  const setsOfTrace = new Uint32Array(spans.traces.count);
+  for (let row = 0; row < right.length; row++)
+    if (right[row] === 1 && places[setOf[row]!] === none)
+      places[setOf[row]!] = setsOfTrace[spans.traces.ofRow[row]!]!++;
+  const last = setsOfTrace.reduce((a, b) => Math.max(a, b), 0);
+  if (last * right.length > stepsMax)
+    throw new TooManySpansetsError(
+      `by() divides a trace into ${last} spansets, and ${operator} can’t tell their spans’ ancestors in time, because the trace has cycles or spans with equal ids; group by fewer values`,
+    );
+  const found = noRows(spans.rows);
+  for (let place = 0; place < last; place++) {
+    const only = (side: Mask): Mask => maskOf(side.length, (row) => (places[setOf[row]!] === place ? side[row]! : 0));
+    or(found, relate(spans, operator, only(left), only(right)));
+  }
+  return found;
+}

@@ -1,0 +1,51 @@
+import { and, elementsWith, type Mask, markLongs } from '@signaldb/query-kit';
+import { longReader, startReader } from '../spans/column-readers.ts';
+import type { Spans } from '../spans/spans.ts';
+import type { SpanGroup, TimeRange } from './span-group.ts';
+
+const [earliest, latest] = [-(2n ** 63n), 2n ** 63n - 1n];
+
+/** Whether a group may have spans that start in a range. */
+export function overlaps({ times }: Pick<SpanGroup, 'times'>, { min = earliest, max = latest }: TimeRange): boolean {
+  return times.min <= max && times.max >= min;
+}
+
+/** The groups that may have spans that start in a range. */
+export const groupsWithin = (groups: readonly SpanGroup[], times: TimeRange): readonly SpanGroup[] =>
+  groups.filter((group) => overlaps(group, times));
+
+/** Whether all of a group's spans start in a range. */
+export function isWithin({ times }: Pick<SpanGroup, 'times'>, { min = earliest, max = latest }: TimeRange): boolean {
+  return times.min >= min && times.max <= max;
+}
+
+/** Removes spans from a mask that don't start in a range. */
+export function keepStartsIn(spans: Spans, { min = earliest, max = latest }: TimeRange, mask: Mask): Mask {
+  if (min === earliest && max === latest) return mask;
+  const column = spans.required('start_time');
+  if (column.values.kind !== 'long') throw new TypeError('start times have to be 64-bit integers');
+  const hits = new Uint8Array(column.values.count + 1);
+  if (!markLongs(column.values, { min, max }, hits)) return mask.fill(0);
+  return and(mask, elementsWith(column, hits));
+}
+
+/** The times from the start of a group's first span to the end of its last one. They may be wider. */
+export function extentOf({ times, rows }: SpanGroup): Pick<SpanGroup, 'times'> {
+  const longest = rows.range('duration_ns')?.max ?? 0n;
+  return { times: { min: times.min, max: times.max + (longest > 0n ? longest : 0n) } };
+}
+
+/** The groups that may have spans that are running at some time of a range. */
+export const groupsRunningIn = (groups: readonly SpanGroup[], times: TimeRange): readonly SpanGroup[] =>
+  groups.filter((group) => overlaps(group, times) || overlaps(extentOf(group), times));
+
+/** Removes spans from a mask that aren't running at any time of a range. */
+export function keepRunningIn(spans: Spans, { min, max }: TimeRange, mask: Mask): Mask {
+  const started = keepStartsIn(spans, { max }, mask);
+  if (min === undefined) return started;
+  const kept = keepStartsIn(spans, { min }, started.slice());
+  const [startOf, durationOf] = [startReader(spans), longReader(spans, 'duration_ns')];
+  for (let row = 0; row < kept.length; row++)
+    if (started[row] !== kept[row] && startOf(row) + (durationOf(row) ?? 0n) >= min) kept[row] = 1;
+  return kept;
+}

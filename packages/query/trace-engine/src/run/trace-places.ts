@@ -1,0 +1,170 @@
+import { TimeSlice } from '@signaldb/query-kit';
+import type { SpanGroup } from './span-group.ts';
+import { TraceDirectory } from './trace-directory.ts';
+
+/** A query would need the places of more traces than fit into memory. */
+export class TooManyTracesError extends Error {}
+
+interface Known {
+  readonly number: number;
+  readonly fingerprints: Uint32Array;
+  users: number;
+  /** The groups with which it had a trace in common when that was first asked. */
+  neighbours?: readonly number[];
+}
+
+/** The places of the traces in some groups, valid until `release` is called. */
+export interface PlacesInUse {
+  /** The traces of one of these groups that have spans in several groups. Some of them may have all in this one. */
+  sharedIn(group: SpanGroup): ReadonlySet<number>;
+  /** The groups that may contain spans of a trace. */
+  groupsOf(fingerprint: number): readonly SpanGroup[];
+  /** Groups that may have a trace in common with one of these groups. Of two such groups, at least one names the other. */
+  neighboursOf(group: SpanGroup): readonly SpanGroup[];
+  /** May be called twice. */
+  release(): void;
+}
+
+export interface TracePlacesOptions {
+  /** Whether they may take this much memory, in bytes. Default: there is no limit. */
+  readonly hasRoomFor?: (bytes: number) => boolean;
+}
+
+/** The memory of a group's entry, beside the fingerprints. */
+const groupBytes = 256;
+
+/** After a refused query, callers should name fewer groups for this time. Later, more may fit, because compaction has replaced files. */
+const tooSmallMs = 600_000;
+
+/**
+ * Remembers which groups contain spans of which traces. Files are added and removed all the time, so each query names
+ * its groups, and only new ones are read. Groups that the last query didn't name, and that no other query uses, are
+ * removed.
+ */
+export class TracePlaces {
+  readonly #hasRoomFor: (bytes: number) => boolean;
+  #directory = new TraceDirectory();
+  readonly #known = new Map<string, Known>();
+  #last: ReadonlySet<string> = new Set();
+  #traces = 0;
+  #numbers = 0;
+  #tooSmallUntilMs = 0;
+
+  constructor({ hasRoomFor = () => true }: TracePlacesOptions = {}) {
+    this.#hasRoomFor = hasRoomFor;
+  }
+
+  /** The memory that they take. */
+  get bytes(): number {
+    return this.#bytesWith(0);
+  }
+
+  /** Whether they contain nothing. */
+  get isEmpty(): boolean {
+    return this.#known.size === 0;
+  }
+
+  /** Whether a query has been refused lately because of too many traces. */
+  get wasTooSmall(): boolean {
+    return performance.now() < this.#tooSmallUntilMs;
+  }
+
+  /** @throws TooManyTracesError */
+  async use(groups: readonly SpanGroup[]): Promise<PlacesInUse> {
+    const used = new Map<SpanGroup, Known>();
+    const release = (): void => {
+      for (const known of used.values()) known.users--;
+      used.clear();
+    };
+    const take = (group: SpanGroup, known: Known): void => {
+      known.users++;
+      used.set(group, known);
+    };
+    try {
+      const missing = groups.filter((group) => {
+        const known = this.#known.get(group.key);
+        if (known !== undefined) take(group, known);
+        return known === undefined;
+      });
+      const fingerprints = await Promise.all(missing.map((group) => group.fingerprints()));
+      // Groups that only an earlier query needed make room first. Otherwise, they could keep every later query out.
+      this.#last = new Set(groups.map(({ key }) => key));
+      const slice = new TimeSlice(undefined);
+      for (const _ of this.#forgetUnused()) await slice.pause();
+      const traces = fingerprints.reduce((sum, { length }) => sum + length, 0);
+      // A directory that grows again and again copies its entries each time, the last time for longest.
+      if (traces > 0 && this.#hasRoomFor(this.#bytesWith(traces) + groupBytes * missing.length))
+        this.#directory.reserve(traces);
+      for (const [i, group] of missing.entries()) {
+        // Another query may have added it since.
+        take(group, this.#known.get(group.key) ?? this.#add(group, fingerprints[i]!));
+        await slice.pause();
+      }
+    } catch (error) {
+      release();
+      throw error;
+    }
+    const own = new Map([...used].map(([group, { number }]) => [number, group]));
+    return {
+      sharedIn: (group) => this.#directory.sharedIn(used.get(group)!.number),
+      groupsOf: (fingerprint) =>
+        this.#directory
+          .groupsOf(fingerprint)
+          .map((number) => own.get(number))
+          .filter((group) => group !== undefined),
+      neighboursOf: (group) => this.#neighboursOf(used.get(group)!).flatMap((number) => own.get(number) ?? []),
+      release,
+    };
+  }
+
+  /** The result can be kept, because a group that is added later finds this one among its own neighbours. */
+  #neighboursOf(known: Known): readonly number[] {
+    if (known.neighbours !== undefined) return known.neighbours;
+    const found = new Set<number>();
+    for (const fingerprint of this.#directory.sharedIn(known.number))
+      for (const number of this.#directory.groupsOf(fingerprint)) found.add(number);
+    known.neighbours = [...found];
+    return known.neighbours;
+  }
+
+  /** Forgets everything that no query uses at the moment. */
+  clear(): void {
+    this.#last = new Set();
+    for (const _ of this.#forgetUnused());
+  }
+
+  #bytesWith(more: number): number {
+    return this.#directory.bytesWith(more) + 4 * (this.#traces + more) + groupBytes * this.#known.size;
+  }
+
+  #add(group: SpanGroup, fingerprints: Uint32Array): Known {
+    if (!this.#hasRoomFor(this.#bytesWith(fingerprints.length) + groupBytes)) {
+      this.#tooSmallUntilMs = performance.now() + tooSmallMs;
+      throw new TooManyTracesError(
+        'the query needs to know where the spans of too many traces are; use a shorter time range',
+      );
+    }
+    const known = { number: this.#numbers++, fingerprints, users: 0 };
+    this.#known.set(group.key, known);
+    this.#directory.add(known.number, fingerprints);
+    this.#traces += fingerprints.length;
+    return known;
+  }
+
+  /** Forgets the groups that no query uses and that the last one didn't name, one with each step. */
+  *#forgetUnused(): Generator<void> {
+    const isNeeded = (key: string, { users }: Known): boolean => users > 0 || this.#last.has(key);
+    if (![...this.#known].some(([key, known]) => isNeeded(key, known))) {
+      this.#known.clear();
+      this.#directory = new TraceDirectory();
+      this.#traces = 0;
+    }
+    for (const [key, known] of this.#known) {
+      if (isNeeded(key, known)) continue;
+      this.#known.delete(key);
+      this.#traces -= known.fingerprints.length;
+      this.#directory.remove(known.number, known.fingerprints);
+      yield;
+    }
+  }
+}

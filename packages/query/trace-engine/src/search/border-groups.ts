@@ -1,0 +1,57 @@
+// A search finds the traces that overlap its range of times, even if their matching spans start outside of it.
+
+import { TimeSlice } from '@signaldb/query-kit';
+import type { SpanGroup, TimeRange } from '../run/span-group.ts';
+import { extentOf, groupsRunningIn, isWithin, overlaps } from '../run/times.ts';
+import type { PlacesInUse } from '../run/trace-places.ts';
+
+/**
+ * How long a trace may be without a running span. Any two large groups have a fingerprint in common by chance, so without
+ * this limit, a search would read the groups of all times.
+ */
+const pauseNsMax = 300_000_000_000n;
+/** Groups of up to this size rarely have a fingerprint in common by chance, and are read quickly. The limit spares them. */
+const smallRowsMax = 2048;
+
+/** The groups with spans that start outside of a range, but may belong to a trace that overlaps it. */
+export async function borderGroups(
+  groups: readonly SpanGroup[],
+  times: TimeRange,
+  placesOfAll: () => Promise<PlacesInUse>,
+  signal: AbortSignal | undefined,
+): Promise<SpanGroup[]> {
+  const running = groupsRunningIn(groups, times);
+  const reach = running.reduce<TimeRange>((range, group) => hull(range, extentOf(group).times), times);
+  const eligible = new Set([...groupsRunningIn(groups, withPause(reach)), ...groups.filter(isSmall)]);
+  // One long span makes the groups of many hours eligible. Only its own group connects them with the range.
+  const near = new Set(groupsRunningIn(groups, withPause(times)));
+  const isPlausible = (a: SpanGroup, b: SpanGroup): boolean =>
+    (near.has(a) && near.has(b)) || isSmall(a) || isSmall(b) || overlaps(extentOf(a), withPause(extentOf(b).times));
+  const found = new Set(running);
+  if (eligible.size > found.size) {
+    const [places, slice] = [await placesOfAll(), new TimeSlice(signal)];
+    for (const group of eligible) {
+      for (const other of places.neighboursOf(group)) {
+        if (!eligible.has(other) || !isPlausible(group, other)) continue;
+        const { min = 0n, max = 0n } = hull(extentOf(group).times, extentOf(other).times);
+        if (overlaps({ times: { min, max } }, times)) found.add(group).add(other);
+      }
+      await slice.pause();
+    }
+  }
+  return [...found].filter((group) => !isWithin(group, times));
+}
+
+const isSmall = ({ rows }: SpanGroup): boolean => rows.rows <= smallRowsMax;
+
+const withPause = ({ min, max }: TimeRange): TimeRange => ({
+  min: min === undefined ? undefined : min - pauseNsMax,
+  max: max === undefined ? undefined : max + pauseNsMax,
+});
+
+function hull({ min, max }: TimeRange, other: SpanGroup['times']): TimeRange {
+  return {
+    min: min === undefined || min < other.min ? min : other.min,
+    max: max === undefined || max > other.max ? max : other.max,
+  };
+}

@@ -1,0 +1,47 @@
+export { compilePattern, type Pattern } from '@signaldb/query-kit';
+export * from './ast.ts';
+export { type MetricsQuery, parseMetricsQuery, parseSearch, type SearchQuery } from './check.ts';
+export { type Position, TraceQLError, type TraceQLErrorCode } from './errors.ts';
+export { formatExpression, labelOf, labelOfAttribute } from './format.ts';
+export { formatScalar } from './format-pipeline.ts';
+export {
+  idDigits,
+  intrinsicTypes,
+  kindCodes,
+  optionalIntrinsics,
+  statusCodes,
+  unscopedIntrinsics,
+} from './intrinsics.ts';
+export { oppositeRelations } from './operators.ts';
+export { queryLengthMax, readQuoted } from './parse/lexer.ts';
+export { parse } from './parse/parse.ts';
+export { factOf, type PipelinePlan, planOf, type TraceFact, visitExpression, visitFields } from './plan.ts';
+export { parseUnfinished } from './tolerant.ts';
+export { checkFilter } from './types.ts';
+export { aggregate, aggregateOf, bucketOf, numbersOf } from './values/aggregate.ts';
+export { compileExpression, type ReadField } from './values/evaluate.ts';
+export {
+  type Exemplar,
+  evaluateSeries,
+  keyOfLabels,
+  type Labels,
+  listedCountMin,
+  type Series,
+} from './values/series.ts';
+export { type MetricsRange, stepOf, type TimeSteps, timeSteps } from './values/time-steps.ts';
+export { calculateFields, calculateScalars, isDuration, isDurationScalar } from './values/units.ts';
+export {
+  calculate,
+  compareText,
+  compareValues,
+  differentScalars,
+  type Keyword,
+  keyOf,
+  type OrderOperator,
+  type Scalar,
+  scalarsOf,
+  typeOfScalar,
+  type Value,
+  valueOfLiteral,
+  valueOfMany,
+} from './values/values.ts';

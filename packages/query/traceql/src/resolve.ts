@@ -1,0 +1,131 @@
+// Converts expressions to the form for evaluation.
+
+import { compilePattern, costOf, patternCostMax } from '@signaldb/query-kit';
+import type { ComparisonOperator, FieldExpression, Literal } from './ast.ts';
+import { TraceQLError } from './errors.ts';
+import { idDigits } from './intrinsics.ts';
+import { comparisons } from './operators.ts';
+import { calculateFields, isDuration } from './values/units.ts';
+import { compareValues, type Value, valueOfLiteral } from './values/values.ts';
+
+type Comparison = FieldExpression & { node: 'comparison' };
+
+/**
+ * Resolves the expressions of one query, whose types have been checked. In the result,
+ *
+ * - constants are calculated, and are on the right side of comparisons, unless the operator can't be mirrored;
+ * - an attribute that is used as a condition is compared with `true`, and comparisons with `nil` use `exists`;
+ * - ids have all their digits, in lower case;
+ * - conditions such as `nestedSetParent < 0`, which identify roots, test for a parent id, which needs no other span.
+ *
+ * Regular expressions are compiled once, to refuse invalid ones. There is a limit for all of a query together.
+ */
+export class ExpressionResolver {
+  #patternCost = 0;
+
+  /** Resolves an expression that is true or false for a span. @throws TraceQLError with code `TYPE` */
+  condition(expression: FieldExpression): FieldExpression {
+    const resolved = this.value(expression);
+    const { node, at } = resolved;
+    if (node !== 'attribute' && node !== 'parent') return resolved;
+    return { node: 'comparison', operator: '=', left: resolved, right: truth(true, at), at };
+  }
+
+  /** Resolves an expression with any value. @throws TraceQLError with code `TYPE` */
+  value(expression: FieldExpression): FieldExpression {
+    const { at } = expression;
+    switch (expression.node) {
+      case 'not':
+        return { ...expression, operand: this.condition(expression.operand) };
+      case 'logical':
+        return { ...expression, operands: expression.operands.map((operand) => this.condition(operand)) };
+      case 'negate':
+      case 'exists':
+        return { ...expression, operand: this.value(expression.operand) };
+      case 'arithmetic': {
+        const [left, right] = [this.value(expression.left), this.value(expression.right)];
+        const resolved = { ...expression, left, right };
+        if (left.node !== 'literal' || right.node !== 'literal') return resolved;
+        const constant = calculateFields(resolved, valueOfLiteral(left.literal), valueOfLiteral(right.literal));
+        const literal = numberLiteral(constant, isDuration(resolved));
+        return literal ? { node: 'literal', literal, at } : resolved;
+      }
+      case 'comparison':
+        return this.#comparison(expression);
+      default:
+        return expression;
+    }
+  }
+
+  #comparison(comparison: Comparison): FieldExpression {
+    const { at } = comparison;
+    const [left, right] = [this.value(comparison.left), this.value(comparison.right)];
+    const isLeftConstant = left.node === 'literal' && right.node !== 'literal';
+    const mirrored = isLeftConstant ? comparisons[comparison.operator].mirrored : undefined;
+    const operator = mirrored ?? comparison.operator;
+    const [side, other] = mirrored ? [right, left] : [left, right];
+    if (other.node !== 'literal') return { ...comparison, left, right };
+    const { literal } = other;
+    if (literal.type === 'nil') return this.#nil(side, operator, comparison);
+    if (operator === '=~' || operator === '!~') this.#checkPattern(literal, other);
+    else if (side.node === 'literal')
+      return truth(compareValues(operator, valueOfLiteral(side.literal), valueOfLiteral(literal)), at);
+    if (tellsRoots(side, operator, literal)) {
+      const parentId: FieldExpression = { node: 'intrinsic', intrinsic: 'span:parentID', at };
+      const exists: FieldExpression = { node: 'exists', operand: parentId, at };
+      return operator.startsWith('>') || operator === '!=' ? exists : { node: 'not', operand: exists, at };
+    }
+    return {
+      node: 'comparison',
+      operator,
+      left: side,
+      right: { ...other, literal: wholeId(side, operator, literal) },
+      at,
+    };
+  }
+
+  #nil(side: FieldExpression, operator: ComparisonOperator, { at }: Comparison): FieldExpression {
+    if (side.node === 'literal') return truth(operator === '=', at);
+    const exists: FieldExpression = { node: 'exists', operand: side, at };
+    return operator === '!=' ? exists : { node: 'not', operand: exists, at };
+  }
+
+  #checkPattern(literal: Literal, { at }: FieldExpression): void {
+    const text = literal.type === 'string' ? literal.value : '';
+    try {
+      this.#patternCost += costOf(text);
+      if (this.#patternCost > patternCostMax) throw new Error('the regular expressions of the query are too large');
+      compilePattern(text);
+    } catch (error) {
+      throw new TraceQLError('TYPE', at, (error as Error).message);
+    }
+  }
+}
+
+const truth = (value: boolean, at: FieldExpression['at']): FieldExpression => ({
+  node: 'literal',
+  literal: { type: 'bool', value },
+  at,
+});
+
+function numberLiteral(value: Value, isDurationValue: boolean): Literal | undefined {
+  if (typeof value === 'bigint') return { type: isDurationValue ? 'duration' : 'int', value };
+  if (typeof value !== 'number') return undefined;
+  // A duration with a fraction of a nanosecond stays an expression, so that nothing is rounded.
+  if (!isDurationValue) return { type: 'float', value };
+  return Number.isSafeInteger(value) ? { type: 'duration', value: BigInt(value) } : undefined;
+}
+
+/** Whether a comparison is true for a root's -1 and false for all numbers from 0 on, or the other way round. */
+function tellsRoots(side: FieldExpression, operator: ComparisonOperator, literal: Literal): boolean {
+  if (side.node !== 'intrinsic' || side.intrinsic !== 'nestedSetParent' || literal.type !== 'int') return false;
+  return literal.value === (operator === '<' || operator === '>=' ? 0n : -1n);
+}
+
+function wholeId(side: FieldExpression, operator: ComparisonOperator, literal: Literal): Literal {
+  const field = side.node === 'parent' ? side.field : side;
+  const digits = field.node === 'intrinsic' ? idDigits[field.intrinsic] : undefined;
+  if (!digits || literal.type !== 'string' || !/^[0-9a-fA-F]+$/.test(literal.value) || comparisons[operator].isForTexts)
+    return literal;
+  return { type: 'string', value: literal.value.toLowerCase().padStart(digits, '0') };
+}

@@ -1,0 +1,59 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { backoffMs } from '@signaldb/runtime/async';
+import { ObjectStoreError } from './object-store.ts';
+
+export interface RetryPolicy {
+  /** The number of attempts if they fail with UNAVAILABLE, including the first. */
+  readonly attemptsMax: number;
+  /** The number of attempts if they fail with THROTTLED, including the first. */
+  readonly throttledAttemptsMax: number;
+  /** The time limit for all attempts and pauses of one call, in milliseconds. */
+  readonly callMsMax: number;
+  /**
+   * The first pause in milliseconds. Each following pause is twice as long, up to 5 s. Each is shortened at random by
+   * up to a half.
+   */
+  readonly pauseMs: number;
+  /** Called after each failed attempt that will be repeated. */
+  readonly onRetry?: ((reason: 'THROTTLED' | 'UNAVAILABLE') => void) | undefined;
+}
+
+const pauseMsMax = 5000;
+
+/**
+ * Runs `attempt` until it succeeds, fails permanently, or reaches a limit of the policy. The signal that it gets aborts
+ * with the caller's signal and when the time is up; the latter ends in UNAVAILABLE.
+ */
+export async function withRetries<T>(
+  policy: RetryPolicy,
+  caller: AbortSignal | undefined,
+  what: string,
+  attempt: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  caller?.throwIfAborted();
+  const deadline = AbortSignal.timeout(policy.callMsMax);
+  const signal = caller ? AbortSignal.any([caller, deadline]) : deadline;
+  const failures = { UNAVAILABLE: 0, THROTTLED: 0 };
+  for (let count = 0; ; count++) {
+    try {
+      return await attempt(signal);
+    } catch (error) {
+      caller?.throwIfAborted();
+      if (deadline.aborted) throw timedOut(what, policy, error);
+      const code = error instanceof ObjectStoreError ? error.code : undefined;
+      if (code !== 'UNAVAILABLE' && code !== 'THROTTLED') throw error;
+      const attemptsMax = code === 'THROTTLED' ? policy.throttledAttemptsMax : policy.attemptsMax;
+      if (++failures[code] >= attemptsMax) throw error;
+      policy.onRetry?.(code);
+      const pause = backoffMs(count, { firstMs: policy.pauseMs, maxMs: pauseMsMax });
+      await sleep(pause, undefined, { signal }).catch(() => {
+        caller?.throwIfAborted();
+        throw timedOut(what, policy, error);
+      });
+    }
+  }
+}
+
+function timedOut(what: string, policy: RetryPolicy, cause: unknown): ObjectStoreError {
+  return new ObjectStoreError('UNAVAILABLE', `cannot ${what}: no success within ${policy.callMsMax} ms`, cause);
+}
