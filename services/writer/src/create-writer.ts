@@ -184,7 +184,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
         ),
     });
 
-    const service = writerFlightService({ context, logs, tables, hasten: (table) => schedule.hasten(table) }, () =>
+    const service = writerFlightService({ context, logs, tables, commitEarly: (table) => schedule.commitEarly(table) }, () =>
       maintenance.run(),
     );
     const flightPort = await serve(service);

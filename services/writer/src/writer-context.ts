@@ -10,7 +10,7 @@ import type { KeyIndexes } from './keys/key-indexes.ts';
 import type { WriterMetrics } from './metrics.ts';
 import type { ByteBudget } from './pacing/byte-budget.ts';
 import type { CommitSlots } from './pacing/commit-slots.ts';
-import type { Successes } from './pacing/patience.ts';
+import type { Successes } from './pacing/retry-budget.ts';
 import type { RecentBatches } from './recent/recent-batches.ts';
 import type { RepeatWindow } from './rows/repeat-window.ts';
 

@@ -46,7 +46,7 @@ export interface GroupCommit {
   /** Adds a record. It is written at once if somebody waits for it, otherwise within `deferMsMax`. */
   add(pending: Pending, isAwaited: boolean): void;
   /** Writes the records up to this LSN at once, because somebody waits for them now. */
-  hasten(lsn: number): void;
+  flushUpTo(lsn: number): void;
   /** Leaves the LSNs up to this one unused. Must not be called while records are waiting. */
   skipThrough(lsn: number): void;
   /** The number of bytes that are waiting or being written. */
@@ -183,27 +183,27 @@ export function createGroupCommit(options: GroupCommitOptions): GroupCommit {
     }
   }
 
-  function hasten(lsn: number): void {
+  function flushUpTo(lsn: number): void {
     dueLsn = Math.max(dueLsn, lsn);
     // Records of the same turn of the event loop share the write. It starts at the end of the turn, because that takes
     // time, and callers that don't wait for the disk can be answered before.
     running ??= setImmediate().then(run);
   }
 
-  function hastenAll(): void {
+  function flushAll(): void {
     timer = undefined;
     const last = queue.at(-1);
-    if (last) hasten(last.lsn);
+    if (last) flushUpTo(last.lsn);
   }
 
   return {
     add(pending, isAwaited) {
       queue.push(pending);
       waitingBytes += pending.record.bytes;
-      if (isAwaited || waitingBytes > deferBytesMax) hasten(pending.lsn);
-      else timer ??= setTimeout(hastenAll, options.deferMsMax);
+      if (isAwaited || waitingBytes > deferBytesMax) flushUpTo(pending.lsn);
+      else timer ??= setTimeout(flushAll, options.deferMsMax);
     },
-    hasten,
+    flushUpTo,
     skipThrough(lsn) {
       lastLsn = lsn;
     },
@@ -212,7 +212,7 @@ export function createGroupCommit(options: GroupCommitOptions): GroupCommit {
     },
     idle: async () => {
       clearTimeout(timer);
-      hastenAll();
+      flushAll();
       while (running) await running;
     },
   };

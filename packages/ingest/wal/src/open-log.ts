@@ -348,7 +348,7 @@ export async function openLog(options: LogOptions): Promise<Log> {
       whenDurable: async (lsn) => {
         const waiter = waiters.get(lsn);
         if (waiter) {
-          commits.hasten(lsn);
+          commits.flushUpTo(lsn);
           return waiter.promise.catch((error: WalError) =>
             error.code === 'NO_SPACE' ? undefined : Promise.reject(error),
           );
@@ -386,7 +386,7 @@ export async function openLog(options: LogOptions): Promise<Log> {
         if (!entry) return undefined;
         const { lsn, timeMs, fingerprint } = entry;
         const waiter = waiters.get(lsn);
-        if (waiter) commits.hasten(lsn);
+        if (waiter) commits.flushUpTo(lsn);
         return { lsn, timeMs, fingerprint, durable: waiter?.promise ?? Promise.resolve() };
       },
       close: () => {

@@ -70,7 +70,7 @@ async function commitShares(commit: Commit): Promise<boolean> {
     if (!cold) return false;
     acknowledge(commit, 'iceberg_committed');
     for (const share of shares) table.commits.settle(share);
-    table.handle.patience.commit.succeeded();
+    table.handle.retries.commit.recordSuccess();
     report(commit, cold, (performance.now() - startedAt) / 1000);
     return true;
   } catch (error) {
@@ -171,7 +171,7 @@ async function release({ table, shares, isUncertain }: Commit, error: Error): Pr
   // Another writer has committed these rows, or has given a column another type. When the rows arrive again, they are
   // converted to it.
   const mayFit = isUnstorable(error) || error instanceof MarkMovedError;
-  if (mayFit && !table.handle.patience.commit.isOverAfter(error)) {
+  if (mayFit && table.handle.retries.commit.recordFailure(error) === 'retry') {
     const moved = error instanceof MarkMovedError ? shares.filter(({ part }) => hasMoved(table, part, error)) : shares;
     return endAll(moved, error.message);
   }
@@ -195,7 +195,7 @@ const retryOptions = ({ context: { logger, stopping, metrics }, table, slot }: C
     error instanceof OutdatedFilesError ||
     error instanceof RepeatedWritesError ||
     (await table.drops.isDropped()) ||
-    table.handle.patience.commit.isOverAfter(error),
+    table.handle.retries.commit.recordFailure(error) === 'give-up',
   pause: (wait: () => Promise<void>) => slot.pause(wait),
 });
 

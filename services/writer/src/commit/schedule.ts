@@ -17,7 +17,7 @@ export interface Schedule {
   /** Cuts and commits all received rows. Resolves when this is done. */
   flush(): Promise<void>;
   /** Commits a table as soon as possible, because a client waits for its rows. */
-  hasten(table: TableWriter): void;
+  commitEarly(table: TableWriter): void;
   close(): void;
 }
 
@@ -25,7 +25,7 @@ export interface Schedule {
  * How many commits of a table clients may cause at once. Later ones have to wait, so that a client that waits for each
  * row doesn't permanently create a file and a snapshot for each row.
  */
-const hastenedAtOnceMax = 10;
+const earlyCommitsBurstMax = 10;
 
 interface Allowance {
   commits: number;
@@ -74,10 +74,10 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
     return bytes >= config.memoryBytesMax / 2;
   }
 
-  function commit(table: TableWriter, { isHastened = false } = {}): Promise<boolean> {
+  function commit(table: TableWriter, { isAwaited = false } = {}): Promise<boolean> {
     const known = running.get(table);
     if (known) return known;
-    const cut = isHastened ? table.cutter.cutNow() : Promise.resolve();
+    const cut = isAwaited ? table.cutter.cutNow() : Promise.resolve();
     const commit = cut.then(() => commitTable(context, table)).finally(() => running.delete(table));
     running.set(table, commit);
     return commit;
@@ -87,20 +87,20 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
 
   /** Whether another commit for a waiting client may start now. If so, it is counted. */
   function isAllowed(table: TableWriter, now: number): boolean {
-    const allowance = allowances.get(table) ?? { commits: hastenedAtOnceMax, at: now };
+    const allowance = allowances.get(table) ?? { commits: earlyCommitsBurstMax, at: now };
     allowances.set(table, allowance);
     const earned =
-      config.awaitedCommitIntervalMs > 0 ? (now - allowance.at) / config.awaitedCommitIntervalMs : hastenedAtOnceMax;
-    allowance.commits = Math.min(hastenedAtOnceMax, allowance.commits + earned);
+      config.awaitedCommitIntervalMs > 0 ? (now - allowance.at) / config.awaitedCommitIntervalMs : earlyCommitsBurstMax;
+    allowance.commits = Math.min(earlyCommitsBurstMax, allowance.commits + earned);
     allowance.at = now;
     if (allowance.commits < 1) return false;
     allowance.commits--;
     return true;
   }
 
-  function hasten(table: TableWriter): void {
+  function commitEarly(table: TableWriter): void {
     if (running.has(table) || !table.isAwaited || !isAllowed(table, performance.now())) return;
-    commit(table, { isHastened: true }).then(() => hasten(table), failed);
+    commit(table, { isAwaited: true }).then(() => commitEarly(table), failed);
   }
 
   function failed(error: unknown): void {
@@ -117,7 +117,7 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
       const cutMs = cutMsOf(table);
       table.cutter.cutAged(now - cutMs, { isCommitDue: cutMs >= intervalMsOf(table) })?.then(commitIfDue, failed);
       commitIfDue();
-      hasten(table);
+      commitEarly(table);
     }
     recentBatches.sweep();
     hotFiles.sweep().catch(fail);
@@ -134,7 +134,7 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
       };
       await Promise.all([...tables.all()].map(flushTable));
     },
-    hasten,
+    commitEarly,
     close: () => clearInterval(timer),
   };
 }

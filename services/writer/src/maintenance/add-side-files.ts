@@ -7,7 +7,7 @@ import { bytesReader, ParquetError, selectColumns, writeFooter } from '@signaldb
 import { isBuiltFromFile } from '@signaldb/side-files';
 import { isSortedFile, sideFileOf } from '@signaldb/tables';
 import { type FileToRead, openDataFile, storedColumns } from '../files/foreign-files.ts';
-import { mayPass } from '../pacing/patience.ts';
+import { isTransient } from '../pacing/retry-budget.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 
@@ -131,6 +131,6 @@ export async function buildSideFile(
 
 /** Throws the error again if it may be temporary. */
 function giveUp({ stopping, logger }: MaintenanceContext, { tenant, name }: MaintainedTable, err: unknown): undefined {
-  if (stopping.aborted || mayPass(err)) throw err;
+  if (stopping.aborted || isTransient(err)) throw err;
   logger.warn({ err, tenant, table: name }, 'a side file cannot be built, so queries read its whole data file');
 }

@@ -18,7 +18,7 @@ import { timeColumnOf, withSideFiles } from '@signaldb/tables';
 import { isOfFormerSpec } from '../columns/partitioning.ts';
 import { NotRewritableError } from '../files/foreign-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
-import { mayPass } from '../pacing/patience.ts';
+import { isTransient } from '../pacing/retry-budget.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { addSideFiles, type CheckedFiles } from './add-side-files.ts';
@@ -194,7 +194,7 @@ class FilesLeftAlone {
   /** Adds files whose compaction has failed. Throws the error again if it may be temporary. */
   add(error: unknown, some: readonly DataFile[]): void {
     const { stopping, logger } = this.#context;
-    if (stopping.aborted || error instanceof FilesChangedError || mayPass(error)) throw error;
+    if (stopping.aborted || error instanceof FilesChangedError || isTransient(error)) throw error;
     const files = error instanceof NotRewritableError ? [error.uri] : some.map((file) => file['file-path']);
     for (const path of files) this.#paths.add(path);
     const { tenant, name } = this.#table;

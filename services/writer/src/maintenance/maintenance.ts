@@ -2,7 +2,7 @@
 // expires old snapshots, and deletes files that aren't needed any more.
 import { type Database, openDatabase } from '@signaldb/duckdb';
 import { FileJobs } from '@signaldb/side-files';
-import { mayPass } from '../pacing/patience.ts';
+import { isTransient } from '../pacing/retry-budget.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { TableSet } from '../table/table-set.ts';
 import type { WriterContext } from '../writer-context.ts';
@@ -170,7 +170,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
       known.done = undefined;
       if (stopping.aborted || isPaused || (await isGone?.())) return;
       metrics.failed('maintenance');
-      const retryMs = mayPass(error) ? 0 : pauseAfter(uuid);
+      const retryMs = isTransient(error) ? 0 : pauseAfter(uuid);
       logger.warn(
         { err: error, tenant: table.tenant, table: table.name, retryMs },
         'maintenance of a table failed and will be tried again',

@@ -6,7 +6,7 @@ import type { SetAsideFile } from '@signaldb/tables/set-aside';
 import { RecordBatch, RecordBatchReader, Schema } from 'apache-arrow';
 import { storeSources } from '../commit/cold-files.ts';
 import { encodedSource } from '../commit/sources.ts';
-import { mayPass } from '../pacing/patience.ts';
+import { isTransient } from '../pacing/retry-budget.ts';
 import { restoredFiles, withRestored } from '../table/restored-rows.ts';
 import { tableKey } from '../table/table-key.ts';
 import type { TableSet } from '../table/table-set.ts';
@@ -159,7 +159,7 @@ async function restoreFiles(
     logger.info(about, 'rows that were set aside are in their table');
     return true;
   } catch (error) {
-    if (files.length === 1 || mayPass(error)) {
+    if (files.length === 1 || isTransient(error)) {
       postpone(round, files, condition, error);
       return false;
     }

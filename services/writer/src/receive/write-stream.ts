@@ -23,7 +23,7 @@ export interface WriteStreams {
   readonly logs: LogRegistry;
   readonly tables: TableSet;
   /** Commits a table soon, because a client waits for its rows. */
-  readonly hasten: (table: TableWriter) => void;
+  readonly commitEarly: (table: TableWriter) => void;
 }
 
 /**
@@ -132,7 +132,7 @@ async function receive(
 }
 
 function receiveBatch(
-  { context, tables, hasten }: WriteStreams,
+  { context, tables, commitEarly }: WriteStreams,
   log: LogStream,
   header: BatchHeader,
   batch: RecordBatch,
@@ -143,5 +143,5 @@ function receiveBatch(
   context.metrics.arrow.columns(tableUuid ?? `${tenant}/${tableName}`, batch.schema.fields);
   const table = tables.get(tenant, tableName, tableUuid);
   table.receive(log, withVersions(log.logId, receivedRows(header, batch)));
-  if (isAwaited && log.hasTableAcks && table.awaitStored(log, lastLsn)) hasten(table);
+  if (isAwaited && log.hasTableAcks && table.awaitStored(log, lastLsn)) commitEarly(table);
 }

@@ -54,7 +54,7 @@ export class Cutter {
     const { cutRowsMin, cutBytesMin, memoryBytesMax } = this.#context.config;
     if (part.state !== 'opening') {
       if (part.waitingRows >= cutRowsMin || part.waitingBytes >= cutBytesMin) this.cut(part);
-    } else if (part.waitingBytes > memoryBytesMax * tableShareMax && this.#table.patience.open.isDoubtful) {
+    } else if (part.waitingBytes > memoryBytesMax * tableShareMax && this.#table.retries.open.isFailing) {
       this.cut(part, { reason: new Error('the table cannot be opened, and its rows take memory that others need') });
     }
   }

@@ -79,7 +79,7 @@ const resumed = ({ tenant, state }: TableHandle, { log }: LogTable): Omit<Resume
  */
 function load(
   { logger, epochOf, catalog, store, reader, stopping }: WriterContext,
-  { tenant, state, catalogTurn, patience }: TableHandle,
+  { tenant, state, catalogTurn, retries }: TableHandle,
   { log }: LogTable,
   first: ReceivedRows,
   { endsCommits = false } = {},
@@ -90,7 +90,7 @@ function load(
     if (endsCommits) {
       const target = { catalog, store, ns: tenant, table: state.name, base: state.base, reader, signal: stopping };
       state.update(await appendFiles({ ...target, files: [] }));
-      patience.commit.succeeded();
+      retries.commit.recordSuccess();
     }
     const mark = state.markOf(log.logId);
     if (!mark || mark.epoch <= log.epoch) return mark;
@@ -106,8 +106,8 @@ function load(
       error instanceof GrpcError ||
       error instanceof TableGoneError ||
       isUnstorable(error) ||
-      patience.open.isOverAfter(error) ||
+      retries.open.recordFailure(error) === 'give-up' ||
       // This also counts the commits of other tables, because other tables are opened too rarely to compare with.
-      (endsCommits && patience.commit.isOverAfter(error)),
+      (endsCommits && retries.commit.recordFailure(error) === 'give-up'),
   });
 }

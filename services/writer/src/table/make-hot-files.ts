@@ -50,7 +50,7 @@ export async function makeHotFiles(
   const batches = storable.map(({ batch }) => batch);
   try {
     const files = await encodeAndWrite(context, { table, drops, layout }, cut, storable);
-    table.patience.cut.succeeded();
+    table.retries.cut.recordSuccess();
     return { files, batches };
   } catch (error) {
     cut.log.ended.throwIfAborted();
@@ -66,7 +66,7 @@ export async function makeHotFiles(
 /** Loads the table again if rows have columns that were added to it since. Returns whether the table still exists. */
 async function learnColumns(
   { logger, metrics }: WriterContext,
-  { table: { state, catalogTurn, tenant, name, patience }, drops }: TargetTable,
+  { table: { state, catalogTurn, tenant, name, retries }, drops }: TargetTable,
   { log }: Cut,
   rows: readonly ReceivedRows[],
 ): Promise<boolean> {
@@ -76,7 +76,7 @@ async function learnColumns(
       await catalogTurn.run(() => within(catalogMsMax, what, () => state.refresh()));
     return true;
   };
-  const isFinal = async (error: unknown) => patience.cut.isOverAfter(error) || (await drops.checkGone());
+  const isFinal = async (error: unknown) => retries.cut.recordFailure(error) === 'give-up' || (await drops.checkGone());
   const options = { what, logger, signal: log.ended, isFinal, onFailure: () => metrics.failed('cut') };
   return keepTrying(load, options).catch(() => {
     log.ended.throwIfAborted();
@@ -110,7 +110,7 @@ async function encodeAndWrite(
     logger,
     signal: cut.log.ended,
     isFinal: async (error: unknown) =>
-      isUnstorable(error) || table.patience.cut.isOverAfter(error) || (await drops.checkGone()),
+      isUnstorable(error) || table.retries.cut.recordFailure(error) === 'give-up' || (await drops.checkGone()),
     onFailure: () => metrics.failed('cut'),
   };
   const plainBytes = batches.reduce((sum, batch) => sum + batch.data.byteLength, 0);

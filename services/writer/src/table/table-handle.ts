@@ -1,6 +1,6 @@
 import type { Mark } from '@signaldb/iceberg';
 import { Turns } from '@signaldb/runtime/async';
-import { Patience } from '../pacing/patience.ts';
+import { RetryBudget } from '../pacing/retry-budget.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { tableKey } from './table-key.ts';
 import { TableState } from './table-state.ts';
@@ -13,17 +13,17 @@ export class TableHandle {
   readonly state: TableState;
   /** Held during calls to the catalog. */
   readonly catalogTurn = new Turns();
-  readonly patience: { readonly open: Patience; readonly cut: Patience; readonly commit: Patience };
+  readonly retries: { readonly open: RetryBudget; readonly cut: RetryBudget; readonly commit: RetryBudget };
 
   constructor(context: WriterContext, tenant: string, name: string, uuid?: string) {
     this.tenant = tenant;
     this.uuid = uuid;
     this.state = new TableState(context, tenant, name, uuid);
     const { successes } = context;
-    this.patience = {
-      open: new Patience(successes, 'open'),
-      cut: new Patience(successes, 'cut'),
-      commit: new Patience(successes, 'commit'),
+    this.retries = {
+      open: new RetryBudget(successes, 'open'),
+      cut: new RetryBudget(successes, 'cut'),
+      commit: new RetryBudget(successes, 'commit'),
     };
   }
 

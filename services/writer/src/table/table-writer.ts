@@ -245,7 +245,7 @@ export class TableWriter {
     for (const rows of waiting?.rows ?? []) this.#sort(part, rows);
     part.waitingSince = waitingSince;
     this.#repeated.review();
-    this.handle.patience.open.succeeded();
+    this.handle.retries.open.recordSuccess();
     this.cutter.cutIfLarge(part);
   }
 

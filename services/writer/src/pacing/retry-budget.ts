@@ -9,50 +9,50 @@ export type Successes = Record<Step, number>;
 
 /** How many failures in a row a table may have on its own. */
 const ownFailuresMax = 6;
-/** How many failures in a row, each after the success of another table, are tolerated for errors that usually pass. */
-const oddFailuresMax = 10;
+/** How many failures in a row, each after the success of another table, are tolerated for transient errors. */
+const transientFailuresMax = 10;
 
 /**
  * Decides when to stop trying. The object store, the catalog and the disk may be unavailable for a long time, and are
- * waited for. An error of the table itself doesn't pass, and its rows must not delay those of other tables permanently.
+ * waited for. An error of the table itself is permanent, and its rows must not delay those of other tables forever.
  * So after some attempts, they are set aside. An error of the store or the catalog counts as the table's own if other
  * tables keep succeeding.
  */
-export class Patience {
+export class RetryBudget {
   readonly #successes: Successes;
   readonly #step: Step;
-  #own = 0;
-  #odd = 0;
-  #seen = 0;
+  #ownFailures = 0;
+  #transientFailures = 0;
+  #successesSeen = 0;
 
   constructor(successes: Successes, step: Step) {
     this.#successes = successes;
     this.#step = step;
   }
 
-  succeeded(): void {
+  recordSuccess(): void {
     this.#successes[this.#step]++;
-    this.#own = 0;
-    this.#odd = 0;
+    this.#ownFailures = 0;
+    this.#transientFailures = 0;
   }
 
   /** Whether the last attempts failed while other tables may have succeeded. */
-  get isDoubtful(): boolean {
-    return this.#own > 0 || this.#odd > 0;
+  get isFailing(): boolean {
+    return this.#ownFailures > 0 || this.#transientFailures > 0;
   }
 
-  /** Call this once after each failure. */
-  isOverAfter(error: unknown): boolean {
-    if (!mayPass(error, this.#step)) return ++this.#own >= ownFailuresMax;
+  /** Counts a failed attempt, and says whether to make another. */
+  recordFailure(error: unknown): 'retry' | 'give-up' {
+    if (!isTransient(error, this.#step)) return ++this.#ownFailures >= ownFailuresMax ? 'give-up' : 'retry';
     const successes = this.#successes[this.#step];
-    if (successes !== this.#seen) this.#odd++;
-    this.#seen = successes;
-    return this.#odd >= oddFailuresMax;
+    if (successes !== this.#successesSeen) this.#transientFailures++;
+    this.#successesSeen = successes;
+    return this.#transientFailures >= transientFailuresMax ? 'give-up' : 'retry';
   }
 }
 
 /** Whether an error usually comes from the object store, the catalog, the disk or the network. */
-export function mayPass(error: unknown, step?: Step): boolean {
+export function isTransient(error: unknown, step?: Step): boolean {
   if (isCatalogError(error, 'TableDamagedException')) return false;
   if (isCatalogError(error))
     return error.status >= 500 || error.status === 401 || error.code === 'CommitFailedException';
