@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Outcome } from '../services/querier/src/outcome.ts';
+import { Outcome } from '../services/querier/src/query/outcome.ts';
 import type { LoadOptions } from './load-process.ts';
 import { type OpenReader, openReader } from './open-reader.ts';
 import { makeTraceRequests } from './spans.ts';

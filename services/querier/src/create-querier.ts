@@ -14,11 +14,11 @@ import {
   type TlsMaterial,
   toStartupError,
 } from '@signaldb/runtime';
+import { Peers } from './barrier/peers.ts';
 import type { QuerierSettings } from './config.ts';
 import { createEngine } from './create-engine.ts';
-import { measuredService } from './measured-service.ts';
-import { Peers } from './peers.ts';
-import { sealedService } from './sealed-service.ts';
+import { measuredService } from './serve/measured-service.ts';
+import { sealedService } from './serve/sealed-service.ts';
 import { createReachableCatalog } from './tables/reachable-catalog.ts';
 
 export interface QuerierDeps {

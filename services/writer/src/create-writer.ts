@@ -184,8 +184,9 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
         ),
     });
 
-    const service = writerFlightService({ context, logs, tables, commitEarly: (table) => schedule.commitEarly(table) }, () =>
-      maintenance.run(),
+    const service = writerFlightService(
+      { context, logs, tables, commitEarly: (table) => schedule.commitEarly(table) },
+      () => maintenance.run(),
     );
     const flightPort = await serve(service);
     const events = signalEvents();

@@ -12,7 +12,7 @@ import {
 } from '@signaldb/protocol';
 import { createBackoff } from '@signaldb/runtime/async';
 import type { SetAsideSummary } from '@signaldb/tables/set-aside';
-import type { TimeRange } from '../time-range.ts';
+import type { TimeRange } from '../query/time-range.ts';
 import type { Gap } from './gap.ts';
 import type { HotFile, RecentBatch } from './hot-file.ts';
 import type { RecentFailures } from './recent-failures.ts';

@@ -1,4 +1,4 @@
-import { hull, type TimeRange } from '../time-range.ts';
+import { hull, type TimeRange } from '../query/time-range.ts';
 import type { Tail, TailRequest } from './ask-logs.ts';
 
 /**

@@ -7,7 +7,7 @@ import type { FlightClients } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type ObjectStore, ObjectStoreError, writeThenRename } from '@signaldb/object-store';
 import { fetchHotFile } from '@signaldb/protocol';
-import { noteBytesRead } from '../query-stages.ts';
+import { noteBytesRead } from '../query/query-stages.ts';
 import { fetchPositions } from './fetch-positions.ts';
 import { fromWriter } from './from-writer.ts';
 import type { StoredSource } from './table-file.ts';

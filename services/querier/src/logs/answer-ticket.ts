@@ -34,7 +34,7 @@ import {
   type TicketOf,
 } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
-import type { QueryRun } from '../answers.ts';
+import type { QueryRun } from '../query/answers.ts';
 import { entryBatches, inBatches, lengthOfPairs, toldError } from './answer-batches.ts';
 import type { LogContext, LogKind } from './context.ts';
 import { useLogs } from './use-logs.ts';

@@ -1,7 +1,7 @@
 // The log engine is loaded with the first ticket, because many installations have no logs.
 
 import type { TicketOf } from '@signaldb/protocol';
-import type { Answers, QueryRun, Tail } from '../answers.ts';
+import type { Answers, QueryRun, Tail } from '../query/answers.ts';
 import { type LogContext, type LogKind, logKinds } from './context.ts';
 
 /** Answers the tickets of Loki's API. */

@@ -20,8 +20,8 @@ import {
   type TicketOf,
 } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
-import type { QueryRun } from '../answers.ts';
-import { nsPerMs } from '../time-range.ts';
+import type { QueryRun } from '../query/answers.ts';
+import { nsPerMs } from '../query/time-range.ts';
 import type { MetricContext } from './context.ts';
 import { queryError, useMetrics } from './use-metrics.ts';
 

@@ -1,5 +1,5 @@
 import type { TicketOf } from '@signaldb/protocol';
-import type { Answers, QueryRun } from '../answers.ts';
+import type { Answers, QueryRun } from '../query/answers.ts';
 import type { MetricKind } from './answer-tickets.ts';
 import type { MetricContext } from './context.ts';
 

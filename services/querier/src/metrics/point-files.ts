@@ -6,10 +6,10 @@ import pMap from 'p-map';
 import type { TableColumn } from '../columns/table-columns.ts';
 import { isFileGone } from '../files/fetch-file.ts';
 import { sideFileSource, type TableFile } from '../files/table-file.ts';
-import { noteBytesRead } from '../query-stages.ts';
+import { noteBytesRead } from '../query/query-stages.ts';
+import { overlaps, type TimeRange } from '../query/time-range.ts';
 import type { StoredRows } from '../row-groups/row-groups.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
-import { overlaps, type TimeRange } from '../time-range.ts';
 import type { MetricContext } from './context.ts';
 
 const opensAtOnce = 32;

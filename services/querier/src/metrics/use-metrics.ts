@@ -2,9 +2,9 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { labelNameOf, type MetricStore, metricTables, type Times } from '@signaldb/metric-engine';
 import { PromQLError } from '@signaldb/promql';
 import { TimeSlice } from '@signaldb/query-kit';
-import type { QueryRun } from '../answers.ts';
+import type { QueryRun } from '../query/answers.ts';
+import { nsPerMs, type TimeRange } from '../query/time-range.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
-import { nsPerMs, type TimeRange } from '../time-range.ts';
 import type { MetricContext } from './context.ts';
 import { PointFiles } from './point-files.ts';
 

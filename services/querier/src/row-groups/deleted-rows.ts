@@ -1,4 +1,4 @@
-import type { DuckPool } from '../duck-pool.ts';
+import type { DuckPool } from '../duckdb/duck-pool.ts';
 import type { FileAccess } from '../files/file-access.ts';
 import { localDeletes } from '../files/local-deletes.ts';
 import type { TableFile } from '../files/table-file.ts';

@@ -5,7 +5,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { bytesReader } from '@signaldb/parquet';
 import { type FileOrigins, localPathOf, readWhole } from '../files/fetch-file.ts';
 import type { StoredSource, TableFile } from '../files/table-file.ts';
-import { noteBytesRead } from '../query-stages.ts';
+import { noteBytesRead } from '../query/query-stages.ts';
 
 type ByteReader = ReturnType<typeof bytesReader>;
 

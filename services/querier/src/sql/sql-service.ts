@@ -6,12 +6,12 @@ import type { PlanRequest, StatementPlan, StepQuery, TableDescription, TablePart
 import type { FirstRuns, Sandbox, Sandboxes, SandboxResult } from '@signaldb/sql-sandbox';
 import type { Schema } from 'apache-arrow';
 import type { QuerierConfig } from '../config.ts';
-import type { DuckPool } from '../duck-pool.ts';
+import type { DuckPool } from '../duckdb/duck-pool.ts';
 import { isFileGone } from '../files/fetch-file.ts';
-import { Outcome } from '../outcome.ts';
+import { Outcome } from '../query/outcome.ts';
+import { allTime } from '../query/time-range.ts';
 import { allColumns } from '../tables/read-sql.ts';
 import { type OpenTables, readError, type TableReader } from '../tables/table-reader.ts';
-import { allTime } from '../time-range.ts';
 import { type StatementAtHand, sqlError } from './errors/sql-errors.ts';
 import type { TableList } from './metadata/table-list.ts';
 import { decodeParameters } from './parameter-values.ts';

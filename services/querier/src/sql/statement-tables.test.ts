@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { openDatabase } from '@signaldb/duckdb';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { DuckPool } from '../duck-pool.ts';
+import { DuckPool } from '../duckdb/duck-pool.ts';
 import { StatementTables, type StatementTablesOptions } from './statement-tables.ts';
 
 it('reads the facts about functions again if DuckDB was out of memory', async () => {

@@ -3,8 +3,8 @@ import { signalTableOf } from '@signaldb/tables';
 import { type ShownColumn, shownColumns } from '../columns/shown-columns.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile } from '../files/file-access.ts';
+import type { TimeRange } from '../query/time-range.ts';
 import { currentRowsSql, type TableRows } from '../tables/current-rows.ts';
-import type { TimeRange } from '../time-range.ts';
 import { timeCondition } from '../traces/conditions.ts';
 
 /** A table as a session sees it. */

@@ -1,9 +1,9 @@
 import { signalTableOf } from '@signaldb/tables';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { TableFile } from '../files/table-file.ts';
+import { overlaps } from '../query/time-range.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
-import { overlaps } from '../time-range.ts';
 import { allRows, type RowBounds } from './bounds/row-bounds.ts';
 import { type AnnouncedTable, type Announcement, asAnnounced } from './schemas/announcement.ts';
 import { isNumberAttribute, widened, withOverflow, withType } from './schemas/mixed-numbers.ts';

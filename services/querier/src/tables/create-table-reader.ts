@@ -3,11 +3,11 @@ import type { ObjectStore } from '@signaldb/object-store';
 import { orAfter } from '@signaldb/runtime/async';
 import { SetAsideFiles } from '@signaldb/tables/set-aside';
 import { askLogs, type TailRequest } from '../barrier/ask-logs.ts';
+import type { Peers } from '../barrier/peers.ts';
 import { RecentFailures } from '../barrier/recent-failures.ts';
 import { SharedBarrier } from '../barrier/shared-barrier.ts';
 import type { QuerierConfig } from '../config.ts';
 import type { FileAccess } from '../files/file-access.ts';
-import type { Peers } from '../peers.ts';
 import { TableReader, type TableReaderOptions } from './table-reader.ts';
 
 /** What a table reader needs. */

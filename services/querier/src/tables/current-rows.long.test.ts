@@ -9,7 +9,7 @@ import type { LocalFile } from '../files/file-access.ts';
 import { withLocalFile } from '../files/file-footer.ts';
 import { readFileInfo } from '../files/file-info.ts';
 import type { DeletedRows, FileSource, TableFile } from '../files/table-file.ts';
-import { allTime } from '../time-range.ts';
+import { allTime } from '../query/time-range.ts';
 import { contestedFiles, currentRowsSql, type TableKeys, type TableRows } from './current-rows.ts';
 import { KeptRowsBuilder } from './kept-rows.ts';
 import { KeyIndexes } from './key-indexes.ts';

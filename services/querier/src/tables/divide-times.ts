@@ -2,7 +2,7 @@
 import type { DivideRequest } from '@signaldb/protocol';
 import { signals } from '@signaldb/tables';
 import type { TableFile } from '../files/table-file.ts';
-import { intersection, type TimeRange } from '../time-range.ts';
+import { intersection, type TimeRange } from '../query/time-range.ts';
 import type { TableReader } from './table-reader.ts';
 
 /** The times between the parts. Rows that aren't committed yet are few, and don't count. */

@@ -43,9 +43,9 @@ export function createReachableCatalog(options: ReachableCatalogOptions): Catalo
     const beginMs = now();
     const answer = ask();
     let isPrompt = false;
-    const patienceMs = awayUntilMs === undefined ? answerMsMax : Math.min(answerMsMax, answerMsMaxAgain);
+    const waitMs = awayUntilMs === undefined ? answerMsMax : Math.min(answerMsMax, answerMsMaxAgain);
     try {
-      const first = await orAfter(answer, patienceMs, late);
+      const first = await orAfter(answer, waitMs, late);
       if (first !== late) {
         reached();
         return first;

@@ -5,7 +5,7 @@ import { Field, Int32, Schema, Uint32, vectorFromArray } from 'apache-arrow';
 import type { LocalFile } from '../files/file-access.ts';
 import type { KeptRows } from '../files/row-marks.ts';
 import type { DeletedRows, TableFile } from '../files/table-file.ts';
-import { allTime } from '../time-range.ts';
+import { allTime } from '../query/time-range.ts';
 import type { TableRows } from './current-rows.ts';
 import { KeptRowsBuilder } from './kept-rows.ts';
 import { RowMarker } from './row-marker.ts';

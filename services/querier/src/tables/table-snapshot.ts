@@ -27,7 +27,7 @@ import type { Gap } from '../barrier/gap.ts';
 import type { HotFile, RecentBatch } from '../barrier/hot-file.ts';
 import { baseColumns, columnsOf, formerColumns, type TableColumn } from '../columns/table-columns.ts';
 import type { DeletedRows, TableFile } from '../files/table-file.ts';
-import { overlaps, type TimeRange } from '../time-range.ts';
+import { overlaps, type TimeRange } from '../query/time-range.ts';
 import type { TableKeys } from './current-rows.ts';
 import { listedRowsOf } from './listed-rows.ts';
 

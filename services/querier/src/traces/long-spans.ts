@@ -1,8 +1,8 @@
 // Files are listed by the start times of their spans. A span that is running at a query's times may have started long
 // before them, so earlier files are listed too, and kept if they may have such a span.
 import type { TableFile } from '../files/table-file.ts';
+import { overlaps, type TimeRange, widen } from '../query/time-range.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
-import { overlaps, type TimeRange, widen } from '../time-range.ts';
 
 /** 24 hours. Listing files costs time for each of them, even if they aren't read. */
 const lookBackNs = 86_400_000_000_000n;

@@ -2,8 +2,8 @@ import { type KeyValueJson, metricsRows, type TicketOf } from '@signaldb/protoco
 import { anyValueOf, columnsOfMetrics, evaluateMetrics, spanNodes } from '@signaldb/trace-engine';
 import { type Labels, parseMetricsQuery, type Series } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
-import type { QueryRun } from '../answers.ts';
-import { widen } from '../time-range.ts';
+import type { QueryRun } from '../query/answers.ts';
+import { widen } from '../query/time-range.ts';
 import type { QueryContext } from './context.ts';
 import { readQuery } from './read-query.ts';
 import { useSpansOf } from './use-spans.ts';

@@ -17,7 +17,7 @@ import type { TableColumn } from '../columns/table-columns.ts';
 import type { FileAccess } from '../files/file-access.ts';
 import type { SideFileKind } from '../files/side-files.ts';
 import { fileId, storedSource, type TableFile } from '../files/table-file.ts';
-import { noteRowsRead } from '../query-stages.ts';
+import { noteRowsRead } from '../query/query-stages.ts';
 import type { RowGroups, StoredRows } from '../row-groups/row-groups.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 

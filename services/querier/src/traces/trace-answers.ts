@@ -1,4 +1,4 @@
-import type { Answers } from '../answers.ts';
+import type { Answers } from '../query/answers.ts';
 import type { QueryContext } from './context.ts';
 import { queryMetrics } from './metrics.ts';
 import { searchTraces } from './search.ts';

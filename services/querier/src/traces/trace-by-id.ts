@@ -1,7 +1,7 @@
 import type { TicketOf } from '@signaldb/protocol';
 import { readTrace } from '@signaldb/trace-engine';
 import type { RecordBatch } from 'apache-arrow';
-import type { QueryRun } from '../answers.ts';
+import type { QueryRun } from '../query/answers.ts';
 import type { QueryContext } from './context.ts';
 import { useSpans } from './use-spans.ts';
 

@@ -9,11 +9,11 @@ import {
   TraceLimit,
   type TracePlaces,
 } from '@signaldb/trace-engine';
-import type { QueryRun } from '../answers.ts';
 import type { QuerierConfig } from '../config.ts';
-import { Outcome } from '../outcome.ts';
+import type { QueryRun } from '../query/answers.ts';
+import { Outcome } from '../query/outcome.ts';
+import { allTime, nsPerMs, type TimeRange, widen } from '../query/time-range.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
-import { allTime, nsPerMs, type TimeRange, widen } from '../time-range.ts';
 import type { QueryContext } from './context.ts';
 import { longSpanTimes, withoutEndedFiles } from './long-spans.ts';
 

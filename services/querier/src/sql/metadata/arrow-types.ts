@@ -1,6 +1,6 @@
 import { DuckDbError } from '@signaldb/duckdb';
 import { type DataType, Null } from 'apache-arrow';
-import type { DuckPool } from '../../duck-pool.ts';
+import type { DuckPool } from '../../duckdb/duck-pool.ts';
 
 /** The kinds of errors that are about a type itself. */
 const typeErrors: readonly string[] = ['Binder', 'Parser', 'Unsupported'];

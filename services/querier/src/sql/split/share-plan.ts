@@ -4,7 +4,7 @@ import type { Schema } from 'apache-arrow';
 import type { TableColumn } from '../../columns/table-columns.ts';
 import type { OpenFiles } from '../../files/file-access.ts';
 import { storedSource, type TableFile } from '../../files/table-file.ts';
-import { allTime, type TimeRange } from '../../time-range.ts';
+import { allTime, type TimeRange } from '../../query/time-range.ts';
 import { fromTicketColumn, toTicketColumn } from '../schemas/ticket-columns.ts';
 import type { TableView } from '../table-view.ts';
 import { shareOut } from './shares.ts';

@@ -6,7 +6,7 @@ import { schemaText, type TicketOf } from '@signaldb/protocol';
 import type { Sandbox, StatementRun } from '@signaldb/sql-sandbox';
 import { Schema } from 'apache-arrow';
 import { isFileGone } from '../../files/fetch-file.ts';
-import type { Outcome } from '../../outcome.ts';
+import type { Outcome } from '../../query/outcome.ts';
 import { loadTable } from '../../tables/table-snapshot.ts';
 import { decodeParameterRows } from '../parameter-values.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';

@@ -2,7 +2,7 @@ import { type TicketOf, tagRows } from '@signaldb/protocol';
 import { type AttributePlace, attributeNames } from '@signaldb/trace-engine';
 import { parseUnfinished } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
-import type { QueryRun } from '../../answers.ts';
+import type { QueryRun } from '../../query/answers.ts';
 import type { QueryContext } from '../context.ts';
 import { useSpans } from '../use-spans.ts';
 import { attributePlaces } from './tag.ts';

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { textAt } from '@signaldb/flight';
-import { epochNs, tracesOf } from './testing/spans.ts';
-import { TestQuerier, type TestTicket } from './testing/test-querier.ts';
-import { TestWorld } from './testing/test-world.ts';
-import { widen } from './time-range.ts';
+import { widen } from '../query/time-range.ts';
+import { epochNs, tracesOf } from '../testing/spans.ts';
+import { TestQuerier, type TestTicket } from '../testing/test-querier.ts';
+import { TestWorld } from '../testing/test-world.ts';
 
 const latest = 2n ** 63n - 1n;
 let world: TestWorld;

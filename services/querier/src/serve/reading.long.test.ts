@@ -6,9 +6,9 @@ import { appendFiles, type LoadTableResult, newTableRequest } from '@signaldb/ic
 import { createFaultyStore } from '@signaldb/object-store/testing/faulty-store';
 import { queryOutcome } from '@signaldb/protocol';
 import { newTableOf, signalTableOf } from '@signaldb/tables';
-import { epochNs, traceIdOf, tracesOf } from './testing/spans.ts';
-import { TestQuerier, type TestTicket } from './testing/test-querier.ts';
-import { TestWorld } from './testing/test-world.ts';
+import { epochNs, traceIdOf, tracesOf } from '../testing/spans.ts';
+import { TestQuerier, type TestTicket } from '../testing/test-querier.ts';
+import { TestWorld } from '../testing/test-world.ts';
 
 let world: TestWorld;
 let querier: TestQuerier;

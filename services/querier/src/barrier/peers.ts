@@ -3,7 +3,7 @@ import type { FlightClient } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { emptyClusterState } from '@signaldb/protocol';
 import { orAfter } from '@signaldb/runtime/async';
-import type { KnownState } from './barrier/ask-logs.ts';
+import type { KnownState } from './ask-logs.ts';
 
 /** If the control plane takes longer than this, a query continues with the last known state. */
 const stateWaitMsMax = 1000;

@@ -16,15 +16,15 @@ import {
   ticketMessage,
 } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
-import { type Answers, answerTicket, type Tail } from './answers.ts';
-import type { QuerierConfig } from './config.ts';
+import type { QuerierConfig } from '../config.ts';
+import type { QuerierMetrics, QueryEnd } from '../metrics.ts';
+import { type Answers, answerTicket, type Tail } from '../query/answers.ts';
+import { Outcome } from '../query/outcome.ts';
+import { type ReceivedStep, receiveStep } from '../sql/receive-step.ts';
+import type { SqlService } from '../sql/sql-service.ts';
 import { problemsOf, type QuerierProbes } from './health.ts';
-import type { QuerierMetrics, QueryEnd } from './metrics.ts';
-import { Outcome } from './outcome.ts';
 import { type QueryGuard, QueryMemory } from './query-memory.ts';
 import { RunningQueries } from './running-queries.ts';
-import { type ReceivedStep, receiveStep } from './sql/receive-step.ts';
-import type { SqlService } from './sql/sql-service.ts';
 
 export interface FlightServiceOptions {
   readonly config: QuerierConfig;

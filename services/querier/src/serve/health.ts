@@ -1,6 +1,6 @@
 import type { ObjectStore } from '@signaldb/object-store';
 import { createProbe, diskProblem, type Probe } from '@signaldb/runtime';
-import type { TableReader } from './tables/table-reader.ts';
+import type { TableReader } from '../tables/table-reader.ts';
 
 /** Checks whether the next query would be answered. */
 export type QuerierProbes = Readonly<Record<'tables' | 'store' | 'disk', Probe>>;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { epochNs, type TestSpan, traceIdOf, tracesOf } from './testing/spans.ts';
-import { TestQuerier } from './testing/test-querier.ts';
-import { TestWorld } from './testing/test-world.ts';
+import { epochNs, type TestSpan, traceIdOf, tracesOf } from '../testing/spans.ts';
+import { TestQuerier } from '../testing/test-querier.ts';
+import { TestWorld } from '../testing/test-world.ts';
 
 const startingAt = (time: bigint): bigint => time - epochNs;
 /** Spans with times that OTLP allows, but that no correct clock shows. */

@@ -2,9 +2,9 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
-import { tracesOf } from './testing/spans.ts';
-import { TestQuerier, type TestTicket } from './testing/test-querier.ts';
-import { TestWorld } from './testing/test-world.ts';
+import { tracesOf } from '../testing/spans.ts';
+import { TestQuerier, type TestTicket } from '../testing/test-querier.ts';
+import { TestWorld } from '../testing/test-world.ts';
 
 let world: TestWorld;
 let querier: TestQuerier;

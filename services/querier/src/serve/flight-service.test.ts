@@ -4,7 +4,7 @@ import type { CallContext } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { ticketMessage } from '@signaldb/protocol';
 import { MemoryBudget } from '@signaldb/runtime';
-import { querierConfig } from './config.ts';
+import { querierConfig } from '../config.ts';
 import { createFlightService, type FlightServiceOptions } from './flight-service.ts';
 
 it('counts a query as ended when its caller stops reading', async () => {

@@ -1,9 +1,9 @@
 // Each request to an object store takes tens of milliseconds, so these tests count what queries with empty caches fetch.
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
-import { epochNs, tracesOf } from './testing/spans.ts';
-import { TestQuerier, type TestTicket } from './testing/test-querier.ts';
-import { TestWorld } from './testing/test-world.ts';
+import { epochNs, tracesOf } from '../testing/spans.ts';
+import { TestQuerier, type TestTicket } from '../testing/test-querier.ts';
+import { TestWorld } from '../testing/test-world.ts';
 
 const [files, rows] = [4, 20_000];
 const hex = (text: string, length: number) => createHash('sha512').update(text).digest('hex').slice(0, length);
