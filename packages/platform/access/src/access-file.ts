@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import {
   InputError,
   nearest,
+  operatorYamlLimits,
   parseBoolean,
   parseList,
   parseYaml,
@@ -44,7 +45,7 @@ export function readAccessFile(path: string): AccessFile {
 /** Parses YAML, of which JSON is a subset. Throws the same errors as `readAccessFile`. */
 export function parseAccessFile(text: string, path: string): AccessFile {
   return explained(path, () => {
-    const content = parseYaml(text);
+    const content = parseYaml(text, { limits: operatorYamlLimits });
     const file = content && new Fields(content, '', ['users', 'tokens', 'certificates']);
     const section = <T extends Rights>(
       name: string,

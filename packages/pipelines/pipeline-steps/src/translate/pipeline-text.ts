@@ -21,8 +21,9 @@ export interface NamedFile {
 
 export const keyPathOf = ({ role, index = 0 }: StepSpec): KeyPath => ['spec', `${role}s`, index];
 
+/** The file with its comments, for editing. `parseYaml` has checked the text against its limits when it read `spec`. */
 export function documentOf({ text, spec }: PipelineFile): Document {
-  const document = parseDocument(text, { merge: true });
+  const document = parseDocument(text, { merge: true, uniqueKeys: false });
   // The name may come from the file's path, which is another one at the target.
   if (!document.get('metadata')) document.delete('metadata');
   document.setIn(['metadata', 'name'], spec.name);

@@ -1,6 +1,7 @@
 import { InputError } from '../input/input-error.ts';
 import { readTextFile } from '../input/text-file.ts';
-import { parseYaml, type YamlMap, type YamlNode } from '../input/yaml-tree.ts';
+import { operatorYamlLimits } from '../input/yaml-syntax.ts';
+import { parseYaml, plainYaml, type YamlMap } from '../input/yaml-tree.ts';
 import { StartupError } from '../startup-error.ts';
 import type { ConfigLeaf } from './leaves.ts';
 import type { OtherServices } from './other-services.ts';
@@ -19,17 +20,17 @@ export function readConfigFile(file: string, leaves: readonly ConfigLeaf[], othe
       if (leaf?.secret && value.kind === 'scalar' && value.doubt) throw new InputError(value.doubt, line);
       if (leaf?.isExact && value.kind === 'scalar')
         return [{ path: leaf.path, value: value.block ?? value.text, from }];
-      if (leaf) return [{ path: leaf.path, value: plainValue(value), from }];
+      if (leaf) return [{ path: leaf.path, value: plainYaml(value), from }];
       if (!leaves.some((candidate) => candidate.key.startsWith(`${key}.`))) {
         if (others.hasKey(key)) return [];
         throw unknownSetting(key, `key in ${from}:`, knownKeys(leaves));
       }
       if (value.kind === 'map') return settingsOf(value, `${key}.`);
-      if (plainValue(value) === null) return [];
+      if (plainYaml(value) === null) return [];
       throw new InputError(`"${key}" is a section; its settings go below it as indented "key: value" lines`, line);
     });
   try {
-    const content = parseYaml(readTextFile(file));
+    const content = parseYaml(readTextFile(file), { limits: operatorYamlLimits });
     if (content === undefined) return [];
     if (content.kind === 'map') return settingsOf(content, '');
     throw new InputError(
@@ -44,11 +45,4 @@ export function readConfigFile(file: string, leaves: readonly ConfigLeaf[], othe
 
 function knownKeys(leaves: readonly ConfigLeaf[]): string[] {
   return [...new Set(leaves.flatMap(({ path }) => path.map((_, i) => path.slice(0, i + 1).join('.'))))];
-}
-
-/** Scalars stay texts: the setting decides their type, as it does for variables and flags. */
-function plainValue(node: YamlNode): unknown {
-  if (node.kind === 'scalar') return node.text;
-  if (node.kind === 'list') return node.items.map(plainValue);
-  return Object.fromEntries(node.entries.map(({ key, value }) => [key, plainValue(value)]));
 }

@@ -15,7 +15,6 @@ const causes: Partial<Record<ErrorCode, string>> = {
   BAD_INDENT: 'a line is indented wrongly, or a bracket is not closed',
   BAD_SCALAR_START: `a value can't begin with this character. ${quoteAdvice}`,
   BLOCK_AS_IMPLICIT_KEY: indentation,
-  DUPLICATE_KEY: 'this key appears twice. Remove one, or join their contents',
   MISSING_CHAR: 'a closing quote or bracket, a comma, a colon or a "-" is missing',
   MULTILINE_IMPLICIT_KEY: indentation,
   TAB_AS_INDENT: 'the line is indented with a tab. Use spaces',
@@ -33,7 +32,7 @@ export function syntaxProblem({ code }: YAMLError, line: string): string {
 
 /** Finds the traces of word processors and of other formats in a scalar that is valid YAML. */
 export function typingProblem(text: string, type: string | undefined): string | undefined {
-  if (type !== 'QUOTE_SINGLE' && /(^|[/:=])\$\{(env:)?[A-Z_][A-Z0-9_]*(:?-[^}]*)?\}/.test(text))
+  if (type !== 'QUOTE_SINGLE' && /(^|[/:=])\$\{(env:)?[A-Z_][A-Z0-9_]*(:?-[^}]{0,200})?\}/.test(text))
     return `environment variables such as \${NAME} are not expanded in this file. Write the value itself. ${quoteAdvice}`;
   if (type !== 'PLAIN') return undefined;
   if (/(^|:)[\u00a0\u200b\u202f\ufeff]|[\u00a0\u200b\u202f\ufeff]$/.test(text)) return invisible;
