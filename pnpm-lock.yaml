@@ -761,6 +761,9 @@ importers:
 
   packages/query/promql:
     dependencies:
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../query-kit
       re2js:
         specifier: 2.10.0
         version: 2.10.0
@@ -770,6 +773,9 @@ importers:
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../columns
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../../grpc
       re2js:
         specifier: 2.10.0
         version: 2.10.0
@@ -1270,6 +1276,9 @@ importers:
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../../packages/query/query-kit
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../packages/platform/runtime
@@ -1509,6 +1518,9 @@ importers:
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../packages/grpc
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../../packages/query/query-kit
       '@signaldb/sql-sandbox':
         specifier: workspace:*
         version: link:../../packages/query/sql-sandbox
@@ -1554,6 +1566,9 @@ importers:
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../../packages/query/query-kit
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../packages/platform/runtime

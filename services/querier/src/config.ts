@@ -1,3 +1,4 @@
+import { stepsMax } from '@signaldb/query-kit/time';
 import {
   advertisedHost,
   defineConfig,
@@ -87,7 +88,7 @@ export const querierConfig = defineConfig({
   promqlSeriesMax: fromBudget().describe(
     'Number of series that one PromQL query or list may select. Default: one for each 400 bytes of a part of memory.bytesMax',
   ),
-  promqlStepsMax: count(11_000).describe('Number of steps of a PromQL range query'),
+  promqlStepsMax: count(stepsMax).describe('Number of steps of a PromQL range query'),
   promqlResourceAttributes: z
     .array(z.string())
     .default(['*'])

@@ -1,7 +1,9 @@
 // The time and memory for parsing users' text must not grow faster than the text.
+
 import { DuckDbError } from '@signaldb/duckdb';
 import { GrpcError } from '@signaldb/grpc';
-import { parseMetricsQuery, parseSearch, parseUnfinished, queryLengthMax, TraceQLError } from '@signaldb/traceql';
+import { ParseError } from '@signaldb/query-kit/errors';
+import { parseMetricsQuery, parseSearch, parseUnfinished, queryLengthMax } from '@signaldb/traceql';
 import type { Random } from '../../../packages/flight/src/testing/mutate.ts';
 import { querierConfig, withMemory } from '../../../services/querier/src/config.ts';
 import { nearestName } from '../../../services/querier/src/sql/errors/nearest-name.ts';
@@ -120,7 +122,7 @@ async function isRefusing(read: () => unknown): Promise<boolean> {
     await read();
     return false;
   } catch (error) {
-    if (error instanceof GrpcError || error instanceof TraceQLError || error instanceof DuckDbError) return true;
+    if (error instanceof GrpcError || error instanceof ParseError || error instanceof DuckDbError) return true;
     throw error;
   }
 }

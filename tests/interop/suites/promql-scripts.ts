@@ -1,9 +1,9 @@
 import { ok } from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { PromQLError } from '@signaldb/promql';
 import { type Outcome, runScript } from '@signaldb/promql/testing/script';
 import type { ScriptTarget } from '@signaldb/promql/testing/script-target';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { type PrometheusClient, prometheusClientOf } from '../../system/prometheus-client.ts';
 import { askQuery, resultOf } from '../prometheus/results.ts';
 import { withSignaldb } from '../prometheus/servers.ts';
@@ -37,7 +37,7 @@ function httpTarget(client: PrometheusClient, version: 1 | 2): ScriptTarget {
     async query(query, when) {
       const answer = await askQuery(client, query, when);
       if (answer.code === 200) return resultOf(answer);
-      if (answer.code === 400 || answer.code === 422) throw new PromQLError('EXECUTION', answer.error!);
+      if (answer.code === 400 || answer.code === 422) throw new QueryError('EXECUTION', answer.error!);
       throw new Error(`${answer.code} ${answer.error}`);
     },
   };

@@ -1,8 +1,8 @@
 // Compares the engine with the reference interpreter. `SEED=7 ROUNDS=5000 LINES=30000` runs other and more queries.
+
 import { beforeAll, expect, test } from '@jest/globals';
 import {
   formatQuery,
-  LogQLError,
   type MetricQuery,
   type MetricResult,
   type Needs,
@@ -18,6 +18,7 @@ import {
   referenceSearch,
   seededRandom,
 } from '@signaldb/logql/reference';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { evaluateMetric } from './metric/evaluate-metric.ts';
 import { scanLogs, searchLogs } from './search/search-logs.ts';
 import type { LogGroup } from './select/log-group.ts';
@@ -110,7 +111,7 @@ const outcomeOf = (result: Promise<MetricResult>) =>
         ({ labels, timesMs, values }) =>
           `${labels} at ${timesMs}: ${values.map((value) => Math.fround(value + 1.0000001))}`,
       ),
-    (error) => (error instanceof LogQLError ? error.code : Promise.reject(error)),
+    (error) => (error instanceof QueryError ? error.code : Promise.reject(error)),
   );
 
 test('metric queries', async () => {

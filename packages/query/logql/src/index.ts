@@ -8,9 +8,7 @@ export {
   type RangeAggregation,
   type Stage,
 } from './ast.ts';
-export { LogQLError, type LogQLErrorCode } from './errors.ts';
 export {
-  asLogQLError,
   type EvaluateOptions,
   evaluateQuery,
   type MetricResult,

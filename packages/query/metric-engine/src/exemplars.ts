@@ -1,6 +1,8 @@
 // The exemplars of series.
+
 import { type Columns, pathOf } from '@signaldb/columns';
-import { compareLabels, type Labels, labelsFrom, PromQLError } from '@signaldb/promql';
+import { compareLabels, type Labels, labelsFrom } from '@signaldb/promql';
+import { QueryError } from '@signaldb/query-kit/errors';
 import type { Listing } from './lists.ts';
 import { entriesAt, entryPaths, mapList, numberAt, textAt, timeMsAt } from './rows/cells.ts';
 import type { Metric } from './rows/metric.ts';
@@ -47,7 +49,7 @@ function exemplarAt(columns: Columns, element: number, timeMs: number): Exemplar
   return { labels, value: numberAt(columns.get(field('value')), element) ?? 0, timeMs };
 }
 
-/** The exemplars within the listing's times, for each series that has some. A repeated one counts once. @throws PromQLError */
+/** The exemplars within the listing's times, for each series that has some. A repeated one counts once. @throws QueryError */
 export async function listExemplars(store: MetricStore, listing: Listing): Promise<SeriesExemplars[]> {
   const { startMs, endMs, seriesMax } = listing;
   const all = new Map<string, { labels: Labels; exemplars: Map<string, Exemplar> }>();
@@ -63,7 +65,7 @@ export async function listExemplars(store: MetricStore, listing: Listing): Promi
     count += exemplars.set(JSON.stringify(exemplar), exemplar).size - before;
     if (count * exemplarSize <= store.samplesMax) return;
     const exemplarsMax = Math.floor(store.samplesMax / exemplarSize);
-    throw new PromQLError(
+    throw new QueryError(
       'LIMIT',
       `there are more than ${exemplarsMax} exemplars; select fewer series or a shorter time`,
       'samplesMax',

@@ -1,5 +1,7 @@
 // The lists of Prometheus' API. They are answered from the indexes, and the names of metrics mostly from their summaries.
-import { compareLabels, type Labels, type Matcher, PromQLError } from '@signaldb/promql';
+
+import { compareLabels, type Labels, type Matcher } from '@signaldb/promql';
+import { QueryError } from '@signaldb/query-kit/errors';
 import type { Metric } from './rows/metric.ts';
 import { FoundSeries, mergeSets } from './select/found-series.ts';
 import { type MetricStore, type Times, visitIndexes } from './select/point-groups.ts';
@@ -19,12 +21,12 @@ const selectorsOf = (store: MetricStore, { selectors }: Listing): Selector[] =>
 
 function checkSize(size: number, { seriesMax }: Listing, what: string): void {
   if (size > seriesMax)
-    throw new PromQLError('LIMIT', `the list has more than ${seriesMax} ${what}; add label matchers`, 'seriesMax');
+    throw new QueryError('LIMIT', `the list has more than ${seriesMax} ${what}; add label matchers`, 'seriesMax');
 }
 
 /**
  * The labels of the series, sorted. Of more than `limit` series, it returns some, and at least one more than `limit`.
- * @throws PromQLError
+ * @throws QueryError
  */
 export async function listSeries(store: MetricStore, listing: Listing, limit = Infinity): Promise<Labels[]> {
   const found = new FoundSeries(store);
@@ -90,7 +92,7 @@ async function collect(
   return [...texts].sort();
 }
 
-/** The names of the series' labels, sorted. @throws PromQLError */
+/** The names of the series' labels, sorted. @throws QueryError */
 export function listLabelNames(store: MetricStore, listing: Listing): Promise<string[]> {
   const texts = new Set<string>();
   const merged: number[] = [];
@@ -114,7 +116,7 @@ export function listLabelNames(store: MetricStore, listing: Listing): Promise<st
   });
 }
 
-/** The values that a label has in the series, sorted. @throws PromQLError */
+/** The values that a label has in the series, sorted. @throws QueryError */
 export function listLabelValues(store: MetricStore, listing: Listing, label: string): Promise<string[]> {
   const texts = new Set<string>();
   const ofMetric = ({ ownLabel, outputs }: SelectedMetric) => {

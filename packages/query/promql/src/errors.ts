@@ -1,22 +1,4 @@
-/**
- * The kind of error. `BAD_QUERY` is Prometheus' `bad_data`: the text or the time range is invalid. `EXECUTION` means that
- * the data doesn't allow an operation, and `LIMIT` that the query is too large.
- */
-export type PromQLErrorCode = 'BAD_QUERY' | 'EXECUTION' | 'LIMIT';
-
-/** A query failed for a reason that its author can correct. */
-export class PromQLError extends Error {
-  readonly code: PromQLErrorCode;
-  /** The limit that the query exceeds, so that the caller can name its setting. */
-  readonly limit: 'samplesMax' | 'seriesMax' | 'stepsMax' | undefined;
-
-  constructor(code: PromQLErrorCode, message: string, limit?: PromQLError['limit']) {
-    super(message);
-    this.name = 'PromQLError';
-    this.code = code;
-    this.limit = limit;
-  }
-}
+export { QueryError as PromQLError } from '@signaldb/query-kit/errors';
 
 /** Returns `line:column` for an offset in a query. Both count from 1, and columns are in characters. */
 export function positionIn(query: string, offset: number): string {

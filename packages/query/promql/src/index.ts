@@ -2,7 +2,6 @@ export { instantQuery, type QueryResult, type QueryValue, rangeQuery, type TimeR
 export { selectorsOf } from './engine/selected-times.ts';
 export type { Limits, QueryOptions } from './engine/session.ts';
 export type { Selection, SeriesSource, StoredSeries } from './engine/source.ts';
-export { PromQLError, type PromQLErrorCode } from './errors.ts';
 export { formatDecimal } from './format-number.ts';
 export type { SampledSeries } from './functions/range.ts';
 export { add as addHistograms } from './histogram/arithmetic.ts';

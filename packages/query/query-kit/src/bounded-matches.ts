@@ -1,7 +1,10 @@
+import { QueryError } from './errors/index.ts';
+
 /** A regular expression takes so long that other requests would have to wait for minutes. */
-export class SlowPatternError extends Error {
+export class SlowPatternError extends QueryError {
   constructor() {
     super(
+      'LIMIT',
       'a regular expression takes too long for the values of its field: make it simpler, for example by leaving out repetitions such as (a?){100}',
     );
   }

@@ -1,3 +1,4 @@
+import type { TimeRange } from '@signaldb/query-kit/time';
 import {
   type Compare,
   compareText,
@@ -19,7 +20,7 @@ import { SpanMeasurer } from './metrics/measure-spans.ts';
 import { samplesMax, TooManySeriesError } from './metrics/series-table.ts';
 import { withSummaries } from './metrics/use-summaries.ts';
 import { spanNodes } from './run/paths.ts';
-import type { SpanGroup, TimeRange } from './run/span-group.ts';
+import type { SpanGroup } from './run/span-group.ts';
 import { groupsWithin } from './run/times.ts';
 import type { TraceLimit } from './run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from './run/trace-places.ts';

@@ -1,5 +1,3 @@
-export { SlowPatternError } from '@signaldb/query-kit';
-export { TooManyAttributesError } from './compare/count-attributes.ts';
 export { valueCountsKind } from './compare/values-format.ts';
 export {
   evaluateMetrics,
@@ -8,11 +6,10 @@ export {
   type SpansOfTenant,
 } from './evaluate-metrics.ts';
 export { TooManySeriesError } from './metrics/series-table.ts';
-export { TooManySpansetsError } from './pipeline/relate-sets.ts';
 export { type ReadTraceOptions, readTrace, type TraceRows } from './read-trace.ts';
 export { columnsOfMetrics, columnsOfSearch, spanNodes } from './run/paths.ts';
 export { PlacesOfTenants } from './run/places-of-tenants.ts';
-export { type SpanGroup, spanGroup, type TimeRange } from './run/span-group.ts';
+export { type SpanGroup, spanGroup } from './run/span-group.ts';
 export { TraceLimit } from './run/trace-limit.ts';
 export { TooManyTracesError, type TracePlaces } from './run/trace-places.ts';
 export { type AnyValueJson, anyValueOf, scalarValueOf } from './search/any-value.ts';

@@ -1,4 +1,5 @@
 // Data for autocompletion: the names of attributes, and the values of a field.
+
 import { type Column, pathOf, type RowGroup } from '@signaldb/columns';
 import {
   allRows,
@@ -10,6 +11,7 @@ import {
   TimeSlice,
   textOf,
 } from '@signaldb/query-kit';
+import type { TimeRange } from '@signaldb/query-kit/time';
 import {
   type Field,
   type FieldExpression,
@@ -22,7 +24,7 @@ import { FirstValues } from './first-values.ts';
 import { codesOfRows } from './pipeline/group-rows.ts';
 import { pathsOfExpression, pathsOfField } from './run/paths.ts';
 import { type Found, isOfSpanAlone, PipelineRun, type PipelineRunOptions } from './run/pipeline-run.ts';
-import { readSpans, type SpanGroup, type TimeRange } from './run/span-group.ts';
+import { readSpans, type SpanGroup } from './run/span-group.ts';
 import { groupsRunningIn, isWithin, keepRunningIn } from './run/times.ts';
 import type { TraceLimit } from './run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from './run/trace-places.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { parseMetricsQuery, parseSearch, TraceQLError } from './index.ts';
+import { ParseError } from '@signaldb/query-kit/errors';
+import { parseMetricsQuery, parseSearch } from './index.ts';
 
 describe('searches that are taken', () => {
   it.each([
@@ -203,7 +204,7 @@ describe('queries that are refused by both', () => {
     '{ trace:id = 1 }',
     '{ rootName > 1 }',
   ])('%s', (text) => {
-    expect(() => parseSearch(text)).toThrow(TraceQLError);
-    expect(() => parseMetricsQuery(text)).toThrow(TraceQLError);
+    expect(() => parseSearch(text)).toThrow(ParseError);
+    expect(() => parseMetricsQuery(text)).toThrow(ParseError);
   });
 });

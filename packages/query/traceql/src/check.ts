@@ -1,4 +1,5 @@
 // Checks and resolves complete queries, for evaluation.
+
 import type {
   Aggregate,
   Field,
@@ -12,7 +13,7 @@ import type {
   SpansetExpression,
   Stage,
 } from './ast.ts';
-import { TraceQLError } from './errors.ts';
+import { typeError } from './errors.ts';
 import { labelOf } from './format.ts';
 import { comparisons } from './operators.ts';
 import { parse } from './parse/parse.ts';
@@ -42,11 +43,11 @@ export interface MetricsQuery {
   readonly exemplarsMax: number | undefined;
 }
 
-/** Parses and checks a query for traces. @throws TraceQLError with the position and the reason */
+/** Parses and checks a query for traces. @throws ParseError with the position and the reason */
 export function parseSearch(text: string): SearchQuery {
   const query = parse(text);
   if (query.kind === 'metrics')
-    throw new TraceQLError('TYPE', query.series.at, 'this is a metrics query: a search can’t answer it with traces');
+    throw typeError(query.series.at, 'this is a metrics query: a search can’t answer it with traces');
   const pipeline = new QueryChecker().pipeline(query.pipeline);
   const selected = new Map<string, Field>();
   const add = (field: Field) => selected.set(labelOf(field), field);
@@ -55,12 +56,11 @@ export function parseSearch(text: string): SearchQuery {
   return { pipeline, plan: planOf(pipeline), selected: [...selected.values()], ...searchHints(query.hints, text) };
 }
 
-/** Parses and checks a query for series. @throws TraceQLError with the position and the reason */
+/** Parses and checks a query for series. @throws ParseError with the position and the reason */
 export function parseMetricsQuery(text: string): MetricsQuery {
   const query = parse(text);
   if (query.kind === 'search')
-    throw new TraceQLError(
-      'TYPE',
+    throw typeError(
       query.pipeline.spansets.at,
       'this is a query for traces: a metrics query ends in a metrics function, as in {} | rate()',
     );
@@ -80,8 +80,7 @@ const isTrue = (hint: Literal | undefined) => hint?.type === 'bool' && hint.valu
 
 function searchHints({ order, ascending, total }: Hints, text: string): Pick<SearchQuery, 'order' | 'wantsTotal'> {
   const by = order === undefined ? 'time' : order.type === 'string' ? order.value : '';
-  if (by !== 'time' && by !== 'duration')
-    throw new TraceQLError('TYPE', placeOfHint(text, 'order'), 'order is "time" or "duration"');
+  if (by !== 'time' && by !== 'duration') throw typeError(placeOfHint(text, 'order'), 'order is "time" or "duration"');
   return { order: { by, ascending: isTrue(ascending) ?? false }, wantsTotal: isTrue(total) ?? false };
 }
 
@@ -119,7 +118,7 @@ class QueryChecker {
       case 'select':
         for (const field of stage.fields)
           if (!['attribute', 'intrinsic', 'parent'].includes(field.node))
-            throw new TraceQLError('TYPE', field.at, 'select() takes attributes and fields');
+            throw typeError(field.at, 'select() takes attributes and fields');
         return stage;
       case 'by':
         for (const field of stage.fields) checkNamesField(field, 'by()');
@@ -136,10 +135,9 @@ class QueryChecker {
   }
 
   #scalarFilter(stage: Stage & { node: 'scalarFilter' }): Stage {
-    if (comparisons[stage.operator].isForTexts)
-      throw new TraceQLError('TYPE', stage.at, `${stage.operator} is for strings`);
+    if (comparisons[stage.operator].isForTexts) throw typeError(stage.at, `${stage.operator} is for strings`);
     if (isConstant(stage.left) && isConstant(stage.right))
-      throw new TraceQLError('TYPE', stage.at, 'a comparison in a pipeline needs an aggregate such as count()');
+      throw typeError(stage.at, 'a comparison in a pipeline needs an aggregate such as count()');
     return { ...stage, left: this.#scalar(stage.left), right: this.#scalar(stage.right) };
   }
 
@@ -149,11 +147,7 @@ class QueryChecker {
         return this.#aggregate(scalar);
       case 'scalar':
         if (typeOf({ node: 'literal', literal: scalar.literal, at: scalar.at }) !== 'number')
-          throw new TraceQLError(
-            'TYPE',
-            scalar.at,
-            `aggregates are numbers: they can’t go with a ${scalar.literal.type}`,
-          );
+          throw typeError(scalar.at, `aggregates are numbers: they can’t go with a ${scalar.literal.type}`);
         return scalar;
       case 'scalarArithmetic':
         return { ...scalar, left: this.#scalar(scalar.left), right: this.#scalar(scalar.right) };
@@ -180,7 +174,7 @@ class QueryChecker {
         return { ...series, series: this.#filterable(series.series) };
       default:
         if (series.node === 'seriesComparison' && comparisons[series.operator].isForTexts)
-          throw new TraceQLError('TYPE', series.at, `${series.operator} is for strings`);
+          throw typeError(series.at, `${series.operator} is for strings`);
         return { ...series, left: this.#operand(series.left), right: this.#operand(series.right) };
     }
   }
@@ -192,7 +186,7 @@ class QueryChecker {
   /** The series of `compare()` count different things, so they can't be ranked or calculated with. */
   #filterable(series: SeriesExpression): SeriesExpression {
     if (series.node !== 'compare') return this.series(series);
-    throw new TraceQLError('TYPE', series.at, 'the series of compare() can’t be filtered, ranked or calculated with');
+    throw typeError(series.at, 'the series of compare() can’t be filtered, ranked or calculated with');
   }
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { parse, parseMetricsQuery, parseSearch, parseUnfinished, TraceQLError } from './index.ts';
+import { ParseError } from '@signaldb/query-kit/errors';
+import { parse, parseMetricsQuery, parseSearch, parseUnfinished } from './index.ts';
 
 const repeated = (text: string): string => text.repeat(Math.floor(120_000 / text.length));
 
@@ -27,7 +28,7 @@ describe('a long query', () => {
       try {
         read(query);
       } catch (error) {
-        expect(error).toBeInstanceOf(TraceQLError);
+        expect(error).toBeInstanceOf(ParseError);
       }
     }
   });

@@ -1,7 +1,7 @@
 export { compilePattern, type Pattern } from '@signaldb/query-kit';
 export * from './ast.ts';
 export { type MetricsQuery, parseMetricsQuery, parseSearch, type SearchQuery } from './check.ts';
-export { type Position, TraceQLError, type TraceQLErrorCode } from './errors.ts';
+export type { Position } from './errors.ts';
 export { formatExpression, labelOf, labelOfAttribute } from './format.ts';
 export { formatScalar } from './format-pipeline.ts';
 export {

@@ -1,11 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { parseMetricsQuery, parseSearch, TraceQLError } from './index.ts';
+import { ParseError } from '@signaldb/query-kit/errors';
+import { parseMetricsQuery, parseSearch } from './index.ts';
 
 function errorOf(read: (text: string) => unknown, text: string): string {
   try {
     read(text);
   } catch (error) {
-    if (error instanceof TraceQLError) return error.message;
+    if (error instanceof ParseError) return error.message;
     throw error;
   }
   return 'no error';

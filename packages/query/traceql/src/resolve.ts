@@ -2,7 +2,7 @@
 
 import { compilePattern, costOf, patternCostMax } from '@signaldb/query-kit';
 import type { ComparisonOperator, FieldExpression, Literal } from './ast.ts';
-import { TraceQLError } from './errors.ts';
+import { typeError } from './errors.ts';
 import { idDigits } from './intrinsics.ts';
 import { comparisons } from './operators.ts';
 import { calculateFields, isDuration } from './values/units.ts';
@@ -23,7 +23,7 @@ type Comparison = FieldExpression & { node: 'comparison' };
 export class ExpressionResolver {
   #patternCost = 0;
 
-  /** Resolves an expression that is true or false for a span. @throws TraceQLError with code `TYPE` */
+  /** Resolves an expression that is true or false for a span. @throws ParseError */
   condition(expression: FieldExpression): FieldExpression {
     const resolved = this.value(expression);
     const { node, at } = resolved;
@@ -31,7 +31,7 @@ export class ExpressionResolver {
     return { node: 'comparison', operator: '=', left: resolved, right: truth(true, at), at };
   }
 
-  /** Resolves an expression with any value. @throws TraceQLError with code `TYPE` */
+  /** Resolves an expression with any value. @throws ParseError */
   value(expression: FieldExpression): FieldExpression {
     const { at } = expression;
     switch (expression.node) {
@@ -97,7 +97,7 @@ export class ExpressionResolver {
       if (this.#patternCost > patternCostMax) throw new Error('the regular expressions of the query are too large');
       compilePattern(text);
     } catch (error) {
-      throw new TraceQLError('TYPE', at, (error as Error).message);
+      throw typeError(at, (error as Error).message);
     }
   }
 }

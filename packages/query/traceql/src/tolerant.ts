@@ -1,6 +1,6 @@
 // Parses the complete parts of queries that are still being typed.
+import { ParseError } from '@signaldb/query-kit/errors';
 import type { FieldExpression } from './ast.ts';
-import { TraceQLError } from './errors.ts';
 import { type Token, tokenize } from './parse/lexer.ts';
 import { parseField } from './parse/parse-field.ts';
 import { TokenStream } from './parse/token-stream.ts';
@@ -98,7 +98,7 @@ function wholeCondition(
     const isName = condition.node === 'attribute' || condition.node === 'intrinsic' || condition.node === 'parent';
     return tokens.current.type === 'end' && !(isLast && isName) ? resolver.condition(condition) : undefined;
   } catch (error) {
-    if (error instanceof TraceQLError) return undefined;
+    if (error instanceof ParseError) return undefined;
     throw error;
   }
 }
@@ -110,9 +110,10 @@ function readable(text: string): Token[] {
     try {
       return tokenize(lines.join('\n'));
     } catch (error) {
-      if (!(error instanceof TraceQLError)) throw error;
-      lines.length = error.line;
-      lines[error.line - 1] = lines[error.line - 1]!.slice(0, error.column - 1);
+      if (!(error instanceof ParseError)) throw error;
+      lines.length = error.position.line;
+      const { line, column } = error.position;
+      lines[line - 1] = lines[line - 1]!.slice(0, column - 1);
     }
   }
 }

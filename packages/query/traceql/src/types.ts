@@ -1,18 +1,19 @@
 // Checks the types in an expression over a span.
+
 import type { FieldExpression } from './ast.ts';
-import { TraceQLError } from './errors.ts';
+import { typeError } from './errors.ts';
 import { intrinsicTypes, optionalIntrinsics } from './intrinsics.ts';
 import { comparisons } from './operators.ts';
 
 /** The type of an expression, as far as the text determines it. An attribute can have any type (`any`). */
 export type StaticType = 'string' | 'number' | 'bool' | 'status' | 'kind' | 'nil' | 'any';
 
-/** Checks an expression that must be true or false. @throws TraceQLError with code `TYPE` */
+/** Checks an expression that must be true or false. @throws ParseError */
 export function checkFilter(filter: FieldExpression): void {
   expectType('bool', filter, 'a filter has to be true or false');
 }
 
-/** Checks an expression that must be a number, as in `max(duration)`. @throws TraceQLError with code `TYPE` */
+/** Checks an expression that must be a number, as in `max(duration)`. @throws ParseError */
 export function checkNumber(expression: FieldExpression, taker: string): void {
   expectType('number', expression, `${taker} takes numbers`);
   checkNamesField(expression, taker);
@@ -22,11 +23,7 @@ export function checkNumber(expression: FieldExpression, taker: string): void {
 export function checkNamesField(expression: FieldExpression, taker: string): void {
   typeOf(expression);
   if (!namesField(expression))
-    throw new TraceQLError(
-      'TYPE',
-      expression.at,
-      `${taker} takes a field of the spans, as in ${taker.replace('()', '')}(duration)`,
-    );
+    throw typeError(expression.at, `${taker} takes a field of the spans, as in ${taker.replace('()', '')}(duration)`);
 }
 
 function namesField(expression: FieldExpression): boolean {
@@ -38,13 +35,12 @@ function namesField(expression: FieldExpression): boolean {
 
 function expectType(wanted: 'bool' | 'number', expression: FieldExpression, rule: string): void {
   const type = typeOf(expression);
-  if (type !== wanted && type !== 'any')
-    throw new TraceQLError('TYPE', expression.at, `${rule}, this is ${withArticle(type)}`);
+  if (type !== wanted && type !== 'any') throw typeError(expression.at, `${rule}, this is ${withArticle(type)}`);
 }
 
 const withArticle = (type: StaticType) => (type === 'nil' || type === 'any' ? type : `a ${type}`);
 
-/** The type of an expression. @throws TraceQLError with code `TYPE` if the types of its parts don't match */
+/** The type of an expression. @throws ParseError if the types of its parts don't match */
 export function typeOf(expression: FieldExpression): StaticType {
   switch (expression.node) {
     case 'literal':
@@ -85,7 +81,7 @@ function numeric(type: string): StaticType {
 function checkComparison(comparison: FieldExpression & { node: 'comparison' }): void {
   const { operator, left, right, at } = comparison;
   const fail = (reason: string): never => {
-    throw new TraceQLError('TYPE', at, reason);
+    throw typeError(at, reason);
   };
   const [a, b] = [typeOf(left), typeOf(right)];
   if ((operator === '=~' || operator === '!~') && (right.node !== 'literal' || b !== 'string'))
@@ -109,7 +105,7 @@ function checkComparison(comparison: FieldExpression & { node: 'comparison' }): 
 
 function checkNil({ operator, at }: FieldExpression & { node: 'comparison' }, side: FieldExpression): void {
   const fail = (reason: string): never => {
-    throw new TraceQLError('TYPE', at, reason);
+    throw typeError(at, reason);
   };
   if (side.node === 'literal') fail('a value is never nil');
   if (operator !== '=') return;

@@ -10,9 +10,9 @@ import {
   type LogEntry,
   type ServiceEntry,
 } from '@signaldb/protocol';
+import type { TimeRange } from '@signaldb/query-kit/time';
 import { createBackoff } from '@signaldb/runtime/async';
 import type { SetAsideSummary } from '@signaldb/tables/set-aside';
-import type { TimeRange } from '../query/time-range.ts';
 import type { Gap } from './gap.ts';
 import type { HotFile, RecentBatch } from './hot-file.ts';
 import type { RecentFailures } from './recent-failures.ts';

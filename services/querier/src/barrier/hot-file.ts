@@ -1,5 +1,5 @@
 import type { HotFilesAnswer } from '@signaldb/protocol';
-import type { TimeRange } from '../query/time-range.ts';
+import type { TimeRange } from '@signaldb/query-kit/time';
 
 /** The writer that has some rows. */
 interface AtWriter {

@@ -1,4 +1,4 @@
-import { hull, type TimeRange } from '../query/time-range.ts';
+import { hull, type TimeRange } from '@signaldb/query-kit/time';
 import type { Tail, TailRequest } from './ask-logs.ts';
 
 /**

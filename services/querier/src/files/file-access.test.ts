@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { allTime } from '../query/time-range.ts';
+import { allTime } from '@signaldb/query-kit/time';
 import { type FileAccess, OpenFiles } from './file-access.ts';
 import type { LocalFiles } from './local-files.ts';
 import type { TableFile } from './table-file.ts';

@@ -1,4 +1,4 @@
-import { allTime } from '../query/time-range.ts';
+import { allTime } from '@signaldb/query-kit/time';
 import type { LocalFile, OpenFiles } from './file-access.ts';
 import type { DeletedRows, TableFile } from './table-file.ts';
 

@@ -1,7 +1,7 @@
 import type { FileProjection } from '@signaldb/iceberg';
+import type { TimeRange } from '@signaldb/query-kit/time';
 import { sideFileOf } from '@signaldb/tables';
 import type { TableColumn } from '../columns/table-columns.ts';
-import type { TimeRange } from '../query/time-range.ts';
 
 /** The position of a deletion vector in its file, and the number of rows that it deletes. */
 export interface VectorPlace {

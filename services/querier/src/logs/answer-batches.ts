@@ -1,5 +1,4 @@
-import { GrpcError, Status } from '@signaldb/grpc';
-import { type LogEntry, LogQLError } from '@signaldb/logql';
+import type { LogEntry } from '@signaldb/logql';
 import { logEntryRows } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
 
@@ -35,9 +34,3 @@ export function entryBatches(entries: readonly LogEntry[]): RecordBatch[] {
     return line.length + lengthOfPairs(stream) + lengthOfPairs(metadata) + lengthOfPairs(parsed);
   });
 }
-
-/** Converts the errors that the author of a query can correct. */
-export const toldError = (error: unknown): unknown =>
-  error instanceof LogQLError
-    ? new GrpcError(Status.INVALID_ARGUMENT, error.message, undefined, { cause: error })
-    : error;

@@ -15,7 +15,6 @@ import {
 } from '@signaldb/log-engine';
 import {
   isLogQuery,
-  LogQLError,
   type LogQuery,
   type MetricResult,
   parseLogQuery,
@@ -33,9 +32,11 @@ import {
   logValueRows,
   type TicketOf,
 } from '@signaldb/protocol';
+import { QueryError } from '@signaldb/query-kit/errors';
+import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
-import { entryBatches, inBatches, lengthOfPairs, toldError } from './answer-batches.ts';
+import { entryBatches, inBatches, lengthOfPairs } from './answer-batches.ts';
 import type { LogContext, LogKind } from './context.ts';
 import { useLogs } from './use-logs.ts';
 
@@ -51,13 +52,13 @@ export async function answerLogTicket(
     const times = { min: startNs, max: endNs - 1n };
     return await useLogs(context, { ...ticket, times }, run, (options) => answer({ ...options, startNs, endNs }));
   } catch (error) {
-    throw toldError(error);
+    throw toGrpcError(error);
   }
 }
 
 async function answerMetrics(context: LogContext, ticket: TicketOf<'log_metrics'>, run: QueryRun) {
   const query = parseQuery(ticket.q);
-  if (isLogQuery(query)) throw new LogQLError('BAD_QUERY', 'expected a metric query');
+  if (isLogQuery(query)) throw new QueryError('BAD_QUERY', 'expected a metric query');
   const { start: startNs, end: endNs, stepNs, seriesMax, isPartialAllowed: partial } = ticket;
   const times = timesRead(query, { startNs, endNs });
   return useLogs(context, { ...ticket, times }, run, async (options) =>

@@ -5,14 +5,15 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { LogTail, searchLogs, type TailFile } from '@signaldb/log-engine';
 import { parseLogQuery } from '@signaldb/logql';
 import type { TicketOf } from '@signaldb/protocol';
+import { toGrpcError } from '@signaldb/query-kit/statuses';
+import { allTime, overlaps } from '@signaldb/query-kit/time';
 import type { RecordBatch } from 'apache-arrow';
 import { isFileGone } from '../files/fetch-file.ts';
 import { fileId, type TableFile } from '../files/table-file.ts';
 import type { TailRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
-import { allTime, overlaps } from '../query/time-range.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
-import { entryBatches, toldError } from './answer-batches.ts';
+import { entryBatches } from './answer-batches.ts';
 import type { LogContext } from './context.ts';
 import { openLogFiles } from './log-groups.ts';
 
@@ -50,7 +51,7 @@ export async function* tailLogs(
   try {
     yield* follow(context, ticket, run);
   } catch (error) {
-    throw toldError(error);
+    throw toGrpcError(error);
   }
 }
 

@@ -1,7 +1,7 @@
 import { type LogGroup, type RunOptions, Stats } from '@signaldb/log-engine';
+import type { TimeRange } from '@signaldb/query-kit/time';
 import type { QueryRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
-import type { TimeRange } from '../query/time-range.ts';
 import type { LogContext } from './context.ts';
 import { openLogFiles } from './log-groups.ts';
 

@@ -19,9 +19,9 @@ import {
   metricSeriesRows,
   type TicketOf,
 } from '@signaldb/protocol';
+import { nsPerMs } from '@signaldb/query-kit/time';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
-import { nsPerMs } from '../query/time-range.ts';
 import type { MetricContext } from './context.ts';
 import { queryError, useMetrics } from './use-metrics.ts';
 

@@ -112,10 +112,10 @@ describe('the tickets of Prometheus’ API', () => {
 
   it.each([
     [instant('sum('), Status.INVALID_ARGUMENT, '1:5: parse error'],
-    [instant('{job="shop"}'), Status.FAILED_PRECONDITION, 'querier.promqlSeriesMax'],
-    [{ ...instant('orders_total'), startMs: t0, stepMs: 200 }, Status.FAILED_PRECONDITION, 'querier.promqlSamplesMax'],
+    [instant('{job="shop"}'), Status.RESOURCE_EXHAUSTED, 'querier.promqlSeriesMax'],
+    [{ ...instant('orders_total'), startMs: t0, stepMs: 200 }, Status.RESOURCE_EXHAUSTED, 'querier.promqlSamplesMax'],
     [{ ...instant('orders_total'), startMs: t0, stepMs: 1 }, Status.INVALID_ARGUMENT, 'querier.promqlStepsMax'],
-    [{ kind: 'metric_series', match: ['{job="shop"}'] }, Status.FAILED_PRECONDITION, 'querier.promqlSeriesMax'],
+    [{ kind: 'metric_series', match: ['{job="shop"}'] }, Status.RESOURCE_EXHAUSTED, 'querier.promqlSeriesMax'],
   ])('refuses %j', async (ticket, code, text) => {
     await expect(limited.get(ticket as TestTicket)).rejects.toMatchObject({
       code,

@@ -1,13 +1,13 @@
 // The files and batches of the tables of metrics, as row groups for the metric engine.
 import { openSeriesIndex, type PointGroup, type SeriesIndexFile } from '@signaldb/metric-engine';
 import { ObjectStoreError } from '@signaldb/object-store';
+import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import { isSortedFile } from '@signaldb/tables';
 import pMap from 'p-map';
 import type { TableColumn } from '../columns/table-columns.ts';
 import { isFileGone } from '../files/fetch-file.ts';
 import { sideFileSource, type TableFile } from '../files/table-file.ts';
 import { noteBytesRead } from '../query/query-stages.ts';
-import { overlaps, type TimeRange } from '../query/time-range.ts';
 import type { StoredRows } from '../row-groups/row-groups.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { MetricContext } from './context.ts';

@@ -1,9 +1,8 @@
-import { GrpcError, Status } from '@signaldb/grpc';
 import { labelNameOf, type MetricStore, metricTables, type Times } from '@signaldb/metric-engine';
-import { PromQLError } from '@signaldb/promql';
 import { TimeSlice } from '@signaldb/query-kit';
+import { toGrpcError } from '@signaldb/query-kit/statuses';
+import { nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import type { QueryRun } from '../query/answers.ts';
-import { nsPerMs, type TimeRange } from '../query/time-range.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { MetricContext } from './context.ts';
 import { PointFiles } from './point-files.ts';
@@ -42,9 +41,4 @@ const settings = {
 };
 
 /** Converts a fault of the query to the error for its client. */
-export function queryError(error: unknown): unknown {
-  if (!(error instanceof PromQLError)) return error;
-  const status = error.code === 'BAD_QUERY' ? Status.INVALID_ARGUMENT : Status.FAILED_PRECONDITION;
-  const advice = error.limit ? `, or raise the setting ${settings[error.limit]}` : '';
-  return new GrpcError(status, error.message + advice, undefined, { cause: error });
-}
+export const queryError = (error: unknown): unknown => toGrpcError(error, settings);

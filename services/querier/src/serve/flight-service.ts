@@ -15,6 +15,7 @@ import {
   type TicketOf,
   ticketMessage,
 } from '@signaldb/protocol';
+import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { Logger } from '@signaldb/runtime';
 import type { QuerierConfig } from '../config.ts';
 import type { QuerierMetrics, QueryEnd } from '../metrics.ts';
@@ -195,8 +196,9 @@ function tooLong({ ms, setting }: { ms: number; setting: string }): GrpcError {
 /** What clients see of a fault in the program. */
 const failed = 'the query failed; the reason is in the log output of the querier';
 
-function toldError({ forClients }: FlightServiceOptions, error: unknown, signal: AbortSignal): unknown {
+function toldError({ forClients }: FlightServiceOptions, thrown: unknown, signal: AbortSignal): unknown {
   if (signal.aborted) return new GrpcError(Status.CANCELLED, 'the query was cancelled');
+  const error = toGrpcError(thrown);
   if (!(error instanceof GrpcError)) return error;
   const details = forClients(error.details);
   return details === error.details ? error : new GrpcError(error.code, details, error.metadata, { cause: error });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { textAt } from '@signaldb/flight';
-import { widen } from '../query/time-range.ts';
+import { widen } from '@signaldb/query-kit/time';
 import { epochNs, tracesOf } from '../testing/spans.ts';
 import { TestQuerier, type TestTicket } from '../testing/test-querier.ts';
 import { TestWorld } from '../testing/test-world.ts';

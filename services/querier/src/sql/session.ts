@@ -1,9 +1,9 @@
 import type { RowRange } from '@signaldb/columns';
+import { allTime, intersection } from '@signaldb/query-kit/time';
 import type { TableColumn } from '../columns/table-columns.ts';
 import { localDeletes } from '../files/local-deletes.ts';
 import type { TableFile } from '../files/table-file.ts';
 import type { Outcome } from '../query/outcome.ts';
-import { allTime, intersection } from '../query/time-range.ts';
 import type { RowMarks, TableRows } from '../tables/current-rows.ts';
 import { allColumns } from '../tables/read-sql.ts';
 import type { OpenTables } from '../tables/table-reader.ts';

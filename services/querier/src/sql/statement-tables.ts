@@ -1,11 +1,11 @@
 import type { Parameter } from '@signaldb/duckdb';
+import { allTime } from '@signaldb/query-kit/time';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { DuckPool } from '../duckdb/duck-pool.ts';
 import { rowsOf } from '../duckdb/rows.ts';
 import type { TableFile } from '../files/table-file.ts';
 import { Outcome } from '../query/outcome.ts';
-import { allTime } from '../query/time-range.ts';
 import { KeyIndexes } from '../tables/key-indexes.ts';
 import { type MarkingQuery, RowMarker } from '../tables/row-marker.ts';
 import type { OpenTables, ReadRequest, TableReader } from '../tables/table-reader.ts';

@@ -1,9 +1,9 @@
 import { quoteIdentifier } from '@signaldb/duckdb';
+import type { TimeRange } from '@signaldb/query-kit/time';
 import { signalTableOf } from '@signaldb/tables';
 import { type ShownColumn, shownColumns } from '../columns/shown-columns.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile } from '../files/file-access.ts';
-import type { TimeRange } from '../query/time-range.ts';
 import { currentRowsSql, type TableRows } from '../tables/current-rows.ts';
 import { timeCondition } from '../traces/conditions.ts';
 

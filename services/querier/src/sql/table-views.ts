@@ -1,7 +1,7 @@
+import { overlaps } from '@signaldb/query-kit/time';
 import { signalTableOf } from '@signaldb/tables';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { TableFile } from '../files/table-file.ts';
-import { overlaps } from '../query/time-range.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { allRows, type RowBounds } from './bounds/row-bounds.ts';

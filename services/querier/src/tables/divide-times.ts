@@ -1,8 +1,8 @@
 // Finds the times at which a long query is divided among queriers. docs/design/read-path.md says how the parts are joined.
 import type { DivideRequest } from '@signaldb/protocol';
+import { intersection, type TimeRange } from '@signaldb/query-kit/time';
 import { signals } from '@signaldb/tables';
 import type { TableFile } from '../files/table-file.ts';
-import { intersection, type TimeRange } from '../query/time-range.ts';
 import type { TableReader } from './table-reader.ts';
 
 /** The times between the parts. Rows that aren't committed yet are few, and don't count. */

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type Connection, type Database, openDatabase } from '@signaldb/duckdb';
 import type { ByteReader } from '@signaldb/parquet';
+import { allTime } from '@signaldb/query-kit/time';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile } from '../files/file-access.ts';
 import { withLocalFile } from '../files/file-footer.ts';
 import { readFileInfo } from '../files/file-info.ts';
 import type { TableFile } from '../files/table-file.ts';
-import { allTime } from '../query/time-range.ts';
 import { KeyIndexes } from './key-indexes.ts';
 
 let dir: string;

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
+import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { TableFile } from '../files/table-file.ts';
-import { overlaps, type TimeRange } from '../query/time-range.ts';
 import { ListedFiles } from './listed-files.ts';
 
 const hourNs = 3_600_000_000_000n;

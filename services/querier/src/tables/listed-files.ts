@@ -1,5 +1,5 @@
+import { hull, nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import { fileId, type TableFile } from '../files/table-file.ts';
-import { hull, nsPerMs, type TimeRange } from '../query/time-range.ts';
 
 /** Whether an entry of a cache belongs to a file that is gone. Such keys begin with the file's id. */
 export type IsGone = (key: string) => boolean;

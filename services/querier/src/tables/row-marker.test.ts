@@ -1,11 +1,11 @@
 import { beforeEach, expect, it } from '@jest/globals';
 import { recordBatchOf } from '@signaldb/flight';
+import { allTime } from '@signaldb/query-kit/time';
 import type { SandboxResult } from '@signaldb/sql-sandbox';
 import { Field, Int32, Schema, Uint32, vectorFromArray } from 'apache-arrow';
 import type { LocalFile } from '../files/file-access.ts';
 import type { KeptRows } from '../files/row-marks.ts';
 import type { DeletedRows, TableFile } from '../files/table-file.ts';
-import { allTime } from '../query/time-range.ts';
 import type { TableRows } from './current-rows.ts';
 import { KeptRowsBuilder } from './kept-rows.ts';
 import { RowMarker } from './row-marker.ts';

@@ -21,13 +21,13 @@ import {
 } from '@signaldb/iceberg';
 import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
 import { isBehind, orderedFilesMax, type TablePart } from '@signaldb/protocol';
+import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import { hourColumn, isKeyedTable, type SignalTable, signalTableOf } from '@signaldb/tables';
 import type { Tail } from '../barrier/ask-logs.ts';
 import type { Gap } from '../barrier/gap.ts';
 import type { HotFile, RecentBatch } from '../barrier/hot-file.ts';
 import { baseColumns, columnsOf, formerColumns, type TableColumn } from '../columns/table-columns.ts';
 import type { DeletedRows, TableFile } from '../files/table-file.ts';
-import { overlaps, type TimeRange } from '../query/time-range.ts';
 import type { TableKeys } from './current-rows.ts';
 import { listedRowsOf } from './listed-rows.ts';
 

@@ -1,5 +1,5 @@
 import { quoteLiteral } from '@signaldb/duckdb';
-import type { TimeRange } from '../query/time-range.ts';
+import type { TimeRange } from '@signaldb/query-kit/time';
 
 /** SQL conditions that restrict a column of nanoseconds to a range. */
 export function timeCondition(column: string, { min, max }: TimeRange): string[] {

@@ -1,7 +1,8 @@
 // Files are listed by the start times of their spans. A span that is running at a query's times may have started long
 // before them, so earlier files are listed too, and kept if they may have such a span.
+
+import { overlaps, type TimeRange, widen } from '@signaldb/query-kit/time';
 import type { TableFile } from '../files/table-file.ts';
-import { overlaps, type TimeRange, widen } from '../query/time-range.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 
 /** 24 hours. Listing files costs time for each of them, even if they aren't read. */

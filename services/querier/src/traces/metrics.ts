@@ -1,9 +1,9 @@
 import { type KeyValueJson, metricsRows, type TicketOf } from '@signaldb/protocol';
+import { widen } from '@signaldb/query-kit/time';
 import { anyValueOf, columnsOfMetrics, evaluateMetrics, spanNodes } from '@signaldb/trace-engine';
 import { type Labels, parseMetricsQuery, type Series } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
-import { widen } from '../query/time-range.ts';
 import type { QueryContext } from './context.ts';
 import { readQuery } from './read-query.ts';
 import { useSpansOf } from './use-spans.ts';

@@ -1,5 +1,6 @@
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type Pipeline, TraceQLError, visitFields } from '@signaldb/traceql';
+import { ParseError } from '@signaldb/query-kit/errors';
+import { type Pipeline, visitFields } from '@signaldb/traceql';
 
 /** The greatest number of fields in a query. Each is looked up in every row group, while other queries wait. */
 const fieldsMax = 500;
@@ -10,7 +11,7 @@ export function readQuery<T>(parse: () => T, pipelinesOf: (query: T) => readonly
   try {
     query = parse();
   } catch (error) {
-    if (!(error instanceof TraceQLError)) throw error;
+    if (!(error instanceof ParseError)) throw error;
     throw new GrpcError(Status.INVALID_ARGUMENT, `invalid TraceQL query: ${error.message}`);
   }
   let fields = 0;

@@ -1,8 +1,8 @@
 import { type SpanSetJson, searchRows, type TicketOf } from '@signaldb/protocol';
+import { nsPerMs } from '@signaldb/query-kit/time';
 import { columnsOfSearch, type FoundSpanset, type FoundTrace, searchTraces as search } from '@signaldb/trace-engine';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
-import { nsPerMs } from '../query/time-range.ts';
 import type { QueryContext } from './context.ts';
 import { searchOf } from './search-query.ts';
 import { useSpans } from './use-spans.ts';

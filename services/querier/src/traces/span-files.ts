@@ -1,6 +1,6 @@
+import { hull, type TimeRange } from '@signaldb/query-kit/time';
 import type { OpenFiles } from '../files/file-access.ts';
 import type { TableFile } from '../files/table-file.ts';
-import { hull, type TimeRange } from '../query/time-range.ts';
 
 /** Files that may have spans of some traces, and the range of the spans' start times. */
 export interface SpanFiles {

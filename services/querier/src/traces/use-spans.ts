@@ -1,18 +1,10 @@
-import { GrpcError, Status } from '@signaldb/grpc';
 import type { QueryStage } from '@signaldb/protocol';
-import {
-  SlowPatternError,
-  type SpanGroup,
-  TooManyAttributesError,
-  TooManySpansetsError,
-  TooManyTracesError,
-  TraceLimit,
-  type TracePlaces,
-} from '@signaldb/trace-engine';
+import { toGrpcError } from '@signaldb/query-kit/statuses';
+import { allTime, nsPerMs, type TimeRange, widen } from '@signaldb/query-kit/time';
+import { type SpanGroup, TooManyTracesError, TraceLimit, type TracePlaces } from '@signaldb/trace-engine';
 import type { QuerierConfig } from '../config.ts';
 import type { QueryRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
-import { allTime, nsPerMs, type TimeRange, widen } from '../query/time-range.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { QueryContext } from './context.ts';
 import { longSpanTimes, withoutEndedFiles } from './long-spans.ts';
@@ -36,9 +28,6 @@ export interface UseSpansOptions {
   /** Whether spans are needed that started long before the times and were still running. */
   readonly withLongSpans?: boolean;
 }
-
-/** Errors of the trace engine for queries that would take too much memory or time. */
-const tooMuch = [TooManyTracesError, TooManyAttributesError, TooManySpansetsError, SlowPatternError];
 
 /** Opens a tenant's spans for `work` and closes them afterwards. This includes rows in the writers' memory. */
 export async function useSpans<T>(
@@ -72,10 +61,7 @@ export async function useSpans<T>(
     } catch (error) {
       // If a file was deleted in the meantime, the tables are listed again.
       began = performance.now();
-      if (!tooMuch.some((type) => error instanceof type)) throw error;
-      const advice = error instanceof TooManyTracesError ? ', or raise the setting querier.traceFilterBytesMax' : '';
-      const message = `${(error as Error).message}${advice}`;
-      throw new GrpcError(Status.RESOURCE_EXHAUSTED, message, undefined, { cause: error });
+      throw toGrpcError(error, { traceFilterBytesMax: 'querier.traceFilterBytesMax' });
     }
   });
   return result.catch((error: Error) => {

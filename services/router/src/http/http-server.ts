@@ -24,7 +24,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     routerOptions: { maxParamLength: 4096, ignoreDuplicateSlashes: true },
   });
   app.setErrorHandler((error, request, reply) => {
-    const { status, message } = httpError(error);
+    const { status, message } = httpError(error, request.routeOptions.url?.startsWith('/loki/') ? 'loki' : 'tempo');
     reportError(options, request, error, { status, message });
     if (status === 401) reply.header('www-authenticate', challenge);
     return reply.code(status).type('text/plain; charset=utf-8').send(message);

@@ -1,4 +1,4 @@
-import { type Expression, LogQLError, parseQuery } from '@signaldb/logql';
+import { type Expression, parseQuery } from '@signaldb/logql';
 import type { QueryOutcome, Ticket } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
 import type { FastifyReply, FastifyRequest } from 'fastify';
@@ -40,12 +40,7 @@ export class Call {
 
   /** Parses the query. Refuses the request if it is invalid. */
   parse(): Expression {
-    try {
-      return parseQuery(this.q);
-    } catch (error) {
-      if (error instanceof LogQLError) refuse(error.message);
-      throw error;
-    }
+    return parseQuery(this.q);
   }
 
   /** Asks a querier. Refuses the request if the answer may lack rows, unless the request allows that. */

@@ -1,5 +1,6 @@
 // The answers of Loki's API, as JSON text: https://grafana.com/docs/loki/latest/reference/loki-http-api/
-import { formatQuery, isLogQuery, LogQLError, parseQuery } from '@signaldb/logql';
+
+import { formatQuery, isLogQuery, parseQuery } from '@signaldb/logql';
 import {
   logEntryRows,
   logFieldRows,
@@ -10,6 +11,7 @@ import {
   logValueRows,
   parsePromqlResult,
 } from '@signaldb/protocol';
+import { QueryError } from '@signaldb/query-kit/errors';
 import type { RecordBatch } from 'apache-arrow';
 import { one, refuse, step } from '../http/params.ts';
 import { resultParts } from '../prometheus/result-json.ts';
@@ -166,7 +168,7 @@ async function format(call: Call): Promise<string> {
   try {
     return success(JSON.stringify(formatQuery(parseQuery(call.q))));
   } catch (error) {
-    if (!(error instanceof LogQLError)) throw error;
+    if (!(error instanceof QueryError)) throw error;
     call.reply.code(400);
     return JSON.stringify({ status: 'invalid-query', error: error.message });
   }

@@ -1,12 +1,11 @@
 // The parameters of Loki's API, from the URL and from a form.
+import { stepsMax } from '@signaldb/query-kit/time';
 import type { FastifyRequest } from 'fastify';
 import { duration, moment, one, type QueryString, refuse, shown, step, wholeNumber } from '../http/params.ts';
 
 export const nsPerSecond = 1_000_000_000n;
 export const hourNs = 3600n * nsPerSecond;
 const timeMax = 2n ** 63n - 1n;
-/** As in Loki and Prometheus. */
-const stepsMax = 11_000n;
 
 export const nowNs = (): bigint => BigInt(Date.now()) * 1_000_000n;
 

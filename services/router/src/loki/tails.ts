@@ -1,10 +1,11 @@
 // Live tails over WebSocket. A tail reads the next lines from its querier only when its client has taken the previous
 // ones, so a slow client costs one message of memory, and no line is dropped.
+
 import { setTimeout } from 'node:timers/promises';
 import type { FlightMessage } from '@signaldb/flight';
-import { GrpcError, Status } from '@signaldb/grpc';
+import { GrpcError, Metadata, Status } from '@signaldb/grpc';
 import { isLogQuery } from '@signaldb/logql';
-import { logEntryRows } from '@signaldb/protocol';
+import { busyHeader, logEntryRows } from '@signaldb/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { httpError } from '../http/http-status.ts';
@@ -95,6 +96,7 @@ export class Tails {
       throw new GrpcError(
         Status.RESOURCE_EXHAUSTED,
         `the tenant has ${config.tailsMax} tails on this router; close one, or raise the setting router.tailsMax`,
+        new Metadata({ [busyHeader]: 'true' }),
       );
     return { kind: 'log_tail', tenant, q, start, limit } as const;
   }

@@ -1,9 +1,10 @@
 // The endpoints of Prometheus' API that have parameters.
+
 import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { tenantHeader, tenantOf } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { formatQuery, PromQLError, selectorsIn, syntaxTreeOf } from '@signaldb/promql';
+import { formatQuery, selectorsIn, syntaxTreeOf } from '@signaldb/promql';
 import {
   metricExemplarRows,
   metricLabelRows,
@@ -13,6 +14,7 @@ import {
   type Ticket,
   type TicketOf,
 } from '@signaldb/protocol';
+import { QueryError } from '@signaldb/query-kit/errors';
 import type { RecordBatch } from 'apache-arrow';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { one, type QueryString, refuse } from '../http/params.ts';
@@ -158,7 +160,7 @@ export async function answer(
   const call = new Call(request, reply, options);
   const data = await endpoints[name](call).catch((error) => {
     const isParseError = error instanceof GrpcError && /^\d+:\d+: parse error/.test(error.details);
-    if (!isParseError && !(error instanceof PromQLError)) throw error;
+    if (!isParseError && !(error instanceof QueryError)) throw error;
     return invalid(call.params.text('query') ? 'query' : 'match[]', isParseError ? error.details : error.message);
   });
   const parts = answerParts(data, call.notes);

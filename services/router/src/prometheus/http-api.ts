@@ -1,7 +1,8 @@
 // Prometheus' HTTP API: https://prometheus.io/docs/prometheus/latest/querying/api/
+
 import { challenge } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { busyHeader } from '@signaldb/protocol';
+import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { type HttpServerOptions, reportError } from '../http/http-server.ts';
 import { httpError } from '../http/http-status.ts';
@@ -53,7 +54,7 @@ function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
   // Like Prometheus, ignore other bodies: the parameters may be in the URL.
   api.addContentTypeParser('*', asText, (_, __, done) => done(null, undefined));
   api.setErrorHandler((thrown, request, reply) => {
-    const error = httpError(thrown).status === 413 ? formTooLarge() : thrown;
+    const error = httpError(thrown).status === 413 ? formTooLarge() : toGrpcError(thrown);
     const { status, errorType } = kindOf(error);
     const { message } = httpError(error);
     reportError(options, request, error, { status, message });
@@ -95,7 +96,7 @@ const formTooLarge = () =>
 
 /** Grafana shows the text of an error only with the statuses 400, 422 and 503. */
 function kindOf(error: unknown): { status: number; errorType: string } {
-  const { status } = httpError(error);
+  const { status } = httpError(error, 'prometheus');
   if (!(error instanceof GrpcError)) return { status, errorType: status < 500 ? 'bad_data' : 'internal' };
   switch (error.code) {
     case Status.INVALID_ARGUMENT:
@@ -107,14 +108,10 @@ function kindOf(error: unknown): { status: number; errorType: string } {
       return { status, errorType: 'canceled' };
     case Status.DEADLINE_EXCEEDED:
       return { status: 503, errorType: 'timeout' };
-    case Status.FAILED_PRECONDITION:
-    case Status.OUT_OF_RANGE:
-      return { status: 422, errorType: 'execution' };
-    case Status.RESOURCE_EXHAUSTED:
-      return error.metadata?.has(busyHeader)
-        ? { status: 503, errorType: 'unavailable' }
-        : { status: 422, errorType: 'execution' };
     default:
-      return { status, errorType: status === 503 ? 'unavailable' : 'internal' };
+      if (status === 422 || error.code === Status.OUT_OF_RANGE) return { status: 422, errorType: 'execution' };
+      return status === 429 || status === 503
+        ? { status: 503, errorType: 'unavailable' }
+        : { status, errorType: 'internal' };
   }
 }

@@ -1,4 +1,5 @@
 // Range queries, divided by their steps. The samples of each step are calculated on their own, so the parts are only joined.
+
 import {
   encodePromqlResult,
   metricsRows,
@@ -7,13 +8,10 @@ import {
   type ResultSeries,
   type TicketOf,
 } from '@signaldb/protocol';
+import { nsPerMs, stepsMax } from '@signaldb/query-kit/time';
 import { parseMetricsQuery, timeSteps } from '@signaldb/traceql';
 import { type Answer, joinOutcomes } from '../querier-pool.ts';
 import { type Split, stepRanges } from './split.ts';
-
-const nsPerMs = 1_000_000n;
-/** Queriers refuse more steps by default, and should do so in a cluster too. */
-const stepsMax = 11_000;
 
 export function splitPromql(ticket: TicketOf<'promql'>): Split | undefined {
   const { q, startMs, endMs, stepMs, limit } = ticket;

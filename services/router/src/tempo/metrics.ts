@@ -1,6 +1,8 @@
 // TraceQL metrics: series of samples, in Tempo's JSON.
+
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type KeyValueJson, metricsRows, type QueryOutcome, type TicketOf } from '@signaldb/protocol';
+import { stepsMax } from '@signaldb/query-kit/time';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import type { QuerierSource } from '../querier-pool.ts';
@@ -46,8 +48,6 @@ export interface MetricsAnswer {
   readonly outcome: QueryOutcome;
 }
 
-/** The greatest number of samples in a series. */
-const samplesMax = 11_000;
 const nsPerSecond = 1_000_000_000n;
 const nsPerMs = 1_000_000n;
 
@@ -71,10 +71,10 @@ export async function queryMetrics(source: QuerierSource, query: MetricsQuery): 
       Status.INVALID_ARGUMENT,
       `start (${startNs / nsPerSecond}) has to be before end (${endNs / nsPerSecond})`,
     );
-  if (stepNs !== undefined && (stepNs <= 0n || (endNs - startNs) / stepNs >= samplesMax))
+  if (stepNs !== undefined && (stepNs <= 0n || (endNs - startNs) / stepNs >= stepsMax))
     throw new GrpcError(
       Status.INVALID_ARGUMENT,
-      `the step is too short: a series can have at most ${samplesMax} samples, so for this range of times it must be at least ${(endNs - startNs) / nsPerSecond / BigInt(samplesMax) + 1n}s`,
+      `the step is too short: a series can have at most ${stepsMax} samples, so for this range of times it must be at least ${(endNs - startNs) / nsPerSecond / BigInt(stepsMax) + 1n}s`,
     );
   const ticket: TicketOf<'metrics'> = {
     kind: 'metrics',

@@ -6,7 +6,7 @@ import type { Probe } from '@signaldb/runtime';
 import type { HotFile } from '../files/hot-files.ts';
 import { BoundedWait } from '../pacing/bounded-wait.ts';
 import type { LogRegistry } from '../receive/log-registry.ts';
-import type { LogTable, TimeRange } from '../rows/log-table.ts';
+import type { LogTable, RowTimeBounds } from '../rows/log-table.ts';
 import { awaitSetAside, setAsideRows } from '../set-aside/set-aside-answer.ts';
 import type { TableSet } from '../table/table-set.ts';
 import type { TableWriter } from '../table/table-writer.ts';
@@ -76,7 +76,7 @@ export async function listHotFiles(
     }
     if (!reasons.has(logId)) epochs.set(logId, epoch);
   }
-  const isWanted = (rows: TimeRange & { readonly logId: string; readonly epoch: number }) =>
+  const isWanted = (rows: RowTimeBounds & { readonly logId: string; readonly epoch: number }) =>
     epochs.get(rows.logId) === rows.epoch && overlaps(rows, request);
   const names = request.tables && new Set(request.tables);
   const files = [...hotFiles.list()].filter(
@@ -122,8 +122,8 @@ async function awaitLogs(
 
 /** Where a query can read uncommitted rows. */
 interface Reading {
-  isReadable(table: TableWriter, part: LogTable, range: TimeRange): boolean;
-  makeReadable(table: TableWriter, range: TimeRange): Promise<void>;
+  isReadable(table: TableWriter, part: LogTable, range: RowTimeBounds): boolean;
+  makeReadable(table: TableWriter, range: RowTimeBounds): Promise<void>;
 }
 
 const inFiles: Reading = {
@@ -143,7 +143,7 @@ const inMemory: Reading = {
 async function awaitReadable(
   reading: Reading,
   tables: readonly TableWriter[],
-  range: TimeRange,
+  range: RowTimeBounds,
   until: BoundedWait,
   missing: Map<string, string>,
 ): Promise<void> {
@@ -173,7 +173,7 @@ function isReopening(tables: readonly TableWriter[], logId: string, lsn: number,
   );
 }
 
-const overlaps = (range: TimeRange, wanted: TimeRange): boolean =>
+const overlaps = (range: RowTimeBounds, wanted: RowTimeBounds): boolean =>
   (wanted.minTime === undefined || range.maxTime === undefined || range.maxTime >= wanted.minTime) &&
   (wanted.maxTime === undefined || range.minTime === undefined || range.minTime <= wanted.maxTime);
 

@@ -1,7 +1,7 @@
 import { concatColumns, recordBatchOf } from '@signaldb/flight';
 import { nullData, zerosFor } from '@signaldb/tables';
 import { type Data, Field, type RecordBatch, Schema } from 'apache-arrow';
-import type { TimeRange } from '../rows/log-table.ts';
+import type { RowTimeBounds } from '../rows/log-table.ts';
 import { newestAcceptedMs, type ReceivedRows } from '../rows/runs.ts';
 
 /** Rows as the acceptor has sent them, and in the form in which their table takes them. */
@@ -9,7 +9,7 @@ export interface FittedRows {
   readonly received: ReceivedRows;
   readonly batch: RecordBatch;
   readonly bytes: number;
-  readonly times: TimeRange;
+  readonly times: RowTimeBounds;
 }
 
 /**
@@ -22,7 +22,7 @@ export class RecentBatch {
   readonly parts: readonly FittedRows[];
   readonly rows: number;
   readonly bytes: number;
-  readonly times: TimeRange;
+  readonly times: RowTimeBounds;
   /** When the newest row was accepted. See `newestAcceptedMs`. */
   readonly acceptedMs: number | undefined;
   #fields: ReadonlyMap<string, Field> | undefined;
@@ -97,7 +97,7 @@ function columnOf(batch: RecordBatch, { name, type }: Field): Data {
   return index < 0 ? nullData(type, batch.numRows, zerosFor(batch.numRows)) : batch.data.children[index]!;
 }
 
-function hull(a: TimeRange, b: TimeRange): TimeRange {
+function hull(a: RowTimeBounds, b: RowTimeBounds): RowTimeBounds {
   const isOpen =
     a.minTime === undefined || b.minTime === undefined || a.maxTime === undefined || b.maxTime === undefined;
   if (isOpen) return {};

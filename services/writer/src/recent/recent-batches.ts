@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { SignalTable } from '@signaldb/tables';
 import type { RecordBatch } from 'apache-arrow';
 import type { PlannedColumns } from '../columns/planned-columns.ts';
-import type { TimeRange } from '../rows/log-table.ts';
+import type { RowTimeBounds } from '../rows/log-table.ts';
 import type { ReceivedRows } from '../rows/runs.ts';
 import { type FittedRows, RecentBatch, rowsOf } from './recent-batch.ts';
 
@@ -158,7 +158,7 @@ function areJoined(before: readonly FittedRows[], last: readonly FittedRows[]): 
   return a < 2 * b && a + b <= joinedRowsMax && newest.acceptedMs - first.acceptedMs <= joinedMsMax;
 }
 
-function timesOf(batch: RecordBatch, column: string): TimeRange {
+function timesOf(batch: RecordBatch, column: string): RowTimeBounds {
   let minTime: bigint | undefined;
   let maxTime: bigint | undefined;
   for (const { values } of batch.getChild(column)?.data ?? []) {

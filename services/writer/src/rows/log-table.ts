@@ -6,7 +6,7 @@ import { rangeWith } from './lsn-range.ts';
 import { type ReceivedRows, type Run, rowsAcceptedAfter, rowsBehind } from './runs.ts';
 
 /** Nanoseconds, including both ends. An absent end means that the range is open. */
-export interface TimeRange {
+export interface RowTimeBounds {
   readonly minTime?: bigint | undefined;
   readonly maxTime?: bigint | undefined;
 }
@@ -70,14 +70,14 @@ export class LogTable {
   }
 
   /** Whether a waiting row may have a time in the range. */
-  mayHold(range: TimeRange): boolean {
+  mayHold(range: RowTimeBounds): boolean {
     if (!this.#timeColumn || (range.minTime === undefined && range.maxTime === undefined))
       return this.#waiting.length > 0;
     return this.#waiting.some(({ rows }) => hasTimeIn(rows.batch, this.#timeColumn!, range));
   }
 
   /** Whether rows with times in the range may be in no hot file yet. */
-  isUnwritten(range: TimeRange): boolean {
+  isUnwritten(range: RowTimeBounds): boolean {
     return this.cuts.some((cut) => cut.state === 'encoding') || this.mayHold(range);
   }
 
@@ -153,7 +153,7 @@ export class LogTable {
   }
 }
 
-function hasTimeIn(batch: RecordBatch, column: string, { minTime, maxTime }: TimeRange): boolean {
+function hasTimeIn(batch: RecordBatch, column: string, { minTime, maxTime }: RowTimeBounds): boolean {
   for (const { values } of batch.getChild(column)?.data ?? []) {
     for (const time of values as BigInt64Array) {
       if ((minTime === undefined || time >= minTime) && (maxTime === undefined || time <= maxTime)) return true;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Cut, notesBytes } from '../rows/cut.ts';
-import type { LogTable, TimeRange } from '../rows/log-table.ts';
+import type { LogTable, RowTimeBounds } from '../rows/log-table.ts';
 import type { ReceivedRows } from '../rows/runs.ts';
 import type { WriterContext } from '../writer-context.ts';
 import type { CommitQueue } from './commit-queue.ts';
@@ -90,7 +90,7 @@ export class Cutter {
    * Resolves when all received rows with times in the range are in hot files. Callers that wait at the same time share
    * a cut.
    */
-  async flush(range: TimeRange = {}): Promise<void> {
+  async flush(range: RowTimeBounds = {}): Promise<void> {
     const waiting = () => this.#logs.all.filter((part) => part.waitingRows > 0 && part.mayHold(range));
     await Promise.all(waiting().map((part) => part.opened));
     if (waiting().length > 0) {
@@ -112,14 +112,14 @@ export class Cutter {
    * Resolves when all received rows with times in the range can be read, in memory or from hot files. Cuts only rows
    * that can't be read in memory: rows of users' tables, and rows that their table can't take, which are set aside.
    */
-  async makeReadable(range: TimeRange): Promise<void> {
+  async makeReadable(range: RowTimeBounds): Promise<void> {
     const parts = this.#logs.all;
     await Promise.all(parts.map((part) => (part.state === 'opening' && part.mayHold(range) ? part.opened : undefined)));
     if (!parts.every((part) => this.isReadable(part, range))) await this.flush(range);
   }
 
   /** Whether the rows of a WAL with times in the range can be read, in memory or from hot files. */
-  isReadable(part: LogTable, range: TimeRange): boolean {
+  isReadable(part: LogTable, range: RowTimeBounds): boolean {
     const { signal } = this.#table.state;
     const isPlaced = signal !== undefined && part.state === 'open';
     if (!isPlaced && part.mayHold(range)) return false;

@@ -1,6 +1,6 @@
 // What the console shows is in the URL's fragment, such as `#/traces?status=error&from=now-1h`. Browsers don't send it to
 // the server, so no view can hide an address of the APIs, and no query gets into a proxy's log through a link.
-import { defaultFrom, parseRange, type TimeRange } from '../model/time-range.ts';
+import { defaultFrom, parseRange, type ViewRangeMs } from '../model/time-range.ts';
 
 /** An empty or undefined value removes its parameter. */
 export type Params = Readonly<Record<string, string | number | readonly string[] | undefined>>;
@@ -13,7 +13,7 @@ function read(nowMs: number) {
   const [, path = '', query = ''] = /^#?\/?([^?]*)\??(.*)$/s.exec(location.hash) ?? [];
   const params = new URLSearchParams(query);
   const named = parseRange(params.get('from') ?? defaultFrom, params.get('to') ?? 'now', nowMs);
-  const range: TimeRange = named ?? parseRange(defaultFrom, 'now', nowMs)!;
+  const range: ViewRangeMs = named ?? parseRange(defaultFrom, 'now', nowMs)!;
   return { path, params, nowMs, range, isRangeValid: named !== undefined };
 }
 

@@ -1,5 +1,5 @@
 /** The times that a page shows, with the step of its charts. */
-export interface TimeRange {
+export interface ViewRangeMs {
   readonly fromMs: number;
   readonly toMs: number;
   readonly stepSeconds: number;
@@ -19,7 +19,7 @@ function timeOf(text: string, nowMs: number): number {
 }
 
 /** The range that a URL names. An invalid one gives undefined. */
-export function parseRange(from: string, to: string, nowMs: number): TimeRange | undefined {
+export function parseRange(from: string, to: string, nowMs: number): ViewRangeMs | undefined {
   const [fromMs, toMs] = [timeOf(from, nowMs), timeOf(to, nowMs)];
   if (!(fromMs >= 0 && fromMs < toMs)) return undefined;
   const leastSeconds = (toMs - fromMs) / 1000 / stepsMax;
@@ -28,7 +28,7 @@ export function parseRange(from: string, to: string, nowMs: number): TimeRange |
 }
 
 /** The range as the parameters `start` and `end`, in whole seconds. */
-export const secondsOf = ({ fromMs, toMs }: TimeRange): { start: number; end: number } => ({
+export const secondsOf = ({ fromMs, toMs }: ViewRangeMs): { start: number; end: number } => ({
   start: Math.floor(fromMs / 1000),
   end: Math.ceil(toMs / 1000),
 });

@@ -20,7 +20,7 @@ const listing = {
 
 /**
  * The tickets of Prometheus' API, by their kinds. A querier refuses an invalid query with INVALID_ARGUMENT. It reports
- * a query that the data doesn't allow, or that exceeds a limit, with FAILED_PRECONDITION.
+ * one that the data doesn't allow with FAILED_PRECONDITION, and one that exceeds a limit with RESOURCE_EXHAUSTED.
  */
 export const metricTickets = {
   /** Answer: `encodePromqlResult`. */

@@ -4,7 +4,6 @@
 import {
   extractFields,
   type LogEntry,
-  LogQLError,
   type LogQuery,
   mayChange,
   parseBytes,
@@ -12,6 +11,7 @@ import {
   parseLogQuery,
   type RangeAggregation,
 } from '@signaldb/logql';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { GroupLabels, type LabelColumn } from '../labels/index.ts';
 import { evaluateMetric } from '../metric/evaluate-metric.ts';
 import { type ScanOptions, scanLogs, searchLogs } from '../search/search-logs.ts';
@@ -181,7 +181,7 @@ async function parsedValues(query: LogQuery, name: string, options: FieldOptions
     );
     return series.map(({ labels }) => labels[1] ?? '');
   } catch (error) {
-    if (error instanceof LogQLError && error.code === 'LIMIT') return [];
+    if (error instanceof QueryError && error.code === 'LIMIT') return [];
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { LogQLError } from '@signaldb/logql';
+import { QueryError } from '@signaldb/query-kit/errors';
 import type { RunOptions } from '../select/log-group.ts';
 
 /** The memory of a list that has no limit on its length. */
@@ -10,11 +10,11 @@ export class ListMemory {
     this.#bytesMax = memoryBytesMax;
   }
 
-  /** Counts an item with a text of this length. It is copied a few times on its way to the client. @throws LogQLError */
+  /** Counts an item with a text of this length. It is copied a few times on its way to the client. @throws QueryError */
   add(length: number): void {
     this.#bytes += 128 + 4 * length;
     if (this.#bytes <= this.#bytesMax) return;
     const advice = 'use a narrower selector or a shorter range of time';
-    throw new LogQLError('LIMIT', `the answer needs more than ${this.#bytesMax} bytes of memory; ${advice}`);
+    throw new QueryError('LIMIT', `the answer needs more than ${this.#bytesMax} bytes of memory; ${advice}`);
   }
 }

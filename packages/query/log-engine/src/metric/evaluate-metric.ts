@@ -193,7 +193,7 @@ class RangeRun {
 
 /**
  * Answers a metric query.
- * @throws LogQLError if a line with an error reaches it, or if it exceeds a limit
+ * @throws QueryError if a line with an error reaches it, or if it exceeds a limit
  */
 export function evaluateMetric(query: MetricQuery, options: MetricOptions): Promise<MetricResult> {
   const run = new Run(options);

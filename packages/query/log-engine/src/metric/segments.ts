@@ -1,7 +1,8 @@
 // The windows of a query may overlap. Their ends divide time into segments, so that each window is a run of segments,
 // and each sample is added once, to its segment.
+
 import type { RangeAggregation } from '@signaldb/logql';
-import type { TimeRange } from '../select/log-group.ts';
+import type { BoundedRange } from '@signaldb/query-kit/time';
 import type { Rows } from '../select/rows.ts';
 import { highOf, lowOf, type Times } from '../select/times.ts';
 
@@ -17,7 +18,7 @@ export class Segments {
   readonly windows: readonly Window[];
   /** The number of segments that are in some window. Only these have a number. */
   readonly count: number;
-  readonly range: TimeRange;
+  readonly range: BoundedRange;
   /** Interval i is (bounds[i − 1], bounds[i]]. The first and the last are open at one end. */
   readonly #bounds: readonly bigint[];
   readonly #highs: Float64Array;
@@ -62,7 +63,7 @@ export class Segments {
   }
 
   /** The segment that has all of a range, or -1 if the range is in no window. Undefined if neither holds. */
-  ofRange({ min, max }: TimeRange): number | undefined {
+  ofRange({ min, max }: BoundedRange): number | undefined {
     const first = this.#intervalOf(highOf(min), lowOf(min));
     return first === this.#intervalOf(highOf(max), lowOf(max)) ? this.#numbers[first] : undefined;
   }

@@ -1,10 +1,12 @@
 // Log queries. The first pass finds the rows, with as few columns and fields as it can. The second pass reads all labels
 // of these rows, and runs the whole pipeline on them.
-import { asLogQLError, compileEntries, type LogEntry, type LogQuery } from '@signaldb/logql';
+
+import { compileEntries, type LogEntry, type LogQuery } from '@signaldb/logql';
 import { textOf } from '@signaldb/query-kit';
+import type { BoundedRange } from '@signaldb/query-kit/time';
 import { labelsOfRows } from '../labels/index.ts';
 import type { Lines } from '../select/line-filter.ts';
-import type { LogGroup, RunOptions, TimeRange } from '../select/log-group.ts';
+import type { LogGroup, RunOptions } from '../select/log-group.ts';
 import { planOf } from '../select/plan.ts';
 import { byPages, type Part, rowsMarked, sliceOf } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
@@ -26,7 +28,7 @@ export interface SearchOptions extends ScanOptions {
   readonly intervalNs?: bigint | undefined;
 }
 
-type Search = Pick<SearchOptions, 'limit' | 'direction'> & { readonly range: TimeRange };
+type Search = Pick<SearchOptions, 'limit' | 'direction'> & { readonly range: BoundedRange };
 
 /** The memory of an entry or a label, besides its texts. */
 const objectBytes = 100;
@@ -134,22 +136,18 @@ async function readEntries(query: LogQuery, hits: readonly Hit[], run: Run): Pro
 
 /**
  * Answers a log query with the newest lines, or for the direction `forward` the oldest, in that order.
- * @throws LogQLError if it exceeds a limit
+ * @throws QueryError if it exceeds a limit
  */
 export async function searchLogs(query: LogQuery, options: SearchOptions): Promise<LogEntry[]> {
   const { startNs, endNs, limit, direction, intervalNs = 0n } = options;
   const run = new Run(options);
   const search = { range: { min: startNs, max: endNs - 1n }, limit, direction };
   if (limit <= 0) return [];
-  try {
-    return await readEntries(
-      query,
-      await (intervalNs > 0n ? findSpacedRows(query, search, intervalNs, run) : findRows(query, search, run)),
-      run,
-    );
-  } catch (error) {
-    throw asLogQLError(error);
-  }
+  return readEntries(
+    query,
+    await (intervalNs > 0n ? findSpacedRows(query, search, intervalNs, run) : findRows(query, search, run)),
+    run,
+  );
 }
 
 /** Yields the rows that pass a query, in ascending order, newest group first. A group may come several times, with other rows. */
@@ -161,18 +159,14 @@ export async function* scanLogs(
   const plan = planOf(query.matchers, query.stages);
   const filter = new RowFilter(plan.stages, run);
   const range = () => ({ min: options.startNs, max: options.endNs - 1n });
-  try {
-    for await (const part of selectParts({ plan, range, direction: 'backward', readsLines: filter.readsLines }, run)) {
-      const passes = await filter.open(part);
-      const marks = new Uint8Array(part.rows.length);
-      await run.inChunks(marks.length, filter.chunkMax, (from, to) => {
-        for (let i = from; i < to; i++) marks[i] = passes(part.rows[i]!) ? 1 : 0;
-      });
-      const rows = rowsMarked(part.rows, marks);
-      for (let i = 0; i < rows.length; i++) rows[i]! += part.first;
-      if (rows.length > 0) yield { group: part.group, rows };
-    }
-  } catch (error) {
-    throw asLogQLError(error);
+  for await (const part of selectParts({ plan, range, direction: 'backward', readsLines: filter.readsLines }, run)) {
+    const passes = await filter.open(part);
+    const marks = new Uint8Array(part.rows.length);
+    await run.inChunks(marks.length, filter.chunkMax, (from, to) => {
+      for (let i = from; i < to; i++) marks[i] = passes(part.rows[i]!) ? 1 : 0;
+    });
+    const rows = rowsMarked(part.rows, marks);
+    for (let i = 0; i < rows.length; i++) rows[i]! += part.first;
+    if (rows.length > 0) yield { group: part.group, rows };
   }
 }

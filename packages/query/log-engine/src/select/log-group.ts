@@ -1,11 +1,6 @@
 import type { RowGroup, RowRange } from '@signaldb/columns';
 import type { Needs } from '@signaldb/logql';
-
-/** Times in nanoseconds since 1970. Both ends are included. */
-export interface TimeRange {
-  readonly min: bigint;
-  readonly max: bigint;
-}
+import type { BoundedRange } from '@signaldb/query-kit/time';
 
 /** A row group of a file of `logs`, or a batch of recent rows. */
 export interface LogGroup {
@@ -15,7 +10,7 @@ export interface LogGroup {
   /** Its approximate size in storage or memory. */
   readonly bytes: number;
   /** Bounds of the rows' times. They may be wider. */
-  readonly times: TimeRange;
+  readonly times: BoundedRange;
   /** Asks the side file which rows may have what a query needs, in ascending order. Undefined if there is none. */
   readonly rowsWith?: ((needs: Needs) => Promise<readonly RowRange[] | undefined>) | undefined;
 }

@@ -1,6 +1,6 @@
 import type { RowGroup } from '@signaldb/columns';
-import { LogQLError } from '@signaldb/logql';
 import { TimeSlice } from '@signaldb/query-kit';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { type LogGroup, type RunOptions, Stats } from './log-group.ts';
 
 import { readTimes, type Times } from './times.ts';
@@ -60,9 +60,9 @@ export class Run {
     }
   }
 
-  /** @throws LogQLError if the bytes exceed the query's memory */
+  /** @throws QueryError if the bytes exceed the query's memory */
   checkMemory(bytes: number, remedy: string): void {
     if (bytes > this.memoryBytesMax)
-      throw new LogQLError('LIMIT', `the query needs more than ${this.memoryBytesMax} bytes of memory; ${remedy}`);
+      throw new QueryError('LIMIT', `the query needs more than ${this.memoryBytesMax} bytes of memory; ${remedy}`);
   }
 }

@@ -1,19 +1,21 @@
 // Finds the rows that pass the filters of a plan, from the cheapest test to the dearest: bounds of times, the side file,
 // labels, times, lines. Each step reads only the pages that have rows left.
+
 import { pathOf, type RowGroup, type TextPage } from '@signaldb/columns';
 import { joinNeeds } from '@signaldb/logql';
 import { textOf } from '@signaldb/query-kit';
+import { type BoundedRange, isWithin, overlaps } from '@signaldb/query-kit/time';
 import { cached } from '../labels/cached.ts';
 import { GroupLabels } from '../labels/index.ts';
 import { scopes, sourcesOf } from '../labels/sources.ts';
 import { filterLines, type Lines } from './line-filter.ts';
 import { fetchLinePages, portionsOf } from './line-pages.ts';
-import type { LogGroup, TimeRange } from './log-group.ts';
+import type { LogGroup } from './log-group.ts';
 import type { Plan } from './plan.ts';
 import { byPages, type Part, type Rows, sliceOf } from './rows.ts';
 import type { Run } from './run.ts';
 import { matchingRows } from './select-rows.ts';
-import { isWithin, overlaps, rowsWithin } from './times.ts';
+import { rowsWithin } from './times.ts';
 
 /** The greatest number of groups that are opened ahead, so that requests to the object store overlap. */
 const aheadMax = 4;
@@ -76,7 +78,7 @@ async function openGroup(group: LogGroup, options: SelectOptions, run: Run): Pro
 export interface SelectOptions {
   readonly plan: Plan;
   /** The times that are of interest. It is asked again for each part, because a search narrows it. */
-  readonly range: () => TimeRange;
+  readonly range: () => BoundedRange;
   readonly direction: 'backward' | 'forward';
   /** Whether the caller reads the lines of the parts. */
   readonly readsLines: boolean;

@@ -1,6 +1,7 @@
 // The times of rows. They are compared as two 32-bit words, which is exact and much faster than with BigInts.
+
 import type { Codes, RowGroup } from '@signaldb/columns';
-import type { TimeRange } from './log-group.ts';
+import type { BoundedRange } from '@signaldb/query-kit/time';
 import { firstRows, type Rows } from './rows.ts';
 
 /** The time of row r is `longs[codes[r]]`. `words` is the same memory, with the lower word first. */
@@ -22,12 +23,8 @@ export const highOf = (ns: bigint): number => Number(ns >> 32n);
 /** The lower word of a time, without a sign. */
 export const lowOf = (ns: bigint): number => Number(BigInt.asUintN(32, ns));
 
-export const overlaps = (a: TimeRange, b: TimeRange): boolean => a.min <= b.max && a.max >= b.min;
-export const isWithin = (inner: TimeRange, outer: TimeRange): boolean =>
-  inner.min >= outer.min && inner.max <= outer.max;
-
 /** The rows whose time is in a range. */
-export function rowsWithin({ codes, words }: Times, rows: Rows, { min, max }: TimeRange): Rows {
+export function rowsWithin({ codes, words }: Times, rows: Rows, { min, max }: BoundedRange): Rows {
   const [minHigh, minLow, maxHigh, maxLow] = [highOf(min), lowOf(min), highOf(max), lowOf(max)];
   const kept = new Uint32Array(rows.length);
   let count = 0;

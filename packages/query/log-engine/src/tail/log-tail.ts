@@ -7,9 +7,11 @@
 // replaced files at once. Then the lines within the times of such a file count as its own.
 
 import { gatherColumn, type RowGroup } from '@signaldb/columns';
-import { type LogEntry, LogQLError, type LogQuery } from '@signaldb/logql';
+import type { LogEntry, LogQuery } from '@signaldb/logql';
+import { QueryError } from '@signaldb/query-kit/errors';
+import type { BoundedRange } from '@signaldb/query-kit/time';
 import { scanLogs, searchLogs } from '../search/search-logs.ts';
-import { type LogGroup, logGroup, type TimeRange } from '../select/log-group.ts';
+import { type LogGroup, logGroup } from '../select/log-group.ts';
 import { readTimes, rowsWithin } from '../select/times.ts';
 import { PrintPool, printsOfRows } from './line-prints.ts';
 
@@ -115,7 +117,7 @@ export class LogTail<File extends TailFile> {
       const groups = [logGroup(`${group.key} from ${from}`, onlyRows(group.rows, some))];
       const options = { ...this.#options, ...allTimes, groups, signal, limit, direction: 'forward' } as const;
       const entries = await searchLogs(this.#query, options).catch((error: unknown) => {
-        if (!(error instanceof LogQLError && error.code === 'LIMIT') || some.length === 1) throw error;
+        if (!(error instanceof QueryError && error.code === 'LIMIT') || some.length === 1) throw error;
       });
       if (entries) {
         from += some.length;
@@ -127,7 +129,7 @@ export class LogTail<File extends TailFile> {
   /** The fingerprints of committed files that have left the listings, and the times of those that were erased. */
   async #readReplaced(files: readonly File[], signal: AbortSignal, open: OpenTailFiles<File>) {
     const prints: Float64Array[] = [];
-    const erased: TimeRange[] = [];
+    const erased: BoundedRange[] = [];
     let usedBytes = 0;
     for (const file of files) {
       try {
@@ -153,7 +155,7 @@ export class LogTail<File extends TailFile> {
       for await (const { group, rows } of scanLogs(this.#query, { ...this.#options, ...allTimes, groups, signal })) {
         bytes += matchBytes * rows.length;
         if (bytes > memoryBytesMax)
-          throw new LogQLError(
+          throw new QueryError(
             'LIMIT',
             `the tail matches too many lines for ${memoryBytesMax} bytes of memory; use a narrower query`,
           );
@@ -172,7 +174,7 @@ function rowGrowth(added: readonly TailFile[], gone: readonly TailFile[]): Map<s
   return growth;
 }
 
-async function rowsOutside({ group, rows }: NewRows, range: TimeRange, signal: AbortSignal) {
+async function rowsOutside({ group, rows }: NewRows, range: BoundedRange, signal: AbortSignal) {
   const within = rowsWithin(await readTimes(group.rows, signal), rows, range);
   let next = 0;
   return rows.filter((row) => {

@@ -1,4 +1,5 @@
 // Evaluates the operators of a metric query, for all steps at once. The caller evaluates the range aggregations.
+
 import {
   aggregate,
   aggregateTop,
@@ -15,7 +16,6 @@ import {
   labelValue,
   mergeEqual,
   NONE,
-  PromQLError,
   SampleMemory,
   setOperation,
   type Vector,
@@ -23,9 +23,9 @@ import {
   vectorWithVector,
   withLabel,
 } from '@signaldb/promql/vector';
-import { SlowPatternError } from '@signaldb/query-kit';
+import { QueryError } from '@signaldb/query-kit/errors';
+import { stepsMax } from '@signaldb/query-kit/time';
 import type { Binary, Expression, LabelReplace, MetricQuery, RangeAggregation, VectorAggregation } from '../ast.ts';
-import { LogQLError } from '../errors.ts';
 
 /** The times of evaluation, from `startNs` up to and including `endNs`. An instant query has the step 0. */
 export interface Steps {
@@ -69,7 +69,6 @@ export interface MetricResult {
   readonly warnings: string[];
 }
 
-const stepsMax = 11_000;
 const labelLengthMax = 64 * 1024;
 const allTogether: Grouping = { without: false, names: [] };
 
@@ -153,7 +152,7 @@ class Evaluation {
 
   async #aggregation({ operator, parameter, grouping = allTogether, operand }: VectorAggregation): Promise<Vector> {
     if (operator === 'approx_topk' && this.#options.stepNs > 0n)
-      throw new LogQLError('BAD_QUERY', 'approx_topk is only supported for instant queries; use topk');
+      throw new QueryError('BAD_QUERY', 'approx_topk is only supported for instant queries; use topk');
     const vector = await this.vector(operand);
     if (operator === 'sort' || operator === 'sort_desc')
       return vector.sort((a, b) => compareFloats(a.values[0]!, b.values[0]!, operator === 'sort' ? 1 : -1));
@@ -201,27 +200,21 @@ function replaceLabel({ name, replacement, from, regexp }: LabelReplace, labels:
   if (!groups) return labels;
   const value = regexp.expand(replacement, groups, (length) => {
     if (length > labelLengthMax)
-      throw new LogQLError('LIMIT', `label_replace gives a value of more than ${labelLengthMax} characters`);
+      throw new QueryError('LIMIT', `label_replace gives a value of more than ${labelLengthMax} characters`);
   });
   return withLabel(withoutEmpty(labels), name, value);
 }
 
 function timesOf({ startNs, endNs, stepNs }: Steps): bigint[] {
   if (endNs < startNs || stepNs < 0n)
-    throw new LogQLError('BAD_QUERY', 'the end must not be before the start, and the step must not be negative');
+    throw new QueryError('BAD_QUERY', 'the end must not be before the start, and the step must not be negative');
   const last = stepNs === 0n ? 0 : Number((endNs - startNs) / stepNs);
   if (last > stepsMax)
-    throw new LogQLError(
+    throw new QueryError(
       'BAD_QUERY',
       `exceeded maximum resolution of ${stepsMax} points per time series; use a longer step`,
     );
   return Array.from({ length: last + 1 }, (_, step) => startNs + BigInt(step) * stepNs);
-}
-
-/** Converts the errors of shared code. */
-export function asLogQLError(error: unknown): unknown {
-  if (error instanceof PromQLError) return new LogQLError(error.code, error.message);
-  return error instanceof SlowPatternError ? new LogQLError('LIMIT', error.message) : error;
 }
 
 const isSorted = (query: MetricQuery): boolean =>
@@ -233,7 +226,7 @@ const isSorted = (query: MetricQuery): boolean =>
 
 /**
  * Evaluates a metric query. The series are ordered by their labels, unless an instant query has `sort` or `sort_desc`.
- * @throws LogQLError
+ * @throws QueryError
  */
 export async function evaluateQuery(
   query: MetricQuery,
@@ -253,12 +246,11 @@ export async function evaluateQuery(
   );
   const vector = await evaluation
     .vector(root)
-    .then((all) => (stepNs > 0n && root.type !== 'range' ? mergeEqual(frame, all) : all).filter(hasSamples))
-    .catch((error) => Promise.reject(asLogQLError(error)));
+    .then((all) => (stepNs > 0n && root.type !== 'range' ? mergeEqual(frame, all) : all).filter(hasSamples));
   if (stepNs > 0n || !isSorted(query)) vector.sort((a, b) => compareLabels(a.labels, b.labels));
   const excess = `maximum number of series (${seriesMax}) reached for a single query`;
   if (vector.length > seriesMax && !partial)
-    throw new LogQLError('LIMIT', `${excess}; aggregate with sum by (…) or topk, or remove labels with keep or drop`);
+    throw new QueryError('LIMIT', `${excess}; aggregate with sum by (…) or topk, or remove labels with keep or drop`);
   const series = vector.slice(0, seriesMax).map(({ labels, kinds, values }) => {
     const isPresent = (_: number, step: number) => kinds[step] !== NONE;
     return { labels, timesMs: timesMs.filter(isPresent), values: values.filter(isPresent) };

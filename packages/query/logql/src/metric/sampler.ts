@@ -1,7 +1,8 @@
 // Makes a sample of a line: its value, and the labels of its series.
+
 import type { Grouping, Labels } from '@signaldb/promql/vector';
+import { QueryError } from '@signaldb/query-kit/errors';
 import type { RangeAggregation, Stage, Unwrap } from '../ast.ts';
-import { LogQLError } from '../errors.ts';
 import { converter } from '../pipeline/label-filter.ts';
 import type { Line } from '../pipeline/line.ts';
 import { compileStages } from '../pipeline/steps.ts';
@@ -80,12 +81,12 @@ export function seriesLabels(line: Line, { without, names }: Grouping): Labels {
 }
 
 /** The error that fails a metric query because the current line still has `__error__` at the end of the pipeline. */
-export function pipelineError(line: Line): LogQLError {
+export function pipelineError(line: Line): QueryError {
   const labels = [...line.all()]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => `${name}=${quote(value.slice(0, 200))}`);
   const error = line.error.value!;
-  return new LogQLError(
+  return new QueryError(
     'EXECUTION',
     `pipeline error: '${error}' for series: '{${labels.slice(0, 50).join(', ')}}'. To skip lines with this error, add | __error__!="${error}" after the stage that fails. To skip all lines with errors, add | __error__="".`,
   );

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { LogQLError } from '../errors.ts';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { randomLogQuery, randomMetricQuery, seededRandom } from '../testing/random-logs.ts';
 import { formatQuery } from './format.ts';
 import { parseLogQuery, parseQuery, parseSelector } from './parse.ts';
@@ -73,7 +73,7 @@ test.each([
   expect(() => parseQuery(query)).toThrow(/too large|too deeply|levels deep|the limit/);
 });
 
-test('a query that is cut or has a character less is parsed or refused with a LogQLError', () => {
+test('a query that is cut or has a character less is parsed or refused with a QueryError', () => {
   const random = seededRandom(1);
   for (let round = 0; round < 200; round++) {
     const query = round % 2 === 0 ? randomLogQuery(random) : randomMetricQuery(random);
@@ -81,7 +81,7 @@ test('a query that is cut or has a character less is parsed or refused with a Lo
     try {
       parseQuery(query.slice(0, at) + (round % 3 === 0 ? '' : query.slice(at + 1)));
     } catch (error) {
-      expect(error).toBeInstanceOf(LogQLError);
+      expect(error).toBeInstanceOf(QueryError);
     }
   }
 });

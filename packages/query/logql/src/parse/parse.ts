@@ -170,7 +170,7 @@ function parseAll<T>(text: string, parse: (tokens: Tokens) => T): T {
 
 /**
  * Parses a log query or a metric query.
- * @throws LogQLError with the line and column, if it is invalid
+ * @throws QueryError with the line and column, if it is invalid
  */
 export const parseQuery = (text: string): Expression => parseAll(text, parseExpression);
 

@@ -1,6 +1,8 @@
 // The lexer, and the stream of tokens that the parsers read.
+
 import { costOf, patternCostMax } from '@signaldb/query-kit';
-import { ArgumentError, LogQLError } from '../errors.ts';
+import { QueryError } from '@signaldb/query-kit/errors';
+import { ArgumentError } from '../errors.ts';
 import { unquote } from '../values/quote.ts';
 
 /** A `quantity` is a number with a unit, and a `range` is the text between square brackets. */
@@ -38,11 +40,11 @@ export class Tokens {
   #depth = 0;
   #patternsCost = 0;
 
-  /** @throws LogQLError if the query has something that is no token */
+  /** @throws QueryError if the query has something that is no token */
   constructor(query: string) {
     this.#query = query;
     if (query.length > lengthMax)
-      throw new LogQLError(
+      throw new QueryError(
         'BAD_QUERY',
         `parse error: the query has ${query.length} characters, and the limit is ${lengthMax}`,
       );
@@ -154,7 +156,7 @@ export class Tokens {
 
   fail(reason: string, { at }: Pick<Token, 'at'> = this.peek()): never {
     const lines = this.#query.slice(0, at).split('\n');
-    throw new LogQLError(
+    throw new QueryError(
       'BAD_QUERY',
       `parse error at line ${lines.length}, col ${[...lines.at(-1)!].length + 1}: ${reason}`,
     );

@@ -1,5 +1,5 @@
 // The line that passes through a pipeline. One object serves for all lines of a query, so a line allocates almost nothing.
-import { LogQLError } from '../errors.ts';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { LabelMap } from '../template/value.ts';
 import { ByteCache } from './byte-cache.ts';
 
@@ -185,10 +185,10 @@ export class Line extends LabelMap {
     if (kind === 'stream') label.isOfStream = true;
   }
 
-  /** @throws LogQLError if this much more work would exceed the limit for the line */
+  /** @throws QueryError if this much more work would exceed the limit for the line */
   check(length: number): void {
     if (length > this.#workLeft)
-      throw new LogQLError(
+      throw new QueryError(
         'LIMIT',
         `the pipeline handles more than ${workMin} characters for one line, plus ${workPerByte} for each of its bytes; use fewer loops, labels or repetitions`,
       );

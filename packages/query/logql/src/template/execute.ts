@@ -55,7 +55,7 @@ export class TemplateRunner {
 
   /**
    * Returns the text for the current line, or the failure.
-   * @throws LogQLError if the template does too much work
+   * @throws QueryError if the template does too much work
    */
   run(): string | TemplateFailure {
     this.#variables = [{ name: '$', value: this.#context.labels }];

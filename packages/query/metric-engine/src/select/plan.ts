@@ -1,5 +1,5 @@
 // Finds the streams that a selector matches, and where their rows are. Only indexes are read.
-import { PromQLError } from '@signaldb/promql';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { FoundSeries } from './found-series.ts';
 import { type MetricStore, type PointGroup, type Times, visitIndexes } from './point-groups.ts';
 import type { Selector } from './selector.ts';
@@ -27,8 +27,8 @@ export interface Plan {
   readonly targets: ReadonlyMap<number, readonly number[]>;
 }
 
-export const tooManySamples = (samplesMax: number): PromQLError =>
-  new PromQLError(
+export const tooManySamples = (samplesMax: number): QueryError =>
+  new QueryError(
     'LIMIT',
     `the query needs more than ${samplesMax} samples in memory; select fewer series or a shorter time`,
     'samplesMax',
@@ -71,7 +71,7 @@ function inRanges(whole: PlannedGroup): PlannedGroup[] {
   return rows > rowsMax ? [whole] : ranges;
 }
 
-/** Plans the reads for a selector. @throws PromQLError if it exceeds a limit */
+/** Plans the reads for a selector. @throws QueryError if it exceeds a limit */
 export async function planReads(
   store: MetricStore,
   selector: Selector,
@@ -93,7 +93,7 @@ export async function planReads(
       selector.visitStreams(index, times, (stream, selected) => {
         const number = found.add(index, stream, selected);
         if (found.labels.length > seriesMax)
-          throw new PromQLError(
+          throw new QueryError(
             'LIMIT',
             `the query selects more than ${seriesMax} series; add label matchers`,
             'seriesMax',

@@ -1,5 +1,6 @@
 // Splits a query into tokens. See https://prometheus.io/docs/prometheus/latest/querying/basics/#literals.
-import { PromQLError, positionIn, quote } from '../errors.ts';
+import { QueryError } from '@signaldb/query-kit/errors';
+import { positionIn, quote } from '../errors.ts';
 
 /** A token. Keywords are words, because most of them can also be names. */
 export interface Token {
@@ -12,8 +13,8 @@ export interface Token {
 }
 
 /** Creates the error for a fault at an offset in a query. */
-export const parseError = (query: string, offset: number, reason: string): PromQLError =>
-  new PromQLError('BAD_QUERY', `${positionIn(query, offset)}: parse error: ${reason}`);
+export const parseError = (query: string, offset: number, reason: string): QueryError =>
+  new QueryError('BAD_QUERY', `${positionIn(query, offset)}: parse error: ${reason}`);
 
 const space = /[ \t\r\n]+|#[^\r\n]*/y;
 const symbol = /==|!=|=~|!~|<=|>=|<\/|>\/|[-+*/%^=<>(){}[\],@:]/y;
@@ -86,7 +87,7 @@ function readString(query: string, start: number): { value: string; end: number 
 
 /**
  * Returns the tokens of a query. The last one has the kind `end`.
- * @throws PromQLError
+ * @throws QueryError
  */
 export function tokenize(query: string): Token[] {
   const tokens: Token[] = [];

@@ -31,7 +31,7 @@ const reserved = new Set(['on', 'ignoring', 'group_left', 'group_right', 'bool',
 
 /**
  * Parses a query and checks its types.
- * @throws PromQLError with the position of the first fault, as in `1:5: parse error: …`
+ * @throws QueryError with the position of the first fault, as in `1:5: parse error: …`
  */
 export function parseQuery(query: string, durations?: QueryDurations): Expression {
   const tokens = new TokenStream(query, durations);
@@ -42,7 +42,7 @@ export function parseQuery(query: string, durations?: QueryDurations): Expressio
 
 /**
  * Parses a selector without modifiers, such as the parameter `match[]` of the HTTP API.
- * @throws PromQLError
+ * @throws QueryError
  */
 export function parseSelector(selector: string): readonly Matcher[] {
   const tokens = new TokenStream(selector);

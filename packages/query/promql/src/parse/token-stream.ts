@@ -1,4 +1,5 @@
-import { type PromQLError, quote } from '../errors.ts';
+import type { QueryError } from '@signaldb/query-kit/errors';
+import { quote } from '../errors.ts';
 import { parseError, type Token, tokenize } from './lexer.ts';
 import { patternSizeMax } from './matcher.ts';
 
@@ -92,18 +93,18 @@ export class TokenStream {
     throw this.error('the regular expressions are too large; shorten them, or use fewer counted repetitions', offset);
   }
 
-  error(reason: string, offset = this.peek().start): PromQLError {
+  error(reason: string, offset = this.peek().start): QueryError {
     return parseError(this.#query, offset, reason);
   }
 
-  unexpected(expected: string): PromQLError {
+  unexpected(expected: string): QueryError {
     const { kind, text } = this.peek();
     const found = kind === 'end' ? 'end of input' : `${kind === 'string' ? 'string ' : ''}${quote(text.slice(0, 40))}`;
     return this.error(`unexpected ${found}, expected ${expected}`);
   }
 
   /** The error for the next token, which needs a feature flag in Prometheus. */
-  experimental(): PromQLError {
+  experimental(): QueryError {
     return this.error(`${quote(this.peek().text)} is an experimental feature of Prometheus and is not supported`);
   }
 }

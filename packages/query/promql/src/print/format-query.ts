@@ -114,13 +114,13 @@ function bareLayoutOf(query: string, node: Expression, of: (operand: Expression)
 
 /**
  * Returns a query with the same meaning in a standard layout, without comments.
- * @throws PromQLError
+ * @throws QueryError
  */
 export const formatQuery = (query: string): string => written(layoutOf(query, parseUnevaluated(query), 0), 0);
 
 /**
  * Returns the distinct selectors of a query, without ranges and modifiers.
- * @throws PromQLError
+ * @throws QueryError
  */
 export function selectorsIn(query: string): string[] {
   const selectors = selectorsOf(parseUnevaluated(query), { startMs: 0, endMs: 0 });

@@ -68,6 +68,6 @@ function bareTreeOf(query: string, node: Expression, of: (operand: Expression) =
 
 /**
  * Returns the syntax tree of a query. Arithmetic in durations is already computed.
- * @throws PromQLError
+ * @throws QueryError
  */
 export const syntaxTreeOf = (query: string): object => treeOf(query, parseUnevaluated(query), 0);

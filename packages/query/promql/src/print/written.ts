@@ -1,5 +1,5 @@
 // A query with what its syntax tree leaves to its text.
-import { PromQLError } from '../errors.ts';
+import { QueryError } from '@signaldb/query-kit/errors';
 import type { Expression, InstantSelector, RangeSelector } from '../parse/ast.ts';
 import type { Matcher } from '../parse/matcher.ts';
 import { parseQuery } from '../parse/parse.ts';
@@ -11,10 +11,10 @@ export const parseUnevaluated = (query: string): Expression =>
 /** The parser reads a chain of operators in a loop, but printing is recursive. */
 const depthMax = 500;
 
-/** @throws PromQLError if a node is too deep to print */
+/** @throws QueryError if a node is too deep to print */
 export function checkDepth(depth: number): void {
   if (depth > depthMax)
-    throw new PromQLError('BAD_QUERY', `the query has more than ${depthMax} nested operators, too many to print`);
+    throw new QueryError('BAD_QUERY', `the query has more than ${depthMax} nested operators, too many to print`);
 }
 
 /** The metric name that is written before the braces, or "", and the matchers between them. */

@@ -1,5 +1,4 @@
 // What another language needs to evaluate operators on vectors, without the parser and the functions of PromQL.
-export { PromQLError } from '../errors.ts';
 export { formatGeneral } from '../format-number.ts';
 export { arithmetic, type Grouping, isComparison, isSetOperator, type Matching } from '../operators.ts';
 export { aggregate, aggregateTop, compareFloats } from './aggregate.ts';

@@ -1,7 +1,9 @@
 // Builds the counts of the values in a file of spans, from which compare() answers.
+
 import { ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { allRows, rowsIn } from '@signaldb/query-kit';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { labelOf } from '@signaldb/traceql';
 import { pathsOfField } from '../run/paths.ts';
 import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
@@ -17,7 +19,6 @@ import {
   ofRoots,
   ofSpans,
   overflowPaths,
-  TooManyAttributesError,
 } from './count-attributes.ts';
 import { classesOf, countedColumns } from './stored-counts.ts';
 import { classCount, packCounts, type StoredAttribute, writeValueCounts } from './values-format.ts';
@@ -40,7 +41,7 @@ export async function buildValueCounts(file: ByteReader): Promise<Uint8Array> {
       const own = await countGroup(rows);
       if (own !== undefined && own.length <= bytesPerSpanMax * rows.rows) packed.set(ordinal, own);
     } catch (error) {
-      if (!(error instanceof TooManyAttributesError)) throw error;
+      if (!(error instanceof QueryError)) throw error;
     }
   }
   return writeValueCounts(packed);

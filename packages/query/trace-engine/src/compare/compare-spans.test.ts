@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { allRows } from '@signaldb/query-kit';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { type Compare, keyOfLabels, parseMetricsQuery, timeSteps } from '@signaldb/traceql';
 import {
   type Attributes,
@@ -13,7 +14,6 @@ import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 import { SpanComparer } from './compare-spans.ts';
-import { TooManyAttributesError } from './count-attributes.ts';
 
 const query = parseMetricsQuery('{} | compare({ status = error }, 2)');
 const range = { startNs: epochNs - 1n, endNs: epochNs + 1_000_000n };
@@ -52,7 +52,7 @@ describe('compare()', () => {
 
   it('refuses more attributes than memory is kept for', async () => {
     const attributes = withOwnNames(1100, 10);
-    await expect(compared(attributes)).rejects.toThrow(TooManyAttributesError);
+    await expect(compared(attributes)).rejects.toThrow(QueryError);
     await expect(compared(attributes)).rejects.toThrow('more than 10000 different attributes');
   }, 30_000);
 

@@ -120,7 +120,7 @@ export class SpanComparer {
     return { mask, rows: rowsIn(mask), cells, width: 2 * count, first, weight };
   }
 
-  /** Adds the stored counts of a row group. @throws TooManyAttributesError */
+  /** Adds the stored counts of a row group. @throws QueryError */
   async addStored(stored: StoredCells, withRoots: boolean): Promise<void> {
     await this.#slice.pause();
     for (const attribute of stored.attributes)

@@ -1,7 +1,9 @@
 // Counts the values of all attributes of some spans, for a query or for the stored counts of a file.
+
 import { pathOf, type RowGroup } from '@signaldb/columns';
 import { ScratchInts } from '@signaldb/parquet/scan';
 import type { Mask } from '@signaldb/query-kit';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { type Field, type Intrinsic, labelOf } from '@signaldb/traceql';
 import { visitOverflow } from '../fields/overflow.ts';
 import { codesOfRows } from '../pipeline/group-rows.ts';
@@ -27,15 +29,13 @@ export const attributesIn = ({ leaves }: RowGroup): Field[] =>
     return scope === undefined ? [] : attribute(scope, path.slice(scope.length + 1));
   });
 
-/** Thrown when spans have more attributes than can be compared. */
-export class TooManyAttributesError extends Error {}
-
 const attributesMax = 10_000;
 
-/** @throws TooManyAttributesError if one more attribute than these would be too many */
+/** @throws QueryError if one more attribute than these would be too many */
 export function expectRoomBeside(attributes: number): void {
   if (attributes >= attributesMax)
-    throw new TooManyAttributesError(
+    throw new QueryError(
+      'LIMIT',
       `the spans have more than ${attributesMax} different attributes, too many to compare: narrow the spans down, for instance to one service`,
     );
 }

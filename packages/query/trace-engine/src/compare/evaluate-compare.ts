@@ -18,7 +18,7 @@ interface Options {
 /** The counts of this many groups are fetched at the same time. */
 const groupsAtOnce = 64;
 
-/** @throws TooManyAttributesError, TooManyTracesError */
+/** @throws QueryError, TooManyTracesError */
 export async function evaluateCompare(
   node: Compare,
   options: Options,

@@ -1,11 +1,11 @@
 import { expect, it } from '@jest/globals';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { parseSearch } from '@signaldb/traceql';
 import { evaluateSearch, type PlainTrace, seededRandom } from '@signaldb/traceql/reference';
 import { TracePlaces } from '../run/trace-places.ts';
 import { searchTraces } from '../search/search-traces.ts';
 import { plainSpan, spanIdOf } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
-import { TooManySpansetsError } from './relate-sets.ts';
 
 const traceId = 'a'.repeat(32);
 
@@ -55,6 +55,6 @@ it('refuses to relate so many where the trace is no tree', async () => {
   const { spans } = chain(12_000, 12_000);
   const cycle: PlainTrace = { traceId, spans: [{ ...spans[0]!, parentSpanId: spanIdOf(12_000) }, ...spans.slice(1)] };
   const matched = store(cycle);
-  await expect(matched('{} | by(.n) | {} >> {}')).rejects.toThrow(TooManySpansetsError);
+  await expect(matched('{} | by(.n) | {} >> {}')).rejects.toThrow(QueryError);
   expect(await matched('{} | by(name) | {} >> {}')).toBe(12_000);
 }, 30_000);

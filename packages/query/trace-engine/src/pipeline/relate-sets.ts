@@ -1,15 +1,13 @@
 // Structural operators within spansets: `by()` can divide a trace into as many of them as it has spans.
 
 import { isEmpty, type Mask, maskOf, noRows, or } from '@signaldb/query-kit';
+import { QueryError } from '@signaldb/query-kit/errors';
 import type { Relation, SpansetOperator } from '@signaldb/traceql';
 import { none } from '../spans/span-links.ts';
 import { spanTrees } from '../spans/span-trees.ts';
 import type { Spans } from '../spans/spans.ts';
 import { combineRelated, relate } from './relate.ts';
 import type { Spansets } from './spansets.ts';
-
-/** Thrown when spansets would take too long to relate. */
-export class TooManySpansetsError extends Error {}
 
 /** Relates only spans of the same spanset. The time grows with the number of spans, however many spansets there are. */
 export function relateInSets(spans: Spans, operator: SpansetOperator, left: Mask, right: Mask, sets: Spansets): Mask {
@@ -107,7 +105,8 @@ function relateSetBySet(spans: Spans, operator: SpansetOperator, left: Mask, rig
       places[setOf[row]!] = setsOfTrace[spans.traces.ofRow[row]!]!++;
   const last = setsOfTrace.reduce((a, b) => Math.max(a, b), 0);
   if (last * right.length > stepsMax)
-    throw new TooManySpansetsError(
+    throw new QueryError(
+      'LIMIT',
       `by() divides a trace into ${last} spansets, and ${operator} can’t tell their spans’ ancestors in time, because the trace has cycles or spans with equal ids; group by fewer values`,
     );
   const found = noRows(spans.rows);

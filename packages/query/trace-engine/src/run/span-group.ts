@@ -1,12 +1,7 @@
 import type { Column, RowGroup, RowRange } from '@signaldb/columns';
+import type { TimeRange } from '@signaldb/query-kit/time';
 import { groupTraces } from '../spans/group-traces.ts';
 import { Spans } from '../spans/spans.ts';
-
-/** Start times in nanoseconds since 1970, inclusive. If one end is absent, there is no limit. */
-export interface TimeRange {
-  readonly min?: bigint | undefined;
-  readonly max?: bigint | undefined;
-}
 
 /** A row group of a file of spans, or a batch of recent ones. */
 export interface SpanGroup {

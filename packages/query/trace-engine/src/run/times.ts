@@ -1,9 +1,8 @@
 import { and, elementsWith, type Mask, markLongs } from '@signaldb/query-kit';
+import { earliest, latest, type TimeRange } from '@signaldb/query-kit/time';
 import { longReader, startReader } from '../spans/column-readers.ts';
 import type { Spans } from '../spans/spans.ts';
-import type { SpanGroup, TimeRange } from './span-group.ts';
-
-const [earliest, latest] = [-(2n ** 63n), 2n ** 63n - 1n];
+import type { SpanGroup } from './span-group.ts';
 
 /** Whether a group may have spans that start in a range. */
 export function overlaps({ times }: Pick<SpanGroup, 'times'>, { min = earliest, max = latest }: TimeRange): boolean {

@@ -1,9 +1,10 @@
 import { TimeSlice } from '@signaldb/query-kit';
+import { QueryError } from '@signaldb/query-kit/errors';
 import type { SpanGroup } from './span-group.ts';
 import { TraceDirectory } from './trace-directory.ts';
 
 /** A query would need the places of more traces than fit into memory. */
-export class TooManyTracesError extends Error {}
+export class TooManyTracesError extends QueryError {}
 
 interface Known {
   readonly number: number;
@@ -141,7 +142,9 @@ export class TracePlaces {
     if (!this.#hasRoomFor(this.#bytesWith(fingerprints.length) + groupBytes)) {
       this.#tooSmallUntilMs = performance.now() + tooSmallMs;
       throw new TooManyTracesError(
+        'LIMIT',
         'the query needs to know where the spans of too many traces are; use a shorter time range',
+        'traceFilterBytesMax',
       );
     }
     const known = { number: this.#numbers++, fingerprints, users: 0 };

@@ -1,7 +1,8 @@
 // A search finds the traces that overlap its range of times, even if their matching spans start outside of it.
 
 import { TimeSlice } from '@signaldb/query-kit';
-import type { SpanGroup, TimeRange } from '../run/span-group.ts';
+import type { TimeRange } from '@signaldb/query-kit/time';
+import type { SpanGroup } from '../run/span-group.ts';
 import { extentOf, groupsRunningIn, isWithin, overlaps } from '../run/times.ts';
 import type { PlacesInUse } from '../run/trace-places.ts';
 

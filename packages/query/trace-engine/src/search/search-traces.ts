@@ -1,8 +1,9 @@
 import { andNot, type Mask, rowsIn } from '@signaldb/query-kit';
+import type { TimeRange } from '@signaldb/query-kit/time';
 import type { SearchQuery } from '@signaldb/traceql';
 import { pathsOfSearch } from '../run/paths.ts';
 import { type Found, type Next, PipelineRun } from '../run/pipeline-run.ts';
-import type { SpanGroup, TimeRange } from '../run/span-group.ts';
+import type { SpanGroup } from '../run/span-group.ts';
 import { isWithin, keepStartsIn, overlaps } from '../run/times.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';

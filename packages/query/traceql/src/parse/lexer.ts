@@ -1,4 +1,5 @@
-import { type Position, TraceQLError } from '../errors.ts';
+import { ParseError } from '@signaldb/query-kit/errors';
+import { type Position, parseError } from '../errors.ts';
 import { comparisonOperators, logicalOperators, structuralOperators } from '../operators.ts';
 
 /** A token of a query. `text` is the original text, and `value` is its meaning if that differs. */
@@ -61,10 +62,10 @@ const escapedBytes = /(?:\\x[0-9a-fA-F]{2}|\\[0-3][0-7]{2})+/y;
 /** The greatest length of a query in UTF-16 units, which is the same as Tempo's. */
 export const queryLengthMax = 128 * 1024;
 
-/** Splits a query into tokens. The last one has the type `end`. Throws {@link TraceQLError}. */
+/** Splits a query into tokens. The last one has the type `end`. Throws {@link ParseError}. */
 export function tokenize(text: string): Token[] {
   if (text.length > queryLengthMax)
-    throw new TraceQLError('PARSE', { line: 1, column: 1 }, `the query is longer than ${queryLengthMax} characters`);
+    throw parseError({ line: 1, column: 1 }, `the query is longer than ${queryLengthMax} characters`);
   return new Lexer(text).all();
 }
 
@@ -75,7 +76,7 @@ export function readQuoted(text: string): string | undefined {
     const [only, end] = tokenize(text);
     return only?.type === 'string' && end?.type === 'end' ? only.value : undefined;
   } catch (error) {
-    if (error instanceof TraceQLError) return undefined;
+    if (error instanceof ParseError) return undefined;
     throw error;
   }
 }
@@ -112,7 +113,7 @@ class Lexer {
   }
 
   #fail(reason: string, at: Position = this.#here()): never {
-    throw new TraceQLError('PARSE', at, reason);
+    throw parseError(at, reason);
   }
 
   #match(pattern: RegExp): string | undefined {

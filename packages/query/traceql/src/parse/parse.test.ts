@@ -1,11 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { parse, parseSearch, TraceQLError } from '../index.ts';
+import { ParseError } from '@signaldb/query-kit/errors';
+import { parse, parseSearch } from '../index.ts';
 
 function errorOf(text: string): string {
   try {
     parseSearch(text);
   } catch (error) {
-    if (error instanceof TraceQLError) return error.message;
+    if (error instanceof ParseError) return error.message;
     throw error;
   }
   return 'no error';
@@ -96,7 +97,7 @@ describe('errors name the place and what is wrong', () => {
       try {
         parse(text.slice(0, length));
       } catch (error) {
-        expect(error).toBeInstanceOf(TraceQLError);
+        expect(error).toBeInstanceOf(ParseError);
       }
     }
   });

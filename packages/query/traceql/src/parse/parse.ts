@@ -16,7 +16,7 @@ import { metricsFunctions, parseMetrics, parseSeriesFilters, parseSeriesStage } 
 import { type Operand, parseOperand } from './parse-operand.ts';
 import { TokenStream } from './token-stream.ts';
 
-/** Parses a query without checking types. @throws TraceQLError with code `PARSE` */
+/** Parses a query without checking types. @throws ParseError */
 export function parse(text: string): Query {
   const tokens = new TokenStream(tokenize(text));
   if (tokens.current.type === 'end') tokens.fail('the query is empty; {} finds everything', tokens.current.at);

@@ -1,4 +1,4 @@
-import { type Position, TraceQLError } from '../errors.ts';
+import { type Position, parseError } from '../errors.ts';
 import type { Token } from './lexer.ts';
 
 // Limits the depth of recursion for everything that walks a tree, so that no query can exhaust the stack.
@@ -64,15 +64,11 @@ export class TokenStream {
 
   unexpected(expected: string): never {
     const { type, text, at } = this.current;
-    throw new TraceQLError(
-      'PARSE',
-      at,
-      `${type === 'end' ? 'unexpected end of the query' : `unexpected ${text}`}, ${expected}`,
-    );
+    throw parseError(at, `${type === 'end' ? 'unexpected end of the query' : `unexpected ${text}`}, ${expected}`);
   }
 
   fail(reason: string, at: Position): never {
-    throw new TraceQLError('PARSE', at, reason);
+    throw parseError(at, reason);
   }
 
   /** Takes the current symbol if it is one of these operators, whose number in a query is limited. */

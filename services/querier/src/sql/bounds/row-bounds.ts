@@ -1,9 +1,9 @@
 import { type Parameter, quoteLiteral } from '@signaldb/duckdb';
 import type { Needs } from '@signaldb/log-index';
+import { allTime, hull, intersection, type TimeRange, widen } from '@signaldb/query-kit/time';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { RecordBatch } from 'apache-arrow';
 import { rowsOf } from '../../duckdb/rows.ts';
-import { allTime, hull, intersection, type TimeRange, widen } from '../../query/time-range.ts';
 import { createFunctions, scalarFunctionOf } from '../builtins/builtins.ts';
 import { nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
 import { type FunctionFacts, hasExactNumbers, integerOf, selectOf, stabilityOf, textOf } from './constants.ts';

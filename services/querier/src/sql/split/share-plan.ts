@@ -1,10 +1,10 @@
 import { hasDefault } from '@signaldb/iceberg';
 import { type PlanRequest, type StatementPlan, schemaText, type TicketOf } from '@signaldb/protocol';
+import { allTime, type TimeRange } from '@signaldb/query-kit/time';
 import type { Schema } from 'apache-arrow';
 import type { TableColumn } from '../../columns/table-columns.ts';
 import type { OpenFiles } from '../../files/file-access.ts';
 import { storedSource, type TableFile } from '../../files/table-file.ts';
-import { allTime, type TimeRange } from '../../query/time-range.ts';
 import { fromTicketColumn, toTicketColumn } from '../schemas/ticket-columns.ts';
 import type { TableView } from '../table-view.ts';
 import { shareOut } from './shares.ts';

@@ -1,7 +1,9 @@
 // Every example of docs/traceql.md: a query, and behind // what it finds in the sample trace.
+
 import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { parse, parseMetricsQuery, parseSearch, TraceQLError } from '../../index.ts';
+import { ParseError } from '@signaldb/query-kit/errors';
+import { parse, parseMetricsQuery, parseSearch } from '../../index.ts';
 import { evaluateMetrics, evaluateSearch, sampleTrace, showSeries } from './index.ts';
 
 const text = readFileSync(new URL('../../../../../../docs/traceql.md', import.meta.url), 'utf8');
@@ -27,7 +29,7 @@ function resultOf(query: string): string {
     );
     return letters.toSorted().join('; ') || 'nothing';
   } catch (error) {
-    if (error instanceof TraceQLError) return `refused: ${error.message}`;
+    if (error instanceof ParseError) return `refused: ${error.message}`;
     throw error;
   }
 }

@@ -1,10 +1,23 @@
-/** A range of times in nanoseconds since 1970, including both ends. An absent end means that the range is open. */
+/** A range of Unix times in nanoseconds, including both ends. An absent end means that the range is open. */
 export interface TimeRange {
   readonly min?: bigint | undefined;
   readonly max?: bigint | undefined;
 }
 
+/** A `TimeRange` that has both ends. */
+export type BoundedRange = Readonly<Record<keyof TimeRange, bigint>>;
+
 export const allTime: TimeRange = {};
+export const nsPerMs = 1_000_000n;
+export const nsPerSecond = 1_000_000_000n;
+/** The limits of signed 64-bit integers, in which times are stored. */
+export const [earliest, latest] = [-(2n ** 63n), 2n ** 63n - 1n];
+/** The most steps of a range query, as in Prometheus and Loki. */
+export const stepsMax = 11_000;
+
+// Math.min and Math.max don't accept bigints.
+const earlier = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+const later = (a: bigint, b: bigint): bigint => (a < b ? b : a);
 
 /** Whether two ranges overlap. */
 export function overlaps(a: TimeRange, b: TimeRange): boolean {
@@ -13,6 +26,10 @@ export function overlaps(a: TimeRange, b: TimeRange): boolean {
     (a.max === undefined || b.min === undefined || a.max >= b.min)
   );
 }
+
+/** Whether all times of `inner` are in `outer`. */
+export const isWithin = (inner: BoundedRange, { min = earliest, max = latest }: TimeRange): boolean =>
+  inner.min >= min && inner.max <= max;
 
 /** The smallest range that contains both. */
 export function hull(a: TimeRange, b: TimeRange): TimeRange {
@@ -28,22 +45,6 @@ export function intersection(a: TimeRange, b: TimeRange): TimeRange {
   return { min, max };
 }
 
-// Math.min and Math.max don't accept bigints.
-function earlier(a: bigint, b: bigint): bigint {
-  return [a, b].sort(compare)[0]!;
-}
-
-function later(a: bigint, b: bigint): bigint {
-  return [a, b].sort(compare)[1]!;
-}
-
-function compare(a: bigint, b: bigint): number {
-  return a < b ? -1 : 1;
-}
-
-/** The limits of signed 64-bit integers, in which times are stored. */
-const [earliest, latest] = [-(2n ** 63n), 2n ** 63n - 1n];
-
 /** The range, extended at both ends. An end that exceeds the range of stored times becomes open. */
 export function widen({ min, max }: TimeRange, byNs: bigint): TimeRange {
   return {
@@ -51,5 +52,3 @@ export function widen({ min, max }: TimeRange, byNs: bigint): TimeRange {
     max: max === undefined || max + byNs > latest ? undefined : max + byNs,
   };
 }
-
-export const nsPerMs = 1_000_000n;
