@@ -110,3 +110,16 @@ it('prints a table in the terminal', async () => {
     'n                 s        n_1\n9007199254740993  a\\x1b\\n  NULL\n(1 row)\n',
   );
 });
+
+it.each([
+  ["SELECT 'DELETE /cart' AS route", false],
+  ["-- drop\n/* insert */ (SELECT 'into' AS \"update\")", false],
+  ['WITH a AS (SELECT 1) FROM a', false],
+  ['SHOW TABLES', false],
+  ['/* select */ CREATE TABLE described (n INTEGER)', true],
+])('says whether %j writes, without running it', async (body, writes) => {
+  const headers = { authorization: `Bearer ${reader}`, 'x-scope-orgid': 'a' };
+  const response = await fetch(`${url}/api/sql/describe`, { method: 'POST', body, headers });
+  expect(await response.json()).toEqual({ writes });
+  expect(await text('SHOW TABLES')).not.toContain('described');
+});

@@ -92,12 +92,11 @@ export async function sql(tab: Tab): Promise<void> {
   await type(tab, 'SQL', 'SELECT sum(hash(range)) FROM range(1000000000000)', 'Control+Enter');
   await tab.page.locator('.fill').getByRole('button', { name: 'Cancel' }).click();
   await tab.sees('Cancelled');
-  await tab.visit('sql', { q: "SELECT 'update' AS word" });
-  await tab.sees('This statement may change data');
-  await tab.click('button', 'Run');
+  await tab.visit('sql', { q: "-- drop\nSELECT 'update' AS word" });
+  await tab.page.getByRole('cell', { name: 'update' }).waitFor();
   await tab.page.getByRole('button', { name: 'CSV' }).waitFor();
   await tab.visit('sql', { q: 'CREATE TABLE from_a_link (n INTEGER)' });
-  await tab.sees('This statement may change data');
+  await tab.sees('This statement changes data');
   await tab.click('button', 'Run');
   await tab.page.locator('summary', { hasText: 'from_a_link' }).waitFor();
 }

@@ -32,19 +32,28 @@ const statuses: Readonly<Record<number, number>> = {
   [Status.ABORTED]: 409,
 };
 
-/** Adds `POST /api/sql`. */
+/** Adds `POST /api/sql` and `POST /api/sql/describe`. */
 export function addSqlApi(app: FastifyInstance, options: SqlApiOptions): void {
   void app.register(async (api) => {
     api.removeAllContentTypeParsers();
     api.addContentTypeParser('*', { parseAs: 'string', bodyLimit: bodyBytesMax }, (_, body, done) => done(null, body));
-    api.post('/api/sql', (request, reply) =>
-      answer(options, request, reply).catch((error) => {
-        const statusCode = error instanceof GrpcError && statuses[error.code];
-        throw statusCode ? Object.assign(new Error(error.details), { statusCode }) : error;
-      }),
-    );
+    api.post('/api/sql', (request, reply) => answer(options, request, reply).catch(blameClient));
+    api.post('/api/sql/describe', async (request, reply) => {
+      const tenant = tenantOf(accountOf(request), one(request.headers as QueryString, tenantHeader));
+      const isQuery = await reads(options.source, tenant, statementOf(request), clientGone(reply)).catch(blameClient);
+      return { writes: !isQuery };
+    });
   });
 }
+
+function blameClient(error: unknown): never {
+  const statusCode = error instanceof GrpcError && statuses[error.code];
+  throw statusCode ? Object.assign(new Error(error.details), { statusCode }) : error;
+}
+
+/** Whether a statement is a query. A querier's parser decides, unless the first word leaves no doubt. */
+const reads = async (source: QuerierSource, tenant: string, sql: string, signal: AbortSignal): Promise<boolean> =>
+  /^select\s/i.test(sql) || Boolean((await describe(source, tenant, sql, signal)).schema);
 
 async function answer(options: SqlApiOptions, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
   const { mediaType, write } = formatOf(request, (await import('./result-formats.ts')).formats);
@@ -105,8 +114,7 @@ async function run(options: SqlApiOptions, request: FastifyRequest, signal: Abor
   const account = accountOf(request);
   const tenant = tenantOf(account, header(tenantHeader));
   const sql = statementOf(request);
-  // Only a statement that may write has to be described first.
-  if (/^select\s/i.test(sql) || (await describe(source, tenant, sql, signal)).schema)
+  if (await reads(source, tenant, sql, signal))
     return query(source, tenant, { sql }, { signal, allowPartial: allowsPartial(header) });
   checkWrite(account);
   const metadata = new Metadata();

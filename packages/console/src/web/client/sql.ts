@@ -21,6 +21,12 @@ async function* textsOf(response: Response): AsyncIterable<string> {
   }
 }
 
+/** Whether a statement would change data. The server's parser decides. */
+export async function writesData(sql: string, signal: AbortSignal): Promise<boolean> {
+  const response = await request('api/sql/describe', {}, { body: JSON.stringify({ sql }), signal });
+  return ((await response.json()) as { writes: boolean }).writes;
+}
+
 export async function runSql(sql: string, signal: AbortSignal): Promise<SqlAnswer & { elapsedMs: number }> {
   const startedMs = performance.now();
   const response = await request('api/sql', {}, { body: JSON.stringify({ sql }), signal });

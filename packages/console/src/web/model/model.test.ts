@@ -1,40 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import { formatBytes, formatMs, formatNumber, formatShare } from './format.ts';
 import { layoutGraph } from './graph-layout.ts';
 import { indented, splitAtWords, withoutColors } from './log-text.ts';
-import { errorOffset, isTraceMetrics, logQuery, matcher, metricQuery, traceQuery } from './queries.ts';
-import { quantileOfBuckets, withGaps } from './series.ts';
+import { attributeName, hasHints, sqlName, errorOffset, isTraceMetrics, logQuery, matcher, metricQuery, traceQuery } from './queries.ts';
 import { deepestError, hexId, spanTree, unfoldedRows } from './span-tree.ts';
 import { readSqlAnswer } from './sql-answer.ts';
-import { isPlainRead, withRange } from './sql-text.ts';
-import { parseRange } from './time-range.ts';
-
-it('formats numbers', () => {
-  expect([0, 0.0123, 999, -1500, Number.NaN].map(formatNumber)).toEqual(['0', '0.0123', '999', '-1.5k', '–']);
-  expect([0.0005, 12.345, 90_000].map(formatMs)).toEqual(['500 ns', '12.3 ms', '1.5 min']);
-  expect(formatBytes(1536)).toBe('1.5 KiB');
-  expect([0, 0.000_012_3, 0.1234].map(formatShare)).toEqual(['0%', '0.0012%', '12.3%']);
-});
-
-it('interrupts a line where samples are missing', () => {
-  expect(withGaps([10, 20, 60, 70], 10)).toEqual([10, 20, 30, 60, 70]);
-});
-
-it('estimates quantiles within their buckets', () => {
-  const buckets = [
-    [8, 10],
-    [4, 0],
-    [2, 10],
-  ] as const;
-  expect([0.25, 0.5, 0.75, 1].map((p) => +quantileOfBuckets(p, buckets).toFixed(2))).toEqual([1.41, 1.93, 5.66, 7.73]);
-  expect(quantileOfBuckets(0.5, [[2, 0]])).toBeNaN();
-});
-
-it('reads time ranges, and refuses invalid ones', () => {
-  expect(parseRange('now-1h', 'now', 7_200_000)).toEqual({ fromMs: 3_600_000, toMs: 7_200_000, stepSeconds: 60 });
-  expect(parseRange('1000', '1970-01-01T00:00:02Z', 0)).toEqual({ fromMs: 1000, toMs: 2000, stepSeconds: 1 });
-  for (const from of ['now', 'now-1x', '', '9'.repeat(20)]) expect(parseRange(from, 'now', 7_200_000)).toBeUndefined();
-});
+import { withRange } from './sql-text.ts';
 
 describe('queries', () => {
   it('quotes what users choose and type', () => {
@@ -45,6 +15,37 @@ describe('queries', () => {
       '{service_name="s"}\n|~ "(?i)a\\\\.b"\n| x!="\\""',
     );
   });
+
+  it.each([
+    [{}, '{}'],
+    [{ name: 'GET /', min: '1.5 s' }, '{ name = "GET /" && duration >= 1.5s }'],
+    [{ min: '0.5' }, '{ duration >= 0.5ms }'],
+  ])('makes TraceQL of the form %j', (form, query) =>
+    expect(traceQuery({ service: '', name: '', status: '', min: '', ...form })).toBe(query),
+  );
+
+  it.each([
+    ['', '', [], '{service_name=~".+"}'],
+    ['{a="b"} # note', 'x  y', [], '{a="b"} # note\n|~ "(?i)x"\n|~ "(?i)y"'],
+    ['{a="b"}', '', [matcher('service_name', 's')], '{a="b"}\n| service_name="s"'],
+    ['', '', [matcher('service_name', ''), matcher('a.b', 'c')], '{service_name=~".+"}\n| service_name=""\n| "a.b"="c"'],
+  ])('makes LogQL of %j, the words %j and the filters %j', (base, words, filters, query) =>
+    expect(logQuery(base, words, filters)).toBe(query),
+  );
+
+  it.each([
+    ['http.route', 'span.http.route', '"http.route"'],
+    ['order id', 'span."order id"', '"order id"'],
+    ['a"b', 'span."a\\"b"', '"a""b"'],
+  ])('quotes the name %s for TraceQL and SQL', (name, inTraceql, inSql) =>
+    expect([attributeName('span', name), sqlName(name)]).toEqual([inTraceql, inSql]),
+  );
+
+  it.each([
+    ['{} with (most_recent=true)', true],
+    ['{ name = "with (" }', false],
+    ['{} // with (', false],
+  ])('finds hints in %s: %s', (query, expected) => expect(hasHints(query)).toBe(expected));
 
   it('filters by a label that is named like a stage', () => {
     expect(logQuery('{a="b"}', '', [matcher('pattern', 'x')])).toBe('{a="b"}\n| (pattern="x")');
@@ -181,18 +182,6 @@ describe('SQL', () => {
         rows: rows.slice(0, rowsMax),
         isCut: rowsMax < 3,
       });
-  });
-
-  it('runs only reads from a link', () => {
-    expect(['SELECT created_at FROM t', '(FROM t)'].map(isPlainRead)).toEqual([true, true]);
-    const writes = [
-      'DROP TABLE t',
-      'WITH a AS (SELECT 1)DELETE FROM t',
-      'SELECT 1;/**/insert into t values (1)',
-      '/* select */ drop table t',
-      '',
-    ];
-    expect(writes.filter(isPlainRead)).toEqual([]);
   });
 
   it('replaces the range outside of quotes', () => {

@@ -41,9 +41,6 @@ export async function readSqlAnswer(
   return { ...JSON.parse(text, exactly), isCut: false };
 }
 
-/** Whether this may be the answer to a statement that wrote. */
-export const isRowCount = ({ columns }: SqlAnswer): boolean => columns.length === 1 && columns[0]!.name === 'count';
-
 export const isNumeric = (type: string): boolean => /^(Int\d|Uint|Float|Decimal)/.test(type);
 
 export const cellText = (value: unknown): string =>

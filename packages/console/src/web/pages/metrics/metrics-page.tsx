@@ -10,6 +10,7 @@ import { useLoad } from '../../client/use-load.ts';
 import { change, linkTo, param, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
 import { formatBytes, formatNumber, formatSeconds } from '../../model/format.ts';
+import { showsCounts } from '../../model/promql-text.ts';
 import { matcher, metricQuery } from '../../model/queries.ts';
 import { Button, FilterChips, Form, filters, Select, TextInput, useDraft } from '../../ui/controls.tsx';
 import { ChoiceList } from '../../ui/lists.tsx';
@@ -57,7 +58,7 @@ export function MetricsPage() {
     change(text.trim() === built ? { q: '' } : { q: text.trim(), metric: '', by: '', filter: [] });
 
   // An exemplar is one measurement. It has a place on the chart's scale only if the chart doesn't show a rate.
-  const isRate = /\b(i?rate|increase|count\w*)\s*\(/.test(query) && !query.includes('histogram_quantile');
+  const isRate = useLoad(async () => query !== '' && showsCounts(query), [query], { isTimeless: true }).data;
   const marks = (exemplars.data ?? []).map(({ labels, value, timestamp }) => ({
     seconds: timestamp,
     value: isRate ? 0 : Number(value) || 0,

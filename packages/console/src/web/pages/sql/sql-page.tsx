@@ -1,12 +1,11 @@
 import { useRef, useState } from 'preact/hooks';
-import { downloadSql, listTables, runSql, type Table } from '../../client/sql.ts';
+import { downloadSql, listTables, runSql, type Table, writesData } from '../../client/sql.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, param, select, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
 import { formatCount, formatMs, formatNumber } from '../../model/format.ts';
 import { sqlName } from '../../model/queries.ts';
-import { isRowCount } from '../../model/sql-answer.ts';
-import { isPlainRead, withRange } from '../../model/sql-text.ts';
+import { withRange } from '../../model/sql-text.ts';
 import { Button, Select, Tabs, useDraft } from '../../ui/controls.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice, Progress } from '../../ui/states.tsx';
@@ -37,17 +36,21 @@ export function SqlPage() {
   useLoad(async (signal) => sql || runSql('SELECT 1', signal), [], { isTimeless: true });
   // A statement that may write runs once for each click on Run. A link, the back button or a refresh never runs it.
   const allowed = useRef<string>();
-  const isRead = isPlainRead(sql);
+  const writes = useLoad(async (signal) => !sql || writesData(withRange(sql, view.range), signal), [sql, runs], {
+    isTimeless: true,
+  });
+  const isRead = writes.data === false;
   const result = useLoad(
     async (signal) => {
       const isAllowed = isRead || allowed.current === sql;
       allowed.current = undefined;
+      if (writes.error) throw new Error(writes.error);
       const answer = isAllowed ? await runSql(withRange(sql, view.range), signal) : null;
       if (answer && !isRead) tables.retry();
       return answer;
     },
-    [sql, runs],
-    { isTimeless: !isRead },
+    [sql, runs, writes.error],
+    { isTimeless: !isRead, after: writes },
   );
   const run = (text: string) => {
     allowed.current = text || undefined;
@@ -68,7 +71,7 @@ export function SqlPage() {
     data &&
     `${data.isCut ? 'the first ' : ''}${formatCount(data.rows.length, 'row')} in ${formatMs(data.elapsedMs)}${data.isCut ? '; a download has all' : ''}`;
   // A download runs the statement again.
-  const actions = data && (isRead || !isRowCount(data)) && (
+  const actions = data && isRead && (
     <>
       <Tabs value={param('chart')} options={shapes} onChange={(chart) => select({ chart })} />
       <Button icon="download" onClick={() => save('csv')}>
@@ -127,7 +130,7 @@ export function SqlPage() {
               if (answer?.rows.length === 0) return <Empty title="The query has no rows" />;
               if (answer) return param('chart') ? <ResultChart answer={answer} /> : <ResultTable answer={answer} />;
               return sql ? (
-                <Empty icon="lock" title="This statement may change data">
+                <Empty icon="lock" title="This statement changes data">
                   <p>It runs only when you choose Run. Read it first.</p>
                 </Empty>
               ) : (

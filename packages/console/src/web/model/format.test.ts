@@ -1,0 +1,48 @@
+import { afterEach, expect, it } from '@jest/globals';
+import * as format from './format.ts';
+
+afterEach(() => {
+  format.clock.isUtc = false;
+});
+
+it.each([
+  ['formatNumber', 0, '0'],
+  ['formatNumber', 0.0123, '0.0123'],
+  ['formatNumber', 999, '999'],
+  ['formatNumber', -1500, '-1.5k'],
+  ['formatNumber', 123_456_789, '123M'],
+  ['formatNumber', Number.NaN, '–'],
+  ['formatNumber', Number.NEGATIVE_INFINITY, '-Infinity'],
+  ['formatBytes', 1023, '1023 B'],
+  ['formatBytes', 1536, '1.5 KiB'],
+  ['formatBytes', 3 * 2 ** 40, '3 TiB'],
+  ['formatMs', 0, '0'],
+  ['formatMs', 0.0005, '500 ns'],
+  ['formatMs', 12.345, '12.3 ms'],
+  ['formatMs', 90_000, '1.5 min'],
+  ['formatSeconds', 0.25, '250 ms'],
+  ['formatSeconds', 172_800, '2 d'],
+  ['formatRate', 2500, '2.5k/s'],
+  ['formatShare', 0, '0%'],
+  ['formatShare', 0.000_012_3, '0.0012%'],
+  ['formatShare', 0.1234, '12.3%'],
+  ['formatShare', Number.NaN, '–'],
+] as const)('%s of %d is %s', (name, value, expected) => expect(format[name](value)).toBe(expected));
+
+it.each([
+  [0, '0 spans'],
+  [1, '1 span'],
+  [12_000, '12,000 spans'],
+])('counts %d', (count, expected) => expect(format.formatCount(count, 'span')).toBe(expected));
+
+it('formats times in UTC', () => {
+  format.clock.isUtc = true;
+  expect(format.formatTime(format.msOfNs('1769868309123999999'))).toBe('2026-01-31 14:05:09.123');
+  expect(format.formatSecond(0)).toBe('1970-01-01 00:00:00');
+  expect(format.formatTime(Number.NaN)).toBe('–');
+});
+
+it.each([
+  ['writer-0f8fad5b-d9cb-469f-a165-70867728950e', 'writer-0f8fad5b'],
+  ['writer-1', 'writer-1'],
+])('shortens the id %s', (id, expected) => expect(format.shortId(id)).toBe(expected));

@@ -1,0 +1,45 @@
+import { expect, it } from '@jest/globals';
+import { colorOf, quantileOfBuckets, seriesName, sumOf, totalOf, withGaps } from './series.ts';
+
+const seriesOf = (points: Record<number, number>) => ({
+  points: new Map(Object.entries(points).map(([time, value]) => [Number(time), value])),
+});
+
+it('adds series that have samples at different times', () => {
+  const series = [seriesOf({ 10: 1, 20: 2 }), seriesOf({ 20: 4, 30: 8 })];
+  expect(Object.fromEntries(sumOf(series))).toEqual({ 10: 1, 20: 6, 30: 8 });
+  expect([totalOf(series), totalOf([])]).toEqual([15, 0]);
+});
+
+it.each([
+  { times: [], expected: [] },
+  { times: [10, 20, 35], expected: [10, 20, 35] },
+  { times: [10, 20, 60, 70], expected: [10, 20, 30, 60, 70] },
+])('interrupts the line of $times where samples are missing', ({ times, expected }) =>
+  expect(withGaps(times, 10)).toEqual(expected),
+);
+
+it.each([
+  [0.25, 1.41],
+  [0.5, 1.93],
+  [0.75, 5.66],
+  [1, 7.73],
+])('estimates the quantile %d within its bucket', (quantile, expected) => {
+  const buckets = [8, 4, 2].map((bound) => [bound, bound === 4 ? 0 : 10] as const);
+  expect(quantileOfBuckets(quantile, buckets)).toBeCloseTo(expected, 2);
+});
+
+it('has no quantile of empty buckets', () => expect(quantileOfBuckets(0.5, [[2, 0]])).toBeNaN());
+
+it.each([
+  [{}, 'value'],
+  [{ __name__: 'up' }, 'up'],
+  [{ job: 'a"b' }, '{job="a\\"b"}'],
+  [{ __name__: 'up', job: 'a', pod: '' }, 'up{job="a", pod=""}'],
+])('names the series %j', (labels, expected) => expect(seriesName(labels)).toBe(expected));
+
+it('gives each name a colour of its own, and keeps it', () => {
+  const [cart, payment, cartAgain] = ['cart', 'payment', 'cart'].map(colorOf);
+  expect(cartAgain).toBe(cart);
+  expect(payment).not.toBe(cart);
+});

@@ -1,0 +1,24 @@
+import { expect, it } from '@jest/globals';
+import { parseRange, secondsOf } from './time-range.ts';
+
+const [hourMs, dayMs] = [3_600_000, 86_400_000];
+const nowMs = 400 * dayMs;
+
+it.each([
+  ['now-30s', 'now', nowMs - 30_000, nowMs, 1],
+  ['now-1h', 'now', nowMs - hourMs, nowMs, 60],
+  ['now-2d', 'now-1d', nowMs - 2 * dayMs, nowMs - dayMs, 1800],
+  ['now-9999d', 'now', 0, nowMs, 5 * 86_400],
+  ['1000', '1970-01-01T00:00:02Z', 1000, 2000, 1],
+  ['1970-01-01T02:00:00+01:00', String(2 * hourMs), hourMs, 2 * hourMs, 60],
+])('reads the range from %s to %s', (from, to, fromMs, toMs, stepSeconds) =>
+  expect(parseRange(from, to, nowMs)).toEqual({ fromMs, toMs, stepSeconds }),
+);
+
+it.each(['now', 'now-1x', '', '9'.repeat(20), '1969-12-31T00:00:00Z', '2100-01-01T00:00:00Z'])(
+  'rejects a range from %j until now',
+  (from) => expect(parseRange(from, 'now', nowMs)).toBeUndefined(),
+);
+
+it('widens a range to whole seconds', () =>
+  expect(secondsOf({ fromMs: 1999, toMs: 3001, stepSeconds: 1 })).toEqual({ start: 1, end: 4 }));
