@@ -13,10 +13,8 @@ export interface Phase {
   readonly lastMiB: number;
 }
 
-/** Under attack, the 99th percentile may be this many times that of quiet times … */
-const p99FactorMax = 2;
-/** … and if it is short anyway, it may grow by this much. */
-const p99AllowanceMs = 50;
+/** An absolute bound, because the attacker and the server share the machine's cores. */
+const p99MsMax = 2000;
 /** After the attacks, the memory may be this much larger than before. */
 const memoryAllowanceMiB = 200;
 /** Caches and memory grow for some minutes even without attacks, so only a longer quiet time shows the usual size. */
@@ -45,11 +43,10 @@ export function problemsOf(before: Phase, attacked: readonly Phase[], after: Pha
     const [first] = errors;
     if (first) problems.push(`${name}: ${errors.length} requests failed; the first: ${first.kind}: ${first.error}`);
   }
-  for (const { name, outcomes } of attacked) {
+  for (const { name, outcomes } of [before, ...attacked, after]) {
     for (const kind of requestKinds) {
-      const [quiet, now] = [timeOf(before.outcomes, kind, 0.99), timeOf(outcomes, kind, 0.99)];
-      if (now > Math.max(quiet * p99FactorMax, quiet + p99AllowanceMs))
-        problems.push(`${name}: the 99th percentile of ${kind} rose from ${quiet} to ${now} ms`);
+      const p99Ms = timeOf(outcomes, kind, 0.99);
+      if (p99Ms > p99MsMax) problems.push(`${name}: the 99th percentile of ${kind} is ${p99Ms} ms, over ${p99MsMax} ms`);
     }
   }
   if (before.ms >= warmUpMs && after.lastMiB > before.peakMiB + memoryAllowanceMiB)
