@@ -9,6 +9,7 @@ import { freePorts } from '@signaldb/cluster/testing/free-ports';
 import { ServiceProcess } from '../../system/service-process.ts';
 import { checkOut, repository } from '../releases/checkout.ts';
 import { metricNames, publicNames } from '../releases/names.ts';
+import { checkPushes, sendPushes } from '../releases/pushes.ts';
 import { sendSignals, traceIdOf } from '../releases/signals.ts';
 import type { SuiteContext } from '../suite.ts';
 
@@ -19,6 +20,8 @@ interface Release {
   readonly tenants: readonly string[];
   /** Flags that every later release has to accept too. */
   readonly flags: readonly string[];
+  /** Whether it has Loki's push, remote write and pipelines. */
+  readonly hasPipelines?: boolean;
 }
 
 const releases: readonly Release[] = [
@@ -28,6 +31,7 @@ const releases: readonly Release[] = [
     flags: ['--querier-search-limit-max=500', '--querier-tags-limit-max=500'],
   },
   { commit: 'b521aa90', tenants: ['shop'], flags: [] },
+  { commit: '92eeb4f4', tenants: ['shop'], flags: [], hasPipelines: true },
 ];
 
 const execute = promisify(execFile);
@@ -49,7 +53,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
 const missing = (before: ReadonlySet<string>, now: ReadonlySet<string>): string[] =>
   [...before].filter((name) => !now.has(name));
 
-async function upgrade({ tenants, flags }: Release, checkout: string, dataDir: string): Promise<void> {
+async function upgrade({ tenants, flags, hasPipelines }: Release, checkout: string, dataDir: string): Promise<void> {
   const examples = join(checkout, 'examples/typescript');
   // In every release, this package depends on the libraries that the program imports.
   const cwd = join(checkout, 'services/router');
@@ -61,6 +65,7 @@ async function upgrade({ tenants, flags }: Release, checkout: string, dataDir: s
   const write = (round: string) => async (ports: Ports) => {
     for (const tenant of tenants) await sendSignals(ports.otlp, tenant, round);
     await Promise.all(tenants.map((tenant) => program(ports, tenant, round)));
+    if (hasPipelines) await sendPushes(ports, round);
     return metricNames(await get(ports.ops, '/metrics'));
   };
   const args = [`--data-dir=${dataDir}`, ...flags];
@@ -78,6 +83,10 @@ async function upgrade({ tenants, flags }: Release, checkout: string, dataDir: s
       assert.match(trace, /"http\.route"/);
       const search = await get(ports.tempo, `/api/search?q=${encodeURIComponent('{span.http.route=~"a|c"}')}`, tenant);
       assert.equal(JSON.parse(search).traces.length, 2);
+    }
+    if (hasPipelines) {
+      await sendPushes(ports, 'c');
+      await checkPushes(ports, ['a', 'b', 'c']);
     }
     const { orders } = await program(ports, 'shop', 'recreate', 'a');
     assert.deepEqual(orders, ['a'], 'a new table of the same name takes a key of the former one');
