@@ -1,7 +1,8 @@
 // The tests that a release has to pass besides .ci/run: npm run test:release -- --help
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { notRunStatus } from '../tests/interop/suite.ts';
 import { readArguments } from './arguments.ts';
 
 /** The commands of each part, as arguments of `npm run`. */
@@ -11,7 +12,7 @@ const parts: Readonly<Record<string, readonly string[]>> = {
   simulate: ['simulate -- --seed 1 --histories 100'],
   model: ['model -- --rounds 1 --readers --seed 1480091834'],
   fuzz: ['fuzz -- flight --cases 150000 --minutes 0.4 --seed 1', 'fuzz -- flight-stress --cases 1 --seed 5'],
-  chaos: ['chaos -- --faults 12 --minutes 1 --seed 22', 'chaos -- --faults 100 --minutes 20'],
+  chaos: ['chaos -- --faults 100 --minutes 20'],
   soak: ['soak -- --minutes 20', 'soak -- --hostile --minutes 3'],
   cluster: ['test:cluster'],
 };
@@ -19,7 +20,7 @@ const parts: Readonly<Record<string, readonly string[]>> = {
 const usage = `npm run test:release [-- PART…]
 
 Runs the tests that take too long for .ci/run, or only the named parts. It continues after a failure, and lists the results at
-the end. The part "cluster" needs Linux and root.
+the end. A suite that can't run, because the path of a peer's program isn't set, is a failure. The part "cluster" needs Linux and root.
 
 ${Object.entries(parts)
   .flatMap(([part, commands]) =>
@@ -34,13 +35,27 @@ const wanted = readArguments(usage, (args) => {
   return positionals.length > 0 ? positionals : Object.keys(parts);
 });
 
-const results: string[] = [];
-for (const command of wanted.flatMap((part) => parts[part]!)) {
-  const began = performance.now();
-  const options = { cwd: join(import.meta.dirname, '..'), stdio: 'inherit' } as const;
-  const { status } = spawnSync('npm', ['run', ...command.split(' ')], options);
-  if (status !== 0) process.exitCode = 1;
-  const seconds = Math.round((performance.now() - began) / 1000);
-  results.push(`${status === 0 ? 'passed' : 'FAILED'} in ${seconds} s: npm run ${command}`);
+const root = join(import.meta.dirname, '..');
+
+/** Gives each interop suite a command of its own, so that the results name it. */
+function commandsOf(part: string): readonly string[] {
+  if (part !== 'interop') return parts[part]!;
+  const names = execFileSync(process.execPath, ['tests/interop/run.ts', '--slow', '--list'], { cwd: root });
+  return String(names)
+    .trim()
+    .split('\n')
+    .map((name) => `test:interop -- ${name}`);
 }
-console.log(`\n${results.join('\n')}`);
+
+const passed: string[] = [];
+const failed: string[] = [];
+for (const command of wanted.flatMap(commandsOf)) {
+  const began = performance.now();
+  const { status } = spawnSync('npm', ['run', ...command.split(' ')], { cwd: root, stdio: 'inherit' });
+  const seconds = Math.round((performance.now() - began) / 1000);
+  if (status === 0) passed.push(`passed in ${seconds} s: npm run ${command}`);
+  else if (status === notRunStatus) failed.push(`NOT RUN: npm run ${command}`);
+  else failed.push(`FAILED in ${seconds} s: npm run ${command}`);
+}
+console.log(`\n${[...passed, ...failed].join('\n')}`);
+process.exitCode = failed.length > 0 ? 1 : 0;

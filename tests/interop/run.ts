@@ -1,14 +1,13 @@
 // Runs the interoperability suites one after another: `npm run test:interop [-- suite…]`. Every file in suites/ is one.
-// `--quick` selects those that every change has to pass, and `--slow` the others.
+// `--quick` selects those that every change has to pass, and `--slow` the others. `--list` only prints the names.
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cacheDir } from './iceberg-venv.ts';
-import type { Suite } from './suite.ts';
+import { notRunStatus, type Suite } from './suite.ts';
 
 /** Suites that take long, mostly to download or compile their clients. `npm run test:release` runs them. */
 const slowSuites = [
   'adbc-go',
-  'console',
   'examples',
   'grpc',
   'iceberg-java',
@@ -23,7 +22,6 @@ const slowSuites = [
   'jdbc',
   'loki-senders',
   'opentelemetry',
-  'pipeline-kills',
   'prometheus',
   'promql-random',
   'promql-scripts',
@@ -56,22 +54,29 @@ async function runSuite(suite: Suite): Promise<boolean> {
 const suites = await loadSuites();
 const quickSuites = suites.map(({ name }) => name).filter((name) => !slowSuites.includes(name));
 const groups: Record<string, string[]> = { '--quick': quickSuites, '--slow': slowSuites };
-const wanted = process.argv.slice(2).flatMap((name) => groups[name] ?? [name]);
+const args = process.argv.slice(2).filter((arg) => arg !== '--list');
+const wanted = args.flatMap((name) => groups[name] ?? [name]);
 const unknown = wanted.filter((name) => !suites.some((suite) => suite.name === name));
 if (unknown.length > 0) {
   console.error(`There is no suite ${unknown.join(', ')}. There are: ${suites.map(({ name }) => name).join(', ')}.`);
   process.exit(2);
 }
-await mkdir(cacheDir, { recursive: true });
-let failed = 0;
-let skipped = 0;
 const chosen = suites.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
+if (process.argv.includes('--list')) {
+  console.log(chosen.map(({ name }) => name).join('\n'));
+  process.exit(0);
+}
+await mkdir(cacheDir, { recursive: true });
+const failed: string[] = [];
+const notRun: string[] = [];
 for (const suite of chosen) {
   const missing = Object.entries(suite.needs ?? {}).filter(([variable]) => !process.env[variable]);
   for (const [variable, what] of missing) console.log(`${suite.name}: not run; set ${variable} to the path of ${what}`);
-  // A suite that was asked for by its name must not pass without running.
-  if (missing.length > 0 && !process.argv.includes(suite.name)) skipped++;
-  else if (missing.length > 0 || !(await runSuite(suite))) failed++;
+  if (missing.length > 0) notRun.push(suite.name);
+  else if (!(await runSuite(suite))) failed.push(suite.name);
 }
-console.log(`${chosen.length - failed - skipped} passed, ${failed} failed${skipped > 0 ? `, ${skipped} not run` : ''}`);
-process.exit(failed > 0 ? 1 : 0);
+console.log(`${chosen.length - failed.length - notRun.length} of ${chosen.length} suites passed`);
+if (failed.length > 0) console.log(`FAILED: ${failed.join(', ')}`);
+if (notRun.length > 0) console.log(`NOT RUN: ${notRun.join(', ')}`);
+if (failed.length > 0) process.exit(1);
+process.exit(notRun.length > 0 ? notRunStatus : 0);

@@ -13,3 +13,6 @@ export interface Suite {
   /** Throws if something is wrong. */
   run(context: SuiteContext): Promise<void>;
 }
+
+/** The exit status of `npm run test:interop` if no suite failed, but one lacked what it `needs`. */
+export const notRunStatus = 3;
