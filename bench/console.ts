@@ -74,7 +74,7 @@ async function measure(system: System, data: StoredData, views: readonly View[],
       }
     }
   const headings = (round: string) => [`${round}: content`, 'complete', 'CPU of the server'];
-  return [['view', ...headings('first time'), ...headings('again')], frame, ...rows];
+  return [['view', ...headings('cold'), ...headings('repeated')], frame, ...rows];
 }
 
 const cpuMsOf = ({ pid }: System): number => cpuOf(pid).total * 1000;

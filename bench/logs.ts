@@ -7,7 +7,7 @@ import { questionsOf } from './logs/questions.ts';
 import { postUntilAccepted, protobufHeaders } from './post.ts';
 import { cpuOf, peakMemoryOf, runTimeMsOf } from './process-usage.ts';
 import { programAt } from './program.ts';
-import { figure, hardware, printTable } from './report.ts';
+import { figure, hardware, printTable, summaryRows } from './report.ts';
 import { pause } from './system.ts';
 
 const linesPerSecond = 667;
@@ -144,14 +144,14 @@ async function query(
   const later: number[][][] = [];
   for (let round = 1; round <= rounds; round++) later.push(await askAll(databases, measured, round));
   const median = (list: readonly number[]) => list.toSorted((a, b) => a - b)[list.length >> 1] ?? NaN;
+  const questions = questionsOf(measured.count);
+  const times = questions.map((_, q) =>
+    databases.flatMap((_, d) => [cold[q]![d]!, first[q]![d]!, median(later.map((round) => round[q]![d]!))]),
+  );
   return [
-    ['CPU ms', ...databases.flatMap(({ name }) => [`${name}: after a start`, 'first', 'later'])],
-    ...questionsOf(measured.count).map(({ name }, q) => [
-      name,
-      ...databases.flatMap((_, d) =>
-        [cold[q]![d]!, first[q]![d]!, median(later.map((times) => times[q]![d]!))].map(figure),
-      ),
-    ]),
+    ['CPU ms', ...databases.flatMap(({ name }) => [`${name}: cold`, 'uncached', 'repeated'])],
+    ...questions.map(({ name }, q) => [name, ...times[q]!.map(figure)]),
+    ...summaryRows(times, 3),
     ['peak memory, MiB', ...databases.flatMap(({ pid }) => ['', '', figure(peakMemoryOf(pid) / 2 ** 20)])],
   ];
 }

@@ -8,7 +8,7 @@ import { pointsPerPod, type ScrapeOptions, scrapes, seriesPerPod } from './metri
 import { postUntilAccepted, protobufHeaders } from './post.ts';
 import { cpuOf, peakMemoryOf, runTimeMsOf } from './process-usage.ts';
 import { programAt } from './program.ts';
-import { figure, hardware, printTable } from './report.ts';
+import { figure, hardware, printTable, summaryRows } from './report.ts';
 
 const hourMs = 3_600_000;
 const requestsAtOnce = 4;
@@ -152,11 +152,13 @@ function report(results: readonly Result[], questions: readonly Question[]): voi
     ['', ...results.map(({ name }) => name)],
     ...own.storage.map(([what], i) => [what, ...results.map(({ storage }) => storage[i]![1])]),
   ]);
-  const cells = (answer: Answer | string) =>
-    typeof answer === 'string' ? ['fails', ''] : [answer.firstMs, answer.repeatedMs].map(figure);
+  const timesOf = (answer: Answer | string) =>
+    typeof answer === 'string' ? [Number.NaN, Number.NaN] : [answer.firstMs, answer.repeatedMs];
+  const cells = (answer: Answer | string) => (typeof answer === 'string' ? ['fails', ''] : timesOf(answer).map(figure));
   printTable([
-    ['CPU ms', ...results.flatMap(({ name }) => [`${name}: first`, 'repeated'])],
+    ['CPU ms', ...results.flatMap(({ name }) => [`${name}: cold`, 'repeated'])],
     ...questions.map(({ name }, i) => [name, ...results.flatMap(({ answers }) => cells(answers[i]!))]),
+    ...summaryRows(questions.map((_, i) => results.flatMap(({ answers }) => timesOf(answers[i]!))), 2),
   ]);
   for (const { name, answers } of results)
     for (const [i, answer] of answers.entries()) {

@@ -11,7 +11,7 @@ import { differences } from './query/answers.ts';
 import { type Measurement, measure, measureRepeated } from './query/measure.ts';
 import { type Question, questionsOf, type StoredData, stepSeconds } from './query/questions.ts';
 import { measureSmallSql } from './query/small-sql.ts';
-import { figure, hardware, printTable } from './report.ts';
+import { figure, geometricMean, hardware, printTable } from './report.ts';
 import { makeTraceRequests, type TraceRequestsOptions } from './spans.ts';
 import { chosenPeers, peerFlags } from './subjects/peers.ts';
 import { startSignaldb } from './subjects/signaldb.ts';
@@ -62,7 +62,7 @@ export async function main(args: string[]): Promise<void> {
       const column = (heading: string, time: (measurement: Measurement) => number | undefined) =>
         columns.push({ heading, timesMs: measured.map(time) });
       column(`${subject.name}: cold`, ({ coldMs }) => coldMs);
-      column('first time', ({ firstTimeMs }) => firstTimeMs);
+      column('new', ({ firstTimeMs }) => firstTimeMs);
       column('repeated', ({ repeatedMs }) => repeatedMs);
       if (peers.length === 0) {
         column('repeated, p99', ({ repeatedP99Ms }) => repeatedP99Ms);
@@ -71,7 +71,7 @@ export async function main(args: string[]): Promise<void> {
       }
       for (const [i, { name }] of questions.entries()) {
         const { summary, variantDifferences } = measured[i]!;
-        const found = [...differences(own[i]!.summary, summary), ...variantDifferences.map((d) => `first time: ${d}`)];
+        const found = [...differences(own[i]!.summary, summary), ...variantDifferences.map((d) => `new query: ${d}`)];
         if (found.length > 0) mismatches.push(`${subject.name}, ${name}: ${found.slice(0, 5).join('; ')}`);
       }
     } finally {
@@ -131,8 +131,8 @@ async function duringIngest(subject: Subject, questions: readonly Question[]): P
 function print(questions: readonly Question[], columns: readonly Column[]): void {
   const cell = (ms: number | undefined) => (ms === undefined ? '' : figure(ms));
   const meanOfSearches = ({ timesMs }: Column) => {
-    const logs = timesMs.filter((_, i) => questions[i]!.isSearch).map((ms) => Math.log(ms!));
-    return `**${figure(Math.exp(logs.reduce((sum, log) => sum + log) / logs.length))}**`;
+    const searches = timesMs.filter((_, i) => questions[i]!.isSearch).map((ms) => ms!);
+    return `**${figure(geometricMean(searches))}**`;
   };
   printTable([
     ['query', ...columns.map(({ heading }) => heading)],

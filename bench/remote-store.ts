@@ -46,7 +46,7 @@ export async function main(args: string[]): Promise<void> {
     };
     const sizes = { spans: Number(values.spans), lines: Number(values.lines), series: Number(values.series) };
     const data = await storedIn(join(dir, 'signaldb'), sizes, async () => {}, env);
-    const rows = [['query', 'first time, ms', 'requests', 'MB', 'repeated, ms', 'requests']];
+    const rows = [['query', 'cold, ms', 'requests', 'MB', 'repeated, ms', 'requests']];
     for (const [name, path] of questionsOf(data)) {
       const system = await startIn(join(dir, 'signaldb'), env);
       const measure = async () => {

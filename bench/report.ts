@@ -21,3 +21,20 @@ export function hardware(): string {
   const memoryGiB = Math.round(totalmem() / 2 ** 30);
   return `${availableParallelism()} cores (${cpus()[0]?.model.trim()}), ${memoryGiB} GiB, Node.js ${process.versions.node}`;
 }
+
+export const geometricMean = (values: readonly number[]): number =>
+  Math.exp(values.reduce((sum, value) => sum + Math.log(value), 0) / values.length);
+
+/**
+ * The last rows of a table of query times: each column's geometric mean, and SignalDB's worst ratio to each peer.
+ * @param times by query and column. Each system has `width` columns, and SignalDB's come first
+ */
+export function summaryRows(times: readonly (readonly number[])[], width: number): string[][] {
+  const columns = times[0]!.map((_, column) => times.map((row) => row[column]!));
+  const worstRatio = (peer: readonly number[], column: number) =>
+    column < width ? '' : `${figure(Math.max(...peer.map((ms, query) => columns[column % width]![query]! / ms)))} ×`;
+  return [
+    ['**geometric mean**', ...columns.map((column) => figure(geometricMean(column)))],
+    ...(columns.length > width ? [["SignalDB's worst ratio to it", ...columns.map(worstRatio)]] : []),
+  ];
+}
