@@ -158,7 +158,10 @@ function report(results: readonly Result[], questions: readonly Question[]): voi
   printTable([
     ['CPU ms', ...results.flatMap(({ name }) => [`${name}: cold`, 'repeated'])],
     ...questions.map(({ name }, i) => [name, ...results.flatMap(({ answers }) => cells(answers[i]!))]),
-    ...summaryRows(questions.map((_, i) => results.flatMap(({ answers }) => timesOf(answers[i]!))), 2),
+    ...summaryRows(
+      questions.map((_, i) => results.flatMap(({ answers }) => timesOf(answers[i]!))),
+      2,
+    ),
   ]);
   for (const { name, answers } of results)
     for (const [i, answer] of answers.entries()) {

@@ -113,7 +113,7 @@ it('prints a table in the terminal', async () => {
 
 it.each([
   ["SELECT 'DELETE /cart' AS route", false],
-  ["-- drop\n/* insert */ (SELECT 'into' AS \"update\")", false],
+  ['-- drop\n/* insert */ (SELECT \'into\' AS "update")', false],
   ['WITH a AS (SELECT 1) FROM a', false],
   ['SHOW TABLES', false],
   ['/* select */ CREATE TABLE described (n INTEGER)', true],

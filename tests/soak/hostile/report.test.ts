@@ -5,7 +5,7 @@ import { type Phase, problemsOf } from './report.ts';
 const phase = (name: string, outcome: { ms: number; error?: string }, lastMiB = 500): Phase => ({
   name,
   ms: 300_000,
-  outcomes: [{ kind: requestKinds[0], error: undefined, ...outcome }],
+  outcomes: [{ kind: requestKinds[0], ...outcome }],
   cpuShare: 0.5,
   attackerCpuShare: 0.5,
   peakMiB: 500,

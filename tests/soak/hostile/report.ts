@@ -46,7 +46,8 @@ export function problemsOf(before: Phase, attacked: readonly Phase[], after: Pha
   for (const { name, outcomes } of [before, ...attacked, after]) {
     for (const kind of requestKinds) {
       const p99Ms = timeOf(outcomes, kind, 0.99);
-      if (p99Ms > p99MsMax) problems.push(`${name}: the 99th percentile of ${kind} is ${p99Ms} ms, over ${p99MsMax} ms`);
+      if (p99Ms > p99MsMax)
+        problems.push(`${name}: the 99th percentile of ${kind} is ${p99Ms} ms, over ${p99MsMax} ms`);
     }
   }
   if (before.ms >= warmUpMs && after.lastMiB > before.peakMiB + memoryAllowanceMiB)

@@ -1,5 +1,7 @@
 import { afterEach, expect, it } from '@jest/globals';
-import * as format from './format.ts';
+import * as exported from './format.ts';
+
+const format = { ...exported };
 
 afterEach(() => {
   format.clock.isUtc = false;

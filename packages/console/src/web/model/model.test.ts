@@ -1,7 +1,17 @@
 import { describe, expect, it } from '@jest/globals';
 import { layoutGraph } from './graph-layout.ts';
 import { indented, splitAtWords, withoutColors } from './log-text.ts';
-import { attributeName, hasHints, sqlName, errorOffset, isTraceMetrics, logQuery, matcher, metricQuery, traceQuery } from './queries.ts';
+import {
+  attributeName,
+  errorOffset,
+  hasHints,
+  isTraceMetrics,
+  logQuery,
+  matcher,
+  metricQuery,
+  sqlName,
+  traceQuery,
+} from './queries.ts';
 import { deepestError, hexId, spanTree, unfoldedRows } from './span-tree.ts';
 import { readSqlAnswer } from './sql-answer.ts';
 import { withRange } from './sql-text.ts';
@@ -28,7 +38,12 @@ describe('queries', () => {
     ['', '', [], '{service_name=~".+"}'],
     ['{a="b"} # note', 'x  y', [], '{a="b"} # note\n|~ "(?i)x"\n|~ "(?i)y"'],
     ['{a="b"}', '', [matcher('service_name', 's')], '{a="b"}\n| service_name="s"'],
-    ['', '', [matcher('service_name', ''), matcher('a.b', 'c')], '{service_name=~".+"}\n| service_name=""\n| "a.b"="c"'],
+    [
+      '',
+      '',
+      [matcher('service_name', ''), matcher('a.b', 'c')],
+      '{service_name=~".+"}\n| service_name=""\n| "a.b"="c"',
+    ],
   ])('makes LogQL of %j, the words %j and the filters %j', (base, words, filters, query) =>
     expect(logQuery(base, words, filters)).toBe(query),
   );
