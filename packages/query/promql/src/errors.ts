@@ -1,5 +1,3 @@
-export { QueryError as PromQLError } from '@signaldb/query-kit/errors';
-
 /** Returns `line:column` for an offset in a query. Both count from 1, and columns are in characters. */
 export function positionIn(query: string, offset: number): string {
   const lines = query.slice(0, offset).split('\n');

@@ -9,7 +9,7 @@ import {
   type RangeRequest,
   samplingOf,
 } from '@signaldb/logql';
-import { FLOAT, type Vector } from '@signaldb/promql/vector';
+import { hasSamples, type Vector } from '@signaldb/promql/vector';
 import type { RunOptions } from '../select/log-group.ts';
 import { planOf } from '../select/plan.ts';
 import { RowPipeline } from '../select/row-pipeline.ts';
@@ -23,7 +23,7 @@ import { SeriesTable } from './series-table.ts';
 
 export interface MetricOptions extends RunOptions, Omit<EvaluateOptions, 'samplesMax' | 'pause'> {}
 
-/** The memory of a step of a series. */
+/** The memory of a sample. */
 const sampleBytes = 9;
 /** In place of a series: the pipeline hasn't run for these labels yet. */
 const unknown = -2;
@@ -52,7 +52,7 @@ class RangeRun {
     const reserve = (bytes: number) => {
       this.#bytes += bytes;
       run.checkMemory(
-        this.#bytes + frame.memory.used * sampleBytes,
+        this.#bytes + frame.budget.used * sampleBytes,
         'group by fewer labels, select fewer lines, or use a longer step',
       );
     };
@@ -63,7 +63,7 @@ class RangeRun {
     this.#sample = compileSampler(this.#pipeline.line, { ...sampling, stages: plan.stages });
     this.#collector = collectorOf(range, this.#segments, reserve);
     const onNew = (bytes: number) => {
-      reserve(bytes + frame.steps * sampleBytes);
+      reserve(bytes);
       this.#collector.addSeries();
     };
     this.#series = new SeriesTable(this.#pipeline.line, {
@@ -171,23 +171,22 @@ class RangeRun {
   async vector(): Promise<Vector> {
     const { frame } = this.#request;
     const { windows } = this.#segments;
-    const vector = this.#series.labels.map((labels) => frame.series(labels));
+    const { labels } = this.#series;
+    const vector: Vector = [];
     let valueIn: ReturnType<Collector['windowsOf']>;
     await this.#run.inChunks(
-      vector.length * frame.steps,
+      labels.length * frame.steps,
       this.#request.range.parameter === undefined ? 4096 : 16,
       (from, to) => {
         for (let i = from; i < to; i++) {
           const [series, step] = [Math.floor(i / frame.steps), i % frame.steps];
           if (step === 0) valueIn = this.#collector.windowsOf(series);
-          const value = valueIn(windows[step]!);
-          if (value === undefined) continue;
-          vector[series]!.kinds[step] = FLOAT;
-          vector[series]!.values[step] = value;
+          frame.add(step, valueIn(windows[step]!));
+          if (step === frame.steps - 1) vector.push(frame.take(labels[series]!));
         }
       },
     );
-    return vector;
+    return vector.filter(hasSamples);
   }
 }
 

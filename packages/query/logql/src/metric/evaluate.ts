@@ -3,11 +3,12 @@
 import {
   aggregate,
   aggregateTop,
+  Budget,
   compareFloats,
   compareLabels,
-  FLOAT,
   Frame,
   type Grouping,
+  groupLabels,
   hasSamples,
   isComparison,
   isSetOperator,
@@ -15,9 +16,8 @@ import {
   labelsFrom,
   labelValue,
   mergeEqual,
-  NONE,
-  SampleMemory,
   setOperation,
+  sizeOf,
   type Vector,
   vectorWithScalar,
   vectorWithVector,
@@ -52,9 +52,9 @@ export interface EvaluateOptions extends Steps {
   readonly seriesMax?: number | undefined;
   /** Whether a result with too many series is cut, with a warning. Otherwise it is an error. */
   readonly partial?: boolean | undefined;
-  /** The number of samples in memory at one time. A series counts for every step. */
+  /** The number of samples in memory at one time. */
   readonly samplesMax?: number | undefined;
-  /** Awaited between operators. */
+  /** Awaited between and within operators. */
   readonly pause?: () => Promise<void>;
 }
 
@@ -104,12 +104,12 @@ class Evaluation {
   }
 
   async vector(query: MetricQuery): Promise<Vector> {
-    const { memory, steps } = this.#frame;
-    const used = memory.used;
+    const { budget, steps } = this.#frame;
+    const used = budget.used;
     const vector = await this.#evaluate(withSumInRange(query));
     // The operands are no longer in memory.
-    memory.used = used + vector.length * steps;
-    await this.#options.pause?.();
+    budget.used = used + sizeOf(vector, steps);
+    await budget.pause();
     return vector;
   }
 
@@ -134,10 +134,7 @@ class Evaluation {
   }
 
   #constant(labels: Labels, value: number): Vector[number] {
-    const series = this.#frame.series(labels);
-    series.kinds.fill(FLOAT);
-    series.values.fill(value);
-    return series;
+    return this.#frame.seriesOf(labels, this.#frame.scalar(value));
   }
 
   /** The result has the labels whose value the selector fixes. */
@@ -147,7 +144,7 @@ class Evaluation {
       matcher!.operator === '=' && others.length === 0 ? [[matcher!.name, matcher!.value] as const] : [],
     );
     const absent = this.#constant(labelsFrom(fixed), 1);
-    return setOperation(this.#frame, 'unless', { ...allTogether, include: [] }, [absent], await this.#source(range));
+    return setOperation(this.#frame, 'unless', () => [], [absent], await this.#source(range));
   }
 
   async #aggregation({ operator, parameter, grouping = allTogether, operand }: VectorAggregation): Promise<Vector> {
@@ -179,11 +176,9 @@ class Evaluation {
     const frame = this.#frame;
     const [first, second] = [await this.vector(left), await this.vector(right)];
     if (isSetOperator(operator)) {
-      // The operator removes samples, and the result keeps its empty labels.
-      const [left, right] = [withoutEmptyLabels(first), withoutEmptyLabels(second)];
-      if (operator === 'or') setOperation(frame, 'unless', matching, right, left);
-      else setOperation(frame, operator, matching, left, right);
-      return operator === 'or' ? mergeEqual(frame, [...first, ...second.filter(hasSamples)]) : first.filter(hasSamples);
+      // The result keeps its empty labels.
+      const labelsOf = groupLabels(matching);
+      return setOperation(frame, operator, (labels) => labelsOf(withoutEmpty(labels)), first, second);
     }
     // This makes the result of a division by 0 NaN.
     if (operator === '/')
@@ -237,7 +232,7 @@ export async function evaluateQuery(
   const timesNs = timesOf(options);
   const timesMs = Float64Array.from(timesNs, (ns) => Number(ns / 1_000_000n));
   const grid = { startMs: timesMs[0]!, stepMs: Number(stepNs) / 1e6, steps: timesNs.length };
-  const frame = new Frame(grid, new SampleMemory(samplesMax), () => {});
+  const frame = new Frame(grid, new Budget(samplesMax, options.pause), () => {});
   const root = withSumInRange(query);
   const evaluation = new Evaluation(
     frame,
@@ -251,9 +246,8 @@ export async function evaluateQuery(
   const excess = `maximum number of series (${seriesMax}) reached for a single query`;
   if (vector.length > seriesMax && !partial)
     throw new QueryError('LIMIT', `${excess}; aggregate with sum by (…) or topk, or remove labels with keep or drop`);
-  const series = vector.slice(0, seriesMax).map(({ labels, kinds, values }) => {
-    const isPresent = (_: number, step: number) => kinds[step] !== NONE;
-    return { labels, timesMs: timesMs.filter(isPresent), values: values.filter(isPresent) };
+  const series = vector.slice(0, seriesMax).map(({ labels, steps, values }) => {
+    return { labels, timesMs: new Float64Array(steps).map((step) => timesMs[step]!), values };
   });
   const type = stepNs > 0n ? 'matrix' : query.type === 'number' ? 'scalar' : 'vector';
   return { type, series, warnings: vector.length > seriesMax ? [`${excess}; returning partial results`] : [] };

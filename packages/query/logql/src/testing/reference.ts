@@ -1,6 +1,6 @@
 // The reference interpreter. It defines what queries mean: every stage runs on every line, in the order of the query
 // and with all labels, and every window is computed from its samples.
-import { FLOAT, type Labels, labelsKey } from '@signaldb/promql/vector';
+import { type Labels, labelsKey } from '@signaldb/promql/vector';
 import type { LogQuery, MetricQuery, RangeAggregation } from '../ast.ts';
 import { type EvaluateOptions, evaluateQuery, type MetricResult, type RangeSource } from '../metric/evaluate.ts';
 import { compileSampler, pipelineError, samplingOf, seriesLabels } from '../metric/sampler.ts';
@@ -98,13 +98,9 @@ const sourceOf =
         series.steps[step]!.push({ value, age: Number(timesNs[step]! - range.offsetNs - timeNs) / 1e9 });
     }
     return Array.from(windows.values(), ({ labels, steps }) => {
-      const series = frame.series(labels);
-      for (const [step, values] of steps.entries()) {
-        if (values.length === 0) continue;
-        series.kinds[step] = FLOAT;
-        series.values[step] = valueOfWindow(range, values);
-      }
-      return series;
+      for (const [step, values] of steps.entries())
+        if (values.length > 0) frame.add(step, valueOfWindow(range, values));
+      return frame.take(labels);
     });
   };
 

@@ -15,16 +15,18 @@ import type {
   StringLiteral,
   Subquery,
 } from '../parse/ast.ts';
-import { aggregateInParts, countValues, quantileInParts, topInParts } from '../vector/aggregate.ts';
+import { aggregate, aggregateTop, countValues } from '../vector/aggregate.ts';
 import { annotations } from '../vector/annotations.ts';
-import { negate, scalarWithScalar, setOperation, withScalarInParts, withVectorInParts } from '../vector/binary.ts';
+import { negate, scalarWithScalar, setOperation, vectorWithScalar, vectorWithVector } from '../vector/binary.ts';
+import { workOf, workPerHistogram, workPerPause } from '../vector/budget.ts';
 import { canFold, Fold } from '../vector/fold.ts';
-import { type Frame, type Grid, sizeOf } from '../vector/frame.ts';
-import { metricName } from '../vector/labels.ts';
+import type { Frame, Grid } from '../vector/frame.ts';
+import { groupLabels, metricName } from '../vector/labels.ts';
+import { aggregateQuantile, checkQuantiles } from '../vector/reduce.ts';
 import { dropNames, duplicateLabelsError } from '../vector/relabel.ts';
-import { FLOAT, HISTOGRAM, hasSamples, NONE, type Scalar, type Series, type Vector } from '../vector/series.ts';
-import { workOf, workPerHistogram } from '../vector/work.ts';
+import { hasFloats, type Scalar, type Series, sizeOf, type Vector } from '../vector/series.ts';
 import {
+  endSeries,
   type HistogramUse,
   lastTimeMs,
   readSeries,
@@ -33,7 +35,6 @@ import {
   shiftedGrid,
   withoutStale,
 } from './select.ts';
-import { samplesPerPause } from './session.ts';
 
 const subqueryStepMsDefault = 60_000;
 
@@ -46,15 +47,15 @@ export const evaluateScalar = (scope: Scope, node: Expression): Promise<Scalar> 
   evaluate(scope, node) as Promise<Scalar>;
 
 async function evaluate(outer: Scope, node: Expression): Promise<Vector | Scalar> {
-  const { session } = outer;
-  const { used } = session.memory;
+  const { budget, options } = outer.session;
+  const { used } = budget;
   // Awaiting before the descent keeps a long chain of operators from filling the stack.
-  await session.options.signal?.throwIfAborted();
+  await options.signal?.throwIfAborted();
   const value = await evaluateNode({ ...outer, histogramUse: histogramUseBelow(node, outer.histogramUse) }, node);
-  const size = Array.isArray(value) ? sizeOf(value) : value.length;
+  const size = Array.isArray(value) ? sizeOf(value, outer.grid.steps) : value.length;
   // The operands are garbage now.
-  session.memory.used = used + size;
-  if (session.recordWork(size)) await session.pause();
+  budget.used = used + size;
+  if (budget.recordWork(size)) await budget.pause();
   return value;
 }
 
@@ -90,13 +91,14 @@ async function evaluateBinary(scope: Scope, frame: Frame, node: Binary): Promise
   const { operator, bool, matching } = node;
   const left = await evaluate(scope, node.left);
   const right = await evaluate(scope, node.right);
-  if (isSetOperator(operator)) return setOperation(frame, operator, matching, left as Vector, right as Vector);
+  if (isSetOperator(operator))
+    return setOperation(frame, operator, groupLabels(matching), left as Vector, right as Vector);
   const operation = { operator, bool };
   if (Array.isArray(left)) {
-    if (Array.isArray(right)) return scope.session.run(withVectorInParts(frame, operation, matching, left, right));
-    return scope.session.run(withScalarInParts(frame, operation, left, right, 'right'));
+    if (Array.isArray(right)) return vectorWithVector(frame, operation, matching, left, right);
+    return vectorWithScalar(frame, operation, left, right, 'right');
   }
-  if (Array.isArray(right)) return scope.session.run(withScalarInParts(frame, operation, right, left, 'left'));
+  if (Array.isArray(right)) return vectorWithScalar(frame, operation, right, left, 'left');
   return scalarWithScalar(frame, operator, left, right);
 }
 
@@ -107,7 +109,7 @@ async function evaluateAggregate(scope: Scope, { operator, grouping, parameter, 
     await (operand.kind === 'call'
       ? evaluateCall(scope, operand, fold)
       : selectInstant(scope, operand, 'values', fold));
-    return scope.session.run(fold.finish());
+    return fold.finish();
   }
   const vector = await evaluateVector(scope, operand);
   switch (operator) {
@@ -116,15 +118,16 @@ async function evaluateAggregate(scope: Scope, { operator, grouping, parameter, 
       checkLabelName(label);
       return countValues(frame, label, grouping, vector);
     }
-    case 'quantile':
-      return scope.session.run(
-        quantileInParts(frame, await evaluateScalar(scope, parameter!), grouping, vector, parameter!.start),
-      );
+    case 'quantile': {
+      const quantiles = await evaluateScalar(scope, parameter!);
+      checkQuantiles(frame, quantiles, parameter!.start);
+      return aggregateQuantile(frame, quantiles, grouping, vector);
+    }
     case 'topk':
     case 'bottomk':
-      return scope.session.run(topInParts(frame, operator, await evaluateScalar(scope, parameter!), grouping, vector));
+      return aggregateTop(frame, operator, await evaluateScalar(scope, parameter!), grouping, vector);
     default:
-      return scope.session.run(aggregateInParts(frame, operator, grouping, vector));
+      return aggregate(frame, operator, grouping, vector);
   }
 }
 
@@ -155,7 +158,7 @@ async function evaluateCall(scope: Scope, node: Call, fold?: Fold): Promise<Vect
     else if (arg.type === 'vector') vector = await evaluateVector(scope, arg);
   }
   if (!isRangeFunction(name)) return instantFunctions[name]({ frame, node, vector, scalars, strings });
-  return evaluateRangeCall(scope, frame, name, args.find((arg) => arg.type === 'matrix')!, scalars[0], fold);
+  return evaluateRangeCall(scope, frame, name, args.find((arg) => arg.type === 'matrix')!, scalars, fold);
 }
 
 async function evaluateRangeCall(
@@ -163,50 +166,43 @@ async function evaluateRangeCall(
   frame: Frame,
   name: RangeFunctionName,
   range: RangeSelector | Subquery,
-  parameter: Scalar | undefined,
+  scalars: readonly Scalar[],
   fold: Fold | undefined,
 ): Promise<Vector> {
-  const { session } = scope;
+  const { budget } = frame;
   const windows = new Windows(shiftedGrid(scope, range), range.rangeMs);
   const vector: Vector = [];
   const checkedNames = new Set(['']);
   const hasConstantCost = constantTimeFunctions.has(name);
   for await (const batch of evaluateRange(scope, range, name in deltaFunctions)) {
     for (const input of batch) {
-      const size = windows.locate(input.timesMs);
-      if (size === 0) continue;
-      const result = (fold ?? frame).series(input.labels);
-      const call = { frame, input, windows, parameter, result };
+      windows.locate(input.timesMs);
       const compute = input.deltaStartsMs ? deltaFunctions[name]! : rangeFunctions[name];
       const isCheap = !input.histograms && !input.deltaStartsMs && hasConstantCost;
-      if (isCheap || workOf(input, size) <= samplesPerPause) compute(call);
-      else {
-        // Long windows that overlap can take minutes for one series, so it is computed in parts.
-        for (const _ of windows.runs(
-          Math.max(samplesPerPause / (input.histograms ? workPerHistogram : 1), input.values.length),
-        )) {
-          compute(call);
-          await session.pause();
-        }
+      const work = workOf(input, windows.count + (isCheap ? input.values.length : windows.size));
+      // Long windows that overlap can take minutes for one series, so it is computed in runs.
+      const runSize = Math.max(workPerPause / (input.histograms ? workPerHistogram : 1), input.values.length);
+      for (let first = 0, end = 0; first < windows.count; first = end) {
+        end = isCheap || work <= workPerPause ? windows.count : windows.endOfRun(first, runSize);
+        compute({ frame, input, windows, first, end, scalars });
+        if (end < windows.count) await budget.pause();
       }
+      const result = endSeries(frame, input.labels, vector, fold);
       if (name === 'rate' || name === 'increase') checkCounterName(frame, result, checkedNames);
-      if (fold) fold.add(result);
-      else if (hasSamples(result)) vector.push(result);
-      if (session.recordWork(workOf(input, frame.steps + (isCheap ? input.values.length : size))))
-        await session.pause();
+      if (budget.recordWork(work)) await budget.pause();
     }
   }
   if (name === 'absent_over_time') return absent(frame, vector, range);
   if (keepsName(name)) return vector;
   const unnamed = dropNames(frame, vector);
-  // Unlike other operations, these functions refuse equal labels even at different steps.
+  // Unlike other operations, these functions reject equal labels even at different steps.
   if (unnamed.length < vector.length) throw duplicateLabelsError();
   return unnamed;
 }
 
-function checkCounterName(frame: Frame, { labels, kinds }: Series, checked: Set<string>): void {
-  const name = metricName(labels);
-  if (checked.has(name) || !kinds.includes(FLOAT)) return;
+function checkCounterName(frame: Frame, series: Series, checked: Set<string>): void {
+  const name = metricName(series.labels);
+  if (checked.has(name) || !hasFloats(series)) return;
   checked.add(name);
   if (!/_(total|sum|count|bucket)$/.test(name)) frame.annotate(annotations.possiblyNotCounter(name));
 }
@@ -228,10 +224,10 @@ export async function* evaluateRange(
   const startMs = (Math.floor((ends.startMs - node.rangeMs) / stepMs) + 1) * stepMs;
   const grid = { startMs, stepMs, steps: Math.floor((lastTimeMs(ends) - startMs) / stepMs) + 1 };
   if (grid.steps <= 0) return;
-  // Operators allocate arrays for all steps, even for an empty vector.
-  session.memory.reserve(grid.steps);
-  for (const series of await evaluateVector({ session, grid, histogramUse: 'buckets' }, node.operand))
-    yield [withUnknownResets(toSampled(series, grid))];
+  // Some operators allocate arrays for all steps, even for an empty vector.
+  session.budget.reserve(grid.steps);
+  const vector = await evaluateVector({ session, grid, histogramUse: 'buckets' }, node.operand);
+  for (const series of withTimes(vector, grid)) yield [withUnknownResets(series)];
 }
 
 /** A subquery skips or repeats samples, so a hint about the previous sample doesn't hold in its result. */
@@ -244,21 +240,14 @@ function withUnknownResets(series: SampledSeries): SampledSeries {
   return { ...series, histograms };
 }
 
-/** Lists the samples of a series with their times. */
-export function toSampled({ labels, kinds, values, histograms }: Series, { startMs, stepMs }: Grid): SampledSeries {
-  let length = 0;
-  for (const kind of kinds) if (kind !== NONE) length++;
-  const result: SampledSeries = {
-    labels,
-    timesMs: new Float64Array(length),
-    values: new Float64Array(length),
-    histograms: histograms && kinds.includes(HISTOGRAM) ? new Array(length).fill(undefined) : undefined,
-  };
-  for (let step = 0, i = 0; step < kinds.length; step++) {
-    if (kinds[step] === NONE) continue;
-    if (kinds[step] === HISTOGRAM) result.histograms![i] = histograms![step];
-    else result.values[i] = values[step]!;
-    result.timesMs[i++] = startMs + step * stepMs;
+/** Replaces the steps of series by their times. Neighbours with the same steps share them. */
+export function* withTimes(vector: Vector, { startMs, stepMs }: Grid): Generator<SampledSeries> {
+  let timesMs = new Float64Array(0);
+  for (const [place, { labels, steps, values, histograms }] of vector.entries()) {
+    if (steps !== vector[place - 1]?.steps) {
+      timesMs = new Float64Array(steps.length);
+      for (let i = 0; i < steps.length; i++) timesMs[i] = startMs + steps[i]! * stepMs;
+    }
+    yield { labels, timesMs, values, histograms };
   }
-  return result;
 }

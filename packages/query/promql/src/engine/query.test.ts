@@ -109,7 +109,7 @@ describe('an aggregation', () => {
     '%s holds only its groups, not its series',
     async (operator) => {
       const source = createSource();
-      const limits = { samplesMax: 80 };
+      const limits = { samplesMax: 150 };
       // The multiplication makes the evaluator compute all series first.
       const whole = `${operator} by (__name__) (rate(load[1m]) * 1)`;
       await expect(rangeQuery(whole, range, { source, limits })).rejects.toMatchObject({ limit: 'samplesMax' });
@@ -125,5 +125,41 @@ describe('an aggregation', () => {
     await rangeQuery(query, { ...range, stepMs: 10 }, { source: createSource(), pause });
     // Reading the series alone is too little work for a pause.
     expect(pauses).toBeGreaterThan(0);
+  });
+});
+
+describe('short-lived and sparse series', () => {
+  const minuteMs = 60_000;
+  const week = { startMs: 0, endMs: 10_080 * minuteMs, stepMs: minuteMs };
+  // A hundred pods that live for three minutes, once on the first day and once on the last. All steps of all would be a
+  // million samples.
+  const source = new MemorySource();
+  for (let pod = 0; pod < 100; pod++) {
+    for (const minute of [0, 1, 2, 9000, 9001, 9002].map((first) => first + 10 * pod)) {
+      source.add(['__name__', 'jobs_total', 'pod', `${pod}`], minute * minuteMs, minute);
+      source.add(['__name__', 'wait_bucket', 'le', '+Inf', 'pod', `${pod}`], minute * minuteMs, minute + 1);
+    }
+  }
+
+  it.each([
+    ['jobs_total', 100, 1400],
+    ['count(jobs_total >= 0)', 1, 1400],
+    ['avg by (pod) (jobs_total)', 100, 1400],
+    ['sum by (pod) (rate(jobs_total[2m]))', 100, 400],
+    ['stddev by (pod) (-jobs_total)', 100, 1400],
+    ['quantile by (pod) (0.5, abs(jobs_total))', 100, 1400],
+    ['topk(1, jobs_total)', 100, 1400],
+    ['count_values("minute", jobs_total)', 600, 1400],
+    ['jobs_total / on (pod) wait_bucket', 100, 1400],
+    ['jobs_total * on () group_left (le) wait_bucket', 100, 1400],
+    ['jobs_total or wait_bucket unless jobs_total', 200, 2800],
+    ['label_replace(jobs_total, "pod", "", "", "")', 1, 1400],
+    ['histogram_fraction(0, 1, wait_bucket)', 100, 1400],
+    ['max_over_time(jobs_total[2m:1m])', 100, 1600],
+  ])('take memory for their samples in %s', async (query, seriesCount, sampleCount) => {
+    const result = await rangeQuery(query, week, { source, limits: { samplesMax: 60_000 } });
+    const { series } = result as { series: readonly SampledSeries[] };
+    const samples = series.reduce((sum, { values }) => sum + values.length, 0);
+    expect([series.length, samples]).toEqual([seriesCount, sampleCount]);
   });
 });

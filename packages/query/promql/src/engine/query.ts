@@ -1,17 +1,16 @@
 // Instant queries and range queries, as Prometheus' HTTP API defines them.
-import { PromQLError } from '../errors.ts';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { filterSamples, type SampledSeries } from '../functions/range.ts';
 import type { Expression, RangeSelector, Subquery } from '../parse/ast.ts';
 import { parseQuery } from '../parse/parse.ts';
-import { sizeOf } from '../vector/frame.ts';
 import { compareLabels } from '../vector/labels.ts';
-import { FLOAT } from '../vector/series.ts';
-import { evaluateRange, evaluateScalar, evaluateVector, toSampled } from './evaluate.ts';
+import { sizeOf } from '../vector/series.ts';
+import { evaluateRange, evaluateScalar, evaluateVector, withTimes } from './evaluate.ts';
 import { type Scope, shiftedGrid } from './select.ts';
 import { type QueryOptions, Session } from './session.ts';
 
 /** The times of a range query, in whole milliseconds. The steps begin at `startMs`, and none is after `endMs`. */
-export interface TimeRange {
+export interface StepRangeMs {
   readonly startMs: number;
   readonly endMs: number;
   readonly stepMs: number;
@@ -29,7 +28,7 @@ export type QueryResult = QueryValue & { readonly warnings: readonly string[]; r
 function checkTimes(times: Readonly<Record<string, number>>): void {
   for (const [name, ms] of Object.entries(times))
     if (!Number.isSafeInteger(ms))
-      throw new PromQLError('BAD_QUERY', `the ${name} must be a whole number of milliseconds, got ${ms}`);
+      throw new QueryError('BAD_QUERY', `the ${name} must be a whole number of milliseconds, got ${ms}`);
 }
 
 const annotated = (session: Session, value: QueryValue): QueryResult => ({
@@ -44,23 +43,22 @@ const matrixOf = (series: SampledSeries[]): QueryValue => ({
 });
 
 async function seriesOf(scope: Scope, expression: Expression): Promise<SampledSeries[]> {
-  if (expression.type === 'vector')
-    return (await evaluateVector(scope, expression)).map((series) => toSampled(series, scope.grid));
-  const values = await evaluateScalar(scope, expression);
-  const kinds = new Uint8Array(values.length).fill(FLOAT);
-  return [toSampled({ labels: [], kinds, values, histograms: undefined }, scope.grid)];
+  const { session, grid } = scope;
+  if (expression.type === 'vector') return [...withTimes(await evaluateVector(scope, expression), grid)];
+  return [...withTimes([session.frame(grid, 0).seriesOf([], await evaluateScalar(scope, expression))], grid)];
 }
 
 async function samplesInRange(scope: Scope, node: RangeSelector | Subquery): Promise<SampledSeries[]> {
   const endMs = shiftedGrid(scope, node).startMs;
   const isInRange = (timeMs: number) => timeMs > endMs - node.rangeMs && timeMs <= endMs;
+  const { budget } = scope.session;
   const result: SampledSeries[] = [];
   for await (const batch of evaluateRange(scope, node)) {
     for (const input of batch) {
       const series = filterSamples(input, (i) => isInRange(input.timesMs[i]!));
-      scope.session.memory.reserve(sizeOf([series]));
+      budget.reserve(sizeOf([series]));
       if (series.values.length > 0) result.push(series);
-      if (scope.session.recordWork(input.values.length)) await scope.session.pause();
+      if (budget.recordWork(input.values.length)) await budget.pause();
     }
   }
   return result;
@@ -75,7 +73,7 @@ async function instantValue(scope: Scope, expression: Expression): Promise<Query
 
 /**
  * Evaluates a query at one time.
- * @throws PromQLError, an error of the source, or the reason of the aborted signal
+ * @throws QueryError, an error of the source, or the reason of the aborted signal
  */
 export async function instantQuery(query: string, timeMs: number, options: QueryOptions): Promise<QueryResult> {
   checkTimes({ time: timeMs });
@@ -86,21 +84,21 @@ export async function instantQuery(query: string, timeMs: number, options: Query
 
 /**
  * Evaluates a query at each step of a time range. The result is a matrix.
- * @throws PromQLError, an error of the source, or the reason of the aborted signal
+ * @throws QueryError, an error of the source, or the reason of the aborted signal
  */
-export async function rangeQuery(query: string, range: TimeRange, options: QueryOptions): Promise<QueryResult> {
+export async function rangeQuery(query: string, range: StepRangeMs, options: QueryOptions): Promise<QueryResult> {
   const { startMs, endMs, stepMs } = range;
   checkTimes({ start: startMs, end: endMs, step: stepMs });
-  if (endMs < startMs) throw new PromQLError('BAD_QUERY', 'the end of the time range must not be before its start');
-  if (stepMs <= 0) throw new PromQLError('BAD_QUERY', `the step must be positive, got ${stepMs} ms`);
+  if (endMs < startMs) throw new QueryError('BAD_QUERY', 'the end of the time range must not be before its start');
+  if (stepMs <= 0) throw new QueryError('BAD_QUERY', `the step must be positive, got ${stepMs} ms`);
   const session = new Session(query, { start: startMs, end: endMs }, options);
   const steps = Math.floor((endMs - startMs) / stepMs) + 1;
   const { stepsMax } = session.limits;
   if (steps - 1 > stepsMax)
-    throw new PromQLError('BAD_QUERY', `the time range has more than ${stepsMax} steps; use a longer step`, 'stepsMax');
+    throw new QueryError('BAD_QUERY', `the time range has more than ${stepsMax} steps; use a longer step`, 'stepsMax');
   const expression = parseQuery(query, { stepMs, rangeMs: endMs - startMs });
   if (expression.type === 'matrix' || expression.type === 'string')
-    throw new PromQLError('BAD_QUERY', 'a range query needs an expression that gives a scalar or an instant vector');
+    throw new QueryError('BAD_QUERY', 'a range query needs an expression that gives a scalar or an instant vector');
   const scope = { session, grid: { startMs, stepMs, steps }, histogramUse: undefined };
   return annotated(session, matrixOf(await seriesOf(scope, expression)));
 }

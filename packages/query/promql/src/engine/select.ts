@@ -4,10 +4,11 @@ import { filterSamples, type SampledSeries } from '../functions/range.ts';
 import { type Histogram, noBuckets, type ResetHint } from '../histogram/histogram.ts';
 import { isReset } from '../histogram/layout.ts';
 import type { InstantSelector, RangeSelector, TimeShift } from '../parse/ast.ts';
+import { workOf } from '../vector/budget.ts';
 import type { Fold } from '../vector/fold.ts';
-import { type Frame, type Grid, sizeOf } from '../vector/frame.ts';
-import { FLOAT, hasSamples, type Series, type Vector } from '../vector/series.ts';
-import { workOf } from '../vector/work.ts';
+import { type Frame, firstStepFrom, type Grid } from '../vector/frame.ts';
+import type { Labels } from '../vector/labels.ts';
+import { hasSamples, type Series, sizeOf, type Vector } from '../vector/series.ts';
 import type { Session } from './session.ts';
 import type { StoredSeries } from './source.ts';
 
@@ -71,9 +72,9 @@ export async function* readSeries(
     signal?.throwIfAborted();
     session.countSeries(batch.length);
     const size = sizeOf(batch);
-    session.memory.reserve(size);
+    session.budget.reserve(size);
     yield histogramUse === 'totals' ? batch.map((series) => withTotalsOnly(series, firstHint)) : batch;
-    session.memory.used -= size;
+    session.budget.used -= size;
   }
 }
 
@@ -83,27 +84,26 @@ export function withoutStale(series: StoredSeries): SampledSeries {
   return stale ? filterSamples(series, (i) => stale[i] === 0) : series;
 }
 
-function setLatest(
-  frame: Frame,
-  input: StoredSeries,
-  result: Series,
-  ends: Grid,
-  lookbackMs: number,
-  wantsTimes: boolean,
-): void {
+function addLatest(frame: Frame, input: StoredSeries, ends: Grid, lookbackMs: number, wantsTimes: boolean): void {
   const { timesMs, values, histograms, stale } = input;
   let latest = -1;
-  for (let step = 0; step < ends.steps; step++) {
+  for (let step = 0; step < ends.steps; ) {
     const timeMs = ends.startMs + step * ends.stepMs;
     while (latest + 1 < timesMs.length && timesMs[latest + 1]! <= timeMs) latest++;
-    if (latest < 0 || timesMs[latest]! <= timeMs - lookbackMs || stale?.[latest]) continue;
-    const histogram = histograms?.[latest];
-    if (histogram && !wantsTimes) frame.set(result, step, histogram);
-    else {
-      result.values[step] = wantsTimes ? timesMs[latest]! / 1000 : values[latest]!;
-      result.kinds[step] = FLOAT;
-    }
+    if (latest < 0 || timesMs[latest]! <= timeMs - lookbackMs || stale?.[latest])
+      step = firstStepFrom(ends, timesMs.at(latest + 1));
+    else if (histograms?.[latest] && !wantsTimes) frame.add(step++, histograms[latest]);
+    else frame.add(step++, wantsTimes ? timesMs[latest]! / 1000 : values[latest]!);
   }
+}
+
+/** Ends the current series of a frame. If it has samples, it goes to the fold, or else to the vector. */
+export function endSeries(frame: Frame, labels: Labels, vector: Vector, fold: Fold | undefined): Series {
+  const series = fold ? frame.borrow(labels) : frame.take(labels);
+  if (!hasSamples(series)) return series;
+  if (fold) fold.add(series);
+  else vector.push(series);
+  return series;
 }
 
 /**
@@ -123,11 +123,9 @@ export async function selectInstant(
   const vector: Vector = [];
   for await (const batch of readSeries(scope, node, ends, lookbackMs)) {
     for (const input of batch) {
-      const series = (fold ?? frame).series(input.labels);
-      setLatest(frame, input, series, ends, lookbackMs, wanted === 'times');
-      if (fold) fold.add(series);
-      else if (hasSamples(series)) vector.push(series);
-      if (session.recordWork(workOf(input, input.values.length + grid.steps))) await session.pause();
+      addLatest(frame, input, ends, lookbackMs, wanted === 'times');
+      const { steps } = endSeries(frame, input.labels, vector, fold);
+      if (frame.budget.recordWork(workOf(input, input.values.length + steps.length))) await frame.budget.pause();
     }
   }
   return vector;

@@ -1,13 +1,15 @@
 // The state of one running query: its options, its limits and its annotations.
-import { PromQLError, positionIn } from '../errors.ts';
+import { QueryError } from '@signaldb/query-kit/errors';
+import { stepsMax } from '@signaldb/query-kit/time';
+import { positionIn } from '../errors.ts';
 import type { Annotation } from '../vector/annotations.ts';
-import { Frame, type Grid, SampleMemory } from '../vector/frame.ts';
-import type { Work } from '../vector/work.ts';
+import { Budget } from '../vector/budget.ts';
+import { Frame, type Grid } from '../vector/frame.ts';
 import type { SeriesSource } from './source.ts';
 
 /** The limits of one query. */
 export interface Limits {
-  /** The samples in memory at one time, of about 9 bytes each. */
+  /** The samples in memory at one time, of 8 to 12 bytes each. */
   readonly samplesMax: number;
   /** The series that all selectors read together. */
   readonly seriesMax: number;
@@ -31,9 +33,7 @@ export interface QueryOptions {
   readonly onRunningTotals?: () => void;
 }
 
-const defaultLimits: Limits = { samplesMax: 50_000_000, seriesMax: 1_000_000, stepsMax: 11_000 };
-/** The number of samples that are processed between two pauses. */
-export const samplesPerPause = 1_000_000;
+const defaultLimits: Limits = { samplesMax: 50_000_000, seriesMax: 1_000_000, stepsMax };
 /** The greatest number of warnings in a result, and of infos. */
 const annotationsMax = 10;
 
@@ -41,25 +41,27 @@ const annotationsMax = 10;
 export class Session {
   readonly options: QueryOptions;
   readonly limits: Limits;
-  readonly memory: SampleMemory;
+  readonly budget: Budget;
   /** The times that `@ start()` and `@ end()` refer to. */
   readonly edgesMs: { readonly start: number; readonly end: number };
   readonly #query: string;
   readonly #annotations = { warning: new Map<string, number>(), info: new Map<string, number>() };
   #series = 0;
-  #work = 0;
 
   constructor(query: string, edgesMs: Session['edgesMs'], options: QueryOptions) {
     this.options = options;
     this.limits = { ...defaultLimits, ...options.limits };
-    this.memory = new SampleMemory(this.limits.samplesMax);
+    this.budget = new Budget(this.limits.samplesMax, async () => {
+      await options.pause?.();
+      options.signal?.throwIfAborted();
+    });
     this.edgesMs = edgesMs;
     this.#query = query;
   }
 
   /** Creates the frame for an operator. Its annotations refer to the given offset in the query. */
   frame(grid: Grid, offset: number): Frame {
-    return new Frame(grid, this.memory, (annotation: Annotation, position = offset) => {
+    return new Frame(grid, this.budget, (annotation: Annotation, position = offset) => {
       const known = this.#annotations[annotation.startsWith('PromQL info') ? 'info' : 'warning'];
       if (known.size <= annotationsMax && !known.has(annotation)) known.set(annotation, position);
     });
@@ -76,36 +78,14 @@ export class Session {
     return this.limits.seriesMax - this.#series;
   }
 
-  /** @throws PromQLError if the series exceed the limit */
+  /** @throws QueryError if the series exceed the limit */
   countSeries(count: number): void {
     this.#series += count;
     if (this.seriesAvailable >= 0) return;
-    throw new PromQLError(
+    throw new QueryError(
       'LIMIT',
       `the query selects more than ${this.limits.seriesMax} series; add label matchers`,
       'seriesMax',
     );
-  }
-
-  /** Records that samples were processed. Returns whether the caller should now await `pause`. */
-  recordWork(samples: number): boolean {
-    this.#work += samples;
-    return this.#work >= samplesPerPause;
-  }
-
-  /** Runs a computation, with pauses. */
-  async run<Result>(work: Work<Result>): Promise<Result> {
-    for (;;) {
-      const { done, value } = work.next();
-      if (done) return value;
-      if (this.recordWork(value)) await this.pause();
-    }
-  }
-
-  /** Lets other work run, and throws if the query was aborted. */
-  async pause(): Promise<void> {
-    this.#work = 0;
-    await this.options.pause?.();
-    this.options.signal?.throwIfAborted();
   }
 }

@@ -1,15 +1,17 @@
 // histogram_quantile and histogram_fraction, which accept both classic and native histograms.
+import { StepMerge } from '@signaldb/query-kit/series';
 import { parseFloatText } from '../format-number.ts';
 import { type ClassicBuckets, classicFraction, classicQuantile, makeMonotonic } from '../histogram/classic.ts';
 import { hasNanObservations, histogramFraction, histogramQuantile } from '../histogram/estimates.ts';
 import type { Histogram } from '../histogram/histogram.ts';
 import { quantileOutOfRange } from '../statistics.ts';
-import { checkQuantiles, compareFloats } from '../vector/aggregate.ts';
+import { compareFloats } from '../vector/aggregate.ts';
 import { annotations, type Repairs } from '../vector/annotations.ts';
 import type { Frame } from '../vector/frame.ts';
 import { labelsKey, labelValue, metricName, withLabel } from '../vector/labels.ts';
+import { checkQuantiles } from '../vector/reduce.ts';
 import { dropNames, mergeEqual } from '../vector/relabel.ts';
-import { FLOAT, groupBy, HISTOGRAM, NONE, type Scalar, type Series, type Vector } from '../vector/series.ts';
+import { groupBy, hasFloats, type Scalar, type Series, type Vector } from '../vector/series.ts';
 
 /** An estimate for each kind of histogram. `name` is the metric's name, for annotations. */
 interface Estimator {
@@ -17,12 +19,17 @@ interface Estimator {
   native(histogram: Histogram, step: number, name: string): number;
 }
 
+/** A series of a classic histogram. */
+interface BucketSeries extends Series {
+  readonly bound: number;
+}
+
 /** Returns the series that have a valid label `le`, in the order of these bounds. */
-function sortByBound(frame: Frame, members: Series[]): { bound: number; series: Series }[] {
+function sortByBound(frame: Frame, members: Series[]): BucketSeries[] {
   const buckets = members.flatMap((series) => {
     const text = labelValue(series.labels, 'le');
     const bound = parseFloatText(text);
-    if (bound !== undefined) return [{ bound, series }];
+    if (bound !== undefined) return [{ ...series, bound }];
     frame.annotate(annotations.badBucketLabel(metricName(series.labels), text));
     return [];
   });
@@ -30,14 +37,16 @@ function sortByBound(frame: Frame, members: Series[]): { bound: number; series: 
 }
 
 /** Reads the buckets of a step. Series with the same bound, such as `1` and `1.0`, are added up. */
-function readBuckets(sorted: readonly { bound: number; series: Series }[], step: number, into: ClassicBuckets): void {
+function readBuckets(sorted: readonly BucketSeries[], merge: StepMerge, into: ClassicBuckets): void {
   let length = 0;
-  for (const { bound, series } of sorted) {
-    if (series.kinds[step] !== FLOAT) continue;
-    if (length > 0 && into.bounds[length - 1] === bound) into.counts[length - 1]! += series.values[step]!;
+  for (let i = 0; i < merge.count; i++) {
+    const { bound, values, histograms } = sorted[merge.members[i]!]!;
+    const index = merge.indexIn(merge.members[i]!);
+    if (histograms?.[index]) continue;
+    if (length > 0 && into.bounds[length - 1] === bound) into.counts[length - 1]! += values[index]!;
     else {
       into.bounds[length] = bound;
-      into.counts[length++] = series.values[step]!;
+      into.counts[length++] = values[index]!;
     }
   }
   into.length = length;
@@ -45,30 +54,31 @@ function readBuckets(sorted: readonly { bound: number; series: Series }[], step:
 
 function estimate(frame: Frame, vector: Vector, estimator: Estimator): Vector {
   const natives = new Map(vector.filter(({ histograms }) => histograms).map((one) => [labelsKey(one.labels), one]));
-  const classics = vector.filter(({ kinds }) => kinds.includes(FLOAT));
+  // A step at which a histogram is both native and classic has no result.
+  const ambiguous = new Map<string, Set<number>>();
   const results: Vector = [];
-  for (const [key, { labels, members }] of groupBy(classics, (all) => withLabel(all, 'le', ''))) {
+  for (const [key, { labels, members }] of groupBy(vector.filter(hasFloats), (all) => withLabel(all, 'le', ''))) {
     const sorted = sortByBound(frame, members);
     const buckets = { bounds: new Float64Array(sorted.length), counts: new Float64Array(sorted.length), length: 0 };
     const native = natives.get(key);
+    const nativeSteps = native && new Set(native.steps.filter((_, i) => native.histograms![i]));
     const name = metricName(labels);
-    const result = frame.series(labels);
-    for (let step = 0; step < frame.steps; step++) {
-      readBuckets(sorted, step, buckets);
+    for (const merge = new StepMerge(sorted); merge.next(); ) {
+      readBuckets(sorted, merge, buckets);
       if (buckets.length === 0) continue;
-      if (native?.kinds[step] === HISTOGRAM) {
+      if (nativeSteps?.has(merge.step)) {
         frame.annotate(annotations.classicAndNative(name));
-        native.kinds[step] = NONE;
-      } else frame.set(result, step, estimator.classic(buckets, step, name));
+        ambiguous.set(key, (ambiguous.get(key) ?? new Set<number>()).add(merge.step));
+      } else frame.add(merge.step, estimator.classic(buckets, merge.step, name));
     }
-    results.push(result);
+    results.push(frame.take(labels));
   }
-  for (const { labels, kinds, histograms } of natives.values()) {
-    const name = metricName(labels);
-    const result = frame.series(labels);
-    for (let step = 0; step < frame.steps; step++)
-      if (kinds[step] === HISTOGRAM) frame.set(result, step, estimator.native(histograms![step]!, step, name));
-    results.push(result);
+  for (const [key, series] of natives) {
+    const [name, skipped] = [metricName(series.labels), ambiguous.get(key)];
+    frame.map(series, (sample, step) =>
+      typeof sample === 'number' || skipped?.has(step) ? undefined : estimator.native(sample, step, name),
+    );
+    results.push(series);
   }
   return dropNames(frame, mergeEqual(frame, results));
 }

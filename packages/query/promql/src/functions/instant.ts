@@ -6,8 +6,8 @@ import type { FunctionName } from '../parse/signatures.ts';
 import { compareFloats } from '../vector/aggregate.ts';
 import { annotations } from '../vector/annotations.ts';
 import type { Frame } from '../vector/frame.ts';
-import { dropNames } from '../vector/relabel.ts';
-import { FLOAT, HISTOGRAM, NONE, type Scalar, type Vector } from '../vector/series.ts';
+import { mapSamples } from '../vector/relabel.ts';
+import { hasSamples, type Scalar, type Vector } from '../vector/series.ts';
 import { estimateFraction, estimateQuantile } from './distribution.ts';
 import { absent, labelJoin, labelReplace } from './label-functions.ts';
 import type { RangeFunctionName } from './over-time.ts';
@@ -25,14 +25,8 @@ export interface InstantCall {
 type InstantFunction = (call: InstantCall) => Vector | Scalar;
 
 /** Replaces each float, and removes histograms. */
-function mapFloats({ frame, vector }: InstantCall, map: (value: number, step: number) => number | undefined): Vector {
-  for (const series of vector) {
-    for (let step = 0; step < frame.steps; step++)
-      frame.set(series, step, series.kinds[step] === FLOAT ? map(series.values[step]!, step) : undefined);
-    series.histograms = undefined;
-  }
-  return dropNames(frame, vector);
-}
+const mapFloats = ({ frame, vector }: InstantCall, map: (value: number, step: number) => number | undefined): Vector =>
+  mapSamples(frame, vector, (sample, step) => (typeof sample === 'number' ? map(sample, step) : undefined));
 
 function ofFloat(map: (value: number) => number): InstantFunction {
   return (call) => mapFloats(call, map);
@@ -40,29 +34,15 @@ function ofFloat(map: (value: number) => number): InstantFunction {
 
 /** Creates a function that gives a float for each histogram, and removes floats. */
 function ofHistogram(map: (histogram: Histogram) => number): InstantFunction {
-  return ({ frame, vector }) => {
-    for (const series of vector) {
-      for (let step = 0; step < frame.steps; step++)
-        frame.set(series, step, series.kinds[step] === HISTOGRAM ? map(series.histograms![step]!) : undefined);
-      series.histograms = undefined;
-    }
-    return dropNames(frame, vector);
-  };
+  return ({ frame, vector }) => mapSamples(frame, vector, (one) => (typeof one === 'number' ? undefined : map(one)));
 }
 
 const time = (frame: Frame): Scalar => frame.scalar(0).map((_, step) => frame.timeMs(step) / 1000);
 
-function vectorOf(frame: Frame, scalar: Scalar): Vector {
-  const series = frame.series([]);
-  series.kinds.fill(FLOAT);
-  series.values.set(scalar);
-  return [series];
-}
-
 /** Creates a function of a time in seconds. Without an argument, it uses the time of the step. */
 function ofDate(part: (date: Date) => number): InstantFunction {
   return (call) => {
-    const vector = call.node.args.length > 0 ? call.vector : vectorOf(call.frame, time(call.frame));
+    const vector = call.node.args.length > 0 ? call.vector : [call.frame.seriesOf([], time(call.frame))];
     return mapFloats({ ...call, vector }, (seconds) => part(new Date(Math.trunc(seconds) * 1000)));
   };
 }
@@ -77,29 +57,19 @@ function clamp(call: InstantCall, min: Scalar | undefined, max: Scalar | undefin
 
 function sort({ frame, node, vector }: InstantCall, direction: 1 | -1): Vector {
   if (frame.steps > 1) frame.annotate(annotations.sortInRangeQuery(), node.start);
-  for (const { kinds, histograms } of vector)
-    if (histograms) kinds.set(kinds.map((kind) => (kind === FLOAT ? FLOAT : NONE)));
-  const floats = vector.filter(({ kinds }) => kinds.includes(FLOAT));
+  for (const series of vector)
+    if (series.histograms) frame.map(series, (sample) => (typeof sample === 'number' ? sample : undefined));
+  const floats = vector.filter(hasSamples);
   return frame.steps > 1 ? floats : floats.sort((a, b) => compareFloats(a.values[0]!, b.values[0]!, direction));
 }
 
 function scalar({ frame, vector }: InstantCall): Scalar {
   const result = frame.scalar(NaN);
   const counts = new Uint32Array(frame.steps);
-  for (const { kinds, values } of vector)
-    for (let step = 0; step < frame.steps; step++)
-      if (kinds[step] === FLOAT) result[step] = counts[step]!++ === 0 ? values[step]! : NaN;
+  for (const { steps, values, histograms } of vector)
+    for (const [i, step] of steps.entries())
+      if (!histograms?.[i]) result[step] = counts[step]!++ === 0 ? values[i]! : NaN;
   return result;
-}
-
-/** The time of each step that has a sample. For a plain selector, the evaluator gives the samples' own times instead. */
-function timestamp({ frame, vector }: InstantCall): Vector {
-  for (const series of vector) {
-    for (let step = 0; step < frame.steps; step++)
-      if (series.kinds[step] !== NONE) frame.set(series, step, frame.timeMs(step) / 1000);
-    series.histograms = undefined;
-  }
-  return dropNames(frame, vector);
 }
 
 const dayMs = 86_400_000;
@@ -163,7 +133,8 @@ export const instantFunctions: Readonly<Record<Exclude<FunctionName, RangeFuncti
   sort_desc: (call) => sort(call, -1),
   pi: ({ frame }) => frame.scalar(Math.PI),
   time: ({ frame }) => time(frame),
-  timestamp,
+  // For a plain selector, the evaluator gives the samples' own times instead.
+  timestamp: ({ frame, vector }) => mapSamples(frame, vector, (_, step) => frame.timeMs(step) / 1000),
   scalar,
-  vector: ({ frame, scalars }) => vectorOf(frame, scalars[0]!),
+  vector: ({ frame, scalars }) => [frame.seriesOf([], scalars[0]!)],
 };

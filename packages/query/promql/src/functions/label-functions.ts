@@ -1,6 +1,8 @@
 // The functions that compute labels.
+
+import { QueryError } from '@signaldb/query-kit/errors';
 import type { RE2JS } from 're2js';
-import { PromQLError, quote } from '../errors.ts';
+import { quote } from '../errors.ts';
 import type { Expression } from '../parse/ast.ts';
 import { compilePattern } from '../parse/matcher.ts';
 import type { Frame } from '../vector/frame.ts';
@@ -11,22 +13,22 @@ import { hasSamples, stepsWithSamples, type Vector } from '../vector/series.ts';
 /** The longest value that a function may give a label. Nested calls could otherwise multiply its length without limit. */
 const labelLengthMax = 65_536;
 
-/** @throws PromQLError if the text can't be the name of a label */
+/** @throws QueryError if the text can't be the name of a label */
 export function checkLabelName(name: string): void {
-  if (name === '' || !name.isWellFormed()) throw new PromQLError('EXECUTION', `invalid label name ${quote(name)}`);
+  if (name === '' || !name.isWellFormed()) throw new QueryError('EXECUTION', `invalid label name ${quote(name)}`);
 }
 
 function joinValue(parts: readonly string[], separator: string): string {
   const length = parts.reduce((sum, part) => sum + part.length + separator.length, -separator.length);
   if (length <= labelLengthMax) return parts.join(separator);
-  throw new PromQLError('LIMIT', `a computed label is longer than ${labelLengthMax} characters`);
+  throw new QueryError('LIMIT', `a computed label is longer than ${labelLengthMax} characters`);
 }
 
 function patternOf(text: string): RE2JS {
   try {
     return compilePattern(text);
   } catch (error) {
-    throw new PromQLError('EXECUTION', `label_replace(): ${(error as Error).message}`);
+    throw new QueryError('EXECUTION', `label_replace(): ${(error as Error).message}`);
   }
 }
 
@@ -76,8 +78,6 @@ export function absent(frame: Frame, vector: Vector, operand: Expression): Vecto
     fixed.set(name, operator === '=' && !seen.has(name) ? value : '');
     if (operator === '=') seen.add(name);
   }
-  const result = frame.series(labelsFrom(fixed));
-  for (const [step, present] of stepsWithSamples(vector, frame.steps).entries())
-    if (!present) frame.set(result, step, 1);
-  return [result].filter(hasSamples);
+  for (const [step, present] of stepsWithSamples(vector, frame.steps).entries()) if (!present) frame.add(step, 1);
+  return [frame.take(labelsFrom(fixed))].filter(hasSamples);
 }

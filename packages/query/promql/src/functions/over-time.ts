@@ -13,10 +13,10 @@ import {
   sumOf,
   varianceOf,
 } from '../statistics.ts';
-import { mergeHistograms } from '../vector/aggregate.ts';
 import { annotations } from '../vector/annotations.ts';
 import { metricName } from '../vector/labels.ts';
-import type { Sample } from '../vector/series.ts';
+import { mergeHistograms } from '../vector/reduce.ts';
+import { type Sample, sampleOf } from '../vector/series.ts';
 import {
   eachWindow,
   filterSamples,
@@ -24,8 +24,6 @@ import {
   type RangeCall,
   type RangeFunction,
   type SampledSeries,
-  sampleOf,
-  Windows,
 } from './range.ts';
 import { extrapolatedChange, instantChange, resetsOf } from './rate.ts';
 
@@ -40,18 +38,17 @@ type FloatFunction = (
 /** Creates a function that ignores histograms. */
 function ofFloats(compute: FloatFunction): RangeFunction {
   return (call) => {
-    const { frame, input, windows } = call;
+    const { frame, input } = call;
     const { histograms } = input;
     if (!histograms) return eachWindow(call, (from, to, step) => compute(input, from, to, step, call));
     const floats = filterSamples(input, (i) => !histograms[i]);
-    const floatWindows = new Windows(windows.ends, windows.rangeMs);
-    floatWindows.locate(floats.timesMs);
-    floatWindows.firstStep = windows.firstStep;
-    floatWindows.endStep = windows.endStep;
-    return eachWindow({ ...call, windows: floatWindows }, (from, to, step) => {
-      if (to - from < windows.to[step]! - windows.from[step]!)
-        frame.annotate(annotations.ignoredInRange(metricName(input.labels)));
-      return compute(floats, from, to, step, call);
+    const floatsBefore = [0];
+    for (let i = 0; i < histograms.length; i++) floatsBefore.push(floatsBefore[i]! + (histograms[i] ? 0 : 1));
+    return eachWindow(call, (from, to, step) => {
+      const [first, end] = [floatsBefore[from]!, floatsBefore[to]!];
+      if (first === end) return undefined;
+      if (end - first < to - from) frame.annotate(annotations.ignoredInRange(metricName(input.labels)));
+      return compute(floats, first, end, step, call);
     });
   };
 }
@@ -140,18 +137,18 @@ export const rangeFunctions = {
   last_over_time: (call) => eachWindow(call, (_, to) => sampleOf(call.input, to - 1)),
   present_over_time: present,
   absent_over_time: present,
-  quantile_over_time: ofFloats(({ values }, from, to, step, { frame, parameter }) => {
-    const quantile = parameter![step]!;
+  quantile_over_time: ofFloats(({ values }, from, to, step, { frame, scalars }) => {
+    const quantile = scalars[0]![step]!;
     if (quantileOutOfRange(quantile) !== undefined) frame.annotate(annotations.invalidQuantile(quantile));
     return quantileOf(quantile, values, from, to);
   }),
   deriv: ofFloats((floats, from, to) =>
     to - from < 2 ? undefined : fitLine(floats, from, to, floats.timesMs[from]!).slope,
   ),
-  predict_linear: ofFloats((floats, from, to, step, { frame, parameter }) => {
+  predict_linear: ofFloats((floats, from, to, step, { frame, scalars }) => {
     if (to - from < 2) return undefined;
     const { slope, intercept } = fitLine(floats, from, to, frame.timeMs(step));
-    return slope * parameter![step]! + intercept;
+    return slope * scalars[0]![step]! + intercept;
   }),
 } satisfies Partial<Record<FunctionName, RangeFunction>>;
 

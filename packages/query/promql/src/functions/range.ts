@@ -1,13 +1,13 @@
 // Range vectors. A series keeps its samples in flat arrays, and the range of each step is a window into them.
 import type { Histogram } from '../histogram/histogram.ts';
-import type { Frame, Grid } from '../vector/frame.ts';
+import { type Frame, firstStepFrom, type Grid } from '../vector/frame.ts';
 import type { Labels } from '../vector/labels.ts';
-import type { Sample, Scalar, Series } from '../vector/series.ts';
+import type { Sample, Scalar } from '../vector/series.ts';
 
 /** A series with its samples in order of time. All arrays have the same length. */
 export interface SampledSeries {
   readonly labels: Labels;
-  /** Whole milliseconds since 1970, strictly ascending. */
+  /** Whole milliseconds of Unix time, strictly ascending. */
   readonly timesMs: Float64Array;
   readonly values: Float64Array;
   /** Where an element is set, the sample is this histogram instead of the float. Absent if there is none. */
@@ -19,90 +19,85 @@ export interface SampledSeries {
   readonly deltaStartsMs?: Float64Array | undefined;
 }
 
-/** The windows of one series: that of a step has the samples from `from[step]` to `to[step] - 1`. */
+/** The windows of one series that have samples. Window `i` is that of `steps[i]`, with the samples `from[i]` to `to[i] - 1`. */
 export class Windows {
   /** The times at which the windows end, after `offset` and `@`. */
   readonly ends: Grid;
   readonly rangeMs: number;
+  readonly steps: Int32Array;
   readonly from: Int32Array;
   readonly to: Int32Array;
-  /** A function computes the steps from `firstStep` to `endStep - 1`. */
-  firstStep = 0;
-  endStep = 0;
+  count = 0;
+  /** The sum of their sizes. */
+  size = 0;
   /** The times for which the windows were found. The buckets of a histogram may share them. */
   #timesMs: Float64Array | undefined;
-  #size = 0;
 
   constructor(ends: Grid, rangeMs: number) {
     this.ends = ends;
     this.rangeMs = rangeMs;
+    this.steps = new Int32Array(ends.steps);
     this.from = new Int32Array(ends.steps);
     this.to = new Int32Array(ends.steps);
   }
 
-  /** Finds the windows of a series. A window includes its end but not its start. Returns the sum of their sizes. */
-  locate(timesMs: Float64Array): number {
-    const { startMs, stepMs, steps } = this.ends;
-    const { from, to, rangeMs } = this;
+  /** Finds the windows of a series. A window includes its end but not its start. */
+  locate(timesMs: Float64Array): void {
+    if (timesMs === this.#timesMs) return;
+    const { ends, steps, from, to, rangeMs } = this;
+    const { startMs, stepMs, steps: stepCount } = ends;
     const { length } = timesMs;
-    this.firstStep = 0;
-    this.endStep = steps;
-    if (timesMs === this.#timesMs) return this.#size;
     let first = 0;
     let next = 0;
+    let count = 0;
     let size = 0;
-    for (let step = 0; step < steps; step++) {
+    for (let step = 0; step < stepCount; ) {
       const endMs = startMs + step * stepMs;
       while (next < length && timesMs[next]! <= endMs) next++;
       while (first < next && timesMs[first]! <= endMs - rangeMs) first++;
-      from[step] = first;
-      to[step] = next;
-      size += next - first;
+      if (first === next) step = firstStepFrom(ends, timesMs.at(next));
+      else {
+        steps[count] = step++;
+        from[count] = first;
+        to[count++] = next;
+        size += next - first;
+      }
     }
     this.#timesMs = timesMs;
-    this.#size = size;
-    return size;
+    this.count = count;
+    this.size = size;
   }
 
-  /** Selects one run of steps after the other, each with windows of about `size` samples together. */
-  *runs(size: number): Generator<void> {
-    for (this.endStep = 0; this.endStep < this.ends.steps; ) {
-      this.firstStep = this.endStep;
-      for (let sum = 0; sum < size && this.endStep < this.ends.steps; this.endStep++)
-        sum += this.to[this.endStep]! - this.from[this.endStep]!;
-      yield;
-    }
+  /** The end of a run of windows that begins at `first` and has about `size` samples. */
+  endOfRun(first: number, size: number): number {
+    let end = first;
+    for (let sum = 0; sum < size && end < this.count; end++) sum += this.to[end]! - this.from[end]!;
+    return end;
   }
 }
 
-/** A call of a function on one series of a range vector. */
+/** A call of a function on one series of a range vector, for the windows from `first` to `end - 1`. */
 export interface RangeCall {
   readonly frame: Frame;
   readonly input: SampledSeries;
   readonly windows: Windows;
-  /** The scalar argument, if the function has one. */
-  readonly parameter: Scalar | undefined;
-  readonly result: Series;
+  readonly first: number;
+  readonly end: number;
+  /** The scalar arguments. */
+  readonly scalars: readonly Scalar[];
 }
 
-/** Sets the samples of `call.result` for the steps that `call.windows` selects. */
+/** Adds the samples of the call's windows to its frame. */
 export type RangeFunction = (call: RangeCall) => void;
 
-/** Computes the sample of each step whose window isn't empty. */
+/** Computes the sample of each window. */
 export function eachWindow(
-  { frame, windows, result }: RangeCall,
+  { frame, windows, first, end }: RangeCall,
   compute: (from: number, to: number, step: number) => Sample | undefined,
 ): void {
-  for (let step = windows.firstStep; step < windows.endStep; step++) {
-    const from = windows.from[step]!;
-    const to = windows.to[step]!;
-    if (from < to) frame.set(result, step, compute(from, to, step));
-  }
+  const { steps, from, to } = windows;
+  for (let i = first; i < end; i++) frame.add(steps[i]!, compute(from[i]!, to[i]!, steps[i]!));
 }
-
-/** Returns a sample by its index. */
-export const sampleOf = ({ values, histograms }: SampledSeries, index: number): Sample =>
-  histograms?.[index] ?? values[index]!;
 
 /** Returns the histograms of a window. */
 export const histogramsIn = ({ histograms }: SampledSeries, from: number, to: number): Histogram[] =>

@@ -4,30 +4,29 @@ import { type Histogram, noBuckets } from '../histogram/histogram.ts';
 import { areCompatible, haveDifferentBounds, isReset } from '../histogram/layout.ts';
 import { annotations } from '../vector/annotations.ts';
 import { metricName } from '../vector/labels.ts';
-import { FLOAT, type Sample } from '../vector/series.ts';
+import { type Sample, sampleOf } from '../vector/series.ts';
 import {
   eachWindow,
   histogramsIn,
   type RangeCall,
   type RangeFunction,
   type SampledSeries,
-  sampleOf,
   type Windows,
 } from './range.ts';
 
-/** Returns the indexes of the samples that follow a counter reset. A change between float and histogram is one too. */
+/** A change between float and histogram is a reset too. */
+function isCounterReset(previous: Sample, current: Sample): boolean {
+  if (typeof previous === 'number') return typeof current !== 'number' || current < previous;
+  return typeof current === 'number' || isReset(previous, current);
+}
+
+/** Returns the indexes of the samples that follow a counter reset. */
 export function resetsOf({ values, histograms }: SampledSeries): number[] {
   const resets: number[] = [];
-  if (!histograms) {
-    for (let i = 1; i < values.length; i++) if (values[i]! < values[i - 1]!) resets.push(i);
-    return resets;
-  }
-  for (let i = 1; i < values.length; i++) {
-    const previous = histograms[i - 1];
-    const current = histograms[i];
-    if (previous || current ? !previous || !current || isReset(previous, current) : values[i]! < values[i - 1]!)
-      resets.push(i);
-  }
+  if (histograms) {
+    for (let i = 1; i < values.length; i++)
+      if (isCounterReset(histograms[i - 1] ?? values[i - 1]!, histograms[i] ?? values[i]!)) resets.push(i);
+  } else for (let i = 1; i < values.length; i++) if (values[i]! < values[i - 1]!) resets.push(i);
   return resets;
 }
 
@@ -56,54 +55,54 @@ function extensionsOf({ windows, input: { timesMs } }: RangeCall, seconds: numbe
   }
   if (known.timesMs === timesMs) return known;
   known.timesMs = timesMs;
-  for (let step = 0; step < steps; step++) {
-    const from = froms[step]!;
-    const to = tos[step]!;
+  for (let window = 0; window < windows.count; window++) {
+    const from = froms[window]!;
+    const to = tos[window]!;
     if (to - from < 2) continue;
-    const endMs = startMs + step * stepMs;
+    const endMs = startMs + windows.steps[window]! * stepMs;
     const sampled = (timesMs[to - 1]! - timesMs[from]!) / 1000;
     const interval = sampled / (to - 1 - from);
     let before = (timesMs[from]! - (endMs - rangeMs)) / 1000;
     let after = (endMs - timesMs[to - 1]!) / 1000;
     if (before >= interval * 1.1) before = interval / 2;
     if (after >= interval * 1.1) after = interval / 2;
-    known.sampled[step] = sampled;
-    known.before[step] = before;
-    known.after[step] = after;
-    known.factors[step] = (sampled + before + after) / sampled / seconds;
+    known.sampled[window] = sampled;
+    known.before[window] = before;
+    known.after[window] = after;
+    known.factors[window] = (sampled + before + after) / sampled / seconds;
   }
   return known;
 }
 
 /**
- * The factor that extends the change of a step to its window. A counter isn't extended beyond the time at which it was zero.
+ * The factor that extends the change within a window to all of it. A counter isn't extended beyond the time at which it was zero.
  * @param shareToZero the counter's first value divided by its increase, or Infinity if that sets no limit
  */
-function extrapolation({ sampled, before, after }: Extensions, step: number, shareToZero: number): number {
-  const toZero = sampled[step]! * shareToZero;
-  return (sampled[step]! + (toZero < before[step]! ? toZero : before[step]!) + after[step]!) / sampled[step]!;
+function extrapolation({ sampled, before, after }: Extensions, window: number, shareToZero: number): number {
+  const toZero = sampled[window]! * shareToZero;
+  return (sampled[window]! + (toZero < before[window]! ? toZero : before[window]!) + after[window]!) / sampled[window]!;
 }
 
-/** Sets the steps whose window has two or more floats and no histogram. The cost of a step doesn't grow with its window. */
+/** Computes windows of floats. The cost of a window doesn't grow with its size. */
 function floatChanges(call: RangeCall, isCounter: boolean, resets: readonly number[], seconds: number): void {
   const { values } = call.input;
-  const { from: froms, to: tos, firstStep, endStep } = call.windows;
-  const { values: results, kinds } = call.result;
+  const { steps, from: froms, to: tos } = call.windows;
   const extensions = extensionsOf(call, seconds);
   const { sampled, before, factors } = extensions;
   let firstReset = 0;
-  for (let step = firstStep; step < endStep; step++) {
-    const from = froms[step]!;
-    const to = tos[step]!;
+  for (let window = call.first; window < call.end; window++) {
+    const from = froms[window]!;
+    const to = tos[window]!;
     if (to - from < 2) continue;
     const first = values[from]!;
     let change = values[to - 1]! - first;
     while (firstReset < resets.length && resets[firstReset]! <= from) firstReset++;
     for (let i = firstReset; i < resets.length && resets[i]! < to; i++) change += values[resets[i]! - 1]!;
     // Most counters are far from zero, and need no division. The factor 2 is a margin for rounding.
-    const isNearZero = isCounter && sampled[step]! * first <= 2 * before[step]! * change && change > 0 && first >= 0;
-    results[step] = change * (isNearZero ? extrapolation(extensions, step, first / change) / seconds : factors[step]!);
-    kinds[step] = FLOAT;
+    const isNearZero =
+      isCounter && sampled[window]! * first <= 2 * before[window]! * change && change > 0 && first >= 0;
+    const factor = isNearZero ? extrapolation(extensions, window, first / change) / seconds : factors[window]!;
+    call.frame.add(steps[window]!, change * factor);
   }
 }
 
@@ -140,30 +139,35 @@ function histogramChange(call: RangeCall, window: Histogram[], isCounter: boolea
   return change;
 }
 
+/** Computes the one window of a call on a series that has histograms. */
+function mixedChange(call: RangeCall, isCounter: boolean, resets: readonly number[], seconds: number): void {
+  const { frame, input, windows, first } = call;
+  const [from, to] = [windows.from[first]!, windows.to[first]!];
+  if (to - from < 2) return;
+  const window = histogramsIn(input, from, to);
+  if (window.length === 0) floatChanges(call, isCounter, resets, seconds);
+  else if (window.length < to - from) frame.annotate(annotations.mixedRange(metricName(input.labels)));
+  else {
+    const firstCount = window[0]!.count;
+    const positions = resets.filter((index) => index > from && index < to).map((index) => index - from);
+    const change = histogramChange(call, window, isCounter, positions);
+    if (!change) return;
+    const shareToZero = isCounter && change.count > 0 && firstCount >= 0 ? firstCount / change.count : Infinity;
+    const factor = extrapolation(extensionsOf(call, seconds), first, shareToZero) / seconds;
+    frame.add(windows.steps[first]!, multiply(change, factor));
+  }
+}
+
 /** Creates `rate`, `increase` or `delta`. */
 export function extrapolatedChange(kind: 'rate' | 'increase' | 'delta'): RangeFunction {
   const isCounter = kind !== 'delta';
   return (call) => {
-    const { frame, input, windows, result } = call;
-    const seconds = kind === 'rate' ? windows.rangeMs / 1000 : 1;
-    const resets = isCounter ? resetsOf(input) : [];
-    floatChanges(call, isCounter, resets, seconds);
-    if (!input.histograms) return;
-    eachWindow(call, (from, to, step) => {
-      if (to - from < 2) return undefined;
-      const window = histogramsIn(input, from, to);
-      if (window.length === 0) return result.values[step];
-      if (window.length < to - from) {
-        frame.annotate(annotations.mixedRange(metricName(input.labels)));
-        return undefined;
-      }
-      const firstCount = window[0]!.count;
-      const positions = resets.filter((index) => index > from && index < to).map((index) => index - from);
-      const change = histogramChange(call, window, isCounter, positions);
-      if (!change) return undefined;
-      const shareToZero = isCounter && change.count > 0 && firstCount >= 0 ? firstCount / change.count : Infinity;
-      return multiply(change, extrapolation(extensionsOf(call, seconds), step, shareToZero) / seconds);
-    });
+    const seconds = kind === 'rate' ? call.windows.rangeMs / 1000 : 1;
+    const resets = isCounter ? resetsOf(call.input) : [];
+    if (!call.input.histograms) floatChanges(call, isCounter, resets, seconds);
+    else
+      for (let first = call.first; first < call.end; first++)
+        mixedChange({ ...call, first, end: first + 1 }, isCounter, resets, seconds);
   };
 }
 

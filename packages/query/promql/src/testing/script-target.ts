@@ -1,7 +1,6 @@
-import { instantQuery, rangeQuery, type TimeRange } from '../engine/query.ts';
-import { sampleOf } from '../functions/range.ts';
+import { instantQuery, rangeQuery, type StepRangeMs } from '../engine/query.ts';
 import type { Labels } from '../vector/labels.ts';
-import type { Sample } from '../vector/series.ts';
+import { type Sample, sampleOf } from '../vector/series.ts';
 import type { ScriptResult } from './expectations.ts';
 import { MemorySource } from './memory-source.ts';
 
@@ -15,9 +14,9 @@ export interface ScriptTarget {
   load(series: readonly LoadedSeries[]): Promise<void>;
   /**
    * Evaluates a query at one time, or over a range.
-   * @throws PromQLError if the query is refused
+   * @throws QueryError if the query is rejected
    */
-  query(query: string, when: number | TimeRange): Promise<ScriptResult>;
+  query(query: string, when: number | StepRangeMs): Promise<ScriptResult>;
 }
 
 /** The evaluator over series in memory. Like Prometheus' storage, it keeps of a hint only whether the histogram is a gauge. */

@@ -1,6 +1,7 @@
 // Runs scripts in the format of Prometheus' tests: `load`, `eval` and `clear`, each followed by its lines.
-import type { TimeRange } from '../engine/query.ts';
-import { PromQLError } from '../errors.ts';
+
+import { QueryError } from '@signaldb/query-kit/errors';
+import type { StepRangeMs } from '../engine/query.ts';
 import { parseDuration, tokenize } from '../parse/lexer.ts';
 import { labelsKey } from '../vector/labels.ts';
 import { checkAnnotations, checkSeries, type Expectation, matchesMessage, type ScriptResult } from './expectations.ts';
@@ -43,14 +44,14 @@ function milliseconds(text: string): number {
 }
 
 /** Parses `from A to B step C`, and returns the text after it too. */
-function parseRange(text: string): { range: TimeRange; rest: string } | undefined {
+function parseRange(text: string): { range: StepRangeMs; rest: string } | undefined {
   const match = /^from\s+(\S+)\s+to\s+(\S+)\s+step\s+(\S+)\s*(.*)$/.exec(text);
   if (!match) return undefined;
   const [startMs, endMs, stepMs] = match.slice(1, 4).map(milliseconds) as [number, number, number];
   return { range: { startMs, endMs, stepMs }, rest: match[4]! };
 }
 
-function checkResult(result: ScriptResult, range: TimeRange, expectations: Expectation[], lines: string[]): void {
+function checkResult(result: ScriptResult, range: StepRangeMs, expectations: Expectation[], lines: string[]): void {
   const find = (wanted: string) => expectations.find(({ kind }) => kind === wanted);
   checkAnnotations(result, expectations);
   if (result.type === 'string') {
@@ -77,7 +78,7 @@ async function runEval(target: ScriptTarget, { command, body }: Command): Promis
   try {
     result = await (ranged ? target.query(ranged.rest, ranged.range) : target.query(instant![2]!, timeMs));
   } catch (error) {
-    if (error instanceof PromQLError && failure && matchesMessage(failure, error.message)) return;
+    if (error instanceof QueryError && failure && matchesMessage(failure, error.message)) return;
     throw error;
   }
   if (failure) throw new Error('expected the query to fail');

@@ -1,8 +1,9 @@
 // Binary operators between scalars and vectors. Series are matched once. Only the conflicts between series depend on the
 // step, because two series with the same matching labels may follow each other in time.
-import { PromQLError } from '../errors.ts';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { multiply } from '../histogram/arithmetic.ts';
 import { arithmetic, type Matching, type SampleOperator, type SetOperator } from '../operators.ts';
+import { workOf } from './budget.ts';
 import type { Frame } from './frame.ts';
 import {
   filterLabels,
@@ -14,21 +15,19 @@ import {
   withLabel,
   withoutName,
 } from './labels.ts';
-import { dropNames, mergeEqual } from './relabel.ts';
+import { Partners } from './partners.ts';
+import { dropNames, mapSamples, mergeEqual } from './relabel.ts';
 import { sampleOperation } from './sample-operation.ts';
 import {
-  type Group,
   groupBy,
   hasSamples,
-  NONE,
   type Sample,
   type Scalar,
   type Series,
-  sampleAt,
+  sampleOf,
   stepsWithSamples,
   type Vector,
 } from './series.ts';
-import { atOnce, type Work, workOf } from './work.ts';
 
 /** An operator with its modifier `bool`. */
 export interface Operation {
@@ -46,88 +45,68 @@ function resultOf(outcome: Sample | boolean | undefined, bool: boolean, kept: Sa
 }
 
 /** Evaluates `-vector`. */
-export function negate(frame: Frame, vector: Vector): Vector {
-  for (const series of vector) {
-    for (let step = 0; step < frame.steps; step++) {
-      const sample = sampleAt(series, step);
-      if (sample !== undefined) frame.set(series, step, typeof sample === 'number' ? -sample : multiply(sample, -1));
-    }
-  }
-  return dropNames(frame, vector);
-}
+export const negate = (frame: Frame, vector: Vector): Vector =>
+  mapSamples(frame, vector, (sample) => (typeof sample === 'number' ? -sample : multiply(sample, -1)));
 
 /** Applies an operator to two scalars. A comparison gives 0 or 1. */
 export function scalarWithScalar(frame: Frame, operator: SampleOperator, left: Scalar, right: Scalar): Scalar {
   if (operator === '</' || operator === '>/')
-    throw new PromQLError('EXECUTION', `"${operator}" needs histograms on its left side, got a scalar`);
+    throw new QueryError('EXECUTION', `"${operator}" needs histograms on its left side, got a scalar`);
   const apply = sampleOperation(frame, operator);
   return left.map((value, step) => Number(apply(value, right[step]!)));
 }
 
 /** Applies an operator to a vector and a scalar, which is on the given side. */
-export function* withScalarInParts(
+export async function vectorWithScalar(
   frame: Frame,
   operation: Operation,
   vector: Vector,
   scalar: Scalar,
   scalarSide: 'left' | 'right',
-): Work<Vector> {
+): Promise<Vector> {
   const apply = sampleOperation(frame, operation.operator);
+  const compute = (sample: Sample, step: number) =>
+    resultOf(
+      scalarSide === 'left' ? apply(scalar[step]!, sample) : apply(sample, scalar[step]!),
+      operation.bool,
+      sample,
+    );
   for (const series of vector) {
-    for (let step = 0; step < frame.steps; step++) {
-      const sample = sampleAt(series, step);
-      if (sample === undefined) continue;
-      const outcome = scalarSide === 'left' ? apply(scalar[step]!, sample) : apply(sample, scalar[step]!);
-      frame.set(series, step, resultOf(outcome, operation.bool, sample));
-    }
-    yield workOf(series, frame.steps);
+    if (frame.budget.recordWork(workOf(series, series.steps.length))) await frame.budget.pause();
+    frame.map(series, compute);
   }
   return dropsName(operation) ? dropNames(frame, vector) : vector.filter(hasSamples);
 }
 
-/** Evaluates `and`, `or` and `unless`. */
+/** Evaluates `and`, `or` and `unless`. Series match if `labelsOf` gives equal labels for them. */
 export function setOperation(
   frame: Frame,
   operator: SetOperator,
-  matching: Matching,
+  labelsOf: (labels: Labels) => Labels,
   left: Vector,
   right: Vector,
 ): Vector {
-  const labelsOf = groupLabels(matching);
   const [filtered, other] = operator === 'or' ? [right, left] : [left, right];
   const others = groupBy(other, labelsOf);
+  const partners = new Partners(frame.steps);
+  const isKept = (step: number) => (partners.seriesAt(step) !== undefined) === (operator === 'and');
   for (const [key, { members }] of groupBy(filtered, labelsOf)) {
-    const present = stepsWithSamples(others.get(key)?.members ?? [], frame.steps);
-    const keepsMatched = operator === 'and';
-    for (const { kinds } of members)
-      for (let step = 0; step < frame.steps; step++) if ((present[step] !== 0) !== keepsMatched) kinds[step] = NONE;
+    partners.load(others.get(key)?.members ?? []);
+    for (const series of members)
+      if (!series.steps.every(isKept)) frame.map(series, (sample, step) => (isKept(step) ? sample : undefined));
   }
   const kept = filtered.filter(hasSamples);
   return operator === 'or' ? mergeEqual(frame, [...left, ...kept]) : kept;
 }
 
 // Users search for these errors, and Prometheus' test scripts compare them, so they begin with its texts.
-function manyToManyError(group: Labels, side: string, rivals: readonly Series[]): PromQLError {
+function manyToManyError(group: Labels, side: string, rivals: readonly Series[]): QueryError {
   const shown = rivals.map(({ labels }) => formatLabels(labels)).sort();
-  return new PromQLError(
+  return new QueryError(
     'EXECUTION',
     `found duplicate series for the match group ${formatLabels(group)} on the ${side} hand-side of the operation: ` +
       `[${shown.join(', ')}];many-to-many matching not allowed: matching labels must be unique on one side`,
   );
-}
-
-/** Returns which member of a group has the sample of each step. Two may not have one while the other side has any. */
-function partnersByStep({ labels, members }: Group, otherSide: Uint8Array, side: string): (Series | undefined)[] {
-  const partners = new Array<Series | undefined>(otherSide.length);
-  for (const member of members) {
-    for (let step = 0; step < partners.length; step++) {
-      if (member.kinds[step] === NONE || otherSide[step] === 0) continue;
-      const rival = partners[step];
-      if (rival) throw manyToManyError(labels, side, [rival, member]);
-      partners[step] = member;
-    }
-  }
-  return partners;
 }
 
 function resultLabels(operation: Operation, matching: Matching, own: Labels, partner: Labels): Labels {
@@ -136,75 +115,93 @@ function resultLabels(operation: Operation, matching: Matching, own: Labels, par
   return matching.include.reduce((all, name) => withLabel(all, name, labelValue(partner, name)), labels);
 }
 
-function multipleMatchesError({ many }: Matching, labels: Labels): PromQLError {
+function multipleMatchesError({ many }: Matching, labels: Labels): QueryError {
   const rule = many
     ? 'grouping labels must ensure unique matches'
     : 'many-to-one matching must be explicit (group_left/group_right)';
-  return new PromQLError(
+  return new QueryError(
     'EXECUTION',
     `multiple matches for labels: ${rule}; the match group is ${formatLabels(labels)}`,
   );
 }
 
+/** The samples from `from` to `to - 1` of a series, whose results have the same labels. */
+interface Run {
+  readonly series: Series;
+  readonly labels: Labels;
+  readonly from: number;
+  to: number;
+}
+
+/** Divides a series where its partner changes, if its results get labels of the partner. */
+function runsOf(operation: Operation, matching: Matching, series: Series, partners: Partners): Run[] {
+  const { steps } = series;
+  const runFrom = (from: number, partner: Series): Run => {
+    const labels = resultLabels(operation, matching, series.labels, partner.labels);
+    return { series, labels, from, to: steps.length };
+  };
+  if (partners.members.length === 1 || matching.include.length === 0) return [runFrom(0, partners.members[0]!)];
+  const runs: Run[] = [];
+  let previous: Series | undefined;
+  for (let i = 0; i < steps.length; i++) {
+    const partner = partners.seriesAt(steps[i]!);
+    if (!partner || partner === previous) continue;
+    if (previous) runs.at(-1)!.to = i;
+    runs.push(runFrom(i, partner));
+    previous = partner;
+  }
+  return runs;
+}
+
 /** Applies an operator to the matching series of two vectors. */
-export function* withVectorInParts(
+export async function vectorWithVector(
   frame: Frame,
   operation: Operation,
   matching: Matching,
   left: Vector,
   right: Vector,
-): Work<Vector> {
+): Promise<Vector> {
   const isSwapped = matching.many === 'right';
   const [many, one] = isSwapped ? [right, left] : [left, right];
   const apply = sampleOperation(frame, operation.operator);
   const labelsOf = groupLabels(matching);
   const manyGroups = groupBy(many, labelsOf);
   const manySteps = stepsWithSamples(many, frame.steps);
-  const resultsOf = new Map<Series, Map<string, Series>>();
+  const partners = new Partners(frame.steps);
+  const resultsOf = new Map<Series, Series[]>(many.map((series) => [series, []]));
+  // Rivals are runs of which only one may have a match at a step. A step has the number of the last rivals that had one.
+  const matchedBy = new Int32Array(frame.steps);
+  let rivalsNumber = 0;
 
-  function* pair({ labels, members }: Group, partners: readonly (Series | undefined)[]): Work<void> {
-    // The steps that already have a match, for each label set of the result, or for the whole group if it is one to one.
-    const matchedSteps = new Map<string, Uint8Array>();
-    for (const series of members) {
-      const results = new Map<string, Series>();
-      resultsOf.set(series, results);
-      let partner: Series | undefined;
-      let result!: Series;
-      let matched: Uint8Array | undefined;
-      for (let step = 0; step < frame.steps; step++) {
-        if (series.kinds[step] === NONE || !partners[step]) continue;
-        if (partners[step] !== partner) {
-          partner = partners[step]!;
-          const wanted = resultLabels(operation, matching, series.labels, partner.labels);
-          const wantedKey = labelsKey(wanted);
-          result = results.get(wantedKey) ?? frame.series(wanted);
-          results.set(wantedKey, result);
-          if (members.length > 1) {
-            const key = matching.many ? wantedKey : '';
-            matched = matchedSteps.get(key) ?? new Uint8Array(frame.steps);
-            matchedSteps.set(key, matched);
-          }
-        }
-        const first = sampleAt(isSwapped ? partner! : series, step)!;
-        const outcome = apply(first, sampleAt(isSwapped ? series : partner!, step)!);
-        if (outcome === undefined) continue;
-        if (matched && matched[step]!++ > 0) throw multipleMatchesError(matching, labels);
-        frame.set(result, step, resultOf(outcome, operation.bool, first));
-      }
-      yield workOf(series, frame.steps);
+  function compute({ series, labels, from, to }: Run): Series {
+    for (let i = from; i < to; i++) {
+      const step = series.steps[i]!;
+      const partner = partners.sampleAt(step);
+      if (partner === undefined) continue;
+      const own = sampleOf(series, i);
+      const outcome = isSwapped ? apply(partner, own) : apply(own, partner);
+      if (outcome === undefined) continue;
+      if (matchedBy[step] === rivalsNumber) throw multipleMatchesError(matching, labelsOf(series.labels));
+      matchedBy[step] = rivalsNumber;
+      frame.add(step, resultOf(outcome, operation.bool, isSwapped ? partner : own));
     }
+    return frame.take(labels);
   }
 
   for (const [key, group] of groupBy(one, labelsOf)) {
-    const partners = partnersByStep(group, manySteps, isSwapped ? 'left' : 'right');
-    const matches = manyGroups.get(key);
-    if (matches) yield* pair(matches, partners);
+    partners.load(group.members, (step, rivals) => {
+      if (manySteps[step]) throw manyToManyError(group.labels, isSwapped ? 'left' : 'right', rivals);
+    });
+    const runs = manyGroups.get(key)?.members.flatMap((series) => runsOf(operation, matching, series, partners)) ?? [];
+    const allRivals = matching.many ? Map.groupBy(runs, ({ labels }) => labelsKey(labels)).values() : [runs];
+    for (const rivals of allRivals) {
+      rivalsNumber++;
+      for (const run of rivals) {
+        resultsOf.get(run.series)!.push(compute(run));
+        if (frame.budget.recordWork(workOf(run.series, run.to - run.from))) await frame.budget.pause();
+      }
+    }
   }
   // The results keep the order of their series, which `sort` or `topk` may have set.
-  return mergeEqual(frame, many.flatMap((series) => [...(resultsOf.get(series)?.values() ?? [])]).filter(hasSamples));
+  return mergeEqual(frame, [...resultsOf.values()].flat().filter(hasSamples));
 }
-
-/** `withScalarInParts` without pauses. */
-export const vectorWithScalar = atOnce(withScalarInParts);
-/** `withVectorInParts` without pauses. */
-export const vectorWithVector = atOnce(withVectorInParts);

@@ -1,92 +1,40 @@
-// Aggregations that take one series at a time. Their memory grows with the groups, not with the series.
+// Aggregations that take one series at a time. Their memory grows with their result, not with their operand.
+import { SeriesTable, StepCells } from '@signaldb/query-kit/series';
 import type { Aggregation, Grouping } from '../operators.ts';
-import { aggregateInParts } from './aggregate.ts';
 import type { Frame } from './frame.ts';
 import { groupLabels, type Labels, labelsKey, labelValue, withoutName } from './labels.ts';
-import { FLOAT, hasSamples, NONE, type Series, type Vector } from './series.ts';
-import type { Work } from './work.ts';
+import { reduce } from './reduce.ts';
+import { floatsSize, hasSamples, type Series, type Vector } from './series.ts';
 
-const operators = ['sum', 'avg', 'min', 'max', 'count', 'group'] as const;
-type FoldedOperator = (typeof operators)[number];
-
-export const canFold = (operator: Aggregation): operator is FoldedOperator =>
-  operators.includes(operator as FoldedOperator);
-
-interface Accumulator {
-  readonly result: Series;
-  /** For sums, what was lost by rounding. */
-  readonly errors: Float64Array | undefined;
-  /** For averages: the number of values, and their sum divided by `scale`, which doesn't overflow. */
-  readonly counts: Float64Array | undefined;
-  readonly scaledSums: Float64Array | undefined;
-}
-
-/** The groups whose first labels have the same values. */
-interface Branch {
-  branches: Map<string, Branch> | undefined;
-  group: Accumulator | undefined;
-}
-
+// The numbers of a cell after its count: the sum or the extreme, what the sum has lost by rounding, and the sum of the
+// values divided by `scale`, which doesn't overflow.
+const valueAt = 1;
+const errorAt = 2;
+const scaledSumAt = 3;
 const scale = 2 ** 32;
 
-function addSums({ kinds, values }: Series, { result, errors }: Accumulator): void {
-  const { kinds: present, values: sums } = result;
-  for (let step = 0; step < kinds.length; step++) {
-    if (kinds[step] !== FLOAT) continue;
-    const sum = sums[step]! + values[step]!;
-    // Knuth's two-sum needs no branch. It gives NaN only if the sum isn't finite.
-    const added = sum - sums[step]!;
-    errors![step]! += sums[step]! - (sum - added) + (values[step]! - added);
-    sums[step] = sum;
-    present[step] = FLOAT;
-  }
-}
+/** How many of these numbers each operator needs. */
+const widths = { count: 1, group: 1, min: 2, max: 2, sum: 3, avg: 4 };
+type FoldedOperator = keyof typeof widths;
 
-function addMeans(series: Series, group: Accumulator): void {
-  addSums(series, group);
-  for (let step = 0; step < series.kinds.length; step++) {
-    if (series.kinds[step] !== FLOAT) continue;
-    group.counts![step]!++;
-    group.scaledSums![step]! += series.values[step]! / scale;
-  }
-}
-
-/** The result is NaN only if all values are. */
-function addExtremes({ kinds, values }: Series, { result }: Accumulator, sign: 1 | -1): void {
-  for (let step = 0; step < kinds.length; step++) {
-    if (kinds[step] !== FLOAT) continue;
-    const best = result.values[step]!;
-    if (result.kinds[step] === NONE || sign * values[step]! > sign * best || Number.isNaN(best))
-      result.values[step] = values[step]!;
-    result.kinds[step] = FLOAT;
-  }
-}
-
-function addCounts({ kinds }: Series, { result }: Accumulator): void {
-  for (let step = 0; step < kinds.length; step++) {
-    if (kinds[step] === NONE) continue;
-    result.values[step]!++;
-    result.kinds[step] = FLOAT;
-  }
-}
+export const canFold = (operator: Aggregation): operator is FoldedOperator => operator in widths;
 
 /** One aggregation, while its operand is computed. */
 export class Fold {
   readonly #frame: Frame;
   readonly #operator: FoldedOperator;
   readonly #grouping: Grouping;
+  readonly #dropsName: boolean;
   readonly #labelsOf: (labels: Labels) => Labels;
-  /** The labels whose values lead to a group. Absent if the key of all its labels does. */
+  /** The labels whose values identify a group. Absent if all its labels do. */
   readonly #names: readonly string[] | undefined;
-  readonly #root: Branch = { branches: undefined, group: undefined };
-  readonly #groups: Accumulator[] = [];
+  readonly #groups = new SeriesTable<Labels>();
+  readonly #cells: StepCells;
   /** Series with the histograms that were added. Those are merged at the end. */
   readonly #histograms: Vector = [];
-  readonly #dropsName: boolean;
-  #spare: Series | undefined;
 
   /** @param dropsName whether the operand removes the metric's name, which the added series still have */
-  constructor(frame: Frame, operator: FoldedOperator, grouping: Grouping, dropsName: boolean) {
+  constructor(frame: Frame, operator: FoldedOperator, grouping: Grouping, dropsName = false) {
     const labelsOf = groupLabels(grouping);
     const kept = (name: string) => !dropsName || withoutName([name, name]).length > 0;
     this.#frame = frame;
@@ -95,70 +43,78 @@ export class Fold {
     this.#dropsName = dropsName;
     this.#labelsOf = dropsName ? (labels) => withoutName(labelsOf(labels)) : labelsOf;
     this.#names = grouping.without ? undefined : grouping.names.filter(kept);
+    this.#cells = new StepCells({ steps: frame.steps, width: widths[operator] });
   }
 
-  /** A series without samples, for the caller to fill and `add`. */
-  series(labels: Labels): Series {
-    this.#spare ??= this.#frame.series(labels);
-    this.#spare.labels = labels;
-    this.#spare.kinds.fill(NONE);
-    return this.#spare;
-  }
-
-  /** Takes the series that `series` has returned. */
+  /** Adds a series, which may be a borrowed one. */
   add(series: Series): void {
-    const operator = this.#operator;
-    const group = this.#groupOf(series.labels);
-    const isCounted = operator === 'count' || operator === 'group';
-    if (isCounted) addCounts(series, group);
-    else if (operator === 'sum') addSums(series, group);
-    else if (operator === 'avg') addMeans(series, group);
-    else addExtremes(series, group, operator === 'max' ? 1 : -1);
-    if (!series.histograms || isCounted) return;
-    for (let step = 0; step < series.kinds.length; step++) if (series.kinds[step] === FLOAT) series.kinds[step] = NONE;
-    if (this.#dropsName) series.labels = withoutName(series.labels);
-    this.#histograms.push(series);
-    this.#spare = undefined;
+    const frame = this.#frame;
+    const width = widths[this.#operator];
+    const cellsBefore = this.#cells.count;
+    const histograms = width > valueAt ? series.histograms : undefined;
+    this.#addFloats(this.#groupOf(series.labels), series, histograms, width);
+    frame.budget.reserve((this.#cells.count - cellsBefore) * width);
+    if (!histograms) return;
+    // This overwrites a borrowed series, but only behind the sample that is read.
+    for (const [i, histogram] of histograms.entries()) frame.add(series.steps[i]!, histogram);
+    this.#histograms.push(frame.take(this.#dropsName ? withoutName(series.labels) : series.labels));
   }
 
-  *finish(): Work<Vector> {
-    for (const { result, errors, counts, scaledSums } of this.#groups) {
-      const { values } = result;
-      if (this.#operator === 'group') values.fill(1);
-      for (let step = 0; errors && step < values.length; step++) {
-        const sum = values[step]! + (errors[step]! || 0);
-        if (!counts) values[step] = sum;
-        else values[step] = Number.isFinite(sum) ? sum / counts[step]! : (scaledSums![step]! / counts[step]!) * scale;
+  #addFloats(group: number, { steps, values }: Series, skipped: Series['histograms'], width: number): void {
+    const cells = this.#cells;
+    const sign = this.#operator === 'min' ? -1 : 1;
+    for (let i = 0; i < steps.length; i++) {
+      if (skipped?.[i]) continue;
+      const at = cells.cellOf(group, steps[i]!) * width;
+      const { numbers } = cells;
+      const isFirst = numbers[at]!++ === 0;
+      if (width <= valueAt) continue;
+      const value = values[i]!;
+      const before = numbers[at + valueAt]!;
+      if (width <= errorAt) {
+        // An extreme is NaN only if all values are.
+        if (isFirst || sign * value > sign * before || Number.isNaN(before)) numbers[at + valueAt] = value;
+        continue;
       }
+      // Knuth's two-sum needs no branch. It gives NaN only if the sum isn't finite.
+      const sum = before + value;
+      const added = sum - before;
+      numbers[at + valueAt] = sum;
+      numbers[at + errorAt]! += before - (sum - added) + (value - added);
+      if (width > scaledSumAt) numbers[at + scaledSumAt]! += value / scale;
     }
-    const floats = this.#groups.map(({ result }) => result).filter(hasSamples);
+  }
+
+  async finish(): Promise<Vector> {
+    const frame = this.#frame;
+    const width = widths[this.#operator];
+    // The results take the place of the cells.
+    frame.budget.used -= this.#cells.count * width + this.#groups.labels.length * floatsSize(1, frame.steps);
+    const results = this.#groups.labels.map((labels, group) => {
+      this.#cells.forEach(group, (step, cell) => frame.add(step, this.#resultAt(cell * width)));
+      return frame.take(labels);
+    });
+    const floats = results.filter(hasSamples);
     if (this.#histograms.length === 0) return floats;
-    return yield* aggregateInParts(this.#frame, this.#operator, this.#grouping, [...floats, ...this.#histograms]);
+    return reduce(frame, this.#operator, this.#grouping, [...floats, ...this.#histograms]);
   }
 
-  #groupOf(labels: Labels): Accumulator {
-    const names = this.#names;
-    let branch = this.#root;
-    for (let i = 0; i < (names?.length ?? 1); i++) {
-      const key = names ? labelValue(labels, names[i]!) : labelsKey(this.#labelsOf(labels));
-      branch.branches ??= new Map();
-      let next = branch.branches.get(key);
-      if (!next) {
-        next = { branches: undefined, group: undefined };
-        branch.branches.set(key, next);
-      }
-      branch = next;
-    }
-    branch.group ??= this.#addGroup(this.#labelsOf(labels));
-    return branch.group;
+  #resultAt(at: number): number {
+    const operator = this.#operator;
+    const { numbers } = this.#cells;
+    const count = numbers[at]!;
+    if (operator === 'count' || operator === 'group') return operator === 'count' ? count : 1;
+    if (operator === 'min' || operator === 'max') return numbers[at + valueAt]!;
+    const sum = numbers[at + valueAt]! + (numbers[at + errorAt]! || 0);
+    if (operator === 'sum') return sum;
+    return Number.isFinite(sum) ? sum / count : (numbers[at + scaledSumAt]! / count) * scale;
   }
 
-  #addGroup(labels: Labels): Accumulator {
-    const zeros = (isNeeded: boolean) => (isNeeded ? this.#frame.scalar(0) : undefined);
-    const isMean = this.#operator === 'avg';
-    const errors = zeros(isMean || this.#operator === 'sum');
-    const group = { result: this.#frame.series(labels), errors, counts: zeros(isMean), scaledSums: zeros(isMean) };
-    this.#groups.push(group);
-    return group;
+  #groupOf(labels: Labels): number {
+    const key = this.#names?.map((name) => labelValue(labels, name)) ?? [labelsKey(this.#labelsOf(labels))];
+    const known = this.#groups.find(key);
+    if (known >= 0) return known;
+    this.#frame.budget.reserve(floatsSize(1, this.#frame.steps));
+    return this.#groups.add(key, this.#labelsOf(labels));
   }
 }

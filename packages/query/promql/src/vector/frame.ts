@@ -1,8 +1,9 @@
-import { PromQLError } from '../errors.ts';
-import { type Histogram, histogramSize } from '../histogram/histogram.ts';
+import type { SamplesBuilder, StepSamples } from '@signaldb/query-kit/series';
+import { histogramSize } from '../histogram/histogram.ts';
 import type { Annotation } from './annotations.ts';
+import type { Budget } from './budget.ts';
 import type { Labels } from './labels.ts';
-import { FLOAT, HISTOGRAM, NONE, type Sample, type Scalar, type Series } from './series.ts';
+import { floatsSize, type Sample, type Scalar, type Series, sampleOf, sizeOf } from './series.ts';
 
 /** The evaluation times of an expression: `startMs + step * stepMs` for each step below `steps`. */
 export interface Grid {
@@ -11,104 +12,89 @@ export interface Grid {
   readonly steps: number;
 }
 
-/** The number of steps whose arrays are allocated together. A buffer for each series would cost more than most operators. */
-const blockSteps = 4096;
+/** The first step at or after a time that is after the grid's start. It is `steps` if there is none. */
+export const firstStepFrom = ({ startMs, stepMs, steps }: Grid, timeMs = Infinity): number =>
+  Math.min(steps, Math.ceil((timeMs - startMs) / stepMs)) | 0;
 
-/** Counts the samples that a query holds, and allocates the arrays of its series. */
-export class SampleMemory {
-  /** A series counts one sample for each step, and a histogram counts by its size. */
-  used = 0;
-  readonly #samplesMax: number;
-  #block = new ArrayBuffer(0);
-  #blockSteps = 0;
-  #next = 0;
-
-  constructor(samplesMax: number) {
-    this.#samplesMax = samplesMax;
-  }
-
-  get available(): number {
-    return this.#samplesMax - this.used;
-  }
-
-  /** @throws PromQLError if the samples exceed the limit */
-  reserve(samples: number): void {
-    this.used += samples;
-    if (this.used <= this.#samplesMax) return;
-    throw new PromQLError(
-      'LIMIT',
-      `the query needs more than ${this.#samplesMax} samples in memory; select fewer series, a shorter time or a longer step`,
-      'samplesMax',
-    );
-  }
-
-  allocate(labels: Labels, steps: number): Series {
-    this.reserve(steps);
-    if (this.#next + steps > this.#blockSteps) {
-      this.#blockSteps = steps * Math.ceil(blockSteps / steps);
-      this.#block = new ArrayBuffer(this.#blockSteps * 9);
-      this.#next = 0;
-    }
-    const values = new Float64Array(this.#block, this.#next * 8, steps);
-    const kinds = new Uint8Array(this.#block, this.#blockSteps * 8 + this.#next, steps);
-    this.#next += steps;
-    return { labels, kinds, values, histograms: undefined };
-  }
-}
-
-/** What an operator needs besides its operands: its steps, memory for its result, and a place for annotations. */
+/**
+ * What an operator needs besides its operands: its steps, its budget, and a place for annotations. It builds one series
+ * at a time: `add` its samples in the order of their steps, then end it with `take`, `replace` or `borrow`.
+ */
 export class Frame {
   readonly grid: Grid;
   readonly steps: number;
-  readonly memory: SampleMemory;
+  readonly budget: Budget;
   /** `offset` is a position in the query other than that of the operator's operand. */
   readonly annotate: (annotation: Annotation, offset?: number) => void;
+  readonly #builder: SamplesBuilder;
+  #histograms: Series['histograms'];
 
-  constructor(grid: Grid, memory: SampleMemory, annotate: (annotation: Annotation, offset?: number) => void) {
+  constructor(grid: Grid, budget: Budget, annotate: Frame['annotate']) {
     this.grid = grid;
     this.steps = grid.steps;
-    this.memory = memory;
+    this.budget = budget;
     this.annotate = annotate;
+    this.#builder = budget.builder;
   }
 
   timeMs(step: number): number {
     return this.grid.startMs + step * this.grid.stepMs;
   }
 
-  /** Creates a series without samples. */
-  series(labels: Labels): Series {
-    return this.memory.allocate(labels, this.steps);
+  /** Adds a sample, if there is one, to the current series. */
+  add(step: number, sample: Sample | undefined): void {
+    if (typeof sample === 'number') this.#builder.add(step, sample);
+    else if (sample) {
+      this.#histograms ??= [];
+      this.#histograms[this.#builder.length] = sample;
+      this.budget.reserve(histogramSize(sample));
+      this.#builder.add(step, 0);
+    }
+  }
+
+  /** Ends the current series. It may have no sample. */
+  take(labels: Labels, spare?: Float64Array): Series {
+    const samples = this.#builder.take(spare);
+    this.budget.reserve(floatsSize(samples.values.length, this.steps));
+    return this.#end(labels, samples);
+  }
+
+  /** Ends the current series, and gives its samples to another one. */
+  replace(series: Series): Series {
+    this.budget.used -= sizeOf([series], this.steps);
+    return Object.assign(series, this.take(series.labels, series.values));
+  }
+
+  /** Ends the current series without copying it. The result is valid until the next `add`. */
+  borrow(labels: Labels): Series {
+    const series = this.#end(labels, this.#builder.borrow());
+    if (series.histograms) this.budget.used -= sizeOf([series]) - series.values.length;
+    return series;
+  }
+
+  /** Replaces or removes each sample of a series. */
+  map(series: Series, map: (sample: Sample, step: number) => Sample | undefined): Series {
+    const { steps } = series;
+    for (let i = 0; i < steps.length; i++) this.add(steps[i]!, map(sampleOf(series, i), steps[i]!));
+    return this.replace(series);
   }
 
   /** Creates a scalar that has the same value at each step. */
   scalar(value: number): Scalar {
-    return this.series([]).values.fill(value);
+    this.budget.reserve(this.steps);
+    return new Float64Array(this.steps).fill(value);
   }
 
-  /** Sets or removes the sample of a step. */
-  set(series: Series, step: number, sample: Sample | undefined): void {
-    if (sample === undefined) series.kinds[step] = NONE;
-    else if (typeof sample === 'number') {
-      series.kinds[step] = FLOAT;
-      series.values[step] = sample;
-    } else this.#setHistogram(series, step, sample);
+  /** Creates a series with the values of a scalar. */
+  seriesOf(labels: Labels, scalar: Scalar): Series {
+    for (let step = 0; step < this.steps; step++) this.add(step, scalar[step]);
+    return this.take(labels);
   }
 
-  #setHistogram(series: Series, step: number, histogram: Histogram): void {
-    series.histograms ??= new Array(this.steps);
-    const replaced = series.histograms[step];
-    this.memory.reserve(histogramSize(histogram) - (replaced ? histogramSize(replaced) : 0));
-    series.histograms[step] = histogram;
-    series.kinds[step] = HISTOGRAM;
+  #end(labels: Labels, { steps, values }: StepSamples): Series {
+    const histograms = this.#histograms;
+    if (histograms) histograms.length = values.length;
+    this.#histograms = undefined;
+    return { labels, steps, values, histograms };
   }
-}
-
-/** The number of samples that series count for, as `SampleMemory` counts them. */
-export function sizeOf(vector: readonly Pick<Series, 'values' | 'histograms'>[]): number {
-  let size = 0;
-  for (const { values, histograms } of vector) {
-    size += values.length;
-    if (histograms) for (const histogram of histograms) if (histogram) size += histogramSize(histogram);
-  }
-  return size;
 }

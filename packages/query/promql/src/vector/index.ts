@@ -3,7 +3,17 @@ export { formatGeneral } from '../format-number.ts';
 export { arithmetic, type Grouping, isComparison, isSetOperator, type Matching } from '../operators.ts';
 export { aggregate, aggregateTop, compareFloats } from './aggregate.ts';
 export { setOperation, vectorWithScalar, vectorWithVector } from './binary.ts';
-export { Frame, SampleMemory } from './frame.ts';
-export { compareLabels, filterLabels, type Labels, labelsFrom, labelsKey, labelValue, withLabel } from './labels.ts';
+export { Budget } from './budget.ts';
+export { Frame } from './frame.ts';
+export {
+  compareLabels,
+  filterLabels,
+  groupLabels,
+  type Labels,
+  labelsFrom,
+  labelsKey,
+  labelValue,
+  withLabel,
+} from './labels.ts';
 export { mergeEqual } from './relabel.ts';
-export { FLOAT, hasSamples, NONE, type Series, type Vector } from './series.ts';
+export { hasSamples, type Series, sizeOf, type Vector } from './series.ts';

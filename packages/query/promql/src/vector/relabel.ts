@@ -1,28 +1,28 @@
 // Operations that change labels, and so have to keep the series of a vector distinct.
-import { PromQLError } from '../errors.ts';
+import { QueryError } from '@signaldb/query-kit/errors';
+import { StepMerge } from '@signaldb/query-kit/series';
 import type { Frame } from './frame.ts';
 import { type Labels, withoutName } from './labels.ts';
-import { groupBy, hasSamples, NONE, sampleAt, type Vector } from './series.ts';
+import { groupBy, hasSamples, type Sample, sampleOf, sizeOf, type Vector } from './series.ts';
 
 /** The error for two samples with equal labels at one step. Clients know it by Prometheus' text. */
-export const duplicateLabelsError = (): PromQLError =>
-  new PromQLError('EXECUTION', 'vector cannot contain metrics with the same labelset');
+export const duplicateLabelsError = (): QueryError =>
+  new QueryError('EXECUTION', 'vector cannot contain metrics with the same labelset');
 
 /**
  * Merges series with equal labels.
- * @throws PromQLError if two of them have a sample at the same step
+ * @throws QueryError if two of them have a sample at the same step
  */
 export function mergeEqual(frame: Frame, vector: Vector): Vector {
-  return Array.from(groupBy(vector, (labels) => labels).values(), ({ members }) => {
-    const merged = members[0]!;
-    for (const series of members.slice(1)) {
-      for (let step = 0; step < frame.steps; step++) {
-        if (series.kinds[step] === NONE) continue;
-        if (merged.kinds[step] !== NONE) throw duplicateLabelsError();
-        frame.set(merged, step, sampleAt(series, step));
-      }
+  return Array.from(groupBy(vector, (labels) => labels).values(), ({ labels, members }) => {
+    if (members.length === 1) return members[0]!;
+    for (const merge = new StepMerge(members); merge.next(); ) {
+      if (merge.count > 1) throw duplicateLabelsError();
+      const member = merge.members[0]!;
+      frame.add(merge.step, sampleOf(members[member]!, merge.indexIn(member)));
     }
-    return merged;
+    frame.budget.used -= sizeOf(members, frame.steps);
+    return frame.take(labels);
   });
 }
 
@@ -46,4 +46,14 @@ export function dropNames(frame: Frame, vector: Vector): Vector {
     else isUniform &&= lost === 2 && before[0] === '__name__' && before[1] === first[1];
   }
   return isUniform ? present : mergeEqual(frame, present);
+}
+
+/** Replaces or removes each sample, and removes the metric names. */
+export function mapSamples(
+  frame: Frame,
+  vector: Vector,
+  map: (sample: Sample, step: number) => Sample | undefined,
+): Vector {
+  for (const series of vector) frame.map(series, map);
+  return dropNames(frame, vector);
 }

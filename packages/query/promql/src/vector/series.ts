@@ -1,24 +1,21 @@
 // The values that operators work on. Each covers all steps of a query, so labels are handled once for all steps.
-import type { Histogram } from '../histogram/histogram.ts';
+import type { StepSamples } from '@signaldb/query-kit/series';
+import { type Histogram, histogramSize } from '../histogram/histogram.ts';
 import { type Labels, labelsKey } from './labels.ts';
 
-/** In `Series.kinds`: the step has no sample. */
-export const NONE = 0;
-/** In `Series.kinds`: the step's sample is in `values`. */
-export const FLOAT = 1;
-/** In `Series.kinds`: the step's sample is in `histograms`. */
-export const HISTOGRAM = 2;
-
-/** One series of an instant vector. Its arrays have one element for each step. */
-export interface Series {
-  labels: Labels;
-  readonly kinds: Uint8Array;
+/** The samples of a series, without their times. */
+interface Samples {
   readonly values: Float64Array;
-  /** Absent if no step has a histogram. An element is meaningful only where `kinds` says so. */
-  histograms: (Histogram | undefined)[] | undefined;
+  /** Where an element is set, the sample is this histogram instead of the float. Absent if there is none. */
+  readonly histograms: (Histogram | undefined)[] | undefined;
 }
 
-/** An instant vector. No two series have equal labels. An operator owns its operands, and may overwrite them. */
+/** One series of an instant vector. */
+export interface Series extends StepSamples, Pick<Samples, 'histograms'> {
+  labels: Labels;
+}
+
+/** An instant vector. Each series has a sample, and no two have equal labels. An operator may overwrite its operands. */
 export type Vector = Series[];
 
 /** A scalar, with one value for each step. */
@@ -27,22 +24,35 @@ export type Scalar = Float64Array;
 /** One value of a series. */
 export type Sample = number | Histogram;
 
-/** Returns the sample of a step, if there is one. */
-export function sampleAt({ kinds, values, histograms }: Series, step: number): Sample | undefined {
-  if (kinds[step] === NONE) return undefined;
-  return kinds[step] === FLOAT ? values[step] : histograms![step];
+/** Returns a sample by its index. */
+export const sampleOf = ({ values, histograms }: Samples, index: number): Sample =>
+  histograms?.[index] ?? values[index]!;
+
+export const hasSamples = ({ values }: Samples): boolean => values.length > 0;
+
+export const hasFloats = ({ values, histograms }: Samples): boolean => values.some((_, i) => !histograms?.[i]);
+
+/** The labels and arrays of a series take about as much memory as this many floats. */
+const seriesSize = 32;
+
+/** What a series counts for, without its histograms. If it lacks some of the `steps`, its own memory counts too. */
+export const floatsSize = (samples: number, steps: number): number =>
+  samples === 0 ? 0 : Math.max(samples, Math.min(steps, samples + seriesSize));
+
+/** The number of samples that series count for. A histogram counts by its size. */
+export function sizeOf(vector: readonly Samples[], steps = 0): number {
+  let size = 0;
+  for (const { values, histograms } of vector) {
+    size += floatsSize(values.length, steps);
+    if (histograms) for (const histogram of histograms) if (histogram) size += histogramSize(histogram);
+  }
+  return size;
 }
 
-/** Whether any step has a sample. */
-export function hasSamples({ kinds }: Series): boolean {
-  for (let step = 0; step < kinds.length; step++) if (kinds[step] !== NONE) return true;
-  return false;
-}
-
-/** Returns, for each step, whether any series has a sample (not 0) or none has (0). */
-export function stepsWithSamples(vector: readonly Series[], steps: number): Uint8Array {
-  const present = new Uint8Array(steps);
-  for (const { kinds } of vector) for (let step = 0; step < steps; step++) present[step]! |= kinds[step]!;
+/** Returns, for each step, whether any series has a sample (1) or none has (0). */
+export function stepsWithSamples(vector: readonly Series[], stepCount: number): Uint8Array {
+  const present = new Uint8Array(stepCount);
+  for (const { steps } of vector) for (let i = 0; i < steps.length; i++) present[steps[i]!] = 1;
   return present;
 }
 

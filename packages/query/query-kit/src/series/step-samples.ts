@@ -17,6 +17,7 @@ export class SamplesBuilder {
   /** 0, 1, 2 and so on. The steps of a series without gaps are a view into it. */
   #allSteps = new Int32Array(0);
   #lastView = this.#allSteps;
+  #borrowed: StepSamples | undefined;
   #block = new ArrayBuffer(0);
   #blockEnd = 0;
 
@@ -31,7 +32,9 @@ export class SamplesBuilder {
   borrow(): StepSamples {
     const { length } = this;
     this.length = 0;
-    return { steps: this.#steps.subarray(0, length), values: this.#values.subarray(0, length) };
+    if (this.#borrowed?.steps.length !== length)
+      this.#borrowed = { steps: this.#steps.subarray(0, length), values: this.#values.subarray(0, length) };
+    return this.#borrowed;
   }
 
   /**
@@ -79,5 +82,6 @@ export class SamplesBuilder {
     values.set(this.#values);
     this.#steps = steps;
     this.#values = values;
+    this.#borrowed = undefined;
   }
 }

@@ -1,0 +1,52 @@
+import { QueryError } from '@signaldb/query-kit/errors';
+import { SamplesBuilder } from '@signaldb/query-kit/series';
+
+/** The work between two pauses. Work is counted in float samples. */
+export const workPerPause = 1_000_000;
+/** A histogram takes about as long as this many floats. */
+export const workPerHistogram = 32;
+/** The same for the labels and arrays of a series. */
+const workPerSeries = 100;
+
+/** What processing some samples of a series counts for. */
+export const workOf = ({ histograms }: { readonly histograms: unknown }, samples: number): number =>
+  workPerSeries + samples * (histograms ? workPerHistogram : 1);
+
+/** The memory of one query, and its share of the event loop. */
+export class Budget {
+  /** The samples in memory, as `sizeOf` counts them. */
+  used = 0;
+  /** Operators run one after the other, so they share it. */
+  readonly builder = new SamplesBuilder();
+  readonly #samplesMax: number;
+  readonly #pause: (() => Promise<void>) | undefined;
+  #work = 0;
+
+  constructor(samplesMax: number, pause?: () => Promise<void>) {
+    this.#samplesMax = samplesMax;
+    this.#pause = pause;
+  }
+
+  /** @throws QueryError if the samples exceed the limit */
+  reserve(samples: number): void {
+    this.used += samples;
+    if (this.used <= this.#samplesMax) return;
+    throw new QueryError(
+      'LIMIT',
+      `the query needs more than ${this.#samplesMax} samples in memory; select fewer series, a shorter time or a longer step`,
+      'samplesMax',
+    );
+  }
+
+  /** Returns whether the caller should now await `pause`. */
+  recordWork(samples: number): boolean {
+    this.#work += samples;
+    return this.#work >= workPerPause;
+  }
+
+  /** Lets other work run. */
+  async pause(): Promise<void> {
+    this.#work = 0;
+    await this.#pause?.();
+  }
+}
