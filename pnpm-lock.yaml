@@ -437,6 +437,9 @@ importers:
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../flight
+      '@signaldb/hash':
+        specifier: workspace:*
+        version: link:../../platform/hash
       '@signaldb/otlp':
         specifier: workspace:*
         version: link:../otlp
@@ -594,6 +597,8 @@ importers:
         specifier: 21.2.0
         version: 21.2.0
 
+  packages/platform/hash: {}
+
   packages/platform/operations:
     dependencies:
       '@signaldb/cluster':
@@ -742,6 +747,9 @@ importers:
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../columns
+      '@signaldb/hash':
+        specifier: workspace:*
+        version: link:../../platform/hash
       '@signaldb/promql':
         specifier: workspace:*
         version: link:../promql
@@ -806,6 +814,9 @@ importers:
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../columns
+      '@signaldb/hash':
+        specifier: workspace:*
+        version: link:../../platform/hash
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../../storage/parquet
@@ -853,6 +864,9 @@ importers:
 
   packages/storage/iceberg:
     dependencies:
+      '@signaldb/hash':
+        specifier: workspace:*
+        version: link:../../platform/hash
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../object-store
@@ -903,6 +917,9 @@ importers:
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../../query/columns
+      '@signaldb/hash':
+        specifier: workspace:*
+        version: link:../../platform/hash
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../parquet
@@ -931,6 +948,9 @@ importers:
 
   packages/storage/parquet:
     dependencies:
+      '@signaldb/hash':
+        specifier: workspace:*
+        version: link:../../platform/hash
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -990,6 +1010,9 @@ importers:
 
   packages/storage/trace-index:
     dependencies:
+      '@signaldb/hash':
+        specifier: workspace:*
+        version: link:../../platform/hash
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../parquet
@@ -1164,6 +1187,9 @@ importers:
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../packages/grpc
+      '@signaldb/hash':
+        specifier: workspace:*
+        version: link:../../packages/platform/hash
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../../packages/storage/iceberg

@@ -1,5 +1,6 @@
 // Bloom filters of 32-bit keys.
-import { type Keys, mix } from './keys.ts';
+import { mix } from '@signaldb/hash';
+import type { Keys } from './keys.ts';
 
 export interface Filter {
   /** How many bits a key sets. With 0, the filter has all keys. */
@@ -18,7 +19,10 @@ const keysMax = 1 << (slotBits - 1);
 
 /** Collects the distinct keys of one filter at a time. */
 export class FilterBuilder implements Keys {
-  /** A hash table with open addressing; 0 is a free slot. */
+  /**
+   * A hash set with open addressing; 0 is a free slot. It is asked once for each byte of a log line. With `HashIndex`,
+   * which has a second array to read, adding repeated keys was measured to take about twice as long.
+   */
   readonly #slots = new Int32Array(1 << slotBits);
   readonly #usedSlots = new Int32Array(keysMax);
   #count = 0;

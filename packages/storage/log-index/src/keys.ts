@@ -1,5 +1,6 @@
 // Turns text into the keys of filters. A key depends only on the characters that it is made of, not on those around
 // them. So each key of a part of a text is also a key of the whole text, and a search never misses a match.
+import { fnv1aLowerCase, mix } from '@signaldb/hash';
 import { isIdeograph, visitSymbols } from './fold.ts';
 
 /** Takes 32-bit keys, of which many are repeated. */
@@ -159,15 +160,4 @@ function addIdKeys(ids: Keys, bytes: Uint8Array, start: number, end: number): vo
 }
 
 /** The key of a trace id: FNV-1a of its bytes in lower case. */
-export function traceKey(bytes: Uint8Array, start: number, end: number): number {
-  let hash = 0x811c9dc5 | 0;
-  for (let at = start; at < end; at++) hash = Math.imul(hash ^ smallLetters[bytes[at]!]!, 0x01000193);
-  return hash;
-}
-
-/** The finalizer of MurmurHash3. */
-export function mix(key: number): number {
-  let hash = Math.imul(key ^ (key >>> 16), 0x85ebca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return hash ^ (hash >>> 16);
-}
+export const traceKey = fnv1aLowerCase;

@@ -1,5 +1,6 @@
 // The trace-id filter tells which row groups of a file contain a trace, and its times. docs/formats/trace-index.md
 // describes its bytes.
+import { fnv1aLowerCase, mix } from '@signaldb/hash';
 import { ParquetError } from '@signaldb/parquet/thread';
 
 /** The rows of a trace in one row group. */
@@ -57,14 +58,7 @@ const roundingNsMax = 2048n;
  * fingerprints.
  */
 export function traceFingerprint(bytes: Uint8Array, start: number, end: number): number {
-  let hash = 0x811c9dc5;
-  for (let i = start; i < end; i++) {
-    const byte = bytes[i]!;
-    hash = Math.imul(hash ^ (byte >= 65 && byte <= 90 ? byte + 32 : byte), 0x01000193);
-  }
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return (hash ^ (hash >>> 16)) >>> 0;
+  return mix(fnv1aLowerCase(bytes, start, end)) >>> 0;
 }
 
 export function writeTraceFilter(entries: readonly TraceEntry[]): Uint8Array {

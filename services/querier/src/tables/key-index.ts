@@ -1,4 +1,5 @@
 import type { Codes } from '@signaldb/columns';
+import { HashIndex } from '@signaldb/hash';
 import type { ValueNumbers } from './value-numbers.ts';
 
 /** A column of a key: the numbers of its values, and for each row the number of its value. */
@@ -8,7 +9,7 @@ export interface KeyColumn extends ValueNumbers {
 
 /** The memory of an index without rows. */
 const emptyBytes = 1000;
-/** Random, so that nobody can choose keys that are all in the same bucket. */
+/** Random, so that nobody can choose keys that all have the same hash. */
 const factor = crypto.getRandomValues(new Int32Array(1))[0]! | 1;
 
 /** Finds the rows of a file by their keys. */
@@ -18,56 +19,43 @@ export class KeyIndex {
   readonly #width: number;
   /** The numbers of each row's key. */
   readonly #keys: Int32Array;
-  /** For each bucket, its last row, plus 1. 0 if the bucket is empty. */
-  readonly #last: Uint32Array;
-  /** For each row, the previous row in the same bucket, plus 1. 0 if there is none. */
-  readonly #previous: Uint32Array;
-  readonly #shift: number;
-  #rows = 0;
+  /** Its entries are the rows. */
+  readonly #index: HashIndex;
+  readonly bytes: number;
 
   /** @param width the sum of the columns' widths */
   constructor(type: string, { rows, width }: { readonly rows: number; readonly width: number }) {
-    const bits = Math.max(1, 31 - Math.clz32(rows));
     this.type = type;
     this.#width = width;
     this.#keys = new Int32Array(rows * width);
-    this.#last = new Uint32Array(2 ** bits);
-    this.#previous = new Uint32Array(rows);
-    this.#shift = 32 - bits;
+    this.#index = new HashIndex(rows);
+    this.bytes = KeyIndex.bytesFor(rows, width);
   }
 
   static bytesFor(rows: number, width: number): number {
-    return emptyBytes + rows * (8 + 4 * width);
-  }
-
-  get bytes(): number {
-    return KeyIndex.bytesFor(this.#previous.length, this.#width);
+    return emptyBytes + HashIndex.bytesFor(rows) + 4 * rows * width;
   }
 
   /** Adds the next rows. */
   add(columns: readonly KeyColumn[]): void {
-    const first = this.#rows;
-    this.#rows += columns[0]!.codes.length;
+    const first = this.#index.size;
+    const end = first + columns[0]!.codes.length;
     let offset = first * this.#width;
     for (const { codes, numbers, width } of columns) {
       copyNumbers({ codes, numbers, width }, this.#keys, offset, this.#width);
       offset += width;
     }
-    for (let row = first; row < this.#rows; row++) {
-      const bucket = this.#bucketOf(this.#keys, row);
-      this.#previous[row] = this.#last[bucket]!;
-      this.#last[bucket] = row + 1;
-    }
+    for (let row = first; row < end; row++) this.#index.add(this.#hashOf(row));
   }
 
   /** The rows whose keys another file has too. A row may occur several times. */
   *rowsAlsoIn(other: KeyIndex): Generator<number> {
-    for (let position = 0; position < other.#rows; position++) {
-      const before = other.#previous[position]! - 1;
+    for (let position = 0; position < other.#index.size; position++) {
+      const before = other.#index.findNext(position);
       // Otherwise, a key that both files have thousands of times would take millions of steps.
       if (before >= 0 && other.#hasKey(before, other.#keys, position)) continue;
-      let row = this.#last[this.#bucketOf(other.#keys, position)]! - 1;
-      for (; row >= 0; row = this.#previous[row]! - 1) if (this.#hasKey(row, other.#keys, position)) yield row;
+      for (let row = this.#index.find(other.#index.hashOf(position)); row >= 0; row = this.#index.findNext(row))
+        if (this.#hasKey(row, other.#keys, position)) yield row;
     }
   }
 
@@ -77,11 +65,11 @@ export class KeyIndex {
     return true;
   }
 
-  #bucketOf(keys: Int32Array, position: number): number {
+  #hashOf(row: number): number {
     let hash = 0;
-    for (let i = position * this.#width; i < (position + 1) * this.#width; i++)
-      hash = Math.imul(hash ^ keys[i]!, factor) ^ (hash >>> 15);
-    return hash >>> this.#shift;
+    for (let i = row * this.#width; i < (row + 1) * this.#width; i++)
+      hash = Math.imul(hash ^ this.#keys[i]!, factor) ^ (hash >>> 15);
+    return hash;
   }
 }
 

@@ -1,3 +1,4 @@
+import { HashIndex } from '@signaldb/hash';
 import type { WireReader } from '@signaldb/otlp';
 import type { Column } from '../columns/column.ts';
 import { foldedName } from './attribute-name.ts';
@@ -20,7 +21,7 @@ export class AttributeKey {
   /** The key that followed this one last time. */
   next: AttributeKey | undefined = undefined;
   readonly #length: number;
-  readonly #hash: number;
+  readonly hash: number;
   /** The bytes of the key as words of four bytes. The last word may overlap the one before. */
   readonly #words: Int32Array;
 
@@ -30,12 +31,8 @@ export class AttributeKey {
     this.columnName = `${scope}.${name}`;
     this.folded = foldedName(this.columnName);
     this.#length = length;
-    this.#hash = hashOf(from, pos, length);
+    this.hash = hashOf(from, pos, length);
     this.#words = wordsOf(from, pos, length);
-  }
-
-  get hash(): number {
-    return this.#hash;
   }
 
   /** Whether the `length` bytes at `pos` equal this key. */
@@ -59,13 +56,16 @@ export class AttributeKey {
  * time. Otherwise, a hash of the length and three words of the key finds it.
  */
 export class KeyTable {
-  #slots: (AttributeKey | undefined)[] = new Array(128).fill(undefined);
-  #mask = 127;
-  size = 0;
+  readonly #index = new HashIndex();
+  readonly #keys: AttributeKey[] = [];
   #last: AttributeKey | undefined;
 
-  keys(): AttributeKey[] {
-    return this.#slots.filter((key) => key !== undefined);
+  get size(): number {
+    return this.#keys.length;
+  }
+
+  keys(): readonly AttributeKey[] {
+    return this.#keys;
   }
 
   find(from: WireReader, pos: number, length: number): AttributeKey | undefined {
@@ -85,46 +85,25 @@ export class KeyTable {
 
   #lookUp(from: WireReader, pos: number, length: number): AttributeKey | undefined {
     if (length === 0 || length > KEY_BYTES_MAX) return undefined;
-    const hash = hashOf(from, pos, length);
-    for (let slot = hash & this.#mask; ; slot = (slot + 1) & this.#mask) {
-      const key = this.#slots[slot];
-      if (!key || (key.hash === hash && key.is(from, pos, length))) return key;
-    }
+    const index = this.#index;
+    for (let entry = index.find(hashOf(from, pos, length)); entry >= 0; entry = index.findNext(entry))
+      if (this.#keys[entry]!.is(from, pos, length)) return this.#keys[entry];
+    return undefined;
   }
 
   /** Adds a key that isn't in the table yet. */
   add(key: AttributeKey): void {
-    this.size++;
-    if (this.size * 2 > this.#slots.length) this.#grow();
-    this.#place(key);
-  }
-
-  #grow(): void {
-    const keys = this.keys();
-    this.#mask = this.#slots.length * 2 - 1;
-    this.#slots = new Array(this.#mask + 1).fill(undefined);
-    for (const key of keys) this.#place(key);
-  }
-
-  #place(key: AttributeKey): void {
-    let slot = key.hash & this.#mask;
-    while (this.#slots[slot]) slot = (slot + 1) & this.#mask;
-    this.#slots[slot] = key;
+    this.#keys[this.#index.add(key.hash)] = key;
   }
 }
 
 function hashOf(from: WireReader, pos: number, length: number): number {
-  let hash: number;
-  if (length < 4) hash = Math.imul(shortWord(from, pos, length) ^ length, 0x9e37_79b1);
-  else {
-    const { view } = from;
-    const first = view.getInt32(pos, true);
-    const middle = view.getInt32((pos + ((length - 4) >> 1)) | 0, true);
-    const last = view.getInt32((pos + length - 4) | 0, true);
-    hash = Math.imul(first ^ length, 0x9e37_79b1) ^ Math.imul(middle, 0x85eb_ca6b) ^ Math.imul(last, 0xc2b2_ae35);
-  }
-  hash ^= hash >>> 15;
-  return Math.imul(hash, 0x2c1b_3c6d) ^ (hash >>> 12);
+  if (length < 4) return shortWord(from, pos, length);
+  const { view } = from;
+  const first = view.getInt32(pos, true);
+  const middle = view.getInt32((pos + ((length - 4) >> 1)) | 0, true);
+  const last = view.getInt32((pos + length - 4) | 0, true);
+  return Math.imul(first ^ length, 0x9e37_79b1) ^ Math.imul(middle, 0x85eb_ca6b) ^ Math.imul(last, 0xc2b2_ae35);
 }
 
 function wordsOf(from: WireReader, pos: number, length: number): Int32Array {

@@ -1,8 +1,9 @@
 // Recognises the same stream in different groups, and the same series in different streams, by their hashes. Labels are
 // assembled once for each series.
+import { mix, PairIndex } from '@signaldb/hash';
 import type { Labels } from '@signaldb/promql';
 import type { GroupIndex } from '../series-index/group-index.ts';
-import { hashLabel, mix, Numbering } from '../series-index/hashes.ts';
+import { hashLabel } from '../series-index/hashes.ts';
 import type { MetricStore } from './point-groups.ts';
 import { isIdentifying, isPromoted, type SelectedMetric } from './selector.ts';
 
@@ -62,8 +63,8 @@ export class FoundSeries {
   /** For each series, the number of streams' outputs that belong to it. */
   readonly sources: number[] = [];
   readonly #store: Pick<MetricStore, 'resourceLabels'>;
-  readonly #streamNumbers = new Numbering();
-  readonly #seriesNumbers = new Numbering();
+  readonly #streamNumbers = new PairIndex();
+  readonly #seriesNumbers = new PairIndex();
   /** For each metric: its number here, and for each of its outputs the hash of the name and the own label. */
   readonly #metrics = new Map<SelectedMetric, { readonly salt: number; readonly hashes: Int32Array }>();
   readonly #merged: number[] = [];

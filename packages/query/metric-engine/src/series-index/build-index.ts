@@ -1,10 +1,11 @@
 // Builds the index of a row group from its columns.
+
 import type { Codes, Column, Columns, RowGroup } from '@signaldb/columns';
+import { PairIndex } from '@signaldb/hash';
 import { millisecondsOf } from '../rows/cells.ts';
 import { type Metric, metricAt, metricColumns, metricPaths, targetInfo } from '../rows/metric.ts';
 import { type DistinctRows, distinctRows } from './distinct-rows.ts';
 import { GroupIndex, type GroupSummary, narrow, tickOf } from './group-index.ts';
-import { Numbering } from './hashes.ts';
 import { isAttributePath, LabelSets } from './label-sets.ts';
 
 /** The columns of a group from which its index is built. */
@@ -58,8 +59,8 @@ type RowParts = Readonly<Record<'metrics' | 'resources' | 'points', DistinctRows
 /** Numbers the distinct combinations of the parts. `runs` counts the rows that differ from the previous one. */
 function numberStreams(parts: RowParts, rows: number) {
   const [metrics, resources, points] = [parts.metrics.numbers, parts.resources.numbers, parts.points.numbers];
-  const pairs = new Numbering();
-  const triples = new Numbering();
+  const pairs = new PairIndex();
+  const triples = new PairIndex();
   const streamOfRow = new Uint32Array(rows);
   const firstRows = new Uint32Array(rows);
   let runs = 0;

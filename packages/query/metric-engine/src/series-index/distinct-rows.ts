@@ -1,6 +1,8 @@
 // Finds the rows that are equal in some columns. Only rows that differ from the previous one are hashed.
+
 import type { Column, Values } from '@signaldb/columns';
-import { mix, Numbering, stepHigh, stepLow } from './hashes.ts';
+import { mix, PairIndex } from '@signaldb/hash';
+import { stepHigh, stepLow } from './hashes.ts';
 
 /** A numbering of the distinct combinations of values. */
 export interface DistinctRows {
@@ -95,7 +97,7 @@ export function distinctRows(columns: readonly Column[], rows: number): Distinct
   const changed = numbers.slice(0, count);
   const sums = new Int32Array(2 * count);
   for (const [i, column] of varying.entries()) addHashes(column, hashValues(column.values, i), changed, sums);
-  const numbering = new Numbering();
+  const numbering = new PairIndex();
   const firstRows: number[] = [];
   for (let row = 0, next = 0, number = 0; row < rows; row++) {
     if (isChanged[row] === 1) {

@@ -1,8 +1,9 @@
 // A Bloom filter of the labels in a row group. With it, a selector reads only the indexes of groups that have its labels.
 // docs/formats/series-index.md describes the bits.
+
 import { crc32 } from 'node:zlib';
+import { mix } from '@signaldb/hash';
 import type { IndexData } from './group-index.ts';
-import { mix } from './hashes.ts';
 
 /** With these, about one absent label in 300 seems to be present. */
 const bitsPerLabel = 12;

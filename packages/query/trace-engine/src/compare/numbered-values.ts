@@ -1,3 +1,4 @@
+import { fnv1a } from '@signaldb/hash';
 import { compareText, keyOf, type Value } from '@signaldb/traceql';
 
 const quote = 0x22;
@@ -49,10 +50,7 @@ export class NumberedValues {
 
   /** The number of the text in UTF-8 from `start` to `end`. */
   numberOfText(bytes: Uint8Array, start: number, end: number): number {
-    let hash = end - start;
-    for (let i = start; i < end; i++) hash = Math.imul(hash ^ bytes[i]!, 0x01000193);
-    hash = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b);
-    hash ^= hash >>> 13;
+    const hash = fnv1a(bytes, start, end);
     const slots = this.#slots;
     const mask = slots.length - 1;
     let slot = hash & mask;

@@ -1,50 +1,52 @@
-const slotsMin = 16;
-/**
- * Special values of `#held`, which says where the traces of a slot's fingerprint are. Other values name the only row group
- * (its number plus 1) or a list of row groups (a negative number).
- */
-const [empty, removed] = [0, 0x7fffffff];
+import { HashIndex } from '@signaldb/hash';
+
+/** Takes the place of a group's number in the entries of a removed group. */
+const removed = -1;
 
 /**
  * Tells which row groups contain spans of which traces, by the fingerprints of their ids. Traces with the same
  * fingerprint aren't distinguished. So a returned group may contain no span of the trace, but none is missed.
  */
 export class TraceDirectory {
-  #fingerprints = new Uint32Array(slotsMin);
-  #held = new Int32Array(slotsMin);
-  /** Slots that aren't empty. */
-  #used = 0;
-  /** Slots that are neither empty nor removed. */
-  #live = 0;
-  readonly #lists: number[][] = [];
-  readonly #freeLists: number[] = [];
+  /** Has an entry for each trace in each group. Those of removed groups stay until the index is full and is rebuilt. */
+  #index = new HashIndex();
+  /** The group of each entry. Its length is the capacity of the index. */
+  #groups = new Int32Array(0);
+  #liveEntries = 0;
   /** The fingerprints that each group has had in common with others, at some time. */
   readonly #shared = new Map<number, Set<number>>();
+  #sharedCount = 0;
 
   /** Its size in memory after `more` fingerprints were added. */
   bytesWith(more: number): number {
-    return this.#slotsWith(more) * 8 + this.#lists.length * 128;
+    const capacity = this.#hasRoomFor(more) ? this.#groups.length : this.#capacityFor(more);
+    return HashIndex.bytesFor(capacity) + 4 * capacity + 64 * this.#sharedCount;
   }
 
   add(group: number, fingerprints: Uint32Array): void {
     this.reserve(fingerprints.length);
-    for (const fingerprint of fingerprints) this.#addOne(group, fingerprint);
+    for (const fingerprint of fingerprints) {
+      const newest = this.#liveFrom(this.#index.find(fingerprint));
+      if (newest >= 0) {
+        if (this.#groups[newest] === group) continue;
+        // Older groups with this trace were noted when the next one was added.
+        this.#noteShared(this.#groups[newest]!, fingerprint);
+        this.#noteShared(group, fingerprint);
+      }
+      this.#groups[this.#index.add(fingerprint)] = group;
+      this.#liveEntries++;
+    }
   }
 
   remove(group: number, fingerprints: Uint32Array): void {
+    this.#sharedCount -= this.#shared.get(group)?.size ?? 0;
     this.#shared.delete(group);
     for (const fingerprint of fingerprints) {
-      const slot = this.#slotOf(fingerprint);
-      const held = this.#held[slot]!;
-      if (held === group + 1) this.#removeSlot(slot);
-      if (held >= 0) continue;
-      const list = this.#lists[-held - 1]!;
-      const at = list.indexOf(group);
-      if (at >= 0) list.splice(at, 1);
-      if (list.length > 1) continue;
-      if (list.length === 0) this.#removeSlot(slot);
-      else this.#held[slot] = list[0]! + 1;
-      this.#freeLists.push(-held - 1);
+      let entry = this.#index.find(fingerprint);
+      while (entry >= 0 && this.#groups[entry] !== group) entry = this.#index.findNext(entry);
+      if (entry < 0) continue;
+      this.#groups[entry] = removed;
+      this.#liveEntries--;
     }
   }
 
@@ -54,77 +56,52 @@ export class TraceDirectory {
    */
   sharedIn(group: number): ReadonlySet<number> {
     const shared = this.#shared.get(group) ?? new Set();
-    for (const fingerprint of shared) if (this.#held[this.#slotOf(fingerprint)]! >= 0) shared.delete(fingerprint);
+    for (const fingerprint of shared) {
+      const newest = this.#liveFrom(this.#index.find(fingerprint));
+      if (this.#liveFrom(this.#index.findNext(newest)) >= 0) continue;
+      shared.delete(fingerprint);
+      this.#sharedCount--;
+    }
     return shared;
   }
 
+  /** The groups with a trace, in the order in which they were added. */
   groupsOf(fingerprint: number): readonly number[] {
-    const held = this.#held[this.#slotOf(fingerprint)]!;
-    if (held === empty || held === removed) return [];
-    return held > 0 ? [held - 1] : this.#lists[-held - 1]!;
-  }
-
-  #addOne(group: number, fingerprint: number): void {
-    const slot = this.#slotOf(fingerprint);
-    const held = this.#held[slot]!;
-    if (held === empty) {
-      this.#fingerprints[slot] = fingerprint;
-      this.#used++;
-    }
-    if (held === empty || held === removed) {
-      this.#held[slot] = group + 1;
-      this.#live++;
-    } else if (held < 0) {
-      const list = this.#lists[-held - 1]!;
-      if (!list.includes(group)) list.push(group);
-      this.#noteShared(group, fingerprint);
-    } else if (held !== group + 1) {
-      const list = this.#freeLists.pop() ?? this.#lists.length;
-      this.#lists[list] = [held - 1, group];
-      this.#held[slot] = -list - 1;
-      this.#noteShared(held - 1, fingerprint);
-      this.#noteShared(group, fingerprint);
-    }
-  }
-
-  #removeSlot(slot: number): void {
-    this.#held[slot] = removed;
-    this.#live--;
-  }
-
-  #noteShared(group: number, fingerprint: number): void {
-    const shared = this.#shared.get(group);
-    if (shared) shared.add(fingerprint);
-    else this.#shared.set(group, new Set([fingerprint]));
-  }
-
-  /** The slot of a fingerprint, or the free slot where it belongs. */
-  #slotOf(fingerprint: number): number {
-    const mask = this.#held.length - 1;
-    let slot = fingerprint & mask;
-    while (this.#held[slot] !== empty && this.#fingerprints[slot] !== fingerprint) slot = (slot + 1) & mask;
-    return slot;
-  }
-
-  /** How many slots there have to be, so that at most half of them are in use. */
-  #slotsWith(more: number): number {
-    if ((this.#used + more) * 2 <= this.#held.length) return this.#held.length;
-    return Math.max(slotsMin, 2 ** Math.ceil(Math.log2((this.#live + more) * 3)));
+    const groups: number[] = [];
+    for (let entry = this.#index.find(fingerprint); entry >= 0; entry = this.#index.findNext(entry))
+      if (this.#groups[entry] !== removed) groups.push(this.#groups[entry]!);
+    return groups.reverse();
   }
 
   /** Makes room for `more` fingerprints. */
   reserve(more: number): void {
-    if ((this.#used + more) * 2 <= this.#held.length) return;
-    const [fingerprints, held] = [this.#fingerprints, this.#held];
-    const slots = this.#slotsWith(more);
-    this.#fingerprints = new Uint32Array(slots);
-    this.#held = new Int32Array(slots);
-    this.#used = this.#live;
-    for (let i = 0; i < held.length; i++) {
-      if (held[i] === empty || held[i] === removed) continue;
-      const slot = this.#slotOf(fingerprints[i]!);
-      this.#fingerprints[slot] = fingerprints[i]!;
-      this.#held[slot] = held[i]!;
-    }
+    if (this.#hasRoomFor(more)) return;
+    const groups = new Int32Array(this.#capacityFor(more));
+    const index = new HashIndex(groups.length);
+    for (let entry = 0; entry < this.#index.size; entry++)
+      if (this.#groups[entry] !== removed) groups[index.add(this.#index.hashOf(entry))] = this.#groups[entry]!;
+    this.#groups = groups;
+    this.#index = index;
+  }
+
+  #hasRoomFor(more: number): boolean {
+    return this.#index.size + more <= this.#groups.length;
+  }
+
+  #capacityFor(more: number): number {
+    return Math.ceil(1.5 * (this.#liveEntries + more));
+  }
+
+  /** The first entry that isn't removed among this one and the older ones of its fingerprint, or -1. */
+  #liveFrom(first: number): number {
+    let entry = first;
+    while (entry >= 0 && this.#groups[entry] === removed) entry = this.#index.findNext(entry);
+    return entry;
+  }
+
+  #noteShared(group: number, fingerprint: number): void {
+    const shared = this.#shared.get(group) ?? new Set();
+    if (!shared.has(fingerprint)) this.#sharedCount++;
+    this.#shared.set(group, shared.add(fingerprint));
   }
 }

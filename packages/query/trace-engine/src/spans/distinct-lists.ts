@@ -1,4 +1,5 @@
 import type { Column } from '@signaldb/columns';
+import { HashIndex } from '@signaldb/hash';
 
 /** The different lists in a column, numbered from 1. */
 export interface DistinctLists {
@@ -16,16 +17,17 @@ export function distinctLists({ lists, codes }: Column): DistinctLists {
   const offsets = lists.reduce((outer, inner) => outer.map((at) => inner[at]!));
   const numbers = new Uint32Array(offsets.length - 1);
   const rows = [0];
-  let filled = 0;
-  for (let row = 0; row < numbers.length; row++) if (offsets[row]! < offsets[row + 1]!) filled++;
-  const slots = new Uint32Array(2 ** Math.ceil(Math.log2(2 * filled + 2)));
-
+  const index = new HashIndex();
   for (let row = 0; row < numbers.length; row++) {
     if (offsets[row] === offsets[row + 1]) continue;
-    let slot = hashOf(row) & (slots.length - 1);
-    while (slots[slot] !== 0 && !isSame(rows[slots[slot]!]!, row)) slot = (slot + 1) & (slots.length - 1);
-    if (slots[slot] === 0) slots[slot] = rows.push(row) - 1;
-    numbers[row] = slots[slot]!;
+    const hash = hashOf(row);
+    let list = index.find(hash);
+    while (list >= 0 && !isSame(rows[list + 1]!, row)) list = index.findNext(list);
+    if (list < 0) {
+      list = index.add(hash);
+      rows.push(row);
+    }
+    numbers[row] = list + 1;
   }
   return { numbers, rows: Uint32Array.from(rows) };
 
@@ -33,7 +35,7 @@ export function distinctLists({ lists, codes }: Column): DistinctLists {
     let hash = 0;
     for (let i = offsets[row]!; i < offsets[row + 1]!; i++)
       hash = Math.imul(hash ^ codes[i]!, 0x9e3779b1) ^ (hash >>> 15);
-    return hash ^ (hash >>> 15);
+    return hash;
   }
 
   function isSame(a: number, b: number): boolean {

@@ -1,4 +1,5 @@
 import type { Column } from '@signaldb/columns';
+import { HashIndex } from '@signaldb/hash';
 import { isSameText, type TextValues, textOf } from '@signaldb/query-kit';
 import { traceFingerprint } from '@signaldb/trace-index';
 
@@ -27,8 +28,7 @@ export interface GroupTraces {
 export function groupTraces(ids: Column, rowCount: number): GroupTraces {
   const { values } = ids;
   if (values.kind !== 'text') throw new TypeError(`trace ids have to be text, not ${values.kind}`);
-  const interned = internTexts(values);
-  const { numbers, firstValues, fingerprints, slots } = interned;
+  const { numbers, firstValues, fingerprints, index } = internTexts(values);
   const ofRow = new Uint32Array(rowCount);
   if (ids.isIdentity) ofRow.set(numbers.subarray(1, rowCount + 1));
   else {
@@ -55,9 +55,7 @@ export function groupTraces(ids: Column, rowCount: number): GroupTraces {
 
   function withFingerprint(fingerprint: number): number[] {
     const found: number[] = [];
-    const mask = slots.length - 1;
-    for (let slot = fingerprint & mask; slots[slot] !== 0; slot = (slot + 1) & mask)
-      if (fingerprints[slots[slot]! - 1] === fingerprint) found.push(slots[slot]! - 1);
+    for (let trace = index.find(fingerprint); trace >= 0; trace = index.findNext(trace)) found.unshift(trace);
     return found;
   }
 }
@@ -82,7 +80,7 @@ export function tracesOfIds(ids: readonly string[]): GroupTraces {
 }
 
 /** The size of a group's traces in a cache, in bytes. */
-export const bytesOfTraces = ({ ofRow, count }: GroupTraces): number => 8 * ofRow.length + 20 * count;
+export const bytesOfTraces = ({ ofRow, count }: GroupTraces): number => 8 * ofRow.length + 32 * count;
 
 /** Rows ordered by group. Rows of the same group keep their order. */
 export function rowsByGroup(groupOf: Uint32Array, count: number): { starts: Uint32Array; rows: Uint32Array } {
@@ -101,21 +99,15 @@ interface Interned {
   /** For each text, the first value that has it. */
   readonly firstValues: Uint32Array;
   readonly fingerprints: Uint32Array;
-  /**
-   * A hash table with the number + 1 of each text, searched from the slot of its fingerprint to the next 0. The number
-   * of slots is a power of two.
-   */
-  readonly slots: Uint32Array;
+  /** Finds texts by their fingerprints. */
+  readonly index: HashIndex;
 }
 
 function internTexts(values: TextValues): Interned {
   const { count, bytes, starts, ends } = values;
   const numbers = new Uint32Array(count + 1);
   const firstValues = new Uint32Array(count);
-  const fingerprints = new Uint32Array(count);
-  const mask = 2 ** Math.ceil(Math.log2(count * 2 + 2)) - 1;
-  const slots = new Uint32Array(mask + 1); // text number + 1
-  let texts = 0;
+  const index = new HashIndex(count >> 3);
   for (let value = 1; value <= count; value++) {
     // Spans of the same trace are often adjacent.
     if (value > 1 && isSameText(values, value, values, value - 1)) {
@@ -123,22 +115,15 @@ function internTexts(values: TextValues): Interned {
       continue;
     }
     const fingerprint = traceFingerprint(bytes, starts[value]!, ends[value]!);
-    let slot = fingerprint & mask;
-    for (; slots[slot] !== 0; slot = (slot + 1) & mask) {
-      const text = slots[slot]! - 1;
-      if (fingerprints[text] === fingerprint && isSameText(values, value, values, firstValues[text]!)) break;
+    let text = index.find(fingerprint);
+    while (text >= 0 && !isSameText(values, value, values, firstValues[text]!)) text = index.findNext(text);
+    if (text < 0) {
+      text = index.add(fingerprint);
+      firstValues[text] = value;
     }
-    if (slots[slot] === 0) {
-      firstValues[texts] = value;
-      fingerprints[texts] = fingerprint;
-      slots[slot] = ++texts;
-    }
-    numbers[value] = slots[slot]! - 1;
+    numbers[value] = text;
   }
-  return {
-    numbers,
-    firstValues: firstValues.slice(0, texts),
-    fingerprints: fingerprints.slice(0, texts),
-    slots,
-  };
+  const fingerprints = new Uint32Array(index.size);
+  for (let text = 0; text < index.size; text++) fingerprints[text] = index.hashOf(text);
+  return { numbers, firstValues: firstValues.slice(0, index.size), fingerprints, index };
 }

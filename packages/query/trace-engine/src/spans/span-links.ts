@@ -1,4 +1,5 @@
 import type { Column } from '@signaldb/columns';
+import { HashIndex } from '@signaldb/hash';
 import { hashOfEnd, isSameText, type TextValues } from '@signaldb/query-kit';
 import { kindCodes } from '@signaldb/traceql';
 import { type GroupTraces, rowsByGroup } from './group-traces.ts';
@@ -115,24 +116,22 @@ export function hasValue(column: Column): (row: number) => boolean {
 
 /** Numbers the ids within each trace. */
 class NodeTable {
-  count = 0;
-  readonly #mask: number;
-  /** The number of a node + 1. */
-  readonly #slots: Uint32Array;
+  readonly #index: HashIndex;
   readonly #traces: Uint32Array;
-  readonly #hashes: Int32Array;
   readonly #values: Uint32Array;
   /** The columns to which the values belong. */
   readonly #columns: TextValues[] = [];
   readonly #columnOf: Uint8Array;
 
   constructor(nodesMax: number) {
-    this.#mask = 2 ** Math.ceil(Math.log2(nodesMax * 2 + 2)) - 1;
-    this.#slots = new Uint32Array(this.#mask + 1);
+    this.#index = new HashIndex(nodesMax);
     this.#traces = new Uint32Array(nodesMax);
-    this.#hashes = new Int32Array(nodesMax);
     this.#values = new Uint32Array(nodesMax);
     this.#columnOf = new Uint8Array(nodesMax);
+  }
+
+  get count(): number {
+    return this.#index.size;
   }
 
   /** The node of each row's id; 0 for a row without an id. */
@@ -152,16 +151,12 @@ class NodeTable {
   #numberOf(trace: number, column: number, value: number): number {
     const values = this.#columns[column]!;
     const hash = hashOfEnd(values, value) ^ Math.imul(trace, 0x9e3779b1);
-    let slot = (hash ^ (hash >>> 15)) & this.#mask;
-    for (; this.#slots[slot] !== 0; slot = (slot + 1) & this.#mask) {
-      const node = this.#slots[slot]! - 1;
-      if (this.#hashes[node] !== hash || this.#traces[node] !== trace) continue;
+    for (let node = this.#index.find(hash); node >= 0; node = this.#index.findNext(node)) {
+      if (this.#traces[node] !== trace) continue;
       if (isSameText(values, value, this.#columns[this.#columnOf[node]!]!, this.#values[node]!)) return node;
     }
-    const node = this.count++;
-    this.#slots[slot] = node + 1;
+    const node = this.#index.add(hash);
     this.#traces[node] = trace;
-    this.#hashes[node] = hash;
     this.#values[node] = value;
     this.#columnOf[node] = column;
     return node;

@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { mix } from '@signaldb/hash';
 import type { PrimitiveType } from './schema.ts';
 import { microsOf, serializeDecimal, serializeValue, type Value } from './single-value.ts';
 
@@ -32,10 +33,7 @@ function murmur3(bytes: Uint8Array): number {
   let tail = 0;
   for (let i = bytes.length - 1; i >= whole; i--) tail = (tail << 8) | bytes[i]!;
   if (whole < bytes.length) hash ^= scramble(tail);
-  hash ^= bytes.length;
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2_ae35);
-  return hash ^ (hash >>> 16);
+  return mix(hash ^ bytes.length);
 }
 
 const rotate = (value: number, bits: number) => (value << bits) | (value >>> (32 - bits));

@@ -1,7 +1,7 @@
 // Finds equal values of a column, for dictionary pages and for sorting. Values are hashed without being copied.
+import { HashIndex, hashBytes, mix, sameBytes } from '@signaldb/hash';
 import { getBit } from '../format/bits.ts';
 import { PhysicalType } from '../format/format.ts';
-import { hashBytes, sameBytes } from './hash-bytes.ts';
 import { giveInts, takeInts } from './int-pool.ts';
 import type { PackedColumn } from './pack.ts';
 
@@ -51,55 +51,20 @@ export function buildDictionary(
 const words = ({ values }: PackedColumn): Int32Array =>
   new Int32Array(values!.buffer, values!.byteOffset, values!.byteLength >> 2);
 
-/** A hash table with open addressing, which grows with the number of entries. */
-class Slots {
-  mask = 1023;
-  table = takeInts(1024).fill(-1);
-  hashes = takeInts(512);
-  rows = takeInts(512);
-  count = 0;
+/** All dictionaries of a thread are built in this index, one after another, so that they don't allocate memory. */
+const index = new HashIndex(1024);
 
-  add(hash: number, row: number, slot: number): number {
-    if (this.count === this.rows.length) {
-      this.hashes = grown(this.hashes);
-      this.rows = grown(this.rows);
-    }
-    this.hashes[this.count] = hash;
-    this.rows[this.count] = row;
-    this.table[slot] = this.count;
-    if (++this.count * 2 > this.mask) this.#rehash();
-    return this.count - 1;
-  }
-
-  #rehash(): void {
-    giveInts(this.table);
-    this.mask = this.mask * 4 + 3;
-    this.table = takeInts(this.mask + 1).fill(-1);
-    for (let id = 0; id < this.count; id++) {
-      let slot = this.hashes[id]! & this.mask;
-      while (this.table[slot]! >= 0) slot = (slot + 1) & this.mask;
-      this.table[slot] = id;
-    }
-  }
-
-  /** Returns the dictionary, which keeps `rows`. The other arrays go back to the pool. */
-  dictionary(ids: Int32Array): Dictionary {
-    giveInts(this.table);
-    giveInts(this.hashes);
-    return { ids, count: this.count, rows: this.rows };
-  }
-
-  /** Gives up the dictionary. */
-  abandon(ids: Int32Array): undefined {
-    for (const ints of [this.table, this.hashes, this.rows, ids]) giveInts(ints);
-  }
+/** `rows` has room for every row. The dictionary gets a copy of its used part, because many are kept at once. */
+function finish(ids: Int32Array, rows: Int32Array): Dictionary {
+  const used = takeInts(Math.max(1, index.size));
+  used.set(rows.subarray(0, index.size));
+  giveInts(rows);
+  return { ids, count: index.size, rows: used };
 }
 
-function grown(ints: Int32Array): Int32Array<ArrayBuffer> {
-  const larger = takeInts(ints.length * 2) as Int32Array<ArrayBuffer>;
-  larger.set(ints);
-  giveInts(ints);
-  return larger;
+function abandon(ids: Int32Array, rows: Int32Array): undefined {
+  giveInts(ids);
+  giveInts(rows);
 }
 
 function bytesDictionary(column: PackedColumn, probation: number): Dictionary | undefined {
@@ -109,7 +74,8 @@ function bytesDictionary(column: PackedColumn, probation: number): Dictionary | 
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const ids = takeInts(length);
-  const slots = new Slots();
+  const rows = takeInts(length);
+  index.clear();
   let seen = 0;
   let previous = -1; // the last row with a value
   let streak = 0; // the number of consecutive rows that equal the one before
@@ -139,22 +105,20 @@ function bytesDictionary(column: PackedColumn, probation: number): Dictionary | 
     }
     streak = 0;
     const hash = hashBytes(view, start, size, size);
-    let slot = hash & slots.mask;
-    let id = slots.table[slot]!;
-    while (id >= 0) {
-      if (slots.hashes[id] === hash) {
-        const first = slots.rows[id]!;
-        if (offsets[first + 1]! - offsets[first]! === size && sameBytes(view, start, view, offsets[first]!, size))
-          break;
-      }
-      slot = (slot + 1) & slots.mask;
-      id = slots.table[slot]!;
+    let id = index.find(hash);
+    for (; id >= 0; id = index.findNext(id)) {
+      const first = rows[id]!;
+      if (offsets[first + 1]! - offsets[first]! === size && sameBytes(view, start, view, offsets[first]!, size)) break;
     }
-    ids[row] = id >= 0 ? id : slots.add(hash, row, slot);
+    if (id < 0) {
+      id = index.add(hash);
+      rows[id] = row;
+    }
+    ids[row] = id;
     previous = row;
-    if (++seen === probation && slots.count > seen * distinctShareMax) return slots.abandon(ids);
+    if (++seen === probation && index.size > seen * distinctShareMax) return abandon(ids, rows);
   }
-  return slots.dictionary(ids);
+  return finish(ids, rows);
 }
 
 /**
@@ -187,7 +151,8 @@ function wordsDictionary(
 ): Dictionary | undefined {
   const { length, validity } = column;
   const ids = takeInts(length);
-  const slots = new Slots();
+  const rows = takeInts(length);
+  index.clear();
   let seen = 0;
   let id = -1;
   let previousLow = 0;
@@ -201,22 +166,19 @@ function wordsDictionary(
     const high = width === 2 ? values[row * 2 + 1]! : 0;
     // Times, hours and flags usually equal those of the previous row.
     if (id < 0 || low !== previousLow || high !== previousHigh) {
-      let hash = Math.imul(low, 0x9e3779b1) ^ Math.imul(high, 0x85ebca6b);
-      hash ^= hash >>> 15;
-      let slot = hash & slots.mask;
-      id = slots.table[slot]!;
-      while (id >= 0) {
-        const first = slots.rows[id]! * width;
-        if (values[first] === low && (width === 1 || values[first + 1] === high)) break;
-        slot = (slot + 1) & slots.mask;
-        id = slots.table[slot]!;
+      // Values with the same hash and the same lower word have the same upper word.
+      const hash = low ^ mix(high);
+      id = index.find(hash);
+      while (id >= 0 && values[rows[id]! * width] !== low) id = index.findNext(id);
+      if (id < 0) {
+        id = index.add(hash);
+        rows[id] = row;
       }
-      if (id < 0) id = slots.add(hash, row, slot);
       previousLow = low;
       previousHigh = high;
     }
     ids[row] = id;
-    if (++seen === probation && slots.count > seen * distinctShareMax) return slots.abandon(ids);
+    if (++seen === probation && index.size > seen * distinctShareMax) return abandon(ids, rows);
   }
-  return slots.dictionary(ids);
+  return finish(ids, rows);
 }

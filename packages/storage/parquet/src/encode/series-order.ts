@@ -1,9 +1,9 @@
 // Sorts rows by series and time. The columns that tell series apart are taken one at a time, the most significant first,
 // so only one of them has to be in memory.
+import { hashBytes } from '@signaldb/hash';
 import type { LeafColumn } from '../format/column-tree.ts';
 import { PhysicalType } from '../format/format.ts';
 import type { Dictionary } from './dictionary.ts';
-import { hashBytes } from './hash-bytes.ts';
 import { giveInts, takeInts } from './int-pool.ts';
 import type { PackedColumn } from './pack.ts';
 import type { LeafValues } from './shred.ts';

@@ -1,0 +1,3 @@
+export { fnv1a, fnv1aLowerCase, hashBytes, mix, sameBytes } from './hash-functions.ts';
+export { HashIndex, withCapacity } from './hash-index.ts';
+export { PairIndex } from './pair-index.ts';
