@@ -7,7 +7,6 @@ export type { SampledSeries } from './functions/range.ts';
 export { add as addHistograms } from './histogram/arithmetic.ts';
 export { type Bucket, type Buckets, bucketsOf, type Histogram } from './histogram/histogram.ts';
 export type { Expression, ValueType } from './parse/ast.ts';
-export { parseDuration } from './parse/lexer.ts';
 export type { Matcher } from './parse/matcher.ts';
 export { parseQuery, parseSelector } from './parse/parse.ts';
 export { formatQuery, selectorsIn } from './print/format-query.ts';

@@ -1,13 +1,6 @@
 // Sign-in, tenants, tables and the cluster's state as JSON, for the console and for scripts: docs/console.md.
-import {
-  type Access,
-  type Account,
-  admitRequest,
-  credentialHeaders,
-  isOperator,
-  tenantHeader,
-  tenantOf,
-} from '@signaldb/access';
+
+import { type Access, type Account, admitRequest, credentialHeaders, isOperator } from '@signaldb/access';
 import { credentialsOf } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Action, callAction } from '@signaldb/protocol';
@@ -15,8 +8,7 @@ import { storageAction, tenantsAction } from '@signaldb/protocol/admin-actions';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { AdminOptions } from '../flight/admin-actions.ts';
 import { tables } from '../flight/querier-sql.ts';
-import { one, type QueryString } from '../http/params.ts';
-import { accountOf, clientGone } from '../http/request.ts';
+import { accountOf, clientGone, singleTenant } from '../http/request.ts';
 
 export interface ConsoleApiOptions extends AdminOptions {
   readonly access: Access;
@@ -80,7 +72,7 @@ function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: Con
   });
 
   api.get('/api/tables', async (request, reply) => {
-    const tenant = tenantOf(accountOf(request), one(request.headers as QueryString, tenantHeader));
+    const tenant = singleTenant(request);
     const found = await tables(source, tenant, clientGone(reply));
     return {
       tables: found.map(({ name, type, rows, bytes, columns }) => ({

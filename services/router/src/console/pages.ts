@@ -1,7 +1,9 @@
 // Serves the console's page and files. They contain no data, so they need no account.
+
 import { gunzipSync } from 'node:zlib';
 import { consoleFile, consolePage } from '@signaldb/console';
 import type { FastifyInstance } from 'fastify';
+import { sendText } from '../http/responses.ts';
 
 const commonHeaders = {
   'x-content-type-options': 'nosniff',
@@ -18,7 +20,7 @@ export function addConsolePages(app: FastifyInstance): void {
 
   app.get<{ Params: { name: string } }>('/console/:name', async ({ params, headers }, reply) => {
     const file = await consoleFile(params.name);
-    if (!file) return reply.code(404).type('text/plain; charset=utf-8').send('the console has no such file');
+    if (!file) return sendText(reply, 404, 'the console has no such file');
     // Browsers ask for the icon whenever the URL's fragment changes.
     const caching = file.mediaType.startsWith('image/') ? 'max-age=86400' : 'no-cache';
     reply.headers({ ...commonHeaders, etag: file.etag, 'cache-control': caching, vary: 'accept-encoding' });

@@ -1,5 +1,6 @@
 // What all HTTP APIs of the router share: authentication, errors as plain text, and metrics of requests. An API that
 // has another form of errors registers its routes as a plugin with an error handler of its own.
+
 import { type Access, challenge } from '@signaldb/access';
 import type { RequestMetrics } from '@signaldb/cluster';
 import { GrpcError } from '@signaldb/grpc';
@@ -7,6 +8,7 @@ import fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
 import { acceptBrowserCredentials } from './browser-credentials.ts';
 import { httpError } from './http-status.ts';
 import { admitAccounts } from './request.ts';
+import { noEndpoint, sendText } from './responses.ts';
 
 export interface HttpServerOptions {
   readonly access: Access;
@@ -27,15 +29,14 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     const { status, message } = httpError(error, request.routeOptions.url?.startsWith('/loki/') ? 'loki' : 'tempo');
     reportError(options, request, error, { status, message });
     if (status === 401) reply.header('www-authenticate', challenge);
-    return reply.code(status).type('text/plain; charset=utf-8').send(message);
+    return sendText(reply, status, message);
   });
   app.setNotFoundHandler((request, reply) =>
-    reply
-      .code(404)
-      .type('text/plain; charset=utf-8')
-      .send(
-        `there is no ${request.method} ${request.url.split('?')[0]}; Prometheus' API is below /prometheus, and docs/traceql.md lists Tempo's addresses`,
-      ),
+    sendText(
+      reply,
+      404,
+      noEndpoint(request, "Prometheus' API is below /prometheus, and docs/traceql.md lists Tempo's endpoints"),
+    ),
   );
   app.addHook('onResponse', async (request, reply) =>
     options.requests.answered({

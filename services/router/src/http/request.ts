@@ -1,17 +1,8 @@
 // What the routes of all HTTP APIs need to know about a request.
-import { type Access, type Account, admitRequest, tenantHeader, tenantsOf } from '@signaldb/access';
-import { type QueryOutcome, requireComplete } from '@signaldb/protocol';
+import { type Access, type Account, admitRequest, tenantHeader, tenantOf } from '@signaldb/access';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { RouterConfig } from '../config.ts';
-import { allowsPartial, partialHeader, partialHeaderText } from '../partial-answers.ts';
-import type { QuerierSource } from '../querier-pool.ts';
+import type { Caller } from '../query-call.ts';
 import { one, type QueryString } from './params.ts';
-
-/** The settings and queriers that the routes of queries use. */
-export interface QueryRouteOptions {
-  readonly config: RouterConfig;
-  readonly source: QuerierSource;
-}
 
 const accounts = new WeakMap<FastifyRequest, Account>();
 
@@ -42,9 +33,9 @@ export function admitAccounts(app: FastifyInstance, access: Access): void {
 /** The account that made the request. Only for addresses that need one. */
 export const accountOf = (request: FastifyRequest): Account => accounts.get(request)!;
 
-/** The tenants whose data the request reads. */
-export const tenants = (request: FastifyRequest): readonly string[] =>
-  tenantsOf(accountOf(request), one(request.headers as QueryString, tenantHeader));
+/** The tenant of a request that can have only one. */
+export const singleTenant = (request: FastifyRequest): string =>
+  tenantOf(accountOf(request), one(request.headers, tenantHeader));
 
 /** The parameters in the URL. */
 export const queryOf = (request: FastifyRequest): QueryString => request.query as QueryString;
@@ -58,13 +49,9 @@ export function clientGone(reply: FastifyReply): AbortSignal {
   return controller.signal;
 }
 
-/**
- * Refuses an answer from which rows may be missing, because clients such as Grafana would show it as complete. If the request
- * allows incomplete answers, it gets the answer with a header that says so.
- * @throws UNAVAILABLE
- */
-export function checkComplete(request: FastifyRequest, reply: FastifyReply, outcome: QueryOutcome): void {
-  if (outcome.status === 'COMPLETE') return;
-  if (!allowsPartial((name) => one(request.headers as QueryString, name))) requireComplete(outcome);
-  reply.header(partialHeader, partialHeaderText(outcome));
-}
+export const callerOf = (reply: FastifyReply): Caller => ({
+  account: accountOf(reply.request),
+  signal: clientGone(reply),
+  header: (name) => one(reply.request.headers, name),
+  setHeader: (name, value) => reply.header(name, value),
+});

@@ -2,30 +2,26 @@ import { type Expression, parseQuery } from '@signaldb/logql';
 import type { QueryOutcome, Ticket } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type { RouterConfig } from '../config.ts';
+import { paramsOf } from '../http/forms.ts';
 import { one, type QueryString, refuse } from '../http/params.ts';
-import { checkComplete, clientGone, type QueryRouteOptions, tenants } from '../http/request.ts';
-import { askQueriers } from '../split/ask-queriers.ts';
-import { paramsOf } from './params.ts';
+import { callerOf } from '../http/request.ts';
+import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 
 type WithoutTenants<T> = T extends unknown ? Omit<T, 'tenant' | 'otherTenants'> : never;
 type LogTicket = WithoutTenants<Extract<Ticket, { kind: `log_${string}`; end: bigint }>>;
 
 /** One request to Loki's API. */
-export class Call {
+export class Call extends QueryCall {
   readonly request: FastifyRequest;
   readonly params: QueryString;
-  readonly config: RouterConfig;
   readonly reply: FastifyReply;
-  readonly #options: QueryRouteOptions;
   #metrics: QueryOutcome['metrics'] | undefined;
 
   constructor(request: FastifyRequest, reply: FastifyReply, options: QueryRouteOptions) {
+    super(options, callerOf(reply));
     this.request = request;
     this.params = paramsOf(request);
-    this.config = options.config;
     this.reply = reply;
-    this.#options = options;
   }
 
   /** The text of the query, which may be empty. */
@@ -45,14 +41,9 @@ export class Call {
 
   /** Asks a querier. Refuses the request if the answer may lack rows, unless the request allows that. */
   async ask(ticket: LogTicket): Promise<readonly RecordBatch[]> {
-    const [tenant, ...otherTenants] = tenants(this.request);
-    const options = { signal: clientGone(this.reply), timeoutMs: this.config.queryTimeoutMs };
-    const { batches, outcome } = await askQueriers(
-      this.#options.source,
-      { ...ticket, tenant: tenant!, otherTenants },
-      options,
-    );
-    checkComplete(this.request, this.reply, outcome);
+    const [tenant, ...otherTenants] = this.tenants;
+    const { batches, outcome } = await this.run({ ...ticket, tenant: tenant!, otherTenants });
+    this.checkComplete(outcome);
     this.#metrics = outcome.metrics;
     return batches;
   }

@@ -13,10 +13,10 @@ import {
 } from '@signaldb/protocol';
 import { QueryError } from '@signaldb/query-kit/errors';
 import type { RecordBatch } from 'apache-arrow';
-import { one, refuse, step } from '../http/params.ts';
+import { choice, nowNs, one, refuse, step, time } from '../http/params.ts';
 import { resultParts } from '../prometheus/result-json.ts';
 import type { Call } from './call.ts';
-import { alignToSteps, choice, hourNs, limitOf, lineLimit, nowNs, type Range, range, stepOf, time } from './params.ts';
+import { alignToSteps, hourNs, limitOf, lineLimit, type Range, range, stepOf } from './params.ts';
 import { flagsJson, pairsJson, streamsJson, wantsCategories } from './streams-json.ts';
 
 export { Call } from './call.ts';

@@ -1,7 +1,10 @@
 // Loki's HTTP API, for Grafana's data source, Logs Drilldown and logcli.
+
 import type { Metrics } from '@signaldb/runtime';
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import type { QueryRouteOptions } from '../http/request.ts';
+import { readForms } from '../http/forms.ts';
+import { buildInfo, noEndpoint, sendText } from '../http/responses.ts';
+import type { QueryRouteOptions } from '../query-call.ts';
 import type { endpoints } from './endpoints.ts';
 import type { Tails } from './tails.ts';
 
@@ -14,17 +17,12 @@ export interface LokiApiOptions extends QueryRouteOptions {
 
 /** Clients enable features by Loki's version. This is the one whose language and API the router supports. */
 const lokiVersion = '3.7.0';
-/** The size limit of a form. A query with a variable of some thousand values fits. */
-const formBytesMax = 1 << 20;
 
 const paths: readonly (keyof typeof endpoints)[] = [
   ...(['query', 'query_range', 'labels', 'label', 'label/:name/values', 'series', 'format_query', 'patterns'] as const),
   ...(['index/stats', 'index/volume', 'index/volume_range'] as const),
   ...(['detected_labels', 'detected_fields', 'detected_field/:name/values'] as const),
 ];
-
-const sendText = (reply: FastifyReply, status: number, text: string) =>
-  reply.code(status).type('text/plain; charset=utf-8').send(text);
 
 /** Adds the API under `/loki/api/v1`. The result ends the tails, which would keep the server from closing. */
 export function addLokiApi(app: FastifyInstance, options: LokiApiOptions): { close(): Promise<void> } {
@@ -49,11 +47,7 @@ export function addLokiApi(app: FastifyInstance, options: LokiApiOptions): { clo
         await (await tails).serve(request, reply);
       });
       api.setNotFoundHandler((request, reply) =>
-        sendText(
-          reply,
-          404,
-          `there is no ${request.method} ${request.url.split('?')[0]}; docs/loki-api.md lists the addresses`,
-        ),
+        sendText(reply, 404, noEndpoint(request, 'docs/loki-api.md lists the endpoints')),
       );
     },
     { prefix: '/loki/api/v1' },
@@ -62,11 +56,7 @@ export function addLokiApi(app: FastifyInstance, options: LokiApiOptions): { clo
 }
 
 function addQueries(api: FastifyInstance, options: QueryRouteOptions): void {
-  const asText = { parseAs: 'string', bodyLimit: formBytesMax } as const;
-  api.removeAllContentTypeParsers();
-  api.addContentTypeParser('application/x-www-form-urlencoded', asText, (_, body, done) => done(null, body));
-  // Like Loki, ignore other bodies: the parameters may be in the URL.
-  api.addContentTypeParser('*', asText, (_, __, done) => done(null, undefined));
+  readForms(api);
   // The parser is loaded with the first request, because many installations have no logs.
   let loaded: typeof import('./endpoints.ts') | undefined;
   for (const path of paths) {
@@ -82,16 +72,9 @@ function addQueries(api: FastifyInstance, options: QueryRouteOptions): void {
   }
 }
 
-function addFacts(api: FastifyInstance, { config, version: own }: LokiApiOptions): void {
-  const version = `${lokiVersion}+signaldb.${own}`;
-  api.get('/status/buildinfo', async () => ({
-    version,
-    revision: '',
-    branch: '',
-    buildUser: '',
-    buildDate: '',
-    goVersion: '',
-  }));
+function addFacts(api: FastifyInstance, { config, version }: LokiApiOptions): void {
+  const build = buildInfo(lokiVersion, version);
+  api.get('/status/buildinfo', async () => build);
   // A duration of 0 is no limit. Drilldown uses the retention only to refuse older ranges, and queries of those work here.
   const limits = {
     ...{
@@ -104,5 +87,5 @@ function addFacts(api: FastifyInstance, { config, version: own }: LokiApiOptions
     ...{ query_timeout: `${Math.ceil(config.queryTimeoutMs / 1000)}s`, max_query_bytes_read: '0B' },
     ...{ max_query_length: '0s', max_query_lookback: '0s', max_query_range: '0s', retention_period: '0s' },
   };
-  api.get('/drilldown-limits', async () => ({ limits, pattern_ingester_enabled: true, version }));
+  api.get('/drilldown-limits', async () => ({ limits, pattern_ingester_enabled: true, version: build.version }));
 }

@@ -10,8 +10,8 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { httpError } from '../http/http-status.ts';
 import { refuse, wholeNumber } from '../http/params.ts';
-import { type QueryRouteOptions, tenants } from '../http/request.ts';
 import { runTicket } from '../querier-pool.ts';
+import type { QueryRouteOptions } from '../query-call.ts';
 import { Call } from './call.ts';
 import { lineLimit, range } from './params.ts';
 import { flagsJson, streamsJson, wantsCategories } from './streams-json.ts';
@@ -80,7 +80,7 @@ export class Tails {
     const { config } = this.#options;
     const call = new Call(request, reply, this.#options);
     const { params, q } = call;
-    const [tenant, ...others] = tenants(request) as [string, ...string[]];
+    const [tenant, ...others] = call.tenants as [string, ...string[]];
     if (others.length > 0) refuse('a tail reads one tenant; open one for each');
     if (!isLogQuery(call.parse())) refuse('a tail takes a log query, not a metric query');
     // Loki waits this long for late lines. Here they are sent whenever they arrive.

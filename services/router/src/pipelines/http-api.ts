@@ -1,5 +1,6 @@
 // The HTTP API of pipelines: docs/pipelines.md. The router checks rights, and a runner answers.
-import { checkWrite, tenantHeader, tenantOf } from '@signaldb/access';
+
+import { checkWrite } from '@signaldb/access';
 import type { JoinedService } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
@@ -10,8 +11,9 @@ import {
   type PipelineStatus,
 } from '@signaldb/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
-import { one, type QueryString } from '../http/params.ts';
-import { accountOf, clientGone, queryOf } from '../http/request.ts';
+import { one } from '../http/params.ts';
+import { accountOf, clientGone, queryOf, singleTenant } from '../http/request.ts';
+import { sendText } from '../http/responses.ts';
 
 type Verb = PipelineRequest['verb'];
 
@@ -40,7 +42,7 @@ const timeoutMs = 60_000;
 
 export async function addPipelineApi(api: FastifyInstance, { membership, clients }: JoinedService): Promise<void> {
   async function answer(verb: Verb, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
-    const tenant = tenantOf(accountOf(request), one(request.headers as QueryString, tenantHeader));
+    const tenant = singleTenant(request);
     const { name = one(queryOf(request), 'name') ?? '' } = request.params as { name?: string };
     const [step = '', limit = '10', baseDir = ''] = ['step', 'limit', 'base_dir'].map((key) =>
       one(queryOf(request), key),
@@ -68,7 +70,7 @@ export async function addPipelineApi(api: FastifyInstance, { membership, clients
     scope.setErrorHandler((error, _request, reply) => {
       const status = error instanceof GrpcError && ownStatuses[error.code];
       if (!status) throw error;
-      return reply.code(status).type('text/plain; charset=utf-8').send(error.details);
+      return sendText(reply, status, error.details);
     });
     for (const [method, url, verb, right] of routes)
       scope.route({

@@ -2,7 +2,6 @@
 
 import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
-import { tenantHeader, tenantOf } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { formatQuery, selectorsIn, syntaxTreeOf } from '@signaldb/promql';
 import {
@@ -17,42 +16,39 @@ import {
 import { QueryError } from '@signaldb/query-kit/errors';
 import type { RecordBatch } from 'apache-arrow';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { one, type QueryString, refuse } from '../http/params.ts';
-import { accountOf, checkComplete, clientGone, type QueryRouteOptions } from '../http/request.ts';
-import { askQueriers } from '../split/ask-queriers.ts';
-import { invalid, Params, unescapeName } from './params.ts';
+import { paramsOf } from '../http/forms.ts';
+import { one, refuse } from '../http/params.ts';
+import { callerOf, singleTenant } from '../http/request.ts';
+import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
+import { durationMs, integer, invalid, limitOf, listedRange, timeMs, unescapeName } from './params.ts';
 import { answerParts, labelsJson, listParts, resultParts, valueText } from './result-json.ts';
 
 /** One request. */
-class Call {
-  readonly params: Params;
+class Call extends QueryCall {
+  readonly params: ReturnType<typeof paramsOf>;
   readonly notes = { warnings: [] as string[], infos: [] as string[] };
   readonly request: FastifyRequest;
-  readonly #reply: FastifyReply;
-  readonly #options: QueryRouteOptions;
 
   constructor(request: FastifyRequest, reply: FastifyReply, options: QueryRouteOptions) {
-    this.params = new Params(request);
+    super(options, callerOf(reply));
+    this.params = paramsOf(request);
     this.request = request;
-    this.#reply = reply;
-    this.#options = options;
   }
 
   get tenant(): string {
-    return tenantOf(accountOf(this.request), one(this.request.headers as QueryString, tenantHeader));
+    return singleTenant(this.request);
   }
 
-  /** Returns the rows of a complete answer. */
+  /** Returns the rows of a complete result. */
   async ask(ticket: Ticket): Promise<readonly RecordBatch[]> {
-    const { source, config } = this.#options;
-    const wantedMs = this.params.durationMs('timeout') ?? Infinity;
+    const { config } = this;
+    const wantedMs = durationMs(this.params, 'timeout') ?? Infinity;
     const timeoutMs = Math.max(1, Math.min(wantedMs, config.queryTimeoutMs));
-    const asked = askQueriers(source, ticket, { signal: clientGone(this.#reply), timeoutMs });
-    const { batches, outcome } = await asked.catch((error) => {
+    const { batches, outcome } = await this.run(ticket, timeoutMs).catch((error) => {
       if (error?.code !== Status.DEADLINE_EXCEEDED || wantedMs >= config.queryTimeoutMs) throw error;
       throw new GrpcError(error.code, `the query took longer than ${timeoutMs} ms (parameter "timeout")`);
     });
-    checkComplete(this.request, this.#reply, outcome);
+    this.checkComplete(outcome);
     if (outcome.status === 'PARTIAL') this.notes.warnings.push(`samples may be missing: ${outcome.reasons.join('; ')}`);
     if (outcome.isCut && ticket.kind !== 'metric_metadata') this.notes.warnings.push('results truncated due to limit');
     return batches;
@@ -63,20 +59,20 @@ class Call {
   }
 
   get query(): string {
-    return this.params.text('query') ?? invalid('query', 'it is missing; send it in the URL or in a form');
+    return one(this.params, 'query') ?? invalid('query', 'it is missing; send it in the URL or in a form');
   }
 
   /** What the lists of series and labels share. */
   get listing() {
     const { tenant, params } = this;
-    return { tenant, match: params.texts('match[]'), ...params.listedRange(), limit: params.limit() };
+    return { tenant, match: params['match[]'] ?? [], ...listedRange(params), limit: limitOf(params) };
   }
 }
 
 async function evaluate(call: Call, times: Pick<TicketOf<'promql'>, 'startMs' | 'endMs' | 'stepMs'>) {
   const { tenant, query: q, params } = call;
-  const lookbackMs = Math.max(0, params.durationMs('lookback_delta') ?? 0) || undefined;
-  const batches = await call.ask({ kind: 'promql', tenant, q, ...times, lookbackMs, limit: params.limit() });
+  const lookbackMs = Math.max(0, durationMs(params, 'lookback_delta') ?? 0) || undefined;
+  const batches = await call.ask({ kind: 'promql', tenant, q, ...times, lookbackMs, limit: limitOf(params) });
   const result = parsePromqlResult(batches);
   call.notes.warnings.push(...result.warnings);
   call.notes.infos.push(...result.infos);
@@ -89,14 +85,14 @@ const texts = (rows: readonly { text: string }[]) => listParts(rows, ({ text }) 
 /** Each returns `data` of its answer, as parts of JSON. */
 const endpoints = {
   instant(call) {
-    const timeMs = call.params.timeMs('time') ?? Date.now();
-    return evaluate(call, { startMs: timeMs, endMs: timeMs });
+    const ms = timeMs(call.params, 'time') ?? Date.now();
+    return evaluate(call, { startMs: ms, endMs: ms });
   },
 
   range(call) {
-    const startMs = call.params.timeMs('start') ?? missing('start');
-    const endMs = call.params.timeMs('end') ?? missing('end');
-    const stepMs = call.params.durationMs('step') ?? missing('step');
+    const startMs = timeMs(call.params, 'start') ?? missing('start');
+    const endMs = timeMs(call.params, 'end') ?? missing('end');
+    const stepMs = durationMs(call.params, 'step') ?? missing('step');
     if (endMs < startMs) invalid('end', 'end timestamp must not be before start time');
     if (stepMs <= 0) invalid('step', 'it must be at least 1ms');
     return evaluate(call, { startMs, endMs, stepMs });
@@ -119,9 +115,9 @@ const endpoints = {
   async metadata(call) {
     const { tenant, params } = call;
     // Here, a negative limit means none, and 0 means no metrics.
-    const limit = params.integer('limit') ?? -1;
-    const perMetric = Math.max(0, params.integer('limit_per_metric') ?? 0) || undefined;
-    const ticket = { tenant, metric: params.text('metric'), limit: limit > 0 ? limit : undefined };
+    const limit = integer(params, 'limit') ?? -1;
+    const perMetric = Math.max(0, integer(params, 'limit_per_metric') ?? 0) || undefined;
+    const ticket = { tenant, metric: one(params, 'metric'), limit: limit > 0 ? limit : undefined };
     const rows = limit === 0 ? [] : await call.rows({ kind: 'metric_metadata', ...ticket }, metricMetadataRows);
     const families = Array.from(
       Map.groupBy(rows, ({ name }) => name),
@@ -131,7 +127,7 @@ const endpoints = {
   },
 
   async exemplars(call) {
-    const range = call.params.listedRange();
+    const range = listedRange(call.params);
     if (range.endMs! < range.startMs!) invalid('end', 'end timestamp must not be before start timestamp');
     const match = selectorsIn(call.query);
     const ticket = { kind: 'metric_exemplars', tenant: call.tenant, match, ...range } as const;
@@ -161,7 +157,7 @@ export async function answer(
   const data = await endpoints[name](call).catch((error) => {
     const isParseError = error instanceof GrpcError && /^\d+:\d+: parse error/.test(error.details);
     if (!isParseError && !(error instanceof QueryError)) throw error;
-    return invalid(call.params.text('query') ? 'query' : 'match[]', isParseError ? error.details : error.message);
+    return invalid(one(call.params, 'query') ? 'query' : 'match[]', isParseError ? error.details : error.message);
   });
   const parts = answerParts(data, call.notes);
   const first = parts.next();

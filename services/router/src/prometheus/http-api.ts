@@ -3,10 +3,12 @@
 import { challenge } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
-import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { FastifyInstance } from 'fastify';
+import { formBytesMax, readForms } from '../http/forms.ts';
 import { type HttpServerOptions, reportError } from '../http/http-server.ts';
 import { httpError } from '../http/http-status.ts';
-import type { QueryRouteOptions } from '../http/request.ts';
+import { buildInfo, noEndpoint, sendText } from '../http/responses.ts';
+import type { QueryRouteOptions } from '../query-call.ts';
 import type { EndpointName } from './endpoints.ts';
 
 export interface PrometheusApiOptions extends QueryRouteOptions, Pick<HttpServerOptions, 'requests' | 'onError'> {
@@ -17,8 +19,6 @@ export interface PrometheusApiOptions extends QueryRouteOptions, Pick<HttpServer
 
 /** Clients enable features by Prometheus' version. This is the one whose language and API the router supports. */
 const prometheusVersion = '3.14.0';
-/** The size limit of a form. A query with a variable of some thousand values fits. */
-const formBytesMax = 1 << 20;
 
 const paths: Readonly<Record<EndpointName, string>> = {
   instant: 'query',
@@ -35,24 +35,18 @@ const paths: Readonly<Record<EndpointName, string>> = {
 /** Adds the API under `/prometheus`, and the health checks there and at the root. */
 export function addPrometheusApi(app: FastifyInstance, options: PrometheusApiOptions): void {
   for (const prefix of ['', '/prometheus']) {
-    app.get(`${prefix}/-/healthy`, (_, reply) => sendText(reply, 'SignalDB is healthy.\n'));
+    app.get(`${prefix}/-/healthy`, (_, reply) => sendText(reply, 200, 'SignalDB is healthy.\n'));
     app.get(`${prefix}/-/ready`, async (_, reply) =>
       (await options.notReady()).length === 0
-        ? sendText(reply, 'SignalDB is ready.\n')
-        : sendText(reply.code(503), 'SignalDB is not ready; /ready says why.\n'),
+        ? sendText(reply, 200, 'SignalDB is ready.\n')
+        : sendText(reply, 503, 'SignalDB is not ready; /ready says why.\n'),
     );
   }
   void app.register(async (api) => addRoutes(api, options), { prefix: '/prometheus/api/v1' });
 }
 
-const sendText = (reply: FastifyReply, text: string) => reply.type('text/plain; charset=utf-8').send(text);
-
 function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
-  const asText = { parseAs: 'string', bodyLimit: formBytesMax } as const;
-  api.removeAllContentTypeParsers();
-  api.addContentTypeParser('application/x-www-form-urlencoded', asText, (_, body, done) => done(null, body));
-  // Like Prometheus, ignore other bodies: the parameters may be in the URL.
-  api.addContentTypeParser('*', asText, (_, __, done) => done(null, undefined));
+  readForms(api);
   api.setErrorHandler((thrown, request, reply) => {
     const error = httpError(thrown).status === 413 ? formTooLarge() : toGrpcError(thrown);
     const { status, errorType } = kindOf(error);
@@ -62,7 +56,7 @@ function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
     return reply.code(status).send({ status: 'error', errorType, error: message });
   });
   api.setNotFoundHandler((request, reply) => {
-    const error = `there is no ${request.method} ${request.url.split('?')[0]}; docs/promql.md lists the addresses`;
+    const error = noEndpoint(request, 'docs/promql.md lists the endpoints');
     return reply.code(404).send({ status: 'error', errorType: 'not_found', error });
   });
 
@@ -80,9 +74,8 @@ function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
     });
   }
   // With the field `features`, Grafana would take the server for Mimir.
-  const build = { revision: '', branch: '', buildUser: '', buildDate: '', goVersion: '' };
   const constants = {
-    'status/buildinfo': { version: `${prometheusVersion}+signaldb.${options.version}`, ...build },
+    'status/buildinfo': buildInfo(prometheusVersion, options.version),
     // SignalDB evaluates no rules.
     rules: { groups: [] },
     alerts: { alerts: [] },

@@ -1,110 +1,108 @@
 // TraceQL metrics: series of samples, in Tempo's JSON.
 
-import { GrpcError, Status } from '@signaldb/grpc';
-import { type KeyValueJson, metricsRows, type QueryOutcome, type TicketOf } from '@signaldb/protocol';
-import { stepsMax } from '@signaldb/query-kit/time';
+import { type KeyValueJson, metricsRows } from '@signaldb/protocol';
+import { nsPerMs, nsPerSecond, stepsMax } from '@signaldb/query-kit/time';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
-import type { QuerierSource } from '../querier-pool.ts';
-import { askQueriers } from '../split/ask-queriers.ts';
+import { nowNs, refuse } from '../http/params.ts';
+import type { QueryCall } from '../query-call.ts';
 import { checkTraceQL } from './check-traceql.ts';
+import { checkRange } from './params.ts';
+import type { TempoResult } from './responses.ts';
 
 export interface MetricsQuery {
-  readonly tenants: readonly string[];
   readonly q: string;
-  readonly startNs: bigint;
-  readonly endNs: bigint;
-  /** If absent, a single sample covers the whole range of times. */
-  readonly stepNs?: bigint;
-  /** Of more series, the answer has the first ones. */
-  readonly seriesMax: number;
+  readonly startNs: bigint | undefined;
+  readonly endNs: bigint | undefined;
+  /** The length of a range without a start. Default: an hour. */
+  readonly sinceNs?: bigint | undefined;
+  /** 0 means the default. */
+  readonly stepNs?: bigint | undefined;
   /** How many series the client wants at most. 0 means all. */
   readonly seriesWanted: number;
   /** The number of exemplars of each series, unless the query has the hint `exemplars`. 0 means the default. */
   readonly exemplars: number;
-  /** The upper limit for the number of exemplars, whatever the query asks for. */
-  readonly exemplarsMax: number;
-  readonly timeoutMs: number;
-  readonly signal?: AbortSignal;
 }
 
-export interface SampleJson {
-  /** A 64-bit integer, which is text in protobuf's JSON. */
+/** In protobuf's JSON, 64-bit integers and infinite numbers are strings, and 0 is left out. */
+interface SampleJson {
   readonly timestampMs: string;
-  /** Absent if it is 0, as in protobuf's JSON. */
-  readonly value?: number;
+  readonly value?: number | string;
 }
 
-export interface SeriesJson {
+interface SeriesJson {
   readonly labels: readonly KeyValueJson[];
   readonly samples: readonly SampleJson[];
   readonly exemplars?: readonly (SampleJson & { readonly labels: readonly KeyValueJson[] })[];
 }
 
-export interface MetricsAnswer {
+/** The status says that there are more series than the client wants or the settings allow. */
+interface SeriesList {
   readonly series: readonly SeriesJson[];
-  /** Says that there are more series than the client wants or the settings allow. */
-  readonly cut?: string;
-  readonly outcome: QueryOutcome;
+  readonly status?: 'PARTIAL';
+  readonly message?: string;
 }
-
-const nsPerSecond = 1_000_000_000n;
-const nsPerMs = 1_000_000n;
-
-/** The time range of a query without a start, counted back from its end. */
-export const defaultSinceNs = 3600n * nsPerSecond;
 
 /** Grafana shows exemplars in its charts, but doesn't say how many it wants. */
 const exemplarsDefault = 20;
 
-/** Answers a metrics query. @throws GrpcError INVALID_ARGUMENT */
-export async function queryMetrics(source: QuerierSource, query: MetricsQuery): Promise<MetricsAnswer> {
-  const { exemplarsMax: exemplarsWanted = query.exemplars || exemplarsDefault } = checkTraceQL(() =>
-    parseMetricsQuery(query.q),
-  );
-  const { tenants, startNs, endNs, stepNs, timeoutMs, signal } = query;
-  const isWhole = stepNs !== undefined && isWholeRange(stepNs, startNs, endNs);
-  const [tenant, ...otherTenants] = tenants;
+function rangeOf({ startNs, endNs = nowNs(), sinceNs = 3600n * nsPerSecond }: MetricsQuery) {
+  return { start: startNs ?? (endNs < nowNs() ? endNs : nowNs()) - sinceNs, end: endNs };
+}
+
+/** Evaluates a metrics query at each step of a range. */
+export async function queryRange(call: QueryCall, query: MetricsQuery): Promise<TempoResult<SeriesList>> {
+  const { start, end } = rangeOf(query);
+  const stepNs = query.stepNs || defaultStep(start, end);
+  const step = isWholeRange(stepNs, start, end) ? undefined : stepNs;
   // The steps around a single moment still have a length.
-  if (startNs > endNs || (startNs === endNs && (stepNs === undefined || isWhole)))
-    throw new GrpcError(
-      Status.INVALID_ARGUMENT,
-      `start (${startNs / nsPerSecond}) has to be before end (${endNs / nsPerSecond})`,
+  if (start !== end || step === undefined) checkRange({ start, end });
+  if ((end - start) / stepNs >= stepsMax)
+    refuse(
+      `the step is too short: a series can have at most ${stepsMax} samples, so for this range of times it must be at least ${(end - start) / nsPerSecond / BigInt(stepsMax) + 1n}s`,
     );
-  if (stepNs !== undefined && (stepNs <= 0n || (endNs - startNs) / stepNs >= stepsMax))
-    throw new GrpcError(
-      Status.INVALID_ARGUMENT,
-      `the step is too short: a series can have at most ${stepsMax} samples, so for this range of times it must be at least ${(endNs - startNs) / nsPerSecond / BigInt(stepsMax) + 1n}s`,
-    );
-  const ticket: TicketOf<'metrics'> = {
-    kind: 'metrics',
-    tenant: tenant!,
-    // A querier measures the spans of all tenants together, since averages and quantiles can't be calculated from those of each tenant.
-    ...(otherTenants.length > 0 && { otherTenants }),
-    q: query.q,
-    start: startNs,
-    end: endNs,
-    ...(stepNs !== undefined && !isWhole && { step: stepNs }),
-    limit: query.seriesMax,
-    // Answers of instant queries have no place for exemplars.
-    exemplars: stepNs === undefined ? 0 : Math.min(exemplarsWanted, query.exemplarsMax),
-  };
-  const { batches, outcome } = await askQueriers(source, ticket, { timeoutMs, signal });
-  const series = batches.flatMap((batch) => seriesOf(batch, query.q));
-  const cut = outcome.isCut && {
-    cut: `the query has too many series, so only the first ones in the order of their labels were calculated (at most ${query.seriesMax} in an answer, setting router.seriesMax); group by fields with fewer values, add conditions, or choose a longer step`,
-  };
-  return { ...firstSeries(series, query.seriesWanted), ...cut, outcome };
+  const { exemplarsMax = query.exemplars || exemplarsDefault } = checkTraceQL(() => parseMetricsQuery(query.q));
+  return evaluate(call, query, { start, end, step, exemplars: Math.min(exemplarsMax, call.config.exemplarsMax) });
+}
+
+/** Evaluates a metrics query once, over the whole range. */
+export async function queryInstant(call: QueryCall, query: MetricsQuery): Promise<TempoResult<{ series: object[] }>> {
+  const range = rangeOf(query);
+  checkRange(range);
+  checkTraceQL(() => parseMetricsQuery(query.q));
+  const result = await evaluate(call, query, { ...range, exemplars: 0 });
+  return { ...result, series: result.series.map(({ labels, samples }) => ({ labels, value: samples[0]?.value })) };
+}
+
+async function evaluate(
+  call: QueryCall,
+  { q, seriesWanted }: MetricsQuery,
+  steps: { start: bigint; end: bigint; step?: bigint | undefined; exemplars: number },
+): Promise<TempoResult<SeriesList>> {
+  // A querier measures all tenants together, since averages and quantiles can't be calculated from those of each.
+  const [tenant, ...others] = call.tenants as [string, ...string[]];
+  const otherTenants = others.length > 0 ? others : undefined;
+  const limit = call.config.seriesMax;
+  const { batches, outcome } = await call.run({ kind: 'metrics', tenant, otherTenants, q, ...steps, limit });
+  call.checkComplete(outcome);
+  const list = firstSeries(
+    batches.flatMap((batch) => seriesOf(batch, q)),
+    seriesWanted,
+  );
+  if (!outcome.isCut) return { ...list, outcome };
+  const message = `the query has too many series, so only the first ones in the order of their labels were calculated (at most ${limit} in a response, setting router.seriesMax); group by fields with fewer values, add conditions, or choose a longer step`;
+  return { ...list, status: 'PARTIAL', message, outcome };
 }
 
 /** The first series in the order of their labels, so that the same query always gets the same ones. */
-function firstSeries(series: readonly SeriesJson[], wanted: number): Pick<MetricsAnswer, 'series' | 'cut'> {
+function firstSeries(series: readonly SeriesJson[], wanted: number): SeriesList {
   if (wanted === 0 || series.length <= wanted) return { series };
   const byLabels = new Map(series.map((one) => [JSON.stringify(one.labels), one]));
   const first = [...byLabels.keys()].sort().slice(0, wanted);
   return {
     series: first.map((labels) => byLabels.get(labels)!),
-    cut: `these are ${wanted} of ${series.length} series, because maxSeries is ${wanted}`,
+    status: 'PARTIAL',
+    message: `these are ${wanted} of ${series.length} series, because maxSeries is ${wanted}`,
   };
 }
 
@@ -122,7 +120,7 @@ const stepUnits = [3600n, 300n, 60n, 15n, 5n, 1n];
 const shortStepNs = 50n * nsPerMs;
 
 /** The default step for charts. It gives 240 samples or a few more. */
-export function defaultStep(startNs: bigint, endNs: bigint): bigint {
+function defaultStep(startNs: bigint, endNs: bigint): bigint {
   const stepNs = (endNs - startNs) / 240n;
   const units = endNs - startNs < 60n * nsPerSecond ? [shortStepNs] : stepUnits.map((unit) => unit * nsPerSecond);
   const unit = units.find((some) => some < stepNs);
@@ -148,7 +146,7 @@ function seriesOf(batch: RecordBatch, q: string): SeriesJson[] {
 
 const sample = (timeNs: bigint, value: number): SampleJson => ({
   timestampMs: String(timeNs / nsPerMs),
-  ...(value !== 0 && { value }),
+  ...(value !== 0 && { value: Number.isFinite(value) ? value : String(value) }),
 });
 
 /** The metrics function, which names a series without labels. */

@@ -79,18 +79,18 @@ describe('numbers, durations and ids', () => {
 describe('ranges and tags', () => {
   it('reads seconds', () => {
     expect(timeRange({ start: '1700000000', end: '1700000001' })).toEqual({
-      startNs: 1_700_000_000_000_000_000n,
-      endNs: 1_700_000_001_000_000_000n,
+      start: 1_700_000_000_000_000_000n,
+      end: 1_700_000_001_000_000_000n,
     });
     expect(timeRange({})).toEqual({});
     expect(timeRange({ start: '0', end: '0' })).toEqual({});
-    expect(timeRange({ start: '1', end: '0' })).toEqual({ startNs: 1_000_000_000n });
+    expect(timeRange({ start: '1', end: '0' })).toEqual({ start: 1_000_000_000n });
   });
 
   it.each([
     [{ start: '5', end: '5' }, 'start (5) has to be before end (5)'],
-    [{ start: 'now' }, 'invalid start "now": seconds since 1970'],
-    [{ end: '12345678901' }, 'invalid end "12345678901": seconds since 1970'],
+    [{ start: 'now' }, 'invalid start "now": Unix time in seconds'],
+    [{ end: '12345678901' }, 'invalid end "12345678901": Unix time in seconds'],
   ])('refuses %j', (query, message) => {
     expect(() => timeRange(query)).toThrow(message);
   });

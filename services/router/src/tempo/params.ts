@@ -1,22 +1,29 @@
 // Parses the parameters of the Tempo API. Errors name the parameter and the values that it accepts.
-import { checkRange, one, type QueryString, refuse, shown, type TimeRange } from '../http/params.ts';
+import { nsPerSecond, parseTime } from '@signaldb/query-kit/time';
+import { one, type QueryString, reader, refuse, shown } from '../http/params.ts';
 
-/** `start` and `end` in seconds since 1970. Both or one may be missing. Some clients send zero instead. */
-export function timeRange(query: QueryString, check = checkRange): TimeRange {
-  const start = seconds(one(query, 'start'), 'start');
-  const end = seconds(one(query, 'end'), 'end');
-  return check({ ...(start ? { startNs: start } : {}), ...(end ? { endNs: end } : {}) });
+/** A range of Unix times in nanoseconds, as tickets have it. */
+export interface SpanTimes {
+  readonly start?: bigint | undefined;
+  readonly end?: bigint | undefined;
+}
+
+/** A number with more than ten digits probably has another unit. */
+const seconds = reader((text) => (/^(-|\d{11})/.test(text) ? undefined : parseTime(text)), 'Unix time in seconds');
+
+/** Reads `start` and `end`. Both or one may be missing. Some clients send zero instead. */
+export const timeRange = (query: QueryString, check = checkRange): SpanTimes =>
+  check({ start: seconds(query, 'start') || undefined, end: seconds(query, 'end') || undefined });
+
+/** Rejects an empty range. */
+export function checkRange(range: SpanTimes): SpanTimes {
+  const { start, end } = range;
+  if (start === undefined || end === undefined || start < end) return range;
+  return refuse(`start (${start / nsPerSecond}) has to be before end (${end / nsPerSecond})`);
 }
 
 /** Like `checkRange`, but the range may be a single moment, as for Tempo's tags. */
-export const checkTagRange = (range: TimeRange): TimeRange =>
-  range.startNs === range.endNs ? range : checkRange(range);
-
-function seconds(text: string | undefined, name: string): bigint | undefined {
-  if (text === undefined) return undefined;
-  if (!/^\d{1,10}$/.test(text)) return refuse(`invalid ${name} ${shown(text)}: seconds since 1970`);
-  return BigInt(text) * 1_000_000_000n;
-}
+export const checkTagRange = (range: SpanTimes): SpanTimes => (range.start === range.end ? range : checkRange(range));
 
 /** A trace id of 1 to 32 hex digits, padded to 32 in lower case. */
 export function traceId(text: string): string {
@@ -56,7 +63,7 @@ const searchParameters = ['q', 'tags', 'minDuration', 'maxDuration', 'limit', 's
 export function searchTags(query: QueryString): Record<string, string> | undefined {
   const text = one(query, 'tags');
   if (text !== undefined) return logfmt(text);
-  if (Object.keys(timeRange(query)).length > 0) return undefined;
+  if (Object.values(timeRange(query)).some(Boolean)) return undefined;
   const names = Object.keys(query).filter((name) => !searchParameters.includes(name) && one(query, name));
   return names.length > 0 ? Object.fromEntries(names.map((name) => [name, one(query, name)!])) : undefined;
 }

@@ -1,29 +1,17 @@
-import { GrpcError, Status } from '@signaldb/grpc';
-import { type QueryOutcome, type ServiceStats, type SpanSetJson, searchRows, type TicketOf } from '@signaldb/protocol';
+import { type ServiceStats, type SpanSetJson, searchRows, type TicketOf } from '@signaldb/protocol';
 import { parseSearch } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
-import { type TimeRange, ticketRange } from '../http/params.ts';
-import { joinOutcomes, type QuerierSource } from '../querier-pool.ts';
-import { askQueriers } from '../split/ask-queriers.ts';
+import { refuse } from '../http/params.ts';
+import type { QueryCall } from '../query-call.ts';
 import { checkTraceQL } from './check-traceql.ts';
+import type { TempoResult } from './responses.ts';
 import { typeUnifier } from './uniform-types.ts';
 
-export interface SearchQuery {
-  readonly tenants: readonly string[];
-  /** TraceQL. If absent, `tags` has the values that attributes must have. */
-  readonly q?: string;
-  readonly tags?: Readonly<Record<string, string>>;
-  readonly minDurationNs?: bigint;
-  readonly maxDurationNs?: bigint;
-  readonly range: TimeRange;
-  readonly limit: number;
-  readonly spansPerSpanSet: number;
-  readonly timeoutMs: number;
-  readonly signal?: AbortSignal;
-}
+/** A search in TraceQL, or else by the values of attributes and by durations. */
+export type SearchQuery = Omit<TicketOf<'search'>, 'kind' | 'tenant' | 'part'>;
 
 /** A found trace in Tempo's JSON. */
-export interface TraceSummaryJson {
+interface TraceSummaryJson {
   readonly traceID: string;
   readonly rootServiceName: string;
   readonly rootTraceName: string;
@@ -34,24 +22,21 @@ export interface TraceSummaryJson {
   readonly serviceStats: ServiceStats;
 }
 
-export interface SearchAnswer {
-  readonly traces: readonly TraceSummaryJson[];
-  readonly outcome: QueryOutcome;
-}
-
 /** Runs a search. The newest traces come first, unless the query asks for another order. */
-export async function search(source: QuerierSource, query: SearchQuery): Promise<SearchAnswer> {
-  const { q, minDurationNs = 0n, maxDurationNs } = query;
-  if (maxDurationNs && maxDurationNs < minDurationNs)
-    throw new GrpcError(Status.INVALID_ARGUMENT, 'invalid maxDuration: it must not be less than minDuration');
+export async function search(
+  call: QueryCall,
+  query: SearchQuery,
+): Promise<TempoResult<{ traces: readonly TraceSummaryJson[] }>> {
+  const { tags, minDurationNs, maxDurationNs } = query;
+  if (maxDurationNs && maxDurationNs < (minDurationNs ?? 0n))
+    refuse('invalid maxDuration: it must not be less than minDuration');
+  const q = query.q ?? ((tags ?? minDurationNs ?? maxDurationNs) === undefined ? '{}' : undefined);
   const order = q === undefined ? undefined : checkTraceQL(() => parseSearch(q)).order;
-  const answers = await Promise.all(
-    query.tenants.map((tenant) =>
-      askQueriers(source, ticketOf(query, tenant), { timeoutMs: query.timeoutMs, signal: query.signal }),
-    ),
-  );
-  let traces = answers.flatMap((answer) => answer.batches.flatMap(summaries));
-  if (answers.length > 1) {
+  const ticket = { ...query, kind: 'search', q, tags: q === undefined ? (tags ?? {}) : undefined } as const;
+  const { batches, outcome } = await call.runForEach((tenant) => ({ ...ticket, tenant }));
+  call.checkComplete(outcome);
+  let traces = batches.flatMap(summaries);
+  if (call.tenants.length > 1) {
     traces = [...Map.groupBy(traces, ({ traceID }) => traceID).values()].map((same) => same.reduce(joinTraces));
     const rankOf = ({ startTimeUnixNano, durationMs }: TraceSummaryJson) =>
       order?.by === 'duration' ? BigInt(durationMs) : BigInt(startTimeUnixNano);
@@ -61,7 +46,6 @@ export async function search(source: QuerierSource, query: SearchQuery): Promise
       return x < y ? -sign : x > y ? sign : 0;
     });
   }
-  const outcome = joinOutcomes(answers.map((answer) => answer.outcome));
   return { traces: withUniformTypes(traces.slice(0, query.limit)), outcome };
 }
 
@@ -72,19 +56,6 @@ function withUniformTypes(traces: readonly TraceSummaryJson[]): readonly TraceSu
     const spanSets = trace.spanSets?.map(unify);
     return { ...trace, ...(spanSets && { spanSet: spanSets[0], spanSets }) };
   });
-}
-
-function ticketOf(query: SearchQuery, tenant: string): TicketOf<'search'> {
-  return {
-    kind: 'search',
-    tenant,
-    ...(query.q !== undefined ? { q: query.q } : { tags: query.tags ?? {} }),
-    ...ticketRange(query.range),
-    limit: query.limit,
-    spss: query.spansPerSpanSet,
-    minDurationNs: query.minDurationNs,
-    maxDurationNs: query.maxDurationNs,
-  };
 }
 
 /** The greatest duration that fits into the 32 bits of Tempo's messages: 49 days. */

@@ -1,7 +1,8 @@
 import type { Access } from '@signaldb/access';
-import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import type { RouterConfig } from '../config.ts';
 import { accountOf } from '../http/request.ts';
+import { buildInfo, sendText } from '../http/responses.ts';
 
 export interface StatusRouteOptions {
   readonly config: RouterConfig;
@@ -20,38 +21,29 @@ export function addOperations(
   app: FastifyInstance,
   { access, notReady, metricsText, version }: StatusRouteOptions,
 ): void {
-  app.get('/api/echo', (_, reply) => reply.type('text/plain; charset=utf-8').send('echo\n'));
+  app.get('/api/echo', (_, reply) => sendText(reply, 200, 'echo\n'));
   app.get('/ready', async (_, reply) => {
     const failed = await notReady();
     // This address needs no credentials, and reasons can name folders and addresses of the server.
     const reasons = access.required ? failed.map((reason) => reason.split(':', 1)[0]) : failed;
-    return reply
-      .code(reasons.length > 0 ? 503 : 200)
-      .type('text/plain; charset=utf-8')
-      .send(reasons.length > 0 ? `not ready: ${reasons.join('; ')}\n` : 'ready\n');
+    return sendText(
+      reply,
+      reasons.length > 0 ? 503 : 200,
+      reasons.length > 0 ? `not ready: ${reasons.join('; ')}\n` : 'ready\n',
+    );
   });
   app.get('/metrics', async (request, reply) => {
     // The metrics contain information about all tenants.
     if (accountOf(request).tenants !== '*') {
       const advice =
         'metrics are for accounts of all tenants; scrape the port for metrics and health (ops.port) instead';
-      return reply.code(403).type('text/plain; charset=utf-8').send(advice);
+      return sendText(reply, 403, advice);
     }
     return reply.type('text/plain; version=0.0.4; charset=utf-8').send(await metricsText());
   });
-  const build = {
-    version: `${tempoVersion}+signaldb.${version}`,
-    revision: '',
-    branch: '',
-    buildDate: '',
-    buildUser: '',
-    goVersion: '',
-  };
-  app.get('/api/status/buildinfo', (_, reply) => reply.send(build));
+  app.get('/api/status/buildinfo', async () => buildInfo(tempoVersion, version));
   app.get('/status/version', (_, reply) =>
-    reply
-      .type('text/plain; charset=utf-8')
-      .send(`signaldb, version ${version} (answers the API of Tempo ${tempoVersion})\n`),
+    sendText(reply, 200, `signaldb, version ${version} (answers the API of Tempo ${tempoVersion})\n`),
   );
 }
 
@@ -68,8 +60,7 @@ export function addStatus(
   const endpoints = `${routes.filter((route) => route.startsWith('GET ')).join('\n')}\n`;
   const settings = `${JSON.stringify(config, undefined, 2)}\n`;
   const pages = { services, endpoints: () => endpoints, config: () => settings };
-  const send = (reply: FastifyReply, text: string) => reply.type('text/plain; charset=utf-8').send(text);
   for (const [name, page] of Object.entries(pages))
-    app.get(`/status/${name}`, async (_, reply) => send(reply, await page()));
-  app.get('/status', async (_, reply) => send(reply, [await services(), endpoints, settings].join('\n')));
+    app.get(`/status/${name}`, async (_, reply) => sendText(reply, 200, await page()));
+  app.get('/status', async (_, reply) => sendText(reply, 200, [await services(), endpoints, settings].join('\n')));
 }

@@ -1,13 +1,12 @@
-import { GrpcError, Status } from '@signaldb/grpc';
 import { type QueryOutcome, type TicketOf, tagRows, tagValueRows } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
-import { type TimeRange, ticketRange } from '../http/params.ts';
-import { collect, joinOutcomes, type QuerierSource, runTicket } from '../querier-pool.ts';
+import { refuse, shown } from '../http/params.ts';
+import { joinOutcomes } from '../querier-pool.ts';
+import type { QueryCall } from '../query-call.ts';
+import type { SpanTimes } from './params.ts';
+import type { TempoResult } from './responses.ts';
 
 const scopes = ['resource', 'span', 'intrinsic', 'event', 'link', 'instrumentation'] as const;
-type TagScope = (typeof scopes)[number];
-/** Traces have built-in fields, but no attributes. */
-export type AskedScope = TagScope | 'trace';
 
 // The built-in fields that a query can use, in the order in which Tempo lists them.
 const intrinsics = [
@@ -44,93 +43,63 @@ const keywords: ReadonlyMap<string, readonly string[]> = new Map([
   ['kind', ['client', 'consumer', 'internal', 'producer', 'server', 'unspecified']],
 ]);
 
-export interface TagQuery {
-  readonly tenants: readonly string[];
-  readonly range: TimeRange;
+export interface TagQuery extends SpanTimes {
   /** TraceQL, which may be unfinished. */
-  readonly q?: string;
+  readonly q: string | undefined;
+  /** 0 means as many as the settings allow. */
   readonly limit: number;
-  readonly timeoutMs: number;
-  readonly signal?: AbortSignal;
 }
 
-export interface TagNames {
-  readonly scopes: readonly { readonly name: TagScope; readonly tags: readonly string[] }[];
-  readonly outcome: QueryOutcome;
-}
+const limitOf = ({ config }: QueryCall, { limit }: TagQuery) => Math.min(limit || Infinity, config.tagsMax);
 
-export interface TagValue {
-  readonly type: string;
-  readonly value: string;
-}
-
-export interface TagValues {
-  readonly values: readonly TagValue[];
-  readonly outcome: QueryOutcome;
-}
-
-/** Checks the parameter `scope`. Without it, or with `all` or `none`, all scopes are meant. */
-export function scopeOf(text: string | undefined): AskedScope | undefined {
+/** Without a scope, or with `all` or `none`, all scopes are meant. Traces have built-in fields, but no attributes. */
+function scopeOf(text: string | undefined) {
   if (!text || text === 'all' || text === 'none') return undefined;
-  const scope = ([...scopes, 'trace'] as const).find((s) => s === text);
-  if (!scope)
-    throw new GrpcError(Status.INVALID_ARGUMENT, `invalid scope ${JSON.stringify(text)}: one of ${scopes.join(', ')}`);
-  return scope;
+  const scope = ([...scopes, 'trace'] as const).find((name) => name === text);
+  return scope ?? refuse(`invalid scope ${shown(text)}: one of ${scopes.join(', ')}`);
 }
 
-/** The rows of the answers for all tenants, each of them once. */
+/** The rows of all tenants, each of them once. */
 async function distinctRows<Row extends object>(
-  source: QuerierSource,
+  call: QueryCall,
   query: TagQuery,
   about: Pick<TicketOf<'tags'>, 'kind' | 'scope'> | Pick<TicketOf<'tag_values'>, 'kind' | 'tag'>,
   { parse }: { readonly parse: (batch: RecordBatch) => Row[] },
-): Promise<{ readonly rows: readonly Row[]; readonly outcome: QueryOutcome }> {
-  const answers = await Promise.all(
-    query.tenants.map((tenant) =>
-      collect(
-        runTicket(
-          source,
-          { ...about, tenant, ...ticketRange(query.range), limit: query.limit, q: query.q },
-          { timeoutMs: query.timeoutMs, ...(query.signal && { signal: query.signal }) },
-        ),
-      ),
-    ),
-  );
-  const rows = new Map<string, Row>();
-  for (const row of answers.flatMap((answer) => answer.batches.flatMap(parse)))
-    rows.set(Object.values(row).join('\0'), row);
-  return { rows: [...rows.values()], outcome: joinOutcomes(answers.map((answer) => answer.outcome)) };
+): Promise<TempoResult<{ rows: readonly Row[] }>> {
+  const limit = limitOf(call, query);
+  const { batches, outcome } = await call.runForEach((tenant) => ({ ...about, ...query, tenant, limit }));
+  call.checkComplete(outcome);
+  const rows = new Map(batches.flatMap(parse).map((row) => [Object.values(row).join('\0'), row]));
+  return { rows: [...rows.values()], outcome };
 }
 
 /** The names of the existing tags, by scope. The limit applies to each scope. */
-export async function tagNames(source: QuerierSource, query: TagQuery, scope?: AskedScope): Promise<TagNames> {
+export async function tagNamesByScope(call: QueryCall, query: TagQuery, scopeName: string | undefined) {
+  const scope = scopeOf(scopeName);
   const { rows, outcome } =
     scope === 'intrinsic' || scope === 'trace'
       ? { rows: [], outcome: joinOutcomes([]) }
-      : await distinctRows(source, query, { kind: 'tags', ...(scope && { scope }) }, tagRows);
+      : await distinctRows(call, query, { kind: 'tags', scope }, tagRows);
+  const namesIn = (name: string) => rows.flatMap((row) => (row.scope === name ? row.name : [])).sort();
   const found = scopes
     .filter((name) => !scope || name === scope)
-    .map((name) => ({
-      name,
-      tags:
-        name === 'intrinsic'
-          ? intrinsics
-          : rows
-              .filter((row) => row.scope === name)
-              .map((row) => row.name)
-              .sort()
-              .slice(0, query.limit),
-    }))
-    .filter(({ tags }) => tags.length > 0);
-  return { scopes: found, outcome };
+    .map((name) => ({ name, tags: name === 'intrinsic' ? intrinsics : namesIn(name).slice(0, limitOf(call, query)) }));
+  return { scopes: found.filter(({ tags }) => tags.length > 0), outcome };
+}
+
+/** The names as one list, as in the first version of the API. It has the built-in fields only on request. */
+export async function tagNames(call: QueryCall, query: TagQuery, scopeName: string | undefined) {
+  const { scopes: found, outcome } = await tagNamesByScope(call, query, scopeName);
+  const named = found.filter(({ name }) => name !== 'intrinsic' || name === scopeName);
+  return { tagNames: [...new Set(named.flatMap(({ tags }) => tags))].sort(), outcome };
 }
 
 /** The values of a tag, with their types. The tag is spelled as in TraceQL. */
-export async function tagValues(source: QuerierSource, query: TagQuery, tag: string): Promise<TagValues> {
+export async function typedTagValues(call: QueryCall, query: TagQuery, tag: string) {
   const fixed = keywords.get(tag.replace(/^span:/, ''));
-  if (fixed) return { values: fixed.map((value) => ({ type: 'keyword', value })), outcome: joinOutcomes([]) };
-  const { rows, outcome } = await distinctRows(source, query, { kind: 'tag_values', tag }, tagValueRows);
-  return { values: rows.slice(0, query.limit), outcome };
+  if (fixed) return { tagValues: fixed.map((value) => ({ type: 'keyword', value })), outcome: joinOutcomes([]) };
+  const { rows, outcome } = await distinctRows(call, query, { kind: 'tag_values', tag }, tagValueRows);
+  return { tagValues: rows.slice(0, limitOf(call, query)), outcome };
 }
 
 /** Values that a search by tags understands, even if no attribute has them. */
@@ -143,17 +112,17 @@ const searchValues: ReadonlyMap<string, readonly string[]> = new Map([
  * The values of a tag as the first version of the API names it, which is without a scope. That version lists the attributes
  * of all scopes, and some of their names begin like a scope, such as `span.kind`. So the first reading with values counts.
  */
-export async function unscopedTagValues(source: QuerierSource, query: TagQuery, tag: string): Promise<TagValues> {
+export async function unscopedTagValues(call: QueryCall, query: TagQuery, tag: string) {
   const isField = intrinsics.includes(tag) || tag === 'root.name' || tag === 'root.service.name';
   const isScoped = /^(resource|span|event|link|instrumentation)?\./.test(tag);
   const asNames = ['', 'event', 'link', 'instrumentation'].map((scope) => `${scope}.${tag}`);
   const outcomes: QueryOutcome[] = [];
-  const values = (searchValues.get(tag) ?? []).map((value) => ({ type: 'string', value }));
+  const values = new Set(searchValues.get(tag));
   for (const reading of isField ? [tag] : isScoped ? [tag, ...asNames] : asNames) {
-    const found = await tagValues(source, query, reading);
+    const found = await typedTagValues(call, query, reading);
     outcomes.push(found.outcome);
-    for (const value of found.values) values.push(value);
-    if (values.length > 0 || found.outcome.status !== 'COMPLETE') break;
+    for (const { value } of found.tagValues) values.add(value);
+    if (values.size > 0 || found.outcome.status !== 'COMPLETE') break;
   }
-  return { values: values.slice(0, query.limit), outcome: joinOutcomes(outcomes) };
+  return { tagValues: [...values].slice(0, limitOf(call, query)), outcome: joinOutcomes(outcomes) };
 }

@@ -1,1 +1,2 @@
+export * from './parse-time.ts';
 export * from './time-range.ts';

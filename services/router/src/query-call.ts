@@ -1,0 +1,64 @@
+import { type Account, tenantHeader, tenantsOf } from '@signaldb/access';
+import { type QueryOutcome, requireComplete, type Ticket } from '@signaldb/protocol';
+import type { RouterConfig } from './config.ts';
+import { allowsPartial, partialHeader, partialHeaderText } from './partial-answers.ts';
+import { type Answer, joinOutcomes, type QuerierSource } from './querier-pool.ts';
+import { askQueriers } from './split/ask-queriers.ts';
+
+/** The settings and queriers that the endpoints of queries use. */
+export interface QueryRouteOptions {
+  readonly config: RouterConfig;
+  readonly source: QuerierSource;
+}
+
+/** A request by HTTP or gRPC. */
+export interface Caller {
+  readonly account: Account;
+  /** Aborts when the client disconnects. */
+  readonly signal: AbortSignal;
+  header(name: string): string | undefined;
+  setHeader(name: string, value: string): void;
+}
+
+/** One request to the API of a query language, whatever its protocol. */
+export class QueryCall {
+  readonly config: RouterConfig;
+  readonly #source: QuerierSource;
+  readonly #caller: Caller;
+
+  constructor({ config, source }: QueryRouteOptions, caller: Caller) {
+    this.config = config;
+    this.#source = source;
+    this.#caller = caller;
+  }
+
+  /** The tenants whose data the request reads. */
+  get tenants(): readonly string[] {
+    return tenantsOf(this.#caller.account, this.#caller.header(tenantHeader));
+  }
+
+  /** Runs a ticket. The result may be partial: see `checkComplete`. */
+  run(ticket: Ticket, timeoutMs = this.config.queryTimeoutMs): Promise<Answer> {
+    return askQueriers(this.#source, ticket, { signal: this.#caller.signal, timeoutMs });
+  }
+
+  /** Runs a ticket for each tenant, and concatenates the results. */
+  async runForEach(ticketOf: (tenant: string) => Ticket): Promise<Answer> {
+    const results = await Promise.all(this.tenants.map((tenant) => this.run(ticketOf(tenant))));
+    return {
+      batches: results.flatMap(({ batches }) => batches),
+      outcome: joinOutcomes(results.map(({ outcome }) => outcome)),
+    };
+  }
+
+  /**
+   * Rejects a result from which rows may be missing, because clients such as Grafana would show it as complete. If the
+   * request allows partial results, the response gets a header that says what is missing.
+   * @throws GrpcError UNAVAILABLE
+   */
+  checkComplete(outcome: QueryOutcome): void {
+    if (outcome.status === 'COMPLETE') return;
+    if (!allowsPartial(this.#caller.header)) requireComplete(outcome);
+    this.#caller.setHeader(partialHeader, partialHeaderText(outcome));
+  }
+}
