@@ -12,7 +12,7 @@ import { createSignalAppender, encodeTraces } from '@signaldb/otlp-rows';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { signalSideFiles } from '@signaldb/side-files';
 import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
-import { openTraceFilter } from '@signaldb/trace-index';
+import { openTraceFilter } from '@signaldb/side-files/trace-index';
 import type { RecordBatch } from 'apache-arrow';
 import { makeTraceRequests } from './spans.ts';
 

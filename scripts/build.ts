@@ -27,7 +27,7 @@ await build({
   entryPoints: {
     ...(isForTests ? Object.fromEntries(services.map((name) => [name, mainOf(name)])) : { main: mainOf(service) }),
     'encode-worker': join(root, 'packages', 'storage', 'side-files', 'src', 'encode-worker.ts'),
-    'job-worker': join(root, 'packages', 'storage', 'side-files', 'src', 'job-worker.ts'),
+    'job-worker': join(root, 'services', 'writer', 'src', 'side-files', 'job-worker.ts'),
     'sql-process': join(root, 'packages', 'query', 'sql-sandbox', 'src', 'sql-process.ts'),
     'row-thread': join(root, 'packages', 'query', 'sql-sandbox', 'src', 'row-thread.ts'),
   },

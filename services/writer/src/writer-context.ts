@@ -2,7 +2,7 @@ import type { Catalog, ManifestReader } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import type { Encoder } from '@signaldb/parquet';
 import type { Logger, MemoryGuard, Probe } from '@signaldb/runtime';
-import type { FileJobs } from '@signaldb/side-files';
+import type { FileJobs } from './side-files/file-jobs.ts';
 import type { SetAsideFiles } from '@signaldb/tables/set-aside';
 import type { WriterConfig } from './config.ts';
 import type { HotFiles } from './files/hot-files.ts';

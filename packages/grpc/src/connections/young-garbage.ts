@@ -30,9 +30,14 @@ function noticeWholeCollection(): void {
   wholeCollections.register({}, undefined);
 }
 
-function createCollector(): () => void {
+/** Returns V8's function that collects the garbage of the calling thread: all of it, or only the young generation. */
+export function v8Collector(): (options?: { type: 'minor' }) => void {
   v8.setFlagsFromString('--expose-gc');
-  const collect = vm.runInNewContext('gc') as (options: { type: 'minor' }) => void;
+  return vm.runInNewContext('gc');
+}
+
+function createCollector(): () => void {
+  const collect = v8Collector();
   noticeWholeCollection();
   return () => {
     if (isTooEarly) isTooEarly = false;

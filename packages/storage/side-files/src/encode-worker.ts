@@ -1,8 +1,7 @@
 // The entry point of the encoder's thread in a writer.
 import { serveEncoder } from '@signaldb/parquet/thread';
-import { buildSideFiles } from '@signaldb/trace-index/thread';
-import { buildForHotFile } from './kinds.ts';
-import { keepThreadSmall } from './thread-garbage.ts';
+import { keepThreadSmall } from '@signaldb/runtime/garbage';
+import { signalSideFiles } from './signal-side-files.ts';
 
 keepThreadSmall();
-serveEncoder({ build: buildSideFiles, buildOfRows: buildForHotFile });
+serveEncoder(signalSideFiles);

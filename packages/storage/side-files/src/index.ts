@@ -1,4 +1,3 @@
-export { FileJobs } from './file-jobs.ts';
-export { isBuiltFromFile, isBuiltOfRows } from './kinds.ts';
-export { mergeSideFiles } from './merge.ts';
-export { signalSideFiles } from './signal-side-files.ts';
+export { type SideFileFormat, withHeader, withoutHeader } from './header.ts';
+export type { SideFileKind, SideFilePart } from './kind.ts';
+export { isBuiltOfRows, signalSideFiles } from './signal-side-files.ts';

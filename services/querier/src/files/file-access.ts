@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { RowRange } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { orAborted } from '@signaldb/runtime/async';
-import { openTraceFilter, type TraceFilter } from '@signaldb/trace-index';
+import { openTraceFilter, type TraceFilter } from '@signaldb/side-files/trace-index';
 import type { RecordBatch } from 'apache-arrow';
 import pMap from 'p-map';
 import { type FileOrigins, isFileGone, readWhole } from './fetch-file.ts';

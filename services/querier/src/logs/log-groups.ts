@@ -2,7 +2,7 @@
 
 import { RemainingRows } from '@signaldb/columns';
 import { type LogGroup, logGroup } from '@signaldb/log-engine';
-import { wordIndexKind } from '@signaldb/log-index';
+import { wordIndexKind } from '@signaldb/side-files/word-index';
 import type { RecordBatch } from 'apache-arrow';
 import { fileId, storedSource, type TableFile } from '../files/table-file.ts';
 import type { OpenTables } from '../tables/table-reader.ts';

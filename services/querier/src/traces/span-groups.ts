@@ -11,7 +11,7 @@ import {
   type TracePlaces,
   valueCountsKind,
 } from '@signaldb/trace-engine';
-import type { TraceFilter, TraceMatch } from '@signaldb/trace-index';
+import type { TraceFilter, TraceMatch } from '@signaldb/side-files/trace-index';
 import type { RecordBatch } from 'apache-arrow';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { FileAccess } from '../files/file-access.ts';

@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import type { FlightClient } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { callAction, fetchHotFile, type HotFilesAnswer } from '@signaldb/protocol';
-import { openTraceFilter } from '@signaldb/trace-index';
+import { openTraceFilter } from '@signaldb/side-files/trace-index';
 import { askHotFiles, openStream, spansOf } from '../testing/acceptor.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';

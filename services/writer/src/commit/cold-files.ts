@@ -17,7 +17,7 @@ import {
   type SideFiles,
   withFileNames,
 } from '@signaldb/parquet';
-import { mergeSideFiles } from '@signaldb/side-files';
+import { mergeSideFiles } from '../side-files/merge.ts';
 import { sideFileOf, versionFields } from '@signaldb/tables';
 import { withCurrentColumns } from '../columns/current-columns.ts';
 import { partitionPath } from '../columns/partition-path.ts';

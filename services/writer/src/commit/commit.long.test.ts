@@ -5,7 +5,7 @@ import type { FlightClient } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { type Catalog, CatalogError, columnByName, currentSchema } from '@signaldb/iceberg';
 import { readFooter } from '@signaldb/parquet';
-import { openTraceFilter } from '@signaldb/trace-index';
+import { openTraceFilter } from '@signaldb/side-files/trace-index';
 import {
   Field,
   Int32,

@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises';
 import { currentSchema, currentSnapshot, type DataFile, mayDeleteFiles } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { bytesReader, ParquetError, selectColumns, writeFooter } from '@signaldb/parquet';
-import { isBuiltFromFile } from '@signaldb/side-files';
+import { isBuiltFromFile } from '../side-files/kinds.ts';
 import { isSortedFile, sideFileOf } from '@signaldb/tables';
 import { type FileToRead, openDataFile, storedColumns } from '../files/foreign-files.ts';
 import { isTransient } from '../pacing/retry-budget.ts';

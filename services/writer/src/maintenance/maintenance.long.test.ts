@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest 
 import { Database } from '@signaldb/duckdb';
 import { currentSchema } from '@signaldb/iceberg';
 import { readFooter } from '@signaldb/parquet';
-import { openTraceFilter } from '@signaldb/trace-index';
+import { openTraceFilter } from '@signaldb/side-files/trace-index';
 import { openStream, spansOf, timeOfSpans } from '../testing/acceptor.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness, type StartedWriter } from '../testing/harness.ts';

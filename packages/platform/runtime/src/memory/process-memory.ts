@@ -1,19 +1,14 @@
 // Measures the memory of this process, and gives what it doesn't need back to the operating system.
 import v8 from 'node:v8';
-import vm from 'node:vm';
+import { v8Collector } from '@signaldb/grpc/garbage';
+import type { Collectable } from './garbage.ts';
 import koffi from 'koffi';
 import { privateBytes } from './private-bytes.ts';
 
 /** What the guard needs from a process. */
-export interface ProcessMemory {
-  /** See `privateBytes`. */
-  bytes(): number;
+export interface ProcessMemory extends Collectable {
   /** How full the JavaScript heap is, from 0 to 1. At 1, V8 ends the process. */
   heapShare(): number;
-  /** Collects all garbage. This stops the process for tens of milliseconds. */
-  collectGarbage(): void;
-  /** Returns memory that was freed to the operating system. */
-  releaseFreed(): void;
   /** Says whether the process has little to do. Its threads then keep less of the memory that they free. */
   setQuiet?(isQuiet: boolean): void;
 }
@@ -22,8 +17,7 @@ export interface ProcessMemory {
 const oldShare = 0.8;
 
 export function processMemory(): ProcessMemory {
-  v8.setFlagsFromString('--expose-gc');
-  const collect = vm.runInNewContext('gc') as (options?: { type: 'minor' }) => void;
+  const collect = v8Collector();
   return {
     bytes: privateBytes,
     heapShare() {

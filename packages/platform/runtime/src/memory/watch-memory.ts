@@ -2,8 +2,8 @@ import type { Logger } from '../logging/logger.ts';
 import type { Metrics } from '../monitoring/metrics.ts';
 import { MemoryBudget, type MemoryBudgetOptions } from './budget.ts';
 import { findContainer } from './default-budget.ts';
-import { processMemory } from './process-memory.ts';
-import { Tidier } from './tidier.ts';
+import { type ProcessMemory, processMemory } from './process-memory.ts';
+import { Tidier } from './garbage.ts';
 
 export interface WatchMemoryOptions extends Pick<MemoryBudgetOptions, 'services' | 'bytesMax'> {
   readonly logger: Logger;
@@ -15,6 +15,8 @@ const filledBytesPerMsMax = 3 * 2 ** 20;
 const [checkMsMin, checkMsMax] = [20, 250];
 const containerCheckMs = 200;
 const tidyMs = 5000;
+/** A process that uses more of a core than this is busy, and V8 collects its garbage often enough. */
+const quietShareMax = 0.25;
 const warnMsMin = 60_000;
 
 /** Creates the budget of this process, with its metrics, and runs its guard until the process ends. */
@@ -22,7 +24,7 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   const own = processMemory();
   const memory = new MemoryBudget({ ...options, process: own });
   const tidier = new Tidier(own);
-  keepTidy(tidier);
+  keepTidy(own, tidier);
   const { bytesMax, source, guard } = memory;
   logger.info({ bytesMax, source }, 'memory budget');
   const container = findContainer();
@@ -36,7 +38,7 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   let warnedAtMs = Number.NEGATIVE_INFINITY;
   const check = () => {
     guard.check();
-    if (source === 'machine') tidier.limit();
+    if (source === 'machine') tidier.collectIfGrown('anyProcess');
     setTimeout(
       check,
       Math.round(Math.max(checkMsMin, Math.min(checkMsMax, guard.spareBytes / filledBytesPerMsMax))),
@@ -50,11 +52,13 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   return memory;
 }
 
-function keepTidy(tidier: Tidier): void {
+function keepTidy(own: ProcessMemory, tidier: Tidier): void {
   let before = process.cpuUsage();
   setInterval(() => {
     const { user, system } = process.cpuUsage(before);
-    tidier.check((user + system) / 1000 / tidyMs);
+    const isQuiet = (user + system) / 1000 / tidyMs <= quietShareMax;
+    own.setQuiet?.(isQuiet);
+    if (isQuiet) tidier.collectIfGrown('quietProcess');
     before = process.cpuUsage();
   }, tidyMs).unref();
 }

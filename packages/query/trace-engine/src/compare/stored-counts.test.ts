@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it } from '@jest/globals';
 import { ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
-import { traceFingerprint } from '@signaldb/trace-index';
+import { traceFingerprint } from '@signaldb/side-files/trace-index';
 import { keyOfLabels, parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
 import {

@@ -1,7 +1,7 @@
 // The counts of the values in a file of spans. docs/formats/span-values.md describes them.
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import type { Keyword, Scalar, Value } from '@signaldb/traceql';
-import { withHeader, withoutHeader } from '../summary/format.ts';
+import { type SideFilePart, withHeader, withoutHeader } from '@signaldb/side-files';
 
 /** Spans are counted in four classes: 1 is added for an error, and 2 for having no parent. */
 export const classCount = 4;
@@ -56,7 +56,7 @@ export const unpackCounts = (packed: Uint8Array): StoredCounts => JSON.parse(zst
 /** The packed counts of a file, by the numbers of its row groups. Some may have none. */
 export type FileCounts = ReadonlyMap<number, Uint8Array>;
 
-const magic = 'SDBV';
+const format = { title: 'file of value counts', magic: 'SDBV', version: 1 };
 
 export function writeValueCounts(groups: FileCounts): Uint8Array {
   const parts = [...groups].flatMap(([ordinal, packed]) => {
@@ -65,12 +65,12 @@ export function writeValueCounts(groups: FileCounts): Uint8Array {
     head.writeUInt32LE(packed.length, 4);
     return [head, packed];
   });
-  return withHeader(Buffer.concat(parts), magic);
+  return withHeader(format, Buffer.concat(parts));
 }
 
 /** Throws ParquetError if the bytes are damaged or of another version. */
 export function openValueCounts(bytes: Uint8Array): FileCounts {
-  const rest = withoutHeader(bytes, magic);
+  const rest = withoutHeader(format, bytes);
   const view = new DataView(rest.buffer, rest.byteOffset, rest.length);
   const groups = new Map<number, Uint8Array>();
   for (let at = 0; at < rest.length; at += 8 + view.getUint32(at + 4, true))
@@ -79,9 +79,7 @@ export function openValueCounts(bytes: Uint8Array): FileCounts {
 }
 
 /** The side file for files whose row groups were joined. Throws ParquetError. */
-export const mergeValueCounts = (
-  parts: readonly { readonly bytes: Uint8Array; readonly firstRowGroup: number }[],
-): Uint8Array =>
+export const mergeValueCounts = (parts: readonly SideFilePart[]): Uint8Array =>
   writeValueCounts(
     new Map(
       parts.flatMap(({ bytes, firstRowGroup }) =>
@@ -90,9 +88,5 @@ export const mergeValueCounts = (
     ),
   );
 
-/** For `FileAccess.sideFile`. */
-export const valueCountsKind = {
-  name: 'spanValues',
-  open: openValueCounts,
-  bytesOf: (groups: FileCounts): number => [...groups.values()].reduce((sum, { length }) => sum + length + 128, 0),
-};
+/** For the querier. */
+export const valueCountsKind = { name: 'spanValues', open: openValueCounts };

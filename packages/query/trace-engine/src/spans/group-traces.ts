@@ -1,7 +1,7 @@
 import type { Column } from '@signaldb/columns';
 import { HashIndex } from '@signaldb/hash';
 import { isSameText, type TextValues, textOf } from '@signaldb/query-kit';
-import { traceFingerprint } from '@signaldb/trace-index';
+import { traceFingerprint } from '@signaldb/side-files/trace-index';
 
 /** The traces with spans in a row group, numbered from 0 in the order of their first rows. */
 export interface GroupTraces {

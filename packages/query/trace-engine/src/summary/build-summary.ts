@@ -23,8 +23,9 @@ import {
   numbersText,
   rowGroupPath,
   secondOf,
-  withHeader,
+  summaryFormat,
 } from './format.ts';
+import { withHeader } from '@signaldb/side-files';
 
 const required = ['trace_id', 'span_id', 'start_time', 'duration_ns'];
 const copied = [...required, 'parent_span_id', 'service_name', 'name', 'kind', 'status_code'];
@@ -40,10 +41,10 @@ export async function buildSummary(file: ByteReader): Promise<Uint8Array> {
   const groups = await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 1 }), key: '' });
   const batches: RecordBatch[] = [];
   for (const [i, group] of groups.entries()) batches.push(...(await summarize(group, i)));
-  if (batches.length === 0) return withHeader(new Uint8Array(0));
+  if (batches.length === 0) return withHeader(summaryFormat, new Uint8Array(0));
   const options = { rowGroupRows: batches.map(({ numRows }) => numRows), randomColumns: ['trace_id', 'span_id'] };
   const [encoded] = await createEncoder({ workers: 0 }).encode(batches, options);
-  return withHeader(encoded!.bytes);
+  return withHeader(summaryFormat, encoded!.bytes);
 }
 
 export const canBeSummarized = ({ times, rows }: SpanGroup): boolean =>

@@ -1,7 +1,6 @@
 // The summary of a file of spans. docs/formats/span-summary.md describes it.
-import { crc32 } from 'node:zlib';
 import type { RowGroup } from '@signaldb/columns';
-import { ParquetError } from '@signaldb/parquet/thread';
+import type { SideFileFormat } from '@signaldb/side-files';
 
 /** The column that says how many spans an example stands for, second by second. */
 export const countsPath = 'counts';
@@ -26,25 +25,7 @@ export const nsPerSecond = 1_000_000_000n;
 /** The first whole second that isn't before a time. Steps include their end, so all spans of a second share their step. */
 export const secondOf = (ns: bigint): bigint => ns / nsPerSecond + (ns % nsPerSecond > 0n ? 1n : 0n);
 
-const headerBytes = 12;
-/** The letters of a kind of side file, and its version. */
-const beginningOf = (magic: string): Buffer => Buffer.from(`${magic}\x01\0\0\0`, 'latin1');
-
-export function withHeader(content: Uint8Array, magic = 'SDBS'): Uint8Array {
-  const bytes = Buffer.concat([beginningOf(magic), Buffer.alloc(4), content]);
-  bytes.writeUInt32LE(crc32(content), 8);
-  return bytes;
-}
-
-/** What follows the header. Throws ParquetError if it is damaged or of another version. */
-export function withoutHeader(bytes: Uint8Array, magic = 'SDBS'): Uint8Array {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  const content = bytes.subarray(headerBytes);
-  const isKnown = bytes.length >= headerBytes && beginningOf(magic).equals(buffer.subarray(0, 8));
-  if (!isKnown || buffer.readUInt32LE(8) !== crc32(content))
-    throw new ParquetError('a summary of spans is damaged, or has an unknown version');
-  return content;
-}
+export const summaryFormat: SideFileFormat = { title: 'span summary', magic: 'SDBS', version: 1 };
 
 /** Writes whole numbers from 0 as text: five bits in each character, lowest first. Characters from @ on continue a number. */
 export function numbersText(numbers: readonly number[]): string {

@@ -11,14 +11,14 @@ import {
   readNumbers,
   rowGroupPath,
   secondOf,
-  withoutHeader,
+  summaryFormat,
 } from './format.ts';
+import { withoutHeader } from '@signaldb/side-files';
 
-/** For `FileAccess.sideFile`. The result is for `openSummary`. */
+/** For the querier. The result is for `openSummary`. */
 export const summaryKind = {
   name: 'spanSummary',
-  open: (bytes: Uint8Array): Uint8Array => withoutHeader(bytes),
-  bytesOf: ({ length }: Uint8Array): number => length,
+  open: (bytes: Uint8Array): Uint8Array => withoutHeader(summaryFormat, bytes),
 };
 
 /** The examples of a file's row groups, by the numbers of these. Some row groups may have none. */

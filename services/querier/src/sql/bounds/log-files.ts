@@ -1,5 +1,5 @@
 import type { RowRange } from '@signaldb/columns';
-import { type Needs, wordIndexKind } from '@signaldb/log-index';
+import { type Needs, wordIndexKind } from '@signaldb/side-files/word-index';
 import pMap from 'p-map';
 import type { OpenFiles } from '../../files/file-access.ts';
 import type { TableFile } from '../../files/table-file.ts';

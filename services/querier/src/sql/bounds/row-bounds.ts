@@ -1,5 +1,5 @@
 import { type Parameter, quoteLiteral } from '@signaldb/duckdb';
-import type { Needs } from '@signaldb/log-index';
+import type { Needs } from '@signaldb/side-files/word-index';
 import { allTime, hull, intersection, type TimeRange, widen } from '@signaldb/query-kit/time';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { RecordBatch } from 'apache-arrow';

@@ -1,2 +1,2 @@
-export { mergeSideFiles, type SideFilesPart } from './merge-side-files.ts';
+export { mergeSideFiles, type SideFilesPart } from './merge.ts';
 export { openTraceFilter, type TraceFilter, type TraceMatch, traceFingerprint } from './trace-filter.ts';

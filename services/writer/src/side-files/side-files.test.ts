@@ -1,13 +1,14 @@
 import { expect, it } from '@jest/globals';
 import { ParquetError } from '@signaldb/parquet';
 import type { PackedRows } from '@signaldb/parquet/thread';
-import { FileJobs, mergeSideFiles } from './index.ts';
-import { buildForHotFile } from './kinds.ts';
+import { signalSideFiles } from '@signaldb/side-files';
+import { FileJobs } from './file-jobs.ts';
+import { mergeSideFiles } from './merge.ts';
 
 it('leaves out a side file that cannot be built, or that a part lacks or has damaged', async () => {
   const junk = new Uint8Array(20);
   const packed = { rows: 1, columns: undefined } as unknown as PackedRows;
-  expect(await buildForHotFile({ packed, rowGroups: [Int32Array.of(0)] }, ['wordIndex'])).toEqual({});
+  expect(await signalSideFiles.buildOfRows({ packed, rowGroups: [Int32Array.of(0)] }, ['wordIndex'])).toEqual({});
   expect(await mergeSideFiles([{ sideFiles: {}, firstRowGroup: 0 }])).toEqual({});
   expect(await mergeSideFiles([{ sideFiles: { wordIndex: junk }, firstRowGroup: 0 }])).toEqual({});
 });

@@ -7,7 +7,7 @@ import {
   selectColumns,
 } from '@signaldb/parquet';
 import { mergeTraceFilters } from './trace-filter.ts';
-import { traceIndexColumns } from './trace-index-columns.ts';
+import { traceIndexColumns } from './columns.ts';
 
 /** The side files of one of the joined files. */
 export interface SideFilesPart {
@@ -21,7 +21,7 @@ const formerColumn = 'parent_distances';
 
 /** Merges the side files for a file that `concatFiles` created. Throws ParquetError if the parts aren't side files. */
 export async function mergeSideFiles(parts: readonly SideFilesPart[]): Promise<SideFiles> {
-  const filters = parts.map(({ sideFiles, firstRowGroup }) => ({ filter: sideFiles.traceFilter!, firstRowGroup }));
+  const filters = parts.map(({ sideFiles, firstRowGroup }) => ({ bytes: sideFiles.traceFilter!, firstRowGroup }));
   const indexes: ConcatPart[] = [];
   for (const { sideFiles } of parts) {
     const bytes = sideFiles.traceIndex!;

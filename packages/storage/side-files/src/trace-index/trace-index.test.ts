@@ -3,7 +3,7 @@ import { createEncoder, type EncodedFile } from '@signaldb/parquet';
 import { batchOf } from '@signaldb/parquet/testing/batches';
 import { type DuckDbReader, openDuckDbReader } from '@signaldb/parquet/testing/duckdb-reader';
 import { Binary, Int32, Int64, Utf8 } from 'apache-arrow';
-import { buildSideFiles } from './build-side-files.ts';
+import { buildSideFiles } from './build.ts';
 import { mergeSideFiles, openTraceFilter } from './index.ts';
 import { traceFingerprint, writeTraceFilter } from './trace-filter.ts';
 

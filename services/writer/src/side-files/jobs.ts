@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { ByteReader } from '@signaldb/parquet';
 import { ParquetError, type SortFilesOptions, sortFiles } from '@signaldb/parquet/thread';
 import { kinds } from './kinds.ts';
-import { collectIfGrown } from './thread-garbage.ts';
+import { collectInThread } from '@signaldb/runtime/garbage';
 
 export interface SortJob extends SortFilesOptions {
   /** An empty folder for the new files. The caller deletes it. */
@@ -36,7 +36,7 @@ export const jobs = {
   sideFile({ name, table, path, footer }: SideFileJob): Promise<Uint8Array> {
     const file = diskReader(path);
     const read = async (start: number, end: number): Promise<Uint8Array> => {
-      collectIfGrown();
+      collectInThread();
       if (end <= file.size) return file.read(start, end);
       const own = await file.read(Math.min(start, file.size), file.size);
       return Buffer.concat([own, footer.subarray(Math.max(0, start - file.size), end - file.size)]);

@@ -1,4 +1,4 @@
-// Maps characters to symbols, so that characters which any engine treats as equal without regard to case have the same
+// Case folding: maps characters to symbols, so that those which any engine treats as equal when it ignores case share a
 // symbol. The symbols are stored in files, so they must not depend on the version of Unicode that Node has. New versions
 // add capitals for rare letters; therefore all rare letters share one symbol.
 
@@ -36,7 +36,7 @@ const replacement = 0xfffd;
 function computeSymbol(code: number): number {
   // Decoders put this character in place of invalid bytes, so it has their symbol.
   if (code === replacement) return separator;
-  if (code === dottedCapitalI) return 0x69;
+  if (code === dottedCapitalI) return 'i'.charCodeAt(0);
   if (isIn(caseless, code)) return code;
   const character = String.fromCharCode(code);
   const capital = character.toUpperCase();
@@ -53,7 +53,17 @@ export function symbolOf(code: number): number {
   return known[code]!;
 }
 
-/** Calls `visit` for each character of UTF-8 text: with its code if it is ASCII, otherwise with its symbol. */
+const isContinuation = (byte: number): boolean => (byte & 0xc0) === 0x80;
+/** Lower bytes are continuations, or begin overlong encodings. */
+const leadMin = 0xc2;
+
+/** How many continuation bytes follow the first byte of a character beyond ASCII. */
+function continuationsOf(lead: number): number {
+  if (lead >= 0xf0) return 3;
+  return lead >= 0xe0 ? 2 : 1;
+}
+
+/** Calls `visit` for each character of a UTF-8 string: with its code if it is ASCII, otherwise with its symbol. */
 export function visitSymbols(bytes: Uint8Array, start: number, end: number, visit: (symbol: number) => void): void {
   for (let at = start; at < end; ) {
     const lead = bytes[at++]!;
@@ -61,11 +71,10 @@ export function visitSymbols(bytes: Uint8Array, start: number, end: number, visi
       visit(lead);
       continue;
     }
-    const following = lead >= 0xf0 ? 3 : lead >= 0xe0 ? 2 : 1;
-    let code = lead & (0x3f >> following);
-    let taken = 0;
-    for (; taken < following && at < end && (bytes[at]! & 0xc0) === 0x80; taken++)
-      code = (code << 6) | (bytes[at++]! & 0x3f);
-    visit(lead >= 0xc2 && taken === following ? symbolOf(code) : separator);
+    let missing = continuationsOf(lead);
+    let code = lead & (0x3f >> missing);
+    for (; missing > 0 && at < end && isContinuation(bytes[at]!); missing--) code = (code << 6) | (bytes[at++]! & 0x3f);
+    const isValid = lead >= leadMin && missing === 0;
+    visit(isValid ? symbolOf(code) : separator);
   }
 }

@@ -11,7 +11,7 @@ import {
   type PackedRows,
 } from '@signaldb/parquet/thread';
 import { type TraceEntry, traceFingerprint, writeTraceFilter } from './trace-filter.ts';
-import { traceIndexColumns } from './trace-index-columns.ts';
+import { traceIndexColumns } from './columns.ts';
 
 const errorStatus = 2;
 

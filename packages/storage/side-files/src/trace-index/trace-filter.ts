@@ -1,7 +1,8 @@
 // The trace-id filter tells which row groups of a file contain a trace, and its times. docs/formats/trace-index.md
 // describes its bytes.
-import { fnv1aLowerCase, mix } from '@signaldb/hash';
 import { ParquetError } from '@signaldb/parquet/thread';
+import { fnv1aLowerCase, mix } from '@signaldb/hash';
+import type { SideFileKind, SideFilePart } from '../kind.ts';
 
 /** The rows of a trace in one row group. */
 export interface TraceEntry {
@@ -53,13 +54,9 @@ const ticksMax = 65_535;
  */
 const roundingNsMax = 2048n;
 
-/**
- * A 32-bit FNV-1a hash of the id's text in lower case, which is then mixed so that similar ids get very different
- * fingerprints.
- */
-export function traceFingerprint(bytes: Uint8Array, start: number, end: number): number {
-  return mix(fnv1aLowerCase(bytes, start, end)) >>> 0;
-}
+/** A 32-bit hash of a trace id in hexadecimal digits of either case. */
+export const traceFingerprint = (bytes: Uint8Array, start: number, end: number): number =>
+  mix(fnv1aLowerCase(bytes, start, end)) >>> 0;
 
 export function writeTraceFilter(entries: readonly TraceEntry[]): Uint8Array {
   let base = entries[0]?.minTime ?? 0n;
@@ -175,15 +172,15 @@ export function openTraceFilter(bytes: Uint8Array): TraceFilter {
   };
 }
 
+export const traceFilterKind: SideFileKind<TraceFilter> = { name: 'traceFilter', open: openTraceFilter };
+
 /**
  * Merges the filters for a file that `concatFiles` created. The row groups of each part start at its `firstRowGroup`.
  */
-export function mergeTraceFilters(
-  parts: readonly { readonly filter: Uint8Array; readonly firstRowGroup: number }[],
-): Uint8Array {
+export function mergeTraceFilters(parts: readonly SideFilePart[]): Uint8Array {
   const entries: TraceEntry[] = [];
-  for (const { filter, firstRowGroup } of parts) {
-    const { n, fingerprints, rowGroups, minTime, maxTime, firstRow, rowCount } = open(filter);
+  for (const { bytes, firstRowGroup } of parts) {
+    const { n, fingerprints, rowGroups, minTime, maxTime, firstRow, rowCount } = open(bytes);
     for (let i = 0; i < n; i++)
       entries.push({
         fingerprint: fingerprints[i]!,

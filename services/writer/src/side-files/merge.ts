@@ -1,5 +1,5 @@
 import { ParquetError, type SideFiles } from '@signaldb/parquet';
-import { mergeSideFiles as mergeTraceSideFiles, type SideFilesPart } from '@signaldb/trace-index';
+import { mergeSideFiles as mergeTraceSideFiles, type SideFilesPart } from '@signaldb/side-files/trace-index';
 import { kinds } from './kinds.ts';
 
 /**

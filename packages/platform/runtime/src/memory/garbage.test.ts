@@ -1,41 +1,36 @@
 import { expect, it } from '@jest/globals';
-import { Tidier } from './tidier.ts';
+import { Tidier } from './garbage.ts';
 
 it('collects garbage only in a quiet or large process that has grown, and not again for memory that is in use', () => {
   const mib = { used: 100, garbage: 0, freed: 0 };
   let collections = 0;
-  const quiet: boolean[] = [];
   const tidier = new Tidier({
     bytes: () => (mib.used + mib.garbage + mib.freed) * 2 ** 20,
-    heapShare: () => 0,
     collectGarbage() {
       collections++;
       Object.assign(mib, { garbage: 0, freed: mib.freed + mib.garbage });
     },
     releaseFreed: () => void Object.assign(mib, { freed: 0 }),
-    setQuiet: (isQuiet) => void quiet.push(isQuiet),
   });
-  const after = (change: Partial<typeof mib>, cpuShare = 0.05) => {
+  const after = (change: Partial<typeof mib>, situation: Parameters<Tidier['collectIfGrown']>[0] = 'quietProcess') => {
     Object.assign(mib, change);
-    tidier.check(cpuShare);
+    tidier.collectIfGrown(situation);
     return [collections, mib.used + mib.garbage + mib.freed];
   };
   expect(after({})).toEqual([1, 100]);
   expect(after({ garbage: 10 })).toEqual([1, 110]);
   expect(after({ freed: 50 })).toEqual([1, 110]);
-  expect(after({ garbage: 300 }, 0.9)).toEqual([1, 400]);
+  expect(after({ garbage: 300 }, 'anyProcess')).toEqual([1, 400]);
   expect(after({})).toEqual([2, 100]);
-  expect(quiet).toEqual([true, true, true, false, true]);
   expect(after({ used: 500 })).toEqual([3, 500]);
   expect(after({ garbage: 40 })).toEqual([3, 540]);
 
-  const limited = (change: Partial<typeof mib>) => {
-    Object.assign(mib, change);
-    tidier.limit();
-    return [collections, mib.used + mib.garbage + mib.freed];
-  };
+  const limited = (change: Partial<typeof mib>) => after(change, 'anyProcess');
   expect(limited({ garbage: 260 })).toEqual([3, 760]);
   expect(limited({ garbage: 280 })).toEqual([4, 500]);
   expect(limited({ used: 2000 })).toEqual([5, 2000]);
   expect(limited({ garbage: 280 })).toEqual([5, 2280]);
+
+  expect(after({ used: 20, garbage: 40 }, 'busyThread')).toEqual([5, 60]);
+  expect(after({ garbage: 50 }, 'idleThread')).toEqual([6, 20]);
 });

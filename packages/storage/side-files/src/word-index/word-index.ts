@@ -1,7 +1,10 @@
+// Reads a word index. A block may match a search if its filters have all keys of the searched string.
 import type { RowRange } from '@signaldb/columns';
-import { mayHave } from './filter.ts';
+import { mayHave } from './bloom-filter.ts';
 import { type Block, blockRows, type IndexedGroup, parseIndex } from './format.ts';
-import { addTextKeys, traceKey } from './keys.ts';
+import { addTextKeys } from './keys.ts';
+import { fnv1aLowerCase } from '@signaldb/hash';
+import type { SideFileKind } from '../kind.ts';
 
 /** What a row must have to match a query. */
 export type Needs =
@@ -58,11 +61,10 @@ export class WordIndex {
 
 const blockObjectBytes = 512;
 
-/** How the querier reads this side file. */
-export const wordIndexKind = {
+export const wordIndexKind: SideFileKind<WordIndex> = {
   name: 'wordIndex',
-  open: (bytes: Uint8Array): WordIndex => new WordIndex(bytes),
-  bytesOf: ({ bytes }: WordIndex): number => bytes,
+  open: (bytes) => new WordIndex(bytes),
+  bytesOf: ({ bytes }) => bytes,
 };
 
 /** A query asks many row groups for the same. */
@@ -92,7 +94,7 @@ function compile(needs: Needs): BlockTest {
       // Rows without an id equal the empty text in LogQL.
       if (needs.id === '') return () => true;
       const bytes = Buffer.from(needs.id);
-      const key = traceKey(bytes, 0, bytes.length);
+      const key = fnv1aLowerCase(bytes, 0, bytes.length);
       return (block) => mayHave(block.traces, key);
     }
     default: {

@@ -1,0 +1,41 @@
+// The side files that are built from a finished data file. Their modules are loaded at their first use, because most
+// threads need few of them.
+import type { ByteReader } from '@signaldb/parquet';
+import type { SideFilePart } from '@signaldb/side-files';
+import { summarizedRowsMin } from '@signaldb/trace-engine/summary-format';
+
+interface Builder {
+  /** Builds the side file of a Parquet file whose columns have the table's names. Throws ParquetError. */
+  build(file: ByteReader, table: string): Promise<Uint8Array>;
+  /** Merges side files for a file that `concatFiles` created. Throws ParquetError. */
+  merge?(parts: readonly SideFilePart[]): Promise<Uint8Array>;
+  /** Files with fewer rows get none. */
+  readonly rowsMin?: number;
+}
+
+/** By the names that the tables in `@signaldb/tables` give them. */
+export const kinds: Readonly<Record<string, Builder>> = {
+  wordIndex: {
+    build: async (file) => (await import('@signaldb/side-files/word-index')).buildWordIndex(file),
+    merge: async (parts) => (await import('@signaldb/side-files/word-index')).mergeWordIndexes(parts),
+  },
+  spanSummary: {
+    build: async (file) => (await import('@signaldb/trace-engine/build-summary')).buildSummary(file),
+    rowsMin: summarizedRowsMin,
+  },
+  spanValues: {
+    build: async (file) => (await import('@signaldb/trace-engine/build-values')).buildValueCounts(file),
+    merge: async (parts) => (await import('@signaldb/trace-engine/values-format')).mergeValueCounts(parts),
+    rowsMin: summarizedRowsMin,
+  },
+  seriesIndex: {
+    async build(file, table) {
+      const { buildSeriesIndex } = await import('@signaldb/metric-engine/index-file');
+      return buildSeriesIndex(file, table);
+    },
+  },
+};
+
+/** Whether a side file is built from a stored data file with so many rows. Indexes of traces are built only from rows in memory. */
+export const isBuiltFromFile = (name: string, rows = Number.POSITIVE_INFINITY): boolean =>
+  name in kinds && rows >= (kinds[name]!.rowsMin ?? 0);
