@@ -11,8 +11,8 @@ import {
 import { createSignalAppender, encodeTraces } from '@signaldb/otlp-rows';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { signalSideFiles } from '@signaldb/side-files';
-import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
 import { openTraceFilter } from '@signaldb/side-files/trace-index';
+import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
 import type { RecordBatch } from 'apache-arrow';
 import { makeTraceRequests } from './spans.ts';
 

@@ -2,7 +2,6 @@ import type { Catalog, ManifestReader } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import type { Encoder } from '@signaldb/parquet';
 import type { Logger, MemoryGuard, Probe } from '@signaldb/runtime';
-import type { FileJobs } from './side-files/file-jobs.ts';
 import type { SetAsideFiles } from '@signaldb/tables/set-aside';
 import type { WriterConfig } from './config.ts';
 import type { HotFiles } from './files/hot-files.ts';
@@ -13,6 +12,7 @@ import type { CommitSlots } from './pacing/commit-slots.ts';
 import type { Successes } from './pacing/retry-budget.ts';
 import type { RecentBatches } from './recent/recent-batches.ts';
 import type { RepeatWindow } from './rows/repeat-window.ts';
+import type { FileJobs } from './side-files/file-jobs.ts';
 
 /** Check what a writer depends on. */
 export interface WriterProbes {

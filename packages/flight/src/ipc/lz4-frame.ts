@@ -1,3 +1,4 @@
+import { decompressLz4Block } from '@signaldb/codecs';
 import { malformed, unsupported } from './ipc-error.ts';
 
 const MAGIC = 0x184d2204;
@@ -36,7 +37,7 @@ export function lz4Decompress(bytes: Uint8Array, length: number): Uint8Array {
       output.set(block, written);
       written += blockBytes;
     } else {
-      written = decompressBlock(block, output, written);
+      written = decompressLz4Block(block, output, written, damagedBlock);
     }
     position += blockBytes + (flags & FLAG_BLOCK_CHECKSUM ? 4 : 0);
   }
@@ -45,59 +46,7 @@ export function lz4Decompress(bytes: Uint8Array, length: number): Uint8Array {
   return output;
 }
 
-/** https://github.com/lz4/lz4/blob/dev/doc/lz4_Block_format.md */
-function decompressBlock(block: Uint8Array, output: Uint8Array, start: number): number {
-  const end = block.length;
-  let from = 0;
-  let to = start;
-  while (from < end) {
-    const token = block[from++]!;
-    let literals = token >> 4;
-    if (literals === 15) {
-      let more = 255;
-      while (more === 255) {
-        if (from >= end) throw malformed('an LZ4 block is incomplete');
-        more = block[from++]!;
-        literals += more;
-      }
-    }
-    if (from + literals > end) throw malformed('an LZ4 block is incomplete');
-    if (to + literals > output.length) throw tooLong(output.length);
-    if (literals > 32) output.set(block.subarray(from, from + literals), to);
-    else for (let i = 0; i < literals; i++) output[to + i] = block[from + i]!;
-    from += literals;
-    to += literals;
-    if (from === end) return to; // The last sequence has no match.
-    if (from + 2 > end) throw malformed('an LZ4 block is incomplete');
-    const distance = block[from]! | (block[from + 1]! << 8);
-    from += 2;
-    if (distance === 0 || distance > to) throw malformed(`an LZ4 match points ${distance} bytes back from byte ${to}`);
-    let matched = (token & 15) + 4;
-    if (matched === 19) {
-      let more = 255;
-      while (more === 255) {
-        if (from >= end) throw malformed('an LZ4 block is incomplete');
-        more = block[from++]!;
-        matched += more;
-      }
-    }
-    if (to + matched > output.length) throw tooLong(output.length);
-    if (matched > (distance < matched ? 1024 : 32)) repeat(output, to, distance, matched);
-    else for (let i = 0; i < matched; i++) output[to + i] = output[to + i - distance]!;
-    to += matched;
-  }
-  throw malformed('an LZ4 block ends in the middle of a sequence');
-}
-
-/**
- * Copies `length` bytes from `distance` back. The copied bytes may be part of the source, so the pieces get longer and
- * longer.
- */
-function repeat(output: Uint8Array, to: number, distance: number, length: number): void {
-  const first = Math.min(distance, length);
-  output.copyWithin(to, to - distance, to - distance + first);
-  for (let done = first; done < length; done *= 2) output.copyWithin(to + done, to, to + Math.min(done, length - done));
-}
+const damagedBlock = (problem: string) => malformed(`an LZ4 block is damaged: ${problem}`);
 
 function tooLong(length: number): Error {
   return malformed(`an LZ4 frame has more than the ${length} bytes announced`);

@@ -1,3 +1,4 @@
+import { ByteCursor, varintBytes, writeVarint } from '@signaldb/codecs';
 import { malformed } from '../ipc/ipc-error.ts';
 import { padding } from '../ipc/write/body.ts';
 import { pooledBytes } from '../ipc/write/pooled-bytes.ts';
@@ -72,24 +73,24 @@ export function encodeFlightData(
 /** Decodes a FlightData message. The result consists of views of `bytes`. Unknown fields are ignored. */
 export function decodeFlightData(bytes: Uint8Array): FlightFrame {
   const frame: { -readonly [K in keyof FlightFrame]: FlightFrame[K] } = {};
-  const reader = new FieldReader(bytes);
-  while (!reader.done) {
+  const reader = new ByteCursor(bytes, damaged);
+  while (reader.remaining > 0) {
     const tag = reader.varint();
     switch (tag) {
       case TAG_DESCRIPTOR:
-        frame.descriptor = reader.bytes();
+        frame.descriptor = reader.take(reader.varint());
         break;
       case TAG_HEADER:
-        frame.header = reader.bytes();
+        frame.header = reader.take(reader.varint());
         break;
       case TAG_APP_METADATA:
-        frame.appMetadata = reader.bytes();
+        frame.appMetadata = reader.take(reader.varint());
         break;
       case TAG_BODY:
-        frame.body = reader.bytes();
+        frame.body = reader.take(reader.varint());
         break;
       default:
-        reader.skip(tag);
+        skipField(reader, tag);
     }
   }
   return frame;
@@ -100,24 +101,19 @@ export function decodeFlightData(bytes: Uint8Array): FlightFrame {
  * an aligned buffer. 0 if the first bytes don't show where the body begins.
  */
 export function paddingForBody(head: Uint8Array): number {
-  for (let position = 0; position < head.length; ) {
-    const [tag, afterTag] = varintAt(head, position);
-    const [length, content] = varintAt(head, afterTag);
-    if (tag === TAG_BODY) return -content & 7;
-    if (tag % 8 !== 2) return 0;
-    position = content + length;
+  const reader = new ByteCursor(head, damaged);
+  try {
+    while (reader.remaining > 0) {
+      const tag = reader.varint();
+      if (tag % 8 !== 2) return 0;
+      const length = reader.varint();
+      if (tag === TAG_BODY) return -reader.at & 7;
+      reader.at += length;
+    }
+  } catch {
+    // The first bytes end within a number.
   }
   return 0;
-}
-
-function varintAt(bytes: Uint8Array, position: number): [value: number, next: number] {
-  let value = 0;
-  for (let factor = 1; position < bytes.length; factor *= 128) {
-    const byte = bytes[position++]!;
-    value += (byte & 127) * factor;
-    if (byte < 128) return [value, position];
-  }
-  return [0, bytes.length];
 }
 
 class PartWriter {
@@ -139,11 +135,7 @@ class PartWriter {
   }
 
   varint(value: number): void {
-    while (value > 127) {
-      this.#bytes[this.#position++] = (value % 128) + 128;
-      value = Math.floor(value / 128);
-    }
-    this.#bytes[this.#position++] = value;
+    this.#position = writeVarint(this.#bytes, this.#position, value);
   }
 
   copy(part: Uint8Array): void {
@@ -171,68 +163,17 @@ class PartWriter {
   }
 }
 
-class FieldReader {
-  readonly #bytes: Uint8Array;
-  #position = 0;
+const damaged = (problem: string) => malformed(`a FlightData message is damaged: ${problem}`);
 
-  constructor(bytes: Uint8Array) {
-    this.#bytes = bytes;
-  }
-
-  get done(): boolean {
-    return this.#position >= this.#bytes.length;
-  }
-
-  varint(): number {
-    let value = 0;
-    for (let factor = 1; factor <= 2 ** 63; factor *= 128) {
-      const byte = this.#bytes[this.#position++];
-      if (byte === undefined) throw malformed('a FlightData message is incomplete');
-      value += (byte & 127) * factor;
-      if (byte < 128) return value;
-    }
-    throw malformed('a FlightData message has a number of more than ten bytes');
-  }
-
-  bytes(): Uint8Array {
-    const length = this.varint();
-    const start = this.#position;
-    if (length > this.#bytes.length - start) throw malformed('a FlightData message is incomplete');
-    this.#position += length;
-    return this.#bytes.subarray(start, start + length);
-  }
-
-  skip(tag: number): void {
-    switch (tag % 8) {
-      case 0:
-        this.varint();
-        return;
-      case 1:
-        this.#advance(8);
-        return;
-      case 2:
-        this.#advance(this.varint());
-        return;
-      case 5:
-        this.#advance(4);
-        return;
-      default:
-        throw malformed(`a FlightData message has a field of wire type ${tag % 8}`);
-    }
-  }
-
-  #advance(bytes: number): void {
-    this.#position += bytes;
-    if (this.#position > this.#bytes.length) throw malformed('a FlightData message is incomplete');
-  }
+function skipField(reader: ByteCursor, tag: number): void {
+  const wireType = tag % 8;
+  if (wireType === 0) reader.varint();
+  else if (wireType === 1) reader.skip(8);
+  else if (wireType === 2) reader.skip(reader.varint());
+  else if (wireType === 5) reader.skip(4);
+  else throw damaged(`it has a field of wire type ${wireType}`);
 }
 
 function fieldBytes(tagBytes: number, length: number): number {
   return length === 0 ? 0 : tagBytes + varintBytes(length) + length;
-}
-
-function varintBytes(value: number): number {
-  let bytes = 1;
-  for (; value > 127; value = Math.floor(value / 128)) bytes++;
-  return bytes;
 }

@@ -1,5 +1,5 @@
+import { ByteCursor, writeVarint } from '@signaldb/codecs';
 import { RaftError } from '../core/raft-error.ts';
-import { writeVarint } from './parts.ts';
 
 /** A command with what the server adds to it, so that it takes effect once although it may be in the log several times. */
 export interface NumberedCommand {
@@ -42,30 +42,22 @@ export function encodeCommand({ origin, number, settled, payload }: NumberedComm
   return bytes.subarray(0, at + payload.length);
 }
 
+const damaged = (problem: string) => new RaftError('INVALID', `a command is damaged: ${problem}`);
+
 /** Decodes a `signaldb.raft.Command`. Its payload is a view of `bytes`. @throws RaftError INVALID */
 export function decodeCommand(bytes: Uint8Array): NumberedCommand {
   let [origin, number, settled, payload] = ['', 0, 0, bytes.subarray(0, 0)];
-  for (let at = 0; at < bytes.length; ) {
-    const tag = bytes[at++]!;
-    let value = 0;
-    for (let factor = 1, isLast = false; !isLast; factor *= 128) {
-      const byte = bytes[at++];
-      if (byte === undefined) throw new RaftError('INVALID', 'a command is incomplete');
-      value += (byte & 127) * factor;
-      isLast = byte < 128;
-    }
-    if (!Number.isSafeInteger(value)) throw new RaftError('INVALID', 'a number in a command is too large');
+  const reader = new ByteCursor(bytes, damaged);
+  while (reader.remaining > 0) {
+    const tag = reader.byte();
+    const value = reader.varint();
+    if (!Number.isSafeInteger(value)) throw damaged('it has a number that is too large');
     if (tag === tags.number) number = value;
     else if (tag === tags.settled) settled = value;
-    else if (tag === tags.origin || tag === tags.payload) {
-      if (value > bytes.length - at) throw new RaftError('INVALID', 'a command is incomplete');
-      const content = bytes.subarray(at, at + value);
-      if (tag === tags.payload) payload = content;
-      else origin = Buffer.from(content.buffer, content.byteOffset, value).toString();
-      at += value;
-    } else {
-      throw new RaftError('INVALID', `a command has a field with the unknown tag ${tag}`);
-    }
+    else if (tag === tags.payload) payload = reader.take(value);
+    else if (tag === tags.origin)
+      origin = Buffer.from(bytes.buffer, bytes.byteOffset + reader.skip(value), value).toString();
+    else throw damaged(`it has a field with the unknown tag ${tag}`);
   }
   return { origin, number, settled, payload };
 }

@@ -1,3 +1,5 @@
+import { writeVarint } from '@signaldb/codecs';
+
 /**
  * An encoded protobuf message in parts. Its bytes are copied only when the parts are joined, however deep they are nested. The generated
  * encoders copy them once for each level, which costs more than anything else for large commands.
@@ -32,11 +34,4 @@ function head(number: number, length: number): Buffer {
   const bytes = Buffer.allocUnsafe(6);
   bytes[0] = (number << 3) | 2; // all numbers are below 16
   return bytes.subarray(0, writeVarint(bytes, 1, length));
-}
-
-/** @returns the position after the number */
-export function writeVarint(bytes: Uint8Array, at: number, value: number): number {
-  for (; value > 127; value = Math.floor(value / 128)) bytes[at++] = (value % 128) | 128;
-  bytes[at++] = value;
-  return at;
 }

@@ -1,5 +1,6 @@
 import { RemainingRows, type RowRange, rowGroupOfBatch } from '@signaldb/columns';
 import type { MemoryConsumer } from '@signaldb/runtime';
+import type { TraceFilter, TraceMatch } from '@signaldb/side-files/trace-index';
 import {
   type Examples,
   openSummary,
@@ -11,7 +12,6 @@ import {
   type TracePlaces,
   valueCountsKind,
 } from '@signaldb/trace-engine';
-import type { TraceFilter, TraceMatch } from '@signaldb/side-files/trace-index';
 import type { RecordBatch } from 'apache-arrow';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { FileAccess } from '../files/file-access.ts';

@@ -17,12 +17,12 @@ import {
   type SideFiles,
   withFileNames,
 } from '@signaldb/parquet';
-import { mergeSideFiles } from '../side-files/merge.ts';
 import { sideFileOf, versionFields } from '@signaldb/tables';
 import { withCurrentColumns } from '../columns/current-columns.ts';
 import { partitionPath } from '../columns/partition-path.ts';
 import { fileReader } from '../files/file-reader.ts';
 import { keepTrying } from '../pacing/retry.ts';
+import { mergeSideFiles } from '../side-files/merge.ts';
 import type { FilesContext } from '../writer-context.ts';
 import { groupSources, type Source } from './sources.ts';
 

@@ -4,10 +4,10 @@ import { rm } from 'node:fs/promises';
 import { currentSchema, currentSnapshot, type DataFile, mayDeleteFiles } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { bytesReader, ParquetError, selectColumns, writeFooter } from '@signaldb/parquet';
-import { isBuiltFromFile } from '../side-files/kinds.ts';
 import { isSortedFile, sideFileOf } from '@signaldb/tables';
 import { type FileToRead, openDataFile, storedColumns } from '../files/foreign-files.ts';
 import { isTransient } from '../pacing/retry-budget.ts';
+import { isBuiltFromFile } from '../side-files/kinds.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 

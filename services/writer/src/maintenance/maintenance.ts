@@ -1,8 +1,8 @@
 // Maintains the tables that this writer is responsible for, in the background: removes old rows, combines small files,
 // expires old snapshots, and deletes files that aren't needed any more.
 import { type Database, openDatabase } from '@signaldb/duckdb';
-import { FileJobs } from '../side-files/file-jobs.ts';
 import { isTransient } from '../pacing/retry-budget.ts';
+import { FileJobs } from '../side-files/file-jobs.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { TableSet } from '../table/table-set.ts';
 import type { WriterContext } from '../writer-context.ts';

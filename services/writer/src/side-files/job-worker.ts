@@ -1,7 +1,7 @@
 // The entry point of the thread of `FileJobs`.
 import { parentPort } from 'node:worker_threads';
-import { type JobReply, type JobRequest, jobs } from './jobs.ts';
 import { keepThreadSmall } from '@signaldb/runtime/garbage';
+import { type JobReply, type JobRequest, jobs } from './jobs.ts';
 
 async function answer({ name: job, job: options }: JobRequest): Promise<JobReply> {
   try {

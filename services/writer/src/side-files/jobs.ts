@@ -4,8 +4,8 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ByteReader } from '@signaldb/parquet';
 import { ParquetError, type SortFilesOptions, sortFiles } from '@signaldb/parquet/thread';
-import { kinds } from './kinds.ts';
 import { collectInThread } from '@signaldb/runtime/garbage';
+import { kinds } from './kinds.ts';
 
 export interface SortJob extends SortFilesOptions {
   /** An empty folder for the new files. The caller deletes it. */

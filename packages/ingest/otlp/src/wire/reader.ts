@@ -64,7 +64,7 @@ export class WireReader {
     throw new WireError(`a length of ${length} bytes runs past the ${left} that are left`, at);
   }
 
-  /** Reads a varint of up to 64 bits into `lo` and `hi`. */
+  /** Reads a varint of up to 64 bits into `lo` and `hi`. Unlike `ByteCursor`, it keeps all bits and allocates nothing. */
   varint(end: number): void {
     const { bytes } = this;
     const first = bytes[this.pos]!;

@@ -1,3 +1,5 @@
+import { writeVarint } from '@signaldb/codecs';
+
 const BYTES_MIN = 256;
 
 /** Writes protobuf. Nested messages are written in place, and their length is inserted afterwards. */
@@ -42,12 +44,7 @@ export class WireWriter {
   /** An unsigned 32-bit number. */
   varint32(value: number): void {
     this.#reserve(5);
-    let rest = value >>> 0;
-    while (rest >= 0x80) {
-      this.#bytes[this.length++] = (rest & 0x7f) | 0x80;
-      rest >>>= 7;
-    }
-    this.#bytes[this.length++] = rest;
+    this.length = writeVarint(this.#bytes, this.length, value >>> 0);
   }
 
   /** Writes 64 bits, given as two halves. */

@@ -1,8 +1,8 @@
 // Measures the memory of this process, and gives what it doesn't need back to the operating system.
 import v8 from 'node:v8';
 import { v8Collector } from '@signaldb/grpc/garbage';
-import type { Collectable } from './garbage.ts';
 import koffi from 'koffi';
+import type { Collectable } from './garbage.ts';
 import { privateBytes } from './private-bytes.ts';
 
 /** What the guard needs from a process. */

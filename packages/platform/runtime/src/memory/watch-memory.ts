@@ -2,8 +2,8 @@ import type { Logger } from '../logging/logger.ts';
 import type { Metrics } from '../monitoring/metrics.ts';
 import { MemoryBudget, type MemoryBudgetOptions } from './budget.ts';
 import { findContainer } from './default-budget.ts';
-import { type ProcessMemory, processMemory } from './process-memory.ts';
 import { Tidier } from './garbage.ts';
+import { type ProcessMemory, processMemory } from './process-memory.ts';
 
 export interface WatchMemoryOptions extends Pick<MemoryBudgetOptions, 'services' | 'bytesMax'> {
   readonly logger: Logger;

@@ -1,7 +1,7 @@
 // The counts of the values in a file of spans. docs/formats/span-values.md describes them.
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import type { Keyword, Scalar, Value } from '@signaldb/traceql';
 import { type SideFilePart, withHeader, withoutHeader } from '@signaldb/side-files';
+import type { Keyword, Scalar, Value } from '@signaldb/traceql';
 
 /** Spans are counted in four classes: 1 is added for an error, and 2 for having no parent. */
 export const classCount = 4;

@@ -11,6 +11,7 @@ import {
 } from '@signaldb/columns';
 import { type ByteReader, createEncoder } from '@signaldb/parquet';
 import { textOf } from '@signaldb/query-kit';
+import { withHeader } from '@signaldb/side-files';
 import { bucketOf } from '@signaldb/traceql';
 import { Int32, RecordBatch, Utf8, vectorFromArray } from 'apache-arrow';
 import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
@@ -25,7 +26,6 @@ import {
   secondOf,
   summaryFormat,
 } from './format.ts';
-import { withHeader } from '@signaldb/side-files';
 
 const required = ['trace_id', 'span_id', 'start_time', 'duration_ns'];
 const copied = [...required, 'parent_span_id', 'service_name', 'name', 'kind', 'status_code'];

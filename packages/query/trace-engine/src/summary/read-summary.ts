@@ -1,6 +1,7 @@
 import { type ColumnCache, openRowGroups } from '@signaldb/columns';
 import { bytesReader } from '@signaldb/parquet';
 import type { TextValues } from '@signaldb/query-kit';
+import { withoutHeader } from '@signaldb/side-files';
 import { startReader } from '../spans/column-readers.ts';
 import type { Spans } from '../spans/spans.ts';
 import {
@@ -13,7 +14,6 @@ import {
   secondOf,
   summaryFormat,
 } from './format.ts';
-import { withoutHeader } from '@signaldb/side-files';
 
 /** For the querier. The result is for `openSummary`. */
 export const summaryKind = {

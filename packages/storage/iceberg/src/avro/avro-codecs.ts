@@ -2,8 +2,9 @@
 // https://avro.apache.org/docs/1.12.0/specification/#required-codecs
 import { promisify } from 'node:util';
 import { crc32, deflateRaw, deflateRawSync, inflateRaw, inflateRawSync, zstdDecompress } from 'node:zlib';
+import { decompressSnappy, snappySize } from '@signaldb/codecs';
 import bzip from 'seek-bzip';
-import snappy from 'snappyjs';
+import { damagedAvro } from './avro-cursor.ts';
 import { AvroError } from './avro-error.ts';
 
 /** Smaller blocks are compressed synchronously, because another thread would cost more than it saves. */
@@ -29,7 +30,7 @@ export function decompressor(codec: string, bytesMax: number): (block: Buffer) =
     case 'zstandard':
       return (block) => zstdAsync(block, limits);
     case 'snappy':
-      return (block) => decompressSnappy(block, bytesMax);
+      return (block) => decompressSnappyBlock(block, bytesMax);
     case 'bzip2':
       return (block) => decompressBzip2(block, bytesMax);
     default:
@@ -37,8 +38,11 @@ export function decompressor(codec: string, bytesMax: number): (block: Buffer) =
   }
 }
 
-function decompressSnappy(block: Buffer, bytesMax: number): Buffer {
-  const plain = snappy.uncompress(block.subarray(0, -checksumBytes), bytesMax);
+function decompressSnappyBlock(block: Buffer, bytesMax: number): Buffer {
+  const compressed = block.subarray(0, -checksumBytes);
+  if (snappySize(compressed, damagedAvro) > bytesMax)
+    throw new AvroError(`an Avro block has more than ${bytesMax} bytes`);
+  const plain = decompressSnappy(compressed, damagedAvro);
   if (crc32(plain) === block.readUInt32BE(block.length - checksumBytes)) return plain;
   throw new AvroError('an Avro block has a wrong checksum');
 }

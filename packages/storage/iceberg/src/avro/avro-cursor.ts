@@ -1,62 +1,23 @@
+import { ByteCursor } from '@signaldb/codecs';
 import { type Long, toLong } from '../json.ts';
 import { AvroError } from './avro-error.ts';
 
+export const damagedAvro = (problem: string) => new AvroError(`Avro data is damaged: ${problem}`);
+
 /** Reads Avro's binary encoding, and never beyond its end. Throws AvroError. */
-export class AvroCursor {
-  private readonly bytes: Buffer;
-  private offset: number;
-
-  constructor(bytes: Buffer, offset = 0) {
-    this.bytes = bytes;
-    this.offset = offset;
+export class AvroCursor extends ByteCursor<Buffer> {
+  constructor(bytes: Buffer, at = 0) {
+    super(bytes, damagedAvro, at);
   }
 
-  get position(): number {
-    return this.offset;
-  }
-
-  get remaining(): number {
-    return this.bytes.length - this.offset;
-  }
-
-  /** The next bytes, as a view. */
-  take(length: number): Buffer {
-    if (length < 0 || length > this.remaining)
-      throw new AvroError(`${length} bytes expected, but only ${this.remaining} are left`);
-    const begin = this.offset;
-    this.offset += length;
-    return this.bytes.subarray(begin, this.offset);
-  }
-
-  byte(): number {
-    const byte = this.bytes[this.offset];
-    if (byte === undefined) throw new AvroError('the data is incomplete');
-    this.offset++;
-    return byte;
-  }
-
-  /** Reads an int or long: zig-zag encoded, with seven bits per byte. */
+  /** Reads an int or long. */
   long(): Long {
-    let byte = this.byte();
-    let value = byte & 0x7f;
-    if (byte < 0x80) return value & 1 ? -(value + 1) / 2 : value / 2;
-    for (let scale = 2 ** 7; scale < 2 ** 49; scale *= 2 ** 7) {
-      byte = this.byte();
-      value += (byte & 0x7f) * scale;
-      if (byte < 0x80) return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
-    }
-    return this.wideLong(BigInt(value));
-  }
-
-  /** Reads the rest of a long with more than 49 bits. */
-  private wideLong(low: bigint): Long {
-    let value = low;
-    for (let shift = 49n; shift < 70n; shift += 7n) {
-      const byte = this.byte();
-      value |= BigInt(byte & 0x7f) << shift;
-      if (byte < 0x80) return toLong(BigInt.asIntN(64, (value >> 1n) ^ -(value & 1n)));
-    }
-    throw new AvroError('an integer of more than 64 bits');
+    const start = this.at;
+    const value = this.zigzag();
+    if (Math.abs(value) < 2 ** 51) return value;
+    this.at = start;
+    const [low, high] = this.zigzag64();
+    return toLong((BigInt(high) << 32n) + BigInt(low));
   }
 
   /** Reads a long that states a length or count. */
@@ -64,14 +25,6 @@ export class AvroCursor {
     const size = this.long();
     if (typeof size !== 'number') throw new AvroError(`the invalid size ${size}`);
     return size;
-  }
-
-  float(): number {
-    return this.take(4).readFloatLE();
-  }
-
-  double(): number {
-    return this.take(8).readDoubleLE();
   }
 
   text(): string {

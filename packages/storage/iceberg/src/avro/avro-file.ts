@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
+import { writeVarint } from '@signaldb/codecs';
 import avro from 'avsc';
 import { toLong } from '../json.ts';
 import { decompressor, deflate } from './avro-codecs.ts';
@@ -199,9 +200,6 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
 
 /** Encodes an integer: zig-zag, with seven bits per byte. */
 export function encodeLong(value: number): Uint8Array {
-  const bytes: number[] = [];
-  for (let rest = value * 2; ; rest = Math.floor(rest / 128)) {
-    if (rest < 128) return Buffer.from([...bytes, rest]);
-    bytes.push((rest % 128) + 128);
-  }
+  const bytes = Buffer.allocUnsafe(10);
+  return bytes.subarray(0, writeVarint(bytes, 0, value * 2));
 }

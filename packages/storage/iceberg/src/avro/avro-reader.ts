@@ -25,8 +25,8 @@ const primitives: Readonly<Record<string, AvroReader>> = {
   boolean: (cursor) => cursor.byte() !== 0,
   int: (cursor) => cursor.long(),
   long: (cursor) => cursor.long(),
-  float: (cursor) => cursor.float(),
-  double: (cursor) => cursor.double(),
+  float: (cursor) => cursor.take(4).readFloatLE(),
+  double: (cursor) => cursor.take(8).readDoubleLE(),
   bytes: (cursor) => cursor.take(cursor.size()),
   string: (cursor) => cursor.text(),
 };

@@ -1,6 +1,7 @@
 // Deletion vectors of format version 3: which rows of a data file are deleted, as a bitmap in a Puffin file.
 import { Buffer } from 'node:buffer';
 import { crc32 } from 'node:zlib';
+import { ByteCursor } from '@signaldb/codecs';
 import { CatalogError } from '../catalog-error.ts';
 import type { DataFile } from '../metadata/data-file.ts';
 
@@ -28,10 +29,10 @@ export function readDeletionVector(blob: Uint8Array, rows: number): BigInt64Arra
   if (bytes.length < 20 || bytes.readUInt32BE(0) !== bytes.length - 8) throw damaged('its length is wrong');
   if (bytes.readUInt32BE(4) !== magic) throw damaged('it does not begin like one');
   if (crc32(bytes.subarray(4, -4)) !== bytes.readUInt32BE(bytes.length - 4)) throw damaged('its checksum is wrong');
-  const cursor = new Cursor(bytes.subarray(8, -4));
+  const cursor = new ByteCursor(bytes.subarray(8, -4), damaged);
   const positions = new Positions(rows);
   const bitmaps = Number(cursor.take(8).readBigUInt64LE());
-  for (let i = 0; i < bitmaps; i++) readBitmap(cursor, cursor.uint32() * 2 ** 32, positions);
+  for (let i = 0; i < bitmaps; i++) readBitmap(cursor, uint32(cursor) * 2 ** 32, positions);
   if (cursor.remaining > 0) throw damaged('it has additional bytes');
   return positions.all();
 }
@@ -46,10 +47,10 @@ const offsetsMin = 4;
 
 /** Reads a Roaring bitmap of 32-bit numbers, each of which is added to `base`. */
 function readBitmap(cursor: Cursor, base: number, positions: Positions): void {
-  const cookie = cursor.uint32();
+  const cookie = uint32(cursor);
   const hasRuns = (cookie & 0xffff) === withRuns;
   if (!hasRuns && cookie !== withoutRuns) throw damaged('it has no Roaring bitmap');
-  const containers = hasRuns ? (cookie >>> 16) + 1 : cursor.uint32();
+  const containers = hasRuns ? (cookie >>> 16) + 1 : uint32(cursor);
   const areRuns = cursor.take(hasRuns ? Math.ceil(containers / 8) : 0);
   const headers = cursor.take(containers * 4);
   if (!hasRuns || containers >= offsetsMin) cursor.take(containers * 4);
@@ -113,28 +114,9 @@ class Positions {
   }
 }
 
-class Cursor {
-  readonly #bytes: Buffer;
-  #offset = 0;
+type Cursor = ByteCursor<Buffer>;
 
-  constructor(bytes: Buffer) {
-    this.#bytes = bytes;
-  }
-
-  get remaining(): number {
-    return this.#bytes.length - this.#offset;
-  }
-
-  take(length: number): Buffer {
-    if (length > this.remaining) throw damaged('it ends too early');
-    this.#offset += length;
-    return this.#bytes.subarray(this.#offset - length, this.#offset);
-  }
-
-  uint32(): number {
-    return this.take(4).readUInt32LE();
-  }
-}
+const uint32 = (cursor: Cursor): number => cursor.take(4).readUInt32LE();
 
 const damaged = (reason: string): CatalogError =>
   new CatalogError('TableDamagedException', `A deletion vector can't be read: ${reason}`);

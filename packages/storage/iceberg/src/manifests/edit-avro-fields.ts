@@ -72,9 +72,9 @@ type Kind = keyof typeof readValue;
 /** A named type whose reader records the position of the value. */
 function locating(path: string, kind: Kind, found: Located[]): [string, AvroReader] {
   const read: AvroReader = (cursor) => {
-    const begin = cursor.position;
+    const begin = cursor.at;
     const value = readValue[kind](cursor);
-    found.push({ path, value, begin, end: cursor.position });
+    found.push({ path, value, begin, end: cursor.at });
     return value;
   };
   return [locatedType(path, kind), read];

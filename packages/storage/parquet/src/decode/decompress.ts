@@ -1,8 +1,8 @@
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
+import { decompressLz4Block, decompressSnappy, snappySize } from '@signaldb/codecs';
 import { ParquetError } from '../format/footer.ts';
 import { Codec } from '../format/format.ts';
-import { decompressLz4, decompressSnappy } from './lz.ts';
-import { PageBytes } from './page-bytes.ts';
+import { damagedPage, PageBytes } from './page-bytes.ts';
 import { decompressZstd } from './zstd.ts';
 
 /** No writer creates pages of this size, but a damaged header may claim one. */
@@ -30,9 +30,13 @@ export function decompress(
       return new PageBytes(output.subarray(0, size));
     }
     case Codec.SNAPPY:
-      return new PageBytes(decompressSnappy(body, size));
-    case Codec.LZ4_RAW:
-      return new PageBytes(decompressLz4(body, size));
+      checkSize(snappySize(body, damagedPage), size);
+      return new PageBytes(decompressSnappy(body, damagedPage));
+    case Codec.LZ4_RAW: {
+      const output = new Uint8Array(size);
+      if (size > 0) checkSize(decompressLz4Block(body, output, 0, damagedPage), size);
+      return new PageBytes(output);
+    }
     case Codec.GZIP:
       return ofSize(unzip(gunzipSync, body, size), size);
     case Codec.BROTLI:
@@ -45,8 +49,12 @@ export function decompress(
 const nameOf = (codec: number): string =>
   Object.entries(Codec).find(([, number]) => number === codec)?.[0] ?? `codec ${codec}`;
 
+function checkSize(found: number, size: number): void {
+  if (found !== size) throw new ParquetError(`a page has ${found} bytes, but its header says ${size}`);
+}
+
 function ofSize(bytes: Uint8Array, size: number): PageBytes {
-  if (bytes.length !== size) throw new ParquetError(`a page has ${bytes.length} bytes, but its header says ${size}`);
+  checkSize(bytes.length, size);
   return new PageBytes(bytes);
 }
 

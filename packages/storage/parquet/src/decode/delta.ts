@@ -18,7 +18,7 @@ export function decodeDelta(page: PageBytes, end: number, out: Int32Array, from:
   if (!(partValues >= 8 && partValues % 8 === 0 && partValues <= 1 << 20))
     throw new ParquetError(`delta encoding with ${parts} parts in a block of ${blockValues} values`);
   if (count > countMax) throw new ParquetError(`delta encoding with ${count} values, where ${countMax} are expected`);
-  const [firstLow, firstHigh] = zigzag(page, end);
+  const [firstLow, firstHigh] = page.zigzag64(end);
   if (count === 0) return 0;
   let low = firstLow;
   let high = firstHigh;
@@ -27,7 +27,7 @@ export function decodeDelta(page: PageBytes, end: number, out: Int32Array, from:
   out[at++] = low;
   out[at++] = high;
   while (at < last) {
-    const [leastLow, leastHigh] = zigzag(page, end);
+    const [leastLow, leastHigh] = page.zigzag64(end);
     const widths = page.skip(parts, end);
     for (let part = 0; part < parts && at < last; part++) {
       const width = page.bytes[widths + part]!;
@@ -50,22 +50,4 @@ export function decodeDelta(page: PageBytes, end: number, out: Int32Array, from:
     }
   }
   return count;
-}
-
-/** Reads a signed 64-bit integer as an unsigned lower and a signed upper word. */
-function zigzag(page: PageBytes, end: number): [low: number, high: number] {
-  let low = 0;
-  let high = 0;
-  for (let shift = 0; shift < 70; shift += 7) {
-    const byte = page.bytes[page.skip(1, end)]!;
-    const bits = byte & 127;
-    if (shift < 32) low |= bits << shift;
-    if (shift >= 32) high |= bits << (shift - 32);
-    else if (shift > 25) high |= bits >>> (32 - shift);
-    if (byte < 128) {
-      const sign = -(low & 1);
-      return [(((low >>> 1) | (high << 31)) ^ sign) >>> 0, (high >>> 1) ^ sign];
-    }
-  }
-  throw new ParquetError('an integer in a page is longer than ten bytes');
 }

@@ -1,5 +1,6 @@
 // Encodes levels and dictionary indices as a hybrid of run lengths and bit packing
 // (https://parquet.apache.org/docs/file-format/data-pages/encodings/#RLE).
+import { writeVarint } from '@signaldb/codecs';
 
 /** Values below 2^bitWidth, with at most 24 bits. */
 export type SmallInts = Uint8Array | Int32Array;
@@ -54,18 +55,9 @@ function encodeRuns(values: SmallInts, n: number, bitWidth: number, out: Uint8Ar
   return pos;
 }
 
-function putVarint(out: Uint8Array, pos: number, n: number): number {
-  while (n >= 128) {
-    out[pos++] = (n & 127) | 128;
-    n = Math.floor(n / 128);
-  }
-  out[pos++] = n;
-  return pos;
-}
-
 /** Encodes a run of `length` equal values. */
 export function putRun(out: Uint8Array, pos: number, length: number, value: number, bitWidth: number): number {
-  pos = putVarint(out, pos, length * 2);
+  pos = writeVarint(out, pos, length * 2);
   for (let bits = 0; bits < bitWidth; bits += 8) out[pos++] = (value >>> bits) & 255;
   return pos;
 }
@@ -79,7 +71,7 @@ function putLiterals(
   pos: number,
 ): number {
   const groups = (to - from + 7) >> 3;
-  pos = putVarint(out, pos, groups * 2 + 1);
+  pos = writeVarint(out, pos, groups * 2 + 1);
   const end = pos + groups * bitWidth;
   if (bitWidth === 8) for (let i = from; i < to; i++) out[pos++] = values[i]!;
   else if (bitWidth === 1) {

@@ -1,5 +1,6 @@
 // Thrift's compact protocol (https://github.com/apache/thrift/blob/master/doc/specs/thrift-compact-protocol.md), as far
 // as Parquet's metadata need it. Tables describe the structs, and one pair of functions reads and writes all of them.
+import { ByteCursor, writeVarint } from '@signaldb/codecs';
 
 /**
  * The type of a field. Integers become JavaScript numbers, because Parquet's sizes, offsets and counts are safe
@@ -35,57 +36,26 @@ const wire = {
 };
 const depthMax = 32;
 
-interface Cursor {
-  readonly bytes: Uint8Array;
-  pos: number;
-}
+const damaged = (problem: string) => new ThriftError(`metadata is damaged: ${problem}`);
 
 /** Reads a struct from `bytes` at `start`. `end` is the position after it. Throws ThriftError. */
 export function readThrift<T>(type: ThriftStruct, bytes: Uint8Array, start = 0): { value: T; end: number } {
-  const cursor = { bytes, pos: start };
-  return { value: readStruct(type, cursor, 0) as T, end: cursor.pos };
+  const cursor = new ByteCursor(bytes, damaged, start);
+  return { value: readStruct(type, cursor, 0) as T, end: cursor.at };
 }
 
-function readByte(c: Cursor): number {
-  const byte = c.bytes[c.pos++];
-  if (byte === undefined) throw new ThriftError('metadata is incomplete');
-  return byte;
-}
+const readBinary = (c: ByteCursor): Uint8Array => c.take(c.varint());
 
-function readVarint(c: Cursor): number {
-  let value = 0;
-  let factor = 1;
-  for (let i = 0; i < 10; i++) {
-    const byte = readByte(c);
-    value += (byte & 0x7f) * factor;
-    if (byte < 0x80) return value;
-    factor *= 128;
-  }
-  throw new ThriftError('an integer is longer than ten bytes');
-}
-
-function readZigzag(c: Cursor): number {
-  const n = readVarint(c);
-  return n % 2 === 0 ? n / 2 : -(n + 1) / 2;
-}
-
-function readBinary(c: Cursor): Uint8Array {
-  const length = readVarint(c);
-  if (length > c.bytes.length - c.pos) throw new ThriftError('a string reaches beyond the metadata');
-  c.pos += length;
-  return c.bytes.subarray(c.pos - length, c.pos);
-}
-
-function readListHeader(c: Cursor): { size: number; element: number } {
-  const header = readByte(c);
-  const size = header >> 4 === 15 ? readVarint(c) : header >> 4;
-  if (size > c.bytes.length - c.pos) throw new ThriftError('a list reaches beyond the metadata');
+function readListHeader(c: ByteCursor): { size: number; element: number } {
+  const header = c.byte();
+  const size = header >> 4 === 15 ? c.varint() : header >> 4;
+  if (size > c.remaining) throw new ThriftError('a list reaches beyond the metadata');
   return { size, element: header & 15 };
 }
 
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-function readValue(type: ThriftType, wireType: number, c: Cursor, depth: number): unknown {
+function readValue(type: ThriftType, wireType: number, c: ByteCursor, depth: number): unknown {
   if (typeof type === 'object') {
     if ('list' in type) {
       if (wireType !== wire.list && wireType !== wire.set)
@@ -93,7 +63,7 @@ function readValue(type: ThriftType, wireType: number, c: Cursor, depth: number)
       const { size, element } = readListHeader(c);
       const values = [];
       for (let i = 0; i < size; i++)
-        values.push(type.list === 'bool' ? readByte(c) === wire.true : readValue(type.list, element, c, depth + 1));
+        values.push(type.list === 'bool' ? c.byte() === wire.true : readValue(type.list, element, c, depth + 1));
       return values;
     }
     if (wireType !== wire.struct) throw new ThriftError(`a struct was expected, wire type ${wireType} found`);
@@ -103,46 +73,46 @@ function readValue(type: ThriftType, wireType: number, c: Cursor, depth: number)
     case 'bool':
       return wireType === wire.true;
     case 'i8':
-      return (readByte(c) << 24) >> 24;
+      return (c.byte() << 24) >> 24;
     case 'binary':
       return readBinary(c);
     case 'string':
       return decoder.decode(readBinary(c));
     default:
-      return readZigzag(c);
+      return c.zigzag();
   }
 }
 
-function readStruct(type: ThriftStruct, c: Cursor, depth: number): Record<string, unknown> {
+function readStruct(type: ThriftStruct, c: ByteCursor, depth: number): Record<string, unknown> {
   if (depth > depthMax) throw new ThriftError('metadata is nested too deep');
   const value: Record<string, unknown> = {};
   for (let id = 0; ; ) {
-    const header = readByte(c);
+    const header = c.byte();
     if (header === 0) return value;
-    id = header >> 4 === 0 ? readZigzag(c) : id + (header >> 4);
+    id = header >> 4 === 0 ? c.zigzag() : id + (header >> 4);
     const field = type.fields[id];
     if (field) value[field[0]] = readValue(field[1], header & 15, c, depth);
     else skip(header & 15, c, depth);
   }
 }
 
-function skip(wireType: number, c: Cursor, depth: number): void {
+function skip(wireType: number, c: ByteCursor, depth: number): void {
   if (depth > depthMax) throw new ThriftError('metadata is nested too deep');
   if (wireType === wire.true || wireType === wire.false) return;
-  if (wireType === wire.i8) c.pos += 1;
-  else if (wireType === wire.double) c.pos += 8;
-  else if (wireType >= wire.i16 && wireType <= wire.i64) readVarint(c);
+  if (wireType === wire.i8) c.skip(1);
+  else if (wireType === wire.double) c.skip(8);
+  else if (wireType >= wire.i16 && wireType <= wire.i64) c.varint();
   else if (wireType === wire.binary) readBinary(c);
   else if (wireType === wire.struct) readStruct({ fields: {} }, c, depth + 1);
   else if (wireType === wire.list || wireType === wire.set) {
     const { size, element } = readListHeader(c);
-    for (let i = 0; i < size; i++) element <= wire.false ? readByte(c) : skip(element, c, depth + 1);
+    for (let i = 0; i < size; i++) element <= wire.false ? c.byte() : skip(element, c, depth + 1);
   } else if (wireType === wire.map) {
-    const size = readVarint(c);
-    if (size > c.bytes.length - c.pos) throw new ThriftError('a map reaches beyond the metadata');
-    const types = size > 0 ? readByte(c) : 0;
+    const size = c.varint();
+    if (size > c.remaining) throw new ThriftError('a map reaches beyond the metadata');
+    const types = size > 0 ? c.byte() : 0;
     for (let i = 0; i < size; i++)
-      for (const t of [types >> 4, types & 15]) t <= wire.false ? readByte(c) : skip(t, c, depth + 1);
+      for (const t of [types >> 4, types & 15]) t <= wire.false ? c.byte() : skip(t, c, depth + 1);
   } else throw new ThriftError(`unknown wire type ${wireType}`);
 }
 
@@ -170,34 +140,25 @@ function writeByte(s: Sink, byte: number): void {
   s.bytes[s.pos++] = byte;
 }
 
-function writeVarint(s: Sink, n: number): void {
+function writeUnsigned(s: Sink, n: number): void {
   reserve(s, 10);
-  while (n >= 128) {
-    s.bytes[s.pos++] = (n % 128) | 0x80;
-    n = Math.floor(n / 128);
-  }
-  s.bytes[s.pos++] = n;
+  s.pos = writeVarint(s.bytes, s.pos, n);
 }
 
-const writeZigzag = (s: Sink, n: number) => writeVarint(s, n >= 0 ? n * 2 : -n * 2 - 1);
+const writeZigzag = (s: Sink, n: number) => writeUnsigned(s, n >= 0 ? n * 2 : -n * 2 - 1);
 
 function writeBinary(s: Sink, bytes: Uint8Array): void {
-  writeVarint(s, bytes.length);
+  writeUnsigned(s, bytes.length);
   reserve(s, bytes.length);
   s.bytes.set(bytes, s.pos);
   s.pos += bytes.length;
 }
 
-const wireTypeOf = (type: ThriftType): number =>
-  typeof type === 'object'
-    ? 'list' in type
-      ? wire.list
-      : wire.struct
-    : type === 'bool'
-      ? wire.true
-      : type === 'string'
-        ? wire.binary
-        : wire[type];
+function wireTypeOf(type: ThriftType): number {
+  if (typeof type === 'object') return 'list' in type ? wire.list : wire.struct;
+  if (type === 'bool') return wire.true;
+  return type === 'string' ? wire.binary : wire[type];
+}
 
 const encoder = new TextEncoder();
 
@@ -210,7 +171,7 @@ function writeValue(type: ThriftType, value: unknown, s: Sink): void {
     const values = value as unknown[];
     const element = wireTypeOf(type.list);
     writeByte(s, (Math.min(values.length, 15) << 4) | element);
-    if (values.length >= 15) writeVarint(s, values.length);
+    if (values.length >= 15) writeUnsigned(s, values.length);
     for (const v of values)
       type.list === 'bool' ? writeByte(s, v ? wire.true : wire.false) : writeValue(type.list, v, s);
   } else if (type === 'i8') writeByte(s, (value as number) & 0xff);

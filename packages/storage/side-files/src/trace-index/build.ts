@@ -10,8 +10,8 @@ import {
   type PackedColumn,
   type PackedRows,
 } from '@signaldb/parquet/thread';
-import { type TraceEntry, traceFingerprint, writeTraceFilter } from './trace-filter.ts';
 import { traceIndexColumns } from './columns.ts';
+import { type TraceEntry, traceFingerprint, writeTraceFilter } from './trace-filter.ts';
 
 const errorStatus = 2;
 

@@ -6,8 +6,8 @@ import {
   type SideFiles,
   selectColumns,
 } from '@signaldb/parquet';
-import { mergeTraceFilters } from './trace-filter.ts';
 import { traceIndexColumns } from './columns.ts';
+import { mergeTraceFilters } from './trace-filter.ts';
 
 /** The side files of one of the joined files. */
 export interface SideFilesPart {

@@ -25,7 +25,9 @@ export async function buildWordIndex(file: ByteReader): Promise<Uint8Array> {
   const groups: IndexedGroup[] = [];
   for (const group of await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 0 }), key: '' })) {
     const columns = await group.read(['body', 'body_value', 'trace_id']);
-    groups.push(indexGroup(group.rows, (from, to) => (name, visit) => visitDecoded(columns.get(name), from, to, visit)));
+    groups.push(
+      indexGroup(group.rows, (from, to) => (name, visit) => visitDecoded(columns.get(name), from, to, visit)),
+    );
   }
   return writeIndex(groups);
 }
@@ -34,7 +36,10 @@ export async function buildWordIndex(file: ByteReader): Promise<Uint8Array> {
 export function buildWordIndexOfRows({ packed, rowGroups }: FileRows): Uint8Array {
   const columns = new Map(packed.columns.map(({ name }, i) => [name, packed.data[i]!]));
   const groups = rowGroups.map((rows) =>
-    indexGroup(rows.length, (from, to) => (name, visit) => visitPacked(columns.get(name), rows.subarray(from, to), visit)),
+    indexGroup(
+      rows.length,
+      (from, to) => (name, visit) => visitPacked(columns.get(name), rows.subarray(from, to), visit),
+    ),
   );
   return writeIndex(groups);
 }

@@ -1,0 +1,73 @@
+// Snappy's block format: the decompressed size, and then literals and copies of earlier output.
+// https://github.com/google/snappy/blob/main/format_description.txt
+import { ByteCursor, type Damaged } from './byte-cursor.ts';
+
+/** Three bytes give at most 64. */
+const growthMax = 22;
+/** Short runs are copied in blocks, beyond their end. */
+const block = 16;
+
+/** The kinds of elements, in the two lowest bits of their tag. A copy's distance takes 1, 2 or 4 further bytes. */
+const [literal, nearCopy, farCopy] = [0, 1, 3];
+/** A literal's tag holds lengths up to this. Greater ones say in how many further bytes the length is. */
+const shortLiteralMax = 60;
+
+/** Returns the size that a block has when it is decompressed, without decompressing it. */
+export function snappySize(input: Uint8Array, damaged: Damaged): number {
+  const size = new ByteCursor(input, damaged).varint();
+  if (size > input.length * growthMax) throw damaged(`${input.length} bytes can't hold the ${size} that it declares`);
+  return size;
+}
+
+/**
+ * Decompresses a block. The caller checks `snappySize` against its limit first.
+ * @param scratch is used for the result if it has room for it and 16 more bytes
+ */
+export function decompressSnappy(input: Uint8Array, damaged: Damaged, scratch?: Buffer): Buffer {
+  const size = snappySize(input, damaged) | 0;
+  const output = scratch && scratch.length >= size + block ? scratch : Buffer.allocUnsafeSlow(size + block);
+  const source = new DataView(input.buffer, input.byteOffset, input.length);
+  const target = new DataView(output.buffer, output.byteOffset, output.length);
+  const end = input.length | 0;
+  let at = 0;
+  while (input[at++]! >= 0x80);
+  let written = 0;
+  while (at < end) {
+    const tag = input[at++]!;
+    const kind = tag & 3;
+    let length = (tag >> 2) + 1;
+    const distanceBytes = kind === farCopy ? 4 : kind;
+    const extra = kind === literal ? Math.max(0, length - shortLiteralMax) : distanceBytes;
+    if (at + extra > end) throw damaged('it ends within an element');
+    let number = 0;
+    for (let i = 0; i < extra; i++) number |= input[at++]! << (8 * i);
+    if (kind === literal) {
+      if (extra > 0) length = number + 1;
+      if (number < 0 || length > end - at || length > size - written) throw damaged('a literal is too long');
+      if (length <= 4 * block && at + length + block <= end) copyBlocks(source, at, target, written, length);
+      else output.set(input.subarray(at, at + length), written);
+      at = (at + length) | 0;
+    } else {
+      const distance = kind === nearCopy ? ((tag >> 5) << 8) | number : number;
+      if (kind === nearCopy) length = ((tag >> 2) & 7) + 4;
+      if (distance <= 0 || distance > written || length > size - written) throw damaged('a copy is out of range');
+      if (distance >= 4) copyBlocks(target, (written - distance) | 0, target, written, length);
+      else for (let i = written; i < written + length; i++) output[i] = output[i - distance]!;
+    }
+    written = (written + length) | 0;
+  }
+  if (written !== size) throw damaged(`it has ${written} of the ${size} bytes that it declares`);
+  return output.subarray(0, size);
+}
+
+/** Copies word by word, so the ranges may overlap if they are at least four bytes apart. */
+function copyBlocks(source: DataView, from: number, target: DataView, to: number, length: number): void {
+  for (let i = 0; i < length; i = (i + block) | 0) {
+    const p = (from + i) | 0;
+    const q = (to + i) | 0;
+    target.setInt32(q, source.getInt32(p, true), true);
+    target.setInt32((q + 4) | 0, source.getInt32((p + 4) | 0, true), true);
+    target.setInt32((q + 8) | 0, source.getInt32((p + 8) | 0, true), true);
+    target.setInt32((q + 12) | 0, source.getInt32((p + 12) | 0, true), true);
+  }
+}
