@@ -68,9 +68,6 @@ importers:
       seek-bzip:
         specifier: 2.0.0
         version: 2.0.0
-      snappyjs:
-        specifier: 0.7.0
-        version: 0.7.0
       ws:
         specifier: 8.23.4
         version: 8.23.4
@@ -183,9 +180,6 @@ importers:
       '@signaldb/tables':
         specifier: workspace:*
         version: link:../packages/storage/tables
-      '@signaldb/trace-index':
-        specifier: workspace:*
-        version: link:../packages/storage/trace-index
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -363,6 +357,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../platform/codecs
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../grpc
@@ -427,6 +424,10 @@ importers:
         version: link:../otlp
 
   packages/ingest/otlp:
+    dependencies:
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../../platform/codecs
     devDependencies:
       '@signaldb/proto':
         specifier: workspace:*
@@ -596,6 +597,8 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
+
+  packages/platform/codecs: {}
 
   packages/platform/hash: {}
 
@@ -823,9 +826,9 @@ importers:
       '@signaldb/query-kit':
         specifier: workspace:*
         version: link:../query-kit
-      '@signaldb/trace-index':
+      '@signaldb/side-files':
         specifier: workspace:*
-        version: link:../../storage/trace-index
+        version: link:../../storage/side-files
       '@signaldb/traceql':
         specifier: workspace:*
         version: link:../traceql
@@ -849,6 +852,9 @@ importers:
 
   packages/raft:
     dependencies:
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../platform/codecs
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../flight
@@ -864,6 +870,9 @@ importers:
 
   packages/storage/iceberg:
     dependencies:
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../../platform/codecs
       '@signaldb/hash':
         specifier: workspace:*
         version: link:../../platform/hash
@@ -885,9 +894,6 @@ importers:
       seek-bzip:
         specifier: 2.0.0
         version: 2.0.0
-      snappyjs:
-        specifier: 0.7.0
-        version: 0.7.0
     devDependencies:
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
@@ -907,22 +913,6 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../platform/runtime
-    devDependencies:
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-
-  packages/storage/log-index:
-    dependencies:
-      '@signaldb/columns':
-        specifier: workspace:*
-        version: link:../../query/columns
-      '@signaldb/hash':
-        specifier: workspace:*
-        version: link:../../platform/hash
-      '@signaldb/parquet':
-        specifier: workspace:*
-        version: link:../parquet
     devDependencies:
       apache-arrow:
         specifier: 21.2.0
@@ -948,6 +938,9 @@ importers:
 
   packages/storage/parquet:
     dependencies:
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../../platform/codecs
       '@signaldb/hash':
         specifier: workspace:*
         version: link:../../platform/hash
@@ -970,21 +963,22 @@ importers:
 
   packages/storage/side-files:
     dependencies:
-      '@signaldb/log-index':
+      '@signaldb/columns':
         specifier: workspace:*
-        version: link:../log-index
-      '@signaldb/metric-engine':
+        version: link:../../query/columns
+      '@signaldb/hash':
         specifier: workspace:*
-        version: link:../../query/metric-engine
+        version: link:../../platform/hash
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../parquet
-      '@signaldb/trace-engine':
+      '@signaldb/runtime':
         specifier: workspace:*
-        version: link:../../query/trace-engine
-      '@signaldb/trace-index':
-        specifier: workspace:*
-        version: link:../trace-index
+        version: link:../../platform/runtime
+    devDependencies:
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
 
   packages/storage/tables:
     dependencies:
@@ -1007,19 +1001,6 @@ importers:
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
         version: link:../iceberg-catalog
-
-  packages/storage/trace-index:
-    dependencies:
-      '@signaldb/hash':
-        specifier: workspace:*
-        version: link:../../platform/hash
-      '@signaldb/parquet':
-        specifier: workspace:*
-        version: link:../parquet
-    devDependencies:
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
 
   proto:
     dependencies:
@@ -1199,9 +1180,6 @@ importers:
       '@signaldb/log-engine':
         specifier: workspace:*
         version: link:../../packages/query/log-engine
-      '@signaldb/log-index':
-        specifier: workspace:*
-        version: link:../../packages/storage/log-index
       '@signaldb/logql':
         specifier: workspace:*
         version: link:../../packages/query/logql
@@ -1226,6 +1204,9 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../packages/platform/runtime
+      '@signaldb/side-files':
+        specifier: workspace:*
+        version: link:../../packages/storage/side-files
       '@signaldb/sql-sandbox':
         specifier: workspace:*
         version: link:../../packages/query/sql-sandbox
@@ -1235,9 +1216,6 @@ importers:
       '@signaldb/trace-engine':
         specifier: workspace:*
         version: link:../../packages/query/trace-engine
-      '@signaldb/trace-index':
-        specifier: workspace:*
-        version: link:../../packages/storage/trace-index
       '@signaldb/traceql':
         specifier: workspace:*
         version: link:../../packages/query/traceql
@@ -1254,9 +1232,6 @@ importers:
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../../packages/ingest/otlp-rows
-      '@signaldb/side-files':
-        specifier: workspace:*
-        version: link:../../packages/storage/side-files
 
   services/router:
     dependencies:
@@ -1459,6 +1434,9 @@ importers:
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../../packages/storage/iceberg
+      '@signaldb/metric-engine':
+        specifier: workspace:*
+        version: link:../../packages/query/metric-engine
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../../packages/storage/object-store
@@ -1480,6 +1458,9 @@ importers:
       '@signaldb/tables':
         specifier: workspace:*
         version: link:../../packages/storage/tables
+      '@signaldb/trace-engine':
+        specifier: workspace:*
+        version: link:../../packages/query/trace-engine
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -1490,9 +1471,6 @@ importers:
       '@signaldb/iceberg-catalog':
         specifier: workspace:*
         version: link:../../packages/storage/iceberg-catalog
-      '@signaldb/trace-index':
-        specifier: workspace:*
-        version: link:../../packages/storage/trace-index
 
   tests/chaos:
     dependencies:

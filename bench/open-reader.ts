@@ -19,6 +19,7 @@ import { createWriter, type Writer } from '../services/writer/src/index.ts';
 export interface OpenReader {
   readonly dir: string;
   readonly reader: TableReader;
+  readonly peers: Peers;
   readonly writer: Writer;
   readonly otlpGrpcUrl: string;
   readonly otlpHttpUrl: string;
@@ -55,10 +56,17 @@ export async function openReader(flags: readonly string[] = []): Promise<OpenRea
   await cluster.membership.ready;
   const origins = { store, clients: peers };
   const localFiles = new LocalFiles({ dir: join(dir, 'cache'), origins, bytesMax: config.querier.cacheBytesMax });
-  const access = new FileAccess({ origins, localFiles, traceFilterBytesMax: 128 << 20, infoBytesMax: 128 << 20 });
+  const access = new FileAccess({
+    origins,
+    localFiles,
+    traceFilterBytesMax: 128 << 20,
+    sideFileBytesMax: 64 << 20,
+    infoBytesMax: 128 << 20,
+  });
   return {
     dir,
     reader: createTableReader({ config: config.querier, catalog, store, access, peers, manifestBytesMax: 64 << 20 }),
+    peers,
     writer,
     otlpGrpcUrl: `http://127.0.0.1:${acceptor.otlpGrpcPort}`,
     otlpHttpUrl: `http://127.0.0.1:${acceptor.otlpHttpPort}`,

@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { readBatches } from '../services/querier/src/files/read-batches.ts';
 import { Outcome } from '../services/querier/src/query/outcome.ts';
 import type { LoadOptions } from './load-process.ts';
 import { type OpenReader, openReader } from './open-reader.ts';
@@ -59,11 +60,11 @@ async function loaded(services: OpenReader, spans: number, batches: boolean): Pr
 }
 
 /** Milliseconds to open the table and to read two columns of what is in memory. */
-async function read({ reader }: OpenReader, batches: boolean): Promise<number> {
+async function read({ reader, peers }: OpenReader, batches: boolean): Promise<number> {
   const began = performance.now();
   const request = { tenant: 'default', tables: ['traces'], times: {}, batches };
-  await reader.use(request, new Outcome(), (open) =>
-    open.files.readBatches(open.tables.get('traces')!.files, { columns: ['trace_id', 'name'] }),
+  await reader.use([request], new Outcome(), ([open]) =>
+    readBatches(peers, open!.tables.get('traces')!.files, { columns: ['trace_id', 'name'] }),
   );
   return performance.now() - began;
 }

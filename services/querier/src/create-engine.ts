@@ -114,25 +114,27 @@ export function createEngine(
     footerBytesMax: (footerBytes * 4) / 5,
   });
   const placesBytesMax = memory.part('querier.trace-places', settings.traceFilterBytesMax);
-  const spans = new SpanGroups({ access, rowGroups, placesBytesMax });
+  const { sideFiles } = access;
+  const scan = { reader, rowGroups, sideFiles };
+  const spans = new SpanGroups({ rowGroups, sideFiles, placesBytesMax });
   memory.track('querier.columns', {
     bytes: () => rowGroups.cache.bytes,
     shrink: (bytes) => rowGroups.cache.shrink(bytes),
   });
   memory.track('querier.footers', { bytes: () => rowGroups.footerBytes + access.infoBytes });
-  memory.track('querier.trace-filters', { bytes: () => access.traceFilterBytes });
-  memory.track('querier.side-files', { bytes: () => access.sideFileBytes });
+  memory.track('querier.trace-filters', { bytes: () => sideFiles.traceFilterBytes });
+  memory.track('querier.side-files', { bytes: () => sideFiles.otherBytes });
   memory.track('querier.sql', {
     bytes: () => sandboxes.residentBytes,
     shrink: (bytes) => sandboxes.endIdle(bytes),
     limitChildren: (bytes) => sandboxes.limitGrowth(bytes),
   });
   memory.track('querier.trace-places', spans.placesMemory);
-  const logs = { reader, rowGroups, access, queryBytesMax: config.traceMemoryBytesMax };
+  const logs = { ...scan, queryBytesMax: config.traceMemoryBytesMax };
   const answers = {
     ...logAnswers(logs),
-    ...traceAnswers({ config, reader, spans }),
-    ...metricAnswers({ config, reader, rowGroups, store }),
+    ...traceAnswers({ ...scan, config, spans }),
+    ...metricAnswers({ ...scan, config }),
   };
   const views = new StoredViews(catalog);
   const tables = new TableList({ catalog, reader, views, types: new ArrowTypes(duck) });

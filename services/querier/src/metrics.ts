@@ -74,7 +74,7 @@ export function createQuerierMetrics(
     'An older name of signaldb_querier_cache_fetches_total',
     () => localFiles.fetches,
   );
-  gauge('signaldb_querier_trace_filter_bytes', 'Memory for trace-id filters', () => access.traceFilterBytes);
+  gauge('signaldb_querier_trace_filter_bytes', 'Memory for trace-id filters', () => access.sideFiles.traceFilterBytes);
   gauge('signaldb_querier_sql_processes', 'Number of SQL processes', () => sandboxes.count);
   gauge('signaldb_querier_sql_resident_bytes', 'Memory of all SQL processes', () => sandboxes.residentBytes);
   gauge('signaldb_querier_sql_running', 'Running SQL queries and descriptions', () => sandboxes.running);

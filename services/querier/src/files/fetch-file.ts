@@ -9,10 +9,11 @@ import { type ObjectStore, ObjectStoreError, writeThenRename } from '@signaldb/o
 import { fetchHotFile } from '@signaldb/protocol';
 import { noteBytesRead } from '../query/query-stages.ts';
 import { fetchPositions } from './fetch-positions.ts';
-import { fromWriter } from './from-writer.ts';
+import { fromWriter, WriterGoneError } from './from-writer.ts';
 import type { StoredSource } from './table-file.ts';
 
 const fetchTimeoutMs = 60_000;
+const ownerMayWrite = 0o644;
 
 /** The places that files are fetched from. */
 export interface FileOrigins {
@@ -45,10 +46,10 @@ export async function fetchFile(
   return (await stat(to)).size;
 }
 
-/** Whether an error means that a file doesn't exist, or no longer exists. */
+/** Whether an error means that a file doesn't exist, or is gone with its writer. A query then lists its tables again. */
 export function isFileGone(error: unknown): boolean {
   if (error instanceof ObjectStoreError) return error.code === 'NOT_FOUND';
-  return error instanceof GrpcError && error.code === Status.NOT_FOUND;
+  return error instanceof WriterGoneError || (error instanceof GrpcError && error.code === Status.NOT_FOUND);
 }
 
 /** Reads all bytes of a small file. */
@@ -61,7 +62,7 @@ export async function readWhole(origins: FileOrigins, source: StoredSource): Pro
 async function wholeOf(origins: FileOrigins, source: StoredSource): Promise<Uint8Array> {
   if (source.kind === 'object') return origins.store.get(origins.store.keyOf(source.uri));
   try {
-    return readFileSync(source.path); // It is still in memory: see `localReader` in traces/span-groups.ts.
+    return readFileSync(source.path); // It is still in memory: see `localReader` in row-groups/file-reader.ts.
   } catch {
     const chunks: Uint8Array[] = [];
     for await (const chunk of hotFileChunks(origins, source)) chunks.push(chunk);
@@ -96,8 +97,6 @@ async function linked(from: string, to: string): Promise<boolean> {
  * Copies a file. Returns false if it doesn't exist or can't be read. Some file systems share the blocks of both files
  * until one of them changes.
  */
-const ownerMayWrite = 0o644;
-
 async function copied(from: string, to: string): Promise<boolean> {
   try {
     await writeThenRename(to, async (partial) => {

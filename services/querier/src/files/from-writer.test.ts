@@ -55,6 +55,11 @@ it('takes a hot file as gone if its writer leaves the cluster while it is fetche
   expect(await readWhole({ store: {} as ObjectStore, clients: writer.clients }, source).catch(isFileGone)).toBe(true);
 });
 
+it('takes a batch as gone if its writer has closed before the querier learns of it', async () => {
+  await writer.server.close();
+  expect(await readBatches(writer.clients, [batch()], {}).catch(isFileGone)).toBe(true);
+});
+
 it('lets a query that was cancelled stay cancelled', async () => {
   const abort = new AbortController();
   writer.onCall = () => abort.abort();

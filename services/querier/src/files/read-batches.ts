@@ -15,7 +15,10 @@ export interface ReadBatchesOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Fetches batches from the memory of their writers, with one call to each writer. See `OpenFiles.readBatches`. */
+/**
+ * Fetches those of the files that are batches from the memory of their writers, with one call to each writer. In the
+ * single process, the buffers are the writer's own, and nobody changes them. Rejects if a batch is gone (`isFileGone`).
+ */
 export async function readBatches(
   clients: Pick<FlightClients, 'get'>,
   files: readonly TableFile[],

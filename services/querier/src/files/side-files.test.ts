@@ -17,21 +17,39 @@ const kind = {
     if (bytes.length === 0) throw new ParquetError('damaged');
     return bytes[0];
   },
-  bytesOf: () => 1,
 };
 
-it('finds a side file that compaction adds later, keeps it, and ignores a damaged one', async () => {
+const fileOf = (key: string) => ({ source: { kind: 'object', uri: store.uri(key) } as const });
+
+it.each<[string, string, (files: SideFiles, key: string) => Promise<unknown>]>([
+  ['word index', '.words', (files, key) => files.get(fileOf(key), kind)],
+  ['trace-id filter', '.trace-filter', (files, key) => files.get(fileOf(key), { ...kind, name: 'traceFilter' })],
+  [
+    'series index',
+    '.series',
+    async (files, key) => {
+      const opened = await files.getInParts(fileOf(key), { name: 'seriesIndex', key }, async (read) => {
+        const [first] = await read(0, 1);
+        return first === undefined ? undefined : { first, bytes: 1 };
+      });
+      return opened?.first;
+    },
+  ],
+])('finds a %s that compaction adds later, keeps it, and ignores a damaged one', async (_, suffix, read) => {
   let nowMs = 0;
-  const files = new SideFiles({ store } as FileOrigins, 10_000, () => nowMs);
-  const get = (key: string) => files.get({ kind: 'object', uri: store.uri(key) }, kind);
+  const origins = { store } as FileOrigins;
+  const files = new SideFiles({ origins, traceFilterBytesMax: 10_000, sideFileBytesMax: 10_000, now: () => nowMs });
+  const get = (key: string) => read(files, key);
   expect(await get('a.parquet')).toBeUndefined();
-  await store.put('a.parquet.words', Uint8Array.of(7));
+  await store.put(`a.parquet${suffix}`, Uint8Array.of(7));
   expect(await get('a.parquet')).toBeUndefined();
   nowMs += 61_000;
   expect(await get('a.parquet')).toBe(7);
-  await store.delete(['a.parquet.words']);
+  await store.delete([`a.parquet${suffix}`]);
   nowMs += 61_000;
   expect(await get('a.parquet')).toBe(7);
-  await store.put('b.parquet.words', new Uint8Array());
+  await store.put(`b.parquet${suffix}`, new Uint8Array());
   expect(await get('b.parquet')).toBeUndefined();
+  files.forget(() => true);
+  expect(files.traceFilterBytes + files.otherBytes).toBe(0);
 });

@@ -1,23 +1,33 @@
+// The one way in which queries get side files. A side file only saves work: if it is missing, damaged or of an unknown
+// version, the query reads the data file instead.
+import { ObjectStoreError } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
+import type { SideFileKind } from '@signaldb/side-files';
+import { traceFilterKind } from '@signaldb/side-files/trace-index';
+import { noteBytesRead } from '../query/query-stages.ts';
 import { type FileOrigins, isFileGone, readWhole } from './fetch-file.ts';
 import { Lru } from './lru.ts';
-import { fileId, type StoredSource, sideFileSource } from './table-file.ts';
+import { fileId, sideFileSource, type TableFile } from './table-file.ts';
 
-/** How a side file is read. */
-export interface SideFileKind<T> {
-  /** Its name in the table's definition. */
-  readonly name: string;
-  /** Throws ParquetError if the bytes are damaged or of an unknown version. */
-  open(bytes: Uint8Array): T;
-  /** The memory that an opened side file takes. */
-  bytesOf(opened: T): number;
+export interface SideFilesOptions {
+  readonly origins: FileOrigins;
+  /** Memory for trace-id filters. They have their own, because every query of traces needs them. */
+  readonly traceFilterBytesMax: number;
+  /** Memory for the other side files. */
+  readonly sideFileBytesMax: number;
+  readonly now?: () => number;
 }
+
+/** Reads the bytes from `start` to `end`. Returns fewer at the end of the file, and none if the file is missing. */
+type ReadRange = (start: number, end: number) => Promise<Uint8Array>;
 
 interface Entry {
+  /** Undefined if the side file can't be used. */
   readonly opened?: unknown;
   readonly bytes: number;
-  readonly readMs: number;
 }
+
+type Cache = Lru<Entry & { readonly readMs: number }>;
 
 /** Compaction may add a side file later, so its absence is remembered only this long. */
 const missingMsMax = 60_000;
@@ -26,43 +36,89 @@ const entryBytes = 512;
 /** Fetches side files, and keeps the most recently used ones in memory. */
 export class SideFiles {
   readonly #origins: FileOrigins;
-  readonly #entries: Lru<Entry>;
   readonly #now: () => number;
+  readonly #traceFilters: Cache;
+  readonly #others: Cache;
 
-  constructor(origins: FileOrigins, bytesMax: number, now = () => performance.now()) {
+  constructor({ origins, traceFilterBytesMax, sideFileBytesMax, now = () => performance.now() }: SideFilesOptions) {
     this.#origins = origins;
-    this.#entries = new Lru(bytesMax, ({ bytes }) => entryBytes + bytes);
     this.#now = now;
+    this.#traceFilters = new Lru(traceFilterBytesMax, ({ bytes }) => entryBytes + bytes);
+    this.#others = new Lru(sideFileBytesMax, ({ bytes }) => entryBytes + bytes);
   }
 
-  get bytes(): number {
-    return this.#entries.weight;
+  get traceFilterBytes(): number {
+    return this.#traceFilters.weight;
+  }
+
+  get otherBytes(): number {
+    return this.#others.weight;
   }
 
   /**
-   * A side file of a data file. Undefined if it is missing or can't be understood; the caller then reads the data file.
+   * Fetches and opens a whole side file. Undefined if there is none that can be used, as for a batch in memory.
    * @throws ObjectStoreError, or the writer's GrpcError
    */
-  async get<T>(source: StoredSource, kind: SideFileKind<T>): Promise<T | undefined> {
+  async get<T>({ source }: Pick<TableFile, 'source'>, kind: SideFileKind<T>): Promise<T | undefined> {
+    if (source.kind === 'batch') return undefined;
     const side = sideFileSource(source, kind.name);
-    const get = () => this.#entries.get(fileId(side), () => this.#read(side, kind));
-    const entry = await get();
-    const isStale = entry.opened === undefined && this.#now() - entry.readMs > missingMsMax;
-    if (isStale) this.#entries.delete(fileId(side));
-    return (isStale ? await get() : entry).opened as T | undefined;
+    return this.#cached(
+      kind.name === traceFilterKind.name ? this.#traceFilters : this.#others,
+      fileId(side),
+      async () => {
+        const bytes = await readWhole(this.#origins, side);
+        const opened = await kind.open(bytes);
+        return { opened, bytes: kind.bytesOf?.(opened) ?? bytes.length };
+      },
+    );
   }
 
+  /**
+   * Like `get`, for a side file of a committed file whose parts are fetched when queries need them.
+   * @param key identifies all that the result of `open` depends on, and begins with the data file's id
+   */
+  async getInParts<T extends { readonly bytes: number }>(
+    { source }: Pick<TableFile, 'source'>,
+    { name, key }: { readonly name: string; readonly key: string },
+    open: (read: ReadRange) => Promise<T | undefined>,
+  ): Promise<T | undefined> {
+    if (source.kind !== 'object') return undefined;
+    return this.#cached(this.#others, `${key} ${name}`, async () => {
+      const opened = await open(rangeReader(this.#origins, fileId(sideFileSource(source, name))));
+      return { opened, bytes: opened?.bytes ?? 0 };
+    });
+  }
+
+  /** Drops the side files of some data files. The keys begin with the ids of these. */
   forget(isGone: (key: string) => boolean): void {
-    this.#entries.deleteWhere(isGone);
+    this.#traceFilters.deleteWhere(isGone);
+    this.#others.deleteWhere(isGone);
   }
 
-  async #read<T>(side: StoredSource, kind: SideFileKind<T>): Promise<Entry> {
-    try {
-      const opened = kind.open(await readWhole(this.#origins, side));
-      return { opened, bytes: kind.bytesOf(opened), readMs: this.#now() };
-    } catch (error) {
-      if (!isFileGone(error) && !(error instanceof ParquetError)) throw error;
-      return { bytes: 0, readMs: this.#now() };
-    }
+  async #cached<T>(cache: Cache, key: string, load: () => Promise<Entry>): Promise<T | undefined> {
+    const get = () => cache.get(key, async () => ({ ...(await load().catch(asMissing)), readMs: this.#now() }));
+    const { opened, readMs } = await get();
+    if (opened !== undefined || this.#now() - readMs <= missingMsMax) return opened as T | undefined;
+    cache.delete(key);
+    return (await get()).opened as T | undefined;
   }
+}
+
+function asMissing(error: unknown): Entry {
+  if (!isFileGone(error) && !(error instanceof ParquetError)) throw error;
+  return { bytes: 0 };
+}
+
+function rangeReader({ store }: FileOrigins, uri: string): ReadRange {
+  return async (start, end) => {
+    try {
+      const bytes = await store.get(store.keyOf(uri), { range: { offset: start, length: end - start } });
+      noteBytesRead(bytes.length);
+      return bytes;
+    } catch (error) {
+      const isTooShort = error instanceof ObjectStoreError && error.code === 'INVALID_RANGE';
+      if (isFileGone(error) || isTooShort) return new Uint8Array(0);
+      throw error;
+    }
+  };
 }

@@ -1,12 +1,7 @@
-import type { FileAccess } from '../files/file-access.ts';
-import type { RowGroups } from '../row-groups/row-groups.ts';
-import type { TableReader } from '../tables/table-reader.ts';
+import type { ScanContext } from '../row-groups/scan-tables.ts';
 
 /** What the queries of logs share. */
-export interface LogContext {
-  readonly reader: TableReader;
-  readonly rowGroups: RowGroups;
-  readonly access: FileAccess;
+export interface LogContext extends ScanContext {
   /** The memory for the lines, series or lists of one query, in bytes. */
   readonly queryBytesMax: number;
 }

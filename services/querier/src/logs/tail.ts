@@ -12,10 +12,10 @@ import { isFileGone } from '../files/fetch-file.ts';
 import { fileId, type TableFile } from '../files/table-file.ts';
 import type { TailRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
-import type { OpenTables } from '../tables/table-reader.ts';
+import { allGroups, scanTables, type TenantTables } from '../row-groups/scan-tables.ts';
 import { entryBatches } from './answer-batches.ts';
 import type { LogContext } from './context.ts';
-import { openLogFiles } from './log-groups.ts';
+import { logOpener } from './log-groups.ts';
 
 const pauseMsMin = 250;
 const pauseMsMax = 5000;
@@ -61,37 +61,42 @@ async function* follow(
   { signal, asQuery }: TailRun,
 ): AsyncIterable<RecordBatch> {
   const { tenant, start: startNs, limit } = ticket;
-  const { reader, queryBytesMax: memoryBytesMax } = context;
+  const { queryBytesMax: memoryBytesMax } = context;
   const query = parseLogQuery(ticket.q);
   let listedAt = performance.now();
   // If a client is far behind, skipping the times of a deleted file could drop many lines, so its tail ends.
   const isErased = (error: unknown) => isFileGone(error) && performance.now() - listedAt < failureMsMax;
   const tail = new LogTail<ListedFile>(query, { memoryBytesMax, isErased });
 
+  const request = { tenant, tables: ['logs'], times: allTime };
+  const opener = logOpener(context);
+
   /** Set-aside rows don't stop a tail: they count as new when they are put back. */
-  const withTable = <T>(work: (open: OpenTables, files: readonly TableFile[], signal: AbortSignal) => Promise<T>) =>
+  const withTable = <T>(work: (logs: TenantTables, files: readonly TableFile[], signal: AbortSignal) => Promise<T>) =>
     asQuery((signal) =>
-      reader.use({ tenant, tables: ['logs'], times: allTime, batches: true }, new Outcome(), (open) => {
-        const { files, reasons } = open.tables.get('logs')!;
+      scanTables(context, [request], { outcome: new Outcome(), signal }, ([logs]) => {
+        const { files, reasons } = logs!.tables.get('logs')!;
         if (reasons.length > 0)
           throw new GrpcError(Status.UNAVAILABLE, `the tail would miss lines: ${reasons.join('; ')}`);
-        return work(open, files, signal);
+        return work(logs!, files, signal);
       }),
     );
 
-  const advance = (open: OpenTables, files: readonly TableFile[], signal: AbortSignal) =>
+  const advance = (logs: TenantTables, files: readonly TableFile[], signal: AbortSignal) =>
     tail.advance(files.map(listedFile), signal, async (listed) => {
-      const opened = await openLogFiles(context, open, { tenant, files: listed.map(({ file }) => file), signal });
+      const wanted = new Set(listed.map(({ file }) => file));
+      const opened = await logs.open({ ...opener, isWanted: (file) => wanted.has(file) });
       return new Map(listed.map((each) => [each, opened.get(each.file)!]));
     });
 
   // The first lines and the start of the tail come from one listing, so that no line falls between them.
-  const newest = await withTable(async (open, files, signal) => {
-    const recent = files.filter(({ times }) => overlaps(times, { min: startNs }));
-    const groups = [...(await openLogFiles(context, open, { tenant, files: recent, signal })).values()].flat();
+  const newest = await withTable(async (logs, files, signal) => {
+    const groups = allGroups(
+      await logs.open({ ...opener, isWanted: ({ times }) => overlaps(times, { min: startNs }) }),
+    );
     const range = { startNs, endNs: 2n ** 63n - 1n };
     const entries = await searchLogs(query, { ...range, groups, signal, memoryBytesMax, limit, direction: 'backward' });
-    await advance(open, files, signal);
+    await advance(logs, files, signal);
     return entries;
   });
   yield* entryBatches(newest.reverse());

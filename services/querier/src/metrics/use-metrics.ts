@@ -3,9 +3,9 @@ import { TimeSlice } from '@signaldb/query-kit';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import { nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import type { QueryRun } from '../query/answers.ts';
-import type { OpenTables } from '../tables/table-reader.ts';
+import { scanTables, type TenantTables } from '../row-groups/scan-tables.ts';
 import type { MetricContext } from './context.ts';
-import { PointFiles } from './point-files.ts';
+import { pointGroups } from './point-files.ts';
 
 /** Stored times are 64-bit nanoseconds, so none is further from 1970 than this. */
 const storedMsMax = 9_223_372_036_853;
@@ -21,16 +21,16 @@ function rangeOf({ startMs, endMs }: Times): TimeRange {
 export function useMetrics<T>(
   context: MetricContext,
   { tenant, times }: { readonly tenant: string; readonly times: Times },
-  { outcome, signal }: QueryRun,
-  work: (store: MetricStore, open: OpenTables) => Promise<T>,
+  run: QueryRun,
+  work: (store: MetricStore, listed: TenantTables) => Promise<T>,
 ): Promise<T> {
   const { promqlSamplesMax: samplesMax, promqlResourceAttributes: promoted } = context.config;
   const resourceLabels = promoted.includes('*') ? undefined : new Set(promoted.map(labelNameOf));
-  const request = { tenant, tables: metricTables, times: rangeOf(times), batches: true };
-  return context.reader.use(request, outcome, (open) => {
-    const files = new PointFiles(context, tenant, open, signal);
-    const groups = (wanted: Times) => files.groups(rangeOf(wanted));
-    return work({ groups, resourceLabels, samplesMax, slice: new TimeSlice(signal), signal }, open);
+  const { signal } = run;
+  return scanTables(context, [{ tenant, tables: metricTables, times: rangeOf(times) }], run, ([listed]) => {
+    const groupsAt = pointGroups(context, listed!);
+    const groups = (wanted: Times) => groupsAt(rangeOf(wanted));
+    return work({ groups, resourceLabels, samplesMax, slice: new TimeSlice(signal), signal }, listed!);
   });
 }
 

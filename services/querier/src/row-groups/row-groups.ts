@@ -15,6 +15,7 @@ import { projectFile } from '../columns/project-file.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { FileOrigins } from '../files/fetch-file.ts';
 import { Lru } from '../files/lru.ts';
+import { type ReadBatchesOptions, readBatches } from '../files/read-batches.ts';
 import { fileId, storedSource, type TableFile } from '../files/table-file.ts';
 import { type DeletedRowsDeps, deletedRows } from './deleted-rows.ts';
 import { fileReader, gapOf } from './file-reader.ts';
@@ -77,6 +78,11 @@ export class RowGroups {
       const deleted = await deletedRows(this.#options, tenant, file);
       return { key, groups: withoutRows(all, deleted, key), bytes: deleted.byteLength + (reader.bytesInMemory ?? 0) };
     });
+  }
+
+  /** See {@link readBatches}. */
+  fetchBatches(files: readonly TableFile[], options: ReadBatchesOptions): Promise<ReadonlyMap<TableFile, RecordBatch>> {
+    return readBatches(this.#options.origins.clients, files, options);
   }
 
   /** Opens a recent batch. Queries that want other columns of it use the same place in the cache. */

@@ -152,8 +152,8 @@ export class StatementTables {
   ): Promise<TableView[]> {
     const { signal } = request;
     const wanted = { tenant, tables, times: allTime, reader: 'sandbox', ...(signal && { signal }) } as const;
-    return this.#options.reader.use(wanted, new Outcome(), (open) =>
-      this.#views.described({ ...request, open }, boundsOf),
+    return this.#options.reader.use([wanted], new Outcome(), ([open]) =>
+      this.#views.described({ ...request, open: open! }, boundsOf),
     );
   }
 

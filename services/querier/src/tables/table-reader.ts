@@ -35,7 +35,7 @@ export interface ReadRequest {
   readonly reader?: FileReader;
   /**
    * Whether rows of the signals' tables are read in the writers' memory. They are then listed as sources of the kind
-   * `batch`, for `OpenFiles.readBatches`. Otherwise the writers first cut files of them, and the query waits for that.
+   * `batch`, for `readBatches`. Otherwise the writers first cut files of them, and the query waits for that.
    */
   readonly batches?: boolean;
   /** One of the tables is read only in part, without its uncommitted rows. */
@@ -108,11 +108,16 @@ export class TableReader {
 
   /** @throws GrpcError UNAVAILABLE if the catalog doesn't answer */
   async open(request: ReadRequest, outcome: Outcome): Promise<OpenTables> {
+    outcome.restart();
+    return this.#openSettled(request, outcome);
+  }
+
+  /** Waits while uncommitted rows move between writers. */
+  async #openSettled(request: ReadRequest, outcome: Outcome): Promise<OpenTables> {
     this.#lastTenant = request.tenant;
     const until = performance.now() + this.#options.logMoveWaitMsMax;
     const backoff = createBackoff({ firstMs: 25, maxMs: 250 });
     for (let areMarksStale = false; ; areMarksStale = true) {
-      outcome.restart();
       try {
         const open = await this.#open({ ...request, areMarksStale }, outcome);
         for (const [name, { columns }] of open.tables) this.#options.onTable?.(`${request.tenant}/${name}`, columns);
@@ -125,18 +130,25 @@ export class TableReader {
   }
 
   /**
-   * Opens tables for `work` and closes them afterwards. If a file or batch is gone by then, everything starts again.
+   * Opens the tables of each request for `work`, and closes them afterwards. If a file or batch is gone by then,
+   * everything starts again.
    */
-  async use<T>(request: ReadRequest, outcome: Outcome, work: (open: OpenTables) => Promise<T>): Promise<T> {
+  async use<T>(
+    requests: readonly ReadRequest[],
+    outcome: Outcome,
+    work: (open: readonly OpenTables[]) => Promise<T>,
+  ): Promise<T> {
     for (let attempt = 1; ; attempt++) {
-      const open = await this.open(request, outcome);
+      outcome.restart();
+      // If one request fails, the others needn't be closed: they hold nothing until a file is used.
+      const open = await pMap(requests, (request) => this.#openSettled(request, outcome), { concurrency: loadsAtOnce });
       try {
         return await work(open);
       } catch (error) {
         if (isFileGone(error) && attempt < attemptsMax) continue;
         throw readError(error);
       } finally {
-        open.close();
+        for (const { close } of open) close();
       }
     }
   }

@@ -3,7 +3,6 @@
 
 import { overlaps, type TimeRange, widen } from '@signaldb/query-kit/time';
 import type { TableFile } from '../files/table-file.ts';
-import type { OpenTables } from '../tables/table-reader.ts';
 
 /** 24 hours. Listing files costs time for each of them, even if they aren't read. */
 const lookBackNs = 86_400_000_000_000n;
@@ -15,14 +14,16 @@ export const longSpanTimes = (around: TimeRange): TimeRange => ({ ...around, min
  * Leaves out the files of `traces` before `around` whose spans had all ended before `times`. Files after the start of a
  * long span stay, because they may have the rest of its trace.
  */
-export function withoutEndedFiles(open: OpenTables, around: TimeRange, { min }: TimeRange): OpenTables {
-  const table = open.tables.get('traces');
-  if (table === undefined || min === undefined || around.min === undefined) return open;
+export function withoutEndedFiles(
+  files: readonly TableFile[],
+  around: TimeRange,
+  { min }: TimeRange,
+): readonly TableFile[] {
+  if (min === undefined || around.min === undefined) return files;
   // Files that aren't committed don't say how long their spans are. There are few of them.
   const isUnknown = ({ source }: TableFile) => source.kind !== 'object';
   let from = around.min;
-  for (const { times, longestNs = 0n } of table.files)
+  for (const { times, longestNs = 0n } of files)
     if (times.min !== undefined && times.min < from && (times.max ?? min) + longestNs >= min) from = times.min;
-  const files = table.files.filter((file) => isUnknown(file) || overlaps(file.times, { min: from }));
-  return { ...open, tables: new Map([['traces', { ...table, files }]]) };
+  return files.filter((file) => isUnknown(file) || overlaps(file.times, { min: from }));
 }

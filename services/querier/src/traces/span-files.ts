@@ -1,4 +1,5 @@
 import { hull, type TimeRange } from '@signaldb/query-kit/time';
+import { traceFilterKind } from '@signaldb/side-files/trace-index';
 import type { OpenFiles } from '../files/file-access.ts';
 import type { TableFile } from '../files/table-file.ts';
 
@@ -25,7 +26,7 @@ export async function filesOfTraces(
 
 /** When the spans of the traces start in a file. Undefined if it has none of them. */
 async function timesIn(open: OpenFiles, file: TableFile, traceIds: readonly string[]): Promise<TimeRange | undefined> {
-  const filter = file.hasTraceFilter ? await open.traceFilter(file) : undefined;
+  const filter = file.hasTraceFilter ? await open.sideFile(file, traceFilterKind) : undefined;
   if (filter === undefined) return file.times;
   let times: TimeRange | undefined;
   for (const traceId of traceIds) {

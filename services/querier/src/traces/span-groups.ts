@@ -1,6 +1,7 @@
 import { RemainingRows, type RowRange, rowGroupOfBatch } from '@signaldb/columns';
 import type { MemoryConsumer } from '@signaldb/runtime';
-import type { TraceFilter, TraceMatch } from '@signaldb/side-files/trace-index';
+import type { SideFileKind } from '@signaldb/side-files';
+import { type TraceFilter, type TraceMatch, traceFilterKind } from '@signaldb/side-files/trace-index';
 import {
   type Examples,
   openSummary,
@@ -13,17 +14,12 @@ import {
   valueCountsKind,
 } from '@signaldb/trace-engine';
 import type { RecordBatch } from 'apache-arrow';
-import type { TableColumn } from '../columns/table-columns.ts';
-import type { FileAccess } from '../files/file-access.ts';
-import type { SideFileKind } from '../files/side-files.ts';
-import { fileId, storedSource, type TableFile } from '../files/table-file.ts';
+import { fileId, type TableFile } from '../files/table-file.ts';
 import { noteRowsRead } from '../query/query-stages.ts';
-import type { RowGroups, StoredRows } from '../row-groups/row-groups.ts';
-import type { OpenTables } from '../tables/table-reader.ts';
+import type { StoredRows } from '../row-groups/row-groups.ts';
+import { allGroups, bytesOfRows, type ScanContext, type TenantTables } from '../row-groups/scan-tables.ts';
 
-export interface SpanGroupsOptions {
-  readonly rowGroups: RowGroups;
-  readonly access: FileAccess;
+export interface SpanGroupsOptions extends Omit<ScanContext, 'reader'> {
   /** Memory for notes on which traces are in which files, for all tenants, in bytes. */
   readonly placesBytesMax: number;
 }
@@ -32,11 +28,9 @@ export interface SpanGroupsOptions {
 const manyFiles = 300;
 
 export interface OpenSpansOptions {
-  readonly tenant: string;
   readonly columns?: readonly string[] | undefined;
   /** 32 hexadecimal digits in lower case. */
   readonly traceId?: string | undefined;
-  readonly signal?: AbortSignal | undefined;
 }
 
 type FingerprintsIn = ReturnType<TraceFilter['fingerprints']>;
@@ -49,8 +43,6 @@ export class SpanGroups {
   readonly #places: PlacesOfTenants;
   /** What is being calculated, by file. */
   readonly #fingerprints = new Map<string, Promise<FingerprintsIn | undefined>>();
-  /** By the bytes of the side file, so that they end with its time in the cache. */
-  readonly #summaries = new WeakMap<Uint8Array, Promise<ReadonlyMap<number, Examples>>>();
   readonly #tenantsWithManyFiles = new Set<string>();
 
   constructor(options: SpanGroupsOptions) {
@@ -74,52 +66,42 @@ export class SpanGroups {
   }
 
   /**
-   * Opens the files and batches of `traces`: all of them, or those that may have spans of one trace. For one trace, only its
+   * Opens files and batches of `traces`: all of these, or those that may have spans of one trace. For one trace, only its
    * spans are fetched from the writers' memory. Otherwise, the named top-level columns are fetched from there, or all columns
-   * if there are no names. Rejects with NOT_FOUND if one of the batches is gone.
+   * if there are no names.
    */
   async open(
-    { tables, files }: OpenTables,
-    { tenant, columns, traceId, signal }: OpenSpansOptions,
+    { tenant, open }: TenantTables,
+    files: readonly TableFile[],
+    { columns, traceId }: OpenSpansOptions,
   ): Promise<SpanGroup[]> {
-    const { files: all, columns: tableColumns } = tables.get('traces')!;
-    if (all.length > manyFiles) this.#tenantsWithManyFiles.add(tenant);
-    const recent = all.filter(({ source }) => source.kind === 'batch');
-    const stored = all.filter(({ source }) => source.kind !== 'batch');
-    const opened = Promise.all(stored.map((file) => this.#groupsOf(tenant, file, tableColumns, traceId)));
-    if (traceId !== undefined) {
-      const [ofTrace, ofFiles] = await Promise.all([files.readBatches(recent, { traceId, signal }), opened]);
-      const found = [...ofTrace].filter(([, { numRows }]) => numRows > 0);
-      // So few rows aren't worth a place in the cache.
-      const groups = found.map(([file, batch]) =>
-        spanGroup(`${fileId(file.source)} ${traceId}`, rowGroupOfBatch(batch), file),
-      );
-      return [...groups, ...ofFiles.flat()];
-    }
-    const [batches, ofFiles] = await Promise.all([files.readBatches(recent, { columns, signal }), opened]);
-    return [...[...batches].map(([file, batch]) => this.#ofBatch(file, batch)), ...ofFiles.flat()];
+    if (files.length > manyFiles) this.#tenantsWithManyFiles.add(tenant);
+    const wanted = new Set(files);
+    const opened = await open({
+      isWanted: (file) => wanted.has(file),
+      batchRows: traceId === undefined ? { columns } : { traceId },
+      ofBatch: (file, batch) => this.#ofBatch(file, batch, traceId),
+      ofFile: (file, openRows) => this.#ofFile(file, openRows, traceId),
+    });
+    return allGroups(opened);
   }
 
-  #ofBatch(file: TableFile, batch: RecordBatch): SpanGroup {
+  #ofBatch(file: TableFile, batch: RecordBatch, traceId: string | undefined): SpanGroup[] {
     const id = fileId(file.source);
+    // The few rows of one trace aren't worth a place in the cache.
+    if (traceId !== undefined)
+      return batch.numRows > 0 ? [spanGroup(`${id} ${traceId}`, rowGroupOfBatch(batch), file)] : [];
     const onRead = () => noteRowsRead({ key: id });
     onRead();
-    return spanGroup(id, this.#options.rowGroups.ofBatch(file, batch), {
-      times: file.times,
-      bytes: file.bytes,
-      onRead,
-    });
+    return [
+      spanGroup(id, this.#options.rowGroups.ofBatch(file, batch), { times: file.times, bytes: file.bytes, onRead }),
+    ];
   }
 
-  async #groupsOf(
-    tenant: string,
-    file: TableFile,
-    tableColumns: readonly TableColumn[],
-    traceId: string | undefined,
-  ): Promise<SpanGroup[]> {
+  async #ofFile(file: TableFile, open: () => Promise<StoredRows>, traceId: string | undefined): Promise<SpanGroup[]> {
     const found = traceId === undefined ? undefined : (await this.#filterOf(file))?.lookup(traceId);
     if (found?.length === 0) return [];
-    const rows = await this.#options.rowGroups.ofFile(tenant, file, tableColumns);
+    const rows = await open();
     const spans = this.#spans.get(rows) ?? rows.groups.map((_, i) => this.#spanGroup(file, rows, i));
     this.#spans.set(rows, spans);
     const opened = spans.flatMap((group, i) => {
@@ -136,38 +118,34 @@ export class SpanGroups {
     const rows = groups[i]!;
     return spanGroup(`${key} ${i}`, rows, {
       times: file.times,
-      bytes: Math.round((file.bytes * rows.rows) / Math.max(1, file.rows)),
+      bytes: bytesOfRows(file, rows.rows),
       fingerprints: async () => (await this.#fingerprintsOf(file))?.(i),
       traceRows: matching && rows instanceof RemainingRows ? rows.rangeOf(matching) : matching,
       onRead: () => noteRowsRead({ file: key, key: `${key} ${i}` }),
       // Side files count deleted rows too.
       ...(!(rows instanceof RemainingRows) && {
         examples: async () => (await this.#summaryOf(file))?.get(i),
-        valueCounts: async () => (await this.#sideFileOf(file, valueCountsKind))?.get(i),
+        valueCounts: async () => (await this.#countsOf(file, valueCountsKind))?.get(i),
         rowsOfTraces: async (fingerprints: readonly number[]) =>
           rowsOfTraces(await this.#filterOf(file), i, fingerprints),
       }),
     });
   }
 
-  async #sideFileOf<T>({ source, rows }: TableFile, kind: SideFileKind<T>): Promise<T | undefined> {
-    return source.kind === 'object' && rows >= summarizedRowsMin
-      ? this.#options.access.sideFile(source, kind)
-      : undefined;
+  /** Only large committed files have side files with counts. */
+  async #countsOf<T>(file: TableFile, kind: SideFileKind<T>): Promise<T | undefined> {
+    const mayHave = file.source.kind === 'object' && file.rows >= summarizedRowsMin;
+    return mayHave ? this.#options.sideFiles.get(file, kind) : undefined;
   }
 
-  async #summaryOf(file: TableFile): Promise<ReadonlyMap<number, Examples> | undefined> {
-    const bytes = await this.#sideFileOf(file, summaryKind);
-    if (bytes === undefined) return undefined;
-    const key = `${fileId(file.source)} summary`;
-    const summary = this.#summaries.get(bytes) ?? openSummary(bytes, { cache: this.#options.rowGroups.cache, key });
-    this.#summaries.set(bytes, summary);
-    return summary;
+  #summaryOf(file: TableFile): Promise<ReadonlyMap<number, Examples> | undefined> {
+    const place = { cache: this.#options.rowGroups.cache, key: `${fileId(file.source)} summary` };
+    return this.#countsOf(file, { ...summaryKind, open: (bytes) => openSummary(summaryKind.open(bytes), place) });
   }
 
   /** The fingerprints by row group. Queries ask for all row groups at once, which then share one pass over the filter. */
   #fingerprintsOf(file: TableFile): Promise<FingerprintsIn | undefined> {
-    const id = fileId(storedSource(file));
+    const id = fileId(file.source);
     const running =
       this.#fingerprints.get(id) ??
       this.#filterOf(file)
@@ -178,7 +156,7 @@ export class SpanGroups {
   }
 
   async #filterOf(file: TableFile): Promise<TraceFilter | undefined> {
-    return file.hasTraceFilter ? this.#options.access.traceFilter(storedSource(file)) : undefined;
+    return file.hasTraceFilter ? this.#options.sideFiles.get(file, traceFilterKind) : undefined;
   }
 }
 

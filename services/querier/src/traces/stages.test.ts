@@ -38,6 +38,6 @@ it('tells what each stage of a search read, and that columns in the cache cost n
 it('tells what a metrics query read, of all tenants', async () => {
   const range = { start: epochNs - 1n, end: epochNs + 1_000_000_000n, exemplars: 0 };
   const stages = await stagesOf({ kind: 'metrics', q: '{} | rate()', ...range, otherTenants: ['nobody'] });
-  expect(stages.map(({ stage }) => stage).toSorted()).toEqual(['list', 'list', 'measure', 'open', 'open']);
+  expect(stages.map(({ stage }) => stage).toSorted()).toEqual(['list', 'measure', 'open']);
   expect(stages.find(({ stage }) => stage === 'measure')).toMatchObject({ files: 2, rowGroups: 2 });
 });

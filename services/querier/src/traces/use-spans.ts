@@ -3,9 +3,9 @@ import { toGrpcError } from '@signaldb/query-kit/statuses';
 import { allTime, nsPerMs, type TimeRange, widen } from '@signaldb/query-kit/time';
 import { type SpanGroup, TooManyTracesError, TraceLimit, type TracePlaces } from '@signaldb/trace-engine';
 import type { QuerierConfig } from '../config.ts';
+import type { TableFile } from '../files/table-file.ts';
 import type { QueryRun } from '../query/answers.ts';
-import { Outcome } from '../query/outcome.ts';
-import type { OpenTables } from '../tables/table-reader.ts';
+import { scanTables } from '../row-groups/scan-tables.ts';
 import type { QueryContext } from './context.ts';
 import { longSpanTimes, withoutEndedFiles } from './long-spans.ts';
 
@@ -30,44 +30,72 @@ export interface UseSpansOptions {
 }
 
 /** Opens a tenant's spans for `work` and closes them afterwards. This includes rows in the writers' memory. */
-export async function useSpans<T>(
+export const useSpans = <T>(
   context: QueryContext,
   options: UseSpansOptions,
   run: QueryRun,
   work: (inUse: SpansInUse) => Promise<T>,
+): Promise<T> => useSpansOf(context, [options.ticket.tenant], options, run, ([inUse]) => work(inUse!));
+
+/** The same for several tenants. */
+export async function useSpansOf<T>(
+  context: QueryContext,
+  tenants: readonly string[],
+  options: Omit<UseSpansOptions, 'ticket'>,
+  run: QueryRun,
+  work: (inUse: readonly SpansInUse[]) => Promise<T>,
 ): Promise<T> {
-  const { config, reader, spans } = context;
-  const { times, columns, traceId } = options;
-  const { tenant } = options.ticket;
-  const { outcome, signal } = run;
+  const { config, spans } = context;
+  const { outcome } = run;
+  const plans = tenants.map((tenant) => planOf(context, tenant, options));
+  let began = performance.now();
+  try {
+    return await scanTables(context, plans, run, async (listed) => {
+      const files = listed.map(({ tables }, i) => plans[i]!.narrow(tables.get('traces')!.files));
+      outcome.stages.add(listStage(files.flat(), performance.now() - began));
+      try {
+        const opening = () => Promise.all(listed.map((tables, i) => spans.open(tables, files[i]!, options)));
+        const inUse = (await outcome.stages.run('open', opening)).map((groups, i) => ({
+          groups,
+          places: plans[i]!.places,
+          traceLimit: new TraceLimit({ spansMax: config.traceSpansMax, bytesMax: config.traceMemoryBytesMax }),
+        }));
+        const result = await work(inUse);
+        for (const { traceLimit } of inUse)
+          for (const [id, limit] of traceLimit.exceeded) outcome.addReason(tooLarge(id, limit, config));
+        return result;
+      } finally {
+        // If a file was deleted in the meantime, the tables are listed again.
+        began = performance.now();
+      }
+    });
+  } catch (error) {
+    const canNarrow = plans.some(({ isNarrowest, places }) => !isNarrowest && places.wasTooSmall);
+    if (canNarrow && error instanceof TooManyTracesError) return useSpansOf(context, tenants, options, run, work);
+    throw toGrpcError(error, { traceFilterBytesMax: 'querier.traceFilterBytesMax' });
+  }
+}
+
+/** Which of a tenant's files a query lists, and which of these it opens. */
+function planOf(
+  { config, spans }: QueryContext,
+  tenant: string,
+  { times, traceId, withLongSpans = false }: Omit<UseSpansOptions, 'ticket'>,
+) {
   const places = spans.places(tenant);
   // The other spans of a found trace are looked up in all files, unless there are very many files or traces. A request
   // for one trace with a range of times gets only spans of this range.
   const isLimited = traceId !== undefined || spans.hasManyFiles(tenant) || places.wasTooSmall;
   const around = isLimited ? widen(times, BigInt(config.traceLookAroundMs) * nsPerMs) : allTime;
-  const looksBack = options.withLongSpans === true && !places.wasTooSmall;
-  const listed = looksBack ? longSpanTimes(around) : around;
-  const isNarrowest = isLimited && !looksBack;
-  let began = performance.now();
-  const result = reader.use({ tenant, tables: ['traces'], times: listed, batches: true }, outcome, async (all) => {
-    const open = looksBack ? withoutEndedFiles(all, around, times) : all;
-    outcome.stages.add(listStage(open, performance.now() - began));
-    try {
-      const groups = await outcome.stages.run('open', () => spans.open(open, { tenant, columns, traceId, signal }));
-      const traceLimit = new TraceLimit({ spansMax: config.traceSpansMax, bytesMax: config.traceMemoryBytesMax });
-      const result = await work({ groups, places, traceLimit });
-      for (const [id, limit] of traceLimit.exceeded) outcome.addReason(tooLarge(id, limit, config));
-      return result;
-    } catch (error) {
-      // If a file was deleted in the meantime, the tables are listed again.
-      began = performance.now();
-      throw toGrpcError(error, { traceFilterBytesMax: 'querier.traceFilterBytesMax' });
-    }
-  });
-  return result.catch((error: Error) => {
-    if (isNarrowest || !places.wasTooSmall || !(error.cause instanceof TooManyTracesError)) throw error;
-    return useSpans(context, options, run, work);
-  });
+  const looksBack = withLongSpans && !places.wasTooSmall;
+  return {
+    tenant,
+    tables: ['traces'],
+    times: looksBack ? longSpanTimes(around) : around,
+    narrow: (files: readonly TableFile[]) => (looksBack ? withoutEndedFiles(files, around, times) : files),
+    places,
+    isNarrowest: isLimited && !looksBack,
+  };
 }
 
 function tooLarge(
@@ -80,32 +108,7 @@ function tooLarge(
     : `the spans of the trace ${traceId} take more than ${traceMemoryBytesMax} bytes, the limit for queries that need whole traces; use fewer attributes, or raise the setting querier.traceMemoryBytesMax`;
 }
 
-function listStage({ tables }: OpenTables, ms: number): QueryStage {
-  const files = tables.get('traces')?.files ?? [];
+function listStage(files: readonly TableFile[], ms: number): QueryStage {
   const recentBatches = files.filter(({ source }) => source.kind === 'batch').length;
   return { stage: 'list', ms, files: files.length - recentBatches, rowGroups: 0, recentBatches, bytesRead: 0 };
-}
-
-/** Opens the spans of several tenants for `work` and closes them afterwards. */
-export async function useSpansOf<T>(
-  context: QueryContext,
-  tenants: readonly string[],
-  options: Omit<UseSpansOptions, 'ticket' | 'traceId'>,
-  run: QueryRun,
-  work: (inUse: readonly SpansInUse[]) => Promise<T>,
-): Promise<T> {
-  const useNext = async ([tenant, ...others]: readonly string[], opened: readonly SpansInUse[]): Promise<T> => {
-    if (tenant === undefined) return work(opened);
-    // Opening tables resets the outcome, so each tenant needs its own.
-    const own = opened.length === 0 ? run : { ...run, outcome: new Outcome() };
-    const result = await useSpans(context, { ...options, ticket: { tenant } }, own, (inUse) =>
-      useNext(others, [...opened, inUse]),
-    );
-    if (own !== run) {
-      for (const reason of own.outcome.reasons) run.outcome.addReason(reason);
-      for (const stage of own.outcome.stages.done) run.outcome.stages.add(stage);
-    }
-    return result;
-  };
-  return useNext(tenants, []);
 }

@@ -1,2 +1,8 @@
 export { mergeSideFiles, type SideFilesPart } from './merge.ts';
-export { openTraceFilter, type TraceFilter, type TraceMatch, traceFingerprint } from './trace-filter.ts';
+export {
+  openTraceFilter,
+  type TraceFilter,
+  type TraceMatch,
+  traceFilterKind,
+  traceFingerprint,
+} from './trace-filter.ts';

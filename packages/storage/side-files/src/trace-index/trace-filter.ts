@@ -1,7 +1,8 @@
 // The trace-id filter tells which row groups of a file contain a trace, and its times. docs/formats/trace-index.md
 // describes its bytes.
-import { ParquetError } from '@signaldb/parquet/thread';
+
 import { fnv1aLowerCase, mix } from '@signaldb/hash';
+import { ParquetError } from '@signaldb/parquet/thread';
 import type { SideFileKind, SideFilePart } from '../kind.ts';
 
 /** The rows of a trace in one row group. */

@@ -1,8 +1,8 @@
 // Builds a word index: for each block of rows, Bloom filters of the keys of its lines and of its trace ids.
 import { type Column, ColumnCache, openRowGroups } from '@signaldb/columns';
+import { fnv1aLowerCase } from '@signaldb/hash';
 import type { ByteReader } from '@signaldb/parquet';
 import { type FileRows, getBit, type PackedColumn } from '@signaldb/parquet/thread';
-import { fnv1aLowerCase } from '@signaldb/hash';
 import { FilterBuilder } from './bloom-filter.ts';
 import { type Block, blockRows, type IndexedGroup, writeIndex } from './format.ts';
 import { addTextKeys, SeenGrams } from './keys.ts';

@@ -1,10 +1,10 @@
 // Reads a word index. A block may match a search if its filters have all keys of the searched string.
 import type { RowRange } from '@signaldb/columns';
+import { fnv1aLowerCase } from '@signaldb/hash';
+import type { SideFileKind } from '../kind.ts';
 import { mayHave } from './bloom-filter.ts';
 import { type Block, blockRows, type IndexedGroup, parseIndex } from './format.ts';
 import { addTextKeys } from './keys.ts';
-import { fnv1aLowerCase } from '@signaldb/hash';
-import type { SideFileKind } from '../kind.ts';
 
 /** What a row must have to match a query. */
 export type Needs =

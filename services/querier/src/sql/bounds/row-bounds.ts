@@ -1,6 +1,6 @@
 import { type Parameter, quoteLiteral } from '@signaldb/duckdb';
-import type { Needs } from '@signaldb/side-files/word-index';
 import { allTime, hull, intersection, type TimeRange, widen } from '@signaldb/query-kit/time';
+import type { Needs } from '@signaldb/side-files/word-index';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { RecordBatch } from 'apache-arrow';
 import { rowsOf } from '../../duckdb/rows.ts';

@@ -1,0 +1,99 @@
+// How TraceQL, LogQL and PromQL get their rows: tables of one or several tenants, as row groups.
+import { Turns } from '@signaldb/runtime/async';
+import type { RecordBatch } from 'apache-arrow';
+import type { ReadBatchesOptions } from '../files/read-batches.ts';
+import type { SideFiles } from '../files/side-files.ts';
+import type { TableFile } from '../files/table-file.ts';
+import type { QueryRun } from '../query/answers.ts';
+import type { ReadRequest, TableReader } from '../tables/table-reader.ts';
+import type { TableSnapshot } from '../tables/table-snapshot.ts';
+import type { RowGroups, StoredRows } from './row-groups.ts';
+
+/** The parts of the querier that all engines read through. */
+export interface ScanContext {
+  readonly reader: TableReader;
+  readonly rowGroups: RowGroups;
+  readonly sideFiles: SideFiles;
+}
+
+/** Says which files an engine needs, and wraps their rows in its own kind of group. */
+export interface GroupOpener<Group> {
+  /** Default: all listed files and batches. */
+  isWanted?(file: TableFile): boolean;
+  /** Narrows what is fetched from the writers' memory. */
+  readonly batchRows?: Omit<ReadBatchesOptions, 'signal'>;
+  ofBatch(file: TableFile, batch: RecordBatch, table: string): readonly Group[];
+  /** @param open reads the file's footer, which a side file may make unnecessary */
+  ofFile(file: TableFile, open: () => Promise<StoredRows>, table: string): Promise<readonly Group[]>;
+}
+
+/** One tenant's tables as of one moment, with the rows in the writers' memory. */
+export interface TenantTables {
+  readonly tenant: string;
+  readonly tables: ReadonlyMap<string, TableSnapshot>;
+  /** The groups of each wanted batch, and then of each wanted file. */
+  open<Group>(opener: GroupOpener<Group>): Promise<Map<TableFile, readonly Group[]>>;
+}
+
+/** For each query. An object store has as many connections, so more would only make other queries wait. */
+const opensAtOnce = 32;
+
+/**
+ * Lists the tables of each request for `work`. If a file or batch is gone when it is read, `work` is called again with
+ * a new listing.
+ */
+export function scanTables<T>(
+  { reader, rowGroups }: ScanContext,
+  requests: readonly Pick<ReadRequest, 'tenant' | 'tables' | 'times'>[],
+  { outcome, signal }: QueryRun,
+  work: (tenants: readonly TenantTables[]) => Promise<T>,
+): Promise<T> {
+  const turns = new Turns({ atOnce: opensAtOnce });
+
+  async function openGroups<Group>(tenant: string, tables: TenantTables['tables'], opener: GroupOpener<Group>) {
+    const wanted = [...tables.values()].flatMap((table) =>
+      table.files.filter((file) => opener.isWanted?.(file) ?? true).map((file) => ({ table, file })),
+    );
+    const recent = wanted.filter(({ file }) => file.source.kind === 'batch');
+    const stored = wanted.filter(({ file }) => file.source.kind !== 'batch');
+    const ofFiles = stored.map(({ table, file }) =>
+      turns.run(async () => {
+        signal.throwIfAborted();
+        return opener.ofFile(file, () => rowGroups.ofFile(tenant, file, table.columns), table.name);
+      }),
+    );
+    const recentFiles = recent.map(({ file }) => file);
+    const [batches, opened] = await Promise.all([
+      rowGroups.fetchBatches(recentFiles, { ...opener.batchRows, signal }),
+      Promise.all(ofFiles),
+    ]);
+    return new Map([
+      ...recent.map(({ table, file }) => [file, opener.ofBatch(file, batches.get(file)!, table.name)] as const),
+      ...stored.map(({ file }, i) => [file, opened[i]!] as const),
+    ]);
+  }
+
+  const withBatches = requests.map((request) => ({ ...request, batches: true }));
+  return reader.use(withBatches, outcome, (listed) =>
+    work(
+      requests.map(({ tenant }, i): TenantTables => {
+        const { tables } = listed[i]!;
+        return { tenant, tables, open: (opener) => openGroups(tenant, tables, opener) };
+      }),
+    ),
+  );
+}
+
+/** The groups of all files, in one list. */
+export const allGroups = <Group>(opened: ReadonlyMap<TableFile, readonly Group[]>): Group[] =>
+  [...opened.values()].flat() as Group[];
+
+/** The tenants that a ticket reads. */
+export const tenantsOf = (ticket: {
+  readonly tenant: string;
+  readonly otherTenants?: readonly string[] | undefined;
+}): string[] => [ticket.tenant, ...(ticket.otherTenants ?? [])];
+
+/** The part of a file's size that falls to some of its rows. */
+export const bytesOfRows = (file: TableFile, rows: number): number =>
+  Math.round((file.bytes * rows) / Math.max(1, file.rows));
