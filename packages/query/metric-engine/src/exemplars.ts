@@ -6,10 +6,10 @@ import { QueryError } from '@signaldb/query-kit/errors';
 import type { Listing } from './lists.ts';
 import { entriesAt, entryPaths, mapList, numberAt, textAt, timeMsAt } from './rows/cells.ts';
 import type { Metric } from './rows/metric.ts';
-import { planReads } from './select/plan.ts';
+import { fetchRows, planReads } from './select/plan.ts';
 import { fetchAhead, type MetricStore } from './select/point-groups.ts';
-import { fetchRows } from './select/read-rows.ts';
-import { type SelectedMetric, Selector } from './select/selector.ts';
+import type { SelectedMetric } from './select/selected-metric.ts';
+import { Selector } from './select/selector.ts';
 import { labelsOfEntries } from './series-index/label-sets.ts';
 
 export interface Exemplar {
@@ -39,7 +39,7 @@ const mayHaveExemplars = ({ kind, isVerbatim }: Metric): boolean =>
 function outputOf({ metric, outputs }: SelectedMetric, value: number): number {
   if (metric.kind !== 'classic') return 0;
   const bucket = metric.bounds.findIndex((bound) => value <= Number(bound));
-  return outputs.findIndex(({ part, own }) => (bucket < 0 ? own === '+Inf' : part === bucket));
+  return outputs.findIndex(({ source, bound }) => (bucket < 0 ? bound === '+Inf' : source === bucket));
 }
 
 function exemplarAt(columns: Columns, element: number, timeMs: number): Exemplar {
@@ -74,15 +74,15 @@ export async function listExemplars(store: MetricStore, listing: Listing): Promi
   for (const matchers of listing.selectors) {
     const selector = new Selector(store, matchers, mayHaveExemplars);
     const times = { startMs, endMs: endMs + pointDelayMsMax };
-    const { found, groups } = await planReads(withExemplars, selector, times, seriesMax);
+    const { found, reads } = await planReads(withExemplars, selector, times, seriesMax);
     await fetchAhead(
       store,
-      groups,
-      (planned) => fetchRows(planned, paths, store.signal),
-      ({ pieces }, { columns, order, firstRow }) => {
+      reads,
+      (read) => fetchRows(read, paths, store.signal),
+      ({ streams, starts, lengths, fromRow }, { columns, order }) => {
         const time = columns.get(field('time'));
-        for (let i = 0; i < pieces.length; i += 3) {
-          const { selected, series } = found.streams[pieces[i]!]!;
+        for (const [run, stream] of streams.entries()) {
+          const { selected, series } = found.streams[stream]!;
           const take = (element: number) => {
             const timeMs = timeMsAt(time, element) ?? 0;
             if (timeMs < startMs || timeMs > endMs) return;
@@ -90,8 +90,8 @@ export async function listExemplars(store: MetricStore, listing: Listing): Promi
             const output = outputOf(selected, exemplar.value);
             if (output >= 0) add(found.labels[series[output]!]!, exemplar);
           };
-          for (let at = pieces[i + 1]!; at < pieces[i + 1]! + pieces[i + 2]!; at++)
-            mapList(time, order ? order[at]! : at - firstRow, take);
+          for (let at = starts[run]!; at < starts[run]! + lengths[run]!; at++)
+            mapList(time, order ? order[at]! : at - fromRow, take);
         }
       },
     );

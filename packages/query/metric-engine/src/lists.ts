@@ -1,12 +1,12 @@
-// The lists of Prometheus' API. They are answered from the indexes, and the names of metrics mostly from their summaries.
-
-import { compareLabels, type Labels, type Matcher } from '@signaldb/promql';
-import { QueryError } from '@signaldb/query-kit/errors';
+// The lists of Prometheus' API. They come from the indexes, and the names of metrics mostly from their summaries.
+import { compareLabels, type Labels, type Matcher, PromQLError } from '@signaldb/promql';
 import type { Metric } from './rows/metric.ts';
-import { FoundSeries, mergeSets } from './select/found-series.ts';
+import { FoundSeries } from './select/found-series.ts';
 import { type MetricStore, type Times, visitIndexes } from './select/point-groups.ts';
-import { isIdentifying, isPromoted, type SelectedMetric, Selector } from './select/selector.ts';
-import type { GroupIndex, GroupSummary } from './series-index/group-index.ts';
+import type { SelectedMetric } from './select/selected-metric.ts';
+import { Selector } from './select/selector.ts';
+import { LabelLookup, labelsOf } from './select/stream-labels.ts';
+import { type GroupIndex, type GroupSummary, noLabel } from './series-index/group-index.ts';
 
 /** The series that a list is about. */
 export interface Listing extends Times {
@@ -57,7 +57,7 @@ interface Collector {
 async function collect(
   store: MetricStore,
   listing: Listing,
-  texts: Set<string>,
+  entries: Set<string>,
   collector: Collector,
 ): Promise<string[]> {
   const selectors = selectorsOf(store, listing);
@@ -87,29 +87,27 @@ async function collect(
         last = selected;
         takeStream?.(stream, selected);
       });
-    checkSize(texts.size, listing, 'entries');
+    checkSize(entries.size, listing, 'entries');
   });
-  return [...texts].sort();
+  return [...entries].sort();
 }
 
 /** The names of the series' labels, sorted. @throws QueryError */
 export function listLabelNames(store: MetricStore, listing: Listing): Promise<string[]> {
-  const texts = new Set<string>();
-  const merged: number[] = [];
-  return collect(store, listing, texts, {
-    ofMetric({ ownLabel, outputs }) {
-      texts.add('__name__');
-      if (outputs.some(({ own }) => own !== '')) texts.add(ownLabel!);
+  const entries = new Set<string>();
+  return collect(store, listing, entries, {
+    ofMetric({ boundLabel, outputs }) {
+      entries.add('__name__');
+      if (outputs.some(({ bound }) => bound !== '')) entries.add(boundLabel!);
     },
     ofStreams(index) {
-      const { names, labelNames, resources, attributes, setSizes } = index.data;
-      if (names.every((name) => texts.has(name))) return undefined;
+      const { names, resources, attributes, setSizes } = index.data;
+      if (names.every((name) => entries.has(name))) return undefined;
       const isSeen = new Uint8Array(setSizes.length);
-      return (stream, { ownLabel }) => {
+      return (stream, { boundLabel }) => {
         if (isSeen[resources[stream]!] && isSeen[attributes[stream]!]) return;
-        const count = mergeSets(store, index, stream, ownLabel, merged);
-        for (let i = 0; i < count; i++) texts.add(names[labelNames[merged[i]!]!]!);
-        if (ownLabel === undefined || !names.includes(ownLabel))
+        for (const label of labelsOf(store, index, stream, boundLabel)) entries.add(index.nameOf(label));
+        if (boundLabel === undefined || !names.includes(boundLabel))
           isSeen[resources[stream]!] = isSeen[attributes[stream]!] = 1;
       };
     },
@@ -118,34 +116,23 @@ export function listLabelNames(store: MetricStore, listing: Listing): Promise<st
 
 /** The values that a label has in the series, sorted. @throws QueryError */
 export function listLabelValues(store: MetricStore, listing: Listing, label: string): Promise<string[]> {
-  const texts = new Set<string>();
-  const ofMetric = ({ ownLabel, outputs }: SelectedMetric) => {
-    for (const { name, own } of outputs) {
-      if (label === '__name__') texts.add(name);
-      else if (label === ownLabel && own !== '') texts.add(own);
+  const entries = new Set<string>();
+  const ofMetric = ({ boundLabel, outputs }: SelectedMetric) => {
+    for (const { name, bound } of outputs) {
+      if (label === '__name__') entries.add(name);
+      else if (label === boundLabel && bound !== '') entries.add(bound);
     }
   };
   const ofStreams: Collector['ofStreams'] = (index) => {
-    const { names, labelNames, values, resources, attributes, setSizes } = index.data;
-    const name = names.indexOf(label);
-    if (values.every((value, i) => labelNames[i] !== name || texts.has(value))) return undefined;
-    const usesResource = isPromoted(store, label);
-    const [first, second] = isIdentifying(label) ? [resources, attributes] : [attributes, resources];
-    /** For each set: 1 if it lacks the label, 2 if its value was taken. */
-    const states = new Uint8Array(setSizes.length);
-    const take = (set: number): boolean => {
-      if (states[set] === 0) {
-        const found = index.labelIn(set, name);
-        if (found >= 0) texts.add(values[found]!);
-        states[set] = found < 0 ? 1 : 2;
-      }
-      return states[set] === 2;
-    };
-    return (stream, { ownLabel }) => {
-      if (ownLabel !== label && !take(first[stream]!) && usesResource) take(second[stream]!);
+    const { values } = index.data;
+    if (values.every((value, i) => index.nameOf(i) !== label || entries.has(value))) return undefined;
+    const lookup = new LabelLookup(store, index, label);
+    return (stream, { boundLabel }) => {
+      const found = boundLabel === label ? noLabel : lookup.labelOf(stream);
+      if (found !== noLabel) entries.add(values[found]!);
     };
   };
-  return collect(store, listing, texts, label === '__name__' ? { ofMetric } : { ofMetric, ofStreams });
+  return collect(store, listing, entries, label === '__name__' ? { ofMetric } : { ofMetric, ofStreams });
 }
 
 /** The description of a metric family. */

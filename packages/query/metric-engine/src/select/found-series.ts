@@ -1,58 +1,34 @@
-// Recognises the same stream in different groups, and the same series in different streams, by their hashes. Labels are
-// assembled once for each series.
-import { mix, PairIndex } from '@signaldb/hash';
+// Numbers the distinct streams and series of all row groups, by 64-bit hashes of their labels. The labels of a series are
+// assembled once. Streams that share a series are joined into a family (union-find), so that they are read together.
+import { PairIndex } from '@signaldb/hash';
 import type { Labels } from '@signaldb/promql';
 import type { GroupIndex } from '../series-index/group-index.ts';
-import { hashLabel } from '../series-index/hashes.ts';
-import type { MetricStore } from './point-groups.ts';
-import { isIdentifying, isPromoted, type SelectedMetric } from './selector.ts';
+import type { SelectedMetric } from './selected-metric.ts';
+import { type LabelRules, labelsOf } from './stream-labels.ts';
 
-/** A stream with all its rows in the groups of a query. */
+/** A stream with all its rows in the row groups of a query. */
 export interface FoundStream {
   readonly selected: SelectedMetric;
   /** The number of the series of each output. */
-  readonly series: readonly number[];
+  readonly series: number[];
+  /** An earlier stream of the same family, or the stream itself if it is the first. */
+  parent: number;
+  /** Whether its samples have to be merged with others. */
+  isShared: boolean;
 }
 
-/**
- * Writes the labels of a stream to `into`, as their numbers in the index, sorted by name. Returns how many there are.
- * An attribute of the point replaces one of the resource.
- */
-export function mergeSets(
-  store: Pick<MetricStore, 'resourceLabels'>,
-  { data, setStarts, nameRanks }: GroupIndex,
-  stream: number,
-  ownLabel: string | undefined,
-  into: number[],
-): number {
-  const { names, labelNames, setLabels } = data;
-  let r = setStarts[data.resources[stream]!]!;
-  let a = setStarts[data.attributes[stream]!]!;
-  const resourceEnd = setStarts[data.resources[stream]! + 1]!;
-  const attributesEnd = setStarts[data.attributes[stream]! + 1]!;
-  let count = 0;
-  while (r < resourceEnd || a < attributesEnd) {
-    const ofResource = r < resourceEnd ? nameRanks[labelNames[setLabels[r]!]!]! : names.length;
-    const ofPoint = a < attributesEnd ? nameRanks[labelNames[setLabels[a]!]!]! : names.length;
-    const label = ofResource < ofPoint ? setLabels[r]! : setLabels[a]!;
-    const name = names[labelNames[label]!]!;
-    if (ofResource === ofPoint) {
-      if (isIdentifying(name)) a++;
-      else r++;
-      continue;
-    }
-    if (name !== ownLabel && (ofPoint < ofResource || isPromoted(store, name))) into[count++] = label;
-    if (ofResource < ofPoint) r++;
-    else a++;
+/** Any odd number. Multiplying by it makes a resource's label hash differently from the same label of a point. */
+const resourceFactor = 0x2c1b3c6d;
+
+/** Inserts a label without a value into sorted labels. Returns the position of the value. */
+function insertName(labels: string[], name: string): number {
+  let at = labels.push('', '') - 2;
+  for (; at > 0 && labels[at - 2]! > name; at -= 2) {
+    labels[at] = labels[at - 2]!;
+    labels[at + 1] = labels[at - 1]!;
   }
-  return count;
-}
-
-/** The position at which a label belongs among sorted labels. */
-function placeOf(labels: readonly string[], name: string): number {
-  let at = 0;
-  while (at < labels.length && labels[at]! < name) at += 2;
-  return at;
+  labels[at] = name;
+  return at + 1;
 }
 
 /** The distinct streams and series that selectors have found. */
@@ -60,101 +36,69 @@ export class FoundSeries {
   readonly streams: FoundStream[] = [];
   /** By the number of the series. */
   readonly labels: Labels[] = [];
-  /** For each series, the number of streams' outputs that belong to it. */
-  readonly sources: number[] = [];
-  readonly #store: Pick<MetricStore, 'resourceLabels'>;
+  readonly #firstStreamOfSeries: number[] = [];
+  readonly #rules: LabelRules;
   readonly #streamNumbers = new PairIndex();
   readonly #seriesNumbers = new PairIndex();
-  /** For each metric: its number here, and for each of its outputs the hash of the name and the own label. */
-  readonly #metrics = new Map<SelectedMetric, { readonly salt: number; readonly hashes: Int32Array }>();
-  readonly #merged: number[] = [];
-  #last: SelectedMetric | undefined;
-  #lastSalt = 0;
 
-  constructor(store: Pick<MetricStore, 'resourceLabels'>) {
-    this.#store = store;
+  constructor(rules: LabelRules) {
+    this.#rules = rules;
   }
 
-  /** Adds a stream of a group, unless it is known. Returns its number in `streams`. */
+  /** Adds a stream of a row group, unless it is known. Returns its number in `streams`. */
   add(index: GroupIndex, stream: number, selected: SelectedMetric): number {
-    if (selected !== this.#last) {
-      this.#last = selected;
-      this.#lastSalt = this.#hashesOf(selected).salt;
-    }
     const { setHashes } = index;
-    const resource = index.data.resources[stream]!;
-    const attributes = index.data.attributes[stream]!;
-    index.hashSet(resource);
-    index.hashSet(attributes);
-    const low = Math.imul(setHashes[2 * resource]!, 0x2c1b3c6d) + setHashes[2 * attributes]! + this.#lastSalt;
-    const high =
-      Math.imul(setHashes[2 * resource + 1]!, 0x297a2d39) + setHashes[2 * attributes + 1]! + mix(this.#lastSalt);
+    const resource = index.hashSet(index.data.resources[stream]!);
+    const point = index.hashSet(index.data.attributes[stream]!);
+    const low = Math.imul(setHashes[resource]!, resourceFactor) + setHashes[point]! + selected.hash[0]!;
+    const high = Math.imul(setHashes[resource + 1]!, resourceFactor) + setHashes[point + 1]! + selected.hash[1]!;
     const number = this.#streamNumbers.numberOf(low | 0, high | 0);
-    if (number === this.streams.length)
-      this.streams.push({ selected, series: this.#addSeries(index, stream, selected) });
+    if (number === this.streams.length) this.#addStream(index, stream, selected);
     return number;
   }
 
-  #hashesOf(selected: SelectedMetric) {
-    let known = this.#metrics.get(selected);
-    if (known) return known;
-    const { outputs, ownLabel } = selected;
-    const hashes = new Int32Array(4 * outputs.length);
-    for (const [i, { name, own }] of outputs.entries()) {
-      hashLabel('__name__', name, hashes, 2 * i);
-      if (own !== '') hashLabel(ownLabel!, own, hashes, 2 * i + 1);
-    }
-    known = { salt: mix(this.#metrics.size + 1), hashes };
-    this.#metrics.set(selected, known);
-    return known;
+  /** The first stream of a stream's family. */
+  familyOf(stream: number): number {
+    const found = this.streams[stream]!;
+    while (this.streams[found.parent]!.parent !== found.parent) found.parent = this.streams[found.parent]!.parent;
+    return found.parent;
   }
 
-  #addSeries(index: GroupIndex, stream: number, selected: SelectedMetric): number[] {
-    const { outputs, ownLabel } = selected;
-    const { names, labelNames, values } = index.data;
-    const merged = this.#merged;
-    const count = mergeSets(this.#store, index, stream, ownLabel, merged);
-    const shared: string[] = new Array(2 * count + 2);
-    let nameAt = -1;
+  #join(stream: number, other: number): void {
+    const families = [this.familyOf(stream), this.familyOf(other)];
+    this.streams[Math.max(...families)]!.parent = Math.min(...families);
+    this.streams[stream]!.isShared = this.streams[other]!.isShared = true;
+  }
+
+  #addStream(index: GroupIndex, stream: number, selected: SelectedMetric): void {
+    const { outputs, boundLabel } = selected;
+    const number = this.streams.length;
+    const series: number[] = new Array(outputs.length);
+    this.streams.push({ selected, series, parent: number, isShared: false });
+    const common: string[] = [];
     let low = 0;
     let high = 0;
-    for (let i = 0, at = 0; i < count; i++) {
-      const label = merged[i]!;
-      const name = names[labelNames[label]!]!;
-      if (nameAt < 0 && index.nameRanks[labelNames[label]!]! >= index.metricNameRank) {
-        nameAt = at;
-        at += 2;
-      }
-      shared[at++] = name;
-      shared[at++] = values[label]!;
+    for (const label of labelsOf(this.#rules, index, stream, boundLabel)) {
+      common.push(index.nameOf(label), index.data.values[label]!);
       low = (low + index.labelHashes[2 * label]!) | 0;
       high = (high + index.labelHashes[2 * label + 1]!) | 0;
     }
-    if (nameAt < 0) nameAt = 2 * count;
-    shared[nameAt] = '__name__';
-    shared[nameAt + 1] = outputs[0]!.name;
-    const ownAt = ownLabel === undefined ? 0 : placeOf(shared, ownLabel);
-    // `le` and `quantile` come after `__name__`.
-    const withOwn = ownLabel === undefined ? shared : shared.toSpliced(ownAt, 0, ownLabel, '');
-    const { hashes } = this.#hashesOf(selected);
-    const series: number[] = new Array(outputs.length);
+    const nameAt = insertName(common, '__name__');
+    // `le` and `quantile` sort after `__name__`, so they don't move it.
+    const withBound = boundLabel ? common.slice() : common;
+    const boundAt = boundLabel ? insertName(withBound, boundLabel) : 0;
     for (let i = 0; i < outputs.length; i++) {
-      const number = this.#seriesNumbers.numberOf(
-        (low + hashes[4 * i]! + hashes[4 * i + 2]!) | 0,
-        (high + hashes[4 * i + 1]! + hashes[4 * i + 3]!) | 0,
-      );
-      series[i] = number;
-      if (number < this.labels.length) {
-        this.sources[number]!++;
+      const { name, bound, hash } = outputs[i]!;
+      series[i] = this.#seriesNumbers.numberOf((low + hash[0]!) | 0, (high + hash[1]!) | 0);
+      if (series[i]! < this.labels.length) {
+        this.#join(number, this.#firstStreamOfSeries[series[i]!]!);
         continue;
       }
-      const { name, own } = outputs[i]!;
-      const labels = own !== '' ? withOwn.slice() : outputs.length > 1 ? shared.slice() : shared;
-      if (own !== '') labels[ownAt + 1] = own;
-      labels[nameAt + 1] = name;
+      const labels = (bound === '' ? common : withBound).slice();
+      labels[nameAt] = name;
+      if (bound !== '') labels[boundAt] = bound;
       this.labels.push(labels);
-      this.sources.push(1);
+      this.#firstStreamOfSeries.push(number);
     }
-    return series;
   }
 }

@@ -1,7 +1,8 @@
-// Puts the samples of a series in order, with one for each millisecond.
+// Sorts the samples of a series by time, and leaves one for each millisecond. Deltas of the same time are added up. Of
+// other samples the greatest counts, so that the choice doesn't depend on the order of files.
 import { addHistograms, type Histogram, type StoredSeries } from '@signaldb/promql';
 
-/** The positions of times in ascending order. Most series have only a few late samples, which insertion moves quickly. */
+/** The positions of times in ascending order. Insertion sort is tried first: most series have only a few late samples. */
 export function orderOf(timesMs: Float64Array): Uint32Array {
   const order = new Uint32Array(timesMs.length);
   let movesLeft = 8 * order.length;
@@ -14,89 +15,99 @@ export function orderOf(timesMs: Float64Array): Uint32Array {
   return movesLeft > 0 ? order : order.sort((a, b) => timesMs[a]! - timesMs[b]!);
 }
 
-/** Joins parts of one series, without regard to their times. */
-export function concatSamples(parts: readonly StoredSeries[]): StoredSeries {
-  const length = parts.reduce((sum, { values }) => sum + values.length, 0);
-  const all = {
-    labels: parts[0]!.labels,
-    timesMs: new Float64Array(length),
-    values: new Float64Array(length),
-    histograms: parts.some(({ histograms }) => histograms) ? new Array<Histogram | undefined>(length) : undefined,
-    stale: parts.some(({ stale }) => stale) ? new Uint8Array(length) : undefined,
-    deltaStartsMs: parts.some(({ deltaStartsMs }) => deltaStartsMs) ? new Float64Array(length).fill(NaN) : undefined,
-  };
-  let at = 0;
-  for (const { timesMs, values, histograms, stale, deltaStartsMs } of parts) {
-    all.timesMs.set(timesMs, at);
-    all.values.set(values, at);
-    for (const [i, histogram] of histograms?.entries() ?? []) all.histograms![at + i] = histogram;
-    if (stale) all.stale!.set(stale, at);
-    if (deltaStartsMs) all.deltaStartsMs!.set(deltaStartsMs, at);
-    at += values.length;
+/** A series that is built from samples of others. */
+class SampleList implements StoredSeries {
+  readonly labels: StoredSeries['labels'];
+  readonly timesMs: Float64Array;
+  readonly values: Float64Array;
+  histograms: (Histogram | undefined)[] | undefined;
+  stale: Uint8Array | undefined;
+  deltaStartsMs: Float64Array | undefined;
+  length = 0;
+
+  constructor(labels: StoredSeries['labels'], capacity: number) {
+    // One allocation costs half as much as two.
+    const numbers = new Float64Array(2 * capacity);
+    this.labels = labels;
+    this.timesMs = numbers.subarray(0, capacity);
+    this.values = numbers.subarray(capacity);
   }
-  return all;
+
+  /** Copies sample `i` of a series to the end, or over the sample at `at`. */
+  copy(from: StoredSeries, i: number, at = this.length++): void {
+    this.timesMs[at] = from.timesMs[i]!;
+    this.values[at] = from.values[i]!;
+    if (from.histograms) this.histograms ??= new Array(this.values.length);
+    if (from.stale) this.stale ??= new Uint8Array(this.values.length);
+    if (from.deltaStartsMs) this.deltaStartsMs ??= new Float64Array(this.values.length).fill(NaN);
+    if (this.histograms) this.histograms[at] = from.histograms?.[i];
+    if (this.stale) this.stale[at] = from.stale?.[i] ?? 0;
+    if (this.deltaStartsMs) this.deltaStartsMs[at] = from.deltaStartsMs?.[i] ?? NaN;
+  }
+
+  finish(): StoredSeries {
+    return {
+      labels: this.labels,
+      timesMs: this.timesMs.subarray(0, this.length),
+      values: this.values.subarray(0, this.length),
+      histograms: this.histograms?.slice(0, this.length),
+      stale: this.stale?.subarray(0, this.length),
+      deltaStartsMs: this.deltaStartsMs?.subarray(0, this.length),
+    };
+  }
+}
+
+/** Of samples with the same time, those of the highest rank count. */
+const ranks = { staleMarker: 0, floatDelta: 1, histogramDelta: 2, float: 3, histogram: 4 };
+
+function rankOf({ stale, histograms, deltaStartsMs }: StoredSeries, i: number): number {
+  if (stale?.[i]) return ranks.staleMarker;
+  const isDelta = deltaStartsMs !== undefined && !Number.isNaN(deltaStartsMs[i]);
+  if (isDelta) return histograms?.[i] ? ranks.histogramDelta : ranks.floatDelta;
+  return histograms?.[i] ? ranks.histogram : ranks.float;
 }
 
 /** NaN is the least. */
-const compareNumbers = (a: number, b: number): number =>
-  a < b ? -1 : a > b ? 1 : Number(!Number.isNaN(a)) - Number(!Number.isNaN(b));
-
-/**
- * Of samples with the same time, those of the highest rank count: a sample rather than a stale marker, a counter's value
- * rather than a delta, and a histogram rather than a float.
- */
-function rankOf({ stale, histograms, deltaStartsMs }: StoredSeries, i: number): number {
-  if (stale?.[i]) return 0;
-  return (deltaStartsMs && !Number.isNaN(deltaStartsMs[i]) ? 1 : 3) + (histograms?.[i] ? 1 : 0);
+function compareNumbers(a: number, b: number): number {
+  if (Number.isNaN(a) || Number.isNaN(b)) return Number(Number.isNaN(b)) - Number(Number.isNaN(a));
+  return a === b ? 0 : a - b;
 }
 
-const isDeltaRank = (rank: number): boolean => rank === 1 || rank === 2;
-
-function isGreater({ values, histograms }: StoredSeries, i: number, than: number): boolean {
-  const a = histograms?.[i];
-  const b = histograms?.[than];
-  if (a && b) return (compareNumbers(a.count, b.count) || compareNumbers(a.sum, b.sum)) > 0;
-  return compareNumbers(values[i]!, values[than]!) > 0;
-}
-
-/**
- * Sorts a series. Deltas of the same time are added up. Of other samples, the greatest counts, so that the choice doesn't
- * depend on the files that they are in.
- * @param order the result of `orderOf` for its times
- */
-export function sortSamples(series: StoredSeries, order: Uint32Array): StoredSeries {
-  const { length } = order;
-  const numbers = new Float64Array((series.deltaStartsMs ? 3 : 2) * length);
-  const histograms = series.histograms && ([] as (Histogram | undefined)[]);
-  const stale = series.stale && new Uint8Array(length);
-  let to = -1;
-  for (let at = 0, kept = 0; at < length; at++) {
-    const i = order[at]!;
-    if (to < 0 || series.timesMs[i] !== numbers[to]) numbers[++to] = series.timesMs[i]!;
-    else {
-      const rank = rankOf(series, i);
-      const keptRank = rankOf(series, kept);
-      if (rank === keptRank && isDeltaRank(rank)) {
-        numbers[length + to]! += series.values[i]!;
-        numbers[2 * length + to] = Math.min(numbers[2 * length + to]!, series.deltaStartsMs![i]!);
-        if (histograms?.[to]) histograms[to] = addHistograms(histograms[to]!, series.histograms![i]!);
-        continue;
-      }
-      if (rank < keptRank || (rank === keptRank && !isGreater(series, i, kept))) continue;
-    }
-    kept = i;
-    numbers[length + to] = series.values[i]!;
-    if (series.deltaStartsMs) numbers[2 * length + to] = series.deltaStartsMs[i]!;
-    if (histograms) histograms[to] = series.histograms![i];
-    if (stale) stale[to] = series.stale![i]!;
+/** Merges sample `i` of a series into the last sample of the list, which has the same time. */
+function mergeIntoLast(list: SampleList, series: StoredSeries, i: number): void {
+  const last = list.length - 1;
+  const rank = rankOf(series, i);
+  const rankDifference = rank - rankOf(list, last);
+  const added = series.histograms?.[i];
+  const kept = list.histograms?.[last];
+  if (rankDifference === 0 && (rank === ranks.floatDelta || rank === ranks.histogramDelta)) {
+    list.values[last]! += series.values[i]!;
+    list.deltaStartsMs![last] = Math.min(list.deltaStartsMs![last]!, series.deltaStartsMs![i]!);
+    if (kept && added) list.histograms![last] = addHistograms(kept, added);
+    return;
   }
-  const section = (i: number) => numbers.subarray(i * length, i * length + to + 1);
-  return {
-    labels: series.labels,
-    timesMs: section(0),
-    values: section(1),
-    histograms,
-    stale: stale?.subarray(0, to + 1),
-    deltaStartsMs: series.deltaStartsMs && section(2),
-  };
+  const difference =
+    kept && added
+      ? compareNumbers(added.count, kept.count) || compareNumbers(added.sum, kept.sum)
+      : compareNumbers(series.values[i]!, list.values[last]!);
+  if ((rankDifference || difference) > 0) list.copy(series, i, last);
+}
+
+/** @param order the result of `orderOf` for the times of the series */
+export function sortSamples(series: StoredSeries, order: Uint32Array): StoredSeries {
+  const list = new SampleList(series.labels, order.length);
+  for (let at = 0; at < order.length; at++) {
+    const i = order[at]!;
+    if (at > 0 && series.timesMs[i] === list.timesMs[list.length - 1]) mergeIntoLast(list, series, i);
+    else list.copy(series, i);
+  }
+  return list.finish();
+}
+
+/** Merges the parts that a series has in several streams. */
+export function mergeParts(parts: readonly StoredSeries[]): StoredSeries {
+  const length = parts.reduce((sum, { values }) => sum + values.length, 0);
+  const all = new SampleList(parts[0]!.labels, length);
+  for (const part of parts) for (let i = 0; i < part.values.length; i++) all.copy(part, i);
+  return sortSamples(all.finish(), orderOf(all.timesMs));
 }

@@ -1,30 +1,37 @@
-// Finds the streams that a selector matches, and where their rows are. Only indexes are read.
+// Plans the reads of a selector from indexes alone: which streams match, and which rows of which row groups they have.
+import type { Codes, Columns } from '@signaldb/columns';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { FoundSeries } from './found-series.ts';
-import { type MetricStore, type PointGroup, type Times, visitIndexes } from './point-groups.ts';
+import { indexOf, type MetricStore, type PointGroup, type Times, visitIndexes } from './point-groups.ts';
 import type { Selector } from './selector.ts';
 
-/** A group, or a range of its rows, that has rows of selected streams. */
-export interface PlannedGroup {
+/** A run is the rows of one stream in one row group. Each array has an element for each run. */
+interface Runs {
+  /** The numbers of the streams in `Plan.found`. */
+  readonly streams: Uint32Array;
+  /** The first rows, or with `isIndirect` the first positions in the index's `order`. */
+  readonly starts: Uint32Array;
+  readonly lengths: Uint32Array;
+}
+
+/** A row group, or a range of its rows, that has rows of selected streams. */
+export interface PlannedRead extends Runs {
   readonly group: PointGroup;
-  /** Three numbers for each selected stream: its number in `found`, its row start and its row count. */
-  readonly pieces: Uint32Array;
-  /** Whether row starts are positions in the index's `order`. */
-  readonly hasOrder: boolean;
-  /** All selected rows are within this range. */
+  /** Whether the rows of a stream are scattered, as in files that aren't sorted by series. */
+  readonly isIndirect: boolean;
+  /** Whether the rows of each run are in the order of time. */
+  readonly isAscending: boolean;
   readonly fromRow: number;
   readonly toRow: number;
   readonly minTimeMs: number;
-  /** Whether the rows of each piece are in the order of time. */
-  readonly isAscending: boolean;
 }
 
 export interface Plan {
   readonly found: FoundSeries;
   /** In the order of their first times. */
-  readonly groups: readonly PlannedGroup[];
-  /** For each stream of `target_info`, the first and the last time of its resource in each group. */
-  readonly targets: ReadonlyMap<number, readonly number[]>;
+  readonly reads: readonly PlannedRead[];
+  /** For each stream of `target_info`, the times from the first to the last point of its resource in each row group. */
+  readonly targets: ReadonlyMap<number, readonly Times[]>;
 }
 
 export const tooManySamples = (samplesMax: number): QueryError =>
@@ -34,44 +41,34 @@ export const tooManySamples = (samplesMax: number): QueryError =>
     'samplesMax',
   );
 
-/** Selected rows with fewer others between them are read together. */
+const tooManySeries = (seriesMax: number): QueryError =>
+  new QueryError('LIMIT', `the query selects more than ${seriesMax} series; add label matchers`, 'seriesMax');
+
+/** Runs with fewer rows between them are read together. */
 const gapRowsMax = 8192;
-/** If the ranges have more than this share of a group's rows, the whole columns are read, which other queries can use too. */
-const pagedShareMax = 0.5;
+/** Beyond this share of a group's rows, whole columns are read, which other queries can use too. */
+const partialShareMax = 0.5;
 
-function sortedByRow(pieces: Uint32Array): Uint32Array {
-  let isSorted = true;
-  for (let at = 4; isSorted && at < pieces.length; at += 3) isSorted = pieces[at - 3]! < pieces[at]!;
-  if (isSorted) return pieces;
-  const places = Array.from({ length: pieces.length / 3 }, (_, i) => 3 * i).sort(
-    (a, b) => pieces[a + 1]! - pieces[b + 1]!,
-  );
-  const sorted = new Uint32Array(pieces.length);
-  for (let i = 0; i < sorted.length; i++) sorted[i] = pieces[places[Math.floor(i / 3)]! + (i % 3)]!;
-  return sorted;
-}
-
-/** Narrows a group to the ranges that have its selected rows, if that saves enough. */
-function inRanges(whole: PlannedGroup): PlannedGroup[] {
-  const rowsMax = whole.toRow * pagedShareMax;
-  let selectedRows = 0;
-  for (let at = 2; at < whole.pieces.length; at += 3) selectedRows += whole.pieces[at]!;
-  if (whole.hasOrder || selectedRows > rowsMax) return [whole];
-  const pieces = sortedByRow(whole.pieces);
-  const ranges: PlannedGroup[] = [];
-  let rows = 0;
-  for (let at = 0, first = 0; at < pieces.length; at += 3) {
-    const toRow = pieces[at + 1]! + pieces[at + 2]!;
-    if (at + 3 < pieces.length && pieces[at + 4]! - toRow < gapRowsMax) continue;
-    const fromRow = pieces[first + 1]!;
-    ranges.push({ ...whole, pieces: pieces.subarray(first, at + 3), fromRow, toRow });
-    rows += toRow - fromRow;
-    first = at + 3;
+/** Narrows the read of a whole row group to the ranges that have its runs, if that saves enough. */
+function narrowRead(whole: PlannedRead): PlannedRead[] {
+  const { starts, lengths } = whole;
+  const rowsMax = whole.toRow * partialShareMax;
+  if (whole.isIndirect || lengths.reduce((sum, length) => sum + length, 0) > rowsMax) return [whole];
+  const ranges: { runs: number[]; fromRow: number; toRow: number }[] = [];
+  for (const run of Array.from(starts, (_, i) => i).sort((a, b) => starts[a]! - starts[b]!)) {
+    const isNear = ranges.length > 0 && starts[run]! - ranges.at(-1)!.toRow < gapRowsMax;
+    if (!isNear) ranges.push({ runs: [], fromRow: starts[run]!, toRow: 0 });
+    ranges.at(-1)!.runs.push(run);
+    ranges.at(-1)!.toRow = starts[run]! + lengths[run]!;
   }
-  return rows > rowsMax ? [whole] : ranges;
+  if (ranges.reduce((sum, { fromRow, toRow }) => sum + toRow - fromRow, 0) > rowsMax) return [whole];
+  return ranges.map(({ runs, fromRow, toRow }) => {
+    const pick = (all: Uint32Array) => new Uint32Array(runs.map((run) => all[run]!));
+    return { ...whole, streams: pick(whole.streams), starts: pick(starts), lengths: pick(lengths), fromRow, toRow };
+  });
 }
 
-/** Plans the reads for a selector. @throws QueryError if it exceeds a limit */
+/** @throws QueryError if the selector exceeds a limit */
 export async function planReads(
   store: MetricStore,
   selector: Selector,
@@ -79,55 +76,46 @@ export async function planReads(
   seriesMax: number,
 ): Promise<Plan> {
   const found = new FoundSeries(store);
-  const groups: PlannedGroup[] = [];
-  const targets = new Map<number, number[]>();
-  let pieceCount = 0;
-  let scratch = new Uint32Array(0);
-  await visitIndexes(
-    store,
-    times,
-    (summary) => selector.mayMatch(summary),
-    (index, group) => {
-      const { rowStarts, rowCounts, order, targetTimesMs } = index.data;
-      let length = 0;
-      selector.visitStreams(index, times, (stream, selected) => {
-        const number = found.add(index, stream, selected);
-        if (found.labels.length > seriesMax)
-          throw new QueryError(
-            'LIMIT',
-            `the query selects more than ${seriesMax} series; add label matchers`,
-            'seriesMax',
-          );
-        const start = rowStarts[stream]!;
-        if (selected.metric.kind === 'target') {
-          if (!targets.has(number)) targets.set(number, []);
-          targets.get(number)!.push(targetTimesMs[2 * start]!, targetTimesMs[2 * start + 1]!);
-          pieceCount++;
-          return;
-        }
-        if (length === scratch.length) {
-          const full = scratch;
-          scratch = new Uint32Array(4 * length + 12);
-          scratch.set(full);
-        }
-        scratch[length++] = number;
-        scratch[length++] = start;
-        scratch[length++] = rowCounts[stream]!;
-      });
-      pieceCount += length / 3;
-      if (pieceCount > store.samplesMax) throw tooManySamples(store.samplesMax);
-      if (length === 0) return;
-      const whole = {
-        group,
-        pieces: scratch.slice(0, length),
-        hasOrder: order.length > 0,
-        fromRow: 0,
-        toRow: group.rows.rows,
-        minTimeMs: index.summary.minTimeMs,
-        isAscending: index.data.isAscending,
-      };
-      groups.push(...inRanges(whole));
-    },
-  );
-  return { found, groups: groups.sort((a, b) => a.minTimeMs - b.minTimeMs), targets };
+  const reads: PlannedRead[] = [];
+  const targets = new Map<number, Times[]>();
+  let runCount = 0;
+  const mayMatch = selector.mayMatch.bind(selector);
+  await visitIndexes(store, times, mayMatch, (index, group) => {
+    const { rowStarts, rowCounts, order, isAscending } = index.data;
+    const streams: number[] = [];
+    const starts: number[] = [];
+    const lengths: number[] = [];
+    selector.visitStreams(index, times, (stream, selected) => {
+      const number = found.add(index, stream, selected);
+      if (found.labels.length > seriesMax) throw tooManySeries(seriesMax);
+      if (++runCount > store.samplesMax) throw tooManySamples(store.samplesMax);
+      if (selected.metric.kind === 'target') {
+        if (!targets.has(number)) targets.set(number, []);
+        targets.get(number)!.push(index.targetTimes(stream));
+        return;
+      }
+      streams.push(number);
+      starts.push(rowStarts[stream]!);
+      lengths.push(rowCounts[stream]!);
+    });
+    if (streams.length === 0) return;
+    const runs = { streams: new Uint32Array(streams), starts: new Uint32Array(starts), lengths: new Uint32Array(lengths) };
+    const extent = { fromRow: 0, toRow: group.rows.rows, minTimeMs: index.summary.minTimeMs };
+    reads.push(...narrowRead({ group, isIndirect: order.length > 0, isAscending, ...runs, ...extent }));
+  });
+  return { found, reads: reads.sort((a, b) => a.minTimeMs - b.minTimeMs), targets };
+}
+
+/** The columns of a read. A position in a run is the row `order[position]`, or else `position - fromRow`. */
+export interface FetchedRows {
+  readonly columns: Columns;
+  readonly order: Codes | undefined;
+}
+
+export async function fetchRows(read: PlannedRead, paths: string[], signal?: AbortSignal): Promise<FetchedRows> {
+  const { group, fromRow, toRow } = read;
+  const order = read.isIndirect ? (await indexOf(group, signal)).data.order : undefined;
+  const isWhole = toRow - fromRow === group.rows.rows;
+  const columns = isWhole ? group.rows.read(paths, signal) : group.rows.readRows(paths, fromRow, toRow, signal);
+  return { columns: await columns, order };
 }

@@ -14,7 +14,7 @@ export interface PointGroup {
   readonly stored?: StoredIndex | undefined;
 }
 
-/** Milliseconds since 1970. Both ends are included, and may be infinite. */
+/** Unix times in milliseconds. Both ends are included, and may be infinite. */
 export interface Times {
   readonly startMs: number;
   readonly endMs: number;

@@ -40,6 +40,9 @@ export interface IndexData extends Readonly<Record<(typeof arrayNames)[number], 
   readonly isAscending: boolean;
 }
 
+/** In place of the number of a label that a set lacks. */
+export const noLabel = -1;
+
 /** The times of a stream are kept as ticks: this many equal parts of the group's time range. */
 const ticks = 0xffff;
 
@@ -71,8 +74,6 @@ export class GroupIndex {
 
   /** For each name, its position among the sorted names. */
   readonly nameRanks: Uint32Array;
-  /** The number of names that come before `__name__`. */
-  readonly metricNameRank: number;
 
   constructor(summary: GroupSummary, data: IndexData) {
     const { setSizes, names, values } = data;
@@ -83,7 +84,6 @@ export class GroupIndex {
     this.nameRanks = new Uint32Array(names.length);
     for (const [rank, name] of [...names.keys()].sort((a, b) => (names[a]! < names[b]! ? -1 : 1)).entries())
       this.nameRanks[name] = rank;
-    this.metricNameRank = names.filter((name) => name < '__name__').length;
     this.labelHashes = new Int32Array(2 * values.length);
     this.setHashes = new Int32Array(2 * setSizes.length);
   }
@@ -96,10 +96,10 @@ export class GroupIndex {
     return arrayNames.reduce((sum, name) => sum + data[name].byteLength, bytes);
   }
 
-  /** Computes the hash of a set and of its labels, unless it is known. */
-  hashSet(set: number): void {
+  /** Computes the hash of a set and of its labels, unless it is known. Returns its position in `setHashes`. */
+  hashSet(set: number): number {
     const { setHashes, labelHashes, setStarts } = this;
-    if (setHashes[2 * set] !== 0) return;
+    if (setHashes[2 * set] !== 0) return 2 * set;
     const { names, labelNames, values, setLabels } = this.data;
     let low = 0;
     let high = 0;
@@ -111,14 +111,25 @@ export class GroupIndex {
     }
     setHashes[2 * set] = low;
     setHashes[2 * set + 1] = high;
+    return 2 * set;
   }
 
-  /** The label of a set that has this name, by its number in `names`, or -1. */
+  nameOf(label: number): string {
+    return this.data.names[this.data.labelNames[label]!]!;
+  }
+
+  /** The times from the first to the last point of the resource of a stream of `target_info`. */
+  targetTimes(stream: number): { startMs: number; endMs: number } {
+    const { targetTimesMs, rowStarts } = this.data;
+    return { startMs: targetTimesMs[2 * rowStarts[stream]!]!, endMs: targetTimesMs[2 * rowStarts[stream]! + 1]! };
+  }
+
+  /** The label of a set that has this name, by its number in `names`, or `noLabel`. */
   labelIn(set: number, name: number): number {
     const { setLabels, labelNames } = this.data;
     for (let i = this.setStarts[set]!, end = this.setStarts[set + 1]!; i < end; i++)
       if (labelNames[setLabels[i]!] === name) return setLabels[i]!;
-    return -1;
+    return noLabel;
   }
 }
 

@@ -1,0 +1,59 @@
+// Divides the streams of a plan into batches, which are read one after the other into the same array. A batch has whole
+// families of streams, so each series is complete within its batch.
+import { sortByKey } from '../series-index/build-index.ts';
+import { isNative, type StreamSamples } from './copy-samples.ts';
+import { type Plan, type PlannedRead, tooManySamples } from './plan.ts';
+
+/** The least size of a batch, in numbers of 8 bytes. A small array stays in the processor's cache. */
+const batchSizeMin = 1 << 17;
+/** A row group that isn't sorted by series is visited by every batch, so there should be few of them. */
+const batchesMax = 16;
+/** The numbers that a native histogram counts for, before its buckets are known. */
+const histogramSize = 64;
+
+export interface Batch {
+  /** The numbers of the streams. */
+  readonly streams: number[];
+  /** The length of the array that they need. */
+  size: number;
+  /** The reads with rows of these streams, each with the numbers of their runs. */
+  readonly reads: { readonly read: PlannedRead; readonly runs: Uint32Array }[];
+}
+
+const weightOf = (stream: StreamSamples): number =>
+  isNative(stream.selected.metric) ? histogramSize * stream.capacity : stream.size;
+
+/** Divides the streams, and gives each its place in the array. @throws QueryError if one family exceeds the limit */
+export function divide({ found, reads }: Plan, streams: readonly StreamSamples[], samplesMax: number): Batch[] {
+  const families = new Uint32Array(streams.length).map((_, stream) => found.familyOf(stream));
+  const familyWeights = new Float64Array(streams.length);
+  for (let stream = 0; stream < streams.length; stream++) familyWeights[families[stream]!]! += weightOf(streams[stream]!);
+  const total = familyWeights.reduce((sum, weight) => sum + weight, 0);
+  const weightMax = Math.min(samplesMax / 4, Math.max(batchSizeMin, total / batchesMax));
+  const batches: Batch[] = [];
+  const batchOf = new Uint32Array(streams.length);
+  let weight = Infinity;
+  for (const stream of sortByKey(families, streams.length).order) {
+    // Only the first stream of a family has a weight.
+    const added = familyWeights[stream]!;
+    if (added > 2 * samplesMax) throw tooManySamples(samplesMax);
+    if (families[stream] === stream && weight + added > weightMax) {
+      batches.push({ streams: [], size: 0, reads: [] });
+      weight = 0;
+    }
+    weight += added;
+    batchOf[stream] = batches.length - 1;
+    const batch = batches.at(-1)!;
+    batch.streams.push(stream);
+    streams[stream]!.start = batch.size;
+    batch.size += streams[stream]!.size;
+  }
+  for (const read of reads) {
+    const batchOfRun = new Uint32Array(read.streams.length);
+    for (let run = 0; run < batchOfRun.length; run++) batchOfRun[run] = batchOf[read.streams[run]!]!;
+    const { order, starts } = sortByKey(batchOfRun, batches.length);
+    for (const [i, batch] of batches.entries())
+      if (starts[i]! < starts[i + 1]!) batch.reads.push({ read, runs: order.subarray(starts[i], starts[i + 1]) });
+  }
+  return batches;
+}

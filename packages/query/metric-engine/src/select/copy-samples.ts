@@ -1,0 +1,270 @@
+// Copies the rows of streams into one flat array, a column at a time: first the times of up to 1,024 rows, which selects
+// the rows within the query's times, and then each column of values for the selected rows.
+import { type Codes, type Column, type Columns, pathOf, type RowGroup, type Values } from '@signaldb/columns';
+import type { Histogram } from '@signaldb/promql';
+import { countOf, millisecondsOf, numberAt, timeMsAt } from '../rows/cells.ts';
+import type { Metric } from '../rows/metric.ts';
+import { histogramAt, histogramPaths } from '../rows/native-histogram.ts';
+import type { FetchedRows, PlannedRead } from './plan.ts';
+import type { Times } from './point-groups.ts';
+import type { SelectedMetric } from './selected-metric.ts';
+
+const quantileValuePath = pathOf('quantiles', 'value');
+/** OTLP's flag "no recorded value". */
+const staleFlag = 1;
+const nullCode = 0;
+
+export const isNative = ({ kind }: Metric): boolean => kind === 'exponential' || kind === 'custom';
+
+function pathsOf({ metric: { kind }, outputs }: SelectedMetric): string[] {
+  if (kind === 'exponential' || kind === 'custom') return histogramPaths[kind];
+  const listPath = kind === 'classic' ? 'bucket_counts' : quantileValuePath;
+  return outputs.map(({ source }) => (typeof source === 'number' ? listPath : source));
+}
+
+/** The columns of a row group that have the samples of these metrics. */
+export function samplePaths(metrics: readonly SelectedMetric[], rows: RowGroup): string[] {
+  const paths = new Set(['time', ...metrics.flatMap(pathsOf)]);
+  const flags = rows.range('flags');
+  if (flags?.min !== 0n || flags.max !== 0n) paths.add('flags');
+  if (metrics.some(({ metric }) => metric.isDelta)) paths.add('start_time');
+  return [...paths];
+}
+
+export const timesSection = 0;
+export const firstOutputSection = 1;
+
+/** The samples of one stream. Its part of the array has sections for the times, for each output, and for start times. */
+export class StreamSamples {
+  readonly selected: SelectedMetric;
+  /** The length of each section. */
+  capacity = 0;
+  /** The position of the first section in the array. */
+  start = 0;
+  length = 0;
+  /** Whether each time is after the one before. */
+  isOrdered = true;
+  stale: Uint8Array | undefined;
+  histograms: (Histogram | undefined)[] | undefined;
+
+  constructor(selected: SelectedMetric) {
+    this.selected = selected;
+  }
+
+  /** Only deltas have this section. */
+  get startsSection(): number {
+    return firstOutputSection + this.selected.outputs.length;
+  }
+
+  get size(): number {
+    return this.capacity * (this.startsSection + Number(this.selected.metric.isDelta));
+  }
+
+  /** The position of the next sample of a section. */
+  next(section: number): number {
+    return this.start + section * this.capacity + this.length;
+  }
+
+  /** The samples of a section, as a view into `numbers`. */
+  section(numbers: Float64Array, section: number): Float64Array {
+    return new Float64Array(numbers.buffer, 8 * (this.start + section * this.capacity), this.length);
+  }
+
+  /** Marks the sample that is `offset` after the next one. */
+  markStale(offset: number): void {
+    this.stale ??= new Uint8Array(this.capacity);
+    this.stale[this.length + offset] = 1;
+  }
+}
+
+/** The selection vector: the rows whose values are being copied. */
+const selectedRows = new Uint32Array(1024);
+/** In a longer run, the rows of the query's times are found by binary search. */
+const scannedRowsMax = 16;
+/** A dictionary of times is converted to milliseconds as a whole if it has at most this many. */
+const convertedTimesMax = 16_384;
+const convertedTimes = new WeakMap<Values, Float64Array>();
+
+/** The milliseconds of each code. They live as long as their dictionary. */
+function convertTimes(values: Values): Float64Array | undefined {
+  if (values.kind !== 'long' || values.count > convertedTimesMax) return undefined;
+  const convert = (_: number, code: number) => (code === nullCode ? 0 : millisecondsOf(values.words, code));
+  if (!convertedTimes.has(values)) convertedTimes.set(values, new Float64Array(values.count + 1).map(convert));
+  return convertedTimes.get(values);
+}
+
+/** Copies runs of one read. */
+export class RunCopier {
+  readonly #read: PlannedRead;
+  readonly #columns: Columns;
+  readonly #order: Codes | undefined;
+  readonly #numbers: Float64Array;
+  readonly #times: Times;
+  readonly #timeCodes: Codes = new Uint8Array(0);
+  readonly #timeWords: Int32Array = new Int32Array(0);
+  readonly #timesMs: Float64Array | undefined;
+  readonly #flags: Column | undefined;
+  readonly #value: Column | undefined;
+
+  constructor(read: PlannedRead, { columns, order }: FetchedRows, numbers: Float64Array, times: Times) {
+    this.#read = read;
+    this.#columns = columns;
+    this.#order = order;
+    this.#numbers = numbers;
+    this.#times = times;
+    this.#flags = columns.get('flags');
+    this.#value = columns.get('value');
+    const time = columns.get('time');
+    if (time?.values.kind !== 'long') return;
+    this.#timeCodes = time.codes;
+    this.#timeWords = time.values.words;
+    this.#timesMs = convertTimes(time.values);
+  }
+
+  /** Appends the rows of a run that are within the query's times. */
+  copy(run: number, stream: StreamSamples): void {
+    if (this.#timeCodes.length === 0) return;
+    const { metric } = stream.selected;
+    let from = this.#read.starts[run]!;
+    let to = from + this.#read.lengths[run]!;
+    if (this.#read.isAscending && to - from > scannedRowsMax) {
+      from = this.#firstAfter(from, to, this.#times.startMs - 1);
+      to = this.#firstAfter(from, to, this.#times.endMs);
+    }
+    for (; from < to; from += selectedRows.length) {
+      const count = this.#copyTimes(stream, from, Math.min(from + selectedRows.length, to));
+      if (this.#flags) this.#copyFlags(this.#flags, stream, count);
+      if (metric.isDelta) this.#copyStarts(stream, count);
+      if (metric.kind === 'float') this.#copyNumbers(this.#value, stream, firstOutputSection, count);
+      else if (isNative(metric)) this.#copyHistograms(stream, count);
+      else this.#copyOutputs(stream, count);
+      stream.length += count;
+    }
+  }
+
+  /** Binary search for the first position whose time is after `timeMs`. */
+  #firstAfter(start: number, end: number, timeMs: number): number {
+    let from = start;
+    for (let to = end; from < to; ) {
+      const middle = (from + to) >>> 1;
+      const row = this.#order ? this.#order[middle]! : middle - this.#read.fromRow;
+      if (millisecondsOf(this.#timeWords, this.#timeCodes[row]!) > timeMs) to = middle;
+      else from = middle + 1;
+    }
+    return from;
+  }
+
+  /** Fills `selectedRows`, and returns their number. */
+  #copyTimes(stream: StreamSamples, from: number, to: number): number {
+    const { startMs, endMs } = this.#times;
+    const { fromRow } = this.#read;
+    const order = this.#order;
+    const numbers = this.#numbers;
+    const codes = this.#timeCodes;
+    const timesMs = this.#timesMs;
+    const first = stream.next(timesSection);
+    let previousMs = stream.length > 0 ? numbers[first - 1]! : -Infinity;
+    let count = 0;
+    for (let position = from; position < to; position++) {
+      const row = order === undefined ? position - fromRow : order[position]!;
+      const timeMs = timesMs === undefined ? millisecondsOf(this.#timeWords, codes[row]!) : timesMs[codes[row]!]!;
+      if (timeMs < startMs || timeMs > endMs) continue;
+      if (timeMs <= previousMs) stream.isOrdered = false;
+      previousMs = timeMs;
+      numbers[first + count] = timeMs;
+      selectedRows[count++] = row;
+    }
+    return count;
+  }
+
+  #copyFlags({ codes, values }: Column, stream: StreamSamples, count: number): void {
+    if (values.kind !== 'long') return;
+    for (let i = 0; i < count; i++) if (values.words[2 * codes[selectedRows[i]!]!]! & staleFlag) stream.markStale(i);
+  }
+
+  /** A start that is unknown or after the point's time becomes that time. */
+  #copyStarts(stream: StreamSamples, count: number): void {
+    const column = this.#columns.get('start_time');
+    for (let i = 0; i < count; i++) {
+      const timeMs = this.#numbers[stream.next(timesSection) + i]!;
+      const startMs = timeMsAt(column, selectedRows[i]!) || timeMs;
+      this.#numbers[stream.next(stream.startsSection) + i] = Math.min(startMs, timeMs);
+    }
+  }
+
+  /** A gauge or sum without a value is a stale marker. Other nulls are 0. */
+  #copyNumbers(column: Column | undefined, stream: StreamSamples, section: number, count: number): void {
+    const numbers = this.#numbers;
+    const first = stream.next(section);
+    const isNullStale = stream.selected.metric.kind === 'float';
+    if (column?.values.kind === 'double') {
+      const { codes, values } = column;
+      for (let i = 0; i < count; i++) {
+        const code = codes[selectedRows[i]!]!;
+        numbers[first + i] = values.doubles[code]!;
+        if (code === nullCode && isNullStale) stream.markStale(i);
+      }
+    } else if (column?.values.kind === 'long') {
+      const { codes, values } = column;
+      for (let i = 0; i < count; i++) numbers[first + i] = countOf(values.words, codes[selectedRows[i]!]!);
+    } else {
+      numbers.fill(0, first, first + count);
+      for (let i = 0; isNullStale && i < count; i++) stream.markStale(i);
+    }
+  }
+
+  #copyHistograms(stream: StreamSamples, count: number): void {
+    stream.histograms ??= [];
+    this.#numbers.fill(0, stream.next(firstOutputSection), stream.next(firstOutputSection) + count);
+    for (let i = 0; i < count; i++) {
+      const isStale = stream.stale?.[stream.length + i] === 1;
+      const histogram = isStale ? undefined : histogramAt(stream.selected.metric, this.#columns, selectedRows[i]!);
+      if (!histogram) stream.markStale(i);
+      stream.histograms.push(histogram);
+    }
+  }
+
+  /** Copies the series of a classic histogram or a summary. */
+  #copyOutputs(stream: StreamSamples, count: number): void {
+    const { outputs, metric, listPositions } = stream.selected;
+    if (metric.kind === 'summary') this.#copyQuantiles(stream, count);
+    else if (listPositions.length > 0) this.#copyBuckets(stream, count);
+    for (let output = listPositions.length; output < outputs.length; output++) {
+      const column = this.#columns.get(outputs[output]!.source as string);
+      this.#copyNumbers(column, stream, firstOutputSection + output, count);
+    }
+  }
+
+  /** Prometheus' buckets are the prefix sums of OTLP's. */
+  #copyBuckets(stream: StreamSamples, count: number): void {
+    const column = this.#columns.get('bucket_counts');
+    const { listPositions } = stream.selected;
+    if (column?.values.kind !== 'long' || column.lists.length === 0) {
+      for (const output of listPositions.keys()) this.#copyNumbers(undefined, stream, firstOutputSection + output, count);
+      return;
+    }
+    const { codes, values, lists } = column;
+    const { capacity } = stream;
+    const numbers = this.#numbers;
+    const first = stream.next(firstOutputSection);
+    for (let i = 0; i < count; i++) {
+      const start = lists[0]![selectedRows[i]!]!;
+      const end = lists[0]![selectedRows[i]! + 1]!;
+      let total = 0;
+      for (let output = 0, element = start; output < listPositions.length; output++) {
+        const last = start + listPositions[output]!;
+        while (element <= last && element < end) total += countOf(values.words, codes[element++]!);
+        numbers[first + output * capacity + i] = total;
+      }
+    }
+  }
+
+  #copyQuantiles(stream: StreamSamples, count: number): void {
+    const column = this.#columns.get(quantileValuePath);
+    for (const [output, position] of stream.selected.listPositions.entries())
+      for (let i = 0; i < count; i++) {
+        const element = (column?.lists[0]?.[selectedRows[i]!] ?? 0) + position;
+        this.#numbers[stream.next(firstOutputSection + output) + i] = numberAt(column, element) ?? 0;
+      }
+  }
+}
