@@ -18,7 +18,6 @@ export function histogramPoints(table: TableBuilder): PointDecoder {
     exemplars: 0x42,
     attributes: 0x4a,
     flags: 0x50,
-    aggregation: 'temporality',
     begin: (row) => count.append(row, 0, 0),
     others: {
       33: fixed64Into(count),
@@ -59,7 +58,6 @@ export function exponentialHistogramPoints(table: TableBuilder): PointDecoder {
     attributes: 0x0a,
     flags: 0x50,
     exemplars: 0x5a,
-    aggregation: 'temporality',
     begin(row) {
       scale.append(row, 0);
       for (const column of [count, zeroCount, zeroThreshold]) column.append(row, 0, 0);

@@ -2,7 +2,7 @@ import type { WireReader } from '@signaldb/otlp';
 import type { Envelope } from './envelope.ts';
 import { exponentialHistogramPoints, histogramPoints } from './histogram-points.ts';
 import { numberPoints } from './number-points.ts';
-import type { MetricHeader, PointDecoder } from './point-decoder.ts';
+import { MetricHeader, type PointDecoder } from './point-decoder.ts';
 import { SignalDecoder } from './signal-decoder.ts';
 import { summaryPoints } from './summary-points.ts';
 import type { TableBuilder } from './table-builder.ts';
@@ -15,27 +15,14 @@ const SUM_FIELDS = 0b1110;
 export class MetricDecoder extends SignalDecoder {
   /** By the number of the field that contains the points. */
   readonly #points: ReadonlyMap<number, PointDecoder>;
-  readonly #header: MetricHeader = {
-    namePos: 0,
-    nameLength: 0,
-    descriptionPos: 0,
-    descriptionLength: 0,
-    unitPos: 0,
-    unitLength: 0,
-    metadata: [],
-    bytes: 0,
-    end: 0,
-    firstRow: 0,
-    temporality: 0,
-    monotonic: false,
-  };
+  readonly #header = new MetricHeader();
 
   constructor(tables: readonly TableBuilder[]) {
     super(tables);
     const [gauge, sum, histogram, exponentialHistogram, summary] = tables;
     this.#points = new Map<number, PointDecoder>([
       [5, numberPoints(gauge!)],
-      [7, numberPoints(sum!, { isSum: true })],
+      [7, numberPoints(sum!)],
       [9, histogramPoints(histogram!)],
       [10, exponentialHistogramPoints(exponentialHistogram!)],
       [11, summaryPoints(summary!)],

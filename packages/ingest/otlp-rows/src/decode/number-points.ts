@@ -4,7 +4,7 @@ import { PointDecoder } from './point-decoder.ts';
 import type { TableBuilder } from './table-builder.ts';
 
 /** Decodes NumberDataPoints: the points of gauges and sums. */
-export function numberPoints(table: TableBuilder, { isSum = false } = {}): PointDecoder {
+export function numberPoints(table: TableBuilder): PointDecoder {
   const number = new NumberColumns(table.column('value') as WordsColumn, table.column('value_int') as WordsColumn);
   return new PointDecoder(table, {
     exemplars: 0x2a,
@@ -14,6 +14,5 @@ export function numberPoints(table: TableBuilder, { isSum = false } = {}): Point
       33: (wire, row, end) => number.setDouble(row, wire, end), // as_double
       49: (wire, row, end) => number.setInteger(row, wire, end), // as_int
     },
-    ...(isSum && { aggregation: 'temporality and monotonicity' }),
   });
 }

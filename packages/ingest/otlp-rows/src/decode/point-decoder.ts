@@ -1,32 +1,29 @@
 import type { WireReader } from '@signaldb/otlp';
 import { KeyValueCursor } from '../attributes/any-value-json.ts';
-import type { KeyValueListColumn } from '../attributes/key-value-list.ts';
-import type { BoolColumn } from '../columns/bool.ts';
-import type { Int32Column } from '../columns/int32.ts';
-import type { TextColumn } from '../columns/text.ts';
 import type { WordsColumn } from '../columns/words.ts';
 import type { Envelope } from './envelope.ts';
 import { readKeyValue } from './events-column.ts';
 import { ExemplarsColumn } from './exemplars-column.ts';
+import { type PointColumns, pointColumnsOf } from './point-columns.ts';
 import type { TableBuilder } from './table-builder.ts';
 
 /** The values that all points of a metric share. Texts are given by their position in the request. */
-export interface MetricHeader {
-  namePos: number;
-  nameLength: number;
-  descriptionPos: number;
-  descriptionLength: number;
-  unitPos: number;
-  unitLength: number;
+export class MetricHeader {
+  namePos = 0;
+  nameLength = 0;
+  descriptionPos = 0;
+  descriptionLength = 0;
+  unitPos = 0;
+  unitLength = 0;
   /** The positions of the KeyValue fields in the metadata, beginning with their lengths. */
-  readonly metadata: number[];
+  readonly metadata: number[] = [];
   /** The total size of these values. */
-  bytes: number;
-  end: number;
+  bytes = 0;
+  end = 0;
   /** The row of the metric's first point. */
-  firstRow: number;
-  temporality: number;
-  monotonic: boolean;
+  firstRow = 0;
+  temporality = 0;
+  monotonic = false;
 }
 
 /** Reads a field into its column. `wire` is after the field's tag, and after the field afterwards. */
@@ -41,22 +38,12 @@ export interface PointFields {
   readonly begin?: (row: number) => void;
   /** The fields that other types don't have, or have with other tags. */
   readonly others: Readonly<Record<number, ReadField>>;
-  /** Whether the table says how the points are aggregated, and whether they only rise. */
-  readonly aggregation?: 'temporality' | 'temporality and monotonicity';
 }
 
 /** Converts data points of one type to rows of their table. */
 export class PointDecoder {
   readonly table: TableBuilder;
-  readonly #name: TextColumn;
-  readonly #description: TextColumn;
-  readonly #unit: TextColumn;
-  readonly #time: WordsColumn;
-  readonly #startTime: WordsColumn;
-  readonly #flags: WordsColumn;
-  readonly #metadata: KeyValueListColumn;
-  readonly #temporality: Int32Column | undefined;
-  readonly #monotonic: BoolColumn | undefined;
+  readonly #columns: PointColumns;
   readonly #entry = new KeyValueCursor();
   readonly #begin: ((row: number) => void) | undefined;
   /** By tag. */
@@ -68,17 +55,9 @@ export class PointDecoder {
   #timeHi = 0;
   #flagBits = 0;
 
-  constructor(table: TableBuilder, { attributes, flags, exemplars, begin, others, aggregation }: PointFields) {
+  constructor(table: TableBuilder, { attributes, flags, exemplars, begin, others }: PointFields) {
     this.table = table;
-    this.#name = table.column('name') as TextColumn;
-    this.#description = table.column('description') as TextColumn;
-    this.#unit = table.column('unit') as TextColumn;
-    this.#time = table.column('time') as WordsColumn;
-    this.#startTime = table.column('start_time') as WordsColumn;
-    this.#flags = table.column('flags') as WordsColumn;
-    this.#metadata = table.column('metadata') as KeyValueListColumn;
-    if (aggregation) this.#temporality = table.column('aggregation_temporality') as Int32Column;
-    if (aggregation === 'temporality and monotonicity') this.#monotonic = table.column('is_monotonic') as BoolColumn;
+    this.#columns = pointColumnsOf(table);
     this.#begin = begin;
     this.#addField(0x11, (wire, row, end) => this.#setStartTime(wire, row, end));
     this.#addField(0x19, (wire, _row, end) => this.#setTime(wire, end));
@@ -109,33 +88,33 @@ export class PointDecoder {
     wire.pos = start;
     this.#readFields(wire, row, end);
     table.hour.append(row, this.#timeLo, this.#timeHi);
-    this.#time.append(row, this.#timeLo, this.#timeHi);
-    this.#flags.append(row, this.#flagBits, 0);
-    this.#temporality?.append(row, header.temporality);
-    this.#monotonic?.append(row, header.monotonic);
+    this.#columns.time.append(row, this.#timeLo, this.#timeHi);
+    this.#columns.flags.append(row, this.#flagBits, 0);
+    this.#columns.temporality?.append(row, header.temporality);
+    this.#columns.monotonic?.append(row, header.monotonic);
     table.rows = row + 1;
   }
 
   /** Copies the texts of a metric from its first row to the others. */
   finishMetric({ firstRow }: MetricHeader): void {
     const { rows } = this.table;
-    if (this.#name.rows > firstRow) this.#name.repeat(firstRow, rows);
-    if (this.#description.rows > firstRow) this.#description.repeat(firstRow, rows);
-    if (this.#unit.rows > firstRow) this.#unit.repeat(firstRow, rows);
+    if (this.#columns.name.rows > firstRow) this.#columns.name.repeat(firstRow, rows);
+    if (this.#columns.description.rows > firstRow) this.#columns.description.repeat(firstRow, rows);
+    if (this.#columns.unit.rows > firstRow) this.#columns.unit.repeat(firstRow, rows);
   }
 
   #addTexts(wire: WireReader, row: number, header: MetricHeader): void {
-    this.#name.append(row, wire, header.namePos, header.nameLength);
+    this.#columns.name.append(row, wire, header.namePos, header.nameLength);
     if (header.descriptionLength > 0) {
-      this.#description.append(row, wire, header.descriptionPos, header.descriptionLength);
+      this.#columns.description.append(row, wire, header.descriptionPos, header.descriptionLength);
     }
-    if (header.unitLength > 0) this.#unit.append(row, wire, header.unitPos, header.unitLength);
+    if (header.unitLength > 0) this.#columns.unit.append(row, wire, header.unitPos, header.unitLength);
   }
 
   #addMetadata(wire: WireReader, row: number, header: MetricHeader): void {
     for (const pos of header.metadata) {
       wire.pos = pos;
-      readKeyValue(this.#metadata, row, wire, header.end, this.#entry);
+      readKeyValue(this.#columns.metadata, row, wire, header.end, this.#entry);
     }
   }
 
@@ -157,8 +136,8 @@ export class PointDecoder {
 
   #setStartTime(wire: WireReader, row: number, end: number): void {
     wire.fixed64(end);
-    this.#startTime.truncate(row);
-    if ((wire.lo | wire.hi) !== 0) this.#startTime.append(row, wire.lo, wire.hi);
+    this.#columns.startTime.truncate(row);
+    if ((wire.lo | wire.hi) !== 0) this.#columns.startTime.append(row, wire.lo, wire.hi);
   }
 
   #setTime(wire: WireReader, end: number): void {

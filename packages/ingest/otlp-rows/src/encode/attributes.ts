@@ -1,44 +1,31 @@
 import { anyValue, type WireWriter, writeJson } from '@signaldb/otlp';
 import { type RecordBatch, Type } from 'apache-arrow';
-import { type Cells, cellsOf } from './cells.ts';
+import { type Cells, cellsOf, type Source } from './cells.ts';
+import { all, type FieldWriter, messageField, repeatedField } from './fields.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** Adds attributes to a message, from one or several columns. */
-export interface AttributeSource {
-  /** Writes the row's attributes as fields with the number `field` to the current message. */
-  write(out: WireWriter, field: number, row: number): void;
-}
-
-/** All attributes of a scope in a batch: those in separate columns and those in the overflow. */
-export function attributesOf(batch: RecordBatch, scope: string): AttributeSource {
+/** Writes all attributes of a scope as a repeated field: those in separate columns and those in the overflow. */
+export function attributesField(batch: RecordBatch, scope: string, field: number): FieldWriter {
   const prefix = `${scope}.`;
-  const sources = batch.schema.fields
-    .filter((field) => field.name.startsWith(prefix))
-    .map((field) => columnAttribute(field.name.slice(prefix.length), cellsOf(batch, field.name)));
-  const serviceName = scope === 'resource' ? cellsOf(batch, 'service_name') : undefined;
-  if (serviceName) sources.push(columnAttribute('service.name', serviceName));
-  sources.push(listAttributes(cellsOf(batch, `${scope}_overflow`)));
-  return {
-    write(out, field, row) {
-      for (const source of sources) source.write(out, field, row);
-    },
-  };
+  const writers = batch.schema.fields
+    .filter(({ name }) => name.startsWith(prefix))
+    .map(({ name }) => columnAttribute(name.slice(prefix.length), cellsOf(batch, name), field));
+  if (scope === 'resource') writers.push(columnAttribute('service.name', cellsOf(batch, 'service_name'), field));
+  return all(...writers, attributeList(batch, `${scope}_overflow`, field));
 }
 
-function columnAttribute(key: string, cells: Cells | undefined): AttributeSource {
+function columnAttribute(key: string, cells: Cells | undefined, field: number): FieldWriter {
   const keyBytes = encoder.encode(key);
-  return {
-    write(out, field, row) {
-      if (!cells || cells.isNull(row)) return;
-      const entry = out.open(field);
-      out.bytes(1, keyBytes);
-      const value = out.open(2);
-      writeValue(out, cells, row);
-      out.close(value);
-      out.close(entry);
-    },
+  return (out, row) => {
+    if (!cells || cells.isNull(row)) return;
+    const entry = out.open(field);
+    out.bytes(1, keyBytes);
+    const value = out.open(2);
+    writeValue(out, cells, row);
+    out.close(value);
+    out.close(entry);
   };
 }
 
@@ -77,21 +64,11 @@ function writeArray(out: WireWriter, cells: Cells, row: number): void {
   out.close(array);
 }
 
-/** The attributes in a list of keys and JSON values, which is an overflow column or belongs to an event. */
-export function listAttributes(cells: Cells | undefined): AttributeSource {
-  const keys = cells?.child?.fields.get('key');
-  const values = cells?.child?.fields.get('value');
-  return {
-    write(out, field, row) {
-      if (!cells || !keys || !values || cells.isNull(row)) return;
-      for (let i = cells.start(row); i < cells.start(row + 1); i++) {
-        const entry = out.open(field);
-        out.bytes(1, keys.text(i));
-        const value = out.open(2);
-        writeJson(out, anyValue, JSON.parse(decoder.decode(values.text(i))));
-        out.close(value);
-        out.close(entry);
-      }
-    },
-  };
+/** Writes a list of keys and JSON values, which is an overflow column or belongs to an event. */
+export function attributeList(source: Source, column: string, field: number): FieldWriter {
+  const list = cellsOf(source, column);
+  const [keys, values] = [cellsOf(list, 'key'), cellsOf(list, 'value')];
+  if (!keys || !values) return () => {};
+  const value = messageField(2, (out, i) => writeJson(out, anyValue, JSON.parse(decoder.decode(values.text(i)))));
+  return repeatedField(list, field, (out, i) => out.bytes(1, keys.text(i)), value);
 }

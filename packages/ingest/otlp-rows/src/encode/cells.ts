@@ -86,10 +86,14 @@ export class Cells {
   }
 }
 
-/** The cells of a column, or undefined if the batch doesn't have it. */
-export function cellsOf(batch: RecordBatch, name: string): Cells | undefined {
+/** What has columns: a batch, or a list of structs, which may be missing. */
+export type Source = RecordBatch | Cells | undefined;
+
+/** The cells of a column, or undefined if the source doesn't have it. */
+export function cellsOf(source: Source, name: string): Cells | undefined {
+  if (!source || source instanceof Cells) return source?.child?.fields.get(name);
   // Much faster than `getChild`, which makes a vector.
-  const data = batch.data.children[batch.schema.fields.findIndex((field) => field.name === name)];
+  const data = source.data.children[source.schema.fields.findIndex((field) => field.name === name)];
   if (data === undefined || data.type.typeId === Type.Null) return undefined;
   if (!supported.has(data.type.typeId)) throw new TypeError(`column ${name}: cannot read ${data.type}`);
   return new Cells(data);

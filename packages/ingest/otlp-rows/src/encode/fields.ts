@@ -1,84 +1,78 @@
+// Functions that write columns as protobuf fields, and that combine such functions into messages.
 import type { WireWriter } from '@signaldb/otlp';
-import type { RecordBatch } from 'apache-arrow';
-import { type Cells, cellsOf } from './cells.ts';
+import { type Cells, cellsOf, type Source } from './cells.ts';
 
-/** Writes a column's value as a field of the current message. Null values and protobuf's defaults are omitted. */
+/** Writes a row's value as fields of the current message. Nulls and protobuf's defaults are omitted. */
 export type FieldWriter = (out: WireWriter, row: number) => void;
 
-const none: FieldWriter = () => {};
+/** Defines the writer of a type of field. It writes nothing for a column that the source lacks. */
+export const fieldType =
+  (writerOf: (cells: Cells, field: number) => FieldWriter) =>
+  (source: Source, column: string, field: number): FieldWriter => {
+    const cells = cellsOf(source, column);
+    return cells ? writerOf(cells, field) : () => {};
+  };
 
-/** Writes a text field. */
-export function bytesField(batch: RecordBatch, column: string, field: number): FieldWriter {
-  return textOf(cellsOf(batch, column), field);
+export const stringField = fieldType((cells, field) => (out, row) => {
+  if (cells.isNull(row)) return;
+  const text = cells.text(row);
+  if (text.length > 0) out.bytes(field, text);
+});
+
+/** Writes a hexadecimal string as bytes. */
+export const idField = fieldType((cells, field) => (out, row) => {
+  if (cells.isNull(row)) return;
+  const id = cells.hex(row);
+  if (id.length > 0) out.bytes(field, id);
+});
+
+/** Reads an integer into `lo` and `hi`. Returns whether it is neither null nor 0. */
+function readNonZero(cells: Cells, row: number): boolean {
+  if (cells.isNull(row)) return false;
+  cells.integer(row);
+  return (cells.lo | cells.hi) !== 0;
 }
 
-/** Writes a varint field, for integers and enums. */
-export function integerField(batch: RecordBatch, column: string, field: number): FieldWriter {
-  return integerOf(cellsOf(batch, column), field);
-}
+/** Writes a varint, for integers and enums. */
+export const integerField = fieldType((cells, field) => (out, row) => {
+  if (!readNonZero(cells, row)) return;
+  out.tag(field, 0);
+  out.varint64(cells.lo, cells.hi);
+});
 
-/** Writes an id as bytes, from hexadecimal text. */
-export function idField(batch: RecordBatch, column: string, field: number): FieldWriter {
-  return idOf(cellsOf(batch, column), field);
-}
+export const fixed64Field = fieldType((cells, field) => (out, row) => {
+  if (!readNonZero(cells, row)) return;
+  out.tag(field, 1);
+  out.fixed64(cells.lo, cells.hi);
+});
 
-/** Writes a fixed64 field. */
-export function fixed64Field(batch: RecordBatch, column: string, field: number): FieldWriter {
-  return fixed64Of(cellsOf(batch, column), field);
-}
+export const fixed32Field = fieldType((cells, field) => (out, row) => {
+  if (!readNonZero(cells, row) || cells.lo === 0) return;
+  out.tag(field, 5);
+  out.fixed32(cells.lo);
+});
 
-/** Writes a fixed32 field. */
-export function fixed32Field(batch: RecordBatch, column: string, field: number): FieldWriter {
-  return fixed32Of(cellsOf(batch, column), field);
-}
-
-export function textOf(cells: Cells | undefined, field: number): FieldWriter {
-  if (!cells) return none;
+/** Writes several fields in order. */
+export function all(...fields: FieldWriter[]): FieldWriter {
   return (out, row) => {
-    if (cells.isNull(row)) return;
-    const text = cells.text(row);
-    if (text.length > 0) out.bytes(field, text);
+    for (const write of fields) write(out, row);
   };
 }
 
-export function idOf(cells: Cells | undefined, field: number): FieldWriter {
-  if (!cells) return none;
+/** Writes a nested message, even if it is empty. */
+export function messageField(field: number, ...fields: FieldWriter[]): FieldWriter {
   return (out, row) => {
-    if (cells.isNull(row)) return;
-    const id = cells.hex(row);
-    if (id.length > 0) out.bytes(field, id);
+    const start = out.open(field);
+    for (const write of fields) write(out, row);
+    out.close(start);
   };
 }
 
-export function integerOf(cells: Cells | undefined, field: number): FieldWriter {
-  if (!cells) return none;
+/** Writes a message for each element of a list of structs. */
+export function repeatedField(list: Cells | undefined, field: number, ...fields: FieldWriter[]): FieldWriter {
+  const write = messageField(field, ...fields);
   return (out, row) => {
-    if (cells.isNull(row)) return;
-    cells.integer(row);
-    if ((cells.lo | cells.hi) === 0) return;
-    out.tag(field, 0);
-    out.varint64(cells.lo, cells.hi);
-  };
-}
-
-export function fixed64Of(cells: Cells | undefined, field: number): FieldWriter {
-  if (!cells) return none;
-  return (out, row) => {
-    if (cells.isNull(row)) return;
-    cells.integer(row);
-    if ((cells.lo | cells.hi) === 0) return;
-    out.tag(field, 1);
-    out.fixed64(cells.lo, cells.hi);
-  };
-}
-
-export function fixed32Of(cells: Cells | undefined, field: number): FieldWriter {
-  if (!cells) return none;
-  return (out, row) => {
-    if (cells.isNull(row)) return;
-    cells.integer(row);
-    if (cells.lo === 0) return;
-    out.tag(field, 5);
-    out.fixed32(cells.lo);
+    if (!list || list.isNull(row)) return;
+    for (let i = list.start(row); i < list.start(row + 1); i++) write(out, i);
   };
 }

@@ -1,4 +1,7 @@
 import { WireWriter } from '@signaldb/otlp';
+import type { RecordBatch } from 'apache-arrow';
+import { type FieldWriter, messageField } from './fields.ts';
+import { type Origins, originsOf } from './origin.ts';
 
 interface ResourceGroup {
   readonly header: Uint8Array;
@@ -16,15 +19,16 @@ export interface ScopeGroup {
 export class OriginGroups {
   readonly #resources = new Map<string, ResourceGroup>();
 
-  /** The scope with this header in the resource with the given header. */
-  scope(resourceHeader: Uint8Array, scopeHeader: () => Uint8Array): ScopeGroup {
+  /** The group of a row. */
+  scope(origins: Origins, row: number): ScopeGroup {
+    const resourceHeader = origins.resource(row);
     const resourceKey = keyOf(resourceHeader);
     let resource = this.#resources.get(resourceKey);
     if (!resource) {
       resource = { header: resourceHeader.slice(), scopes: new Map() };
       this.#resources.set(resourceKey, resource);
     }
-    const header = scopeHeader();
+    const header = origins.scope(row);
     const scopeKey = keyOf(header);
     let scope = resource.scopes.get(scopeKey);
     if (!scope) {
@@ -50,6 +54,17 @@ export class OriginGroups {
     }
     return out.finish();
   }
+}
+
+/** Encodes rows that are one item each: spans or log records. */
+export function encodeItems(batches: readonly RecordBatch[], fieldsOf: (batch: RecordBatch) => FieldWriter[]): Uint8Array {
+  const groups = new OriginGroups();
+  for (const batch of batches) {
+    const origins = originsOf(batch);
+    const writeItem = messageField(2, ...fieldsOf(batch));
+    for (let row = 0; row < batch.numRows; row++) writeItem(groups.scope(origins, row).items, row);
+  }
+  return groups.finish();
 }
 
 /** Converts bytes to a key for a map. */

@@ -1,10 +1,9 @@
 import { anyValue, type JsonObject, requests, toJson, type WireWriter, writeJson } from '@signaldb/otlp';
 import type { RecordBatch } from 'apache-arrow';
-import { attributesOf } from './attributes.ts';
+import { attributesField } from './attributes.ts';
 import { cellsOf } from './cells.ts';
-import { bytesField, type FieldWriter, fixed32Field, fixed64Field, idField, integerField } from './fields.ts';
-import { OriginGroups } from './groups.ts';
-import { originsOf } from './origin.ts';
+import { stringField, type FieldWriter, fixed32Field, fixed64Field, idField, integerField } from './fields.ts';
+import { encodeItems } from './groups.ts';
 
 const decoder = new TextDecoder();
 
@@ -15,39 +14,24 @@ const decoder = new TextDecoder();
 export function encodeLogs(batches: readonly RecordBatch[], as: 'protobuf'): Uint8Array;
 export function encodeLogs(batches: readonly RecordBatch[], as: 'json-otlp'): JsonObject;
 export function encodeLogs(batches: readonly RecordBatch[], as: 'protobuf' | 'json-otlp'): Uint8Array | JsonObject {
-  const groups = new OriginGroups();
-  for (const batch of batches) {
-    const origins = originsOf(batch);
-    const writeRecord = recordWriter(batch);
-    for (let row = 0; row < batch.numRows; row++) {
-      const { items } = groups.scope(origins.resource(row), () => origins.scope(row));
-      const record = items.open(2);
-      writeRecord(items, row);
-      items.close(record);
-    }
-  }
-  const bytes = groups.finish();
+  const bytes = encodeItems(batches, recordFields);
   return as === 'protobuf' ? bytes : { resourceLogs: [], ...toJson(requests.logs, bytes) };
 }
 
-function recordWriter(batch: RecordBatch): FieldWriter {
-  const fields = [
+function recordFields(batch: RecordBatch): FieldWriter[] {
+  return [
     time(batch),
     integerField(batch, 'severity_number', 2),
-    bytesField(batch, 'severity_text', 3),
+    stringField(batch, 'severity_text', 3),
     body(batch),
     integerField(batch, 'dropped_attributes_count', 7),
     fixed32Field(batch, 'flags', 8),
     idField(batch, 'trace_id', 9),
     idField(batch, 'span_id', 10),
     fixed64Field(batch, 'observed_time', 11),
-    bytesField(batch, 'event_name', 12),
+    stringField(batch, 'event_name', 12),
+    attributesField(batch, 'log', 6),
   ];
-  const attributes = attributesOf(batch, 'log');
-  return (out, row) => {
-    for (const write of fields) write(out, row);
-    attributes.write(out, 6, row);
-  };
 }
 
 /** The time of the record, if it had one. */

@@ -1,26 +1,16 @@
 import { type JsonObject, requests, toJson, WireWriter } from '@signaldb/otlp';
 import type { RecordBatch } from 'apache-arrow';
-import { listAttributes } from './attributes.ts';
-import { cellsOf } from './cells.ts';
-import { bytesField, type FieldWriter, integerField } from './fields.ts';
+import { attributeList } from './attributes.ts';
+import { all, fieldType, integerField, messageField, stringField } from './fields.ts';
 import { keyOf, OriginGroups, type ScopeGroup } from './groups.ts';
 import { originsOf } from './origin.ts';
-import { pointWriters } from './points.ts';
+import { pointTypes } from './points.ts';
 
 /** Rows of one of the metrics' tables. */
 export interface MetricRows {
   readonly table: string;
   readonly batch: RecordBatch;
 }
-
-/** The fields of Metric that contain the points. */
-const dataFields: Partial<Record<string, number>> = {
-  metrics_gauge: 5,
-  metrics_sum: 7,
-  metrics_histogram: 9,
-  metrics_exponential_histogram: 10,
-  metrics_summary: 11,
-};
 
 /** A metric: points with the same name, unit, type and other properties. */
 interface MetricGroup {
@@ -43,17 +33,15 @@ export function encodeMetrics(rows: readonly MetricRows[], as: 'protobuf' | 'jso
   const metrics = new Map<ScopeGroup, Map<string, MetricGroup>>();
   for (const { table, batch } of rows) {
     const origins = originsOf(batch);
-    const metricOf = metricFinder(table, batch);
-    const writePoint = pointWriters[table]?.(batch);
-    if (!writePoint) throw new TypeError(`${table} is not a table of metrics`);
+    const type = pointTypes[table];
+    if (!type) throw new TypeError(`${table} is not a table of metrics`);
+    const metricOf = metricFinder(type.field, batch);
+    const writePoint = messageField(1, ...type.fieldsOf(batch));
     for (let row = 0; row < batch.numRows; row++) {
-      const scope = groups.scope(origins.resource(row), () => origins.scope(row));
+      const scope = groups.scope(origins, row);
       const ofScope = metrics.get(scope) ?? new Map<string, MetricGroup>();
       metrics.set(scope, ofScope);
-      const { points } = metricOf(ofScope, row);
-      const point = points.open(1);
-      writePoint(points, row);
-      points.close(point);
+      writePoint(metricOf(ofScope, row).points, row);
     }
   }
   for (const [scope, ofScope] of metrics) for (const metric of ofScope.values()) writeMetric(scope.items, metric);
@@ -61,10 +49,9 @@ export function encodeMetrics(rows: readonly MetricRows[], as: 'protobuf' | 'jso
   return as === 'protobuf' ? bytes : { resourceMetrics: [], ...toJson(requests.metrics, bytes) };
 }
 
-function metricFinder(table: string, batch: RecordBatch) {
-  const field = dataFields[table]!;
-  const header = headerWriter(batch);
-  const aggregation = [integerField(batch, 'aggregation_temporality', 2), monotonic(batch)];
+function metricFinder(field: number, batch: RecordBatch) {
+  const header = all(stringField(batch, 'name', 1), stringField(batch, 'description', 2), stringField(batch, 'unit', 3), attributeList(batch, 'metadata', 12));
+  const aggregation = [integerField(batch, 'aggregation_temporality', 2), boolField(batch, 'is_monotonic', 3)];
   const out = new WireWriter();
   return (metrics: Map<string, MetricGroup>, row: number): MetricGroup => {
     out.clear();
@@ -83,27 +70,11 @@ function metricFinder(table: string, batch: RecordBatch) {
   };
 }
 
-function headerWriter(batch: RecordBatch): FieldWriter {
-  const name = bytesField(batch, 'name', 1);
-  const description = bytesField(batch, 'description', 2);
-  const unit = bytesField(batch, 'unit', 3);
-  const metadata = listAttributes(cellsOf(batch, 'metadata'));
-  return (out, row) => {
-    name(out, row);
-    description(out, row);
-    unit(out, row);
-    metadata.write(out, 12, row);
-  };
-}
-
-function monotonic(batch: RecordBatch): FieldWriter {
-  const cells = cellsOf(batch, 'is_monotonic');
-  return (out, row) => {
-    if (!cells || cells.isNull(row) || !cells.bool(row)) return;
-    out.tag(3, 0);
-    out.varint32(1);
-  };
-}
+const boolField = fieldType((cells, field) => (out, row) => {
+  if (cells.isNull(row) || !cells.bool(row)) return;
+  out.tag(field, 0);
+  out.varint32(1);
+});
 
 function writeMetric(out: WireWriter, { field, header, aggregation, points }: MetricGroup): void {
   const metric = out.open(2);

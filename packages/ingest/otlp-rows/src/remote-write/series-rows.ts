@@ -1,10 +1,7 @@
 import { WireReader } from '@signaldb/otlp';
 import { remoteWriteKeys, remoteWriteScopes } from '@signaldb/tables';
-import type { KeyValueListColumn } from '../attributes/key-value-list.ts';
-import type { BoolColumn } from '../columns/bool.ts';
-import type { Int32Column } from '../columns/int32.ts';
 import type { TextColumn } from '../columns/text.ts';
-import type { WordsColumn } from '../columns/words.ts';
+import { type PointColumns, pointColumnsOf } from '../decode/point-columns.ts';
 import type { TableBuilder } from '../decode/table-builder.ts';
 import { Labels } from './labels.ts';
 import { nanosecondsHi, nanosecondsLo, timeMsMax } from './numbers.ts';
@@ -77,32 +74,15 @@ export class Series {
 /** Writes the columns that the rows of remote write have in every table. */
 export class SeriesRows {
   readonly table: TableBuilder;
-  readonly #name: TextColumn;
-  readonly #description: TextColumn;
-  readonly #unit: TextColumn;
+  readonly #columns: PointColumns;
   readonly #serviceName: TextColumn;
   readonly #scopeName: TextColumn;
-  readonly #time: WordsColumn;
-  readonly #startTime: WordsColumn;
-  readonly #flags: WordsColumn;
-  readonly #metadata: KeyValueListColumn;
-  readonly #temporality: Int32Column | undefined;
-  readonly #monotonic: BoolColumn | undefined;
 
   constructor(table: TableBuilder) {
-    const has = (name: string) => table.table.baseSchema.fields.some((field) => field.name === name);
     this.table = table;
-    this.#name = table.column('name') as TextColumn;
-    this.#description = table.column('description') as TextColumn;
-    this.#unit = table.column('unit') as TextColumn;
+    this.#columns = pointColumnsOf(table);
     this.#serviceName = table.column('service_name') as TextColumn;
     this.#scopeName = table.column('scope_name') as TextColumn;
-    this.#time = table.column('time') as WordsColumn;
-    this.#startTime = table.column('start_time') as WordsColumn;
-    this.#flags = table.column('flags') as WordsColumn;
-    this.#metadata = table.column('metadata') as KeyValueListColumn;
-    if (has('aggregation_temporality')) this.#temporality = table.column('aggregation_temporality') as Int32Column;
-    if (has('is_monotonic')) this.#monotonic = table.column('is_monotonic') as BoolColumn;
   }
 
   /** Adds a row without its value, and returns its number. */
@@ -112,15 +92,15 @@ export class SeriesRows {
     const lo = nanosecondsLo(timeMs);
     const hi = nanosecondsHi(timeMs);
     table.hour.append(row, lo, hi);
-    this.#time.append(row, lo, hi);
-    this.#flags.append(row, hasValue ? 0 : 1, 0);
-    this.#temporality?.append(row, CUMULATIVE);
-    this.#monotonic?.append(row, true);
+    this.#columns.time.append(row, lo, hi);
+    this.#columns.flags.append(row, hasValue ? 0 : 1, 0);
+    this.#columns.temporality?.append(row, CUMULATIVE);
+    this.#columns.monotonic?.append(row, true);
     scope.appendTo(this.#scopeName, row);
-    this.#name.append(row, wire, series.namePos, series.nameLength);
-    if (series.helpLength > 0) this.#description.append(row, wire, series.helpPos, series.helpLength);
-    if (series.unitLength > 0) this.#unit.append(row, wire, series.unitPos, series.unitLength);
-    if (series.type !== 0 && !this.#monotonic) this.addMetadata(row, typeEntries[series.type]);
+    this.#columns.name.append(row, wire, series.namePos, series.nameLength);
+    if (series.helpLength > 0) this.#columns.description.append(row, wire, series.helpPos, series.helpLength);
+    if (series.unitLength > 0) this.#columns.unit.append(row, wire, series.unitPos, series.unitLength);
+    if (series.type !== 0 && !this.#columns.monotonic) this.addMetadata(row, typeEntries[series.type]);
     const { places, end } = series.labels;
     const { nameAt, jobAt } = series;
     if (jobAt >= 0) this.#serviceName.append(row, wire, places[jobAt + 2]!, places[jobAt + 3]!);
@@ -134,14 +114,14 @@ export class SeriesRows {
 
   /** Sets the start time of the last row. 0 means that it is unknown. */
   setStartTime(row: number, ms: number): void {
-    if (ms !== 0 && Math.abs(ms) <= timeMsMax) this.#startTime.append(row, nanosecondsLo(ms), nanosecondsHi(ms));
+    if (ms !== 0 && Math.abs(ms) <= timeMsMax) this.#columns.startTime.append(row, nanosecondsLo(ms), nanosecondsHi(ms));
   }
 
   /** Adds an entry to the metadata of the last row. */
   addMetadata(row: number, entry: readonly [Constant, Constant] | undefined): void {
     if (!entry) return;
-    const element = this.#metadata.add(row);
-    const { key, value } = this.#metadata.child.fields;
+    const element = this.#columns.metadata.add(row);
+    const { key, value } = this.#columns.metadata.child.fields;
     entry[0].appendTo(key, element);
     entry[1].appendTo(value, element);
   }
