@@ -1,5 +1,6 @@
 // The lists of Prometheus' API. They come from the indexes, and the names of metrics mostly from their summaries.
-import { compareLabels, type Labels, type Matcher, PromQLError } from '@signaldb/promql';
+import { compareLabels, type Labels, type Matcher } from '@signaldb/promql';
+import { QueryError } from '@signaldb/query-kit/errors';
 import type { Metric } from './rows/metric.ts';
 import { FoundSeries } from './select/found-series.ts';
 import { type MetricStore, type Times, visitIndexes } from './select/point-groups.ts';

@@ -57,7 +57,10 @@ export class OriginGroups {
 }
 
 /** Encodes rows that are one item each: spans or log records. */
-export function encodeItems(batches: readonly RecordBatch[], fieldsOf: (batch: RecordBatch) => FieldWriter[]): Uint8Array {
+export function encodeItems(
+  batches: readonly RecordBatch[],
+  fieldsOf: (batch: RecordBatch) => FieldWriter[],
+): Uint8Array {
   const groups = new OriginGroups();
   for (const batch of batches) {
     const origins = originsOf(batch);

@@ -2,7 +2,7 @@ import { anyValue, type JsonObject, requests, toJson, type WireWriter, writeJson
 import type { RecordBatch } from 'apache-arrow';
 import { attributesField } from './attributes.ts';
 import { cellsOf } from './cells.ts';
-import { stringField, type FieldWriter, fixed32Field, fixed64Field, idField, integerField } from './fields.ts';
+import { type FieldWriter, fixed32Field, fixed64Field, idField, integerField, stringField } from './fields.ts';
 import { encodeItems } from './groups.ts';
 
 const decoder = new TextDecoder();

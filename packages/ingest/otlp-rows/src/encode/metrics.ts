@@ -50,7 +50,12 @@ export function encodeMetrics(rows: readonly MetricRows[], as: 'protobuf' | 'jso
 }
 
 function metricFinder(field: number, batch: RecordBatch) {
-  const header = all(stringField(batch, 'name', 1), stringField(batch, 'description', 2), stringField(batch, 'unit', 3), attributeList(batch, 'metadata', 12));
+  const header = all(
+    stringField(batch, 'name', 1),
+    stringField(batch, 'description', 2),
+    stringField(batch, 'unit', 3),
+    attributeList(batch, 'metadata', 12),
+  );
   const aggregation = [integerField(batch, 'aggregation_temporality', 2), boolField(batch, 'is_monotonic', 3)];
   const out = new WireWriter();
   return (metrics: Map<string, MetricGroup>, row: number): MetricGroup => {

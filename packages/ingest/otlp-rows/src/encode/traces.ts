@@ -2,7 +2,16 @@ import { type JsonObject, requests, toJson, type WireWriter } from '@signaldb/ot
 import type { RecordBatch } from 'apache-arrow';
 import { attributeList, attributesField } from './attributes.ts';
 import { type Cells, cellsOf } from './cells.ts';
-import { type FieldWriter, fixed32Field, fixed64Field, idField, integerField, messageField, repeatedField, stringField } from './fields.ts';
+import {
+  type FieldWriter,
+  fixed32Field,
+  fixed64Field,
+  idField,
+  integerField,
+  messageField,
+  repeatedField,
+  stringField,
+} from './fields.ts';
 import { encodeItems } from './groups.ts';
 
 /**

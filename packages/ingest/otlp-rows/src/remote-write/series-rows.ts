@@ -114,7 +114,8 @@ export class SeriesRows {
 
   /** Sets the start time of the last row. 0 means that it is unknown. */
   setStartTime(row: number, ms: number): void {
-    if (ms !== 0 && Math.abs(ms) <= timeMsMax) this.#columns.startTime.append(row, nanosecondsLo(ms), nanosecondsHi(ms));
+    if (ms !== 0 && Math.abs(ms) <= timeMsMax)
+      this.#columns.startTime.append(row, nanosecondsLo(ms), nanosecondsHi(ms));
   }
 
   /** Adds an entry to the metadata of the last row. */

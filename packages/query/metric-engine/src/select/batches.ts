@@ -27,7 +27,8 @@ const weightOf = (stream: StreamSamples): number =>
 export function divide({ found, reads }: Plan, streams: readonly StreamSamples[], samplesMax: number): Batch[] {
   const families = new Uint32Array(streams.length).map((_, stream) => found.familyOf(stream));
   const familyWeights = new Float64Array(streams.length);
-  for (let stream = 0; stream < streams.length; stream++) familyWeights[families[stream]!]! += weightOf(streams[stream]!);
+  for (let stream = 0; stream < streams.length; stream++)
+    familyWeights[families[stream]!]! += weightOf(streams[stream]!);
   const total = familyWeights.reduce((sum, weight) => sum + weight, 0);
   const weightMax = Math.min(samplesMax / 4, Math.max(batchSizeMin, total / batchesMax));
   const batches: Batch[] = [];

@@ -240,7 +240,8 @@ export class RunCopier {
     const column = this.#columns.get('bucket_counts');
     const { listPositions } = stream.selected;
     if (column?.values.kind !== 'long' || column.lists.length === 0) {
-      for (const output of listPositions.keys()) this.#copyNumbers(undefined, stream, firstOutputSection + output, count);
+      for (const output of listPositions.keys())
+        this.#copyNumbers(undefined, stream, firstOutputSection + output, count);
       return;
     }
     const { codes, values, lists } = column;

@@ -99,7 +99,11 @@ export async function planReads(
       lengths.push(rowCounts[stream]!);
     });
     if (streams.length === 0) return;
-    const runs = { streams: new Uint32Array(streams), starts: new Uint32Array(starts), lengths: new Uint32Array(lengths) };
+    const runs = {
+      streams: new Uint32Array(streams),
+      starts: new Uint32Array(starts),
+      lengths: new Uint32Array(lengths),
+    };
     const extent = { fromRow: 0, toRow: group.rows.rows, minTimeMs: index.summary.minTimeMs };
     reads.push(...narrowRead({ group, isIndirect: order.length > 0, isAscending, ...runs, ...extent }));
   });

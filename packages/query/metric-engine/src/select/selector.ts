@@ -95,7 +95,8 @@ export class Selector {
     const selected = selectOutputs(
       metric,
       (name, bound) =>
-        this.#nameMatchers.every(({ matches }) => matches(name)) && boundMatchers.every(({ matches }) => matches(bound)),
+        this.#nameMatchers.every(({ matches }) => matches(name)) &&
+        boundMatchers.every(({ matches }) => matches(bound)),
     );
     this.#byKey.set(key, selected);
     return selected;
