@@ -52,11 +52,11 @@ function writeTarget({ numbers, times }: Scan, stream: StreamSamples, spans: rea
 }
 
 function readBatch({ store, streams, numbers, times }: Scan, batch: Batch): Promise<void> {
-  const metrics = [...new Set(batch.streams.map((stream) => streams[stream]!.selected))];
+  const pathsIn = samplePaths([...new Set(batch.streams.map((stream) => streams[stream]!.selected))]);
   return fetchAhead(
     store,
     batch.reads,
-    ({ read }) => fetchRows(read, samplePaths(metrics, read.group.rows), store.signal),
+    ({ read }) => fetchRows(read, pathsIn(read.group.rows), store.signal),
     ({ read, runs }, fetched) => {
       const copier = new RunCopier(read, fetched, numbers, times);
       for (let i = 0; i < runs.length; i++) copier.copy(runs[i]!, streams[read.streams[runs[i]!]!]!);

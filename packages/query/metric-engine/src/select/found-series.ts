@@ -1,8 +1,8 @@
 // Numbers the distinct streams and series of all row groups, by 64-bit hashes of their labels. The labels of a series are
 // assembled once. Streams that share a series are joined into a family (union-find), so that they are read together.
+import { PairIndex } from '@signaldb/hash';
 import type { Labels } from '@signaldb/promql';
 import type { GroupIndex } from '../series-index/group-index.ts';
-import { Numbering } from '../series-index/hashes.ts';
 import type { SelectedMetric } from './selected-metric.ts';
 import { type LabelRules, labelsOf } from './stream-labels.ts';
 
@@ -38,8 +38,8 @@ export class FoundSeries {
   readonly labels: Labels[] = [];
   readonly #firstStreamOfSeries: number[] = [];
   readonly #rules: LabelRules;
-  readonly #streamNumbers = new Numbering();
-  readonly #seriesNumbers = new Numbering();
+  readonly #streamNumbers = new PairIndex();
+  readonly #seriesNumbers = new PairIndex();
 
   constructor(rules: LabelRules) {
     this.#rules = rules;

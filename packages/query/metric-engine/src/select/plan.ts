@@ -49,23 +49,34 @@ const gapRowsMax = 8192;
 /** Beyond this share of a group's rows, whole columns are read, which other queries can use too. */
 const partialShareMax = 0.5;
 
+const mapRuns = ({ streams, starts, lengths }: Runs, convert: (numbers: Uint32Array) => Uint32Array): Runs => ({
+  streams: convert(streams),
+  starts: convert(starts),
+  lengths: convert(lengths),
+});
+
+function sortedByRow(runs: Runs): Runs {
+  const { starts } = runs;
+  if (starts.every((start, run) => run === 0 || starts[run - 1]! < start)) return runs;
+  const order = starts.map((_, run) => run).sort((a, b) => starts[a]! - starts[b]!);
+  return mapRuns(runs, (numbers) => order.map((run) => numbers[run]!));
+}
+
 /** Narrows the read of a whole row group to the ranges that have its runs, if that saves enough. */
-function narrowRead(whole: PlannedRead): PlannedRead[] {
-  const { starts, lengths } = whole;
+function narrowRead(whole: PlannedRead, selectedRows: number): PlannedRead[] {
   const rowsMax = whole.toRow * partialShareMax;
-  if (whole.isIndirect || lengths.reduce((sum, length) => sum + length, 0) > rowsMax) return [whole];
-  const ranges: { runs: number[]; fromRow: number; toRow: number }[] = [];
-  for (const run of Array.from(starts, (_, i) => i).sort((a, b) => starts[a]! - starts[b]!)) {
-    const isNear = ranges.length > 0 && starts[run]! - ranges.at(-1)!.toRow < gapRowsMax;
-    if (!isNear) ranges.push({ runs: [], fromRow: starts[run]!, toRow: 0 });
-    ranges.at(-1)!.runs.push(run);
-    ranges.at(-1)!.toRow = starts[run]! + lengths[run]!;
+  if (whole.isIndirect || selectedRows > rowsMax) return [whole];
+  const runs = sortedByRow(whole);
+  const { starts, lengths } = runs;
+  const ranges: PlannedRead[] = [];
+  for (let run = 0, first = 0; run < starts.length; run++) {
+    const toRow = starts[run]! + lengths[run]!;
+    if (run + 1 < starts.length && starts[run + 1]! - toRow < gapRowsMax) continue;
+    const inRange = mapRuns(runs, (numbers) => numbers.subarray(first, run + 1));
+    ranges.push({ ...whole, ...inRange, fromRow: starts[first]!, toRow });
+    first = run + 1;
   }
-  if (ranges.reduce((sum, { fromRow, toRow }) => sum + toRow - fromRow, 0) > rowsMax) return [whole];
-  return ranges.map(({ runs, fromRow, toRow }) => {
-    const pick = (all: Uint32Array) => new Uint32Array(runs.map((run) => all[run]!));
-    return { ...whole, streams: pick(whole.streams), starts: pick(starts), lengths: pick(lengths), fromRow, toRow };
-  });
+  return ranges.reduce((sum, { fromRow, toRow }) => sum + toRow - fromRow, 0) > rowsMax ? [whole] : ranges;
 }
 
 /** @throws QueryError if the selector exceeds a limit */
@@ -79,12 +90,14 @@ export async function planReads(
   const reads: PlannedRead[] = [];
   const targets = new Map<number, Times[]>();
   let runCount = 0;
+  let scratch: Runs = { streams: new Uint32Array(), starts: new Uint32Array(), lengths: new Uint32Array() };
   const mayMatch = selector.mayMatch.bind(selector);
   await visitIndexes(store, times, mayMatch, (index, group) => {
     const { rowStarts, rowCounts, order, isAscending } = index.data;
-    const streams: number[] = [];
-    const starts: number[] = [];
-    const lengths: number[] = [];
+    if (scratch.streams.length < rowStarts.length) scratch = mapRuns(scratch, () => new Uint32Array(rowStarts.length));
+    const { streams, starts, lengths } = scratch;
+    let count = 0;
+    let selectedRows = 0;
     selector.visitStreams(index, times, (stream, selected) => {
       const number = found.add(index, stream, selected);
       if (found.labels.length > seriesMax) throw tooManySeries(seriesMax);
@@ -94,18 +107,22 @@ export async function planReads(
         targets.get(number)!.push(index.targetTimes(stream));
         return;
       }
-      streams.push(number);
-      starts.push(rowStarts[stream]!);
-      lengths.push(rowCounts[stream]!);
+      streams[count] = number;
+      starts[count] = rowStarts[stream]!;
+      lengths[count++] = rowCounts[stream]!;
+      selectedRows += rowCounts[stream]!;
     });
-    if (streams.length === 0) return;
-    const runs = {
-      streams: new Uint32Array(streams),
-      starts: new Uint32Array(starts),
-      lengths: new Uint32Array(lengths),
+    if (count === 0) return;
+    const whole = {
+      group,
+      isIndirect: order.length > 0,
+      isAscending,
+      fromRow: 0,
+      toRow: group.rows.rows,
+      minTimeMs: index.summary.minTimeMs,
+      ...mapRuns(scratch, (numbers) => numbers.slice(0, count)),
     };
-    const extent = { fromRow: 0, toRow: group.rows.rows, minTimeMs: index.summary.minTimeMs };
-    reads.push(...narrowRead({ group, isIndirect: order.length > 0, isAscending, ...runs, ...extent }));
+    reads.push(...narrowRead(whole, selectedRows));
   });
   return { found, reads: reads.sort((a, b) => a.minTimeMs - b.minTimeMs), targets };
 }
