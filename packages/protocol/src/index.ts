@@ -84,6 +84,7 @@ export {
 } from './query/metrics/metric-answers.ts';
 export {
   encodePromqlResult,
+  joinSeries,
   type PromqlResult,
   parsePromqlResult,
   type ResultHistogram,

@@ -1,5 +1,5 @@
 export { instantQuery, type QueryResult, type QueryValue, rangeQuery, type StepRangeMs } from './engine/query.ts';
-export { selectorsOf } from './engine/selected-times.ts';
+export { dependsOnRange, selectorsOf } from './engine/selected-times.ts';
 export type { Limits, QueryOptions } from './engine/session.ts';
 export type { Selection, SeriesSource, StoredSeries } from './engine/source.ts';
 export { formatDecimal } from './format-number.ts';

@@ -38,7 +38,7 @@ export function sumOf(values: Float64Array, from: number, to: number): number {
 }
 
 /** The mean. It is finite for finite values, even if their sum overflows. */
-export function meanOf(values: Float64Array, from: number, to: number): number {
+function meanOf(values: Float64Array, from: number, to: number): number {
   const count = to - from;
   const sum = sumOf(values, from, to);
   if (Number.isFinite(sum)) return sum / count;
@@ -49,21 +49,21 @@ export function meanOf(values: Float64Array, from: number, to: number): number {
 }
 
 /** The least value. It is NaN only if all values are. */
-export function minOf(values: Float64Array, from: number, to: number): number {
+function minOf(values: Float64Array, from: number, to: number): number {
   let least = values[from]!;
   for (let i = from + 1; i < to; i++) if (values[i]! < least || Number.isNaN(least)) least = values[i]!;
   return least;
 }
 
 /** The greatest value. It is NaN only if all values are. */
-export function maxOf(values: Float64Array, from: number, to: number): number {
+function maxOf(values: Float64Array, from: number, to: number): number {
   let greatest = values[from]!;
   for (let i = from + 1; i < to; i++) if (values[i]! > greatest || Number.isNaN(greatest)) greatest = values[i]!;
   return greatest;
 }
 
 /** The population variance, by Welford's method. */
-export function varianceOf(values: Float64Array, from: number, to: number): number {
+function varianceOf(values: Float64Array, from: number, to: number): number {
   const mean = new CompensatedSum();
   const squares = new CompensatedSum();
   for (let i = from; i < to; i++) {
@@ -74,8 +74,10 @@ export function varianceOf(values: Float64Array, from: number, to: number): numb
   return squares.value / (to - from);
 }
 
-/** The population standard deviation. */
-export const deviationOf: Statistic = (values, from, to) => Math.sqrt(varianceOf(values, from, to));
+const stddev: Statistic = (values, from, to) => Math.sqrt(varianceOf(values, from, to));
+
+/** By the names of their aggregations. */
+export const statistics = { sum: sumOf, avg: meanOf, min: minOf, max: maxOf, stdvar: varianceOf, stddev };
 
 /** Returns the result for a quantile that isn't between 0 and 1, and `undefined` for any other. */
 export function quantileOutOfRange(quantile: number): number | undefined {

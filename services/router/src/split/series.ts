@@ -1,11 +1,12 @@
 // Range queries, divided by their steps. The samples of each step are calculated on their own, so the parts are only joined.
 
+import { compareLabels, dependsOnRange, parseQuery } from '@signaldb/promql';
 import {
   encodePromqlResult,
+  joinSeries,
   metricsRows,
   type PromqlResult,
   parsePromqlResult,
-  type ResultSeries,
   type TicketOf,
 } from '@signaldb/protocol';
 import { nsPerMs, stepsMax } from '@signaldb/query-kit/time';
@@ -15,10 +16,8 @@ import { type Split, stepRanges } from './split.ts';
 
 export function splitPromql(ticket: TicketOf<'promql'>): Split | undefined {
   const { q, startMs, endMs, stepMs, limit } = ticket;
-  // These functions have other values in each part. A comment may stand in front of the parenthesis.
-  const usesRange = /\b(?:start|end|range)\s*[(#]/i.test(q);
-  if (stepMs === undefined || limit !== undefined || usesRange || (endMs - startMs) / stepMs >= stepsMax)
-    return undefined;
+  if (stepMs === undefined || limit !== undefined || (endMs - startMs) / stepMs >= stepsMax) return undefined;
+  if (dependsOnRange(parseQuery(q, { stepMs, rangeMs: endMs - startMs }))) return undefined;
   const [start, end, step] = [startMs, endMs, stepMs].map((ms) => BigInt(ms) * nsPerMs) as [bigint, bigint, bigint];
   return {
     rows: { signal: 'metrics', start, end },
@@ -63,30 +62,10 @@ async function joinMatrices(
     type: 'matrix',
     warnings: [...new Set(parts.flatMap(({ warnings }) => warnings))],
     infos: [...new Set(parts.flatMap(({ infos }) => infos))],
-    series: [...byLabels.values()].map(joinSamples).sort((a, b) => compareTexts(a.labels, b.labels)),
+    series: [...byLabels.values()].map(joinSeries).sort((a, b) => compareLabels(a.labels, b.labels)),
   };
   if (!isValid(joined)) return undefined;
   return { batches: encodePromqlResult(joined), outcome: joinOutcomes(answers.map(({ outcome }) => outcome)) };
-}
-
-function joinSamples(parts: readonly ResultSeries[]): ResultSeries {
-  const length = parts.reduce((sum, { values }) => sum + values.length, 0);
-  const [timesMs, values] = [new Float64Array(length), new Float64Array(length)];
-  let at = 0;
-  for (const part of parts) {
-    timesMs.set(part.timesMs, at);
-    values.set(part.values, at);
-    at += part.values.length;
-  }
-  const histograms = parts.some((part) => part.histograms)
-    ? parts.flatMap((part) => Array.from(part.values, (_, i) => part.histograms?.[i]))
-    : undefined;
-  return { labels: parts[0]!.labels, timesMs, values, histograms };
-}
-
-function compareTexts(a: readonly string[], b: readonly string[]): number {
-  const at = a.findIndex((text, i) => text !== b[i]);
-  return at < 0 || at >= b.length ? a.length - b.length : a[at]! < b[at]! ? -1 : 1;
 }
 
 /** A series of these functions is 0 in steps without spans. Others have no sample there. */

@@ -63,19 +63,21 @@ function writeHistogram(out: number[], place: number, histogram: ResultHistogram
   }
 }
 
-function readHistograms(numbers: Float64Array, into: (ResultHistogram | undefined)[], first: number): void {
+function readHistograms(numbers: Float64Array, length: number): (ResultHistogram | undefined)[] {
+  const histograms = new Array(length);
   let at = 0;
   const next = () => numbers[at++]!;
   const list = () => Array.from({ length: next() }, next);
   while (at < numbers.length) {
-    const place = first + next();
+    const place = next();
     const totals = { schema: next(), count: next(), sum: next(), zeroThreshold: next(), zeroCount: next() };
     const hasBounds = next() === 1;
     const bounds = list();
     const positive = { indexes: list(), counts: list() };
     const negative = { indexes: list(), counts: list() };
-    into[place] = { ...totals, bounds: hasBounds ? bounds : undefined, positive, negative };
+    histograms[place] = { ...totals, bounds: hasBounds ? bounds : undefined, positive, negative };
   }
+  return histograms;
 }
 
 function* rowsOf({ labels, timesMs, values, histograms }: ResultSeries): Generator<Row> {
@@ -121,26 +123,21 @@ export function encodePromqlResult(result: PromqlResult): RecordBatch[] {
   return [...batches, resultRows.encode(rows)];
 }
 
-function joined(rows: readonly Row[], column: 'timesMs' | 'values'): Float64Array {
-  if (rows.length === 1) return rows[0]![column];
-  const all = new Float64Array(rows.reduce((length, row) => length + row[column].length, 0));
+/** Joins the parts of a series, which are in the order of time. It has the labels of the first. */
+export function joinSeries(parts: readonly ResultSeries[]): ResultSeries {
+  if (parts.length === 1) return parts[0]!;
+  const length = parts.reduce((sum, { values }) => sum + values.length, 0);
+  const [timesMs, values] = [new Float64Array(length), new Float64Array(length)];
   let at = 0;
-  for (const row of rows) {
-    all.set(row[column], at);
-    at += row[column].length;
+  for (const part of parts) {
+    timesMs.set(part.timesMs, at);
+    values.set(part.values, at);
+    at += part.values.length;
   }
-  return all;
-}
-
-function seriesOf(rows: readonly Row[]): ResultSeries {
-  const values = joined(rows, 'values');
-  const histograms = rows.some((row) => row.histograms.length > 0) ? new Array(values.length) : undefined;
-  let first = 0;
-  for (const row of rows) {
-    if (histograms) readHistograms(row.histograms, histograms, first);
-    first += row.values.length;
-  }
-  return { labels: rows[0]!.head as readonly string[], timesMs: joined(rows, 'timesMs'), values, histograms };
+  const histograms = parts.some((part) => part.histograms)
+    ? parts.flatMap((part) => Array.from(part.values, (_, i) => part.histograms?.[i]))
+    : undefined;
+  return { labels: parts[0]!.labels, timesMs, values, histograms };
 }
 
 /**
@@ -153,10 +150,11 @@ export function parsePromqlResult(batches: readonly RecordBatch[]): PromqlResult
   const { type, warnings, infos, text = '' } = first.head as Header;
   if (type === 'scalar') return { type, warnings, infos, value: first.values[0]! };
   if (type === 'string') return { type, warnings, infos, value: text };
-  const parts: Row[][] = [];
-  for (const row of rows) {
-    if (row.head === undefined) parts.at(-1)!.push(row);
-    else parts.push([row]);
+  const parts: ResultSeries[][] = [];
+  for (const { head, timesMs, values, histograms: numbers } of rows) {
+    const histograms = numbers.length > 0 ? readHistograms(numbers, values.length) : undefined;
+    if (head !== undefined) parts.push([]);
+    parts.at(-1)!.push({ labels: head as readonly string[], timesMs, values, histograms });
   }
-  return { type, warnings, infos, series: parts.map(seriesOf) };
+  return { type, warnings, infos, series: parts.map(joinSeries) };
 }

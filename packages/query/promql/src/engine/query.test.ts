@@ -1,7 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import type { SampledSeries } from '../functions/range.ts';
+import { parseQuery } from '../parse/parse.ts';
 import { MemorySource } from '../testing/memory-source.ts';
 import { instantQuery, rangeQuery } from './query.ts';
+import { dependsOnRange } from './selected-times.ts';
 
 /** Twenty series `load{pod}`, with a sample every 10 seconds for 100 seconds. */
 function createSource(): MemorySource {
@@ -60,6 +62,18 @@ describe('a query', () => {
     await expect(result).rejects.toMatchObject({ code: 'BAD_QUERY', message: expect.stringContaining(reason) });
     expect(source.selections).toEqual([]);
   });
+});
+
+it.each([
+  ['rate(load[5m] @ 100)', false],
+  ['load{path="/start(1)"} # range()', false],
+  ['sum by (end) (rate(load[step()]))', false],
+  ['topk(3, load @ end())', true],
+  ['1 + -max_over_time(load[1h:] @ START ( ))', true],
+  ['increase(load[range() / 2])', true],
+  ['load offset (range # all of it\n())', true],
+])('whether %j depends on the range is %p', (query, expected) => {
+  expect(dependsOnRange(parseQuery(query, { stepMs: 1000, rangeMs: 60_000 }))).toBe(expected);
 });
 
 describe('limits', () => {

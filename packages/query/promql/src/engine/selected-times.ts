@@ -21,6 +21,20 @@ function operandsOf(node: Expression): readonly Expression[] {
   }
 }
 
+/** All nodes of an expression. A long chain of operators would fill the call stack, so this isn't recursive. */
+function nodesOf(expression: Expression): Expression[] {
+  const nodes = [expression];
+  for (const node of nodes) for (const operand of operandsOf(node)) nodes.push(operand);
+  return nodes;
+}
+
+/** Whether the value at a step depends on the start or the end of the query, so that its steps can't be divided. */
+export const dependsOnRange = (expression: Expression): boolean =>
+  nodesOf(expression).some((node) => {
+    if (node.kind !== 'selector' && node.kind !== 'range' && node.kind !== 'subquery') return false;
+    return typeof node.at === 'string' || Object.values(node.formulas ?? {}).some((text) => /range/i.test(text));
+  });
+
 /** The selectors of a query that is evaluated at these times, each with a range that includes all samples it reads. */
 export function selectorsOf(
   expression: Expression,
@@ -34,7 +48,6 @@ export function selectorsOf(
   };
   const rangeOf = (node: InstantSelector | RangeSelector) => (node.kind === 'range' ? node.rangeMs : lookbackMs);
   const found: ReturnType<typeof selectorsOf> = [];
-  // A long chain of operators would fill the call stack.
   const pending: [Expression, Times][] = [[expression, query]];
   for (const [node, times] of pending) {
     if (node.kind === 'selector' || node.kind === 'range')

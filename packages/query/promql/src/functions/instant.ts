@@ -6,7 +6,7 @@ import type { FunctionName } from '../parse/signatures.ts';
 import { compareFloats } from '../vector/aggregate.ts';
 import { annotations } from '../vector/annotations.ts';
 import type { Frame } from '../vector/frame.ts';
-import { mapSamples } from '../vector/relabel.ts';
+import { dropNames, mapSamples } from '../vector/relabel.ts';
 import { hasSamples, type Scalar, type Vector } from '../vector/series.ts';
 import { estimateFraction, estimateQuantile } from './distribution.ts';
 import { absent, labelJoin, labelReplace } from './label-functions.ts';
@@ -29,7 +29,11 @@ const mapFloats = ({ frame, vector }: InstantCall, map: (value: number, step: nu
   mapSamples(frame, vector, (sample, step) => (typeof sample === 'number' ? map(sample, step) : undefined));
 
 function ofFloat(map: (value: number) => number): InstantFunction {
-  return (call) => mapFloats(call, map);
+  return (call) => {
+    if (call.vector.some(({ histograms }) => histograms)) return mapFloats(call, map);
+    for (const { values } of call.vector) for (let i = 0; i < values.length; i++) values[i] = map(values[i]!);
+    return dropNames(call.frame, call.vector);
+  };
 }
 
 /** Creates a function that gives a float for each histogram, and removes floats. */
@@ -57,9 +61,7 @@ function clamp(call: InstantCall, min: Scalar | undefined, max: Scalar | undefin
 
 function sort({ frame, node, vector }: InstantCall, direction: 1 | -1): Vector {
   if (frame.steps > 1) frame.annotate(annotations.sortInRangeQuery(), node.start);
-  for (const series of vector)
-    if (series.histograms) frame.map(series, (sample) => (typeof sample === 'number' ? sample : undefined));
-  const floats = vector.filter(hasSamples);
+  const floats = vector.map((series) => frame.filter(series, (_, i) => !series.histograms?.[i])).filter(hasSamples);
   return frame.steps > 1 ? floats : floats.sort((a, b) => compareFloats(a.values[0]!, b.values[0]!, direction));
 }
 

@@ -1,18 +1,7 @@
 // The functions of range vectors.
 import { equalHistograms } from '../histogram/histogram.ts';
 import type { FunctionName } from '../parse/signatures.ts';
-import {
-  CompensatedSum,
-  deviationOf,
-  maxOf,
-  meanOf,
-  minOf,
-  quantileOf,
-  quantileOutOfRange,
-  type Statistic,
-  sumOf,
-  varianceOf,
-} from '../statistics.ts';
+import { CompensatedSum, quantileOf, quantileOutOfRange, type Statistic, statistics } from '../statistics.ts';
 import { annotations } from '../vector/annotations.ts';
 import { metricName } from '../vector/labels.ts';
 import { mergeHistograms } from '../vector/reduce.ts';
@@ -126,12 +115,12 @@ export const rangeFunctions = {
   idelta: instantChange('idelta'),
   resets: countOf(resetsOf),
   changes: countOf(changesOf),
-  sum_over_time: ofEitherKind(sumOf),
-  avg_over_time: ofEitherKind(meanOf),
-  min_over_time: ofValues(minOf),
-  max_over_time: ofValues(maxOf),
-  stddev_over_time: ofValues(deviationOf),
-  stdvar_over_time: ofValues(varianceOf),
+  sum_over_time: ofEitherKind(statistics.sum),
+  avg_over_time: ofEitherKind(statistics.avg),
+  min_over_time: ofValues(statistics.min),
+  max_over_time: ofValues(statistics.max),
+  stddev_over_time: ofValues(statistics.stddev),
+  stdvar_over_time: ofValues(statistics.stdvar),
   count_over_time: (call) => eachWindow(call, (from, to) => to - from),
   first_over_time: (call) => eachWindow(call, (from) => sampleOf(call.input, from)),
   last_over_time: (call) => eachWindow(call, (_, to) => sampleOf(call.input, to - 1)),

@@ -10,7 +10,8 @@ import { canFold, Fold } from './fold.ts';
 import type { Frame } from './frame.ts';
 import { groupLabels, withLabel } from './labels.ts';
 import { reduce, workPerMember } from './reduce.ts';
-import { groupBy, type Scalar, type Series, sampleOf, type Vector } from './series.ts';
+import { runsOf } from './relabel.ts';
+import { groupBy, type Sample, type Scalar, type Series, sampleOf, type Vector } from './series.ts';
 
 async function foldAll({ budget }: Frame, fold: Fold, all: Iterable<Series>): Promise<Vector> {
   for (const series of all) {
@@ -28,24 +29,17 @@ export function aggregate(frame: Frame, operator: Reduction, grouping: Grouping,
   return foldAll(frame, new Fold(frame, operator, grouping), vector);
 }
 
-/** Divides series into runs of equal samples, each of which has its value as a label. */
-function* runsOfValues(vector: Vector, label: string): Generator<Series> {
-  for (const series of vector) {
-    const { steps, values } = series;
-    for (let from = 0, to = 0; from < steps.length; from = to) {
-      const sample = sampleOf(series, from);
-      while (to < steps.length && Object.is(sampleOf(series, to), sample)) to++;
-      const text = typeof sample === 'number' ? formatDecimal(sample) : formatHistogram(sample);
-      const labels = withLabel(series.labels, label, text);
-      yield { labels, steps: steps.subarray(from, to), values: values.subarray(from, to), histograms: undefined };
-    }
-  }
-}
-
 /** Evaluates `count_values`. */
 export function countValues(frame: Frame, label: string, grouping: Grouping, vector: Vector): Promise<Vector> {
   const byValue = grouping.without ? grouping : { without: false, names: [...grouping.names, label] };
-  return foldAll(frame, new Fold(frame, 'count', byValue), runsOfValues(vector, label));
+  const textOf = (sample: Sample) => (typeof sample === 'number' ? formatDecimal(sample) : formatHistogram(sample));
+  function* runs(): Generator<Series> {
+    for (const series of vector) {
+      const labelsOf = (sample: Sample) => withLabel(series.labels, label, textOf(sample));
+      yield* runsOf(series, (i) => sampleOf(series, i), labelsOf);
+    }
+  }
+  return foldAll(frame, new Fold(frame, 'count', byValue), runs());
 }
 
 /** Orders floats, ascending for the direction 1 and descending for -1. NaN is always last. */

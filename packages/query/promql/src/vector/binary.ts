@@ -16,7 +16,7 @@ import {
   withoutName,
 } from './labels.ts';
 import { Partners } from './partners.ts';
-import { dropNames, mapSamples, mergeEqual } from './relabel.ts';
+import { dropNames, mapSamples, mergeEqual, runsOf } from './relabel.ts';
 import { sampleOperation } from './sample-operation.ts';
 import {
   groupBy,
@@ -89,11 +89,11 @@ export function setOperation(
   const [filtered, other] = operator === 'or' ? [right, left] : [left, right];
   const others = groupBy(other, labelsOf);
   const partners = new Partners(frame.steps);
-  const isKept = (step: number) => (partners.seriesAt(step) !== undefined) === (operator === 'and');
+  const keepsMatched = operator === 'and';
+  const isKept = (step: number) => (partners.seriesAt(step) !== undefined) === keepsMatched;
   for (const [key, { members }] of groupBy(filtered, labelsOf)) {
     partners.load(others.get(key)?.members ?? []);
-    for (const series of members)
-      if (!series.steps.every(isKept)) frame.map(series, (sample, step) => (isKept(step) ? sample : undefined));
+    for (const series of members) frame.filter(series, isKept);
   }
   const kept = filtered.filter(hasSamples);
   return operator === 'or' ? mergeEqual(frame, [...left, ...kept]) : kept;
@@ -125,32 +125,12 @@ function multipleMatchesError({ many }: Matching, labels: Labels): QueryError {
   );
 }
 
-/** The samples from `from` to `to - 1` of a series, whose results have the same labels. */
-interface Run {
-  readonly series: Series;
-  readonly labels: Labels;
-  readonly from: number;
-  to: number;
-}
-
-/** Divides a series where its partner changes, if its results get labels of the partner. */
-function runsOf(operation: Operation, matching: Matching, series: Series, partners: Partners): Run[] {
-  const { steps } = series;
-  const runFrom = (from: number, partner: Series): Run => {
-    const labels = resultLabels(operation, matching, series.labels, partner.labels);
-    return { series, labels, from, to: steps.length };
-  };
-  if (partners.members.length === 1 || matching.include.length === 0) return [runFrom(0, partners.members[0]!)];
-  const runs: Run[] = [];
-  let previous: Series | undefined;
-  for (let i = 0; i < steps.length; i++) {
-    const partner = partners.seriesAt(steps[i]!);
-    if (!partner || partner === previous) continue;
-    if (previous) runs.at(-1)!.to = i;
-    runs.push(runFrom(i, partner));
-    previous = partner;
-  }
-  return runs;
+/** Gives a series the labels of its results. If they have labels of its partner, it is divided where that changes. */
+function withResultLabels(operation: Operation, matching: Matching, series: Series, partners: Partners): Series[] {
+  const labelsWith = (partner?: Series) => partner && resultLabels(operation, matching, series.labels, partner.labels);
+  if (partners.members.length === 1 || matching.include.length === 0)
+    return [{ ...series, labels: labelsWith(partners.members[0])! }];
+  return [...runsOf(series, (i) => partners.seriesAt(series.steps[i]!), labelsWith)];
 }
 
 /** Applies an operator to the matching series of two vectors. */
@@ -168,40 +148,42 @@ export async function vectorWithVector(
   const manyGroups = groupBy(many, labelsOf);
   const manySteps = stepsWithSamples(many, frame.steps);
   const partners = new Partners(frame.steps);
-  const resultsOf = new Map<Series, Series[]>(many.map((series) => [series, []]));
-  // Rivals are runs of which only one may have a match at a step. A step has the number of the last rivals that had one.
+  const resultsOf = new Map<Series, Series[]>();
+  // Rivals are series of which only one may have a match at a step. A step has the number of the last rivals that had one.
   const matchedBy = new Int32Array(frame.steps);
   let rivalsNumber = 0;
 
-  function compute({ series, labels, from, to }: Run): Series {
-    for (let i = from; i < to; i++) {
-      const step = series.steps[i]!;
+  function compute(series: Series, group: Labels): void {
+    const { steps } = series;
+    for (let i = 0; i < steps.length; i++) {
+      const step = steps[i]!;
       const partner = partners.sampleAt(step);
       if (partner === undefined) continue;
       const own = sampleOf(series, i);
       const outcome = isSwapped ? apply(partner, own) : apply(own, partner);
       if (outcome === undefined) continue;
-      if (matchedBy[step] === rivalsNumber) throw multipleMatchesError(matching, labelsOf(series.labels));
+      if (matchedBy[step] === rivalsNumber) throw multipleMatchesError(matching, group);
       matchedBy[step] = rivalsNumber;
       frame.add(step, resultOf(outcome, operation.bool, isSwapped ? partner : own));
     }
-    return frame.take(labels);
+    frame.replace(series);
   }
 
-  for (const [key, group] of groupBy(one, labelsOf)) {
-    partners.load(group.members, (step, rivals) => {
-      if (manySteps[step]) throw manyToManyError(group.labels, isSwapped ? 'left' : 'right', rivals);
+  for (const [key, { labels, members }] of groupBy(one, labelsOf)) {
+    partners.load(members, (step, rivals) => {
+      if (manySteps[step]) throw manyToManyError(labels, isSwapped ? 'left' : 'right', rivals);
     });
-    const runs = manyGroups.get(key)?.members.flatMap((series) => runsOf(operation, matching, series, partners)) ?? [];
-    const allRivals = matching.many ? Map.groupBy(runs, ({ labels }) => labelsKey(labels)).values() : [runs];
-    for (const rivals of allRivals) {
+    const matches = manyGroups.get(key)?.members ?? [];
+    for (const series of matches) resultsOf.set(series, withResultLabels(operation, matching, series, partners));
+    const results = matches.flatMap((series) => resultsOf.get(series)!);
+    for (const rivals of matching.many ? Map.groupBy(results, (each) => labelsKey(each.labels)).values() : [results]) {
       rivalsNumber++;
-      for (const run of rivals) {
-        resultsOf.get(run.series)!.push(compute(run));
-        if (frame.budget.recordWork(workOf(run.series, run.to - run.from))) await frame.budget.pause();
+      for (const series of rivals) {
+        if (frame.budget.recordWork(workOf(series, series.steps.length))) await frame.budget.pause();
+        compute(series, labels);
       }
     }
   }
   // The results keep the order of their series, which `sort` or `topk` may have set.
-  return mergeEqual(frame, [...resultsOf.values()].flat().filter(hasSamples));
+  return mergeEqual(frame, many.flatMap((series) => resultsOf.get(series) ?? []).filter(hasSamples));
 }

@@ -1,5 +1,5 @@
 // Aggregations that take one series at a time. Their memory grows with their result, not with their operand.
-import { SeriesTable, StepCells } from '@signaldb/query-kit/series';
+import { SeriesTable, StepCells, type StepSamples } from '@signaldb/query-kit/series';
 import type { Aggregation, Grouping } from '../operators.ts';
 import type { Frame } from './frame.ts';
 import { groupLabels, type Labels, labelsKey, labelValue, withoutName } from './labels.ts';
@@ -18,6 +18,33 @@ const widths = { count: 1, group: 1, min: 2, max: 2, sum: 3, avg: 4 };
 type FoldedOperator = keyof typeof widths;
 
 export const canFold = (operator: Aggregation): operator is FoldedOperator => operator in widths;
+
+/** @param sign 1 for `max`, and -1 for `min` */
+function addFloats(cells: StepCells, group: number, { steps, values }: StepSamples, width: number, sign: number): void {
+  const { length } = steps;
+  for (let i = 0; i < length; ) {
+    const cellOfStepZero = cells.cellOf(group, steps[i]!) - steps[i]!;
+    const { numbers } = cells;
+    for (const end = StepCells.endOfPage(steps[i]!); i < length && steps[i]! < end; i++) {
+      const at = (cellOfStepZero + steps[i]!) * width;
+      const value = values[i]!;
+      const count = ++numbers[at]!;
+      if (width > errorAt) {
+        // Knuth's two-sum needs no branch. It gives NaN only if the sum isn't finite.
+        const before = numbers[at + valueAt]!;
+        const sum = before + value;
+        const added = sum - before;
+        numbers[at + valueAt] = sum;
+        numbers[at + errorAt]! += before - (sum - added) + (value - added);
+        if (width > scaledSumAt) numbers[at + scaledSumAt]! += value / scale;
+      } else if (width > valueAt) {
+        // An extreme is NaN only if all values are.
+        const best = numbers[at + valueAt]!;
+        if (sign * value > sign * best || count === 1 || Number.isNaN(best)) numbers[at + valueAt] = value;
+      }
+    }
+  }
+}
 
 /** One aggregation, while its operand is computed. */
 export class Fold {
@@ -51,38 +78,19 @@ export class Fold {
     const frame = this.#frame;
     const width = widths[this.#operator];
     const cellsBefore = this.#cells.count;
-    const histograms = width > valueAt ? series.histograms : undefined;
-    this.#addFloats(this.#groupOf(series.labels), series, histograms, width);
+    const floats = series.histograms && width > valueAt ? this.#setHistogramsAside(series) : series;
+    addFloats(this.#cells, this.#groupOf(series.labels), floats, width, this.#operator === 'min' ? -1 : 1);
     frame.budget.reserve((this.#cells.count - cellsBefore) * width);
-    if (!histograms) return;
-    // This overwrites a borrowed series, but only behind the sample that is read.
-    for (const [i, histogram] of histograms.entries()) frame.add(series.steps[i]!, histogram);
-    this.#histograms.push(frame.take(this.#dropsName ? withoutName(series.labels) : series.labels));
   }
 
-  #addFloats(group: number, { steps, values }: Series, skipped: Series['histograms'], width: number): void {
-    const cells = this.#cells;
-    const sign = this.#operator === 'min' ? -1 : 1;
-    for (let i = 0; i < steps.length; i++) {
-      if (skipped?.[i]) continue;
-      const at = cells.cellOf(group, steps[i]!) * width;
-      const { numbers } = cells;
-      const isFirst = numbers[at]!++ === 0;
-      if (width <= valueAt) continue;
-      const value = values[i]!;
-      const before = numbers[at + valueAt]!;
-      if (width <= errorAt) {
-        // An extreme is NaN only if all values are.
-        if (isFirst || sign * value > sign * before || Number.isNaN(before)) numbers[at + valueAt] = value;
-        continue;
-      }
-      // Knuth's two-sum needs no branch. It gives NaN only if the sum isn't finite.
-      const sum = before + value;
-      const added = sum - before;
-      numbers[at + valueAt] = sum;
-      numbers[at + errorAt]! += before - (sum - added) + (value - added);
-      if (width > scaledSumAt) numbers[at + scaledSumAt]! += value / scale;
-    }
+  /** Returns the floats. */
+  #setHistogramsAside({ labels, steps, values, histograms }: Series): StepSamples {
+    const isFloat = (_: number, i: number) => !histograms![i];
+    const floats = { steps: steps.filter(isFloat), values: values.filter(isFloat) };
+    // This overwrites a borrowed series, but only behind the sample that is read.
+    for (const [i, histogram] of histograms!.entries()) this.#frame.add(steps[i]!, histogram);
+    this.#histograms.push(this.#frame.take(this.#dropsName ? withoutName(labels) : labels));
+    return floats;
   }
 
   async finish(): Promise<Vector> {

@@ -79,6 +79,16 @@ export class Frame {
     return this.replace(series);
   }
 
+  /** Keeps the samples that pass a test. */
+  filter(series: Series, keep: (step: number, index: number) => boolean): Series {
+    const { steps } = series;
+    let kept = 0;
+    while (kept < steps.length && keep(steps[kept]!, kept)) kept++;
+    if (kept === steps.length) return series;
+    for (let i = 0; i < steps.length; i++) if (keep(steps[i]!, i)) this.add(steps[i]!, sampleOf(series, i));
+    return this.replace(series);
+  }
+
   /** Creates a scalar that has the same value at each step. */
   scalar(value: number): Scalar {
     this.budget.reserve(this.steps);

@@ -4,24 +4,12 @@ import { combine, haveConflictingHints } from '../histogram/arithmetic.ts';
 import type { Histogram } from '../histogram/histogram.ts';
 import { areCompatible, haveDifferentBounds } from '../histogram/layout.ts';
 import type { Grouping, Reduction } from '../operators.ts';
-import {
-  deviationOf,
-  maxOf,
-  meanOf,
-  minOf,
-  quantileOf,
-  quantileOutOfRange,
-  type Statistic,
-  sumOf,
-  varianceOf,
-} from '../statistics.ts';
+import { quantileOf, quantileOutOfRange, type Statistic, statistics } from '../statistics.ts';
 import { annotations } from './annotations.ts';
 import { workPerHistogram } from './budget.ts';
 import type { Frame } from './frame.ts';
 import { groupLabels, metricName } from './labels.ts';
 import { groupBy, hasSamples, type Sample, type Scalar, type Series, type Vector } from './series.ts';
-
-const statistics = { sum: sumOf, avg: meanOf, min: minOf, max: maxOf, stddev: deviationOf, stdvar: varianceOf };
 
 /** Reading one step of many series misses the processor's cache, and quantiles sort the values. */
 export const workPerMember = 8;

@@ -3,7 +3,7 @@ import { QueryError } from '@signaldb/query-kit/errors';
 import { StepMerge } from '@signaldb/query-kit/series';
 import type { Frame } from './frame.ts';
 import { type Labels, withoutName } from './labels.ts';
-import { groupBy, hasSamples, type Sample, sampleOf, sizeOf, type Vector } from './series.ts';
+import { groupBy, hasSamples, type Sample, type Series, sampleOf, sizeOf, type Vector } from './series.ts';
 
 /** The error for two samples with equal labels at one step. Clients know it by Prometheus' text. */
 export const duplicateLabelsError = (): QueryError =>
@@ -56,4 +56,23 @@ export function mapSamples(
 ): Vector {
   for (const series of vector) frame.map(series, map);
   return dropNames(frame, vector);
+}
+
+/**
+ * Divides a series whose labels depend on the step into runs of samples with the same key. They are views into the series.
+ * A run is left out if it gets no labels.
+ */
+export function* runsOf<Key>(
+  { steps, values, histograms }: Series,
+  keyOf: (index: number) => Key,
+  labelsOf: (key: Key) => Labels | undefined,
+): Generator<Series> {
+  for (let from = 0, to = 0; from < steps.length; from = to) {
+    const key = keyOf(from);
+    while (to < steps.length && Object.is(keyOf(to), key)) to++;
+    const labels = labelsOf(key);
+    const own = histograms?.slice(from, to);
+    const samples = { steps: steps.subarray(from, to), values: values.subarray(from, to) };
+    if (labels) yield { labels, ...samples, histograms: own?.some(Boolean) ? own : undefined };
+  }
 }

@@ -72,9 +72,13 @@ describe('StepCells', () => {
 });
 
 describe('StepMerge', () => {
-  it.each([0, 1, 7, 130])('visits the samples of %i series by step, then by series', (length) => {
+  it.each<[string, number[][]]>([
+    ['no series', []],
+    ['series of every shape', shapes.map(([, steps]) => steps)],
+    ['series with the same steps', [run(2, 4), run(2, 4), run(2, 4)]],
+    ['many short-lived series', Array.from({ length: 130 }, (_, i) => run((7 * i) % 100, 3, 1 + (i % 2)))],
+  ])('visits the samples of %s by step, then by series', (_, all) => {
     const builder = new SamplesBuilder();
-    const all = Array.from({ length }, (_, i) => shapes[i < 7 ? i : (i % 3) + 3]![1].map((step) => step + i));
     const series = all.map((steps) => build(builder, steps));
     const found: number[][] = [];
     for (const merge = new StepMerge(series); merge.next(); ) {

@@ -45,6 +45,11 @@ export class StepCells {
     return page - 1 + (step & (pageSteps - 1));
   }
 
+  /** The steps from this one up to, but not including, the returned one have consecutive cells. */
+  static endOfPage(step: number): number {
+    return (step | (pageSteps - 1)) + 1;
+  }
+
   /** Visits the cells of a series whose count isn't 0, in the order of their steps. */
   forEach(series: number, visit: (step: number, cell: number) => void): void {
     const { steps, width } = this.#options;
@@ -80,7 +85,7 @@ export class StepCells {
 
   #withRoom<T extends Int32Array | Float64Array>(array: T, length: number, Type: new (length: number) => T): T {
     if (length <= array.length) return array;
-    const capacity = Math.ceil(length * 1.5);
+    const capacity = Math.max(length, 2 * array.length);
     this.#options.onGrow?.((capacity - array.length) * array.BYTES_PER_ELEMENT);
     const larger = new Type(capacity);
     larger.set(array);
