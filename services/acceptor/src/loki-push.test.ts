@@ -25,7 +25,7 @@ describe('Loki’s push API', () => {
   it.each<[string, Uint8Array, Record<string, string>, number, RegExp]>([
     ['JSON without its content type', json('a'), {}, 400, /Content-Type: application\/json/],
     ['protobuf without snappy', protobufPush(streams('a')), asProtobuf, 400, /snappy/],
-    ['invalid JSON', Buffer.from('{"streams":[1]}'), asJson, 400, /expected a stream at byte 12/],
+    ['invalid JSON', Buffer.from('{"streams":[1'), asJson, 400, /expected , or \] at the end/],
     ['a large block', block('a'.repeat(10_000)), asProtobuf, 413, /acceptor.requestBytesMax/],
     [
       'a large block in gzip',
@@ -53,11 +53,16 @@ describe('Loki’s push API', () => {
     ];
     for (const [body, headers] of [...pushes, pushes[0]!, [jsonPush([]), asJson] as const])
       expect((await post(body, headers)).status).toBe(204);
+    const partial = await post(jsonPush([...streams('10'), { labels: { '': 'x' }, entries: [] }]), asJson);
+    expect([partial.status, await partial.text()]).toEqual([
+      400,
+      expect.stringMatching(/rejected: 1. Lines stored: 1/),
+    ]);
     const otlp = { resourceLogs: [{ scopeLogs: [{ logRecords: [{ body: { stringValue: '9' } }] }] }] };
     expect((await post(Buffer.from(JSON.stringify(otlp)), asJson, '/otlp/v1/logs')).status).toBe(200);
 
     const { writer } = await harness.startWriter();
-    await until('the rows arrive', () => writer.rows.length >= 9);
-    expect(writer.rows.map(({ tenant }) => tenant).sort()).toEqual(['acme', ...Array(8).fill('default')]);
+    await until('the rows arrive', () => writer.rows.length >= 10);
+    expect(writer.rows.map(({ tenant }) => tenant).sort()).toEqual(['acme', ...Array(9).fill('default')]);
   });
 });

@@ -22,10 +22,22 @@ const spellings: Readonly<Record<Level, readonly string[]>> = {
   critical: ['critical'],
   fatal: ['fatal'],
 };
-const bySpelling = new Map(levels.flatMap((level) => spellings[level].map((text) => [text, level] as const)));
+/** The numbers of pino and bunyan. */
+const numbers = { 10: 'trace', 20: 'debug', 30: 'info', 40: 'warn', 50: 'error', 60: 'fatal' } as const;
 
-/** The level that a text such as `WARNING` names, if any. */
-export const levelOfText = (text: string): Level | undefined => bySpelling.get(text.toLowerCase());
+const bySpelling = new Map<string, Level>([
+  ...levels.flatMap((level) => spellings[level].map((text) => [text, level] as const)),
+  ...Object.entries(numbers),
+]);
+
+/** The spellings of levels, in lower case. */
+export const levelSpellings: readonly (readonly [string, Level])[] = [...bySpelling];
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: ANSI colours begin with ESC
+const colours = /\x1b\[[\d;]*m/g;
+
+/** The level that a value such as `WARNING` names, if any. It may be coloured. */
+export const levelOfText = (text: string): Level | undefined => bySpelling.get(text.replace(colours, '').toLowerCase());
 
 const severities: Readonly<Record<Level, number>> = {
   unknown: 0,

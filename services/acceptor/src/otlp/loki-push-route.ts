@@ -27,9 +27,23 @@ export function lokiPushRoute(intake: Intake, requestBytesMax: number): PushRout
       return {
         encoding,
         async write(tenant, sent) {
-          const body = pushToOtlp(format === 'json' || encoding === 'snappy' ? sent : uncompress(sent), format);
-          await intake.otlp({ tenant, protocol: 'http', signal: 'logs', encoding: 'protobuf', body });
-          return undefined;
+          const { otlp, rejected } = pushToOtlp(
+            format === 'json' || encoding === 'snappy' ? sent : uncompress(sent),
+            format,
+          );
+          const { rows } = await intake.otlp({
+            tenant,
+            protocol: 'http',
+            signal: 'logs',
+            encoding: 'protobuf',
+            body: otlp,
+          });
+          if (!rejected) return undefined;
+          // As in Loki, a partial write gets 400, which agents don't repeat.
+          throw new Refusal(
+            'invalid',
+            `${rejected.reason}. Streams and entries rejected: ${rejected.count}. Lines stored: ${rows}`,
+          );
         },
       };
     },

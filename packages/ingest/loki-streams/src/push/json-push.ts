@@ -1,15 +1,33 @@
 // Reads a push request in JSON: https://grafana.com/docs/loki/latest/reference/loki-http-api/#ingest-logs
 
+import { EntryTime } from './entry-time.ts';
 import { JsonCursor, JsonText } from './json-cursor.ts';
-import { type LogRequestWriter, secondsMax } from './log-request-writer.ts';
+import type { LogRequestWriter } from './log-request-writer.ts';
+import type { Rejections } from './rejections.ts';
 
-const requestForm = '{"streams":[{"stream":{"app":"shop"},"values":[["<nanoseconds since 1970>","<line>"]]}]}';
-const timeForm = 'a time in nanoseconds since 1970, in quotes, such as "1767225600000000000"';
+const requestForm = '{"streams":[{"stream":{"app":"shop"},"values":[["<Unix time in nanoseconds>","<line>"]]}]}';
+const timeForm = 'Unix time in nanoseconds, in quotes, such as "1767225600000000000"';
+const timeDigitsMax = 20;
 
-/** @throws OtlpDecodeError */
-export function readJsonPush(body: Buffer, out: LogRequestWriter): void {
+/** @throws OtlpDecodeError if the body isn't JSON, or has no array of streams */
+export function readJsonPush(body: Buffer, out: LogRequestWriter, rejections: Rejections): void {
   const json = new JsonCursor(body);
   const [line, name, value] = [new JsonText(), new JsonText(), new JsonText()];
+  const time = new EntryTime();
+
+  /** Reads a stream or an entry. If it is invalid, but well-formed JSON, it is left out. */
+  function readOrReject(read: () => void): void {
+    const start = json.at;
+    const written = out.length;
+    try {
+      read();
+    } catch (error) {
+      rejections.add(error);
+      out.truncate(written);
+      json.at = start;
+      json.skip();
+    }
+  }
 
   function readStream(): void {
     let labels: Map<string, string> | undefined;
@@ -44,28 +62,33 @@ export function readJsonPush(body: Buffer, out: LogRequestWriter): void {
   function readEntries(labels: ReadonlyMap<string, string>): void {
     if (!json.open('[', 'an array of entries')) return;
     out.beginStream(labels);
-    do readEntry();
+    do readOrReject(readEntry);
     while (json.next(']'));
     out.endStream();
   }
 
-  function readEntry(): void {
-    json.expect('[', 'an entry, which is an array of a time and a line,');
+  function readTime(): void {
     const timeAt = json.at;
     const { bytes, start, end } = json.text(value, timeForm);
-    let [seconds, nanoseconds, isValid] = [0, 0, end > start];
+    let [seconds, nanoseconds, isValid] = [0, 0, end > start && end - start <= timeDigitsMax];
     for (let at = start; at < end; at++) {
       const digit = bytes[at]! - 0x30;
       if (digit < 0 || digit > 9) isValid = false;
       else if (at < end - 9) seconds = seconds * 10 + digit;
       else nanoseconds = nanoseconds * 10 + digit;
     }
-    if (!isValid || seconds > secondsMax) {
+    if (!isValid) {
       json.at = timeAt;
       json.fail(`expected ${timeForm}`);
     }
+    time.set(seconds, nanoseconds);
+  }
+
+  function readEntry(): void {
+    json.expect('[', 'an entry, which is an array of a time and a line,');
+    readTime();
     json.expect(',', 'a line after the time');
-    json.text(line, 'the line as a text in quotes');
+    json.text(line, 'the line as a string');
     out.beginEntry();
     if (json.next(']')) {
       // PHP and Lua write an empty map as an array.
@@ -75,7 +98,7 @@ export function readJsonPush(body: Buffer, out: LogRequestWriter): void {
           out.addMetadata(json.key(name), json.valueAsText(value));
       json.expect(']');
     }
-    out.endEntry(seconds, nanoseconds, line);
+    out.endEntry(time, line);
   }
 
   let hasStreams = false;
@@ -83,7 +106,7 @@ export function readJsonPush(body: Buffer, out: LogRequestWriter): void {
     if (json.key(name).toString() !== 'streams') json.skip();
     else {
       hasStreams = true;
-      for (let more = json.open('[', 'an array of streams'); more; more = json.next(']')) readStream();
+      for (let more = json.open('[', 'an array of streams'); more; more = json.next(']')) readOrReject(readStream);
     }
   }
   if (json.peek() >= 0) json.fail('expected the end of the body');

@@ -5,8 +5,28 @@ const bareName = /\s*([^\s=,{}"'`!~]+)/y;
 const escapes: Readonly<Record<string, number>> = { a: 7, b: 8, f: 12, n: 10, r: 13, t: 9, v: 11 };
 const numberedEscape = /x([0-9a-fA-F]{2})|([0-3][0-7]{2})|u([0-9a-fA-F]{4})|U(000[0-9a-fA-F]{5}|0010[0-9a-fA-F]{4})/y;
 
-/** Parses the labels of a stream in protobuf, a text such as `{app="shop", env="prod"}`. @throws OtlpDecodeError */
+/** Parses the labels of a stream in protobuf, a string such as `{app="shop", env="prod"}`. @throws OtlpDecodeError */
 export function parseLabelText(text: string): Map<string, string> {
+  try {
+    return parseEscaped(text);
+  } catch (error) {
+    if (!text.startsWith('{level="') || !text.endsWith('"}')) throw error;
+    return parseWinstonLabels(text);
+  }
+}
+
+/**
+ * winston-loki writes `{level="info",term="12" pizza"}`, without escapes. It sends a rejected request again and again, with
+ * all later lines added, so its labels are split at `",name="`.
+ */
+function parseWinstonLabels(text: string): Map<string, string> {
+  const namesAndValues = `",${text.slice(1, -2)}`.split(/",([^",=]+)="/);
+  const labels = new Map<string, string>();
+  for (let i = 1; i < namesAndValues.length; i += 2) labels.set(namesAndValues[i]!, namesAndValues[i + 1]!);
+  return labels;
+}
+
+function parseEscaped(text: string): Map<string, string> {
   let at = 0;
   const fail = (expected: string): never => {
     const shown = JSON.stringify(text.slice(0, 200));
@@ -30,7 +50,7 @@ export function parseLabelText(text: string): Map<string, string> {
 
   function readString(): string {
     const quote = peek();
-    if (quote !== '"' && quote !== "'" && quote !== '`') return fail('a text in quotes');
+    if (quote !== '"' && quote !== "'" && quote !== '`') return fail('a string in quotes');
     const start = ++at;
     while (at < text.length && text[at] !== quote) at += text[at] === '\\' && quote !== '`' ? 2 : 1;
     if (at >= text.length) return fail('a closing quote');

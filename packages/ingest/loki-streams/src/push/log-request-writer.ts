@@ -6,6 +6,7 @@ import { levelOfLine } from '../line-level.ts';
 import { labelName, pushScope, unknownService } from '../names.ts';
 import { Words } from '../words.ts';
 import { ByteRange } from './byte-range.ts';
+import type { EntryTime } from './entry-time.ts';
 
 /** A stream without `service_name` takes it from the first of these labels that it has. */
 const serviceLabels = [
@@ -72,6 +73,15 @@ export class LogRequestWriter {
     return this.#wire.written;
   }
 
+  get length(): number {
+    return this.#wire.length;
+  }
+
+  /** Discards the stream or entry that began at this `length`. */
+  truncate(length: number): void {
+    this.#wire.length = length;
+  }
+
   beginStream(labels: ReadonlyMap<string, string>): void {
     const wire = this.#wire;
     const byName = new Map<string, string>();
@@ -123,8 +133,7 @@ export class LogRequestWriter {
     this.#checkSize();
   }
 
-  /** The time is `seconds` since 1970 plus `nanoseconds`, and must fit into 64 bits. */
-  endEntry(seconds: number, nanoseconds: number, line: ByteRange): void {
+  endEntry({ seconds, nanoseconds }: EntryTime, line: ByteRange): void {
     const wire = this.#wire;
     // Multiplies in parts that a double holds exactly.
     const upper = Math.floor(seconds / 0x1_0000);
@@ -174,6 +183,3 @@ export class LogRequestWriter {
     throw new OtlpDecodeError('the request has too many streams and entries; send it in smaller parts', 'TOO_LARGE');
   }
 }
-
-/** The last second that nanoseconds in 64 bits can express wholly. It is in the year 2262. */
-export const secondsMax = 9_223_372_035;

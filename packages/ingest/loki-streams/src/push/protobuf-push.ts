@@ -2,17 +2,32 @@
 
 import { OtlpDecodeError, WireError, WireReader } from '@signaldb/otlp';
 import { ByteRange } from './byte-range.ts';
+import { EntryTime } from './entry-time.ts';
 import { parseLabelText } from './label-text.ts';
-import { type LogRequestWriter, secondsMax } from './log-request-writer.ts';
+import type { LogRequestWriter } from './log-request-writer.ts';
+import type { Rejections } from './rejections.ts';
 
 /** Go's `time.Time` without a value, the year 1. */
 const goZeroSeconds = -62_135_596_800;
 
-/** @throws OtlpDecodeError */
-export function readProtobufPush(body: Buffer, out: LogRequestWriter): void {
+/** @throws OtlpDecodeError if the body isn't well-formed protobuf */
+export function readProtobufPush(body: Buffer, out: LogRequestWriter, rejections: Rejections): void {
   const wire = new WireReader(body);
   const [line, name, value] = [new ByteRange(), new ByteRange(), new ByteRange()];
+  const time = new EntryTime();
   let [seconds, nanoseconds] = [0, 0];
+
+  /** Reads a stream or an entry, or leaves it out if its labels or its time are invalid. */
+  function readOrReject(read: (end: number) => void, end: number): void {
+    const written = out.length;
+    try {
+      read(end);
+    } catch (error) {
+      rejections.add(error);
+      out.truncate(written);
+      wire.pos = end;
+    }
+  }
 
   /** Reads the length of a message, and returns its end. */
   const enter = (end: number): number => wire.length(end) + wire.pos;
@@ -39,7 +54,7 @@ export function readProtobufPush(body: Buffer, out: LogRequestWriter): void {
     wire.pos = start;
     while (wire.pos < end) {
       const tag = wire.tag(end);
-      if (tag === 0x12) readEntry(enter(end));
+      if (tag === 0x12) readOrReject(readEntry, enter(end));
       else wire.skip(tag, end);
     }
     out.endStream();
@@ -56,7 +71,8 @@ export function readProtobufPush(body: Buffer, out: LogRequestWriter): void {
       else if (tag === 0x1a) readMetadata(enter(end));
       else wire.skip(tag, end, 0b1110);
     }
-    out.endEntry(seconds, nanoseconds, line);
+    time.set(seconds, nanoseconds);
+    out.endEntry(time, line);
   }
 
   function readTime(end: number): void {
@@ -68,8 +84,6 @@ export function readProtobufPush(body: Buffer, out: LogRequestWriter): void {
       else if (tag === 0x10) nanoseconds = wire.lo;
     }
     if (seconds === goZeroSeconds) seconds = nanoseconds = 0;
-    if (Math.abs(seconds + nanoseconds / 1e9) > secondsMax + 1)
-      throw new WireError(`a time of ${seconds} seconds since 1970 is outside the years 1678 to 2262`, wire.pos);
   }
 
   function readMetadata(end: number): void {
@@ -86,7 +100,7 @@ export function readProtobufPush(body: Buffer, out: LogRequestWriter): void {
   try {
     while (wire.pos < wire.size) {
       const tag = wire.tag(wire.size);
-      if (tag === 0x0a) readStream(enter(wire.size));
+      if (tag === 0x0a) readOrReject(readStream, enter(wire.size));
       else wire.skip(tag, wire.size, 0b10);
     }
   } catch (error) {

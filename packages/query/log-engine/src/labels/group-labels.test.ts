@@ -113,7 +113,7 @@ function store(attributeColumnsMax: number): RowGroup {
   const appender = createSignalAppender({ signal: 'logs', columns: { attributeColumnsMax } });
   appender.append(Buffer.from(JSON.stringify(otlp)), 'json');
   appender.commit(1);
-  appender.append(pushToOtlp(push, 'json'), 'protobuf');
+  appender.append(pushToOtlp(push, 'json').otlp, 'protobuf');
   appender.commit(2);
   return rowGroupOfBatch(appender.seal()[0]!.batch);
 }
@@ -159,7 +159,7 @@ test('the level of pushed rows is found without reading their lines', async () =
         },
       ]),
       'json',
-    ),
+    ).otlp,
     'protobuf',
   );
   appender.commit(1);

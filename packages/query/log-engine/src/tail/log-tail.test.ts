@@ -6,11 +6,12 @@ import { LogTail, type TailFile } from './log-tail.ts';
 
 type File = TailFile & { readonly groups: readonly LogGroup[] };
 const { signal } = new AbortController();
+const epochNs = 1_767_225_600_000_000_000n;
 let files = 0;
 
 /** Lines such as `b7` have the time 7. Without a partition, the file isn't committed. */
 async function fileOf(lines: string, partition?: string): Promise<File> {
-  const entries = lines.split(' ').map((line) => [BigInt(line.slice(1)), line] as const);
+  const entries = lines.split(' ').map((line) => [epochNs + BigInt(line.slice(1)), line] as const);
   const groups = await storeLines([{ labels: { app: 'shop' }, entries }], partition ? 'file' : 'batch');
   return { id: `file ${++files}`, rows: entries.length, partition, groups, times: groups[0]!.times };
 }

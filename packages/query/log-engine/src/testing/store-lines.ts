@@ -17,7 +17,7 @@ export async function storeLines(
   form: 'batch' | 'file' | 'deleted' = 'batch',
 ): Promise<LogGroup[]> {
   const appender = createSignalAppender({ signal: 'logs' });
-  appender.append(pushToOtlp(jsonPush(streams), 'json'), 'protobuf');
+  appender.append(pushToOtlp(jsonPush(streams), 'json').otlp, 'protobuf');
   appender.commit(1);
   const batches = appender.seal().map(({ batch }) => batch);
   const named = (rows: RowGroup) => logGroup(`group ${++stored}`, rows);

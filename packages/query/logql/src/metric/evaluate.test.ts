@@ -8,6 +8,8 @@ const entries = [
   '20 {a="x"} {} v=10 k=1',
   '40 {a="x"} {} v=30 k=1',
   '60 {a="x"} {} v=20 k=1',
+  '50 {a="p"} {} v=80',
+  '60 {a="p"} {} v=180',
   '30 {a="y"} {m="1"} v=4',
   '10 {a="j"} {} {"k":"1",cut',
   '20 {a="j"} {} text',
@@ -28,6 +30,8 @@ test.each([
   [`sum by (k) (${empty}) or vector(0)`, '{k=""} 1'],
   [`rate(${values})`, '{a="x", k="1"} 1'],
   [`rate_counter(${values})`, '{a="x", k="1"} 0.833333333333'],
+  // The start is extended by half an interval, which is less than the time since the counter was 0.
+  ['rate_counter({a="p"} | logfmt | unwrap v [1m])', '{a="p"} 2.5'],
   [`first_over_time(${values}) by ()`, '{} 10'],
   [`last_over_time(${values}) without (k)`, '{a="x"} 20'],
   [`stdvar_over_time(${values}) by (a)`, '{a="x"} 66.6666666667'],

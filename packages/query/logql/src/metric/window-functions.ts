@@ -24,6 +24,7 @@ export interface CounterWindow {
 /**
  * The increase of a counter per second. A value below the previous one means that the counter began again at 0. As in
  * Prometheus, the increase is extended to the ends of the window, but by half an interval only where samples are missing.
+ * After that, the start is limited to the time at which the counter was 0.
  */
 export function counterRate({ values, firstAge, lastAge, rangeSeconds }: CounterWindow): number {
   const first = values[0]!;
@@ -35,6 +36,6 @@ export function counterRate({ values, firstAge, lastAge, rangeSeconds }: Counter
   const interval = sampled / (values.length - 1);
   const extension = (gap: number) => (gap < interval * 1.1 ? gap : interval / 2);
   const sinceZero = increase > 0 && first >= 0 ? sampled * (first / increase) : Infinity;
-  const extended = sampled + extension(Math.min(rangeSeconds - firstAge, sinceZero)) + extension(lastAge);
+  const extended = sampled + Math.min(extension(rangeSeconds - firstAge), sinceZero) + extension(lastAge);
   return (increase * (extended / sampled)) / rangeSeconds;
 }
