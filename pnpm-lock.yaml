@@ -710,6 +710,9 @@ importers:
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../columns
+      '@signaldb/hash':
+        specifier: workspace:*
+        version: link:../../platform/hash
       '@signaldb/logql':
         specifier: workspace:*
         version: link:../logql
@@ -729,6 +732,9 @@ importers:
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../../storage/parquet
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../../storage/tables
 
   packages/query/logql:
     dependencies:

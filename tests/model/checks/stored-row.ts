@@ -30,7 +30,7 @@ export function storedRow(row: PlainObject): Row {
   const add = (scope: string, entries: readonly KeyValue[]) =>
     attributes.set(scope, [...(attributes.get(scope) ?? []), ...entries]);
   for (const [name, value] of Object.entries(row)) {
-    if (value === null) continue;
+    if (value === null || name === 'received_time') continue;
     const scope = scopes.find((prefix) => name.startsWith(`${prefix}.`));
     const overflow = scopes.find((prefix) => name === `${prefix}_overflow`);
     if (name === 'service_name') add('resource', [{ key: 'service.name', value: columnValue(value) }]);

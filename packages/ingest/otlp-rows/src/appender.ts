@@ -63,7 +63,7 @@ export interface SignalAppender {
   appendInParts(body: Uint8Array, encoding: RequestEncoding): Generator<void, AppendResult>;
   /**
    * Assigns the rows of the last append to this LSN.
-   * @param arrivalMs when the request arrived, in whole milliseconds since 1970. Log records without a time get this one
+   * @param arrivalMs when the request arrived, in whole milliseconds since 1970. Log records get it as `received_time`, and as their time if they have none
    */
   commit(lsn: number, arrivalMs?: number): void;
   /** Removes the rows of the last append. */
@@ -165,7 +165,7 @@ class Appender implements SignalAppender {
 
   commit(lsn: number, arrivalMs?: number): void {
     const before = this.#takePending();
-    this.#decoder.finishRequest(arrivalMs);
+    this.#decoder.finishRequest(arrivalMs, lsn);
     this.#decoder.tables.forEach((table, i) => {
       const rows = table.rows - before[i]!.rows;
       if (rows > 0) this.#runs[i]!.push([lsn, rows]);

@@ -155,5 +155,6 @@ it('a log record without any time gets the time of arrival, and one that was rol
   expect([...batch.getChild('time')!]).toEqual([5n, arrival]);
   expect([...batch.getChild('observed_time')!]).toEqual([null, arrival]);
   expect([...batch.getChild('time_is_observed')!]).toEqual([null, true]);
+  expect([...batch.getChild('received_time')!]).toEqual([arrival, arrival + 1n]);
   expect([...batch.getChild('hour')!]).toEqual([0, Date.UTC(2026, 0, 1, 12)]);
 });

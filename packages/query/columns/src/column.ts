@@ -82,6 +82,8 @@ export interface RowGroup {
   readonly leaves: ReadonlyMap<string, Values['kind']>;
   /** The field ids of a file's columns, by name. They stay the same when a column is renamed. */
   readonly fieldIds?: ReadonlyMap<string, number | undefined>;
+  /** Whether the file states that no row repeats another one. */
+  readonly hasDistinctRows?: boolean;
   /** Bounds of an integer column. They may be wider than the range of its values. */
   range(path: string): { readonly min: bigint; readonly max: bigint } | undefined;
   /**

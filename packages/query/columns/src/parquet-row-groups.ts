@@ -1,5 +1,6 @@
 import {
   type ByteReader,
+  distinctRowsKey,
   type PageLocation,
   ParquetError,
   type RowGroup as ParquetRowGroup,
@@ -58,6 +59,7 @@ export async function openRowGroups(file: ByteReader, options: OpenOptions): Pro
 class FileRowGroup implements RowGroup {
   readonly rows: number;
   readonly leaves: ReadonlyMap<string, Values['kind']>;
+  readonly hasDistinctRows: boolean;
   readonly #file: ByteReader;
   readonly #chunks: ColumnChunks;
   readonly #layout: FileLayout;
@@ -76,6 +78,7 @@ class FileRowGroup implements RowGroup {
     { cache, key, gapBytesMax = 16 << 10 }: OpenOptions,
   ) {
     this.rows = num_rows;
+    this.hasDistinctRows = columns.some(({ meta_data }) => meta_data.key_value_metadata?.[0]?.key === distinctRowsKey);
     this.#file = file;
     this.#chunks = new ColumnChunks(columns);
     this.#layout = layout;

@@ -8,7 +8,7 @@ export {
   listStreams,
   measureVolume,
 } from './explore/index.ts';
-export { GroupLabels, type LabelSet, labelsOfRows } from './labels/index.ts';
+export { GroupLabels, type LabelSet, labelsOfRows, withTenantLabel } from './labels/index.ts';
 export { evaluateMetric, type MetricOptions } from './metric/evaluate-metric.ts';
 export { type ScanOptions, type SearchOptions, scanLogs, searchLogs } from './search/search-logs.ts';
 export { type LogGroup, logGroup, type RunOptions, Stats } from './select/log-group.ts';

@@ -40,3 +40,4 @@ export {
 export { isLess } from './format/longs.ts';
 export { offsetIndexRange, parseOffsetIndex } from './format/offset-index.ts';
 export { ThriftError } from './format/thrift.ts';
+export { distinctRowsKey } from './format/format.ts';

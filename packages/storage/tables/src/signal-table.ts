@@ -28,6 +28,8 @@ export interface TableDefinition {
   readonly order: RowOrder;
   /** The columns that identify a row. This isn't enforced: a row that is sent twice is stored twice. */
   readonly primaryKey?: readonly string[];
+  /** The writer marks row groups in which no two rows are equal in these columns. `labels` are prefixes of names. */
+  readonly rowIdentity?: { readonly time: string; readonly content: string; readonly labels: readonly string[] };
   /** Columns that are stored as nullable, but always have a value. Clients are told that they are not null. */
   readonly alwaysSet?: readonly string[];
   /** Columns with random content, which can't be compressed well. They get the fastest compression. */
@@ -44,7 +46,7 @@ export interface TableDefinition {
 }
 
 /** The complete definition of a signal's table, in memory and on disk. docs/formats/tables.md describes all columns. */
-export interface SignalTable extends Required<Omit<TableDefinition, 'columns'>> {
+export interface SignalTable extends Required<Omit<TableDefinition, 'columns' | 'rowIdentity'>>, Pick<TableDefinition, 'rowIdentity'> {
   /** The columns of every batch, in this order. Attribute columns follow them. */
   readonly baseSchema: Schema;
   /** The description and unit of each column in the base schema. */

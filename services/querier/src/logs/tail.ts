@@ -111,7 +111,7 @@ async function* follow(
     workedMs = performance.now() - began;
     if (found === undefined) continue;
     listedAt = began;
-    for (const rows of found) for await (const entries of tail.entriesOf(rows, signal)) yield* entryBatches(entries);
+    for await (const entries of tail.entriesOf(found, signal)) yield* entryBatches(entries);
     succeededAt = performance.now();
   }
 }

@@ -13,11 +13,14 @@ import type { TableBuilder } from './table-builder.ts';
 
 const LOG_RECORD_FIELDS = 0b1_1111_1110_1110; // 1 to 12, except 4
 
+const wordsOf = (ns: bigint): [lo: number, hi: number] => [Number(BigInt.asIntN(32, ns)), Number(ns >> 32n)];
+
 /** Converts log records to rows of `logs`. */
 export class LogDecoder extends SignalDecoder {
   readonly #table: TableBuilder;
   readonly #time: WordsColumn;
   readonly #observedTime: WordsColumn;
+  readonly #receivedTime: WordsColumn;
   readonly #timeIsObserved: BoolColumn;
   readonly #traceId: TextColumn;
   readonly #spanId: TextColumn;
@@ -31,6 +34,8 @@ export class LogDecoder extends SignalDecoder {
   readonly #value = new ValueCursor();
   /** The rows of the current request that have neither a time nor an observed time. */
   #timeless: number[] = [];
+  /** The first row of the current request. */
+  #firstRow: number | undefined;
 
   constructor(tables: readonly TableBuilder[]) {
     super(tables);
@@ -38,6 +43,7 @@ export class LogDecoder extends SignalDecoder {
     this.#table = table;
     this.#time = table.column('time') as WordsColumn;
     this.#observedTime = table.column('observed_time') as WordsColumn;
+    this.#receivedTime = table.column('received_time') as WordsColumn;
     this.#timeIsObserved = table.column('time_is_observed') as BoolColumn;
     this.#traceId = table.column('trace_id') as TextColumn;
     this.#spanId = table.column('span_id') as TextColumn;
@@ -55,6 +61,7 @@ export class LogDecoder extends SignalDecoder {
     const { wire } = envelope;
     table.enter(envelope);
     const row = table.rows;
+    this.#firstRow ??= row;
     let timeLo = 0;
     let timeHi = 0;
     let observedLo = 0;
@@ -156,17 +163,20 @@ export class LogDecoder extends SignalDecoder {
   }
 
   /**
+   * The LSN fills the digits of `received_time` below a millisecond, so that it orders the requests of one WAL exactly.
    * Records without any time were observed when their request arrived. They are a nanosecond apart, so that sorting by
    * time keeps their order.
    */
-  override finishRequest(arrivalMs?: number): void {
-    const rows = this.#timeless;
-    if (rows.length === 0) return;
+  override finishRequest(arrivalMs?: number, lsn = 0): void {
+    const [firstRow, rows] = [this.#firstRow, this.#timeless];
+    this.#firstRow = undefined;
     this.#timeless = [];
-    if (arrivalMs === undefined) return;
+    if (arrivalMs === undefined || firstRow === undefined) return;
     let time = BigInt(arrivalMs) * 1_000_000n;
+    this.#receivedTime.append(firstRow, ...wordsOf(time + BigInt(lsn % 1_000_000)));
+    this.#receivedTime.repeat(firstRow, this.#table.rows);
     for (const row of rows) {
-      const [lo, hi] = [Number(BigInt.asIntN(32, time)), Number(time >> 32n)];
+      const [lo, hi] = wordsOf(time);
       this.#table.hour.set(row, lo, hi);
       this.#time.set(row, lo, hi);
       this.#observedTime.set(row, lo, hi);

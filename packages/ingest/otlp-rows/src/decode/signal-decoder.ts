@@ -22,7 +22,7 @@ export abstract class SignalDecoder implements EnvelopeVisitor {
   abstract item(envelope: Envelope, start: number, end: number): void;
 
   /** Called when the rows of a request are committed or rolled back. Only committed ones have a time of arrival. */
-  finishRequest(_arrivalMs?: number): void {}
+  finishRequest(_arrivalMs?: number, _lsn?: number): void {}
 
   leaveScope(envelope: Envelope): void {
     for (const table of this.tables) table.leaveScope(envelope);

@@ -111,7 +111,7 @@ async function sampleFields(query: LogQuery, valuesMax: number, options: FieldOp
 /** The fields of the lines that pass a query, sorted by name. */
 export async function detectFields(query: LogQuery, options: FieldOptions): Promise<DetectedField[]> {
   const fields = await sampleFields(query, cardinalityMax, options);
-  for await (const { group, rows } of scanLogs(query, options)) {
+  for await (const { group, rows } of scanLogs(query, { ...options, keepsDuplicates: true })) {
     const labels = new GroupLabels(group.rows, options.signal);
     for (const name of (await labels.names()).metadata) {
       const hasRoom = fields.byName.has(name) ? !fields.isFull(name) : fields.byName.size < options.limit;
@@ -143,7 +143,7 @@ export async function detectFieldValues(query: LogQuery, name: string, options: 
   const isParsed = (fields.byName.get(name)?.parsers.size ?? 0) > 0;
   let isStored = false;
   if (!isParsed && keepsMetadata(query, name)) {
-    for await (const { group, rows } of scanLogs(query, options)) {
+    for await (const { group, rows } of scanLogs(query, { ...options, keepsDuplicates: true })) {
       const column = await new GroupLabels(group.rows, options.signal).label(name);
       isStored ||= column !== undefined;
       fields.addColumn(name, column, rows);

@@ -1,7 +1,7 @@
 // Exact lists of streams, labels and values. They come from the columns of labels, so no line is read.
 
 import type { LogQuery } from '@signaldb/logql';
-import { GroupLabels, type LabelSet } from '../labels/index.ts';
+import { GroupLabels, type LabelSet, streamKey } from '../labels/index.ts';
 import { type ScanOptions, scanLogs } from '../search/search-logs.ts';
 import { ListMemory } from './list-memory.ts';
 
@@ -15,12 +15,9 @@ export async function streamsOfRows(labels: GroupLabels, rows: Uint32Array): Pro
 
 /** Yields a stream once for each group that has lines of it. */
 async function* scanStreams(query: LogQuery, options: ScanOptions): AsyncIterable<readonly LabelSet[]> {
-  for await (const { group, rows } of scanLogs(query, options))
+  for await (const { group, rows } of scanLogs(query, { ...options, keepsDuplicates: true }))
     yield streamsOfRows(new GroupLabels(group.rows, options.signal), rows);
 }
-
-/** A text that is equal for equal streams. */
-export const streamKey = (stream: LabelSet): string => JSON.stringify([...stream]);
 
 /** The streams that have lines of one of the queries, sorted. */
 export async function listStreams(queries: readonly LogQuery[], options: ScanOptions): Promise<LabelSet[]> {
@@ -63,7 +60,7 @@ export async function listLabels(
 export async function listLabelValues(query: LogQuery, name: string, options: ScanOptions): Promise<string[]> {
   const memory = new ListMemory(options);
   const found = new Set<string>();
-  for await (const { group, rows } of scanLogs(query, options)) {
+  for await (const { group, rows } of scanLogs(query, { ...options, keepsDuplicates: true })) {
     const column = await new GroupLabels(group.rows, options.signal).stream(name);
     if (!column) continue;
     const isUsed = new Uint8Array(column.count + 1);

@@ -3,12 +3,12 @@
 import type { Column, RowGroup } from '@signaldb/columns';
 import type { LogQuery, MetricResult } from '@signaldb/logql';
 import type { TextValues } from '@signaldb/query-kit';
-import { cached, GroupLabels } from '../labels/index.ts';
+import { cached, GroupLabels, streamKey } from '../labels/index.ts';
 import { type ScanOptions, scanLogs } from '../search/search-logs.ts';
 import { readLinePages } from '../select/line-pages.ts';
 import { Run } from '../select/run.ts';
 import { ListMemory } from './list-memory.ts';
-import { streamKey, streamsOfRows } from './streams.ts';
+import { streamsOfRows } from './streams.ts';
 import { readSteps, Totals } from './totals.ts';
 
 /** The lengths stay in the cache long after the lines, which take fifty times as much. */

@@ -19,6 +19,9 @@ export interface LabelColumn {
 /** Values by name, sorted by name. */
 export type LabelSet = ReadonlyMap<string, string>;
 
+/** A string that is equal for equal streams. */
+export const streamKey = (stream: LabelSet): string => JSON.stringify([...stream]);
+
 /** An array for the codes of `rows` rows, up to `count`. */
 export function newCodes(rows: number, count: number): Codes {
   if (count < 0x100) return new Uint8Array(rows);

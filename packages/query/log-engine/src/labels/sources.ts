@@ -31,9 +31,12 @@ const fields: ReadonlyMap<string, string> = new Map([
 /** In pushed rows, these columns have values that the sender didn't send. */
 const fieldsSetByPush: ReadonlySet<string> = new Set(['severity_number', 'scope_name']);
 
+/** A constant column in queries of several tenants. No table has it. */
+export const tenantLabel = '__tenant_id__';
+
 /** The label that a column of `logs` gives, if any. */
 export function sourceOf(path: string): Source | undefined {
-  if (path === 'service_name') return { path, name: path, scope: 'resource', isStreamAttribute: true };
+  if (path === 'service_name' || path === tenantLabel) return { path, name: path, scope: 'resource', isStreamAttribute: true };
   const field = fields.get(path);
   if (field !== undefined) return { path, name: field, scope: 'field', isStreamAttribute: false };
   const scope = scopes.find((each) => path.startsWith(`${each}.`));
@@ -49,6 +52,11 @@ export function sourcesOf({ leaves }: RowGroup): readonly Source[] {
   let sources = knownSources.get(leaves);
   if (sources === undefined) {
     sources = [...leaves.keys()].sort().flatMap((path) => sourceOf(path) ?? []);
+    // As in Loki, a sender's label of this name can't pass for the tenant.
+    if (leaves.has(tenantLabel))
+      sources = sources.map((source) =>
+        source.name === tenantLabel && source.path !== tenantLabel ? { ...source, name: `original_${tenantLabel}` } : source,
+      );
     knownSources.set(leaves, sources);
   }
   return sources;

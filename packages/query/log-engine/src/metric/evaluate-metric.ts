@@ -10,6 +10,7 @@ import {
   samplingOf,
 } from '@signaldb/logql';
 import { hasSamples, type Vector } from '@signaldb/promql/vector';
+import { Duplicates } from '../select/duplicates.ts';
 import type { RunOptions } from '../select/log-group.ts';
 import { planOf } from '../select/plan.ts';
 import { RowPipeline } from '../select/row-pipeline.ts';
@@ -78,7 +79,7 @@ class RangeRun {
       const needsTimes = common === undefined || this.#collector.needsTimes;
       await Promise.all([needsTimes && slice.read(['time'], run.signal), this.#pipeline.readAhead(slice)]);
     };
-    this.#select = { plan, range: () => this.#segments.range, direction: 'forward', readsLines, readAhead };
+    this.#select = { plan, range: () => this.#segments.range, direction: 'forward', readsLines, readAhead, duplicates: new Duplicates(plan, run) };
   }
 
   /** Reads until the end, or until there are more than `seriesMax` series. */

@@ -1,22 +1,17 @@
+import { compareOrders, type LineOrder } from '../select/line-order.ts';
 import type { LogGroup } from '../select/log-group.ts';
 import type { Part } from '../select/rows.ts';
 
 /** A row that has passed the pipeline. */
 export interface Hit {
   readonly timeNs: bigint;
+  readonly order: LineOrder;
   readonly group: LogGroup;
   /** The slice in which it was found. */
   readonly part: Omit<Part, 'rows'>;
   readonly row: number;
   /** Its line, if the search has read it and it is short. */
   readonly line: string | undefined;
-}
-
-/** Of two rows with the same time, the one that was stored later counts as newer. */
-function compareAge(a: Hit, b: Hit): number {
-  if (a.timeNs !== b.timeNs) return a.timeNs < b.timeNs ? -1 : 1;
-  if (a.group.key !== b.group.key) return a.group.key < b.group.key ? -1 : 1;
-  return a.part.first + a.row - b.part.first - b.row;
 }
 
 /** Keeps the newest or the oldest rows. */
@@ -41,7 +36,7 @@ export class FirstRows {
 
   /** The rows so far, in the order of the direction. It also updates the cutoff. */
   sorted(): readonly Hit[] {
-    this.#hits.sort((a, b) => this.#sign * compareAge(a, b)).splice(this.#limit);
+    this.#hits.sort((a, b) => this.#sign * compareOrders(a.order, b.order)).splice(this.#limit);
     this.cutoffNs = this.#hits[this.#limit - 1]?.timeNs;
     return this.#hits;
   }

@@ -5,9 +5,11 @@ import { compileEntries, type LogEntry, type LogQuery } from '@signaldb/logql';
 import { textOf } from '@signaldb/query-kit';
 import type { BoundedRange } from '@signaldb/query-kit/time';
 import { labelsOfRows } from '../labels/index.ts';
+import { Duplicates } from '../select/duplicates.ts';
 import type { Lines } from '../select/line-filter.ts';
+import { readOrders } from '../select/line-order.ts';
 import type { LogGroup, RunOptions } from '../select/log-group.ts';
-import { planOf } from '../select/plan.ts';
+import { type Plan, planOf } from '../select/plan.ts';
 import { byPages, type Part, rowsMarked, sliceOf } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { readLinesOf, selectParts } from '../select/select-parts.ts';
@@ -19,6 +21,8 @@ export interface ScanOptions extends RunOptions {
   readonly startNs: bigint;
   /** The first time that isn't included. */
   readonly endNs: bigint;
+  /** For a scan whose result duplicates can't change. It saves the search for them. */
+  readonly keepsDuplicates?: boolean;
 }
 
 export interface SearchOptions extends ScanOptions {
@@ -51,17 +55,34 @@ async function lineReader({ slice, rows }: Part, run: Run): Promise<(n: number) 
   return (n) => textOf(values, codes[own.rows[n]!]!);
 }
 
-async function findRows(query: LogQuery, { range, limit, direction }: Search, run: Run): Promise<readonly Hit[]> {
+/**
+ * A duplicate has the time of its original, so the two are neighbours in the order of time. Most results have no such
+ * neighbours, and need no search for duplicates.
+ */
+async function findRows(query: LogQuery, search: Search, run: Run): Promise<readonly Hit[]> {
   const plan = planOf(query.matchers, query.stages);
+  const duplicates = new Duplicates(plan, run);
+  const hits = await findFirstRows(plan, { ...search, limit: search.limit + 1 }, undefined, run);
+  for (const [i, { timeNs, group, part, row }] of hits.entries()) {
+    const isTied = hits[i - 1]?.timeNs === timeNs || hits[i + 1]?.timeNs === timeNs;
+    if (isTied && (await duplicates.of(group)).includes(part.first + row))
+      return findFirstRows(plan, search, duplicates, run);
+  }
+  return hits.slice(0, search.limit);
+}
+
+async function findFirstRows(plan: Plan, search: Search, duplicates: Duplicates | undefined, run: Run): Promise<readonly Hit[]> {
+  const { range, limit, direction } = search;
   const filter = new RowFilter(plan.stages, run);
   const found = new FirstRows(limit, direction);
   const isBackward = direction === 'backward';
   const bound = () => found.cutoffNs ?? (isBackward ? range.min : range.max);
   const remaining = () => (isBackward ? { ...range, min: bound() } : { ...range, max: bound() });
-  let part: Hit['part'] | undefined;
-  for await (const selected of selectParts({ plan, range: remaining, direction, readsLines: filter.readsLines }, run)) {
+  let part: (Hit['part'] & { readonly orderOf: (row: number) => Hit['order'] }) | undefined;
+  const select = { plan, range: remaining, direction, readsLines: filter.readsLines, duplicates };
+  for await (const selected of selectParts(select, run)) {
     const { group, slice, first, rows, lines } = selected;
-    if (part?.slice !== slice) part = { slice, first };
+    if (part?.slice !== slice) part = { slice, first, orderOf: await readOrders(group, selected, run) };
     const { codes, longs, words } = await run.timesOf(slice);
     const passes = await filter.open(selected);
     await run.inChunks(rows.length, filter.chunkMax, (from, to) => {
@@ -73,7 +94,7 @@ async function findRows(query: LogQuery, { range, limit, direction }: Search, ru
         const distance = words[2 * code + 1]! - high || (words[2 * code]! >>> 0) - low;
         if ((isBackward ? distance < 0 : distance > 0) || !passes(row)) continue;
         const line = lines && shortLine(lines, row);
-        if (found.add({ timeNs: longs[code]!, group, part: part!, row, line }))
+        if (found.add({ timeNs: longs[code]!, order: part!.orderOf(row), group, part: part!, row, line }))
           [high, low] = [highOf(bound()), lowOf(bound())];
       }
     });
@@ -107,7 +128,8 @@ function bytesOf({ line, stream, metadata, parsed }: LogEntry): number {
   return bytes;
 }
 
-async function readEntries(query: LogQuery, hits: readonly Hit[], run: Run): Promise<LogEntry[]> {
+/** Reads all labels of the rows, and runs the whole pipeline. @throws QueryError if they exceed the query's memory */
+export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Run): Promise<LogEntry[]> {
   const entryOf = compileEntries(query.stages, run.nowNs);
   const entries = new Map<Hit, LogEntry | undefined>();
   let bytes = 0;
@@ -159,7 +181,9 @@ export async function* scanLogs(
   const plan = planOf(query.matchers, query.stages);
   const filter = new RowFilter(plan.stages, run);
   const range = () => ({ min: options.startNs, max: options.endNs - 1n });
-  for await (const part of selectParts({ plan, range, direction: 'backward', readsLines: filter.readsLines }, run)) {
+  const duplicates = options.keepsDuplicates ? undefined : new Duplicates(plan, run);
+  const select = { plan, range, direction: 'backward', readsLines: filter.readsLines, duplicates } as const;
+  for await (const part of selectParts(select, run)) {
     const passes = await filter.open(part);
     const marks = new Uint8Array(part.rows.length);
     await run.inChunks(marks.length, filter.chunkMax, (from, to) => {

@@ -11,6 +11,8 @@ export interface LogGroup {
   readonly bytes: number;
   /** Bounds of the rows' times. They may be wider. */
   readonly times: BoundedRange;
+  /** Whether it is known that no row repeats another row of the group. */
+  readonly hasDistinctRows?: boolean | undefined;
   /** Asks the side file which rows may have what a query needs, in ascending order. Undefined if there is none. */
   readonly rowsWith?: ((needs: Needs) => Promise<readonly RowRange[] | undefined>) | undefined;
 }
@@ -28,6 +30,7 @@ export function logGroup(key: string, rows: RowGroup, { bytes = 0, times, rowsWi
     rows,
     bytes,
     rowsWith,
+    hasDistinctRows: rows.hasDistinctRows,
     times: rows.range('time') ?? { min: times?.min ?? -(2n ** 63n), max: times?.max ?? 2n ** 63n - 1n },
   };
 }

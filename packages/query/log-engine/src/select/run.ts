@@ -19,6 +19,9 @@ export class Run {
   /** The stored size of the parts whose lines the query has asked for. */
   scannedBytes = 0;
   readonly #slice: TimeSlice;
+  #numbers: Map<LogGroup, number> | undefined;
+  /** The bounds of each group's times, rounded. */
+  #bounds: { readonly mins: Float64Array; readonly maxes: Float64Array } | undefined;
   #page = Buffer.alloc(0);
   #times: { readonly of: RowGroup; readonly times: Promise<Times> } | undefined;
 
@@ -28,6 +31,21 @@ export class Run {
     this.stats = stats;
     this.memoryBytesMax = memoryBytesMax;
     this.#slice = new TimeSlice(signal);
+  }
+
+  /** The position of a group in `groups`. */
+  numberOf(group: LogGroup): number {
+    this.#numbers ??= new Map(this.groups.map((each, number) => [each, number]));
+    return this.#numbers.get(group)!;
+  }
+
+  /** The groups whose times may overlap those of a group, including itself. */
+  overlapping({ times }: LogGroup): LogGroup[] {
+    const bounds = (side: 'min' | 'max') => Float64Array.from(this.groups, (group) => Number(group.times[side]));
+    this.#bounds ??= { mins: bounds('min'), maxes: bounds('max') };
+    const { mins, maxes } = this.#bounds;
+    const [min, max] = [Number(times.min), Number(times.max)];
+    return this.groups.filter((_, i) => mins[i]! <= max && maxes[i]! >= min);
   }
 
   /** The memory for the page of lines that is being scanned, of at least this size. */

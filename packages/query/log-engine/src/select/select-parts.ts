@@ -1,78 +1,45 @@
 // Finds the rows that pass the filters of a plan, from the cheapest test to the dearest: bounds of times, the side file,
-// labels, times, lines. Each step reads only the pages that have rows left.
+// labels, times, lines, duplicates. Each step reads only the pages that have rows left.
 
-import { pathOf, type RowGroup, type TextPage } from '@signaldb/columns';
-import { joinNeeds } from '@signaldb/logql';
-import { textOf } from '@signaldb/query-kit';
+import type { RowGroup, TextPage } from '@signaldb/columns';
 import { type BoundedRange, isWithin, overlaps } from '@signaldb/query-kit/time';
-import { cached } from '../labels/cached.ts';
 import { GroupLabels } from '../labels/index.ts';
-import { scopes, sourcesOf } from '../labels/sources.ts';
+import type { Duplicates } from './duplicates.ts';
 import { filterLines, type Lines } from './line-filter.ts';
 import { fetchLinePages, portionsOf } from './line-pages.ts';
 import type { LogGroup } from './log-group.ts';
 import type { Plan } from './plan.ts';
-import { byPages, type Part, type Rows, sliceOf } from './rows.ts';
+import type { Part, Rows } from './rows.ts';
 import type { Run } from './run.ts';
-import { matchingRows } from './select-rows.ts';
+import { matchingParts } from './select-rows.ts';
 import { rowsWithin } from './times.ts';
 
 /** The greatest number of groups that are opened ahead, so that requests to the object store overlap. */
 const aheadMax = 4;
-
-/** The side file knows the column `trace_id`, but an attribute can give the same label. */
-async function mayHaveTraceAttribute(rows: RowGroup, signal: AbortSignal | undefined): Promise<boolean> {
-  if (sourcesOf(rows).some(({ name, scope }) => name === 'trace_id' && scope !== 'field')) return true;
-  for (const { values } of (
-    await rows.read(
-      scopes.map((scope) => pathOf(`${scope}_overflow`, 'key')),
-      signal,
-    )
-  ).values())
-    for (let code = 1; values.kind === 'text' && code <= values.count; code++)
-      if (/^trace(?:.+id)?$/s.test(textOf(values, code))) return true;
-  return false;
-}
-
-const hasOnlyTraceColumn = (rows: RowGroup, signal: AbortSignal | undefined): Promise<boolean> =>
-  cached(rows, 'has only the column trace_id', async () => ({
-    value: !(await mayHaveTraceAttribute(rows, signal)),
-    bytes: 200,
-  }));
 
 /** A part, with the pages of its lines if these are scanned without the cache. */
 type OpenPart = Part & { readonly pages?: readonly TextPage[] | undefined };
 
 /** The parts of a group whose labels match. */
 async function openGroup(group: LogGroup, options: SelectOptions, run: Run): Promise<OpenPart[]> {
-  const { plan, readAhead } = options;
-  const { signal, stats } = run;
-  const asksForTrace = plan.traceNeeds && group.rowsWith && (await hasOnlyTraceColumn(group.rows, signal));
-  const needs = joinNeeds('and', [plan.textNeeds, asksForTrace ? plan.traceNeeds : undefined]);
-  const whole = [{ from: 0, to: group.rows.rows }];
-  const ranges = ((needs && (await group.rowsWith?.(needs))) ?? whole).filter(({ from, to }) => from < to);
-  if (ranges.length > 0) stats.groupsRead++;
-  else stats.groupsSkipped++;
-  const isMost = ranges.reduce((sum, { from, to }) => sum + to - from, 0) > 0.75 * group.rows.rows;
-  const found = await Promise.all(
-    (isMost ? whole : ranges).map(async (range) => {
-      const slice = sliceOf(group.rows, range);
-      const rows = await matchingRows(slice, plan.conditions, signal);
-      const parts = rows.length > 0 ? byPages({ slice, first: range.from, rows }) : [];
-      const withLines = async (part: Part): Promise<OpenPart> => {
-        const pages = await fetchLinePages(group, part, run);
-        if (!pages) await part.slice.read(['body'], signal);
-        return { ...part, pages };
-      };
-      const [opened] = await Promise.all([
-        needsLines(options) ? Promise.all(parts.map(withLines)) : parts,
-        // Line filters may leave no row of a part.
-        ...(readAhead && plan.lineFilters.length === 0 ? parts.map((part) => readAhead(group, part.slice)) : []),
-      ]);
-      return opened;
-    }),
-  );
-  return found.flat();
+  const { plan, readAhead, duplicates } = options;
+  const parts = await matchingParts(group, plan, run);
+  if (parts) run.stats.groupsRead++;
+  else run.stats.groupsSkipped++;
+  if (!parts?.length) return [];
+  const withLines = async (part: Part): Promise<OpenPart> => {
+    const pages = await fetchLinePages(group, part, run);
+    if (!pages) await part.slice.read(['body'], run.signal);
+    return { ...part, pages };
+  };
+  // Line filters may leave no row of a part.
+  const isUsed = plan.lineFilters.length === 0;
+  const [opened] = await Promise.all([
+    needsLines(options) ? Promise.all(parts.map(withLines)) : parts,
+    isUsed && duplicates?.of(group),
+    isUsed && readAhead && Promise.all(parts.map((part) => readAhead(group, part.slice))),
+  ]);
+  return opened;
 }
 
 export interface SelectOptions {
@@ -82,6 +49,8 @@ export interface SelectOptions {
   readonly direction: 'backward' | 'forward';
   /** Whether the caller reads the lines of the parts. */
   readonly readsLines: boolean;
+  /** Without it, duplicates are selected too. */
+  readonly duplicates: Duplicates | undefined;
   /** Brings the other columns that the caller will read of a slice into the cache. */
   readonly readAhead?: (group: LogGroup, slice: RowGroup) => Promise<unknown>;
 }
@@ -116,7 +85,7 @@ async function* narrow(
   options: SelectOptions,
   run: Run,
 ): AsyncGenerator<Selected> {
-  const { plan, range, direction } = options;
+  const { plan, range, direction, duplicates } = options;
   const portions = pages ? portionsOf(part, pages, run) : [{ rows: part.rows, readLines: undefined }];
   for (let { rows, readLines } of direction === 'backward' ? portions.reverse() : portions) {
     if (!isWithin(group.times, range())) rows = rowsWithin(await run.timesOf(part.slice), rows, range());
@@ -125,6 +94,7 @@ async function* narrow(
     if (rows.length > 0 && needsLines(options))
       lines = readLines ? counted(readLines(), rows, run) : await readLinesOf({ ...part, rows }, run);
     for (const filter of plan.lineFilters) if (rows.length > 0) rows = await filterLines(lines!, rows, filter, run);
+    if (rows.length > 0 && duplicates) rows = await duplicates.removeFrom(rows, group, part.first);
     if (rows.length > 0) yield { ...part, group, rows, lines };
     await run.pause();
   }

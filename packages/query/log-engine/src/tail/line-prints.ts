@@ -1,36 +1,25 @@
 // A tail recognises lines by their fingerprints when they move from a batch to a file, or from one file to another.
 
 import type { RowGroup } from '@signaldb/columns';
-import { GroupLabels } from '../labels/index.ts';
+import { hashBytes, mix } from '@signaldb/hash';
+import { GroupLabels, streamKey } from '../labels/index.ts';
+import { hashOfString } from '../select/line-order.ts';
+import { readTimes } from '../select/times.ts';
 
-/** For each of the rows, 53 bits of a hash of its time, stream and line. */
+/** For each of the rows, a fingerprint of 53 bits: 21 from its stream and time, and 32 from its line and time. */
 export async function printsOfRows(group: RowGroup, rows: Uint32Array, signal?: AbortSignal): Promise<Float64Array> {
   const labels = new GroupLabels(group, signal);
-  const [lines, streams, columns] = await Promise.all([labels.lines(), labels.streams(), group.read(['time'], signal)]);
-  const times = columns.get('time')!;
-  if (times.values.kind !== 'long') throw new Error('the column time of logs has no integers');
-  const { words } = times.values;
+  const [lines, streams, times] = await Promise.all([labels.lines(), labels.streams(), readTimes(group, signal)]);
   const { bytes, starts, ends } = lines.values;
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const ofStream: number[] = [];
   return Float64Array.from(rows, (row) => {
-    const [stream, time, line] = [streams.codes[row]!, times.codes[row]!, lines.codes[row]!];
-    if (ofStream[stream] === undefined) {
-      const text = Buffer.from(JSON.stringify([...streams.labels[stream]!]));
-      ofStream[stream] = hash(text, 0, text.length, 0, 0) % 2 ** 32;
-    }
-    const [start, end] = line === 0 ? [0, 0] : [starts[line]!, ends[line]!];
-    return hash(bytes, start, end, words[2 * time]!, Math.imul(words[2 * time + 1]!, 0x9e3779b1) ^ ofStream[stream]);
+    const [stream, time, line] = [streams.codes[row]!, 2 * times.codes[row]!, lines.codes[row]!];
+    ofStream[stream] ??= hashOfString(streamKey(streams.labels[stream]!));
+    const origin = mix(mix(ofStream[stream] ^ times.words[time + 1]!) ^ times.words[time]!);
+    const content = hashBytes(view, starts[line]!, ends[line]! - starts[line]!, mix(times.words[time]!) ^ ofStream[stream]);
+    return (origin >>> 11) * 2 ** 32 + (content >>> 0);
   });
-}
-
-function hash(bytes: Uint8Array, start: number, end: number, firstSeed: number, secondSeed: number): number {
-  let a = Math.imul(firstSeed ^ 0x2545f491, 0x85ebca6b);
-  let b = Math.imul(secondSeed ^ (a >>> 15), 0xc2b2ae35);
-  for (let at = start; at < end; at++) {
-    a = Math.imul((a ^ bytes[at]!) + (a >>> 17), 0x9e3779b1);
-    b = Math.imul((b ^ bytes[at]!) + (b >>> 13), 0x5bd1e995);
-  }
-  return (b >>> 11) * 2 ** 32 + ((a ^ (b << 21)) >>> 0);
 }
 
 /** A multiset of fingerprints, in 9 bytes for each. */

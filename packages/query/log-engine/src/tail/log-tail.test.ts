@@ -32,29 +32,36 @@ function startTail(memoryBytesMax = 1 << 20) {
       return new Map(wanted.map((file) => [file, file.groups]));
     });
     const lines: string[] = [];
-    for (const rows of found)
-      for await (const entries of tail.entriesOf(rows, signal)) lines.push(...entries.map(({ line }) => line));
+    for await (const entries of tail.entriesOf(found, signal)) lines.push(...entries.map(({ line }) => line));
     return lines.join(' ');
   }
   return { next, opened, erased };
 }
 
-test('each line comes once while it moves from a batch to a compacted file, also if it is late or equal to another', async () => {
+test('each line comes once while it moves from a batch to a compacted file, also if it is late or sent again', async () => {
   const { next, opened } = startTail();
   const [old, first] = [await fileOf('a1 a2', 'h'), await fileOf('a5 x6')];
   expect(await next([old, first])).toBe('');
   expect(opened).toEqual([first]);
-  expect(await next([old, first, await fileOf('b7 b3 a5 x8')])).toBe('b3 a5 b7');
+  expect(await next([old, first, await fileOf('b7 b3 a5 x8')])).toBe('b3 b7');
   // The batches were joined with one that no listing had.
   expect(await next([old, await fileOf('a5 x6 b7 b3 a5 x8 c4')])).toBe('c4');
   const committed = await fileOf('a5 x6 b7 b3 a5 x8 c4 a5', 'h');
-  expect(await next([old, committed])).toBe('a5');
+  expect(await next([old, committed])).toBe('');
   const compacted = await fileOf('a1 a2 a5 x6 b7 b3 a5 x8 c4 a5', 'h');
   expect(await next([compacted])).toBe('');
   expect(opened).toEqual([]);
   // A line was committed and compacted between two listings.
   expect(await next([await fileOf('a1 a2 a5 x6 b7 b3 a5 x8 c4 a5 d1', 'h')])).toBe('d1');
   expect(await next([])).toBe('');
+});
+
+test('lines with the same time come in the order of arrival, and not again if a committed file has them', async () => {
+  const { next } = startTail();
+  const old = await fileOf('a1 a2', 'h');
+  await next([old]);
+  const [first, second] = [await fileOf('c2 a2'), await fileOf('d0 b2 c2')];
+  expect(await next([second, first, old])).toBe('d0 c2 b2');
 });
 
 test('a listing that fails loses nothing, and lines that leave and return are not repeated', async () => {

@@ -6,12 +6,16 @@
 // while, and are read only if the number of rows in their hour has changed as well. `erase` may be told to delete
 // replaced files at once. Then the lines within the times of such a file count as its own.
 
-import { gatherColumn, type RowGroup } from '@signaldb/columns';
 import type { LogEntry, LogQuery } from '@signaldb/logql';
 import { QueryError } from '@signaldb/query-kit/errors';
-import type { BoundedRange } from '@signaldb/query-kit/time';
-import { scanLogs, searchLogs } from '../search/search-logs.ts';
-import { type LogGroup, logGroup } from '../select/log-group.ts';
+import { type BoundedRange, earliest, latest, overlaps } from '@signaldb/query-kit/time';
+import type { Hit } from '../search/first-rows.ts';
+import { readEntries, scanLogs } from '../search/search-logs.ts';
+import { Duplicates } from '../select/duplicates.ts';
+import { compareOrders, readOrders } from '../select/line-order.ts';
+import type { LogGroup } from '../select/log-group.ts';
+import { planOf } from '../select/plan.ts';
+import { Run } from '../select/run.ts';
 import { readTimes, rowsWithin } from '../select/times.ts';
 import { PrintPool, printsOfRows } from './line-prints.ts';
 
@@ -42,10 +46,19 @@ export interface NewRows {
   readonly rows: Uint32Array;
 }
 
-const allTimes = { startNs: -(2n ** 63n), endNs: 2n ** 63n - 1n };
+/** Rows that pass the query, with their fingerprints. */
+interface Match {
+  readonly group: LogGroup;
+  rows: Uint32Array;
+  prints: Float64Array;
+}
+
+const allTimes = { startNs: earliest, endNs: latest };
 /** Rows that weren't acknowledged yet may leave a listing, if their writer fails, and come back. */
 const listingsToReturn = 600;
 const entriesAtOnce = 1000;
+/** New rows are sorted together up to this number, which a listing reaches only if the client is far behind. */
+const sortedRowsMax = 200_000;
 /** The memory of a matching row: its number, its fingerprint, and the copies of that in a pool. */
 const matchBytes = 24;
 
@@ -81,10 +94,13 @@ export class LogTail<File extends TailFile> {
       .filter(({ partition }) => partition !== undefined && partitions.has(partition));
 
     const kept = [this.#gone, ...gone.flatMap(({ prints }) => prints ?? [])];
-    const matches = await this.#match(await open(wanted), signal);
+    const opened = await open(wanted);
+    const matches = await this.#match(opened, signal);
+    const others = listing.filter((file) => !opened.has(file));
+    await this.#removeDuplicates([...matches.values()].flat(), others, signal, open);
     const { prints: former, erased } = await this.#readReplaced(replaced, signal, open);
     const pool = new PrintPool([...kept, ...former]);
-    // Committed files come first: of two equal lines, the older one has been sent.
+    // Committed files come first: of two lines that differ only in their metadata, the older one has been sent.
     const found = wanted
       .toSorted((a, b) => Number(a.partition === undefined) - Number(b.partition === undefined))
       .flatMap((file) =>
@@ -107,22 +123,53 @@ export class LogTail<File extends TailFile> {
         known?.get(file.id) ?? { file, prints: file.partition === undefined ? printsOf(file) : undefined },
       ]),
     );
-    return known ? found.filter(({ rows }) => rows.length > 0).sort(byTime) : [];
+    return known ? found.filter(({ rows }) => rows.length > 0).sort(byArrival) : [];
   }
 
-  /** Reads new rows in portions that fit in the memory, each in the order of time. */
-  async *entriesOf({ group, rows }: NewRows, signal: AbortSignal): AsyncIterable<LogEntry[]> {
-    for (let from = 0, limit = entriesAtOnce; from < rows.length; ) {
-      const some = rows.subarray(from, from + limit);
-      const groups = [logGroup(`${group.key} from ${from}`, onlyRows(group.rows, some))];
-      const options = { ...this.#options, ...allTimes, groups, signal, limit, direction: 'forward' } as const;
-      const entries = await searchLogs(this.#query, options).catch((error: unknown) => {
+  /** Reads new rows in the order of their times, in portions that fit in the memory. */
+  async *entriesOf(found: readonly NewRows[], signal: AbortSignal): AsyncIterable<LogEntry[]> {
+    const run = new Run({ ...this.#options, signal, groups: found.map(({ group }) => group) });
+    let hits: Hit[] = [];
+    for (const { group, rows } of found) {
+      const part = { slice: group.rows, first: 0 };
+      const [{ codes, longs }, orderOf] = await Promise.all([run.timesOf(part.slice), readOrders(group, part, run)]);
+      for (const row of rows) hits.push({ timeNs: longs[codes[row]!]!, order: orderOf(row), group, part, row, line: undefined });
+      if (hits.length < sortedRowsMax) continue;
+      yield* this.#inPortions(hits, run);
+      hits = [];
+    }
+    yield* this.#inPortions(hits, run);
+  }
+
+  async *#inPortions(hits: Hit[], run: Run): AsyncIterable<LogEntry[]> {
+    hits.sort((a, b) => compareOrders(a.order, b.order));
+    for (let from = 0, limit = entriesAtOnce; from < hits.length; ) {
+      const some = hits.slice(from, from + limit);
+      const entries = await readEntries(this.#query, some, run).catch((error: unknown) => {
         if (!(error instanceof QueryError && error.code === 'LIMIT') || some.length === 1) throw error;
       });
       if (entries) {
         from += some.length;
         yield entries;
       } else limit = Math.ceil(some.length / 4);
+    }
+  }
+
+  /** Removes the rows that repeat an earlier line of the listing. `others` are its files that aren't open yet. */
+  async #removeDuplicates(matches: Match[], others: readonly File[], signal: AbortSignal, open: OpenTailFiles<File>) {
+    const plan = planOf(this.#query.matchers, this.#query.stages);
+    const own = [...new Set(matches.map(({ group }) => group))];
+    const ofOwn = new Duplicates(plan, new Run({ groups: own, signal }));
+    const near = new Set<File>();
+    for (const group of own)
+      for (const file of others)
+        if (overlaps(file.times, group.times) && (await ofOwn.mayHaveRowsIn(group, file.times))) near.add(file);
+    const groups = [...[...(await open([...near])).values()].flat(), ...own];
+    const duplicates = new Duplicates(plan, new Run({ groups, signal }));
+    for (const match of matches) {
+      const repeated = new Set(await duplicates.of(match.group));
+      match.prints = match.prints.filter((_, i) => !repeated.has(match.rows[i]!));
+      match.rows = match.rows.filter((row) => !repeated.has(row));
     }
   }
 
@@ -148,11 +195,12 @@ export class LogTail<File extends TailFile> {
 
   async #match(opened: ReadonlyMap<File, readonly LogGroup[]>, signal: AbortSignal, usedBytes = 0) {
     const { memoryBytesMax } = this.#options;
-    const matches = new Map<File, (NewRows & { readonly prints: Float64Array })[]>();
+    const matches = new Map<File, Match[]>();
     let bytes = usedBytes;
     for (const [file, groups] of opened) {
       matches.set(file, []);
-      for await (const { group, rows } of scanLogs(this.#query, { ...this.#options, ...allTimes, groups, signal })) {
+      const options = { ...this.#options, ...allTimes, groups, signal, keepsDuplicates: true };
+      for await (const { group, rows } of scanLogs(this.#query, options)) {
         bytes += matchBytes * rows.length;
         if (bytes > memoryBytesMax)
           throw new QueryError(
@@ -184,25 +232,5 @@ async function rowsOutside({ group, rows }: NewRows, range: BoundedRange, signal
   });
 }
 
-const byTime = (a: NewRows, b: NewRows): number => Number(a.group.times.min - b.group.times.min);
-
-/** Some rows of a group as a group of their own. Nothing of it enters the cache. */
-function onlyRows(all: RowGroup, rows: Uint32Array): RowGroup {
-  const derived = new Map<string, { readonly value: unknown }>();
-  const readRows: RowGroup['readRows'] = async (paths, from, to, signal) => {
-    const columns = [...(await all.read(paths, signal))];
-    return new Map(columns.map(([path, column]) => [path, gatherColumn([{ column, rows: rows.subarray(from, to) }])!]));
-  };
-  return {
-    rows: rows.length,
-    leaves: all.leaves,
-    range: (path) => all.range(path),
-    read: (paths, signal) => readRows(paths, 0, rows.length, signal),
-    readRows,
-    known: <T>(key: string) => derived.get(key) as { readonly value: T } | undefined,
-    derived<T>(key: string, make: () => { readonly value: T }): T {
-      if (!derived.has(key)) derived.set(key, make());
-      return derived.get(key)!.value as T;
-    },
-  };
-}
+const arrivalOf = ({ group }: NewRows): bigint => group.rows.range('received_time')?.min ?? 0n;
+const byArrival = (a: NewRows, b: NewRows): number => Number(arrivalOf(a) - arrivalOf(b));

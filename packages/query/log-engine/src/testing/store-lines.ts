@@ -5,24 +5,35 @@ import { jsonPush, type Stream } from '@signaldb/loki-streams/testing/push-reque
 import { createSignalAppender } from '@signaldb/otlp-rows';
 import { bytesReader } from '@signaldb/parquet';
 import { encode } from '@signaldb/parquet/testing/batches';
+import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
 import { GroupLabels } from '../labels/index.ts';
 import { type LogGroup, logGroup } from '../select/log-group.ts';
 import { readTimes } from '../select/times.ts';
 
-let stored = 0;
+type Form = 'batch' | 'file' | 'deleted';
+
+const arrivalMs = Date.UTC(2026, 0, 2);
+let [stored, pushed] = [0, 0];
 
 /** Stores streams as a push does: as a batch in memory, as a file, or as a file from which every fifth row was deleted. */
-export async function storeLines(
-  streams: readonly Stream[],
-  form: 'batch' | 'file' | 'deleted' = 'batch',
+export const storeLines = (streams: readonly Stream[], form: Form = 'batch'): Promise<LogGroup[]> =>
+  storeRequests([streams], form, [++pushed]);
+
+/** Stores several pushes together. They arrived in one millisecond, in the order of their LSNs. */
+export async function storeRequests(
+  requests: readonly (readonly Stream[])[],
+  form: Form,
+  lsns: readonly number[] = [...requests.keys()],
 ): Promise<LogGroup[]> {
   const appender = createSignalAppender({ signal: 'logs' });
-  appender.append(pushToOtlp(jsonPush(streams), 'json').otlp, 'protobuf');
-  appender.commit(1);
+  for (const [i, streams] of requests.entries()) {
+    appender.append(pushToOtlp(jsonPush(streams), 'json').otlp, 'protobuf');
+    appender.commit(lsns[i]!, arrivalMs);
+  }
   const batches = appender.seal().map(({ batch }) => batch);
   const named = (rows: RowGroup) => logGroup(`group ${++stored}`, rows);
   if (form === 'batch') return batches.map((batch) => named(rowGroupOfBatch(batch)));
-  const [file] = encode(batches, { order: ['service_name', 'time'] });
+  const [file] = encode(batches, encodeOptionsOf(signalTableOf('logs')!));
   const groups = await openRowGroups(bytesReader(file!.bytes), {
     cache: new ColumnCache({ bytesMax: 64 << 20 }),
     key: 'file',

@@ -4,11 +4,13 @@
 import { type ColumnNode, leafColumns, schemaElements } from '../format/column-tree.ts';
 import { createdBy } from '../format/doubtful-bounds.ts';
 import { fileHeader, ParquetError, writeFooter } from '../format/footer.ts';
+import { distinctRowsKey } from '../format/format.ts';
 import { isLess } from '../format/longs.ts';
 import { type IndexedRowGroup, movedPages, writeOffsetIndexes } from '../format/offset-index.ts';
 import { type Compression, type EncodedChunk, encodeChunk, nullChunk, type VariedColumn } from './column-chunk.ts';
 
 import { buildDictionary, type Dictionary, releaseDictionary } from './dictionary.ts';
+import { distinctRowsTest, type RowIdentity } from './distinct-rows.ts';
 import type { PackedColumn, PackedRows } from './pack.ts';
 import { createShredder, isAllNull, leafCount } from './shred.ts';
 import { columnNamed, orderRows, type RowOrder } from './sort.ts';
@@ -37,6 +39,8 @@ export interface EncodeOptions {
    * search, and a dictionary only if their first values repeat.
    */
   readonly variedColumns?: ReadonlyMap<string, VariedColumn>;
+  /** Marks the row groups in which no two rows have the same identity. */
+  readonly rowIdentity?: RowIdentity | undefined;
   /** Whether to build side files, with the encoder's function for them. Requires an `order` that groups rows. */
   readonly sideFiles?: boolean;
   /** The names of side files to build from the rows of each file, with the encoder's function for them. */
@@ -109,6 +113,7 @@ export function encodePacked(
   const { zstdLevel = zstdLevelDefault, randomColumns = [], variedColumns } = options;
   const compression = { zstdLevel, randomColumns, variedColumns };
   const chunks = encodeColumns(packed, plans, compression, dictionaries);
+  if (options.rowIdentity) markDistinctRows(packed, plans, chunks, options.rowIdentity);
   const files = plans.map(
     (plan, i): EncodedFile => ({
       ...assembleFile(packed.columns, plan.rowGroups, chunks[i]!),
@@ -123,6 +128,22 @@ export function encodePacked(
   );
   for (const dictionary of dictionaries.values()) releaseDictionary(dictionary);
   return files;
+}
+
+function markDistinctRows(
+  packed: PackedRows,
+  plans: readonly FilePlan[],
+  chunks: EncodedChunk[][][],
+  identity: RowIdentity,
+): void {
+  const areDistinct = distinctRowsTest(packed, identity);
+  const leaf = leafColumns(packed.columns).findIndex(({ path }) => path[0] === identity.time);
+  for (const [f, plan] of plans.entries())
+    for (const [g, rows] of plan.rowGroups.entries()) {
+      if (!areDistinct(rows)) continue;
+      const chunk = chunks[f]![g]![leaf]!;
+      chunks[f]![g]![leaf] = { ...chunk, metaData: { ...chunk.metaData, key_value_metadata: [{ key: distinctRowsKey }] } };
+    }
 }
 
 function joinedRows(rowGroups: readonly Int32Array[]): Int32Array {

@@ -93,6 +93,9 @@ export interface PageEncodingStats {
   readonly encoding: number;
   readonly count: number;
 }
+/** In the metadata of one column chunk, this key says that no row of the row group repeats another one. */
+export const distinctRowsKey = 'signaldb.distinct-rows';
+
 export interface ColumnMetaData {
   readonly type: number;
   readonly encodings: readonly number[];

@@ -31,11 +31,13 @@ const records = defineTable({
     optional('flags', int64, 'W3C trace flags'),
     ...originColumns,
     optional('dropped_attributes_count', int64, 'Attributes that the sender dropped; null if there are none'),
+    optional('received_time', int64, `When SignalDB received its request, exact to a millisecond: ${ns}`),
     overflow('log', 'Attributes'),
   ],
   attributes: { log: 'log record' },
   timeColumn: 'time',
   order: ['service_name', 'time'],
+  rowIdentity: { time: 'time', content: 'body', labels: ['service_name', 'resource.', 'log.', 'trace_id', 'span_id'] },
   randomColumns: ['trace_id', 'span_id'],
   // With these, the columns are within 3 % of their size at level 3, in a third of its time or less.
   variedColumns: new Map([

@@ -1,0 +1,96 @@
+// Resent lines and lines with the same time, in each way of storing the same requests.
+import { describe, expect, test } from '@jest/globals';
+import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
+import type { Stream } from '@signaldb/loki-streams/testing/push-request';
+import { countLogs, listStreams, measureVolume } from '../explore/index.ts';
+import { withTenantLabel } from '../labels/index.ts';
+import { evaluateMetric } from '../metric/evaluate-metric.ts';
+import { searchLogs } from '../search/search-logs.ts';
+import { storeRequests } from '../testing/store-lines.ts';
+import type { LogGroup } from './log-group.ts';
+
+const second = 1_000_000_000n;
+const epochNs = 1_767_225_600n * second;
+const range = { startNs: epochNs, endNs: epochNs + 60n * second };
+const all = parseLogQuery('{app=~".+"}');
+
+/** A line such as `a1` has the second 1. `a1@p` is in the stream of the pod p, and `a1#m` has the metadata m. */
+const requestOf = (lines: string): Stream[] =>
+  lines.split(' ').map((text) => {
+    const [, line, pod = 'x', note = ''] = /^(\w+)(?:@(\w))?(?:#(\w))?$/.exec(text)!;
+    return { labels: { app: 'shop', pod }, entries: [[epochNs + BigInt(line!.slice(1)) * second, line!, { note }]] };
+  });
+
+const apart = async (requests: Stream[][], form: 'batch' | 'file') =>
+  (await Promise.all(requests.map((request, i) => storeRequests([request], form, [i])))).flat().reverse();
+
+const layouts: Record<string, (requests: Stream[][]) => Promise<LogGroup[]>> = {
+  'one batch': (requests) => storeRequests(requests, 'batch'),
+  'a batch for each request': (requests) => apart(requests, 'batch'),
+  'a file for each request': (requests) => apart(requests, 'file'),
+  'a compacted file': (requests) => storeRequests(requests.toReversed(), 'file', [...requests.keys()].reverse()),
+};
+
+const search = async (groups: LogGroup[], direction: 'forward' | 'backward', limit: number) =>
+  (await searchLogs(all, { groups, ...range, direction, limit })).map(({ line }) => line);
+
+async function metric(groups: LogGroup[], query: string) {
+  const instant = { startNs: range.endNs, endNs: range.endNs, stepNs: 0n };
+  const { series } = await evaluateMetric(parseQuery(query) as MetricQuery, { groups, ...instant });
+  return series.map(({ labels, values }) => [...labels, values[0]].join(' '));
+}
+
+describe.each(Object.keys(layouts))('in %s', (layout) => {
+  test.each([
+    [['a1 b2 c3', 'b2 c3 d4'], 'a1 b2 c3 d4'],
+    [['a1 a1 a2'], 'a1 a2'],
+    [['c1', 'a1', 'd1 b1'], 'c1 a1 d1 b1'],
+    [['c1 a1', 'c1', 'b1 a1', 'c1 e0'], 'e0 c1 a1 b1'],
+    [['a1 a1@p', 'a1@p a1@q'], 'a1 a1 a1'],
+    [['a1#m', 'a1 a1#n a1#m'], 'a1 a1 a1'],
+    [['a1 b50', 'c20', 'c20 a1'], 'a1 c20 b50'],
+  ])('the requests %j have the lines %s', async (requests, expected) => {
+    const groups = await layouts[layout]!(requests.map(requestOf));
+    const lines = expected.split(' ');
+    for (const limit of [1, 2, 100]) {
+      expect(await search(groups, 'forward', limit)).toEqual(lines.slice(0, limit));
+      expect(await search(groups, 'backward', limit)).toEqual(lines.toReversed().slice(0, limit));
+    }
+    const bytes = lines.join('').length;
+    expect(await metric(groups, 'sum(count_over_time({app="shop"} [2m]))')).toEqual([`${lines.length}`]);
+    expect(await metric(groups, 'sum(bytes_over_time({app="shop"} != "z" [2m]))')).toEqual([`${bytes}`]);
+    expect(await countLogs(all, { groups, ...range })).toMatchObject({ entries: lines.length, bytes });
+    const { series } = await measureVolume(all, { groups, ...range, aggregateBy: 'series', limit: 1 });
+    expect([...series[0]!.values]).toEqual([bytes]);
+  });
+});
+
+test.each([
+  ['a1 a2 b2', true],
+  ['a1 a1@p a1@q', true],
+  ['a1#m a1#n', true],
+  ['a1 b1 a1', false],
+  ['a1@p a1@q a1@p', false],
+])('whether the file of %s is marked as having distinct rows: %s', async (lines, isMarked) => {
+  expect((await storeRequests([requestOf(lines)], 'file'))[0]!.hasDistinctRows).toBe(isMarked);
+});
+
+test('a line counts again when the group with its original is gone', async () => {
+  const [later, earlier] = await apart([requestOf('a1'), requestOf('a1 b2')], 'file');
+  const count = (groups: LogGroup[]) => metric(groups, 'sum(count_over_time({app="shop"} [2m]))');
+  expect([await count([earlier!, later!]), await count([later!])]).toEqual([['2'], ['2']]);
+});
+
+test('tenants have a label of their own, so their equal lines are not duplicates', async () => {
+  const entries = [[epochNs + second, 'a'] as const];
+  const stored = await apart([[{ labels: { app: 'a' }, entries }], [{ labels: { app: 'a' }, entries }], [{ labels: { app: 'a', __tenant_id__: 't1' }, entries }]], 'file');
+  const plain = await listStreams([all], { groups: stored, ...range });
+  const groups = stored.map((group, i) => ({ ...group, rows: withTenantLabel(group.rows, `t${i}`) }));
+  expect(await metric(groups, 'sum by (__tenant_id__) (count_over_time({app="a", __tenant_id__!="t2"} [2m]))')).toEqual([
+    '__tenant_id__ t0 1',
+    '__tenant_id__ t1 1',
+  ]);
+  const [first] = await listStreams([all], { groups, ...range });
+  expect(Object.fromEntries(first!)).toMatchObject({ __tenant_id__: 't0', original___tenant_id__: 't1' });
+  expect(await listStreams([all], { groups: stored, ...range })).toEqual(plain);
+});

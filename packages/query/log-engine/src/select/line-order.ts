@@ -1,0 +1,64 @@
+// The order of lines: by time, and lines with the same time by arrival. It is the same wherever the rows are stored.
+import type { Codes, RowGroup } from '@signaldb/columns';
+import { fnv1a } from '@signaldb/hash';
+import { cached, GroupLabels } from '../labels/index.ts';
+import type { LogGroup } from './log-group.ts';
+import type { Part } from './rows.ts';
+import type { Run } from './run.ts';
+
+/**
+ * Six numbers that are compared in turn:
+ * - the upper and the lower word of `time`;
+ * - those of `received_time`, which is the same for all lines of a request, and 0 in files that lack it;
+ * - a hash of the service, because sorting a file keeps the order of a request only within each service;
+ * - the place of the row among all groups of the query.
+ */
+export type LineOrder = number[];
+export const orderWidth = 6;
+
+/** Compares the orders that begin at `a[i]` and at `b[j]`. */
+export function compareOrders(a: ArrayLike<number>, b: ArrayLike<number>, i = 0, j = 0): number {
+  for (let k = 0; k < orderWidth; k++) if (a[i + k] !== b[j + k]) return a[i + k]! - b[j + k]!;
+  return 0;
+}
+
+export function hashOfString(text: string): number {
+  const bytes = Buffer.from(text);
+  return fnv1a(bytes, 0, bytes.length);
+}
+
+/** The hash of row r's service is `hashes[codes[r]]`. */
+export const readServices = (rows: RowGroup, run: Run): Promise<{ codes: Codes; hashes: Int32Array }> =>
+  cached(rows, 'hashes of services', async () => {
+    const { codes, count, text } = (await new GroupLabels(rows, run.signal).stream('service_name'))!;
+    const hashes = new Int32Array(count + 1).map((_, code) => hashOfString(text(code)));
+    return { value: { codes, hashes }, bytes: codes.byteLength + hashes.byteLength };
+  });
+
+/** Returns a function that writes the order of a row of the slice into an array. */
+export async function readOrders(
+  group: LogGroup,
+  { slice, first }: Omit<Part, 'rows'>,
+  run: Run,
+): Promise<(row: number, into?: LineOrder) => LineOrder> {
+  const [times, services, columns] = await Promise.all([
+    run.timesOf(slice),
+    readServices(slice, run),
+    slice.read(['received_time'], run.signal),
+  ]);
+  const received = columns.get('received_time');
+  const receivedWords = received?.values.kind === 'long' ? received.values.words : undefined;
+  const receivedCodes = received?.codes;
+  const firstPlace = run.numberOf(group) * 2 ** 32 + first;
+  return (row, into = []) => {
+    const time = 2 * times.codes[row]!;
+    const arrival = receivedWords ? 2 * receivedCodes![row]! : 0;
+    into[0] = times.words[time + 1]!;
+    into[1] = times.words[time]! >>> 0;
+    into[2] = arrival === 0 ? 0 : receivedWords![arrival + 1]!;
+    into[3] = arrival === 0 ? 0 : receivedWords![arrival]! >>> 0;
+    into[4] = services.hashes[services.codes[row]!]!;
+    into[5] = firstPlace + row;
+    return into;
+  };
+}

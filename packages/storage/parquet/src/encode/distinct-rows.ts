@@ -1,0 +1,57 @@
+// Checks that no row of a sorted row group repeats another one, so that readers needn't look for duplicates.
+import { HashIndex, hashBytes } from '@signaldb/hash';
+import type { PackedColumn, PackedRows } from './pack.ts';
+import { compareText } from './series-order.ts';
+import { columnNamed } from './sort.ts';
+
+/** What makes two rows distinct. The order of the rows must put possible duplicates into one run of equal times. */
+export interface RowIdentity {
+  /** A column of 64-bit integers. Its chunks get the mark. */
+  readonly time: string;
+  /** The column of strings that differs most often. */
+  readonly content: string;
+  /** The prefixes of other columns of strings. They count if both rows have a value. */
+  readonly labels: readonly string[];
+}
+
+/** With more rows of one time and content, the check gives up, because it compares each pair of them. */
+const comparisonsMax = 256;
+
+const isEmpty = ({ offsets }: PackedColumn, row: number): boolean => offsets![row] === offsets![row + 1];
+
+/** Returns a test of the row groups of some rows. False means that a group may have duplicates. */
+export function distinctRowsTest(packed: PackedRows, identity: RowIdentity): (rows: Int32Array) => boolean {
+  const stringsNamed = (isWanted: (name: string) => boolean) =>
+    packed.data.filter(({ offsets, values }, i) => offsets && values && isWanted(packed.columns[i]!.name));
+  const [content] = stringsNamed((name) => name === identity.content);
+  if (!content) return () => false;
+  const others = [content, ...stringsNamed((name) => identity.labels.some((prefix) => name.startsWith(prefix)))];
+  const differ = (a: number, b: number) =>
+    others.some((column) => !isEmpty(column, a) && !isEmpty(column, b) && compareText(column, a, b) !== 0);
+  const words = columnNamed(packed, identity.time).column.values as Int32Array;
+  const haveSameTime = (a: number, b: number) => words[2 * a] === words[2 * b] && words[2 * a + 1] === words[2 * b + 1];
+  const view = new DataView(content.values!.buffer, content.values!.byteOffset, content.values!.byteLength);
+  const offsets = content.offsets!;
+  const index = new HashIndex();
+
+  function isDistinctRun(rows: Int32Array, from: number, to: number): boolean {
+    index.clear();
+    for (let i = from; i < to; i++) {
+      const row = rows[i]!;
+      const hash = hashBytes(view, offsets[row]!, offsets[row + 1]! - offsets[row]!, 0);
+      let comparisons = 0;
+      for (let earlier = index.find(hash); earlier >= 0; earlier = index.findNext(earlier))
+        if (++comparisons > comparisonsMax || !differ(row, rows[from + earlier]!)) return false;
+      index.add(hash);
+    }
+    return true;
+  }
+
+  return (rows) => {
+    for (let from = 0, to = 1; from < rows.length; from = to++) {
+      while (to < rows.length && haveSameTime(rows[from]!, rows[to]!)) to++;
+      if (to - from > 1 && !isDistinctRun(rows, from, to)) return false;
+    }
+    return true;
+  };
+}
