@@ -30,6 +30,7 @@ export {
   type ColumnChunk,
   type ColumnMetaData,
   ConvertedType,
+  distinctRowsKey,
   Encoding,
   type PageLocation,
   PageType,
@@ -40,4 +41,3 @@ export {
 export { isLess } from './format/longs.ts';
 export { offsetIndexRange, parseOffsetIndex } from './format/offset-index.ts';
 export { ThriftError } from './format/thrift.ts';
-export { distinctRowsKey } from './format/format.ts';

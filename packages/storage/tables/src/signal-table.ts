@@ -46,7 +46,9 @@ export interface TableDefinition {
 }
 
 /** The complete definition of a signal's table, in memory and on disk. docs/formats/tables.md describes all columns. */
-export interface SignalTable extends Required<Omit<TableDefinition, 'columns' | 'rowIdentity'>>, Pick<TableDefinition, 'rowIdentity'> {
+export interface SignalTable
+  extends Required<Omit<TableDefinition, 'columns' | 'rowIdentity'>>,
+    Pick<TableDefinition, 'rowIdentity'> {
   /** The columns of every batch, in this order. Attribute columns follow them. */
   readonly baseSchema: Schema;
   /** The description and unit of each column in the base schema. */

@@ -5,7 +5,14 @@ import { signalTables } from './signals.ts';
 import { tableProperties } from './table-properties.ts';
 
 /** The options for encoding the files of a signal's table. */
-export const encodeOptionsOf = ({ order, timeColumn, randomColumns, variedColumns, rowIdentity, sideFiles }: SignalTable) => ({
+export const encodeOptionsOf = ({
+  order,
+  timeColumn,
+  randomColumns,
+  variedColumns,
+  rowIdentity,
+  sideFiles,
+}: SignalTable) => ({
   order,
   rowIdentity,
   timeColumn,

@@ -1,4 +1,4 @@
-import { type RunOptions, Stats } from '@signaldb/log-engine';
+import { type LogGroup, type RunOptions, Stats, withTenantLabel } from '@signaldb/log-engine';
 import type { TimeRange } from '@signaldb/query-kit/time';
 import type { QueryRun } from '../query/answers.ts';
 import { allGroups, scanTables, tenantsOf } from '../row-groups/scan-tables.ts';
@@ -21,12 +21,14 @@ export function useLogs<T>(
 ): Promise<T> {
   const { times } = options;
   const requests = times ? tenantsOf(options).map((tenant) => ({ tenant, tables: ['logs'], times })) : [];
+  const labelled = (group: LogGroup, tenant: string): LogGroup =>
+    requests.length > 1 ? { ...group, rows: withTenantLabel(group.rows, tenant) } : group;
   return scanTables(context, requests, run, async (tenants) => {
     const opened = await Promise.all(tenants.map(({ open }) => open(logOpener(context))));
     const { outcome, signal } = run;
     const stats = new Stats();
     const result = await work({
-      groups: opened.flatMap(allGroups),
+      groups: opened.flatMap((files, i) => allGroups(files).map((group) => labelled(group, requests[i]!.tenant))),
       signal,
       stats,
       memoryBytesMax: context.queryBytesMax,

@@ -36,7 +36,8 @@ export const tenantLabel = '__tenant_id__';
 
 /** The label that a column of `logs` gives, if any. */
 export function sourceOf(path: string): Source | undefined {
-  if (path === 'service_name' || path === tenantLabel) return { path, name: path, scope: 'resource', isStreamAttribute: true };
+  if (path === 'service_name' || path === tenantLabel)
+    return { path, name: path, scope: 'resource', isStreamAttribute: true };
   const field = fields.get(path);
   if (field !== undefined) return { path, name: field, scope: 'field', isStreamAttribute: false };
   const scope = scopes.find((each) => path.startsWith(`${each}.`));
@@ -55,7 +56,9 @@ export function sourcesOf({ leaves }: RowGroup): readonly Source[] {
     // As in Loki, a sender's label of this name can't pass for the tenant.
     if (leaves.has(tenantLabel))
       sources = sources.map((source) =>
-        source.name === tenantLabel && source.path !== tenantLabel ? { ...source, name: `original_${tenantLabel}` } : source,
+        source.name === tenantLabel && source.path !== tenantLabel
+          ? { ...source, name: `original_${tenantLabel}` }
+          : source,
       );
     knownSources.set(leaves, sources);
   }

@@ -79,7 +79,14 @@ class RangeRun {
       const needsTimes = common === undefined || this.#collector.needsTimes;
       await Promise.all([needsTimes && slice.read(['time'], run.signal), this.#pipeline.readAhead(slice)]);
     };
-    this.#select = { plan, range: () => this.#segments.range, direction: 'forward', readsLines, readAhead, duplicates: new Duplicates(plan, run) };
+    this.#select = {
+      plan,
+      range: () => this.#segments.range,
+      direction: 'forward',
+      readsLines,
+      readAhead,
+      duplicates: new Duplicates(plan, run),
+    };
   }
 
   /** Reads until the end, or until there are more than `seriesMax` series. */

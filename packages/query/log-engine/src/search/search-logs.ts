@@ -71,7 +71,12 @@ async function findRows(query: LogQuery, search: Search, run: Run): Promise<read
   return hits.slice(0, search.limit);
 }
 
-async function findFirstRows(plan: Plan, search: Search, duplicates: Duplicates | undefined, run: Run): Promise<readonly Hit[]> {
+async function findFirstRows(
+  plan: Plan,
+  search: Search,
+  duplicates: Duplicates | undefined,
+  run: Run,
+): Promise<readonly Hit[]> {
   const { range, limit, direction } = search;
   const filter = new RowFilter(plan.stages, run);
   const found = new FirstRows(limit, direction);

@@ -49,17 +49,17 @@ export async function bucketsOf(parts: readonly Part[], run: Run): Promise<Bucke
 
 /** The rows of a part that are in some buckets, with the bucket of each. */
 export async function rowsInBuckets(part: Part, wanted: ReadonlySet<number>, run: Run) {
-      const [{ codes, words }, services] = await readTimesAndServices(part, run);
-      const [rows, buckets] = [new Uint32Array(part.rows.length), new Int32Array(part.rows.length)];
-      let [count, previous, isWanted] = [0, Number.NaN, false];
-      for (const row of part.rows) {
-        const time = 2 * codes[row]!;
-        const bucket = bucketOf(services.hashes[services.codes[row]!]!, words[time + 1]!, words[time]!);
-        if (bucket !== previous) isWanted = wanted.has(bucket);
-        previous = bucket;
-        if (!isWanted) continue;
-        rows[count] = row;
-        buckets[count++] = bucket;
-      }
+  const [{ codes, words }, services] = await readTimesAndServices(part, run);
+  const [rows, buckets] = [new Uint32Array(part.rows.length), new Int32Array(part.rows.length)];
+  let [count, previous, isWanted] = [0, Number.NaN, false];
+  for (const row of part.rows) {
+    const time = 2 * codes[row]!;
+    const bucket = bucketOf(services.hashes[services.codes[row]!]!, words[time + 1]!, words[time]!);
+    if (bucket !== previous) isWanted = wanted.has(bucket);
+    previous = bucket;
+    if (!isWanted) continue;
+    rows[count] = row;
+    buckets[count++] = bucket;
+  }
   return { rows: rows.slice(0, count), buckets: buckets.slice(0, count) };
 }

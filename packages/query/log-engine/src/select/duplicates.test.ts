@@ -83,13 +83,19 @@ test('a line counts again when the group with its original is gone', async () =>
 
 test('tenants have a label of their own, so their equal lines are not duplicates', async () => {
   const entries = [[epochNs + second, 'a'] as const];
-  const stored = await apart([[{ labels: { app: 'a' }, entries }], [{ labels: { app: 'a' }, entries }], [{ labels: { app: 'a', __tenant_id__: 't1' }, entries }]], 'file');
+  const stored = await apart(
+    [
+      [{ labels: { app: 'a' }, entries }],
+      [{ labels: { app: 'a' }, entries }],
+      [{ labels: { app: 'a', __tenant_id__: 't1' }, entries }],
+    ],
+    'file',
+  );
   const plain = await listStreams([all], { groups: stored, ...range });
   const groups = stored.map((group, i) => ({ ...group, rows: withTenantLabel(group.rows, `t${i}`) }));
-  expect(await metric(groups, 'sum by (__tenant_id__) (count_over_time({app="a", __tenant_id__!="t2"} [2m]))')).toEqual([
-    '__tenant_id__ t0 1',
-    '__tenant_id__ t1 1',
-  ]);
+  expect(await metric(groups, 'sum by (__tenant_id__) (count_over_time({app="a", __tenant_id__!="t2"} [2m]))')).toEqual(
+    ['__tenant_id__ t0 1', '__tenant_id__ t1 1'],
+  );
   const [first] = await listStreams([all], { groups, ...range });
   expect(Object.fromEntries(first!)).toMatchObject({ __tenant_id__: 't0', original___tenant_id__: 't1' });
   expect(await listStreams([all], { groups: stored, ...range })).toEqual(plain);

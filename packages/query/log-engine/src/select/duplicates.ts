@@ -63,7 +63,10 @@ export class Duplicates {
 
   /** Whether a group may have selected rows in a range. One late line makes its bounds far wider than its rows. */
   async mayHaveRowsIn(group: LogGroup, { min, max }: TimeRange): Promise<boolean> {
-    const [first, last] = [min === undefined ? -Infinity : Number(min >> 30n), max === undefined ? Infinity : Number(max >> 30n)];
+    const [first, last] = [
+      min === undefined ? -Infinity : Number(min >> 30n),
+      max === undefined ? Infinity : Number(max >> 30n),
+    ];
     return (await this.#bucketsOf(group)).periods.some((period) => period >= first && period <= last);
   }
 
@@ -93,14 +96,18 @@ export class Duplicates {
       candidates.push(...(await this.#rowsIn(other, new Set(shared))));
     }
     candidates.push(...(await this.#rowsIn(group, suspect)));
-    for (const readKeys of [timeKeys, streamKeys, lineKeys]) candidates = await refine(candidates, group, readKeys, run);
+    for (const readKeys of [timeKeys, streamKeys, lineKeys])
+      candidates = await refine(candidates, group, readKeys, run);
     return duplicatesAmong(candidates, group, run);
   }
 
   #bucketsOf(group: LogGroup): Promise<Buckets> {
     return cached(group.rows, `buckets ${this.#selection}`, async () => {
       const value = await bucketsOf((await matchingParts(group, this.#plan, this.#run)) ?? [], this.#run);
-      return { value, bytes: entryBytes + value.periods.byteLength + value.all.byteLength + value.unordered.byteLength };
+      return {
+        value,
+        bytes: entryBytes + value.periods.byteLength + value.all.byteLength + value.unordered.byteLength,
+      };
     });
   }
 
@@ -139,7 +146,12 @@ const lineKeys: ReadKeys = async ({ slice }, run) => {
 };
 
 /** Divides the classes by a key. Keeps those that have several rows, at least one of which is in `group`. */
-async function refine(all: readonly Candidates[], group: LogGroup, readKeys: ReadKeys, run: Run): Promise<Candidates[]> {
+async function refine(
+  all: readonly Candidates[],
+  group: LogGroup,
+  readKeys: ReadKeys,
+  run: Run,
+): Promise<Candidates[]> {
   const pairs = new PairIndex();
   for (const part of all) {
     const keyOf = await readKeys(part, run);

@@ -14,7 +14,7 @@ import type { Run } from './run.ts';
  * - the place of the row among all groups of the query.
  */
 export type LineOrder = number[];
-export const orderWidth = 6;
+const orderWidth = 6;
 
 /** Compares the orders that begin at `a[i]` and at `b[j]`. */
 export function compareOrders(a: ArrayLike<number>, b: ArrayLike<number>, i = 0, j = 0): number {

@@ -17,7 +17,12 @@ export async function printsOfRows(group: RowGroup, rows: Uint32Array, signal?: 
     const [stream, time, line] = [streams.codes[row]!, 2 * times.codes[row]!, lines.codes[row]!];
     ofStream[stream] ??= hashOfString(streamKey(streams.labels[stream]!));
     const origin = mix(mix(ofStream[stream] ^ times.words[time + 1]!) ^ times.words[time]!);
-    const content = hashBytes(view, starts[line]!, ends[line]! - starts[line]!, mix(times.words[time]!) ^ ofStream[stream]);
+    const content = hashBytes(
+      view,
+      starts[line]!,
+      ends[line]! - starts[line]!,
+      mix(times.words[time]!) ^ ofStream[stream],
+    );
     return (origin >>> 11) * 2 ** 32 + (content >>> 0);
   });
 }

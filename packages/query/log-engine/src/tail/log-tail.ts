@@ -133,7 +133,8 @@ export class LogTail<File extends TailFile> {
     for (const { group, rows } of found) {
       const part = { slice: group.rows, first: 0 };
       const [{ codes, longs }, orderOf] = await Promise.all([run.timesOf(part.slice), readOrders(group, part, run)]);
-      for (const row of rows) hits.push({ timeNs: longs[codes[row]!]!, order: orderOf(row), group, part, row, line: undefined });
+      for (const row of rows)
+        hits.push({ timeNs: longs[codes[row]!]!, order: orderOf(row), group, part, row, line: undefined });
       if (hits.length < sortedRowsMax) continue;
       yield* this.#inPortions(hits, run);
       hits = [];

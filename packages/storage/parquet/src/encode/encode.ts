@@ -142,7 +142,10 @@ function markDistinctRows(
     for (const [g, rows] of plan.rowGroups.entries()) {
       if (!areDistinct(rows)) continue;
       const chunk = chunks[f]![g]![leaf]!;
-      chunks[f]![g]![leaf] = { ...chunk, metaData: { ...chunk.metaData, key_value_metadata: [{ key: distinctRowsKey }] } };
+      chunks[f]![g]![leaf] = {
+        ...chunk,
+        metaData: { ...chunk.metaData, key_value_metadata: [{ key: distinctRowsKey }] },
+      };
     }
 }
 
