@@ -1,5 +1,5 @@
 export { instantQuery, type QueryResult, type QueryValue, rangeQuery, type StepRangeMs } from './engine/query.ts';
-export { dependsOnRange, selectorsOf } from './engine/selected-times.ts';
+export { selectorsOf } from './engine/selected-times.ts';
 export type { Limits, QueryOptions } from './engine/session.ts';
 export type { Selection, SeriesSource, StoredSeries } from './engine/source.ts';
 export { formatDecimal } from './format-number.ts';
@@ -9,6 +9,7 @@ export { type Bucket, type Buckets, bucketsOf, type Histogram } from './histogra
 export type { Expression, ValueType } from './parse/ast.ts';
 export type { Matcher } from './parse/matcher.ts';
 export { parseQuery, parseSelector } from './parse/parse.ts';
+export { dependsOnRange } from './parse/walk.ts';
 export { formatQuery, selectorsIn } from './print/format-query.ts';
 export { syntaxTreeOf } from './print/syntax-tree.ts';
 export { compareLabels, type Labels, labelsFrom, labelValue, withLabel } from './vector/labels.ts';

@@ -20,7 +20,7 @@ export const isSetOperator = (operator: string): operator is SetOperator =>
 
 /** An aggregation that has no parameter, and gives one sample for each group. */
 export type Reduction = 'sum' | 'avg' | 'min' | 'max' | 'count' | 'group' | 'stddev' | 'stdvar';
-export type Aggregation = Reduction | 'quantile' | 'topk' | 'bottomk' | 'count_values';
+export type Aggregation = Reduction | 'quantile' | 'topk' | 'bottomk' | 'limitk' | 'limit_ratio' | 'count_values';
 
 /** The labels by which series are grouped or matched: those named (`by`, `on`), or all others except the metric name. */
 export interface Grouping {

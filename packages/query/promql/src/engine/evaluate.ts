@@ -15,6 +15,7 @@ import type {
   StringLiteral,
   Subquery,
 } from '../parse/ast.ts';
+import { isOrdered } from '../parse/walk.ts';
 import { aggregate, aggregateTop, countValues } from '../vector/aggregate.ts';
 import { annotations } from '../vector/annotations.ts';
 import { negate, scalarWithScalar, setOperation, vectorWithScalar, vectorWithVector } from '../vector/binary.ts';
@@ -24,7 +25,9 @@ import type { Frame, Grid } from '../vector/frame.ts';
 import { groupLabels, metricName } from '../vector/labels.ts';
 import { aggregateQuantile, checkQuantiles } from '../vector/reduce.ts';
 import { dropNames, duplicateLabelsError } from '../vector/relabel.ts';
+import { limitRatio } from '../vector/sampling.ts';
 import { hasFloats, type Scalar, type Series, sizeOf, type Vector } from '../vector/series.ts';
+import { evaluateInfo } from './info.ts';
 import {
   endSeries,
   type HistogramUse,
@@ -125,7 +128,12 @@ async function evaluateAggregate(scope: Scope, { operator, grouping, parameter, 
     }
     case 'topk':
     case 'bottomk':
-      return aggregateTop(frame, operator, await evaluateScalar(scope, parameter!), grouping, vector);
+    case 'limitk': {
+      const sizes = await evaluateScalar(scope, parameter!);
+      return aggregateTop(frame, operator, sizes, grouping, vector, isOrdered(operand, scope.grid.stepMs === 0));
+    }
+    case 'limit_ratio':
+      return limitRatio(frame, await evaluateScalar(scope, parameter!), vector, parameter!.start);
     default:
       return aggregate(frame, operator, grouping, vector);
   }
@@ -149,6 +157,7 @@ async function evaluateCall(scope: Scope, node: Call, fold?: Fold): Promise<Vect
   const frame = scope.session.frame(scope.grid, (args.find(({ type }) => type === 'vector') ?? first ?? node).start);
   if (name === 'timestamp' && first?.kind === 'selector')
     return dropNames(frame, await selectInstant(scope, first, 'times'));
+  if (name === 'info') return evaluateInfo(scope, frame, node, await evaluateVector(scope, first!));
   let vector: Vector = [];
   const scalars: Scalar[] = [];
   const strings: string[] = [];
@@ -157,7 +166,8 @@ async function evaluateCall(scope: Scope, node: Call, fold?: Fold): Promise<Vect
     else if (arg.type === 'scalar') scalars.push(await evaluateScalar(scope, arg));
     else if (arg.type === 'vector') vector = await evaluateVector(scope, arg);
   }
-  if (!isRangeFunction(name)) return instantFunctions[name]({ frame, node, vector, scalars, strings });
+  if (!isRangeFunction(name))
+    return instantFunctions[name]({ frame, node, vector, scalars, strings, edgesMs: scope.session.edgesMs });
   return evaluateRangeCall(scope, frame, name, args.find((arg) => arg.type === 'matrix')!, scalars, fold);
 }
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import type { SampledSeries } from '../functions/range.ts';
 import { parseQuery } from '../parse/parse.ts';
+import { dependsOnRange } from '../parse/walk.ts';
 import { MemorySource } from '../testing/memory-source.ts';
 import { instantQuery, rangeQuery } from './query.ts';
-import { dependsOnRange } from './selected-times.ts';
 
 /** Twenty series `load{pod}`, with a sample every 10 seconds for 100 seconds. */
 function createSource(): MemorySource {
@@ -68,6 +68,7 @@ it.each([
   ['rate(load[5m] @ 100)', false],
   ['load{path="/start(1)"} # range()', false],
   ['sum by (end) (rate(load[step()]))', false],
+  ['time() - start()', true],
   ['topk(3, load @ end())', true],
   ['1 + -max_over_time(load[1h:] @ START ( ))', true],
   ['increase(load[range() / 2])', true],

@@ -77,7 +77,7 @@ async function instantValue(scope: Scope, expression: Expression): Promise<Query
  */
 export async function instantQuery(query: string, timeMs: number, options: QueryOptions): Promise<QueryResult> {
   checkTimes({ time: timeMs });
-  const session = new Session(query, { start: timeMs, end: timeMs }, options);
+  const session = new Session(query, { start: timeMs, end: timeMs, step: 0 }, options);
   const scope = { session, grid: { startMs: timeMs, stepMs: 0, steps: 1 }, histogramUse: undefined };
   return annotated(session, await instantValue(scope, parseQuery(query)));
 }
@@ -91,7 +91,7 @@ export async function rangeQuery(query: string, range: StepRangeMs, options: Que
   checkTimes({ start: startMs, end: endMs, step: stepMs });
   if (endMs < startMs) throw new QueryError('BAD_QUERY', 'the end of the time range must not be before its start');
   if (stepMs <= 0) throw new QueryError('BAD_QUERY', `the step must be positive, got ${stepMs} ms`);
-  const session = new Session(query, { start: startMs, end: endMs }, options);
+  const session = new Session(query, { start: startMs, end: endMs, step: endMs > startMs ? stepMs : 0 }, options);
   const steps = Math.floor((endMs - startMs) / stepMs) + 1;
   const { stepsMax } = session.limits;
   if (steps - 1 > stepsMax)

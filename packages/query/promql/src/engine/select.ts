@@ -84,7 +84,10 @@ export function withoutStale(series: StoredSeries): SampledSeries {
   return stale ? filterSamples(series, (i) => stale[i] === 0) : series;
 }
 
-function addLatest(frame: Frame, input: StoredSeries, ends: Grid, lookbackMs: number, wantsTimes: boolean): void {
+/** What a selector gives for a sample. With `timesOfFloats`, a histogram stays as it is. */
+type Wanted = 'values' | 'times' | 'timesOfFloats';
+
+function addLatest(frame: Frame, input: StoredSeries, ends: Grid, lookbackMs: number, wanted: Wanted): void {
   const { timesMs, values, histograms, stale } = input;
   let latest = -1;
   for (let step = 0; step < ends.steps; ) {
@@ -92,8 +95,8 @@ function addLatest(frame: Frame, input: StoredSeries, ends: Grid, lookbackMs: nu
     while (latest + 1 < timesMs.length && timesMs[latest + 1]! <= timeMs) latest++;
     if (latest < 0 || timesMs[latest]! <= timeMs - lookbackMs || stale?.[latest])
       step = firstStepFrom(ends, timesMs.at(latest + 1));
-    else if (histograms?.[latest] && !wantsTimes) frame.add(step++, histograms[latest]);
-    else frame.add(step++, wantsTimes ? timesMs[latest]! / 1000 : values[latest]!);
+    else if (histograms?.[latest] && wanted !== 'times') frame.add(step++, histograms[latest]);
+    else frame.add(step++, wanted === 'values' ? values[latest]! : timesMs[latest]! / 1000);
   }
 }
 
@@ -110,12 +113,7 @@ export function endSeries(frame: Frame, labels: Labels, vector: Vector, fold: Fo
  * Evaluates an instant selector: the latest sample within the lookback, or its time, unless it is a stale marker.
  * @param fold takes the series instead of the returned vector
  */
-export async function selectInstant(
-  scope: Scope,
-  node: InstantSelector,
-  wanted: 'values' | 'times',
-  fold?: Fold,
-): Promise<Vector> {
+export async function selectInstant(scope: Scope, node: InstantSelector, wanted: Wanted, fold?: Fold): Promise<Vector> {
   const { session, grid } = scope;
   const frame = session.frame(grid, node.start);
   const ends = shiftedGrid(scope, node);
@@ -123,7 +121,7 @@ export async function selectInstant(
   const vector: Vector = [];
   for await (const batch of readSeries(scope, node, ends, lookbackMs)) {
     for (const input of batch) {
-      addLatest(frame, input, ends, lookbackMs, wanted === 'times');
+      addLatest(frame, input, ends, lookbackMs, wanted);
       const { steps } = endSeries(frame, input.labels, vector, fold);
       if (frame.budget.recordWork(workOf(input, input.values.length + steps.length))) await frame.budget.pause();
     }

@@ -42,8 +42,8 @@ export class Session {
   readonly options: QueryOptions;
   readonly limits: Limits;
   readonly budget: Budget;
-  /** The times that `@ start()` and `@ end()` refer to. */
-  readonly edgesMs: { readonly start: number; readonly end: number };
+  /** What `start()`, `end()` and `step()` refer to. */
+  readonly edgesMs: { readonly start: number; readonly end: number; readonly step: number };
   readonly #query: string;
   readonly #annotations = { warning: new Map<string, number>(), info: new Map<string, number>() };
   #series = 0;

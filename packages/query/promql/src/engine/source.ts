@@ -24,7 +24,7 @@ export interface Selection {
 export interface SeriesSource {
   /**
    * Yields each matching series once, with all its samples in the time range. The evaluator drops a batch before it asks
-   * for the next, so small batches save memory. The order of the series decides ties in `topk`.
+   * for the next, so small batches save memory.
    */
   select(selection: Selection): AsyncIterable<readonly StoredSeries[]>;
 }

@@ -1,6 +1,6 @@
-// histogram_quantile and histogram_fraction, which accept both classic and native histograms.
+// histogram_quantile, histogram_quantiles and histogram_fraction, which accept both classic and native histograms.
 import { StepMerge } from '@signaldb/query-kit/series';
-import { parseFloatText } from '../format-number.ts';
+import { formatGeneral, parseFloatText } from '../format-number.ts';
 import { type ClassicBuckets, classicFraction, classicQuantile, makeMonotonic } from '../histogram/classic.ts';
 import { hasNanObservations, histogramFraction, histogramQuantile } from '../histogram/estimates.ts';
 import type { Histogram } from '../histogram/histogram.ts';
@@ -10,8 +10,8 @@ import { annotations, type Repairs } from '../vector/annotations.ts';
 import type { Frame } from '../vector/frame.ts';
 import { labelsKey, labelValue, metricName, withLabel } from '../vector/labels.ts';
 import { checkQuantiles } from '../vector/reduce.ts';
-import { dropNames, mergeEqual } from '../vector/relabel.ts';
-import { groupBy, hasFloats, type Scalar, type Series, type Vector } from '../vector/series.ts';
+import { dropNames, mergeEqual, runsOf } from '../vector/relabel.ts';
+import { groupBy, hasFloats, type Scalar, type Series, sizeOf, type Vector } from '../vector/series.ts';
 
 /** An estimate for each kind of histogram. `name` is the metric's name, for annotations. */
 interface Estimator {
@@ -106,6 +106,32 @@ export function estimateQuantile(frame: Frame, quantiles: Scalar, vector: Vector
   });
   for (const [name, each] of repairs) frame.annotate(annotations.forcedMonotonicity(name, each));
   return result;
+}
+
+/** Evaluates `histogram_quantiles`. Each quantile comes with its offset in the query, and is written to `label`. */
+export function estimateQuantiles(
+  frame: Frame,
+  vector: Vector,
+  label: string,
+  all: readonly (readonly [quantiles: Scalar, offset: number])[],
+): Vector {
+  const results = all.flatMap(([quantiles, offset]) => {
+    // An estimate overwrites the series that have native histograms.
+    const copy = vector.map((series) => (series.histograms ? { ...series, values: series.values.slice() } : series));
+    frame.budget.reserve(
+      sizeOf(
+        copy.filter(({ histograms }) => histograms),
+        frame.steps,
+      ),
+    );
+    return estimateQuantile(frame, quantiles, copy, offset).flatMap((series) => {
+      // As in OpenMetrics, a whole number ends with ".0".
+      const labelsOf = (quantile: number) =>
+        withLabel(series.labels, label, formatGeneral(quantile + 0).replace(/^-?\d+$/, '$&.0'));
+      return [...runsOf(series, (i) => quantiles[series.steps[i]!]!, labelsOf)];
+    });
+  });
+  return mergeEqual(frame, results);
 }
 
 function withRepair(

@@ -8,8 +8,8 @@ import { annotations } from '../vector/annotations.ts';
 import type { Frame } from '../vector/frame.ts';
 import { dropNames, mapSamples } from '../vector/relabel.ts';
 import { hasSamples, type Scalar, type Vector } from '../vector/series.ts';
-import { estimateFraction, estimateQuantile } from './distribution.ts';
-import { absent, labelJoin, labelReplace } from './label-functions.ts';
+import { estimateFraction, estimateQuantile, estimateQuantiles } from './distribution.ts';
+import { absent, labelJoin, labelReplace, sortByLabels } from './label-functions.ts';
 import type { RangeFunctionName } from './over-time.ts';
 
 /** A call with its evaluated arguments, by type. No function takes two vectors. */
@@ -20,6 +20,8 @@ export interface InstantCall {
   readonly vector: Vector;
   readonly scalars: readonly Scalar[];
   readonly strings: readonly string[];
+  /** The times of the whole query, also within a subquery. */
+  readonly edgesMs: Readonly<Record<'start' | 'end' | 'step', number>>;
 }
 
 type InstantFunction = (call: InstantCall) => Vector | Scalar;
@@ -65,6 +67,20 @@ function sort({ frame, node, vector }: InstantCall, direction: 1 | -1): Vector {
   return frame.steps > 1 ? floats : floats.sort((a, b) => compareFloats(a.values[0]!, b.values[0]!, direction));
 }
 
+function sortByLabel({ frame, node, vector, strings }: InstantCall, direction: 1 | -1): Vector {
+  if (frame.steps > 1) frame.annotate(annotations.sortInRangeQuery(), node.start);
+  const sorted = sortByLabels(vector, strings);
+  return direction === 1 ? sorted : sorted.reverse();
+}
+
+/** Creates `min_of` or `max_of`. The infinity in its direction wins even against NaN. */
+function extremeOf(choose: (a: number, b: number) => number, infinity: number): InstantFunction {
+  return ({ scalars: [left, right] }) =>
+    left!.map((value, step) =>
+      value === infinity || right![step] === infinity ? infinity : choose(value, right![step]!),
+    );
+}
+
 function scalar({ frame, vector }: InstantCall): Scalar {
   const result = frame.scalar(NaN);
   const counts = new Uint32Array(frame.steps);
@@ -77,7 +93,7 @@ function scalar({ frame, vector }: InstantCall): Scalar {
 const dayMs = 86_400_000;
 
 /** The functions without a range vector, by name. */
-export const instantFunctions: Readonly<Record<Exclude<FunctionName, RangeFunctionName>, InstantFunction>> = {
+export const instantFunctions: Readonly<Record<Exclude<FunctionName, RangeFunctionName | 'info'>, InstantFunction>> = {
   abs: ofFloat(Math.abs),
   ceil: ofFloat(Math.ceil),
   floor: ofFloat(Math.floor),
@@ -126,6 +142,13 @@ export const instantFunctions: Readonly<Record<Exclude<FunctionName, RangeFuncti
   histogram_stddev: ofHistogram((histogram) => Math.sqrt(histogramVariance(histogram))),
   histogram_quantile: ({ frame, node, scalars, vector }) =>
     estimateQuantile(frame, scalars[0]!, vector, node.args[0]!.start),
+  histogram_quantiles: ({ frame, node, scalars, strings, vector }) =>
+    estimateQuantiles(
+      frame,
+      vector,
+      strings[0]!,
+      scalars.map((values, i) => [values, node.args[i + 2]!.start]),
+    ),
   histogram_fraction: ({ frame, scalars, vector }) => estimateFraction(frame, scalars[0]!, scalars[1]!, vector),
 
   absent: ({ frame, vector, node }) => absent(frame, vector, node.args[0]!),
@@ -133,6 +156,14 @@ export const instantFunctions: Readonly<Record<Exclude<FunctionName, RangeFuncti
   label_replace: ({ frame, vector, strings }) => labelReplace(frame, vector, strings),
   sort: (call) => sort(call, 1),
   sort_desc: (call) => sort(call, -1),
+  sort_by_label: (call) => sortByLabel(call, 1),
+  sort_by_label_desc: (call) => sortByLabel(call, -1),
+  min_of: extremeOf(Math.min, -Infinity),
+  max_of: extremeOf(Math.max, Infinity),
+  start: ({ frame, edgesMs }) => frame.scalar(edgesMs.start / 1000),
+  end: ({ frame, edgesMs }) => frame.scalar(edgesMs.end / 1000),
+  range: ({ frame, edgesMs }) => frame.scalar((edgesMs.end - edgesMs.start) / 1000),
+  step: ({ frame, edgesMs }) => frame.scalar(edgesMs.step / 1000),
   pi: ({ frame }) => frame.scalar(Math.PI),
   time: ({ frame }) => time(frame),
   // For a plain selector, the evaluator gives the samples' own times instead.

@@ -6,7 +6,7 @@ import { quote } from '../errors.ts';
 import type { Expression } from '../parse/ast.ts';
 import { compilePattern } from '../parse/matcher.ts';
 import type { Frame } from '../vector/frame.ts';
-import { labelsFrom, labelValue, withLabel } from '../vector/labels.ts';
+import { compareLabels, labelsFrom, labelValue, withLabel } from '../vector/labels.ts';
 import { relabel } from '../vector/relabel.ts';
 import { hasSamples, stepsWithSamples, type Vector } from '../vector/series.ts';
 
@@ -68,6 +68,35 @@ export function labelJoin(frame: Frame, vector: Vector, strings: readonly string
     const values = sources.map((name) => labelValue(labels, name));
     return withLabel(labels, target, joinValue(values, separator));
   });
+}
+
+/** Divides a value into runs of digits and runs of other characters. */
+const chunksOf = (value: string): string[] => value.match(/\d+|\D+/g) ?? [];
+
+/** The natural order, in which "pod-9" is before "pod-10". */
+function compareChunks(a: readonly string[], b: readonly string[]): number {
+  for (let i = 0; i < a.length && i < b.length; i++) {
+    const [x, y] = [a[i]!, b[i]!];
+    if (x === y) continue;
+    const areNumbers = /^\d{1,19}$/.test(x) && /^\d{1,19}$/.test(y);
+    const order = areNumbers ? Number(BigInt(x) - BigInt(y)) : compareLabels([x], [y]);
+    if (order !== 0) return order;
+  }
+  return a.length - b.length;
+}
+
+/** Sorts series by the natural order of some labels, and then by all labels. */
+export function sortByLabels(vector: Vector, names: readonly string[]): Vector {
+  const keyed = vector.map((series) => ({
+    series,
+    keys: names.map((name) => chunksOf(labelValue(series.labels, name))),
+  }));
+  keyed.sort(
+    (a, b) =>
+      a.keys.reduce((order, chunks, i) => order || compareChunks(chunks, b.keys[i]!), 0) ||
+      compareLabels(a.series.labels, b.series.labels),
+  );
+  return keyed.map(({ series }) => series);
 }
 
 /** Gives 1 at the steps where a vector is empty. The labels are those that the operand's selector fixes with `=`. */

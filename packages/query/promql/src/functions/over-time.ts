@@ -1,4 +1,5 @@
 // The functions of range vectors.
+import { QueryError } from '@signaldb/query-kit/errors';
 import { equalHistograms } from '../histogram/histogram.ts';
 import type { FunctionName } from '../parse/signatures.ts';
 import { CompensatedSum, quantileOf, quantileOutOfRange, type Statistic, statistics } from '../statistics.ts';
@@ -104,6 +105,45 @@ function fitLine({ timesMs, values }: SampledSeries, from: number, to: number, o
   return { slope, intercept: y.value / count - (slope * x.value) / count };
 }
 
+/** The median of the distances from the median. */
+const medianDeviationOf: Statistic = (values, from, to) => {
+  const window = values.subarray(from, to);
+  const median = window.includes(NaN) ? NaN : quantileOf(0.5, values, from, to);
+  return quantileOf(
+    0.5,
+    window.map((value) => Math.abs(value - median)),
+    0,
+    to - from,
+  );
+};
+
+/** Creates a function that gives the time of the last float that equals an extreme. */
+const timeOf = (extreme: Statistic): RangeFunction =>
+  ofFloats(({ timesMs, values }, from, to) => {
+    const index = values.lastIndexOf(extreme(values, from, to), to - 1);
+    // Only NaN isn't found, and then all values are NaN.
+    return timesMs[index < 0 ? to - 1 : index]! / 1000;
+  });
+
+/** Holt's linear method: each sample updates a smoothed level and a smoothed trend. */
+const smoothed: FloatFunction = ({ values }, from, to, step, { scalars }) => {
+  const [levelFactor, trendFactor] = ['smoothing', 'trend'].map((name, i) => {
+    const factor = scalars[i]![step]!;
+    if (factor <= 0 || factor >= 1)
+      throw new QueryError('EXECUTION', `invalid ${name} factor ${factor}; it must be between 0 and 1`);
+    return factor;
+  }) as [number, number];
+  if (to - from < 2) return undefined;
+  let level = values[from]!;
+  let trend = values[from + 1]! - level;
+  for (let i = from + 1; i < to; i++) {
+    const previous = level;
+    level = levelFactor * values[i]! + (1 - levelFactor) * (level + trend);
+    trend = trendFactor * (level - previous) + (1 - trendFactor) * trend;
+  }
+  return level;
+};
+
 const present: RangeFunction = (call) => eachWindow(call, () => 1);
 
 /** The functions of a range vector, by name. The evaluator inverts the result of `absent_over_time`. */
@@ -124,6 +164,12 @@ export const rangeFunctions = {
   count_over_time: (call) => eachWindow(call, (from, to) => to - from),
   first_over_time: (call) => eachWindow(call, (from) => sampleOf(call.input, from)),
   last_over_time: (call) => eachWindow(call, (_, to) => sampleOf(call.input, to - 1)),
+  ts_of_first_over_time: (call) => eachWindow(call, (from) => call.input.timesMs[from]! / 1000),
+  ts_of_last_over_time: (call) => eachWindow(call, (_, to) => call.input.timesMs[to - 1]! / 1000),
+  ts_of_min_over_time: timeOf(statistics.min),
+  ts_of_max_over_time: timeOf(statistics.max),
+  mad_over_time: ofValues(medianDeviationOf),
+  double_exponential_smoothing: ofFloats(smoothed),
   present_over_time: present,
   absent_over_time: present,
   quantile_over_time: ofFloats(({ values }, from, to, step, { frame, scalars }) => {
@@ -147,4 +193,5 @@ export type RangeFunctionName = keyof typeof rangeFunctions;
 export const constantTimeFunctions: ReadonlySet<RangeFunctionName> = new Set([
   ...(['rate', 'increase', 'delta', 'irate', 'idelta', 'resets', 'changes', 'count_over_time'] as const),
   ...(['first_over_time', 'last_over_time', 'present_over_time', 'absent_over_time'] as const),
+  ...(['ts_of_first_over_time', 'ts_of_last_over_time'] as const),
 ]);

@@ -16,10 +16,11 @@ const typeNames: Record<ValueType, string> = {
 /** Checks the number and the types of the arguments of a function or an aggregation. */
 export function checkArguments(tokens: TokenStream, name: Token, signature: Signature, args: Expression[]): void {
   const { length } = signature.args;
-  const least = signature.last ? length - 1 : length;
-  const most = signature.last === 'repeated' ? Infinity : length;
+  const least = signature.lastCountMax ? length - 1 : length;
+  const most = length - 1 + (signature.lastCountMax ?? 1);
   if (args.length < least || args.length > most) {
-    const expected = least === most ? least : most === Infinity ? `at least ${least}` : `${least} or ${most}`;
+    const several = most === Infinity ? `at least ${least}` : `${least} ${most === least + 1 ? 'or' : 'to'} ${most}`;
+    const expected = least === most ? least : several;
     throw tokens.error(`${name.text}() takes ${expected} argument(s), got ${args.length}`, name.start);
   }
   for (const [i, { type, start }] of args.entries()) {

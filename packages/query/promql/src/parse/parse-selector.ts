@@ -20,6 +20,13 @@ export function parseInstantSelector(tokens: TokenStream): InstantSelector {
   return { kind: 'selector', type: 'vector', start, matchers };
 }
 
+/** Reads the second argument of `info`, whose matchers may all match "". */
+export function parseLabelSelector(tokens: TokenStream): InstantSelector {
+  const { start } = tokens.peek();
+  if (!tokens.accept('{')) throw tokens.unexpected('label matchers in braces, as in {zone=~".+"}');
+  return { kind: 'selector', type: 'vector', start, matchers: tokens.list('}', () => parseMatcher(tokens)) };
+}
+
 function parseMatcher(tokens: TokenStream): Matcher {
   if (tokens.peek().kind !== 'word' && tokens.peek().kind !== 'string') throw tokens.unexpected('a label name or "}"');
   const name = tokens.next();

@@ -70,8 +70,9 @@ describe('the parser', () => {
     ['a and 1', '1:3', '"and" needs two instant vectors'],
     ['a[1m] + 1', '1:1', '"+" needs a scalar or an instant vector'],
     ['a * on (x) group_left (x) b', '1:3', 'the label "x" must not be in both'],
-    ['info(a)', '1:1', '"info" is an experimental feature'],
-    ['limitk by (x) (1, a)', '1:1', '"limitk" is an experimental feature'],
+    ['start_timestamp(a)', '1:1', '"start_timestamp" is an experimental feature'],
+    ['info(a, target_info)', '1:9', 'unexpected "target_info", expected label matchers in braces'],
+    ['histogram_quantiles(a, "q")', '1:1', 'histogram_quantiles() takes 3 to 12 argument(s), got 2'],
     ['a[1m] smoothed', '1:7', '"smoothed" is an experimental feature'],
     ['a + fill(0) b', '1:5', '"fill" is an experimental feature'],
   ])('refuses %s', (query, position, reason) => {

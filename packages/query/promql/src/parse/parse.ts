@@ -4,14 +4,8 @@ import type { Aggregation, BinaryOperator, Grouping, Matching } from '../operato
 import type { Aggregate, Binary, Call, Expression } from './ast.ts';
 import { binaryFault, checkArguments, operandType } from './check.ts';
 import { type Matcher, patternSize } from './matcher.ts';
-import { parseInstantSelector, parseModifiers } from './parse-selector.ts';
-import {
-  aggregationSignatures,
-  experimentalFunctions,
-  type FunctionName,
-  functionSignatures,
-  type Signature,
-} from './signatures.ts';
+import { parseInstantSelector, parseLabelSelector, parseModifiers } from './parse-selector.ts';
+import { aggregationSignatures, type FunctionName, functionSignatures, type Signature } from './signatures.ts';
 import { type QueryDurations, TokenStream } from './token-stream.ts';
 
 /** The binary operators, from the lowest precedence to the highest. */
@@ -122,28 +116,29 @@ function parseOperand(tokens: TokenStream): Expression {
   if (keyword === '{') return parseInstantSelector(tokens);
   if (kind !== 'word' || reserved.has(keyword)) throw tokens.unexpected('an expression');
   const following = tokens.keyword(1);
-  if (following === '(' || following === 'by' || following === 'without') {
-    if (keyword === 'limitk' || keyword === 'limit_ratio') throw tokens.experimental();
-    if (Object.hasOwn(aggregationSignatures, keyword)) return parseAggregate(tokens, keyword as Aggregation);
-  }
+  if (['(', 'by', 'without'].includes(following) && Object.hasOwn(aggregationSignatures, keyword))
+    return parseAggregate(tokens, keyword as Aggregation);
   return following === '(' ? parseCall(tokens) : parseInstantSelector(tokens);
 }
 
-function parseArguments(tokens: TokenStream): Expression[] {
+function parseArguments(tokens: TokenStream, name?: FunctionName): Expression[] {
   tokens.expect('(');
-  const args = tokens.list(')', () => parseExpression(tokens, 0));
+  let position = 0;
+  const args = tokens.list(')', () =>
+    ++position === 2 && name === 'info' ? parseLabelSelector(tokens) : parseExpression(tokens, 0),
+  );
   if (tokens.keyword(-2) === ',') throw tokens.error('remove the comma after the last argument', tokens.peek(-2).start);
   return args;
 }
 
 function parseCall(tokens: TokenStream): Call {
   const { text, start } = tokens.peek();
-  if (experimentalFunctions.has(text)) throw tokens.experimental();
+  if (text === 'start_timestamp') throw tokens.experimental();
   if (!Object.hasOwn(functionSignatures, text)) throw tokens.error(`unknown function ${quote(text)}`);
   const name = text as FunctionName;
   const signature: Signature = functionSignatures[name];
   const token = tokens.next();
-  const args = parseArguments(tokens);
+  const args = parseArguments(tokens, name);
   checkArguments(tokens, token, signature, args);
   const pattern = name === 'label_replace' ? args.at(-1) : undefined;
   if (pattern?.kind === 'string') tokens.countPattern(patternSize(pattern.value), pattern.start);

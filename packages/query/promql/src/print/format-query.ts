@@ -88,7 +88,7 @@ function bareLayoutOf(query: string, node: Expression, of: (operand: Expression)
     case 'range': {
       const [name, matchers] = splitName(query, node);
       const range = node.kind === 'range' ? `[${node.formulas?.range ?? duration(node.rangeMs)}]` : '';
-      return { line: `${name}${braces(matchers)}${range}${shift(node)}` };
+      return { line: `${name + braces(matchers) || '{}'}${range}${shift(node)}` };
     }
     case 'subquery': {
       const [operand, suffix] = [of(node.operand), subquerySuffix(node)];

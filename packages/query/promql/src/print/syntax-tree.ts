@@ -20,8 +20,8 @@ function matchingOf({ operator, left, right, matching: { without, names, many, i
 }
 
 function functionOf({ name, type }: Call): object {
-  const { args, last }: Signature = functionSignatures[name];
-  return { name, argTypes: args, variadic: last ? { optional: 1, repeated: -1 }[last] : 0, returnType: type };
+  const { args, lastCountMax = 0 }: Signature = functionSignatures[name];
+  return { name, argTypes: args, variadic: lastCountMax === Infinity ? -1 : lastCountMax, returnType: type };
 }
 
 function treeOf(query: string, node: Expression, depth: number): object {

@@ -8,7 +8,7 @@ import { annotations } from './annotations.ts';
 import { workOf } from './budget.ts';
 import { canFold, Fold } from './fold.ts';
 import type { Frame } from './frame.ts';
-import { groupLabels, withLabel } from './labels.ts';
+import { compareLabels, groupLabels, withLabel } from './labels.ts';
 import { reduce, workPerMember } from './reduce.ts';
 import { runsOf } from './relabel.ts';
 import { groupBy, type Sample, type Scalar, type Series, sampleOf, type Vector } from './series.ts';
@@ -48,45 +48,67 @@ export function compareFloats(a: number, b: number, direction: 1 | -1): number {
   return a > b ? direction : Number(Number.isNaN(a)) - Number(Number.isNaN(b));
 }
 
+/** Orders two members of a group, by their positions, whose samples are equal. */
+type TieBreak = (a: number, b: number) => number;
+
 /** Returns the members that have the first `size` floats of the current step, in order. */
-function firstFloats(merge: StepMerge, members: readonly Series[], size: number, direction: 1 | -1): number[] {
+function firstFloats(
+  merge: StepMerge,
+  members: readonly Series[],
+  size: number,
+  direction: 1 | -1,
+  tieBreak: TieBreak,
+): number[] {
   const kept: { member: number; value: number }[] = [];
-  let last: number | undefined;
+  let last: (typeof kept)[number] | undefined;
   // Sorting only when the candidates have doubled keeps the cost near one comparison for each series.
   const cut = () => {
-    kept.sort((a, b) => compareFloats(a.value, b.value, direction)).splice(size);
-    last = kept.at(-1)?.value;
+    kept.sort((a, b) => compareFloats(a.value, b.value, direction) || tieBreak(a.member, b.member)).splice(size);
+    last = kept.at(-1);
   };
   for (let i = 0; i < merge.count; i++) {
     const member = merge.members[i]!;
     const { values, histograms } = members[member]!;
     const value = values[merge.indexIn(member)]!;
-    if (histograms?.[merge.indexIn(member)] || (last !== undefined && compareFloats(value, last, direction) >= 0))
-      continue;
+    if (histograms?.[merge.indexIn(member)]) continue;
+    if (last && (compareFloats(value, last.value, direction) || tieBreak(member, last.member)) > 0) continue;
     if (kept.push({ member, value }) > 2 * size) cut();
   }
   cut();
   return kept.map(({ member }) => member);
 }
 
-/** Evaluates `topk` and `bottomk`. With a single step, each group's series are in the order of their values. */
+/**
+ * Evaluates `topk`, `bottomk` and `limitk`. With a single step, each group's series are in the order of their values.
+ * @param isOrdered whether the order of the vector decides among equal candidates. Otherwise their labels do, so that the
+ * result doesn't depend on how the series are stored, or on the range of the query.
+ */
 export async function aggregateTop(
   frame: Frame,
-  operator: 'topk' | 'bottomk',
+  operator: 'topk' | 'bottomk' | 'limitk',
   sizes: Scalar,
   grouping: Grouping,
   vector: Vector,
+  isOrdered = false,
 ): Promise<Vector> {
   if (sizes.every((size) => size < 1)) return [];
   if (sizes.some(Number.isNaN)) throw new QueryError('EXECUTION', 'Parameter value is NaN');
   if (sizes.some((size) => Math.abs(size) >= 2 ** 63))
     throw new QueryError('EXECUTION', `the parameter of ${operator} must fit into 64 bits`);
-  if (vector.some(({ histograms }) => histograms)) frame.annotate(annotations.ignoredInGroup(operator));
+  if (operator !== 'limitk' && vector.some(({ histograms }) => histograms))
+    frame.annotate(annotations.ignoredInGroup(operator));
+  if (operator === 'limitk' && !isOrdered) vector.sort((a, b) => compareLabels(a.labels, b.labels));
+  const direction = operator === 'topk' ? -1 : 1;
   const keptIndexes = new Map<Series, number[]>();
   for (const { members } of groupBy(vector, groupLabels(grouping)).values()) {
+    const tieBreak: TieBreak = (a, b) => (isOrdered ? a - b : compareLabels(members[a]!.labels, members[b]!.labels));
     for (const merge = new StepMerge(members); merge.next(); ) {
       const size = Math.max(0, Math.trunc(sizes[merge.step]!));
-      for (const member of firstFloats(merge, members, size, operator === 'topk' ? -1 : 1)) {
+      const chosen =
+        operator === 'limitk'
+          ? merge.members.slice(0, Math.min(size, merge.count))
+          : firstFloats(merge, members, size, direction, tieBreak);
+      for (const member of chosen) {
         const indexes = keptIndexes.get(members[member]!) ?? [];
         if (indexes.push(merge.indexIn(member)) === 1) keptIndexes.set(members[member]!, indexes);
       }

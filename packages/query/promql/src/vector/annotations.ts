@@ -30,6 +30,8 @@ const ifNamed = (name: string): string => (name === '' ? '' : ` ${named(name)}`)
 export const annotations = {
   invalidQuantile: (quantile: number) =>
     warning(`quantile value should be between 0 and 1, got ${formatGeneral(quantile)}`),
+  invalidRatio: (ratio: number) =>
+    warning(`ratio value should be between -1 and 1, got ${formatGeneral(ratio)}, capping to ${Math.sign(ratio)}`),
   badBucketLabel: (name: string, value: string) =>
     warning(`bucket label "le" is missing or has a malformed value of ${quote(value)}${ifNamed(name)}`),
   mixedRange: (name: string) => warning(`encountered a mix of histograms and floats ${named(name)}`),
