@@ -1,3 +1,4 @@
+import { messageOf } from './store-failure.ts';
 import type { TableIdentifier } from '@signaldb/iceberg';
 import { CatalogError, checkName, isViewFile } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
@@ -97,8 +98,7 @@ export class CatalogNames {
       if (others.length > 0) return await this.#pointers.compareAndSwapAll(changes);
       return await this.#pointers.compareAndSwap(only.namespace, only.table, only.expected, only.next);
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      throw new CatalogError('CommitStateUnknownException', `Whether the pointer moved isn't known: ${reason}`, {
+      throw new CatalogError('CommitStateUnknownException', `Whether the pointer moved isn't known: ${messageOf(cause)}`, {
         cause,
       });
     }

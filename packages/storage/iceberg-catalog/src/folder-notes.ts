@@ -1,9 +1,10 @@
 // Notes about folders that have files of a table, although no pointer of the catalog leads there. They are in the object
 // store, so they outlive the process.
+import { storeFailure } from './store-failure.ts';
+import { readString } from '@signaldb/object-store';
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { TableIdentifier, TableMetadata } from '@signaldb/iceberg';
-import { CatalogError } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 
 export interface FolderNote {
@@ -80,22 +81,15 @@ async function readNote(store: ObjectStore, key: string): Promise<FolderNote | u
   notesRead.set(store, known);
   const before = known.get(key);
   if (before) return before;
-  try {
-    const note = JSON.parse(Buffer.from(await store.get(key)).toString()) as FolderNote;
-    known.set(key, note);
-    return note;
-  } catch (error) {
-    if ((error as { code?: unknown }).code === 'NOT_FOUND') return undefined;
-    throw error;
-  }
+  const json = await readString(store, key);
+  if (json !== undefined) known.set(key, JSON.parse(json));
+  return known.get(key);
 }
 
 async function reaching<T>(call: () => Promise<T>): Promise<T> {
   try {
     return await call();
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    const message = `Object store failed for the notes about folders: ${reason}`;
-    throw new CatalogError('ServiceUnavailableException', message, { cause });
+    throw storeFailure('the notes about folders', cause);
   }
 }

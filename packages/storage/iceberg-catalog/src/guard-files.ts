@@ -1,3 +1,5 @@
+import { storeFailure } from './store-failure.ts';
+import { isNotFound } from '@signaldb/object-store';
 import { posix } from 'node:path';
 import type { Catalog, Snapshot, TableIdentifier, TableMetadata, TableUpdate } from '@signaldb/iceberg';
 import { AvroError, CatalogError, isKeyOf, readAvroFile, requireSpecs } from '@signaldb/iceberg';
@@ -217,11 +219,9 @@ class FileGuard {
       if (size > fileBytesMax) throw new AvroError(`it has ${size} bytes, of at most ${fileBytesMax}`);
       return (await readAvroFile(await this.#store.get(key), { plainBytesMax })).records;
     } catch (cause) {
-      if ((cause as { code?: unknown }).code === 'NOT_FOUND') return undefined;
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      if (cause instanceof AvroError)
-        throw new CatalogError('ValidationException', `The manifest ${uri} can't be read: ${reason}`, { cause });
-      throw new CatalogError('ServiceUnavailableException', `Object store failed for ${uri}: ${reason}`, { cause });
+      if (isNotFound(cause)) return undefined;
+      if (!(cause instanceof AvroError)) throw storeFailure(uri, cause);
+      throw new CatalogError('ValidationException', `The manifest ${uri} can't be read: ${cause.message}`, { cause });
     }
   }
 }

@@ -1,3 +1,6 @@
+import { messageOf, storeFailure } from './store-failure.ts';
+import { LRUCache } from 'lru-cache';
+import { isNotFound } from '@signaldb/object-store';
 import { randomUUID } from 'node:crypto';
 import { getHeapStatistics } from 'node:v8';
 import type { TableMetadata } from '@signaldb/iceberg';
@@ -22,12 +25,10 @@ export interface MetadataFiles<T = TableMetadata> {
 const fileBytesMax = Math.min(64 << 20, Math.floor(getHeapStatistics().heap_size_limit / 6));
 /** Larger files are read one by one. */
 const smallBytesMax = 1 << 20;
-const cacheBytesMax = 64 << 20;
+const [cacheEntriesMax, cacheBytesMax] = [64, 64 << 20];
 const readInTurn = createTurns({ atOnce: 1, waitingMax: 64, what: 'large metadata files are read' });
 
 export interface MetadataFilesOptions {
-  /** The number of tables whose metadata are cached. Default 64, with 64 MiB of text. */
-  readonly cacheEntriesMax?: number;
   /** The size limit of a file. Default: a sixth of the heap, and 64 MiB at most. */
   readonly metadataBytesMax?: number;
   /** Called with the location of a file before it is written. */
@@ -55,28 +56,15 @@ export const createMetadataFiles = (store: ObjectStore, options: MetadataFilesOp
 export function createFilesOf<T extends { readonly location: string }>(
   format: MetadataFormat<T>,
   store: ObjectStore,
-  { cacheEntriesMax = 64, metadataBytesMax = fileBytesMax, beforeWrite }: MetadataFilesOptions,
+  { metadataBytesMax = fileBytesMax, beforeWrite }: MetadataFilesOptions,
 ): MetadataFiles<T> {
-  const cache = new Map<string, { readonly metadata: T; readonly bytes: number }>();
-  let cachedBytes = 0;
-  const forget = (location: string) => {
-    cachedBytes -= cache.get(location)?.bytes ?? 0;
-    cache.delete(location);
-  };
-  const remember = (location: string, metadata: T, bytes: number) => {
-    forget(location);
-    cache.set(location, { metadata, bytes });
-    cachedBytes += bytes;
-    for (const oldest of cache.keys()) {
-      if (cache.size <= cacheEntriesMax && cachedBytes <= cacheBytesMax) return;
-      forget(oldest);
-    }
-  };
+  const cache = new LRUCache<string, T>({ max: cacheEntriesMax, maxSize: cacheBytesMax });
   const load = async (location: string): Promise<T> => {
     // Another call may have read it while this one waited.
-    const { metadata, bytes } =
-      cache.get(location) ?? parse(format, location, await readBytes(store, location), metadataBytesMax);
-    remember(location, metadata, bytes);
+    const known = cache.get(location);
+    if (known) return known;
+    const { metadata, bytes } = parse(format, location, await readBytes(store, location), metadataBytesMax);
+    cache.set(location, metadata, { size: bytes });
     return metadata;
   };
   return {
@@ -93,14 +81,14 @@ export function createFilesOf<T extends { readonly location: string }>(
         await beforeWrite?.(location);
         await store.put(store.keyOf(location), bytes);
       } catch (cause) {
-        throw unavailable(location, cause);
+        throw storeFailure(location, cause);
       }
-      remember(location, metadata, bytes.length);
-      if (previous !== undefined) forget(previous);
+      cache.set(location, metadata, { size: bytes.length });
+      if (previous !== undefined) cache.delete(previous);
       return location;
     },
     async discard(locations) {
-      for (const location of locations) forget(location);
+      for (const location of locations) cache.delete(location);
       await store.delete(locations.map((location) => store.keyOf(location))).catch(() => undefined);
     },
   };
@@ -112,8 +100,7 @@ function parse<T>(format: MetadataFormat<T>, location: string, file: Uint8Array,
     const text = metadataText(file, bytesMax);
     return { metadata: format.parse(text), bytes: text.length };
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CatalogError('BadRequestException', `The metadata file ${location} is unreadable: ${reason}`, { cause });
+    throw new CatalogError('BadRequestException', `The metadata file ${location} is unreadable: ${messageOf(cause)}`, { cause });
   }
 }
 
@@ -140,13 +127,8 @@ function checkSize(location: string, bytes: number, bytesMax: number): void {
 }
 
 function unreadable(location: string, cause: unknown): CatalogError {
-  if ((cause as { code?: string }).code !== 'NOT_FOUND') return unavailable(location, cause);
+  if (!isNotFound(cause)) return storeFailure(location, cause);
   return new CatalogError('NoSuchTableException', `The metadata file is missing: ${location}`, { cause });
-}
-
-function unavailable(location: string, cause: unknown): CatalogError {
-  const reason = cause instanceof Error ? cause.message : String(cause);
-  return new CatalogError('ServiceUnavailableException', `Object store failed for ${location}: ${reason}`, { cause });
 }
 
 /** `<n>-<uuid>`, where n is one higher than before. */

@@ -1,3 +1,4 @@
+import { messageOf } from './store-failure.ts';
 import { randomUUID } from 'node:crypto';
 import type {
   Catalog,
@@ -138,11 +139,10 @@ class ServerCatalog {
 
   /** The table is in the catalog, so it wasn't dropped. Reporting it as missing would hide its rows. */
   private damaged(namespace: string, table: string, cause: unknown): CatalogError {
-    const reason = cause instanceof Error ? cause.message : String(cause);
     const { repairAdvice = 'Restore the file from a backup' } = this.options;
     return new CatalogError(
       'TableDamagedException',
-      `Table ${namespace}.${table} is damaged. ${reason}. ${repairAdvice}`,
+      `Table ${namespace}.${table} is damaged. ${messageOf(cause)}. ${repairAdvice}`,
       {
         cause,
       },
@@ -294,8 +294,7 @@ class ServerCatalog {
     try {
       await this.options.beforeDrop?.({ ...drop, atMs: this.now() });
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      throw new CatalogError('ServiceUnavailableException', `The drop could not be recorded: ${reason}`, { cause });
+      throw new CatalogError('ServiceUnavailableException', `The drop could not be recorded: ${messageOf(cause)}`, { cause });
     }
   }
 

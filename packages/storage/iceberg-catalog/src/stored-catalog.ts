@@ -1,3 +1,4 @@
+import { messageOf } from './store-failure.ts';
 import type { Catalog, LoadTableResult } from '@signaldb/iceberg';
 import {
   CatalogError,
@@ -136,5 +137,3 @@ async function* reaching<T>(items: AsyncIterable<T>): AsyncIterable<T> {
 
 const unclear = (reason: string, cause?: unknown): CatalogError =>
   new CatalogError('ServiceUnavailableException', `The control plane can't be reached, and ${reason}`, { cause });
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

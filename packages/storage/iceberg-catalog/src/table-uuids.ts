@@ -1,5 +1,6 @@
 // Rows on their way name their table by its UUID. A client that chose the UUID of another table, or of a dropped one,
 // for a new table would get these rows.
+import { storeFailure } from './store-failure.ts';
 import { createHash, randomUUID } from 'node:crypto';
 import { CatalogError, isCatalogError, isViewFile } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
@@ -74,7 +75,6 @@ export class TableUuids {
   }
 }
 
-function unavailable(cause: Error): never {
-  const message = `Object store failed for the UUIDs of dropped tables: ${cause.message}`;
-  throw new CatalogError('ServiceUnavailableException', message, { cause });
+function unavailable(cause: unknown): never {
+  throw storeFailure('the UUIDs of dropped tables', cause);
 }

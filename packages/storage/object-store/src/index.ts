@@ -27,3 +27,4 @@ export {
   storeConfig,
 } from './store-config.ts';
 export { writeThenRename } from './write-then-rename.ts';
+export { ifPresent, isNotFound, readString } from './object-store.ts';

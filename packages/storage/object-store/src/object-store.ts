@@ -121,3 +121,16 @@ export class ObjectStoreError extends Error {
     return this.code === 'UNAVAILABLE' || this.code === 'THROTTLED' || this.code === 'NO_SPACE';
   }
 }
+
+/** Whether an error says that an object doesn't exist. */
+export const isNotFound = (error: unknown): boolean => error instanceof ObjectStoreError && error.code === 'NOT_FOUND';
+
+/** The result of a request, or undefined if its object doesn't exist. */
+export const ifPresent = <T>(request: Promise<T>): Promise<T | undefined> =>
+  request.catch((error: unknown) => (isNotFound(error) ? undefined : Promise.reject(error)));
+
+/** An object's content as a string, or undefined if it doesn't exist. */
+export async function readString(store: ObjectStore, key: string): Promise<string | undefined> {
+  const bytes = await ifPresent(store.get(key));
+  return bytes && Buffer.from(bytes).toString();
+}

@@ -1,3 +1,4 @@
+import { ifPresent } from '@signaldb/object-store';
 import { folderOfFile, metadataText, parseTableMetadata } from '@signaldb/iceberg';
 import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
 import { type Logger, StartupError } from '@signaldb/runtime';
@@ -52,11 +53,7 @@ async function isStale({ namespace, table, location }: TablePointer, options: St
   const key = store.keyOf(location);
   const folder = folderOfFile(key);
   if (await hasCommitted(`${folder}/${String(version + 1).padStart(5, '0')}-`, version, options)) return true;
-  const isThere = await store.stat(key).then(
-    () => true,
-    (error) => (error.code === 'NOT_FOUND' ? false : Promise.reject(error)),
-  );
-  if (isThere) return false;
+  if (await ifPresent(store.stat(key))) return false;
   // Old metadata files are deleted after a while, so the next one may be gone too.
   if (await hasCommitted(`${folder}/`, version, options)) return true;
   logger.error(

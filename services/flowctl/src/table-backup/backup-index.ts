@@ -1,3 +1,4 @@
+import { readString } from '@signaldb/object-store';
 import { parseJson, stringifyJson, type ViewMetadata } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import type { MissingTable } from './pinned-tables.ts';
@@ -34,13 +35,8 @@ const formatVersion = 1;
 
 /** Reads the index. Undefined if there is none. Throws ObjectStoreError, or an Error if this version can't read it. */
 export async function readIndex(store: ObjectStore): Promise<BackupIndex | undefined> {
-  let text: string;
-  try {
-    text = Buffer.from(await store.get(indexKey)).toString();
-  } catch (error) {
-    if ((error as { code?: unknown }).code === 'NOT_FOUND') return undefined;
-    throw error;
-  }
+  const text = await readString(store, indexKey);
+  if (text === undefined) return undefined;
   const { format, ...index } = parseJson(text) as BackupIndex & { format: unknown };
   if (format !== formatVersion)
     throw new Error(`${store.uri(indexKey)} has format ${format}, and this SignalDB reads format ${formatVersion}`);

@@ -1,3 +1,4 @@
+import { ifPresent, isNotFound } from '@signaldb/object-store';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -40,7 +41,7 @@ export async function copyTableFiles(metadata: TableMetadata, options: CopyOptio
       total.bytes += await copyFile(options, key, { path, isRewritten });
       total.files++;
     } catch (error) {
-      if (!isOptional || (error as { code?: unknown }).code !== 'NOT_FOUND') throw error;
+      if (!isOptional || !isNotFound(error)) throw error;
     } finally {
       await rm(path, { force: true });
     }
@@ -95,12 +96,7 @@ async function copyFile(
 }
 
 async function sizeOf(store: ObjectStore, key: string, signal: AbortSignal): Promise<number | undefined> {
-  try {
-    return (await store.stat(key, { signal })).size;
-  } catch (error) {
-    if ((error as { code?: unknown }).code === 'NOT_FOUND') return undefined;
-    throw error;
-  }
+  return (await ifPresent(store.stat(key, { signal })))?.size;
 }
 
 /** Deletes a table's folder as far as possible. */

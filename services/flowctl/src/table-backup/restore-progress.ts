@@ -1,3 +1,4 @@
+import { readString } from '@signaldb/object-store';
 import { createHash, randomUUID } from 'node:crypto';
 import type { ObjectStore } from '@signaldb/object-store';
 import type { BackupIndex } from './backup-index.ts';
@@ -60,10 +61,5 @@ export async function openProgress(
 }
 
 async function readEntries(store: ObjectStore, key: string): Promise<[string, BegunTable][]> {
-  try {
-    return JSON.parse(Buffer.from(await store.get(key)).toString()) as [string, BegunTable][];
-  } catch (error) {
-    if ((error as { code?: unknown }).code === 'NOT_FOUND') return [];
-    throw error;
-  }
+  return JSON.parse((await readString(store, key)) ?? '[]');
 }

@@ -7,7 +7,7 @@ import pMap from 'p-map';
 import { withLocalFile } from './file-footer.ts';
 import { type FileInfo, readFileInfo } from './file-info.ts';
 import type { FileReader, LocalFiles, PinnedFile } from './local-files.ts';
-import { Lru } from './lru.ts';
+import { Lru } from '@signaldb/runtime/lru';
 import type { KeptRows, TakenColumn } from './row-marks.ts';
 import { SideFiles, type SideFilesOptions } from './side-files.ts';
 import { fileId, type StoredSource, storedSource, type TableFile } from './table-file.ts';

@@ -6,7 +6,7 @@ import type { SideFileKind } from '@signaldb/side-files';
 import { traceFilterKind } from '@signaldb/side-files/trace-index';
 import { noteBytesRead } from '../query/query-stages.ts';
 import { type FileOrigins, isFileGone, readWhole } from './fetch-file.ts';
-import { Lru } from './lru.ts';
+import { Lru } from '@signaldb/runtime/lru';
 import { fileId, sideFileSource, type TableFile } from './table-file.ts';
 
 export interface SideFilesOptions {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { Lru } from '../files/lru.ts';
+import { Lru } from '@signaldb/runtime/lru';
 import { bytesOfKept, type KeptOfFiles } from './kept-rows.ts';
 
 it.each([[undefined], [[]], [[undefined]]])(

@@ -1,8 +1,8 @@
 // Adds the side files that data files lack: summaries of spans, and any for files of earlier versions and of other
 // engines. The data files stay as they are, so no commit is needed.
+import { ifPresent } from '@signaldb/object-store';
 import { rm } from 'node:fs/promises';
 import { currentSchema, currentSnapshot, type DataFile, mayDeleteFiles } from '@signaldb/iceberg';
-import { ObjectStoreError } from '@signaldb/object-store';
 import { bytesReader, ParquetError, selectColumns, writeFooter } from '@signaldb/parquet';
 import { isSortedFile, sideFileOf } from '@signaldb/tables';
 import { type FileToRead, openDataFile, storedColumns } from '../files/foreign-files.ts';
@@ -94,15 +94,7 @@ async function addIfMissing(
   }
 }
 
-async function isFound(request: Promise<unknown>): Promise<boolean> {
-  try {
-    await request;
-    return true;
-  } catch (error) {
-    if (error instanceof ObjectStoreError && error.code === 'NOT_FOUND') return false;
-    throw error;
-  }
-}
+const isFound = async (request: Promise<unknown>) => (await ifPresent(request.then(() => true))) ?? false;
 
 /** Builds a side file of a data file on this machine's disk. Returns undefined if that is impossible for this file. */
 export async function buildSideFile(

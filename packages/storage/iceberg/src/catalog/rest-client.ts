@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { CatalogError, isCatalogError } from '../catalog-error.ts';
 import { stringifyJson } from '../json.ts';
 import type { Properties } from '../metadata/table-metadata.ts';
@@ -37,7 +38,8 @@ export function createRestCatalogClient(options: RestCatalogClientOptions): Cata
   const json = async <T>(...args: Parameters<typeof call>) => parseBody((await call(...args)).text) as T;
   const table = async (...args: Parameters<typeof call>): Promise<LoadTableResult> =>
     parseLoadTableResult((await call(...args)).text);
-  const kept = keepTables(options.tablesKeptMax ?? 64);
+  // Metadata never change, so the same object can be returned again.
+  const kept = new LRUCache<string, KeptTable>({ max: options.tablesKeptMax ?? 64 });
 
   return {
     config: async () => json('GET', 'config'),
@@ -115,22 +117,6 @@ export function createRestCatalogClient(options: RestCatalogClientOptions): Cata
 interface KeptTable {
   readonly etag: string;
   readonly table: LoadTableResult;
-}
-
-/** The most recently loaded tables. Metadata never change, so the same object can be returned again. */
-function keepTables(countMax: number) {
-  const tables = new Map<string, KeptTable>();
-  return {
-    get: (path: string) => tables.get(path),
-    set(path: string, table: KeptTable) {
-      tables.delete(path);
-      tables.set(path, table);
-      for (const oldest of tables.keys()) {
-        if (tables.size <= countMax) return;
-        tables.delete(oldest);
-      }
-    },
-  };
 }
 
 interface ClientAnswer {

@@ -1,5 +1,5 @@
+import { isNotFound } from '@signaldb/object-store';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ObjectStoreError } from '@signaldb/object-store';
 import { backoffMs } from '@signaldb/runtime/async';
 import type { Catalog, CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
 import { CatalogError, isCatalogError } from '../catalog-error.ts';
@@ -62,7 +62,7 @@ export async function commitWithRetry(options: CommitLoopOptions): Promise<Commi
       attempt = await options.prepare(base.metadata);
     } catch (error) {
       // Another program may have expired the known snapshot, and deleted its manifests.
-      if (!(error instanceof ObjectStoreError && error.code === 'NOT_FOUND') || count >= attemptsMax) throw error;
+      if (!isNotFound(error) || count >= attemptsMax) throw error;
       const now = sameTable(base, await reload(options, unknown.length > 0 ? unknownMsMax : 0), options);
       if (now.metadata['current-snapshot-id'] === base.metadata['current-snapshot-id']) throw error;
       base = now;

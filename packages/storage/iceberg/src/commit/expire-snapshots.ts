@@ -1,3 +1,4 @@
+import { ifPresent } from '@signaldb/object-store';
 import type { ObjectStore } from '@signaldb/object-store';
 import type { Catalog, LoadTableResult } from '../catalog/catalog.ts';
 import type { Long } from '../json.ts';
@@ -234,14 +235,4 @@ async function unreachableDataFiles(
     for (const file of files ?? []) candidates.delete(file);
   }
   return { filesToDelete: missing.length > 0 ? [] : [...candidates.values()], missing };
-}
-
-/** Returns undefined if a file isn't in the store. */
-async function ifPresent<T>(reading: Promise<T>): Promise<T | undefined> {
-  try {
-    return await reading;
-  } catch (error) {
-    if ((error as { code?: unknown }).code === 'NOT_FOUND') return undefined;
-    throw error;
-  }
 }

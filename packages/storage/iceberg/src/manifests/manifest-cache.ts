@@ -1,3 +1,4 @@
+import { Lru } from '@signaldb/runtime/lru';
 import type { ObjectStore } from '@signaldb/object-store';
 import { AvroError } from '../avro/avro-error.ts';
 import type { AvroLimits } from '../avro/avro-file.ts';
@@ -48,36 +49,15 @@ export interface ManifestLimits extends Required<AvroLimits> {
 /** Decoded manifests take about this many times their compressed size. */
 const expansion = 12;
 
-interface Cached {
-  readonly value: Promise<unknown>;
-  bytes: number;
-}
-
 export function createManifestReader(options: ManifestReaderOptions): ManifestReader {
   const { store, cacheBytesMax = 64 * 1024 * 1024, limits } = options;
-  const cache = new Map<string, Cached>();
-  let cachedBytes = 0;
+  const cache = new Lru<{ readonly value: unknown; readonly bytes: number }>(cacheBytesMax, ({ bytes }) => bytes);
   let fetches = 0;
 
-  const forget = (key: string) => {
-    cachedBytes -= cache.get(key)?.bytes ?? 0;
-    cache.delete(key);
-  };
+  const load = async <T>(path: string, decode: (bytes: Uint8Array) => Promise<T>, key = path): Promise<T> =>
+    (await cache.get(key, () => fetch(path, decode))).value as T;
 
-  const load = <T>(path: string, decode: (bytes: Uint8Array) => Promise<T>, key = path): Promise<T> => {
-    const known = cache.get(key);
-    if (known) {
-      cache.delete(key);
-      cache.set(key, known);
-      return known.value as Promise<T>;
-    }
-    const entry: Cached = { value: fetch(path, decode, (bytes) => account(key, entry, bytes)), bytes: 0 };
-    cache.set(key, entry);
-    entry.value.catch(() => cache.get(key) === entry && forget(key));
-    return entry.value as Promise<T>;
-  };
-
-  const fetch = async <T>(path: string, decode: (bytes: Uint8Array) => Promise<T>, done: (bytes: number) => void) => {
+  const fetch = async <T>(path: string, decode: (bytes: Uint8Array) => Promise<T>) => {
     fetches++;
     if (limits) {
       const { size } = await store.stat(store.keyOf(path));
@@ -87,18 +67,7 @@ export function createManifestReader(options: ManifestReaderOptions): ManifestRe
     const value = await decode(bytes).catch((error) => {
       throw limits && error instanceof AvroError ? unreadable(path, error.message) : error;
     });
-    done(bytes.length * expansion);
-    return value;
-  };
-
-  const account = (key: string, entry: Cached, bytes: number) => {
-    if (cache.get(key) !== entry) return;
-    entry.bytes = bytes;
-    cachedBytes += bytes;
-    for (const oldest of cache.keys()) {
-      if (cachedBytes <= cacheBytesMax) return;
-      forget(oldest);
-    }
+    return { value, bytes: bytes.length * expansion };
   };
 
   return {

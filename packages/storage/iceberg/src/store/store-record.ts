@@ -1,4 +1,5 @@
-import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
+import { readString } from '@signaldb/object-store';
+import { type ObjectStore } from '@signaldb/object-store';
 
 /**
  * An object in the store that says to which cluster the store belongs, and which tables it has. It distinguishes a lost
@@ -34,14 +35,8 @@ const damagedAdvice = 'Delete this object: the control plane writes it again';
  * @throws ObjectStoreError; Error if the record is damaged or has a newer format
  */
 export async function readStoreRecord(store: ObjectStore): Promise<StoreRecord | undefined> {
-  let text: string;
-  try {
-    text = Buffer.from(await store.get(storeRecordKey)).toString('utf8');
-  } catch (error) {
-    if (error instanceof ObjectStoreError && error.code === 'NOT_FOUND') return undefined;
-    throw error;
-  }
-  return parseStoreRecord(text, store.uri(storeRecordKey));
+  const text = await readString(store, storeRecordKey);
+  return text === undefined ? undefined : parseStoreRecord(text, store.uri(storeRecordKey));
 }
 
 function parseStoreRecord(text: string, uri: string): StoreRecord {

@@ -7,7 +7,7 @@ import { projectFile } from '../../columns/project-file.ts';
 import type { TableColumn } from '../../columns/table-columns.ts';
 import { isFileGone } from '../../files/fetch-file.ts';
 import type { OpenFiles } from '../../files/file-access.ts';
-import { Lru } from '../../files/lru.ts';
+import { Lru } from '@signaldb/runtime/lru';
 import { fileId, type TableFile } from '../../files/table-file.ts';
 
 /** Bits for the kinds of numbers that an attribute has. An array of `doubles` may contain integers too. */

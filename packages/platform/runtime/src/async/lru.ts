@@ -1,4 +1,4 @@
-import { orAborted } from '@signaldb/runtime/async';
+import { orAborted } from './abort.ts';
 import { LRUCache } from 'lru-cache';
 
 /**
