@@ -40,7 +40,7 @@ export { createRestCatalogClient, type RestCatalogClientOptions } from './catalo
 export { errorBody, parseBody } from './catalog/rest-json.ts';
 export { summarizeTables, type TableSummary } from './catalog/table-summaries.ts';
 export { CatalogError, type CatalogErrorCode, catalogErrorStatus, isCatalogError } from './catalog-error.ts';
-export { type AppendFilesOptions, type AppendFilesResult, addToMain, appendFiles } from './commit/append-files.ts';
+export { type AppendFilesOptions, type AppendFilesResult, appendFiles } from './commit/append-files.ts';
 export { changeKeyProperty, changeTable } from './commit/change-table.ts';
 export { commitWithRetry, type RetryOptions } from './commit/commit-loop.ts';
 export type { RowDeletes } from './commit/delete-manifests.ts';
@@ -52,6 +52,8 @@ export {
   expiringSnapshots,
   type SnapshotLimits,
 } from './commit/expire-snapshots.ts';
+export { addToMain, type CommitTarget } from './commit/new-snapshot.ts';
+export { totalBytes, totalRows } from './commit/snapshot-summary.ts';
 export { type RemoveFilesOptions, type RemoveFilesResult, removeFiles } from './commit/remove-files.ts';
 export { FilesChangedError, overwriteFiles, type ReplaceFilesOptions, replaceFiles } from './commit/replace-files.ts';
 export { createSnapshotWriter } from './commit/snapshot-writer.ts';
@@ -151,6 +153,7 @@ export {
 } from './scan/plan-files.ts';
 export type { ColumnRange } from './scan/pruning.ts';
 export { createScanPlanner, type ScanPlanner, type ScanRequest } from './scan/scan-planner.ts';
+export { duckDbTypeOf } from './schema/duckdb-type.ts';
 export { initialValue, projectNested, type SqlWords, type StoredField } from './schema/column-projection.ts';
 export {
   childFields,

@@ -11,6 +11,7 @@ export {
 export type { RowOrder } from './encode/sort.ts';
 export { addBitColumns, bitColumnValues, isBitColumn, type PlacedBytes } from './files/bit-columns.ts';
 export { type ConcatenatedFile, type ConcatPart, concatFiles, readConcatPart } from './files/concat.ts';
+export { openDiskFile, readFileFooter } from './files/disk-file.ts';
 export { type DataFileMetrics, dataFileMetrics } from './files/file-metrics.ts';
 export { selectColumns } from './files/select-columns.ts';
 export { type ColumnNode, type LeafColumn, type LeafType, leafColumns } from './format/column-tree.ts';

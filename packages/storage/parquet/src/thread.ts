@@ -4,6 +4,7 @@ export { encodePacked, type FileRows, type GroupedRows } from './encode/encode.t
 export type { PackedColumn, PackedRows } from './encode/pack.ts';
 export { serveEncoder } from './encode/serve-encoder.ts';
 export { columnNamed } from './encode/sort.ts';
+export { blockingReader } from './files/disk-file.ts';
 export { getBit } from './format/bits.ts';
 export { type ColumnNode, leafTypes } from './format/column-tree.ts';
 export { ParquetError } from './format/footer.ts';

@@ -1,3 +1,5 @@
+import { orAborted } from '@signaldb/runtime/async';
+
 /** The levels that a writer confirms. */
 export type WriterLevel = 'object_storage' | 'iceberg_committed';
 
@@ -82,19 +84,11 @@ export function createProgress(committedLsn: number): Progress {
     },
     committed: async (lsn, signal) => {
       if (lsns.iceberg_committed >= lsn) return;
-      signal.throwIfAborted();
-      const { promise, resolve, reject } = Promise.withResolvers<void>();
-      const abort = () => reject(signal.reason);
+      const { promise, resolve } = Promise.withResolvers<void>();
       const stop = progress.onChange(() => {
         if (lsns.iceberg_committed >= lsn) resolve();
       });
-      signal.addEventListener('abort', abort, { once: true });
-      try {
-        await promise;
-      } finally {
-        stop();
-        signal.removeEventListener('abort', abort);
-      }
+      await orAborted(promise, signal).finally(stop);
     },
   };
   return progress;

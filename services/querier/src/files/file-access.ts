@@ -4,7 +4,7 @@ import type { ByteReader } from '@signaldb/parquet';
 import { orAborted } from '@signaldb/runtime/async';
 import type { SideFileKind } from '@signaldb/side-files';
 import pMap from 'p-map';
-import { withLocalFile } from './file-footer.ts';
+import { openDiskFile } from '@signaldb/parquet';
 import { type FileInfo, readFileInfo } from './file-info.ts';
 import type { FileReader, LocalFiles, PinnedFile } from './local-files.ts';
 import { Lru } from '@signaldb/runtime/lru';
@@ -117,7 +117,8 @@ export class OpenFiles {
   /** Reads the local copy of a file without SQL. */
   async read<T>(file: TableFile, use: (copy: ByteReader) => Promise<T>): Promise<T> {
     const { path } = await this.#pin(file);
-    return withLocalFile(path, use);
+    await using copy = await openDiskFile(path);
+    return await use(copy);
   }
 
   /** Whether the rows of a file can be marked. */

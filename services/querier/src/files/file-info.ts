@@ -7,7 +7,7 @@ import {
   isUpperBoundDoubtful,
 } from '@signaldb/parquet';
 import { versionColumns, withVersionId } from '@signaldb/tables';
-import { readFileFooter } from './file-footer.ts';
+import { readFileFooter } from '@signaldb/parquet';
 import { duckTypeOf } from './parquet-type.ts';
 import { isMarkColumn } from './row-marks.ts';
 

@@ -8,7 +8,7 @@ import {
   ParquetError,
   type SchemaElement,
 } from '@signaldb/parquet';
-import { readFileFooter } from './file-footer.ts';
+import { readFileFooter } from '@signaldb/parquet';
 
 /**
  * The boolean columns that a local copy has for this. As many queries can use it at once although they see different

@@ -1,13 +1,11 @@
 // Reads ranges of a table's file, wherever it is: in the object store, or on the disk of a writer.
-import { closeSync, openSync, readSync } from 'node:fs';
 import { basename } from 'node:path';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { bytesReader } from '@signaldb/parquet';
+import { type ByteReader, bytesReader } from '@signaldb/parquet';
+import { blockingReader } from '@signaldb/parquet/thread';
 import { type FileOrigins, localPathOf, readWhole } from '../files/fetch-file.ts';
 import type { StoredSource, TableFile } from '../files/table-file.ts';
 import { noteBytesRead } from '../query/query-stages.ts';
-
-type ByteReader = ReturnType<typeof bytesReader>;
 
 /** If fewer bytes than this lie between two parts of an object, one request fetches both. */
 const gapBytesMax = 256 << 10;
@@ -56,27 +54,17 @@ async function canRead({ read }: ByteReader): Promise<boolean> {
  * which can take tens of milliseconds during ingest.
  */
 function localReader(path: string, size: number): ByteReader {
-  return {
-    size,
-    async read(start, end) {
-      const file = openFile(path);
-      try {
-        const bytes = Buffer.allocUnsafe(end - start);
-        const bytesRead = readSync(file, bytes, 0, bytes.length, start);
-        noteBytesRead(bytesRead);
-        return bytes.subarray(0, bytesRead);
-      } finally {
-        closeSync(file);
-      }
-    },
-  };
-}
-
-function openFile(path: string): number {
-  try {
-    return openSync(path, 'r');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    throw new GrpcError(Status.NOT_FOUND, `the file ${basename(path)} was deleted`, undefined, { cause: error });
-  }
+  const file = blockingReader(path, size);
+  const read = (start: number, end: number) =>
+    file.read(start, end).then(
+      (bytes) => {
+        noteBytesRead(bytes.length);
+        return bytes;
+      },
+      (cause: NodeJS.ErrnoException) => {
+        if (cause.code !== 'ENOENT') throw cause;
+        throw new GrpcError(Status.NOT_FOUND, `the file ${basename(path)} was deleted`, undefined, { cause });
+      },
+    );
+  return { size, read };
 }

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { bytesReader } from '@signaldb/parquet';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +9,6 @@ import type { ByteReader } from '@signaldb/parquet';
 import { allTime } from '@signaldb/query-kit/time';
 import { seededRandom } from '@signaldb/traceql/reference';
 import type { LocalFile } from '../files/file-access.ts';
-import { withLocalFile } from '../files/file-footer.ts';
 import { readFileInfo } from '../files/file-info.ts';
 import type { DeletedRows, FileSource, TableFile } from '../files/table-file.ts';
 import { contestedFiles, currentRowsSql, type TableKeys, type TableRows } from './current-rows.ts';
@@ -222,7 +223,7 @@ it.each([false, true])(
 /** Reads files where they are. */
 const open = {
   read: <T>({ source }: TableFile, use: (copy: ByteReader) => Promise<T>): Promise<T> =>
-    withLocalFile(source.kind === 'object' ? source.uri : source.name, use),
+    use(bytesReader(readFileSync(source.kind === 'object' ? source.uri : source.name))),
 };
 
 /** Copies of committed files with the column "is current", which is false for the rows that uncommitted ones replace. */

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { bytesReader } from '@signaldb/parquet';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +9,6 @@ import type { ByteReader } from '@signaldb/parquet';
 import { allTime } from '@signaldb/query-kit/time';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile } from '../files/file-access.ts';
-import { withLocalFile } from '../files/file-footer.ts';
 import { readFileInfo } from '../files/file-info.ts';
 import type { TableFile } from '../files/table-file.ts';
 import { KeyIndexes } from './key-indexes.ts';
@@ -42,7 +43,7 @@ async function fileOf(sql: string, options = ''): Promise<LocalFile> {
 /** Reads files where they are. */
 const open = {
   read: <T>({ source }: TableFile, use: (copy: ByteReader) => Promise<T>): Promise<T> =>
-    withLocalFile(source.kind === 'object' ? source.uri : source.name, use),
+    use(bytesReader(readFileSync(source.kind === 'object' ? source.uri : source.name))),
 };
 
 const column = (name: string, type: string): TableColumn => ({ name, type, fieldId: undefined });

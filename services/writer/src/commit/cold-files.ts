@@ -1,8 +1,9 @@
 // Converts hot files to files of the table and uploads them. Row groups are joined; the rows of small files are sorted
 // together first.
 
+import { ScratchFiles } from '../files/scratch-files.ts';
 import { randomUUID } from 'node:crypto';
-import { open, readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { currentSchema, hasDefault, type NewDataFile, SchemaError, type TableMetadata } from '@signaldb/iceberg';
 import {
   bytesReader,
@@ -20,7 +21,7 @@ import {
 import { sideFileOf, versionFields } from '@signaldb/tables';
 import { withCurrentColumns } from '../columns/current-columns.ts';
 import { partitionPath } from '../columns/partition-path.ts';
-import { fileReader } from '../files/file-reader.ts';
+import { openDiskFile } from '@signaldb/parquet';
 import { keepTrying } from '../pacing/retry.ts';
 import { mergeSideFiles } from '../side-files/merge.ts';
 import type { FilesContext } from '../writer-context.ts';
@@ -39,12 +40,13 @@ type IsFinal = (error: unknown) => boolean | Promise<boolean>;
 /**
  * Uploads sources as files of the table, which must have their columns. If it is stopped, it rejects and leaves no
  * files behind.
+ * @param isFinal default: a failed upload isn't repeated
  */
 export async function storeSources(
   context: FilesContext,
   metadata: TableMetadata,
   sources: readonly Source[],
-  isFinal: IsFinal,
+  isFinal: IsFinal = () => true,
 ): Promise<ColdFile[]> {
   const cold: ColdFile[] = [];
   try {
@@ -86,11 +88,6 @@ async function storeGroup(
   }
 }
 
-interface OpenedSource {
-  readonly part: ConcatPart;
-  readonly close: () => Promise<void>;
-}
-
 interface StoreFileOptions {
   /** The file's name in its folder. Default: a new UUID. */
   readonly name?: string;
@@ -106,12 +103,16 @@ export async function storeFile(
   isFinal: IsFinal,
   { name = `${randomUUID()}.parquet`, addSideFiles }: StoreFileOptions = {},
 ): Promise<ColdFile> {
-  const opened: OpenedSource[] = [];
-  const path = context.hotFiles.scratchPath();
+  await using scratch = new ScratchFiles(context);
+  await using opened = new AsyncDisposableStack();
+  const path = scratch.newPath();
   const keys: string[] = [];
   try {
-    for (const source of sources) opened.push(await openSource(source));
-    const parts = opened.map(({ part }) => withCurrentColumns(part, metadata));
+    const parts: ConcatPart[] = [];
+    for (const source of sources) {
+      const reader = source.encoded ? bytesReader(source.encoded.bytes) : opened.use(await openDiskFile(source.path!));
+      parts.push(withCurrentColumns(await readConcatPart(reader), metadata));
+    }
     const file = concatFiles(parts, columnsPresent(metadata, parts), withFileNames);
     const { specId, partition } = sources[0]!;
     const spec = metadata['partition-specs'].find((one) => one['spec-id'] === specId);
@@ -134,24 +135,6 @@ export async function storeFile(
     };
   } catch (error) {
     if (!context.stopping.aborted) await discardColdFiles(context, [{ keys }]);
-    throw error;
-  } finally {
-    for (const { close } of opened) await close();
-    await rm(path, { force: true });
-  }
-}
-
-async function openSource({ path, encoded }: Source): Promise<OpenedSource> {
-  if (encoded) {
-    const reader = bytesReader(encoded.bytes);
-    return { part: await readConcatPart(reader), close: async () => {} };
-  }
-  const handle = await open(path!);
-  try {
-    const reader = await fileReader(handle);
-    return { part: await readConcatPart(reader), close: () => handle.close() };
-  } catch (error) {
-    await handle.close();
     throw error;
   }
 }

@@ -2,26 +2,10 @@
 // ids.
 
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
-import {
-  currentSchema,
-  droppedColumns,
-  FileProjection,
-  type IcebergSchema,
-  type IcebergType,
-  initialValue,
-  isDecimal,
-  isList,
-  isMap,
-  isStruct,
-  type NestedField,
-  type NewDataFile,
-  projectNested,
-  type SqlWords,
-  type TableMetadata,
-} from '@signaldb/iceberg';
+import { currentSchema, droppedColumns, duckDbTypeOf, FileProjection, type IcebergSchema, type IcebergType, initialValue, type NestedField, type NewDataFile, projectNested, type SqlWords, type TableMetadata } from '@signaldb/iceberg';
 import { type FileField, type FileMetaData, fileFields, fileNameOf, ParquetError } from '@signaldb/parquet';
 import { withVersionId } from '@signaldb/tables';
-import { footerOf } from './file-reader.ts';
+import { readFileFooter } from '@signaldb/parquet';
 
 const sqlWords: SqlWords = { quoteIdentifier, quoteLiteral, cast: (value, to) => `${value}::${sqlType(to)}` };
 
@@ -38,7 +22,7 @@ export interface FileToRead {
 /** Reads the footer of a local copy of a data file. A file that no manifest lists yet must have field ids. */
 export const openDataFile = async (path: string, metadata: TableMetadata, file?: NewDataFile): Promise<FileToRead> => ({
   path,
-  footer: await footerOf(path),
+  footer: await readFileFooter(path),
   projection: file && new FileProjection(metadata, file),
 });
 
@@ -147,28 +131,8 @@ export function rowsOfFiles(
 export const isOwnFile = ({ created_by: createdBy, schema }: FileMetaData): boolean =>
   (createdBy?.startsWith('signaldb ') ?? false) && schema[1]?.field_id !== undefined;
 
-const sqlTypes: Readonly<Record<string, string>> = {
-  boolean: 'BOOLEAN',
-  int: 'INTEGER',
-  long: 'BIGINT',
-  float: 'FLOAT',
-  double: 'DOUBLE',
-  date: 'DATE',
-  time: 'TIME',
-  timestamp: 'TIMESTAMP',
-  timestamptz: 'TIMESTAMPTZ',
-  string: 'VARCHAR',
-  binary: 'BLOB',
-  uuid: 'UUID',
-};
-
-/** DuckDB's name for a type. Throws ParquetError if it doesn't have the type. */
-export function sqlType(type: IcebergType): string {
-  if (isStruct(type))
-    return `STRUCT(${type.fields.map((field) => `${quoteIdentifier(field.name)} ${sqlType(field.type)}`).join(', ')})`;
-  if (isList(type)) return `${sqlType(type.element)}[]`;
-  if (isMap(type)) return `MAP(${sqlType(type.key)}, ${sqlType(type.value)})`;
-  const known = sqlTypes[type] ?? (isDecimal(type) ? type : type.startsWith('fixed') ? 'BLOB' : undefined);
-  if (known === undefined) throw new ParquetError(`columns of type ${type} are not written anew`);
-  return known;
-}
+/** DuckDB's name for a type. Throws ParquetError for a type of format version 3. */
+export const sqlType = (type: IcebergType): string =>
+  duckDbTypeOf(type, (newer) => {
+    throw new ParquetError(`columns of type ${newer} are not written anew`);
+  });

@@ -1,5 +1,6 @@
+import { ScratchFiles } from '../files/scratch-files.ts';
 import { randomUUID } from 'node:crypto';
-import { rm, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { type Connection, quoteLiteral } from '@signaldb/duckdb';
 import { deletedPathId, deletedPositionId, type NewDeleteFile, type TableMetadata } from '@signaldb/iceberg';
 import { tupleKey } from '../columns/partitioning.ts';
@@ -35,19 +36,17 @@ export async function writeDeletes(
 }
 
 async function storeFile(
-  { store, hotFiles, stopping }: IndexedFilesDeps,
+  deps: IndexedFilesDeps,
   connection: Connection,
   metadata: TableMetadata,
   sql: string,
 ): Promise<Pick<NewDeleteFile, 'file-path' | 'file-size-in-bytes'>> {
-  const path = hotFiles.scratchPath();
-  try {
+  const { store, stopping } = deps;
+  await using scratch = new ScratchFiles(deps);
+  const path = scratch.newPath();
     const ids = `FIELD_IDS {file_path: ${deletedPathId}, pos: ${deletedPositionId}}`;
     await connection.run(`COPY (${sql}) TO ${quoteLiteral(path)} (FORMAT parquet, COMPRESSION zstd, ${ids})`);
     const uri = `${metadata.location}/data/${randomUUID()}-deletes.parquet`;
     await store.put(store.keyOf(uri), { path }, { signal: stopping });
     return { 'file-path': uri, 'file-size-in-bytes': (await stat(path)).size };
-  } finally {
-    await rm(path, { force: true });
-  }
 }

@@ -1,6 +1,6 @@
 // Keeps the keys of a table's files, and which of their rows were deleted, in tables of a DuckDB database.
 
-import { rm } from 'node:fs/promises';
+import { ScratchFiles } from '../files/scratch-files.ts';
 import { type Connection, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import {
   currentSchema,
@@ -19,7 +19,7 @@ import {
 import type { ObjectStore } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
 import { versionFields } from '@signaldb/tables';
-import { footerOf } from '../files/file-reader.ts';
+import { readFileFooter } from '@signaldb/parquet';
 import { comparedColumns, expressionsOf, type FileToRead, type StoredColumn, sqlType } from '../files/foreign-files.ts';
 import type { HotFiles } from '../files/hot-files.ts';
 import { fetchColumns } from './fetch-columns.ts';
@@ -282,18 +282,15 @@ export class IndexedFiles {
     columns: readonly StoredColumn[],
     use: (copy: FileToRead) => Promise<unknown>,
   ): Promise<void> {
-    const { store, hotFiles, stopping } = this.#deps;
+    const { store, stopping } = this.#deps;
     if (formatOf(file) !== 'PARQUET')
       throw new ParquetError(
         `${uriOf(file)} is a file of the format ${formatOf(file)}: rewrite it as Parquet with the engine that wrote it`,
       );
-    const path = hotFiles.scratchPath();
-    try {
+    await using scratch = new ScratchFiles(this.#deps);
+    const path = scratch.newPath();
       const projection = metadata && new FileProjection(metadata, file);
       await fetchColumns(store, uriOf(file), path, columns, stopping, projection);
-      await use({ path, footer: await footerOf(path), projection });
-    } finally {
-      await rm(path, { force: true });
-    }
+      await use({ path, footer: await readFileFooter(path), projection });
   }
 }

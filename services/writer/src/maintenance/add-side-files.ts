@@ -1,7 +1,7 @@
 // Adds the side files that data files lack: summaries of spans, and any for files of earlier versions and of other
 // engines. The data files stay as they are, so no commit is needed.
+import { ScratchFiles } from '../files/scratch-files.ts';
 import { ifPresent } from '@signaldb/object-store';
-import { rm } from 'node:fs/promises';
 import { currentSchema, currentSnapshot, type DataFile, mayDeleteFiles } from '@signaldb/iceberg';
 import { bytesReader, ParquetError, selectColumns, writeFooter } from '@signaldb/parquet';
 import { isSortedFile, sideFileOf } from '@signaldb/tables';
@@ -75,12 +75,12 @@ async function addIfMissing(
   file: DataFile,
   name: string,
 ): Promise<boolean> {
-  const { store, hotFiles, stopping: signal } = context;
+  const { store, stopping: signal } = context;
   const key = store.keyOf(file['file-path']);
   const sideKey = sideFileOf(key, name);
   if (await isFound(store.stat(sideKey, { signal }))) return false;
-  const path = hotFiles.scratchPath();
-  try {
+  await using scratch = new ScratchFiles(context);
+  const path = scratch.newPath();
     if (!(await isFound(store.download(key, path, { signal })))) return false;
     const opened = await openDataFile(path, table.state.metadata, file).catch((error) => giveUp(context, table, error));
     const bytes = opened && (await buildSideFile(context, table, { name, ...opened }));
@@ -89,9 +89,6 @@ async function addIfMissing(
     // The data file may have been erased meanwhile.
     if (!(await isFound(store.stat(key, { signal })))) await store.delete([sideKey], { signal });
     return true;
-  } finally {
-    await rm(path, { force: true });
-  }
 }
 
 const isFound = async (request: Promise<unknown>) => (await ifPresent(request.then(() => true))) ?? false;

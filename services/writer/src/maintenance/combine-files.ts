@@ -1,24 +1,20 @@
 // Combines files of a partition. Their rows are sorted together, or, if the row groups are large enough, copied as they are.
 
+import { ScratchFiles } from '../files/scratch-files.ts';
+import { commitReplacement } from './commit-replacement.ts';
+import { totalRows } from '@signaldb/iceberg';
+import { ifPresent } from '@signaldb/object-store';
 import type { Database } from '@signaldb/duckdb';
-import {
-  currentSchema,
-  type DataFile,
-  FilesChangedError,
-  icebergToArrowSchema,
-  replaceFiles,
-  type TableMetadata,
-} from '@signaldb/iceberg';
-import { ObjectStoreError } from '@signaldb/object-store';
+import { currentSchema, type DataFile, type TableMetadata } from '@signaldb/iceberg';
 import { ParquetError } from '@signaldb/parquet';
-import { type SignalTable, sideFileOf } from '@signaldb/tables';
+import { sideFileOf } from '@signaldb/tables';
 import { hasRenamedColumns } from '../columns/current-columns.ts';
 import { isOfFormerSpec, tupleKey } from '../columns/partitioning.ts';
 import type { EncodedPart } from '../columns/table-layout.ts';
 import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
 import { encodedSource, type Source } from '../commit/sources.ts';
 import { expectRewritable, type FileToRead, isOwnFile, openDataFile, rowsOfFiles } from '../files/foreign-files.ts';
-import { withFixedWidths } from '../rows/hot-rows.ts';
+import { arrowFieldsOf, withFixedWidths } from '../rows/hot-rows.ts';
 import { smallCutRowsMax } from '../table/cutter.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { TableVersion } from '../table/table-state.ts';
@@ -37,7 +33,7 @@ export interface LocalFile extends FileToRead {
 /**
  * Replaces files of one partition with fewer files that have the same rows. Throws ParquetError if there wouldn't be
  * fewer: the new files would be chosen again in each round.
- * @param local the downloaded files are added here. The caller deletes them
+ * @param local the downloaded files are added here
  */
 export async function combineFiles(
   context: MaintenanceContext,
@@ -46,17 +42,17 @@ export async function combineFiles(
   group: readonly DataFile[],
   local: LocalFile[],
 ): Promise<void> {
-  const { store, reader, catalog, stopping, now } = context;
+  await using scratch = new ScratchFiles(context);
   const { version } = table.state;
   const { metadata } = version;
-  for (const file of group) local.push(await download(context, metadata, file, table.state.signal));
+  for (const file of group) local.push(await download(context, table, metadata, file, scratch));
   local.forEach(expectRewritable);
   // Files from before and after a renaming may have the same column under two names, so their row groups are copied.
   const isSorted = canBeSorted(group, metadata) && !hasRenamedColumns(metadata);
   if (!isSorted && local.some(({ isOwn }) => !isOwn))
     throw new ParquetError('files of another engine can only be rewritten row by row, and these are too large');
   const sources = isSorted ? await sortTogether(context, version, database(), local) : local.map(localSource);
-  const cold = await storeSources(context, metadata, sources, () => true);
+  const cold = await storeSources(context, metadata, sources);
   // After a renaming, files are rewritten for their names alone.
   if (!isSorted && !hasRenamedColumns(metadata) && cold.length >= group.length) {
     await discardColdFiles(context, cold);
@@ -64,21 +60,10 @@ export async function combineFiles(
       "the files are too large to be rewritten row by row, and can't be joined as they are: a column is stored with several types, or writer.coldFileBytesMax is too small",
     );
   }
-  try {
-    await table.catalogTurn.run(async () => {
-      const add = cold.map(({ dataFile }) => dataFile);
-      const { base } = table.state;
-      const target = { catalog, store, reader, ns: table.tenant, table: table.name, base, signal: stopping, now };
-      // Equality deletes apply to one partition: those of the old partition don't apply to the new files, and those of the new one must not.
-      const applied = isSorted && isOfFormerSpec(group[0]!, metadata) ? new Set<string>() : undefined;
-      table.state.update(await replaceFiles({ ...target, remove: group, add, ...(applied && { applied }) }));
-    });
-  } catch (error) {
-    // Only a definite refusal allows this. After any other error, the new files may be in the table.
-    if (error instanceof FilesChangedError) await discardColdFiles(context, cold);
-    throw error;
-  }
-  const rows = group.reduce((sum, file) => sum + file['record-count'], 0);
+  // Equality deletes apply to one partition: those of the old partition don't apply to the new files, and those of the new one must not.
+  const applied = isSorted && isOfFormerSpec(group[0]!, metadata) ? new Set<string>() : undefined;
+  await commitReplacement(context, table, cold, { remove: group, ...(applied && { applied }) });
+  const rows = totalRows(group);
   context.logger.debug(
     { tenant: table.tenant, table: table.name, files: group.length, into: cold.length, rows },
     'compacted',
@@ -90,26 +75,23 @@ const canBeSorted = (group: readonly DataFile[], metadata: TableMetadata): boole
   group.every(
     (file) =>
       isOfFormerSpec(file, metadata) || file['record-count'] < smallCutRowsMax * (file['split-offsets']?.length ?? 1),
-  ) && group.reduce((sum, file) => sum + file['record-count'], 0) <= sortedRowsMax;
+  ) && totalRows(group) <= sortedRowsMax;
 
 async function download(
-  { store, hotFiles, stopping }: MaintenanceContext,
+  { store, stopping }: MaintenanceContext,
+  { state: { signal } }: MaintainedTable,
   metadata: TableMetadata,
   file: DataFile,
-  signal: SignalTable | undefined,
+  scratch: ScratchFiles,
 ): Promise<LocalFile> {
   const key = store.keyOf(file['file-path']);
-  const path = hotFiles.scratchPath();
+  const path = scratch.newPath({ hasSideFiles: true });
   await store.download(key, path, { signal: stopping });
   const sideFiles: string[] = [];
   for (const sideFile of Object.keys(signal?.sideFiles ?? {})) {
-    try {
-      await store.download(sideFileOf(key, sideFile), sideFileOf(path, sideFile), { signal: stopping });
-      sideFiles.push(sideFile);
-    } catch (error) {
-      // Files of other engines and of earlier versions lack side files.
-      if (!(error instanceof ObjectStoreError) || error.code !== 'NOT_FOUND') throw error;
-    }
+    const copying = store.download(sideFileOf(key, sideFile), sideFileOf(path, sideFile), { signal: stopping });
+    // Files of other engines and of earlier versions lack side files.
+    await ifPresent(copying.then(() => sideFiles.push(sideFile)));
   }
   const opened = await openDataFile(path, metadata, file);
   return { ...opened, file, sideFiles, isOwn: isOwnFile(opened.footer) };
@@ -130,12 +112,10 @@ async function sortTogether(
   database: Database,
   local: readonly LocalFile[],
 ): Promise<Source[]> {
-  const connection = database.connect();
-  try {
+  await using connection = database.connect();
     const sql = rowsOfFiles(local, currentSchema(metadata));
     const result = await connection.query(sql, { signal: context.stopping });
-    const arrow = icebergToArrowSchema(currentSchema(metadata), { fieldIds: false });
-    const types = new Map(arrow.fields.map((field) => [field.name, field]));
+    const types = arrowFieldsOf(currentSchema(metadata));
     const batches = (await result.batches()).map((batch) => withFixedWidths(batch, types));
     const { parts } = await layout.encode(context.encoder, batches);
     const rows = parts.reduce((sum, { encoded }) => sum + encoded.rows, 0);
@@ -146,7 +126,4 @@ async function sortTogether(
     if (!isOfFormerSpec(file, metadata) && parts.some(isMoved))
       throw new ParquetError('a file has rows of another partition than the one that it is listed with');
     return parts.map(encodedSource);
-  } finally {
-    await connection.close();
-  }
 }

@@ -1,7 +1,6 @@
 // Compaction: small files of a partition are combined, metrics are sorted by series, files with deleted rows or former
 // column names are rewritten, and missing side files are added.
 
-import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Database } from '@signaldb/duckdb';
 import {
@@ -14,7 +13,7 @@ import {
   takesRows,
 } from '@signaldb/iceberg';
 import { freeDiskBytes } from '@signaldb/runtime';
-import { timeColumnOf, withSideFiles } from '@signaldb/tables';
+import { timeColumnOf } from '@signaldb/tables';
 import { isOfFormerSpec } from '../columns/partitioning.ts';
 import { NotRewritableError } from '../files/foreign-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
@@ -231,12 +230,8 @@ async function rewriteSome(
     const group = besideFirst(planned.filter(({ file }) => !leftAlone.has(file)));
     if (group.length === 0) return false;
     try {
-      const connection = database().connect();
-      try {
-        await rewriteFiles(context, table, connection, group);
-      } finally {
-        await connection.close();
-      }
+      await using connection = database().connect();
+      await rewriteFiles(context, table, connection, group);
       return true;
     } catch (error) {
       leftAlone.add(
@@ -271,8 +266,6 @@ async function combineSome(
       // Files of other engines are the likely cause.
       const foreign = local.filter(({ isOwn }) => !isOwn).map(({ file }) => file);
       leftAlone.add(error, foreign.length > 0 ? foreign : group);
-    } finally {
-      for (const path of local.flatMap((file) => withSideFiles(file.path))) await rm(path, { force: true });
     }
   }
 }

@@ -1,6 +1,7 @@
 // Removes rows by a condition from all files of a table, for personal data that has to go.
 
-import { rm } from 'node:fs/promises';
+import { commitTo } from '../table/maintained-table.ts';
+import { ScratchFiles } from '../files/scratch-files.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@signaldb/duckdb';
 import {
@@ -17,7 +18,7 @@ import { hasUniqueKeys } from '../keys/key-indexes.ts';
 import { type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { expectManifests } from './missing-manifests.ts';
-import { localCopy, rewriteFiles } from './rewrite-files.ts';
+import { rewriteFiles } from './rewrite-files.ts';
 import { rewriteKeyedFiles } from './rewrite-keyed-files.ts';
 import { type StoredData, withTools } from './tools.ts';
 
@@ -49,21 +50,17 @@ const commitsAwaited = 3;
  * condition isn't valid.
  */
 export async function eraseFromTable(options: EraseOptions): Promise<ErasedRows> {
-  const { catalog, store, tenant, table: name, where, signal } = options;
+  const { catalog, tenant, table: name, signal } = options;
   return withTools(options, async ({ context, database, deletions }) => {
     const table = maintainedTable(context, tenant, name, await catalog.loadTable(tenant, name));
     expectErasable(table);
-    const connection = database().connect();
-    let erased: ErasedRows;
-    try {
-      erased = await eraseAll(context, table, { ...options, connection, where });
-    } finally {
-      await connection.close();
-    }
-    const target = { catalog, store, reader: context.reader, ns: tenant, table: name, signal };
+    await using connection = database().connect();
+    const erased = await eraseAll(context, table, { ...options, connection });
     const last = { olderThanMs: Number.MAX_SAFE_INTEGER, countMax: 1 };
-    const { filesToDelete, missing, ...base } = await expireSnapshots({ ...target, ...last });
-    table.state.update(base);
+    // The table is loaded again: with outdated metadata, there may seem to be nothing to expire.
+    const { filesToDelete, missing } = await commitTo(context, table, (target) =>
+      expireSnapshots({ ...target, base: undefined, ...last }),
+    );
     expectManifests(table, missing);
     expectErasable(table); // A tag may have been created meanwhile.
     deletions.add(filesToDelete);
@@ -161,16 +158,12 @@ async function countRowsOf(
   connection: Connection,
   { planned, where }: { readonly planned: PlannedFile; readonly where: string },
 ): Promise<number> {
-  const paths: string[] = [];
-  try {
-    const path = await localCopy(context, planned.file, paths);
+  await using scratch = new ScratchFiles(context);
+    const path = await scratch.copyOf(planned.file);
     const file = await openDataFile(path, state.metadata, planned.file);
     const schema = currentSchema(state.metadata);
     const found = rowsWhere(rowsOfFiles([file], schema), where, file, schema);
     const counted = await connection.query(`SELECT count(*) FROM (${found})`, { signal: context.stopping });
     const [count = 0] = (await counted.batches()).flatMap((batch) => [...batch].map((row) => Number(row.toArray()[0])));
     return count;
-  } finally {
-    for (const path of paths) await rm(path, { force: true });
-  }
 }

@@ -16,7 +16,7 @@ import { dataFileMetrics, fileFields, readFooter, writeFooter } from '@signaldb/
 import { createLogger } from '@signaldb/runtime';
 import { formerVersionIds, userTableProperty, versionFields } from '@signaldb/tables';
 import { writerConfig } from '../config.ts';
-import { footerOf } from '../files/file-reader.ts';
+import { readFileFooter } from '@signaldb/parquet';
 import { deleteRows } from '../testing/delete-rows.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
@@ -221,7 +221,7 @@ it('gives columns the names of Iceberg’s writers, unless two would get the sam
   }
   const [path, ...others] = await files();
   expect(others).toEqual([]);
-  const names = (await footerOf(path!)).schema.slice(1).map(({ name }) => name);
+  const names = (await readFileFooter(path!)).schema.slice(1).map(({ name }) => name);
   expect(names).toEqual(['a_x2Eb', '_1_x20é', 'c.d', 'c_x2ed', 's', 'x_x2Dy']);
   expect(await rows('* REPLACE (s.x_x2Dy AS s)')).toEqual(Array(4).fill([1, 2, 3, 4, 5]));
 });
@@ -236,7 +236,7 @@ it('gives the version columns of a primary-key table their reserved ids, with th
   const ids = `{id: 1, ${names.map((name, i) => `${name}: ${formerVersionIds[i]}`).join(', ')}}`;
   await add(`FROM (VALUES (1, 2::BIGINT, 3::BIGINT, 4, false)) t(id, ${names.join(', ')})`, { ids });
   await compact();
-  const stored = fileFields((await footerOf((await files())[0]!)).schema);
+  const stored = fileFields((await readFileFooter((await files())[0]!)).schema);
   expect(stored.map(({ id }) => id)).toEqual([1, 2_147_483_451, 2_147_483_452, 2_147_483_453, 2_147_483_454]);
   expect(await rows()).toEqual([[1, '2', '3', 4, false]]);
 });

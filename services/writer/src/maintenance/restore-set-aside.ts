@@ -1,4 +1,5 @@
 // Adds rows that were set aside to their table when it can take them.
+import { commitTo } from '../table/maintained-table.ts';
 import { appendFiles, type TableMetadata } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { lastDropMs } from '@signaldb/tables';
@@ -186,8 +187,8 @@ function postpone({ context, failed }: Round, files: readonly SetAsideFile[], co
  * added once, even after an interruption.
  */
 async function append({ context, uuid }: Round, table: TableWriter, all: readonly SetAsideFile[]): Promise<void> {
-  const { catalog, store, reader, encoder, stopping } = context;
-  const { state, tenant: ns } = table;
+  const { store, encoder, stopping } = context;
+  const { state } = table;
   const expectSame = (metadata: TableMetadata) => {
     if (metadata['table-uuid'] !== uuid) throw new Error('the table was dropped, and there is another one of its name');
   };
@@ -203,7 +204,7 @@ async function append({ context, uuid }: Round, table: TableWriter, all: readonl
   await table.catalogTurn.run(async () => {
     for (const schema of schemas) await state.evolve(schema, stopping);
   });
-  const cold = await storeSources(context, state.metadata, parts.map(encodedSource), () => true);
+  const cold = await storeSources(context, state.metadata, parts.map(encodedSource));
   const added = cold.map(({ dataFile }) => dataFile);
   const deletes = context.keys.deletesOf(state.metadata, added);
   /**
@@ -218,10 +219,7 @@ async function append({ context, uuid }: Round, table: TableWriter, all: readonl
     return [{ action: 'set-properties' as const, updates: withRestored(base, files) }];
   };
   // If this fails, the new files stay until the search for unused files finds them: an attempt may have succeeded.
-  await table.catalogTurn.run(async () => {
-    const target = { catalog, store, ns, table: table.name, base: state.base, reader, signal: stopping };
-    state.update(await appendFiles({ ...target, files: added, deletes, updates }));
-  });
+  await commitTo(context, table, (target) => appendFiles({ ...target, files: added, deletes, updates }));
 }
 
 async function readRows(store: ObjectStore, { key }: SetAsideFile): Promise<RecordBatch[]> {

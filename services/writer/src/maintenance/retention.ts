@@ -1,4 +1,9 @@
 // Removes rows that are older than a table may keep, or that take too much space.
+import { commitTo } from '../table/maintained-table.ts';
+import { totalBytes, totalRows } from '@signaldb/iceberg';
+import { ifPresent } from '@signaldb/object-store';
+import pMap from 'p-map';
+import type { TableMetadata } from '@signaldb/iceberg';
 import { currentSnapshot, type DataFile, type PlannedFile, planFiles, removeFiles } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { type RetentionLimits, retentionProperty, sortedRunOf, type TimeColumn, timeColumnOf } from '@signaldb/tables';
@@ -45,11 +50,7 @@ export async function findExpired(
   const old = limits.ageMsMax === undefined ? [] : await findOld(limits.ageMsMax);
   const files = [...old, ...(await findExcess(limits, old))].slice(0, filesMax);
   times.forgetOthers();
-  return {
-    files,
-    rows: files.reduce((sum, file) => sum + file['record-count'], 0),
-    bytes: files.reduce((sum, file) => sum + file['file-size-in-bytes'], 0),
-  };
+  return { files, rows: totalRows(files), bytes: totalBytes(files) };
 
   async function findOld(ageMsMax: number): Promise<DataFile[]> {
     if (!column)
@@ -101,7 +102,7 @@ interface DatedFile {
  */
 class FileTimes {
   readonly #store: ObjectStore;
-  readonly #metadata: MaintainedTable['state']['metadata'];
+  readonly #metadata: TableMetadata;
   readonly #column: TimeColumn | undefined;
   readonly #nowMs: number;
   readonly #stored: StoredTimes;
@@ -109,7 +110,7 @@ class FileTimes {
 
   constructor(
     store: ObjectStore,
-    metadata: MaintainedTable['state']['metadata'],
+    metadata: TableMetadata,
     column: TimeColumn | undefined,
     nowMs: number,
     stored: StoredTimes,
@@ -126,17 +127,9 @@ class FileTimes {
     for (const path of this.#stored.keys()) if (!this.#used.has(path)) this.#stored.delete(path);
   }
 
-  async of(planned: readonly PlannedFile[]): Promise<DatedFile[]> {
-    const dated: DatedFile[] = [];
-    for (let i = 0; i < planned.length; i += statsAtOnce) {
-      const some = planned.slice(i, i + statsAtOnce).map(async ({ file, fileSequenceNumber: sequence }) => ({
-        file,
-        endMs: await this.#endOf(file),
-        sequence,
-      }));
-      dated.push(...(await Promise.all(some)));
-    }
-    return dated;
+  of(planned: readonly PlannedFile[]): Promise<DatedFile[]> {
+    const dated = async ({ file, fileSequenceNumber: sequence }: PlannedFile) => ({ file, endMs: await this.#endOf(file), sequence });
+    return pMap(planned, dated, { concurrency: statsAtOnce });
   }
 
   async #endOf(file: DataFile): Promise<number> {
@@ -151,15 +144,11 @@ class FileTimes {
     this.#used.add(path);
     const known = this.#stored.get(path);
     if (known !== undefined) return known;
-    try {
-      const { modified } = await this.#store.stat(this.#store.keyOf(path));
-      this.#stored.set(path, modified.getTime());
-      return modified.getTime();
-    } catch (error) {
-      // The table is damaged. This is no reason to keep the rows of its other files permanently.
-      if ((error as { code?: unknown }).code === 'NOT_FOUND') return this.#nowMs;
-      throw error;
-    }
+    const found = await ifPresent(this.#store.stat(this.#store.keyOf(path)));
+    // The table is damaged. This is no reason to keep the rows of its other files permanently.
+    if (!found) return this.#nowMs;
+    this.#stored.set(path, found.modified.getTime());
+    return found.modified.getTime();
   }
 }
 
@@ -170,18 +159,13 @@ const unknownUntilMs = 3_600_000;
 
 /** Removes expired files from the table. The files are deleted when the snapshots that list them have expired. */
 export async function removeExpired(
-  { catalog, store, reader, stopping, logger, metrics, now }: MaintenanceContext,
+  context: MaintenanceContext,
   table: MaintainedTable,
   { files }: ExpiredFiles,
 ): Promise<void> {
-  await table.catalogTurn.run(async () => {
-    const { tenant: ns, name, state } = table;
-    const target = { catalog, store, reader, ns, table: name, base: state.base, signal: stopping };
-    const { removed, ...base } = await removeFiles({ ...target, remove: files, now });
-    state.update(base);
-    const rows = removed.reduce((sum, file) => sum + file['record-count'], 0);
-    const bytes = removed.reduce((sum, file) => sum + file['file-size-in-bytes'], 0);
-    metrics.expired(name, rows, bytes);
-    logger.info({ tenant: ns, table: name, files: removed.length, rows, bytes }, 'removed rows beyond the retention');
-  });
+  const { tenant, name } = table;
+  const { removed } = await commitTo(context, table, (target) => removeFiles({ ...target, remove: files }));
+  const [rows, bytes] = [totalRows(removed), totalBytes(removed)];
+  context.metrics.expired(name, rows, bytes);
+  context.logger.info({ tenant, table: name, files: removed.length, rows, bytes }, 'removed rows beyond the retention');
 }

@@ -1,22 +1,14 @@
 // Rewrites files without the rows that delete files name, and without those to erase.
 
-import { rm } from 'node:fs/promises';
+import { ScratchFiles } from '../files/scratch-files.ts';
+import { commitReplacement } from './commit-replacement.ts';
 import { type Connection, quoteLiteral } from '@signaldb/duckdb';
-import {
-  currentSchema,
-  type DataFile,
-  FilesChangedError,
-  overwriteFiles,
-  type PlannedFile,
-  replaceFiles,
-  type TableMetadata,
-} from '@signaldb/iceberg';
+import { currentSchema, type PlannedFile, type TableMetadata } from '@signaldb/iceberg';
 import { ParquetError } from '@signaldb/parquet';
 import { noNewRowsSummary } from '@signaldb/protocol';
-import { withSideFiles } from '@signaldb/tables';
-import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
+import { storeSources } from '../commit/cold-files.ts';
 import type { Source } from '../commit/sources.ts';
-import { footerOf } from '../files/file-reader.ts';
+import { readFileFooter } from '@signaldb/parquet';
 import {
   comparedColumns,
   expectRewritable,
@@ -46,60 +38,39 @@ export async function rewriteFiles(
   files: readonly FileWithDeletes[],
   erased?: string,
 ): Promise<void> {
-  const { catalog, store, reader, stopping: signal, now } = context;
-  const { state, tenant: ns, name } = table;
-  const { version } = state;
+  const { stopping: signal } = context;
+  const { version } = table.state;
   const schema = currentSchema(version.metadata);
-  const paths: string[] = [];
-  try {
+  await using scratch = new ScratchFiles(context);
     const sources: Source[] = [];
     for (const planned of files) {
-      const path = await localCopy(context, planned.file, paths);
+      const path = await scratch.copyOf(planned.file);
       const file = await openDataFile(path, version.metadata, planned.file);
       expectRewritable(file);
-      const remaining = await remainingRowsSql(context, version.metadata, planned, file, paths);
+      const remaining = await remainingRowsSql(scratch, version.metadata, planned, file);
       const sql = erased === undefined ? remaining : rowsWhere(remaining, `(${erased}\n) IS NOT TRUE`, file, schema);
-      sources.push(...(await encodeRows(context, version, await connection.query(sql, { signal }), paths)));
+      sources.push(...(await encodeRows(context, version, await connection.query(sql, { signal }), scratch)));
     }
-    const cold = sources.length > 0 ? await storeSources(context, version.metadata, sources, () => true) : [];
-    const change = {
-      summary: { [noNewRowsSummary]: 'true' },
-      remove: files.map(({ file }) => file),
-      add: cold.map(({ dataFile }) => dataFile),
-      applied: new Set(files.flatMap(({ deletes }) => deletes.map((deletion) => deletion['file-path']))),
-    };
-    await table.catalogTurn.run(async () => {
-      const target = { catalog, store, reader, ns, table: name, base: state.base, signal, now };
-      const replace = erased === undefined ? replaceFiles : overwriteFiles;
-      try {
-        state.update(await replace({ ...target, ...change }));
-      } catch (error) {
-        // Delete the new files only if the catalog has refused the commit. After any other error, the table may refer to them.
-        if (error instanceof FilesChangedError) await discardColdFiles(context, cold);
-        throw error;
-      }
-    });
-  } finally {
-    for (const path of paths.flatMap((path) => withSideFiles(path))) await rm(path, { force: true });
-  }
+  await commitReplacement(context, table, await storeSources(context, version.metadata, sources), {
+    summary: { [noNewRowsSummary]: 'true' },
+    remove: files.map(({ file }) => file),
+    applied: new Set(files.flatMap(({ deletes }) => deletes.map((deletion) => deletion['file-path']))),
+    hasErased: erased !== undefined,
+  });
 }
 
-/**
- * SQL for the rows of a local file that no delete file names. Fetches the delete files. The caller deletes the files at
- * `paths`.
- */
+/** SQL for the rows of a local file that no delete file names. Fetches the delete files. */
 async function remainingRowsSql(
-  context: MaintenanceContext,
+  scratch: ScratchFiles,
   metadata: TableMetadata,
   { file, deletes }: FileWithDeletes,
   local: FileToRead,
-  paths: string[],
 ): Promise<string> {
   const rows = rowsOfFiles([local], currentSchema(metadata), { withNumbers: deletes.length > 0 });
   if (deletes.length === 0) return rows;
   const deleted: string[] = [];
   for (const deletion of deletes) {
-    const copy = await localCopy(context, deletion, paths);
+    const copy = await scratch.copyOf(deletion);
     if (deletion.content === 'position-deletes') {
       deleted.push(
         `SELECT pos FROM read_parquet(${quoteLiteral(copy)}) WHERE file_path = ${quoteLiteral(file['file-path'])}`,
@@ -116,23 +87,10 @@ async function remainingRowsSql(
       SELECT live.pos FROM (
         SELECT file_row_number AS pos, ${list(expressionsOf(local, fields))} FROM read_parquet(${quoteLiteral(local.path)}, file_row_number = true)
       ) live SEMI JOIN (
-        SELECT ${list(expressionsOf({ path: copy, footer: await footerOf(copy) }, fields))} FROM read_parquet(${quoteLiteral(copy)})
+        SELECT ${list(expressionsOf({ path: copy, footer: await readFileFooter(copy) }, fields))} FROM read_parquet(${quoteLiteral(copy)})
       ) gone ON ${areEqual}`);
   }
   return `
     SELECT * EXCLUDE (${rowNumber}) FROM (${rows}) live
     ANTI JOIN (${deleted.join(' UNION ALL ')}) deleted ON deleted.pos = live.${rowNumber}`;
-}
-
-/** Fetches a file. The caller deletes the files at `paths`. */
-export async function localCopy(
-  { store, hotFiles, stopping }: Pick<MaintenanceContext, 'store' | 'hotFiles' | 'stopping'>,
-  { 'file-path': uri, 'file-format': format }: DataFile,
-  paths: string[],
-): Promise<string> {
-  if (format !== 'PARQUET') throw new ParquetError(`${uri} is a file of the format ${format}, not Parquet`);
-  const path = hotFiles.scratchPath();
-  paths.push(path);
-  await store.download(store.keyOf(uri), path, { signal: stopping });
-  return path;
 }

@@ -1,20 +1,12 @@
 // Rewrites files of primary-key tables without rows that were replaced, deleted or erased.
 
-import { rm } from 'node:fs/promises';
+import { ScratchFiles } from '../files/scratch-files.ts';
+import { commitReplacement } from './commit-replacement.ts';
 import { type Connection, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
-import {
-  currentSchema,
-  type DataFile,
-  FilesChangedError,
-  identifierFields,
-  markedLogs,
-  overwriteFiles,
-  replaceFiles,
-  type TableMetadata,
-} from '@signaldb/iceberg';
+import { currentSchema, type DataFile, identifierFields, markedLogs, type TableMetadata } from '@signaldb/iceberg';
 import { noNewRowsSummary } from '@signaldb/protocol';
 import { versionColumns, versionFields } from '@signaldb/tables';
-import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
+import { storeSources } from '../commit/cold-files.ts';
 import type { Source } from '../commit/sources.ts';
 import {
   expectRewritable,
@@ -29,7 +21,6 @@ import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { TableVersion } from '../table/table-state.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { encodeRows } from './encode-rows.ts';
-import { localCopy } from './rewrite-files.ts';
 
 /**
  * How long a deleted key is remembered after compaction, if there are several write-ahead logs. During this time, a write
@@ -71,47 +62,32 @@ export async function rewriteKeyedFiles(
   const { version } = table.state;
   const { metadata } = version;
   const index = context.keys.indexOf(metadata);
-  const connection = context.keys.connect();
+  await using scratch = new ScratchFiles(context);
   const replacement = await index.beginReplacement(metadata, files);
-  const paths: string[] = [];
   try {
-    const sources = await rowsAnew(context, version, { connection, replacement, paths, erased });
-    const cold = sources.length > 0 ? await storeSources(context, metadata, sources, () => true) : [];
+    await using connection = context.keys.connect();
+    const sources = await rowsAnew(context, version, { connection, replacement, scratch, erased });
+    const cold = await storeSources(context, metadata, sources);
     const add = cold.map(({ dataFile }) => dataFile);
-    try {
-      await table.catalogTurn.run(async () => {
-        const { catalog, store, reader, stopping: signal, now } = context;
-        const { base } = table.state;
-        const target = { catalog, store, reader, signal, now, ns: table.tenant, table: table.name, base };
-        const deletes = context.keys.deletesOf(metadata, add, replacement);
-        const replace = erased === undefined ? replaceFiles : overwriteFiles;
-        const summary = { [noNewRowsSummary]: 'true' };
-        table.state.update(await replace({ ...target, remove: files, add, summary, ...(deletes && { deletes }) }));
-      });
-    } catch (error) {
-      // Only a definite refusal allows this. After any other error, the new files may be in the table.
-      if (error instanceof FilesChangedError) await discardColdFiles(context, cold);
-      throw error;
-    }
+    const deletes = context.keys.deletesOf(metadata, add, replacement);
+    const change = { remove: files, summary: { [noNewRowsSummary]: 'true' }, hasErased: erased !== undefined };
+    await commitReplacement(context, table, cold, { ...change, ...(deletes && { deletes }) });
   } finally {
-    await connection.close();
     await index.endReplacement(replacement);
-    for (const path of paths) await rm(path, { force: true });
   }
 }
 
 interface Rewriting {
   readonly connection: Connection;
   readonly replacement: Replacement;
-  /** The paths of local files are added here. */
-  readonly paths: string[];
+  readonly scratch: ScratchFiles;
   readonly erased: string | undefined;
 }
 
 async function rowsAnew(
   context: MaintenanceContext,
   version: TableVersion,
-  { connection, replacement, paths, erased }: Rewriting,
+  { connection, replacement, scratch, erased }: Rewriting,
 ): Promise<Source[]> {
   const { metadata } = version;
   const schema = currentSchema(metadata);
@@ -120,7 +96,7 @@ async function rowsAnew(
     keptSince === undefined ? 'false' : `(${versionColumns.deleted} AND ${versionColumns.time} > ${keptSince})`;
   const scans: string[] = [];
   for (const file of replacement.files) {
-    const copy = await openDataFile(await localCopy(context, file, paths), metadata, file);
+    const copy = await openDataFile(await scratch.copyOf(file), metadata, file);
     expectRewritable(copy);
     // The line break ends a comment at the end of the condition.
     scans.push(`
@@ -132,7 +108,7 @@ async function rowsAnew(
   const result = await connection.query(`${scans.join(' UNION ALL ')} ORDER BY ${order.join(', ')}`, {
     signal: context.stopping,
   });
-  return encodeRows(context, version, result, paths);
+  return encodeRows(context, version, result, scratch);
 }
 
 /** SQL for all rows of a local file, with the columns of a primary-key table and the number of each row. */

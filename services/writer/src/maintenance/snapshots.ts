@@ -1,3 +1,4 @@
+import { commitTo } from '../table/maintained-table.ts';
 import { expireSnapshots, expiringSnapshots, type SnapshotLimits, type TableMetadata } from '@signaldb/iceberg';
 import { readerPropertyPrefix } from '@signaldb/protocol';
 import type { WriterConfig } from '../config.ts';
@@ -51,25 +52,16 @@ export const countExpiring = (metadata: TableMetadata, config: WriterConfig, now
  * to stay.
  */
 export async function expireOldSnapshots(
-  { catalog, store, reader, config, logger, stopping, now }: MaintenanceContext,
+  context: MaintenanceContext,
   table: MaintainedTable,
   deletions: Deletions,
 ): Promise<void> {
-  const { tenant: ns, name, state, catalogTurn } = table;
-  await catalogTurn.run(async () => {
-    const limits = snapshotLimits(state.metadata, config, now());
-    const target = { catalog, store, reader, ns, table: name, signal: stopping };
-    const { filesToDelete, missing, expired, ...base } = await expireSnapshots({
-      ...target,
-      ...limits,
-      base: state.base,
-    });
-    state.update(base);
-    deletions.add(filesToDelete);
-    logger.debug(
-      { tenant: ns, table: name, expired: expired.length, files: filesToDelete.length },
-      'snapshots expired',
-    );
-    expectManifests(table, missing);
-  });
+  const { config, logger, now } = context;
+  const { tenant, name, state } = table;
+  const { filesToDelete, missing, expired } = await commitTo(context, table, (target) =>
+    expireSnapshots({ ...target, ...snapshotLimits(state.metadata, config, now()) }),
+  );
+  deletions.add(filesToDelete);
+  logger.debug({ tenant, table: name, expired: expired.length, files: filesToDelete.length }, 'snapshots expired');
+  expectManifests(table, missing);
 }

@@ -1,17 +1,11 @@
 // Replaces files of metrics with files that have the same rows, sorted by series and time.
+import { commitReplacement } from './commit-replacement.ts';
+import { totalRows } from '@signaldb/iceberg';
+import { isNotFound } from '@signaldb/object-store';
 import { randomUUID } from 'node:crypto';
 import { mkdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import {
-  currentSchema,
-  type DataFile,
-  deserializeValue,
-  FilesChangedError,
-  hasDefault,
-  replaceFiles,
-  type TableMetadata,
-} from '@signaldb/iceberg';
-import { ObjectStoreError } from '@signaldb/object-store';
+import { currentSchema, type DataFile, deserializeValue, hasDefault, type TableMetadata } from '@signaldb/iceberg';
 import { type ColumnNode, columnsOfIceberg, hasOtherEncodings, ParquetError, whyNotSortable } from '@signaldb/parquet';
 import { sideFileOf, sortedFileName, versionFields } from '@signaldb/tables';
 import { type ColdFile, discardColdFiles, storeFile } from '../commit/cold-files.ts';
@@ -52,7 +46,7 @@ export async function sortSeries(
   table: MaintainedTable,
   runs: readonly FileRun[],
 ): Promise<void> {
-  const { catalog, store, reader, stopping: signal, now } = context;
+  const { stopping: signal } = context;
   const { metadata } = table.state;
   const order = seriesOrderOf(table)!;
   const remove = runs.flatMap(({ files }) => files);
@@ -75,16 +69,9 @@ export async function sortSeries(
       .sort((a, b) => endOf(a) - endOf(b))
       .map(pathOf);
     const job = { folder, sorted, unsorted, columns, order, bytesMax: context.config.rewriteBytesMax };
-    await storeRun(
-      context,
-      table,
-      metadata,
-      await sourcesOf(await context.jobs.run('sort', job, signal), remove[0]!),
-      cold,
-    );
-    const [before, after] = [remove, cold.map(({ dataFile }) => dataFile)].map((files) =>
-      files.reduce((sum, file) => sum + file['record-count'], 0),
-    );
+    const sources = await sourcesOf(await context.jobs.run('sort', job, signal), remove[0]!);
+    await storeRun(context, table, metadata, sources, cold);
+    const [before, after] = [remove, cold.map(({ dataFile }) => dataFile)].map(totalRows);
     if (before !== after) throw new ParquetError(`files that list ${before} rows have ${after}`);
   } catch (error) {
     if (!signal.aborted) await discardColdFiles(context, cold);
@@ -92,25 +79,7 @@ export async function sortSeries(
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
-  try {
-    await table.catalogTurn.run(async () => {
-      const target = {
-        catalog,
-        store,
-        reader,
-        ns: table.tenant,
-        table: table.name,
-        base: table.state.base,
-        signal,
-        now,
-      };
-      table.state.update(await replaceFiles({ ...target, remove, add: cold.map(({ dataFile }) => dataFile) }));
-    });
-  } catch (error) {
-    // Only a definite refusal allows this. After any other error, the new files may be in the table.
-    if (error instanceof FilesChangedError) await discardColdFiles(context, cold);
-    throw error;
-  }
+  await commitReplacement(context, table, cold, { remove });
   const about = { tenant: table.tenant, table: table.name, files: remove.length, into: cold.length };
   context.logger.debug({ ...about, rows: runs.reduce((sum, { rows }) => sum + rows, 0) }, 'sorted by series');
 }
@@ -130,9 +99,8 @@ async function download(
     const reason = isOwnFile(opened.footer) ? whyNotSortable(opened.footer, columns) : 'another engine has written it';
     if (reason !== undefined) throw new ParquetError(reason);
   } catch (error) {
-    const isMissing = error instanceof ObjectStoreError && error.code === 'NOT_FOUND';
-    const isOfFile = isMissing || (error instanceof ParquetError && !(error instanceof NotRewritableError));
-    throw isOfFile ? new NotRewritableError(file['file-path'], error.message) : error;
+    const isOfFile = isNotFound(error) || (error instanceof ParquetError && !(error instanceof NotRewritableError));
+    throw isOfFile ? new NotRewritableError(file['file-path'], (error as Error).message) : error;
   }
 }
 

@@ -1,8 +1,11 @@
+import { WakeUp } from '@signaldb/runtime';
+import { orAborted } from '@signaldb/runtime/async';
+
 /** Counts the bytes in use against a limit. `take` never fails. Callers that can wait should first wait for room. */
 export class ByteBudget {
   readonly bytesMax: number;
   #used = 0;
-  #waiting: (() => void)[] = [];
+  readonly #freed = new WakeUp();
 
   constructor(bytesMax: number) {
     this.bytesMax = bytesMax;
@@ -29,23 +32,12 @@ export class ByteBudget {
 
   give(bytes: number): void {
     this.#used -= bytes;
-    if (this.isFull) return;
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const resume of waiting) resume();
+    if (!this.isFull) this.#freed.wake();
   }
 
   /** Resolves when there is room. Rejects with the signal's reason. */
   async room(signal: AbortSignal): Promise<void> {
-    while (this.isFull) {
-      signal.throwIfAborted();
-      const { promise, resolve } = Promise.withResolvers<void>();
-      this.#waiting.push(resolve);
-      const stop = () => resolve();
-      signal.addEventListener('abort', stop, { once: true });
-      await promise;
-      signal.removeEventListener('abort', stop);
-    }
+    while (this.isFull) await orAborted(this.#freed.next, signal);
     signal.throwIfAborted();
   }
 }

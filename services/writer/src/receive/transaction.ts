@@ -1,5 +1,7 @@
 // Commits the rows of a pipeline's round in one snapshot, together with the round's number. These rows need no
 // write-ahead log: until the commit, the pipeline's source can read them again.
+import { commitTo } from '../table/maintained-table.ts';
+import { totalBytes, totalRows } from '@signaldb/iceberg';
 import type { CallContext, FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { appendFiles, type TableMetadata } from '@signaldb/iceberg';
@@ -96,8 +98,8 @@ class Transaction {
   async commit({ round, checkpoint }: Of<'commit'>): Promise<void> {
     if (this.#batches === 0) return;
     await this.#store();
-    const { catalog, store, reader, keys, metrics, now, stopping: signal } = this.#context;
-    const { state, catalogTurn, tenant: ns, name } = this.#table;
+    const { keys, metrics } = this.#context;
+    const { state, name } = this.#table;
     await keys.prepare(state.metadata);
     const files = this.#unused.map(({ dataFile }) => dataFile);
     const property = producerProperty(this.#producer);
@@ -112,17 +114,14 @@ class Transaction {
     this.#unused = [];
     const startedAt = performance.now();
     try {
-      await catalogTurn.run(async () => {
-        const target = { catalog, store, reader, ns, table: state.name, base: state.base, now, signal };
-        const deletes = keys.deletesOf(state.metadata, files);
-        state.update(await appendFiles({ ...target, files, deletes, updates, retry: commitRetry }));
-      });
+      await commitTo(this.#context, this.#table, (target) =>
+        appendFiles({ ...target, files, deletes: keys.deletesOf(state.metadata, files), updates, retry: commitRetry }),
+      );
     } catch (error) {
       if (error instanceof RepeatedRoundError) return;
       throw error;
     }
-    const total = (key: 'record-count' | 'file-size-in-bytes') => files.reduce((sum, file) => sum + file[key], 0);
-    metrics.committed(name, total('record-count'), total('file-size-in-bytes'), (performance.now() - startedAt) / 1000);
+    metrics.committed(name, totalRows(files), totalBytes(files), (performance.now() - startedAt) / 1000);
   }
 
   close(): Promise<void> {
@@ -145,6 +144,6 @@ class Transaction {
     await catalogTurn.run(async () => {
       for (const schema of schemas) await state.evolve(schema, this.#context.stopping);
     });
-    this.#unused.push(...(await storeSources(this.#context, state.metadata, parts.map(encodedSource), () => true)));
+    this.#unused.push(...(await storeSources(this.#context, state.metadata, parts.map(encodedSource))));
   }
 }

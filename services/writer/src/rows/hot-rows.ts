@@ -1,3 +1,4 @@
+import { type IcebergSchema, icebergToArrowSchema } from '@signaldb/iceberg';
 import { openDatabase, quoteLiteral } from '@signaldb/duckdb';
 import { recordBatchOf } from '@signaldb/flight';
 import { type Data, Field, type FixedSizeBinary, makeData, type RecordBatch, Schema, Type } from 'apache-arrow';
@@ -9,21 +10,23 @@ import type { Cut } from './cut.ts';
  */
 export async function readHotRows({ files, schemas }: Pick<Cut, 'files' | 'schemas'>): Promise<RecordBatch[]> {
   if (files.length === 0) return [];
-  const database = openDatabase({ memoryLimit: '256MB', threads: 1 });
-  try {
-    const connection = database.connect();
-    try {
-      const paths = files.map(({ path }) => quoteLiteral(path)).join(', ');
-      const result = await connection.query(`from read_parquet([${paths}], union_by_name = true)`);
-      const came = new Map(schemas.flatMap(({ fields }) => fields.map((field) => [field.name, field])));
-      return (await result.batches()).map((batch) => withFixedWidths(batch, came));
-    } finally {
-      await connection.close();
-    }
-  } finally {
-    await database.close();
-  }
+  const paths = files.map(({ path }) => quoteLiteral(path)).join(', ');
+  const came = new Map(schemas.flatMap(({ fields }) => fields.map((field) => [field.name, field])));
+  return queryRows([`from read_parquet([${paths}], union_by_name = true)`], came);
 }
+
+/** Runs queries in a database of their own, and returns their rows. See `withFixedWidths` for `fields`. */
+export async function queryRows(queries: readonly string[], fields: ReadonlyMap<string, Field>): Promise<RecordBatch[]> {
+  await using database = openDatabase({ memoryLimit: '256MB', threads: 1 });
+  await using connection = database.connect();
+  const batches: RecordBatch[] = [];
+  for (const sql of queries) batches.push(...(await (await connection.query(sql)).batches()));
+  return batches.map((batch) => withFixedWidths(batch, fields));
+}
+
+/** A table's columns in Arrow, by their names. */
+export const arrowFieldsOf = (schema: IcebergSchema): ReadonlyMap<string, Field> =>
+  new Map(icebergToArrowSchema(schema, { fieldIds: false }).fields.map((field) => [field.name, field]));
 
 /**
  * DuckDB returns UUIDs as text and fixed-size binary as binary, and doesn't know which columns have no nulls. This

@@ -1,9 +1,9 @@
 // The work that compaction does on files of this machine's disk. It runs in the thread of `FileJobs`.
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ByteReader } from '@signaldb/parquet';
-import { ParquetError, type SortFilesOptions, sortFiles } from '@signaldb/parquet/thread';
+import { blockingReader, type SortFilesOptions, sortFiles } from '@signaldb/parquet/thread';
 import { collectInThread } from '@signaldb/runtime/garbage';
 import { kinds } from './kinds.ts';
 
@@ -46,23 +46,7 @@ export const jobs = {
 };
 
 /** Keeps no file open, because a sort may read thousands. */
-function diskReader(path: string): ByteReader {
-  const { size } = statSync(path);
-  return {
-    size,
-    async read(start, end) {
-      if (!(start >= 0 && start <= end && end <= size)) throw new ParquetError('a file is cut short');
-      const bytes = Buffer.allocUnsafe(end - start);
-      const file = openSync(path, 'r');
-      try {
-        if (readSync(file, bytes, 0, bytes.length, start) < bytes.length) throw new ParquetError('a file is cut short');
-        return bytes;
-      } finally {
-        closeSync(file);
-      }
-    },
-  };
-}
+const diskReader = (path: string): ByteReader => blockingReader(path, statSync(path).size);
 
 export type Jobs = typeof jobs;
 

@@ -1,6 +1,7 @@
-import type { LoadTableResult } from '@signaldb/iceberg';
+import type { CommitTarget, LoadTableResult } from '@signaldb/iceberg';
 import { Turns } from '@signaldb/runtime/async';
 import { signalTableOf, userTableProperty } from '@signaldb/tables';
+import type { WriterContext } from '../writer-context.ts';
 import { TableState, type TableStateDeps } from './table-state.ts';
 
 /**
@@ -13,6 +14,21 @@ export interface MaintainedTable {
   readonly state: TableState;
   /** Held during a commit to the table. */
   readonly catalogTurn: Turns;
+}
+
+/** Waits for the table's turn, and makes a commit on the table as it is then. */
+export function commitTo<Result extends LoadTableResult>(
+  context: Pick<WriterContext, 'catalog' | 'store' | 'reader' | 'stopping' | 'now'>,
+  { tenant: ns, state, catalogTurn }: MaintainedTable,
+  commit: (target: CommitTarget) => Promise<Result>,
+): Promise<Result> {
+  const { catalog, store, reader, stopping: signal, now } = context;
+  return catalogTurn.run(async () => {
+    const result = await commit({ catalog, store, reader, signal, now, ns, table: state.name, base: state.base });
+    const { metadata, 'metadata-location': location } = result;
+    state.update({ metadata, ...(location !== undefined && { 'metadata-location': location }) });
+    return result;
+  });
 }
 
 /** A table that this writer doesn't write to. */

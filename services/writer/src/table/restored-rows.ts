@@ -1,5 +1,6 @@
 // A table remembers which rows it got from set-aside files, in one property for each WAL. So no file is added twice, and
 // rows that a WAL sends again are recognised although the table's watermark may be lower.
+import { commitTo } from './maintained-table.ts';
 import {
   commitWithRetry,
   markedLogs,
@@ -72,8 +73,8 @@ const lsnsOf = ({ firstLsn, lastLsn }: SetAsideLsns): LsnRange => [firstLsn, las
  * their files are gone.
  */
 export async function forgetRestored(context: MaintenanceContext, table: MaintainedTable): Promise<void> {
-  const { catalog, setAsideFiles, stopping } = context;
-  const { tenant, name, state, catalogTurn } = table;
+  const { setAsideFiles } = context;
+  const { tenant, state } = table;
   if (forgetting(state.metadata, []).length === 0) return;
   await setAsideFiles.refresh();
   if (!setAsideFiles.isComplete) return;
@@ -96,11 +97,7 @@ export async function forgetRestored(context: MaintenanceContext, table: Maintai
       discard: async () => undefined,
     };
   };
-  await catalogTurn.run(async () => {
-    const target = { catalog, namespace: tenant, table: name, base: state.base, signal: stopping };
-    const { committed: _, ...base } = await commitWithRetry({ ...target, prepare });
-    state.update(base);
-  });
+  await commitTo(context, table, (target) => commitWithRetry({ ...target, namespace: tenant, prepare }));
 }
 
 /** The changes of properties that forget the rows up to a WAL's watermark, and before the first of its files. */

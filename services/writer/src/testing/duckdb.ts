@@ -1,6 +1,6 @@
 import { openDatabase, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import { fileFields } from '@signaldb/parquet';
-import { footerOf } from '../files/file-reader.ts';
+import { readFileFooter } from '@signaldb/parquet';
 
 /** Reads files as another engine does. */
 export interface DuckDbReader {
@@ -32,7 +32,7 @@ export async function openDuckDbReader(): Promise<DuckDbReader> {
 /** SQL for the rows of files. Columns have the table's names, and not those that Iceberg's writers give them in files. */
 export async function rowsSql(files: readonly string[]): Promise<string> {
   const scans = files.map(async (path) => {
-    const columns = fileFields((await footerOf(path)).schema).map(
+    const columns = fileFields((await readFileFooter(path)).schema).map(
       ({ name }) => `${quoteIdentifier(name)} AS ${quoteIdentifier(name.replaceAll('_x2E', '.'))}`,
     );
     return `SELECT ${columns.join(', ')} FROM read_parquet(${quoteLiteral(path)})`;

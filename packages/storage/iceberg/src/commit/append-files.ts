@@ -1,24 +1,19 @@
-import type { ObjectStore } from '@signaldb/object-store';
-import type { Catalog, CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
-import { specRequirements } from '../catalog/partition-spec-requirements.ts';
+import { addedEntry, addToMain, type CommitTarget, snapshotRequirements, writeSnapshot } from './new-snapshot.ts';
+import type { CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
 import { createManifestReader, type ManifestReader } from '../manifests/manifest-cache.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
-import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
+import type { NewDataFile } from '../metadata/data-file.ts';
 import { checkMarks, type Mark, type Marks, markOf, markProperties, sameMark } from '../metadata/marks.ts';
-import { mainBranch, type Snapshot } from '../metadata/snapshot.ts';
+import { type Snapshot } from '../metadata/snapshot.ts';
 import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
 import { SchemaError } from '../schema/schema-error.ts';
-import { type CommitAttempt, commitWithRetry, type RetryOptions } from './commit-loop.ts';
+import { type CommitAttempt, commitWithRetry } from './commit-loop.ts';
 import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
 import { mergeManifests } from './merge-manifests.ts';
 import { summarizeCommit } from './snapshot-summary.ts';
 import { createSnapshotWriter, type SnapshotWriter } from './snapshot-writer.ts';
 
-export interface AppendFilesOptions {
-  readonly catalog: Catalog;
-  readonly store: ObjectStore;
-  readonly ns: string;
-  readonly table: string;
+export interface AppendFilesOptions extends CommitTarget {
   readonly files: readonly NewDataFile[];
   /** The new marks of the write-ahead logs whose rows are committed. */
   readonly marks?: Marks;
@@ -41,13 +36,6 @@ export interface AppendFilesOptions {
    * they aren't written again with each version of the table's metadata.
    */
   readonly listMetadata?: Readonly<Record<string, string>>;
-  /** The table as the last commit left it, which saves loading it. */
-  readonly base?: LoadTableResult | undefined;
-  /** Keeps manifests between commits. Without a reader, manifests that have to be merged are fetched each time. */
-  readonly reader?: ManifestReader;
-  readonly retry?: RetryOptions;
-  readonly signal?: AbortSignal;
-  readonly now?: () => number;
 }
 
 export interface AppendFilesResult extends LoadTableResult {
@@ -67,15 +55,7 @@ export interface AppendFilesResult extends LoadTableResult {
 export async function appendFiles(options: AppendFilesOptions): Promise<AppendFilesResult> {
   const append = new Append(options);
   try {
-    const result = await commitWithRetry({
-      catalog: options.catalog,
-      namespace: options.ns,
-      table: options.table,
-      base: options.base,
-      retry: options.retry,
-      signal: options.signal,
-      prepare: (base) => append.prepare(base),
-    });
+    const result = await commitWithRetry({ ...options, namespace: options.ns, prepare: (base) => append.prepare(base) });
     return { ...result, snapshotId: append.snapshotId };
   } catch (error) {
     await append.discardIfUnused();
@@ -87,7 +67,6 @@ class Append {
   private readonly options: AppendFilesOptions;
   private readonly reader: ManifestReader;
   private readonly writer: SnapshotWriter;
-  private readonly now: () => number;
   private files: readonly NewDataFile[] | undefined;
   /** The manifests of the new files. They are written once and used by every attempt. */
   private added: readonly ManifestFile[] | undefined;
@@ -98,7 +77,6 @@ class Append {
     this.options = options;
     this.reader = options.reader ?? createManifestReader({ store: options.store, cacheBytesMax: 0 });
     this.writer = createSnapshotWriter(options.store);
-    this.now = options.now ?? Date.now;
   }
 
   get snapshotId(): number {
@@ -117,14 +95,9 @@ class Append {
     const moveMarks: CommitRequest['updates'] =
       Object.keys(marks).length > 0 ? [{ action: 'set-properties', updates: markProperties(marks) }] : [];
     const others = (await this.options.updates?.(base)) ?? [];
-    const parent = currentSnapshot(base);
-    const requirements: CommitRequest['requirements'] = [
-      { type: 'assert-table-uuid', uuid: base['table-uuid'] },
-      { type: 'assert-ref-snapshot-id', ref: mainBranch, 'snapshot-id': parent?.['snapshot-id'] ?? null },
-      ...specRequirements(base, this.files),
-    ];
+    const requirements = snapshotRequirements(base, this.files);
     const written: string[] = [];
-    const snapshot = await this.writeSnapshot(base, parent, written).catch(async (error) => {
+    const snapshot = await this.writeSnapshot(base, written).catch(async (error) => {
       await this.writer.discard(written);
       throw error;
     });
@@ -152,8 +125,9 @@ class Append {
     return marks.length > 0 && marks.every(([log, mark]) => sameMark(markOf(metadata, log), mark));
   }
 
-  private async writeSnapshot(base: TableMetadata, parent: Snapshot | undefined, written: string[]): Promise<Snapshot> {
-    const { marks = {}, files, summary, listMetadata, deletes } = this.options;
+  private async writeSnapshot(base: TableMetadata, written: string[]): Promise<Snapshot> {
+    const { marks = {}, files, listMetadata, deletes, now } = this.options;
+    const parent = currentSnapshot(base);
     this.added ??= await this.writeAdded(base);
     const before = parent ? (await this.reader.list(parent, base)).filter(hasLiveFiles) : [];
     const rows = deletes && (await deletes(base));
@@ -161,52 +135,24 @@ class Append {
     const { manifests: deleted, removed } = await writeDeleteManifests(commit, before, rows);
     const data = before.filter(({ content }) => content === 'data');
     const kept = [...(await mergeManifests(commit, data)), ...deleted];
-    const sequenceNumber = base['last-sequence-number'] + 1;
-    const parentSnapshotId = parent?.['snapshot-id'];
-    const manifests = [...kept, ...this.added];
-    const list = await this.writer.list(base, { parentSnapshotId, sequenceNumber, manifests, metadata: listMetadata });
-    written.push(list['manifest-list']);
-    return {
-      'snapshot-id': this.snapshotId,
-      ...(parentSnapshotId === undefined ? {} : { 'parent-snapshot-id': parentSnapshotId }),
-      'sequence-number': sequenceNumber,
-      'timestamp-ms': Math.max(this.now(), base['last-updated-ms']),
-      ...list,
-      summary: summarizeCommit({
-        operation: rows && rows.add.length > 0 ? 'overwrite' : 'append',
-        parent,
-        added: files,
-        ...(rows && { deletes: { added: rows.add, removed } }),
-        extra: { ...summary, ...markProperties(marks) },
-      }),
-      'schema-id': base['current-schema-id'],
-    };
+    const summary = summarizeCommit({
+      operation: rows && rows.add.length > 0 ? 'overwrite' : 'append',
+      parent,
+      added: files,
+      ...(rows && { deletes: { added: rows.add, removed } }),
+      extra: { ...this.options.summary, ...markProperties(marks) },
+    });
+    return writeSnapshot(commit, { manifests: [...kept, ...this.added], summary, metadata: listMetadata }, now);
   }
 
   private async writeAdded(base: TableMetadata): Promise<ManifestFile[]> {
     const bySpec = Map.groupBy(this.files!, (file) => file['spec-id']!);
     const manifests: ManifestFile[] = [];
     for (const [specId, files] of bySpec) {
-      manifests.push(
-        await this.writer.manifest(
-          base,
-          specId,
-          files.map((file) => this.addedEntry(file, specId)),
-        ),
-      );
+      const entries = files.map((file) => addedEntry(file, specId, this.snapshotId));
+      manifests.push(await this.writer.manifest(base, specId, entries));
     }
     return manifests;
-  }
-
-  private addedEntry(file: NewDataFile, specId: number): ManifestEntry {
-    const data: DataFile = { 'file-format': 'PARQUET', ...file, content: 'data', 'spec-id': specId };
-    return {
-      status: 'added',
-      'snapshot-id': this.snapshotId,
-      'sequence-number': null,
-      'file-sequence-number': null,
-      file: data,
-    };
   }
 }
 
@@ -216,13 +162,4 @@ function checkSpecs(base: TableMetadata, files: readonly NewDataFile[]): void {
   const unknown = files.find((file) => file['spec-id'] !== undefined && !known.has(file['spec-id']));
   if (unknown)
     throw new SchemaError('INCOMPATIBLE_CHANGE', `the table has no partition spec ${unknown['spec-id']} any more`);
-}
-
-/** The updates that make a snapshot the current one of the main branch. */
-export function addToMain(snapshot: Snapshot): CommitRequest['updates'] {
-  const ref = { 'snapshot-id': snapshot['snapshot-id'], type: 'branch' as const };
-  return [
-    { action: 'add-snapshot', snapshot },
-    { action: 'set-snapshot-ref', 'ref-name': mainBranch, ...ref },
-  ];
 }

@@ -1,29 +1,17 @@
-import type { ObjectStore } from '@signaldb/object-store';
-import type { Catalog, LoadTableResult } from '../catalog/catalog.ts';
-import { specRequirements } from '../catalog/partition-spec-requirements.ts';
 import { deletedEntry, existingEntry } from '../manifests/copied-entries.ts';
 import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
 import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
-import { mainBranch, type Operation, type Snapshot } from '../metadata/snapshot.ts';
+import { type Operation } from '../metadata/snapshot.ts';
 import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
 import { mayListFile } from '../scan/pruning.ts';
-import { addToMain } from './append-files.ts';
-import { type CommitAttempt, type CommitLoopResult, commitWithRetry, type RetryOptions } from './commit-loop.ts';
+import { addedEntry, addToMain, type CommitTarget, snapshotRequirements, writeSnapshot } from './new-snapshot.ts';
+import { type CommitAttempt, type CommitLoopResult, commitWithRetry } from './commit-loop.ts';
 import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
 import { summarizeCommit } from './snapshot-summary.ts';
 import { createSnapshotWriter } from './snapshot-writer.ts';
 
-export interface ChangeFilesOptions {
-  readonly catalog: Catalog;
-  readonly store: ObjectStore;
-  readonly ns: string;
-  readonly table: string;
-  readonly base?: LoadTableResult | undefined;
-  readonly reader?: ManifestReader;
-  readonly retry?: RetryOptions;
-  readonly signal?: AbortSignal;
-  readonly now?: () => number;
+export interface ChangeFilesOptions extends CommitTarget {
   /** Further entries of the snapshot's summary. */
   readonly summary?: Readonly<Record<string, string>>;
 }
@@ -62,7 +50,7 @@ export async function changeFiles(
     reader: ManifestReader,
   ) => Promise<FileChange | undefined>,
 ): Promise<CommitLoopResult> {
-  const { store, ns, table, now = Date.now, summary = {} } = options;
+  const { store, ns, table, now } = options;
   const reader = options.reader ?? createManifestReader({ store, cacheBytesMax: 0 });
   const writer = createSnapshotWriter(store);
 
@@ -73,7 +61,8 @@ export async function changeFiles(
     if (!change) return undefined;
     const { found, add, operation, deletes, isNew = false } = change;
     const written: string[] = [];
-    const deleted = await writeDeleteManifests({ base, reader, writer, written }, before, deletes);
+    const commit = { base, reader, writer, written };
+    const deleted = await writeDeleteManifests(commit, before, deletes);
     const manifests: ManifestFile[] = [...found.untouched.filter(hasLiveFiles), ...deleted.manifests];
     const write = async (specId: number, entries: readonly ManifestEntry[]) => {
       const manifest = await writer.manifest(base, specId, entries);
@@ -91,34 +80,17 @@ export async function changeFiles(
         files.map((file) => addedEntry(file, specId, writer.snapshotId, isNew ? null : found.sequenceNumber)),
       );
     }
-    const sequenceNumber = base['last-sequence-number'] + 1;
-    const list = await writer.list(base, { parentSnapshotId: parent?.['snapshot-id'], sequenceNumber, manifests });
-    written.push(list['manifest-list']);
-    const snapshot: Snapshot = {
-      'snapshot-id': writer.snapshotId,
-      ...(parent ? { 'parent-snapshot-id': parent['snapshot-id'] } : {}),
-      'sequence-number': sequenceNumber,
-      'timestamp-ms': Math.max(now(), base['last-updated-ms']),
-      ...list,
-      summary: summarizeCommit({
-        operation,
-        parent,
-        added: add,
-        removed: [...found.files.values()],
-        deletes: { added: deletes?.add ?? [], removed: deleted.removed },
-        extra: summary,
-      }),
-      'schema-id': base['current-schema-id'],
-    };
+    const summary = summarizeCommit({
+      operation,
+      parent,
+      added: add,
+      removed: [...found.files.values()],
+      deletes: { added: deletes?.add ?? [], removed: deleted.removed },
+      extra: options.summary ?? {},
+    });
+    const snapshot = await writeSnapshot(commit, { manifests, summary }, now);
     return {
-      request: {
-        requirements: [
-          { type: 'assert-table-uuid', uuid: base['table-uuid'] },
-          { type: 'assert-ref-snapshot-id', ref: mainBranch, 'snapshot-id': parent?.['snapshot-id'] ?? null },
-          ...specRequirements(base, add),
-        ],
-        updates: addToMain(snapshot),
-      },
+      request: { requirements: snapshotRequirements(base, add), updates: addToMain(snapshot) },
       isCommitted: (metadata) => snapshotById(metadata, writer.snapshotId) !== undefined,
       discard: () => writer.discard(written),
     };
@@ -156,19 +128,4 @@ export async function findFiles(
 
 function marked(entry: ResolvedEntry, removed: ReadonlyMap<string, DataFile>, snapshotId: number): ManifestEntry {
   return removed.has(entry.file['file-path']) ? deletedEntry(entry, snapshotId) : existingEntry(entry);
-}
-
-function addedEntry(
-  file: NewDataFile,
-  specId: number,
-  snapshotId: number,
-  sequenceNumber: number | null,
-): ManifestEntry {
-  return {
-    status: 'added',
-    'snapshot-id': snapshotId,
-    'sequence-number': sequenceNumber,
-    'file-sequence-number': null,
-    file: { 'file-format': 'PARQUET', ...file, content: 'data', 'spec-id': specId },
-  };
 }

@@ -1,13 +1,13 @@
+import { type CommitTarget } from './new-snapshot.ts';
 import { ifPresent } from '@signaldb/object-store';
-import type { ObjectStore } from '@signaldb/object-store';
-import type { Catalog, LoadTableResult } from '../catalog/catalog.ts';
+import type { LoadTableResult } from '../catalog/catalog.ts';
 import type { Long } from '../json.ts';
 import { listedFiles, pathHash } from '../manifests/listed-files.ts';
 import { createManifestReader, type ManifestReader } from '../manifests/manifest-cache.ts';
 import type { ManifestFile } from '../manifests/manifest-list.ts';
 import { mainBranch, type Snapshot, type SnapshotRef } from '../metadata/snapshot.ts';
 import { ancestors, mayDeleteFiles, schemaFor, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
-import { type CommitAttempt, commitWithRetry, type RetryOptions } from './commit-loop.ts';
+import { type CommitAttempt, commitWithRetry } from './commit-loop.ts';
 
 /** Which snapshots of a table are kept. */
 export interface SnapshotLimits {
@@ -29,16 +29,7 @@ export interface SnapshotLimits {
   readonly nowMs?: number;
 }
 
-export interface ExpireSnapshotsOptions extends SnapshotLimits {
-  readonly catalog: Catalog;
-  readonly store: ObjectStore;
-  readonly ns: string;
-  readonly table: string;
-  readonly base?: LoadTableResult | undefined;
-  readonly reader?: ManifestReader;
-  readonly retry?: RetryOptions;
-  readonly signal?: AbortSignal;
-}
+export type ExpireSnapshotsOptions = CommitTarget & SnapshotLimits;
 
 export interface ExpireSnapshotsResult extends LoadTableResult {
   readonly expired: readonly Long[];

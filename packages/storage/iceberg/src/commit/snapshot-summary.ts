@@ -26,32 +26,32 @@ export function summarizeCommit(options: {
     ...nonZero({
       'added-data-files': added.length,
       'deleted-data-files': removed.length,
-      'added-records': rows(added),
-      'deleted-records': rows(removed),
+      'added-records': totalRows(added),
+      'deleted-records': totalRows(removed),
       'added-delete-files': deletes.added.length,
       'added-position-delete-files': deletes.added.length,
       'removed-delete-files': deletes.removed.length,
       'removed-position-delete-files': byPosition.length,
       'removed-equality-delete-files': byValue.length,
-      'added-position-deletes': rows(deletes.added),
-      'removed-position-deletes': rows(byPosition),
-      'removed-equality-deletes': rows(byValue),
-      'added-files-size': bytes([...added, ...deletes.added]),
-      'removed-files-size': bytes([...removed, ...deletes.removed]),
+      'added-position-deletes': totalRows(deletes.added),
+      'removed-position-deletes': totalRows(byPosition),
+      'removed-equality-deletes': totalRows(byValue),
+      'added-files-size': totalBytes([...added, ...deletes.added]),
+      'removed-files-size': totalBytes([...removed, ...deletes.removed]),
     }),
     'changed-partition-count': partitions.size,
     ...total('total-data-files', parent, added.length - removed.length),
-    ...total('total-records', parent, rows(added) - rows(removed)),
-    ...total('total-files-size', parent, bytes([...added, ...deletes.added]) - bytes([...removed, ...deletes.removed])),
+    ...total('total-records', parent, totalRows(added) - totalRows(removed)),
+    ...total('total-files-size', parent, totalBytes([...added, ...deletes.added]) - totalBytes([...removed, ...deletes.removed])),
     ...total('total-delete-files', parent, deletes.added.length - deletes.removed.length),
-    ...total('total-position-deletes', parent, rows(deletes.added) - rows(byPosition)),
-    ...total('total-equality-deletes', parent, -rows(byValue)),
+    ...total('total-position-deletes', parent, totalRows(deletes.added) - totalRows(byPosition)),
+    ...total('total-equality-deletes', parent, -totalRows(byValue)),
   };
   return { ...extra, ...mapValues(counts, String), operation };
 }
 
-const rows = (files: readonly Counted[]) => files.reduce((sum, file) => sum + file['record-count'], 0);
-const bytes = (files: readonly Counted[]) => files.reduce((sum, file) => sum + file['file-size-in-bytes'], 0);
+export const totalRows = (files: readonly Counted[]): number => files.reduce((sum, file) => sum + file['record-count'], 0);
+export const totalBytes = (files: readonly Counted[]): number => files.reduce((sum, file) => sum + file['file-size-in-bytes'], 0);
 
 function total(key: string, parent: Snapshot | undefined, change: number): Record<string, number> {
   const before = parent ? Number(parent.summary?.[key] ?? Number.NaN) : 0;

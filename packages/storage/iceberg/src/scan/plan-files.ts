@@ -1,3 +1,4 @@
+import pMap from 'p-map';
 import type { ObjectStore } from '@signaldb/object-store';
 import { CatalogError } from '../catalog-error.ts';
 import type { Long } from '../json.ts';
@@ -131,14 +132,8 @@ async function readAll(
   manifests: readonly ManifestFile[],
   metadata: TableMetadata,
 ): Promise<ResolvedEntry[]> {
-  const all: ResolvedEntry[] = [];
-  for (let i = 0; i < manifests.length; i += readsAtOnce) {
-    const some = manifests.slice(i, i + readsAtOnce);
-    for (const entries of await Promise.all(some.map((manifest) => reader.entries(manifest, metadata)))) {
-      for (const entry of entries) all.push(entry);
-    }
-  }
-  return all;
+  const entries = await pMap(manifests, (manifest) => reader.entries(manifest, metadata), { concurrency: readsAtOnce });
+  return entries.flat();
 }
 
 function reasonsAgainst(planned: PlannedFile, supports: NonNullable<PlanFilesOptions['supports']>): string[] {

@@ -1,6 +1,6 @@
 import type { ObjectStore } from '@signaldb/object-store';
 import type { Catalog } from '../catalog/catalog.ts';
-import { addToMain } from '../commit/append-files.ts';
+import { addToMain } from '../commit/new-snapshot.ts';
 import { createSnapshotWriter } from '../commit/snapshot-writer.ts';
 import { createManifestReader } from '../manifests/manifest-cache.ts';
 import type { DataFile } from '../metadata/data-file.ts';

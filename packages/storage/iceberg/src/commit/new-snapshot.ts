@@ -1,0 +1,81 @@
+// What all commits that add a snapshot to the main branch share.
+import type { ObjectStore } from '@signaldb/object-store';
+import type { Catalog, CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
+import { specRequirements } from '../catalog/partition-spec-requirements.ts';
+import type { ManifestReader } from '../manifests/manifest-cache.ts';
+import type { ManifestFile } from '../manifests/manifest-list.ts';
+import type { ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
+import { mainBranch, type Snapshot } from '../metadata/snapshot.ts';
+import { currentSnapshot, type TableMetadata } from '../metadata/table-metadata.ts';
+import type { RetryOptions } from './commit-loop.ts';
+import type { CommitFiles } from './merge-manifests.ts';
+
+/** The table that a commit changes. */
+export interface CommitTarget {
+  readonly catalog: Catalog;
+  readonly store: ObjectStore;
+  readonly ns: string;
+  readonly table: string;
+  /** The table as the last commit left it, which saves loading it. */
+  readonly base?: LoadTableResult | undefined;
+  /** Keeps manifests between commits. Without a reader, they are fetched each time. */
+  readonly reader?: ManifestReader;
+  readonly retry?: RetryOptions;
+  readonly signal?: AbortSignal;
+  readonly now?: () => number;
+}
+
+/** The entry of a new file. With the sequence number null, it inherits that of the commit. */
+export const addedEntry = (
+  file: NewDataFile,
+  specId: number,
+  snapshotId: number,
+  sequenceNumber: number | null = null,
+): ManifestEntry => ({
+  status: 'added',
+  'snapshot-id': snapshotId,
+  'sequence-number': sequenceNumber,
+  'file-sequence-number': null,
+  file: { 'file-format': 'PARQUET', ...file, content: 'data', 'spec-id': specId },
+});
+
+interface SnapshotContent {
+  readonly manifests: readonly ManifestFile[];
+  readonly summary: Snapshot['summary'];
+  /** Entries for the header of the manifest list. */
+  readonly metadata?: Readonly<Record<string, string>> | undefined;
+}
+
+/** Writes the manifest list of the snapshot that follows the current one, and returns the snapshot. */
+export async function writeSnapshot(
+  { base, writer, written }: CommitFiles,
+  { manifests, summary, metadata }: SnapshotContent,
+  now: () => number = Date.now,
+): Promise<Snapshot> {
+  const parentSnapshotId = currentSnapshot(base)?.['snapshot-id'];
+  const sequenceNumber = base['last-sequence-number'] + 1;
+  const list = await writer.list(base, { parentSnapshotId, sequenceNumber, manifests, metadata });
+  written.push(list['manifest-list']);
+  return {
+    'snapshot-id': writer.snapshotId,
+    ...(parentSnapshotId !== undefined && { 'parent-snapshot-id': parentSnapshotId }),
+    'sequence-number': sequenceNumber,
+    'timestamp-ms': Math.max(now(), base['last-updated-ms']),
+    ...list,
+    summary,
+    'schema-id': base['current-schema-id'],
+  };
+}
+
+/** A snapshot with these new files can be added only if the table is the same, and has no newer snapshot. */
+export const snapshotRequirements = (base: TableMetadata, files: readonly NewDataFile[]): CommitRequest['requirements'] => [
+  { type: 'assert-table-uuid', uuid: base['table-uuid'] },
+  { type: 'assert-ref-snapshot-id', ref: mainBranch, 'snapshot-id': currentSnapshot(base)?.['snapshot-id'] ?? null },
+  ...specRequirements(base, files),
+];
+
+/** The updates that make a snapshot the current one of the main branch. */
+export const addToMain = (snapshot: Snapshot): CommitRequest['updates'] => [
+  { action: 'add-snapshot', snapshot },
+  { action: 'set-snapshot-ref', 'ref-name': mainBranch, 'snapshot-id': snapshot['snapshot-id'], type: 'branch' },
+];
