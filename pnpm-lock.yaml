@@ -634,6 +634,9 @@ importers:
       koffi:
         specifier: 3.3.4
         version: 3.3.4
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
       p-limit:
         specifier: 7.3.3
         version: 7.3.3
@@ -894,6 +897,9 @@ importers:
       avsc:
         specifier: 5.7.9
         version: 5.7.9
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
       p-map:
         specifier: 7.1.1
         version: 7.1.1
@@ -919,6 +925,9 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../platform/runtime
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
     devDependencies:
       apache-arrow:
         specifier: 21.2.0
@@ -1228,9 +1237,6 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
       p-map:
         specifier: 7.1.1
         version: 7.1.1

@@ -2,22 +2,13 @@ import { type Access, openAccess } from '@signaldb/access';
 import {
   advertisedAddress,
   ClusterKey,
-  type ControlPlane,
   createRequestMetrics,
   prepareService,
+  type ServiceDeps,
   signalEvents,
 } from '@signaldb/cluster';
-import type { InprocNetwork } from '@signaldb/flight';
 import type { Catalog } from '@signaldb/iceberg';
-import {
-  createShutdown,
-  type Logger,
-  MemoryBudget,
-  type Metrics,
-  type Readiness,
-  StartupError,
-  type TlsMaterial,
-} from '@signaldb/runtime';
+import { createShutdown, MemoryBudget, StartupError } from '@signaldb/runtime';
 import { orAfter } from '@signaldb/runtime/async';
 import { createAdmission } from './admission.ts';
 import { logEnds } from './barrier.ts';
@@ -39,20 +30,11 @@ import { createUserTables } from './user-tables/user-tables.ts';
 import { acceptorIdOf, openAcceptorLog } from './wal/acceptor-log.ts';
 import { mendLog, missingRecords } from './wal/mend-log.ts';
 
-export interface AcceptorDeps {
+export interface AcceptorDeps extends ServiceDeps {
   readonly config: AcceptorSettings;
   /** This acceptor's own data folder. Nothing else may use it. */
   readonly dataDir: string;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly readiness: Readiness;
-  /** Default: a budget for this service alone, which nothing guards. */
-  readonly memory?: MemoryBudget;
-  readonly controlPlane: ControlPlane;
   readonly catalog: Catalog;
-  /** In the single process: serves `inproc://acceptor`, and finds the writer in the same process. */
-  readonly inproc?: InprocNetwork | undefined;
-  readonly tls?: TlsMaterial | undefined;
   /** Authenticates clients that connect over the network. By default, everyone has access. */
   readonly access?: Access;
   /** Called when the acceptor can't continue, for example after a failed fsync. The process has to end. */

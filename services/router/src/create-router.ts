@@ -1,20 +1,10 @@
 import type { Access } from '@signaldb/access';
-import { type ControlPlane, createRequestMetrics, joinAsService } from '@signaldb/cluster';
-import { addFlightService, type InprocNetwork } from '@signaldb/flight';
+import { createRequestMetrics, joinAsService, type ServiceDeps } from '@signaldb/cluster';
+import { addFlightService } from '@signaldb/flight';
 import { createGrpcServer, GrpcError, type GrpcServer, youngGarbageCollector } from '@signaldb/grpc';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { checkReady } from '@signaldb/protocol';
-import {
-  createProbe,
-  keepAliveOf,
-  type Logger,
-  MemoryBudget,
-  type Metrics,
-  programVersion,
-  type Readiness,
-  type TlsMaterial,
-  toStartupError,
-} from '@signaldb/runtime';
+import { createProbe, keepAliveOf, MemoryBudget, programVersion, toStartupError } from '@signaldb/runtime';
 import { acceptorsOf, queriersOf } from './cluster-view.ts';
 import type { RouterConfig } from './config.ts';
 import { addConsoleApi } from './console/http-api.ts';
@@ -30,17 +20,8 @@ import { addSqlApi } from './sql/http-api.ts';
 import { addTempoApi } from './tempo/http-api.ts';
 import { addStreamingQuerier } from './tempo/streaming-querier.ts';
 
-export interface RouterDeps {
+export interface RouterDeps extends ServiceDeps {
   readonly config: RouterConfig;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly readiness: Readiness;
-  /** Default: a budget for this service alone, which nothing guards. */
-  readonly memory?: MemoryBudget;
-  readonly controlPlane: ControlPlane;
-  /** Connects to the other services if they run in this process. */
-  readonly inproc?: InprocNetwork;
-  readonly tls?: TlsMaterial | undefined;
   /** Authenticates callers. Its cluster key seals tickets. */
   readonly access: Access;
 }
@@ -64,17 +45,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   // How many Flight messages of the greatest size may arrive at the same time.
   const largestMessages = Math.max(2, Math.floor(memory.part('router.requests') / 2 ** 26));
   memory.part('router.requests', largestMessages * config.flightMessageBytesMax);
-  const cluster = joinAsService({
-    controlPlane,
-    logger,
-    metrics,
-    readiness,
-    memory,
-    clusterKey,
-    tls,
-    inproc,
-    info: { type: 'processor', role: 'router' },
-  });
+  const cluster = joinAsService({ ...deps, memory, clusterKey, info: { type: 'processor', role: 'router' } });
   // In the single process, the querier lets queries wait for the same memory.
   const source = {
     ...queriersOf(cluster, clusterKey, inproc ? undefined : memory.guard),

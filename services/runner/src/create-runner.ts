@@ -1,20 +1,11 @@
 import { hostname } from 'node:os';
 import type { Access } from '@signaldb/access';
-import { type ControlPlane, createRequestMetrics, prepareService } from '@signaldb/cluster';
-import { addFlightService, type FlightService, type InprocNetwork } from '@signaldb/flight';
-import { createGrpcServer } from '@signaldb/grpc';
+import { prepareService, type ServiceDeps, serveFlight } from '@signaldb/cluster';
+import type { FlightService } from '@signaldb/flight';
 import type { Catalog } from '@signaldb/iceberg';
 import { FileMemory, removeLeftWorkloads } from '@signaldb/pipeline-steps';
 import { actionHandler, actionService, managePipelines } from '@signaldb/protocol';
-import {
-  createShutdown,
-  type Logger,
-  MemoryBudget,
-  type Metrics,
-  type Readiness,
-  type TlsMaterial,
-  toStartupError,
-} from '@signaldb/runtime';
+import { createShutdown, MemoryBudget, toStartupError } from '@signaldb/runtime';
 import type { RunnerConfig } from './config.ts';
 import type { RunnerHost } from './host.ts';
 import { answer } from './manage/api.ts';
@@ -23,20 +14,11 @@ import { readOwnPipelines } from './manage/own-pipelines.ts';
 import { Supervisor } from './manage/supervisor.ts';
 import { createRunnerMetrics, heartbeatFigures } from './metrics.ts';
 
-export interface RunnerDeps {
+export interface RunnerDeps extends ServiceDeps {
   readonly config: RunnerConfig;
   /** A folder for temporary files. */
   readonly dataDir: string;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly readiness: Readiness;
-  /** Default: a budget for this service alone, which nothing guards. */
-  readonly memory?: MemoryBudget;
-  readonly controlPlane: ControlPlane;
   readonly catalog: Catalog;
-  /** In the single process, the runner is served as `inproc://runner` and opens no port. */
-  readonly inproc?: InprocNetwork | undefined;
-  readonly tls?: TlsMaterial | undefined;
   readonly access: Access;
 }
 
@@ -76,7 +58,10 @@ export async function createRunner(deps: RunnerDeps): Promise<Runner> {
     const handler = actionHandler(managePipelines, (request, call) =>
       answer({ host, supervisor, own, logger }, request, call.signal),
     );
-    const port = await serve(actionService([handler]));
+    const service = actionService([handler]);
+    const guard = (open: Partial<FlightService>) => access.internalFlight(open);
+    const port = await serveFlight(deps, opened, { role: 'runner', config, service, guard, graceMs: 1000 });
+    if (port !== undefined) logger.info({ flightPort: port }, 'the runner is listening');
     // With the same id, a restarted runner has its pipelines at once, and needn't wait for its former lease to end.
     const serviceId = inproc ? 'runner' : `runner-${config.advertisedHost ?? hostname()}-${port}`;
     cluster.register({
@@ -88,20 +73,5 @@ export async function createRunner(deps: RunnerDeps): Promise<Runner> {
   } catch (error) {
     await opened.run();
     throw toStartupError(error);
-  }
-
-  async function serve(service: Partial<FlightService>): Promise<number | undefined> {
-    if (inproc) {
-      opened.add('inproc', inproc.serve('runner', service));
-      return undefined;
-    }
-    const { callEnded: onCallEnd } = createRequestMetrics('runner', metrics, logger);
-    const server = createGrpcServer({ logger, onCallEnd, ...(tls && { tls }) });
-    addFlightService(server, access.internalFlight(service));
-    server.addHealth();
-    const { port } = await server.listen({ host: config.host, port: config.flightPort });
-    opened.add('flight', { close: () => server.close({ graceMs: 1000 }) });
-    logger.info({ flightPort: port }, 'the runner is listening');
-    return port;
   }
 }

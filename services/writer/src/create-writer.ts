@@ -1,29 +1,19 @@
 import { join } from 'node:path';
 import type { Access } from '@signaldb/access';
 import {
-  type ControlPlane,
-  createRequestMetrics,
   deletionTime,
   joinAsService,
   type Membership,
   rendezvous,
+  type ServiceDeps,
+  serveFlight,
   signalEvents,
 } from '@signaldb/cluster';
-import { addFlightService, type FlightService, type InprocNetwork } from '@signaldb/flight';
-import { createGrpcServer, GrpcError, Status, youngGarbageCollector } from '@signaldb/grpc';
+import { GrpcError, Status } from '@signaldb/grpc';
 import { type Catalog, createManifestReader } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
-import {
-  createProbe,
-  createShutdown,
-  diskProblem,
-  type Logger,
-  MemoryBudget,
-  type Metrics,
-  type Readiness,
-  type TlsMaterial,
-} from '@signaldb/runtime';
+import { createProbe, createShutdown, diskProblem, MemoryBudget } from '@signaldb/runtime';
 import { orAfter } from '@signaldb/runtime/async';
 import { signalSideFiles } from '@signaldb/side-files';
 import { SetAsideFiles } from '@signaldb/tables/set-aside';
@@ -45,21 +35,12 @@ import { learnSetAsideOfDrained } from './set-aside/resume-set-aside.ts';
 import { TableSet } from './table/table-set.ts';
 import type { WriterContext } from './writer-context.ts';
 
-export interface WriterDeps {
+export interface WriterDeps extends ServiceDeps {
   readonly config: WriterSettings;
   /** The writer's own folder. It has the subfolder `hot` for hot files, which is emptied at each start. */
   readonly dataDir: string;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly readiness: Readiness;
-  /** Default: a budget for this service alone, which nothing guards. */
-  readonly memory?: MemoryBudget;
-  readonly controlPlane: ControlPlane;
   readonly catalog: Catalog;
   readonly store: ObjectStore;
-  /** In the single process, the writer is served as `inproc://writer` and opens no port. */
-  readonly inproc?: InprocNetwork | undefined;
-  readonly tls?: TlsMaterial | undefined;
   /** Authenticates callers from the network. Default: everyone is accepted. */
   readonly access?: Access;
   /** Called with the error if the writer can't continue. */
@@ -90,7 +71,7 @@ const closeFlushMsMax = 5000;
 export async function createWriter(deps: WriterDeps): Promise<Writer> {
   const { memory = new MemoryBudget({ services: ['writer'] }) } = deps;
   const config = withMemory(deps.config, memory);
-  const { dataDir, metrics, readiness, controlPlane, catalog, store, inproc, tls, fail = () => {} } = deps;
+  const { dataDir, metrics, readiness, controlPlane, catalog, store, inproc, access, fail = () => {} } = deps;
   const logger = deps.logger.child({ component: 'writer' });
   const opened = createShutdown({ logger });
   const stop = new AbortController();
@@ -188,18 +169,21 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
       { context, logs, tables, commitEarly: (table) => schedule.commitEarly(table) },
       () => maintenance.run(),
     );
-    const flightPort = await serve(service);
+    const flightPort = await serveFlight({ ...deps, logger }, opened, {
+      role: 'writer',
+      config,
+      service,
+      guard: (open) => access?.internalFlight(open) ?? open,
+      graceMs: 500,
+      receiveMessageBytesMax: Number.POSITIVE_INFINITY,
+    });
     const events = signalEvents();
     const cluster = joinAsService({
+      ...deps,
       arrow: context.metrics.arrow,
-      controlPlane,
       logger,
-      metrics,
-      readiness,
       memory,
-      clusterKey: deps.access?.clusterKey,
-      tls,
-      inproc,
+      clusterKey: access?.clusterKey,
       flight: { ...config, port: flightPort },
       info: {
         serviceId: await writerIdentity(dataDir),
@@ -237,24 +221,5 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     const writers = membership?.state.services.filter(({ role, healthy }) => role === 'writer' && healthy) ?? [];
     const chosen = rendezvous(`${tenant}/${table}`, writers, ({ serviceId }) => serviceId);
     return chosen === undefined || chosen.serviceId === membership?.serviceId;
-  }
-
-  async function serve(service: Partial<FlightService>): Promise<number | undefined> {
-    if (inproc) {
-      opened.add('inproc', inproc.serve('writer', service));
-      return undefined;
-    }
-    const server = createGrpcServer({
-      logger,
-      onCallEnd: createRequestMetrics('writer', metrics, logger).callEnded,
-      collectGarbage: youngGarbageCollector(),
-      ...(tls && { tls }),
-      limits: { receiveMessageBytesMax: Number.POSITIVE_INFINITY },
-    });
-    addFlightService(server, deps.access?.internalFlight(service) ?? service);
-    server.addHealth();
-    const { port } = await server.listen({ host: config.host, port: config.flightPort });
-    opened.add('grpc', { close: () => server.close({ graceMs: 500 }) });
-    return port;
   }
 }

@@ -21,4 +21,5 @@ export { refusesConnections } from './refuses-connections.ts';
 export { rendezvous } from './rendezvous.ts';
 export { type AnsweredRequest, createRequestMetrics, type RequestMetrics } from './request-metrics.ts';
 export type { SchemaConnection, SchemaOverview, SchemaVersion } from './schema-overview.ts';
+export { type ServiceDeps, serveFlight } from './serve-flight.ts';
 export { schemaRefusal, signalEvents } from './signal-events.ts';

@@ -1,4 +1,3 @@
-import { messageOf } from './store-failure.ts';
 import type { TableIdentifier } from '@signaldb/iceberg';
 import { CatalogError, checkName, isViewFile } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
@@ -6,6 +5,7 @@ import { isClaimed } from './claimed-folders.ts';
 import { folderNotes } from './folder-notes.ts';
 import { findFolderOwners } from './folder-owners.ts';
 import type { PointerChange, PointerStore } from './pointers.ts';
+import { messageOf } from './store-failure.ts';
 
 export type NamedKind = 'table' | 'view';
 
@@ -98,9 +98,13 @@ export class CatalogNames {
       if (others.length > 0) return await this.#pointers.compareAndSwapAll(changes);
       return await this.#pointers.compareAndSwap(only.namespace, only.table, only.expected, only.next);
     } catch (cause) {
-      throw new CatalogError('CommitStateUnknownException', `Whether the pointer moved isn't known: ${messageOf(cause)}`, {
-        cause,
-      });
+      throw new CatalogError(
+        'CommitStateUnknownException',
+        `Whether the pointer moved isn't known: ${messageOf(cause)}`,
+        {
+          cause,
+        },
+      );
     }
   }
 

@@ -1,11 +1,12 @@
 // Notes about folders that have files of a table, although no pointer of the catalog leads there. They are in the object
 // store, so they outlive the process.
-import { storeFailure } from './store-failure.ts';
-import { readString } from '@signaldb/object-store';
+
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { TableIdentifier, TableMetadata } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { readString } from '@signaldb/object-store';
+import { storeFailure } from './store-failure.ts';
 
 export interface FolderNote {
   /**

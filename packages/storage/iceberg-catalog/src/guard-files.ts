@@ -1,14 +1,14 @@
-import { storeFailure } from './store-failure.ts';
-import { isNotFound } from '@signaldb/object-store';
 import { posix } from 'node:path';
 import type { Catalog, Snapshot, TableIdentifier, TableMetadata, TableUpdate } from '@signaldb/iceberg';
 import { AvroError, CatalogError, isKeyOf, readAvroFile, requireSpecs } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { isNotFound } from '@signaldb/object-store';
 import { isClaimed } from './claimed-folders.ts';
 import { folderNotes } from './folder-notes.ts';
 import { findFolderOwners } from './folder-owners.ts';
 import { createMetadataFiles } from './metadata-files.ts';
 import type { PointerStore } from './pointers.ts';
+import { storeFailure } from './store-failure.ts';
 
 /** The size limit of manifests and manifest lists. Writers start a new manifest at about 8 MiB. */
 const fileBytesMax = 64 << 20;

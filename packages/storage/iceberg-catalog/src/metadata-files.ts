@@ -1,11 +1,11 @@
-import { messageOf, storeFailure } from './store-failure.ts';
-import { LRUCache } from 'lru-cache';
-import { isNotFound } from '@signaldb/object-store';
 import { randomUUID } from 'node:crypto';
 import { getHeapStatistics } from 'node:v8';
 import type { TableMetadata } from '@signaldb/iceberg';
 import { CatalogError, createTurns, metadataText, parseTableMetadata, serializeTableMetadata } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { isNotFound } from '@signaldb/object-store';
+import { LRUCache } from 'lru-cache';
+import { messageOf, storeFailure } from './store-failure.ts';
 
 /** Reads and writes the metadata files of tables or views. */
 export interface MetadataFiles<T = TableMetadata> {
@@ -100,7 +100,9 @@ function parse<T>(format: MetadataFormat<T>, location: string, file: Uint8Array,
     const text = metadataText(file, bytesMax);
     return { metadata: format.parse(text), bytes: text.length };
   } catch (cause) {
-    throw new CatalogError('BadRequestException', `The metadata file ${location} is unreadable: ${messageOf(cause)}`, { cause });
+    throw new CatalogError('BadRequestException', `The metadata file ${location} is unreadable: ${messageOf(cause)}`, {
+      cause,
+    });
   }
 }
 

@@ -1,4 +1,3 @@
-import { messageOf } from './store-failure.ts';
 import { randomUUID } from 'node:crypto';
 import type {
   Catalog,
@@ -33,6 +32,7 @@ import { namespaceCalls } from './namespaces.ts';
 import type { PointerChange } from './pointers.ts';
 import { type PurgeOptions, Purges } from './purges.ts';
 import { viewCalls } from './server-views.ts';
+import { messageOf } from './store-failure.ts';
 import { TableUuids } from './table-uuids.ts';
 
 export interface CatalogOptions extends PurgeOptions {
@@ -294,7 +294,9 @@ class ServerCatalog {
     try {
       await this.options.beforeDrop?.({ ...drop, atMs: this.now() });
     } catch (cause) {
-      throw new CatalogError('ServiceUnavailableException', `The drop could not be recorded: ${messageOf(cause)}`, { cause });
+      throw new CatalogError('ServiceUnavailableException', `The drop could not be recorded: ${messageOf(cause)}`, {
+        cause,
+      });
     }
   }
 

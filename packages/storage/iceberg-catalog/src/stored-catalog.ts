@@ -1,4 +1,3 @@
-import { messageOf } from './store-failure.ts';
 import type { Catalog, LoadTableResult } from '@signaldb/iceberg';
 import {
   CatalogError,
@@ -11,6 +10,7 @@ import {
 import type { ObjectStat, ObjectStore } from '@signaldb/object-store';
 import type { NamedKind } from './catalog-names.ts';
 import { createFilesOf, createMetadataFiles } from './metadata-files.ts';
+import { messageOf } from './store-failure.ts';
 
 /** The calls of a catalog that queries need. */
 export type StoredCatalog = Pick<Catalog, 'loadTable' | 'listTables' | 'loadView' | 'listViews'>;

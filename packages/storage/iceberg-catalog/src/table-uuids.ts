@@ -1,11 +1,12 @@
 // Rows on their way name their table by its UUID. A client that chose the UUID of another table, or of a dropped one,
 // for a new table would get these rows.
-import { storeFailure } from './store-failure.ts';
+
 import { createHash, randomUUID } from 'node:crypto';
 import { CatalogError, isCatalogError, isViewFile } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import type { MetadataFiles } from './metadata-files.ts';
 import type { PointerStore } from './pointers.ts';
+import { storeFailure } from './store-failure.ts';
 
 /** How many UUIDs of staged tables are remembered. The others are checked like those that clients choose. */
 const stagedMax = 1000;

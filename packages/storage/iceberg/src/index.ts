@@ -53,9 +53,9 @@ export {
   type SnapshotLimits,
 } from './commit/expire-snapshots.ts';
 export { addToMain, type CommitTarget } from './commit/new-snapshot.ts';
-export { totalBytes, totalRows } from './commit/snapshot-summary.ts';
 export { type RemoveFilesOptions, type RemoveFilesResult, removeFiles } from './commit/remove-files.ts';
 export { FilesChangedError, overwriteFiles, type ReplaceFilesOptions, replaceFiles } from './commit/replace-files.ts';
+export { totalBytes, totalRows } from './commit/snapshot-summary.ts';
 export { createSnapshotWriter } from './commit/snapshot-writer.ts';
 export { type Long, parseJson, stringifyJson } from './json.ts';
 export { deletedPathId, deletedPositionId, deletesNeededBy, unneededDeletes } from './manifests/delete-files.ts';
@@ -153,8 +153,8 @@ export {
 } from './scan/plan-files.ts';
 export type { ColumnRange } from './scan/pruning.ts';
 export { createScanPlanner, type ScanPlanner, type ScanRequest } from './scan/scan-planner.ts';
-export { duckDbTypeOf } from './schema/duckdb-type.ts';
 export { initialValue, projectNested, type SqlWords, type StoredField } from './schema/column-projection.ts';
+export { duckDbTypeOf } from './schema/duckdb-type.ts';
 export {
   childFields,
   columnByName,

@@ -6,12 +6,15 @@ export {
   type ByteRange,
   type CallOptions,
   type GetOptions,
+  ifPresent,
+  isNotFound,
   type ListOptions,
   type ObjectBody,
   type ObjectStat,
   type ObjectStore,
   ObjectStoreError,
   type ObjectStoreErrorCode,
+  readString,
 } from './object-store.ts';
 export { type OpenStoreOptions, openStore } from './open-store.ts';
 export type { RequestSigner, S3Request, TemporaryKeys } from './request-signer.ts';
@@ -27,4 +30,3 @@ export {
   storeConfig,
 } from './store-config.ts';
 export { writeThenRename } from './write-then-rename.ts';
-export { ifPresent, isNotFound, readString } from './object-store.ts';

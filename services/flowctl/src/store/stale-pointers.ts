@@ -1,6 +1,5 @@
-import { ifPresent } from '@signaldb/object-store';
 import { folderOfFile, metadataText, parseTableMetadata } from '@signaldb/iceberg';
-import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
+import { ifPresent, type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
 import { type Logger, StartupError } from '@signaldb/runtime';
 import type { FlowState } from '../state/state.ts';
 import { isIn, pointersOf, type TablePointer } from './pointers.ts';

@@ -1,6 +1,6 @@
-import { readString } from '@signaldb/object-store';
 import { parseJson, stringifyJson, type ViewMetadata } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { readString } from '@signaldb/object-store';
 import type { MissingTable } from './pinned-tables.ts';
 
 /** What a backup of tables contains. It is written last, so a backup without it isn't complete. */

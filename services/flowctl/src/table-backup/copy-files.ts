@@ -1,9 +1,9 @@
-import { ifPresent, isNotFound } from '@signaldb/object-store';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createManifestReader, currentSnapshot, type DataFile, type TableMetadata } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { ifPresent, isNotFound } from '@signaldb/object-store';
 import { withSideFiles } from '@signaldb/tables';
 import pMap from 'p-map';
 

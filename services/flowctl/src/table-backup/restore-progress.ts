@@ -1,6 +1,6 @@
-import { readString } from '@signaldb/object-store';
 import { createHash, randomUUID } from 'node:crypto';
 import type { ObjectStore } from '@signaldb/object-store';
+import { readString } from '@signaldb/object-store';
 import type { BackupIndex } from './backup-index.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
-import { type IcebergType, duckDbTypeOf, type SqlWords } from '@signaldb/iceberg';
+import { duckDbTypeOf, type IcebergType, type SqlWords } from '@signaldb/iceberg';
 
 const typesOfVersion3: Readonly<Record<string, string>> = {
   timestamp_ns: 'TIMESTAMP_NS',

@@ -1,13 +1,13 @@
 import { basename } from 'node:path';
 import type { RowRange } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
+import { openDiskFile } from '@signaldb/parquet';
 import { orAborted } from '@signaldb/runtime/async';
+import { Lru } from '@signaldb/runtime/lru';
 import type { SideFileKind } from '@signaldb/side-files';
 import pMap from 'p-map';
-import { openDiskFile } from '@signaldb/parquet';
 import { type FileInfo, readFileInfo } from './file-info.ts';
 import type { FileReader, LocalFiles, PinnedFile } from './local-files.ts';
-import { Lru } from '@signaldb/runtime/lru';
 import type { KeptRows, TakenColumn } from './row-marks.ts';
 import { SideFiles, type SideFilesOptions } from './side-files.ts';
 import { fileId, type StoredSource, storedSource, type TableFile } from './table-file.ts';

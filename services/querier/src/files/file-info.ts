@@ -5,9 +5,9 @@ import {
   type FileMetaData,
   fileFields,
   isUpperBoundDoubtful,
+  readFileFooter,
 } from '@signaldb/parquet';
 import { versionColumns, withVersionId } from '@signaldb/tables';
-import { readFileFooter } from '@signaldb/parquet';
 import { duckTypeOf } from './parquet-type.ts';
 import { isMarkColumn } from './row-marks.ts';
 

@@ -6,9 +6,9 @@ import {
   type FileMetaData,
   isBitColumn,
   ParquetError,
+  readFileFooter,
   type SchemaElement,
 } from '@signaldb/parquet';
-import { readFileFooter } from '@signaldb/parquet';
 
 /**
  * The boolean columns that a local copy has for this. As many queries can use it at once although they see different

@@ -2,11 +2,11 @@
 // version, the query reads the data file instead.
 import { ObjectStoreError } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
+import { Lru } from '@signaldb/runtime/lru';
 import type { SideFileKind } from '@signaldb/side-files';
 import { traceFilterKind } from '@signaldb/side-files/trace-index';
 import { noteBytesRead } from '../query/query-stages.ts';
 import { type FileOrigins, isFileGone, readWhole } from './fetch-file.ts';
-import { Lru } from '@signaldb/runtime/lru';
 import { fileId, sideFileSource, type TableFile } from './table-file.ts';
 
 export interface SideFilesOptions {

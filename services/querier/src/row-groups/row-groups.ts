@@ -10,11 +10,11 @@ import {
   withConstants,
 } from '@signaldb/columns';
 import type { SchemaElement } from '@signaldb/parquet';
+import { Lru } from '@signaldb/runtime/lru';
 import type { RecordBatch } from 'apache-arrow';
 import { projectFile } from '../columns/project-file.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { FileOrigins } from '../files/fetch-file.ts';
-import { Lru } from '@signaldb/runtime/lru';
 import { type ReadBatchesOptions, readBatches } from '../files/read-batches.ts';
 import { fileId, storedSource, type TableFile } from '../files/table-file.ts';
 import { type DeletedRowsDeps, deletedRows } from './deleted-rows.ts';

@@ -90,7 +90,7 @@ async function* answer(
   ticket: Exclude<Ticket, { kind: 'log_tail' }> | ReceivedStep,
   callSignal: AbortSignal,
 ): AsyncGenerator<FlightMessage> {
-  const { config, answers, sql, metrics, logger } = options;
+  const { config, answers, sql, metrics } = options;
   const { sqlTimeoutMs, queryTimeoutMs } = config;
   const limit =
     ticket.kind === 'sql' || ticket.kind === 'step' || ticket.kind === 'share' || ticket.kind === 'write'
@@ -122,11 +122,9 @@ async function* answer(
     const told =
       timeout.aborted && !callSignal.aborted
         ? tooLong(limit)
-        : toldError(options, memory.signal.reason ?? error, callSignal);
-    end = told instanceof GrpcError && told.code !== Status.INTERNAL ? 'refused' : 'failed';
-    if (!(told instanceof GrpcError))
-      logger.error({ err: error, kind: ticket.kind, tenant: ticket.tenant }, 'a query failed');
-    throw told instanceof GrpcError ? told : new GrpcError(Status.INTERNAL, failed);
+        : clientError(options, memory.signal.reason ?? error, callSignal, ticket);
+    end = endOf(told);
+    throw told;
   } finally {
     memory.close();
     ended(end);
@@ -161,10 +159,7 @@ async function* follow(
   try {
     for await (const batch of options.tail(ticket, { signal, asQuery })) yield { schema: batch.schema, batch };
   } catch (error) {
-    const told = toldError(options, error, signal);
-    if (told instanceof GrpcError) throw told;
-    options.logger.error({ err: error, kind: ticket.kind, tenant: ticket.tenant }, 'a query failed');
-    throw new GrpcError(Status.INTERNAL, failed);
+    throw clientError(options, error, signal, ticket);
   }
 }
 
@@ -174,18 +169,15 @@ async function timed<T>(
   signal: AbortSignal,
   work: () => Promise<T>,
 ): Promise<T> {
-  const { metrics, logger } = options;
-  const ended = metrics.started(kind);
+  const ended = options.metrics.started(kind);
   try {
     const result = await work();
     ended('complete');
     return result;
   } catch (error) {
-    const told = toldError(options, error, signal);
-    ended(told instanceof GrpcError ? 'refused' : 'failed');
-    if (told instanceof GrpcError) throw told;
-    logger.error({ err: error, kind }, 'a query failed');
-    throw new GrpcError(Status.INTERNAL, failed);
+    const told = clientError(options, error, signal, { kind });
+    ended(endOf(told));
+    throw told;
   }
 }
 
@@ -193,13 +185,21 @@ function tooLong({ ms, setting }: { ms: number; setting: string }): GrpcError {
   return new GrpcError(Status.DEADLINE_EXCEEDED, `the query took longer than ${ms} ms (setting ${setting})`);
 }
 
-/** What clients see of a fault in the program. */
-const failed = 'the query failed; the reason is in the log output of the querier';
+const endOf = ({ code }: GrpcError): QueryEnd => (code === Status.INTERNAL ? 'failed' : 'refused');
 
-function toldError({ forClients }: FlightServiceOptions, thrown: unknown, signal: AbortSignal): unknown {
+/** The error as clients see it. A fault in the program is logged, and they learn nothing of it. */
+function clientError(
+  { forClients, logger }: FlightServiceOptions,
+  thrown: unknown,
+  signal: AbortSignal,
+  { kind, tenant }: { readonly kind: string; readonly tenant?: string },
+): GrpcError {
   if (signal.aborted) return new GrpcError(Status.CANCELLED, 'the query was cancelled');
   const error = toGrpcError(thrown);
-  if (!(error instanceof GrpcError)) return error;
+  if (!(error instanceof GrpcError)) {
+    logger.error({ err: thrown, kind, tenant }, 'a query failed');
+    return new GrpcError(Status.INTERNAL, 'the query failed; the reason is in the log output of the querier');
+  }
   const details = forClients(error.details);
   return details === error.details ? error : new GrpcError(error.code, details, error.metadata, { cause: error });
 }

@@ -1,9 +1,9 @@
 import { DuckDbError, quoteIdentifier } from '@signaldb/duckdb';
 import { GrpcError } from '@signaldb/grpc';
+import { Lru } from '@signaldb/runtime/lru';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { RecordBatch } from 'apache-arrow';
 import { rowsOf } from '../duckdb/rows.ts';
-import { Lru } from '@signaldb/runtime/lru';
 import { readError } from '../tables/table-reader.ts';
 import { type CurrentView, currentListing } from './metadata/current-listing.ts';
 import type { ListedTable, TableList } from './metadata/table-list.ts';

@@ -1,11 +1,10 @@
-import { readFileSync } from 'node:fs';
-import { bytesReader } from '@signaldb/parquet';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type Connection, type Database, openDatabase } from '@signaldb/duckdb';
 import type { ByteReader } from '@signaldb/parquet';
+import { bytesReader } from '@signaldb/parquet';
 import { allTime } from '@signaldb/query-kit/time';
 import { seededRandom } from '@signaldb/traceql/reference';
 import type { LocalFile } from '../files/file-access.ts';

@@ -1,7 +1,7 @@
+import { Lru } from '@signaldb/runtime/lru';
 import pMap from 'p-map';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile, OpenFiles } from '../files/file-access.ts';
-import { Lru } from '@signaldb/runtime/lru';
 import { fileId } from '../files/table-file.ts';
 import { type KeptOfFiles, KeptRowsBuilder } from './kept-rows.ts';
 import { KeyIndex } from './key-index.ts';

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
+import { Lru } from '@signaldb/runtime/lru';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import pMap from 'p-map';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile, OpenFiles } from '../files/file-access.ts';
-import { Lru } from '@signaldb/runtime/lru';
 import { contestedFiles, type RowMarks, type TableKeys, type TableRows } from './current-rows.ts';
 import { bytesOfKept, type KeptOfFiles, KeptRowsBuilder } from './kept-rows.ts';
 import { KeyIndexes, type NewerRows, rowsIn } from './key-indexes.ts';

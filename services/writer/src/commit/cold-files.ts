@@ -1,7 +1,6 @@
 // Converts hot files to files of the table and uploads them. Row groups are joined; the rows of small files are sorted
 // together first.
 
-import { ScratchFiles } from '../files/scratch-files.ts';
 import { randomUUID } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { currentSchema, hasDefault, type NewDataFile, SchemaError, type TableMetadata } from '@signaldb/iceberg';
@@ -13,6 +12,7 @@ import {
   concatFiles,
   dataFileMetrics,
   type FileMetaData,
+  openDiskFile,
   ParquetError,
   readConcatPart,
   type SideFiles,
@@ -21,7 +21,7 @@ import {
 import { sideFileOf, versionFields } from '@signaldb/tables';
 import { withCurrentColumns } from '../columns/current-columns.ts';
 import { partitionPath } from '../columns/partition-path.ts';
-import { openDiskFile } from '@signaldb/parquet';
+import { ScratchFiles } from '../files/scratch-files.ts';
 import { keepTrying } from '../pacing/retry.ts';
 import { mergeSideFiles } from '../side-files/merge.ts';
 import type { FilesContext } from '../writer-context.ts';

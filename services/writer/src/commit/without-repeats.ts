@@ -1,8 +1,8 @@
 // Encodes the rows of a cut again, without those of writes that another writer has committed in the meantime.
 import { currentSchema } from '@signaldb/iceberg';
 import type { Encoder } from '@signaldb/parquet';
-import { versionFields } from '@signaldb/tables';
 import { readFileFooter } from '@signaldb/parquet';
+import { versionFields } from '@signaldb/tables';
 import { rowNumber, rowsOfFiles } from '../files/foreign-files.ts';
 import type { Cut } from '../rows/cut.ts';
 import { arrowFieldsOf, queryRows } from '../rows/hot-rows.ts';

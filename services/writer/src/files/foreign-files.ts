@@ -2,10 +2,29 @@
 // ids.
 
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
-import { currentSchema, droppedColumns, duckDbTypeOf, FileProjection, type IcebergSchema, type IcebergType, initialValue, type NestedField, type NewDataFile, projectNested, type SqlWords, type TableMetadata } from '@signaldb/iceberg';
-import { type FileField, type FileMetaData, fileFields, fileNameOf, ParquetError } from '@signaldb/parquet';
+import {
+  currentSchema,
+  droppedColumns,
+  duckDbTypeOf,
+  FileProjection,
+  type IcebergSchema,
+  type IcebergType,
+  initialValue,
+  type NestedField,
+  type NewDataFile,
+  projectNested,
+  type SqlWords,
+  type TableMetadata,
+} from '@signaldb/iceberg';
+import {
+  type FileField,
+  type FileMetaData,
+  fileFields,
+  fileNameOf,
+  ParquetError,
+  readFileFooter,
+} from '@signaldb/parquet';
 import { withVersionId } from '@signaldb/tables';
-import { readFileFooter } from '@signaldb/parquet';
 
 const sqlWords: SqlWords = { quoteIdentifier, quoteLiteral, cast: (value, to) => `${value}::${sqlType(to)}` };
 

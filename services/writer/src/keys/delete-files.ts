@@ -1,9 +1,9 @@
-import { ScratchFiles } from '../files/scratch-files.ts';
 import { randomUUID } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { type Connection, quoteLiteral } from '@signaldb/duckdb';
 import { deletedPathId, deletedPositionId, type NewDeleteFile, type TableMetadata } from '@signaldb/iceberg';
 import { tupleKey } from '../columns/partitioning.ts';
+import { ScratchFiles } from '../files/scratch-files.ts';
 import type { IndexedFile, IndexedFiles, IndexedFilesDeps } from './indexed-files.ts';
 
 /** Stores position delete files for the rows in the session's table `replaced`, one file for each partition. */
@@ -44,9 +44,9 @@ async function storeFile(
   const { store, stopping } = deps;
   await using scratch = new ScratchFiles(deps);
   const path = scratch.newPath();
-    const ids = `FIELD_IDS {file_path: ${deletedPathId}, pos: ${deletedPositionId}}`;
-    await connection.run(`COPY (${sql}) TO ${quoteLiteral(path)} (FORMAT parquet, COMPRESSION zstd, ${ids})`);
-    const uri = `${metadata.location}/data/${randomUUID()}-deletes.parquet`;
-    await store.put(store.keyOf(uri), { path }, { signal: stopping });
-    return { 'file-path': uri, 'file-size-in-bytes': (await stat(path)).size };
+  const ids = `FIELD_IDS {file_path: ${deletedPathId}, pos: ${deletedPositionId}}`;
+  await connection.run(`COPY (${sql}) TO ${quoteLiteral(path)} (FORMAT parquet, COMPRESSION zstd, ${ids})`);
+  const uri = `${metadata.location}/data/${randomUUID()}-deletes.parquet`;
+  await store.put(store.keyOf(uri), { path }, { signal: stopping });
+  return { 'file-path': uri, 'file-size-in-bytes': (await stat(path)).size };
 }

@@ -1,6 +1,5 @@
 // Keeps the keys of a table's files, and which of their rows were deleted, in tables of a DuckDB database.
 
-import { ScratchFiles } from '../files/scratch-files.ts';
 import { type Connection, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import {
   currentSchema,
@@ -17,11 +16,11 @@ import {
   type TableMetadata,
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { ParquetError } from '@signaldb/parquet';
+import { ParquetError, readFileFooter } from '@signaldb/parquet';
 import { versionFields } from '@signaldb/tables';
-import { readFileFooter } from '@signaldb/parquet';
 import { comparedColumns, expressionsOf, type FileToRead, type StoredColumn, sqlType } from '../files/foreign-files.ts';
 import type { HotFiles } from '../files/hot-files.ts';
+import { ScratchFiles } from '../files/scratch-files.ts';
 import { fetchColumns } from './fetch-columns.ts';
 
 /** What is needed to read files. */
@@ -289,8 +288,8 @@ export class IndexedFiles {
       );
     await using scratch = new ScratchFiles(this.#deps);
     const path = scratch.newPath();
-      const projection = metadata && new FileProjection(metadata, file);
-      await fetchColumns(store, uriOf(file), path, columns, stopping, projection);
-      await use({ path, footer: await readFileFooter(path), projection });
+    const projection = metadata && new FileProjection(metadata, file);
+    await fetchColumns(store, uriOf(file), path, columns, stopping, projection);
+    await use({ path, footer: await readFileFooter(path), projection });
   }
 }

@@ -1,11 +1,12 @@
 // Adds the side files that data files lack: summaries of spans, and any for files of earlier versions and of other
 // engines. The data files stay as they are, so no commit is needed.
-import { ScratchFiles } from '../files/scratch-files.ts';
-import { ifPresent } from '@signaldb/object-store';
+
 import { currentSchema, currentSnapshot, type DataFile, mayDeleteFiles } from '@signaldb/iceberg';
+import { ifPresent } from '@signaldb/object-store';
 import { bytesReader, ParquetError, selectColumns, writeFooter } from '@signaldb/parquet';
 import { isSortedFile, sideFileOf } from '@signaldb/tables';
 import { type FileToRead, openDataFile, storedColumns } from '../files/foreign-files.ts';
+import { ScratchFiles } from '../files/scratch-files.ts';
 import { isTransient } from '../pacing/retry-budget.ts';
 import { isBuiltFromFile } from '../side-files/kinds.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
@@ -81,14 +82,14 @@ async function addIfMissing(
   if (await isFound(store.stat(sideKey, { signal }))) return false;
   await using scratch = new ScratchFiles(context);
   const path = scratch.newPath();
-    if (!(await isFound(store.download(key, path, { signal })))) return false;
-    const opened = await openDataFile(path, table.state.metadata, file).catch((error) => giveUp(context, table, error));
-    const bytes = opened && (await buildSideFile(context, table, { name, ...opened }));
-    if (!bytes) return false;
-    await store.put(sideKey, bytes, { signal });
-    // The data file may have been erased meanwhile.
-    if (!(await isFound(store.stat(key, { signal })))) await store.delete([sideKey], { signal });
-    return true;
+  if (!(await isFound(store.download(key, path, { signal })))) return false;
+  const opened = await openDataFile(path, table.state.metadata, file).catch((error) => giveUp(context, table, error));
+  const bytes = opened && (await buildSideFile(context, table, { name, ...opened }));
+  if (!bytes) return false;
+  await store.put(sideKey, bytes, { signal });
+  // The data file may have been erased meanwhile.
+  if (!(await isFound(store.stat(key, { signal })))) await store.delete([sideKey], { signal });
+  return true;
 }
 
 const isFound = async (request: Promise<unknown>) => (await ifPresent(request.then(() => true))) ?? false;

@@ -1,11 +1,8 @@
 // Combines files of a partition. Their rows are sorted together, or, if the row groups are large enough, copied as they are.
 
-import { ScratchFiles } from '../files/scratch-files.ts';
-import { commitReplacement } from './commit-replacement.ts';
-import { totalRows } from '@signaldb/iceberg';
-import { ifPresent } from '@signaldb/object-store';
 import type { Database } from '@signaldb/duckdb';
-import { currentSchema, type DataFile, type TableMetadata } from '@signaldb/iceberg';
+import { currentSchema, type DataFile, type TableMetadata, totalRows } from '@signaldb/iceberg';
+import { ifPresent } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
 import { sideFileOf } from '@signaldb/tables';
 import { hasRenamedColumns } from '../columns/current-columns.ts';
@@ -14,12 +11,14 @@ import type { EncodedPart } from '../columns/table-layout.ts';
 import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
 import { encodedSource, type Source } from '../commit/sources.ts';
 import { expectRewritable, type FileToRead, isOwnFile, openDataFile, rowsOfFiles } from '../files/foreign-files.ts';
+import { ScratchFiles } from '../files/scratch-files.ts';
 import { arrowFieldsOf, withFixedWidths } from '../rows/hot-rows.ts';
 import { smallCutRowsMax } from '../table/cutter.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { TableVersion } from '../table/table-state.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { sortedRowsMax } from './choose-files.ts';
+import { commitReplacement } from './commit-replacement.ts';
 
 /** A data file that was downloaded. */
 export interface LocalFile extends FileToRead {
@@ -113,17 +112,17 @@ async function sortTogether(
   local: readonly LocalFile[],
 ): Promise<Source[]> {
   await using connection = database.connect();
-    const sql = rowsOfFiles(local, currentSchema(metadata));
-    const result = await connection.query(sql, { signal: context.stopping });
-    const types = arrowFieldsOf(currentSchema(metadata));
-    const batches = (await result.batches()).map((batch) => withFixedWidths(batch, types));
-    const { parts } = await layout.encode(context.encoder, batches);
-    const rows = parts.reduce((sum, { encoded }) => sum + encoded.rows, 0);
-    const expected = local.reduce((sum, { file }) => sum + file['record-count'], 0);
-    if (rows !== expected) throw new ParquetError(`files that list ${expected} rows have ${rows}`);
-    const { file } = local[0]!;
-    const isMoved = ({ partition }: EncodedPart) => tupleKey(partition) !== tupleKey(file.partition);
-    if (!isOfFormerSpec(file, metadata) && parts.some(isMoved))
-      throw new ParquetError('a file has rows of another partition than the one that it is listed with');
-    return parts.map(encodedSource);
+  const sql = rowsOfFiles(local, currentSchema(metadata));
+  const result = await connection.query(sql, { signal: context.stopping });
+  const types = arrowFieldsOf(currentSchema(metadata));
+  const batches = (await result.batches()).map((batch) => withFixedWidths(batch, types));
+  const { parts } = await layout.encode(context.encoder, batches);
+  const rows = parts.reduce((sum, { encoded }) => sum + encoded.rows, 0);
+  const expected = local.reduce((sum, { file }) => sum + file['record-count'], 0);
+  if (rows !== expected) throw new ParquetError(`files that list ${expected} rows have ${rows}`);
+  const { file } = local[0]!;
+  const isMoved = ({ partition }: EncodedPart) => tupleKey(partition) !== tupleKey(file.partition);
+  if (!isOfFormerSpec(file, metadata) && parts.some(isMoved))
+    throw new ParquetError('a file has rows of another partition than the one that it is listed with');
+  return parts.map(encodedSource);
 }

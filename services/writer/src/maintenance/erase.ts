@@ -1,7 +1,5 @@
 // Removes rows by a condition from all files of a table, for personal data that has to go.
 
-import { commitTo } from '../table/maintained-table.ts';
-import { ScratchFiles } from '../files/scratch-files.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@signaldb/duckdb';
 import {
@@ -14,8 +12,9 @@ import {
   takesRows,
 } from '@signaldb/iceberg';
 import { NotRewritableError, openDataFile, rowsOfFiles, rowsWhere } from '../files/foreign-files.ts';
+import { ScratchFiles } from '../files/scratch-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
-import { type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
+import { commitTo, type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { expectManifests } from './missing-manifests.ts';
 import { rewriteFiles } from './rewrite-files.ts';
@@ -159,11 +158,11 @@ async function countRowsOf(
   { planned, where }: { readonly planned: PlannedFile; readonly where: string },
 ): Promise<number> {
   await using scratch = new ScratchFiles(context);
-    const path = await scratch.copyOf(planned.file);
-    const file = await openDataFile(path, state.metadata, planned.file);
-    const schema = currentSchema(state.metadata);
-    const found = rowsWhere(rowsOfFiles([file], schema), where, file, schema);
-    const counted = await connection.query(`SELECT count(*) FROM (${found})`, { signal: context.stopping });
-    const [count = 0] = (await counted.batches()).flatMap((batch) => [...batch].map((row) => Number(row.toArray()[0])));
-    return count;
+  const path = await scratch.copyOf(planned.file);
+  const file = await openDataFile(path, state.metadata, planned.file);
+  const schema = currentSchema(state.metadata);
+  const found = rowsWhere(rowsOfFiles([file], schema), where, file, schema);
+  const counted = await connection.query(`SELECT count(*) FROM (${found})`, { signal: context.stopping });
+  const [count = 0] = (await counted.batches()).flatMap((batch) => [...batch].map((row) => Number(row.toArray()[0])));
+  return count;
 }

@@ -12,11 +12,10 @@ import {
   type NewDataFile,
   nameMappingProperty,
 } from '@signaldb/iceberg';
-import { dataFileMetrics, fileFields, readFooter, writeFooter } from '@signaldb/parquet';
+import { dataFileMetrics, fileFields, readFileFooter, readFooter, writeFooter } from '@signaldb/parquet';
 import { createLogger } from '@signaldb/runtime';
 import { formerVersionIds, userTableProperty, versionFields } from '@signaldb/tables';
 import { writerConfig } from '../config.ts';
-import { readFileFooter } from '@signaldb/parquet';
 import { deleteRows } from '../testing/delete-rows.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';

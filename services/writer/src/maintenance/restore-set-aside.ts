@@ -1,5 +1,5 @@
 // Adds rows that were set aside to their table when it can take them.
-import { commitTo } from '../table/maintained-table.ts';
+
 import { appendFiles, type TableMetadata } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { lastDropMs } from '@signaldb/tables';
@@ -8,6 +8,7 @@ import { RecordBatch, RecordBatchReader, Schema } from 'apache-arrow';
 import { storeSources } from '../commit/cold-files.ts';
 import { encodedSource } from '../commit/sources.ts';
 import { isTransient } from '../pacing/retry-budget.ts';
+import { commitTo } from '../table/maintained-table.ts';
 import { restoredFiles, withRestored } from '../table/restored-rows.ts';
 import { tableKey } from '../table/table-key.ts';
 import type { TableSet } from '../table/table-set.ts';

@@ -1,14 +1,22 @@
 // Removes rows that are older than a table may keep, or that take too much space.
-import { commitTo } from '../table/maintained-table.ts';
-import { totalBytes, totalRows } from '@signaldb/iceberg';
-import { ifPresent } from '@signaldb/object-store';
-import pMap from 'p-map';
+
 import type { TableMetadata } from '@signaldb/iceberg';
-import { currentSnapshot, type DataFile, type PlannedFile, planFiles, removeFiles } from '@signaldb/iceberg';
+import {
+  currentSnapshot,
+  type DataFile,
+  type PlannedFile,
+  planFiles,
+  removeFiles,
+  totalBytes,
+  totalRows,
+} from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { ifPresent } from '@signaldb/object-store';
 import { type RetentionLimits, retentionProperty, sortedRunOf, type TimeColumn, timeColumnOf } from '@signaldb/tables';
+import pMap from 'p-map';
 import { limitsOf, parseRetentionRules } from '../retention-rules.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
+import { commitTo } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { endOfRows, since, until } from './row-times.ts';
 
@@ -128,7 +136,11 @@ class FileTimes {
   }
 
   of(planned: readonly PlannedFile[]): Promise<DatedFile[]> {
-    const dated = async ({ file, fileSequenceNumber: sequence }: PlannedFile) => ({ file, endMs: await this.#endOf(file), sequence });
+    const dated = async ({ file, fileSequenceNumber: sequence }: PlannedFile) => ({
+      file,
+      endMs: await this.#endOf(file),
+      sequence,
+    });
     return pMap(planned, dated, { concurrency: statsAtOnce });
   }
 

@@ -1,14 +1,11 @@
 // Rewrites files without the rows that delete files name, and without those to erase.
 
-import { ScratchFiles } from '../files/scratch-files.ts';
-import { commitReplacement } from './commit-replacement.ts';
 import { type Connection, quoteLiteral } from '@signaldb/duckdb';
 import { currentSchema, type PlannedFile, type TableMetadata } from '@signaldb/iceberg';
-import { ParquetError } from '@signaldb/parquet';
+import { ParquetError, readFileFooter } from '@signaldb/parquet';
 import { noNewRowsSummary } from '@signaldb/protocol';
 import { storeSources } from '../commit/cold-files.ts';
 import type { Source } from '../commit/sources.ts';
-import { readFileFooter } from '@signaldb/parquet';
 import {
   comparedColumns,
   expectRewritable,
@@ -19,8 +16,10 @@ import {
   rowsOfFiles,
   rowsWhere,
 } from '../files/foreign-files.ts';
+import { ScratchFiles } from '../files/scratch-files.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
+import { commitReplacement } from './commit-replacement.ts';
 import { encodeRows } from './encode-rows.ts';
 
 /** A data file with the delete files that apply to it. */
@@ -42,15 +41,15 @@ export async function rewriteFiles(
   const { version } = table.state;
   const schema = currentSchema(version.metadata);
   await using scratch = new ScratchFiles(context);
-    const sources: Source[] = [];
-    for (const planned of files) {
-      const path = await scratch.copyOf(planned.file);
-      const file = await openDataFile(path, version.metadata, planned.file);
-      expectRewritable(file);
-      const remaining = await remainingRowsSql(scratch, version.metadata, planned, file);
-      const sql = erased === undefined ? remaining : rowsWhere(remaining, `(${erased}\n) IS NOT TRUE`, file, schema);
-      sources.push(...(await encodeRows(context, version, await connection.query(sql, { signal }), scratch)));
-    }
+  const sources: Source[] = [];
+  for (const planned of files) {
+    const path = await scratch.copyOf(planned.file);
+    const file = await openDataFile(path, version.metadata, planned.file);
+    expectRewritable(file);
+    const remaining = await remainingRowsSql(scratch, version.metadata, planned, file);
+    const sql = erased === undefined ? remaining : rowsWhere(remaining, `(${erased}\n) IS NOT TRUE`, file, schema);
+    sources.push(...(await encodeRows(context, version, await connection.query(sql, { signal }), scratch)));
+  }
   await commitReplacement(context, table, await storeSources(context, version.metadata, sources), {
     summary: { [noNewRowsSummary]: 'true' },
     remove: files.map(({ file }) => file),

@@ -1,7 +1,5 @@
 // Rewrites files of primary-key tables without rows that were replaced, deleted or erased.
 
-import { ScratchFiles } from '../files/scratch-files.ts';
-import { commitReplacement } from './commit-replacement.ts';
 import { type Connection, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import { currentSchema, type DataFile, identifierFields, markedLogs, type TableMetadata } from '@signaldb/iceberg';
 import { noNewRowsSummary } from '@signaldb/protocol';
@@ -16,10 +14,12 @@ import {
   rowNumber,
   type StoredColumn,
 } from '../files/foreign-files.ts';
+import { ScratchFiles } from '../files/scratch-files.ts';
 import type { Replacement } from '../keys/key-index.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { TableVersion } from '../table/table-state.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
+import { commitReplacement } from './commit-replacement.ts';
 import { encodeRows } from './encode-rows.ts';
 
 /**

@@ -1,8 +1,8 @@
-import { commitTo } from '../table/maintained-table.ts';
 import { expireSnapshots, expiringSnapshots, type SnapshotLimits, type TableMetadata } from '@signaldb/iceberg';
 import { readerPropertyPrefix } from '@signaldb/protocol';
 import type { WriterConfig } from '../config.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
+import { commitTo } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import type { Deletions } from './deletions.ts';
 import { expectManifests } from './missing-manifests.ts';

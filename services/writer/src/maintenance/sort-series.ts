@@ -1,11 +1,17 @@
 // Replaces files of metrics with files that have the same rows, sorted by series and time.
-import { commitReplacement } from './commit-replacement.ts';
-import { totalRows } from '@signaldb/iceberg';
-import { isNotFound } from '@signaldb/object-store';
+
 import { randomUUID } from 'node:crypto';
 import { mkdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { currentSchema, type DataFile, deserializeValue, hasDefault, type TableMetadata } from '@signaldb/iceberg';
+import {
+  currentSchema,
+  type DataFile,
+  deserializeValue,
+  hasDefault,
+  type TableMetadata,
+  totalRows,
+} from '@signaldb/iceberg';
+import { isNotFound } from '@signaldb/object-store';
 import { type ColumnNode, columnsOfIceberg, hasOtherEncodings, ParquetError, whyNotSortable } from '@signaldb/parquet';
 import { sideFileOf, sortedFileName, versionFields } from '@signaldb/tables';
 import { type ColdFile, discardColdFiles, storeFile } from '../commit/cold-files.ts';
@@ -15,6 +21,7 @@ import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { buildSideFile } from './add-side-files.ts';
 import type { FileRun } from './choose-runs.ts';
+import { commitReplacement } from './commit-replacement.ts';
 
 /** The order of a table's rows, if compaction sorts them by series. */
 export function seriesOrderOf({ state: { signal, metadata } }: MaintainedTable) {

@@ -1,16 +1,16 @@
 // Commits the rows of a pipeline's round in one snapshot, together with the round's number. These rows need no
 // write-ahead log: until the commit, the pipeline's source can read them again.
-import { commitTo } from '../table/maintained-table.ts';
-import { totalBytes, totalRows } from '@signaldb/iceberg';
+
 import type { CallContext, FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { appendFiles, type TableMetadata } from '@signaldb/iceberg';
+import { appendFiles, type TableMetadata, totalBytes, totalRows } from '@signaldb/iceberg';
 import { producerMarkOf, producerProperty, type TransactionMessage, transactionMessage } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
 import { isUnstorable } from '../columns/table-layout.ts';
 import { type ColdFile, discardColdFiles, storeSources } from '../commit/cold-files.ts';
 import { encodedSource } from '../commit/sources.ts';
 import type { ReceivedRows } from '../rows/runs.ts';
+import { commitTo } from '../table/maintained-table.ts';
 import { commitRetry } from '../table/table-state.ts';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';

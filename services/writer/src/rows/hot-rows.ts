@@ -1,6 +1,6 @@
-import { type IcebergSchema, icebergToArrowSchema } from '@signaldb/iceberg';
 import { openDatabase, quoteLiteral } from '@signaldb/duckdb';
 import { recordBatchOf } from '@signaldb/flight';
+import { type IcebergSchema, icebergToArrowSchema } from '@signaldb/iceberg';
 import { type Data, Field, type FixedSizeBinary, makeData, type RecordBatch, Schema, Type } from 'apache-arrow';
 import type { Cut } from './cut.ts';
 
@@ -16,7 +16,10 @@ export async function readHotRows({ files, schemas }: Pick<Cut, 'files' | 'schem
 }
 
 /** Runs queries in a database of their own, and returns their rows. See `withFixedWidths` for `fields`. */
-export async function queryRows(queries: readonly string[], fields: ReadonlyMap<string, Field>): Promise<RecordBatch[]> {
+export async function queryRows(
+  queries: readonly string[],
+  fields: ReadonlyMap<string, Field>,
+): Promise<RecordBatch[]> {
   await using database = openDatabase({ memoryLimit: '256MB', threads: 1 });
   await using connection = database.connect();
   const batches: RecordBatch[] = [];

@@ -1,6 +1,6 @@
 // A table remembers which rows it got from set-aside files, in one property for each WAL. So no file is added twice, and
 // rows that a WAL sends again are recognised although the table's watermark may be lower.
-import { commitTo } from './maintained-table.ts';
+
 import {
   commitWithRetry,
   markedLogs,
@@ -13,6 +13,7 @@ import type { LsnRange } from '@signaldb/protocol';
 import type { SetAsideFile } from '@signaldb/tables/set-aside';
 import type { MaintenanceContext } from '../writer-context.ts';
 import type { MaintainedTable } from './maintained-table.ts';
+import { commitTo } from './maintained-table.ts';
 
 type SetAsideLsns = Pick<SetAsideFile, 'logId' | 'firstLsn' | 'lastLsn'>;
 

@@ -1,6 +1,5 @@
 import { openDatabase, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
-import { fileFields } from '@signaldb/parquet';
-import { readFileFooter } from '@signaldb/parquet';
+import { fileFields, readFileFooter } from '@signaldb/parquet';
 
 /** Reads files as another engine does. */
 export interface DuckDbReader {

@@ -1,5 +1,5 @@
-import { orAborted } from './abort.ts';
 import { LRUCache } from 'lru-cache';
+import { orAborted } from './abort.ts';
 
 /**
  * A bounded cache of promises. Each value is created once, failures aren't kept, and the least recently used value is

@@ -1,15 +1,15 @@
-import { addedEntry, addToMain, type CommitTarget, snapshotRequirements, writeSnapshot } from './new-snapshot.ts';
 import type { CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
 import { createManifestReader, type ManifestReader } from '../manifests/manifest-cache.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
 import type { NewDataFile } from '../metadata/data-file.ts';
 import { checkMarks, type Mark, type Marks, markOf, markProperties, sameMark } from '../metadata/marks.ts';
-import { type Snapshot } from '../metadata/snapshot.ts';
+import type { Snapshot } from '../metadata/snapshot.ts';
 import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
 import { SchemaError } from '../schema/schema-error.ts';
 import { type CommitAttempt, commitWithRetry } from './commit-loop.ts';
 import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
 import { mergeManifests } from './merge-manifests.ts';
+import { addedEntry, addToMain, type CommitTarget, snapshotRequirements, writeSnapshot } from './new-snapshot.ts';
 import { summarizeCommit } from './snapshot-summary.ts';
 import { createSnapshotWriter, type SnapshotWriter } from './snapshot-writer.ts';
 
@@ -55,7 +55,11 @@ export interface AppendFilesResult extends LoadTableResult {
 export async function appendFiles(options: AppendFilesOptions): Promise<AppendFilesResult> {
   const append = new Append(options);
   try {
-    const result = await commitWithRetry({ ...options, namespace: options.ns, prepare: (base) => append.prepare(base) });
+    const result = await commitWithRetry({
+      ...options,
+      namespace: options.ns,
+      prepare: (base) => append.prepare(base),
+    });
     return { ...result, snapshotId: append.snapshotId };
   } catch (error) {
     await append.discardIfUnused();

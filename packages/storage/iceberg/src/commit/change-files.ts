@@ -2,12 +2,12 @@ import { deletedEntry, existingEntry } from '../manifests/copied-entries.ts';
 import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
 import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
-import { type Operation } from '../metadata/snapshot.ts';
+import type { Operation } from '../metadata/snapshot.ts';
 import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
 import { mayListFile } from '../scan/pruning.ts';
-import { addedEntry, addToMain, type CommitTarget, snapshotRequirements, writeSnapshot } from './new-snapshot.ts';
 import { type CommitAttempt, type CommitLoopResult, commitWithRetry } from './commit-loop.ts';
 import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
+import { addedEntry, addToMain, type CommitTarget, snapshotRequirements, writeSnapshot } from './new-snapshot.ts';
 import { summarizeCommit } from './snapshot-summary.ts';
 import { createSnapshotWriter } from './snapshot-writer.ts';
 

@@ -1,5 +1,5 @@
-import { isNotFound } from '@signaldb/object-store';
 import { setTimeout as delay } from 'node:timers/promises';
+import { isNotFound } from '@signaldb/object-store';
 import { backoffMs } from '@signaldb/runtime/async';
 import type { Catalog, CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
 import { CatalogError, isCatalogError } from '../catalog-error.ts';

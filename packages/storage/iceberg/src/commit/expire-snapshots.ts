@@ -1,4 +1,3 @@
-import { type CommitTarget } from './new-snapshot.ts';
 import { ifPresent } from '@signaldb/object-store';
 import type { LoadTableResult } from '../catalog/catalog.ts';
 import type { Long } from '../json.ts';
@@ -8,6 +7,7 @@ import type { ManifestFile } from '../manifests/manifest-list.ts';
 import { mainBranch, type Snapshot, type SnapshotRef } from '../metadata/snapshot.ts';
 import { ancestors, mayDeleteFiles, schemaFor, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
 import { type CommitAttempt, commitWithRetry } from './commit-loop.ts';
+import type { CommitTarget } from './new-snapshot.ts';
 
 /** Which snapshots of a table are kept. */
 export interface SnapshotLimits {

@@ -68,7 +68,10 @@ export async function writeSnapshot(
 }
 
 /** A snapshot with these new files can be added only if the table is the same, and has no newer snapshot. */
-export const snapshotRequirements = (base: TableMetadata, files: readonly NewDataFile[]): CommitRequest['requirements'] => [
+export const snapshotRequirements = (
+  base: TableMetadata,
+  files: readonly NewDataFile[],
+): CommitRequest['requirements'] => [
   { type: 'assert-table-uuid', uuid: base['table-uuid'] },
   { type: 'assert-ref-snapshot-id', ref: mainBranch, 'snapshot-id': currentSnapshot(base)?.['snapshot-id'] ?? null },
   ...specRequirements(base, files),

@@ -42,7 +42,11 @@ export function summarizeCommit(options: {
     'changed-partition-count': partitions.size,
     ...total('total-data-files', parent, added.length - removed.length),
     ...total('total-records', parent, totalRows(added) - totalRows(removed)),
-    ...total('total-files-size', parent, totalBytes([...added, ...deletes.added]) - totalBytes([...removed, ...deletes.removed])),
+    ...total(
+      'total-files-size',
+      parent,
+      totalBytes([...added, ...deletes.added]) - totalBytes([...removed, ...deletes.removed]),
+    ),
     ...total('total-delete-files', parent, deletes.added.length - deletes.removed.length),
     ...total('total-position-deletes', parent, totalRows(deletes.added) - totalRows(byPosition)),
     ...total('total-equality-deletes', parent, -totalRows(byValue)),
@@ -50,8 +54,10 @@ export function summarizeCommit(options: {
   return { ...extra, ...mapValues(counts, String), operation };
 }
 
-export const totalRows = (files: readonly Counted[]): number => files.reduce((sum, file) => sum + file['record-count'], 0);
-export const totalBytes = (files: readonly Counted[]): number => files.reduce((sum, file) => sum + file['file-size-in-bytes'], 0);
+export const totalRows = (files: readonly Counted[]): number =>
+  files.reduce((sum, file) => sum + file['record-count'], 0);
+export const totalBytes = (files: readonly Counted[]): number =>
+  files.reduce((sum, file) => sum + file['file-size-in-bytes'], 0);
 
 function total(key: string, parent: Snapshot | undefined, change: number): Record<string, number> {
   const before = parent ? Number(parent.summary?.[key] ?? Number.NaN) : 0;

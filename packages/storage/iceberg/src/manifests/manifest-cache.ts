@@ -1,5 +1,5 @@
-import { Lru } from '@signaldb/runtime/lru';
 import type { ObjectStore } from '@signaldb/object-store';
+import { Lru } from '@signaldb/runtime/lru';
 import { AvroError } from '../avro/avro-error.ts';
 import type { AvroLimits } from '../avro/avro-file.ts';
 import { CatalogError } from '../catalog-error.ts';

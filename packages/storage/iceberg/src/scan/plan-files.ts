@@ -1,5 +1,5 @@
-import pMap from 'p-map';
 import type { ObjectStore } from '@signaldb/object-store';
+import pMap from 'p-map';
 import { CatalogError } from '../catalog-error.ts';
 import type { Long } from '../json.ts';
 import { type DeleteFile, deletesFor, indexDeletes } from '../manifests/delete-files.ts';

@@ -1,5 +1,4 @@
-import { readString } from '@signaldb/object-store';
-import { type ObjectStore } from '@signaldb/object-store';
+import { type ObjectStore, readString } from '@signaldb/object-store';
 
 /**
  * An object in the store that says to which cluster the store belongs, and which tables it has. It distinguishes a lost

@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Catalog, isCatalogError } from '@signaldb/iceberg';
 import { schemaText, type TableDescription } from '@signaldb/protocol';
+import { Lru } from '@signaldb/runtime/lru';
 import { signalTableOf, signalTables } from '@signaldb/tables';
 import { Field, Schema } from 'apache-arrow';
 import pMap from 'p-map';
 import { type ShownColumn, shownColumns } from '../../columns/shown-columns.ts';
-import { Lru } from '@signaldb/runtime/lru';
 import type { TableOverview } from '../../tables/table-overview.ts';
 import { readError, type TableReader } from '../../tables/table-reader.ts';
 import { builtinViewOf } from '../builtins/builtins.ts';

@@ -2,12 +2,12 @@ import { type Column, ColumnCache, openRowGroups, pathOf, type RowGroup, type Va
 import { childFields } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { type ByteReader, ParquetError, type SchemaElement } from '@signaldb/parquet';
+import { Lru } from '@signaldb/runtime/lru';
 import pMap from 'p-map';
 import { projectFile } from '../../columns/project-file.ts';
 import type { TableColumn } from '../../columns/table-columns.ts';
 import { isFileGone } from '../../files/fetch-file.ts';
 import type { OpenFiles } from '../../files/file-access.ts';
-import { Lru } from '@signaldb/runtime/lru';
 import { fileId, type TableFile } from '../../files/table-file.ts';
 
 /** Bits for the kinds of numbers that an attribute has. An array of `doubles` may contain integers too. */
