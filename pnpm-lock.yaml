@@ -750,9 +750,6 @@ importers:
       lru-cache:
         specifier: 11.5.3
         version: 11.5.3
-      re2js:
-        specifier: 2.10.0
-        version: 2.10.0
 
   packages/query/metric-engine:
     dependencies:
@@ -784,9 +781,6 @@ importers:
       '@signaldb/query-kit':
         specifier: workspace:*
         version: link:../query-kit
-      re2js:
-        specifier: 2.10.0
-        version: 2.10.0
 
   packages/query/query-kit:
     dependencies:

@@ -3,7 +3,8 @@
 import { DuckDbError } from '@signaldb/duckdb';
 import { GrpcError } from '@signaldb/grpc';
 import { ParseError } from '@signaldb/query-kit/errors';
-import { parseMetricsQuery, parseSearch, parseUnfinished, queryLengthMax } from '@signaldb/traceql';
+import { parserLimits } from '@signaldb/query-kit/syntax';
+import { parseMetricsQuery, parseSearch, parseUnfinished } from '@signaldb/traceql';
 import type { Random } from '../../../packages/flight/src/testing/mutate.ts';
 import { querierConfig, withMemory } from '../../../services/querier/src/config.ts';
 import { nearestName } from '../../../services/querier/src/sql/errors/nearest-name.ts';
@@ -61,12 +62,12 @@ const readers: readonly Reader[] = [
     read: (text) => nearestName(text.slice(text.length / 2), [text.slice(0, text.length / 2)]),
   },
   { name: 'SQL: whole table', lengthMax: messageLength, read: wholeTableOf },
-  { name: 'TraceQL: search', lengthMax: queryLengthMax, read: parseSearch },
-  { name: 'TraceQL: metrics', lengthMax: queryLengthMax, read: parseMetricsQuery },
-  { name: 'TraceQL: unfinished', lengthMax: queryLengthMax, read: parseUnfinished },
+  { name: 'TraceQL: search', lengthMax: parserLimits.lengthMax, read: parseSearch },
+  { name: 'TraceQL: metrics', lengthMax: parserLimits.lengthMax, read: parseMetricsQuery },
+  { name: 'TraceQL: unfinished', lengthMax: parserLimits.lengthMax, read: parseUnfinished },
   {
     name: 'TraceQL: regular expression',
-    lengthMax: queryLengthMax,
+    lengthMax: parserLimits.lengthMax,
     read: (text) => parseSearch(`{ name =~ \`${text.replaceAll('`', '').slice(0, -around)}\` }`),
   },
   { name: 'TraceQL: tag', lengthMax: urlLength, read: parseTag },

@@ -33,7 +33,7 @@ export interface FlightServerOptions {
 
 /** Serves Flight's calls on a gRPC server. Calls that the service doesn't implement return UNIMPLEMENTED. */
 export function addFlightService(
-  server: GrpcServer,
+  server: { addService(...args: Parameters<GrpcServer['addService']>): unknown },
   service: Partial<FlightService>,
   options: FlightServerOptions = {},
 ): void {
@@ -109,8 +109,9 @@ function contextOf(call: ServerCall): CallContext {
     peer: call.peer,
     responseHeaders: call.responseHeaders,
     transport: 'grpc',
-    trust: () => call.trust(),
-    recheck: (check) => call.recheck(check),
+    // The calls of the first servers lack these two.
+    trust: () => call.trust?.(),
+    recheck: (check) => call.recheck?.(check),
     ...(call.deadline && { deadline: call.deadline }),
     ...(call.peerCertificate && { peerCertificate: call.peerCertificate }),
   };

@@ -1,9 +1,11 @@
 // The tree of a parsed query. Regular expressions, patterns and templates in it are already compiled.
+
 import type { Grouping, Matching } from '@signaldb/promql/vector';
+import type { Matcher, Regexp } from '@signaldb/query-kit/patterns';
 import type { Template } from './template/nodes.ts';
 import type { JsonPath } from './values/json-path.ts';
 import type { LinePattern } from './values/line-pattern.ts';
-import type { Matcher, Needs, Regexp } from './values/regexp.ts';
+import type { Needs } from './values/regexp.ts';
 import type { Unit } from './values/units.ts';
 
 /** One alternative of a line filter. */

@@ -1,3 +1,4 @@
+export type { Matcher } from '@signaldb/query-kit/patterns';
 export {
   type Expression,
   isLogQuery,
@@ -25,5 +26,5 @@ export { type Label, Line } from './pipeline/line.ts';
 export { compileStages } from './pipeline/steps.ts';
 export { changesLine, isParser, mayChange, type Names, namesInFilter, namesUsed, readsLine } from './pipeline/usage.ts';
 export { finderOf } from './values/find-text.ts';
-export { joinNeeds, type Matcher, type Needs } from './values/regexp.ts';
+export { joinNeeds, type Needs } from './values/regexp.ts';
 export { parseBytes, parseDuration, parseGoDuration, parseNumber } from './values/units.ts';

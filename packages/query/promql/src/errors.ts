@@ -1,9 +1,3 @@
-/** Returns `line:column` for an offset in a query. Both count from 1, and columns are in characters. */
-export function positionIn(query: string, offset: number): string {
-  const lines = query.slice(0, offset).split('\n');
-  return `${lines.length}:${[...lines.at(-1)!].length + 1}`;
-}
-
 /** Quotes a text for a message. A byte that isn't UTF-8, which the lexer keeps as a lone surrogate, is shown as `\xNN`. */
 export function quote(text: string): string {
   return JSON.stringify(text).replace(/\\(?:udc([89a-f][0-9a-f])|.)/g, (all, byte) => (byte ? `\\x${byte}` : all));

@@ -1,3 +1,4 @@
+export type { Matcher } from '@signaldb/query-kit/patterns';
 export { instantQuery, type QueryResult, type QueryValue, rangeQuery, type StepRangeMs } from './engine/query.ts';
 export { selectorsOf } from './engine/selected-times.ts';
 export type { Limits, QueryOptions } from './engine/session.ts';
@@ -7,7 +8,6 @@ export type { SampledSeries } from './functions/range.ts';
 export { add as addHistograms } from './histogram/arithmetic.ts';
 export { type Bucket, type Buckets, bucketsOf, type Histogram } from './histogram/histogram.ts';
 export type { Expression, ValueType } from './parse/ast.ts';
-export type { Matcher } from './parse/matcher.ts';
 export { parseQuery, parseSelector } from './parse/parse.ts';
 export { dependsOnRange } from './parse/walk.ts';
 export { formatQuery, selectorsIn } from './print/format-query.ts';

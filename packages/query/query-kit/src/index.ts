@@ -1,4 +1,3 @@
-export { boundedMatches, SlowPatternError, timeLimitFor } from './bounded-matches.ts';
 export {
   allRows,
   and,
@@ -15,7 +14,6 @@ export {
   rowsOfElements,
 } from './mask.ts';
 export { longRange, markDoubles, markLongs } from './number-range.ts';
-export { compilePattern, costOf, type Pattern, patternCostMax } from './pattern.ts';
 export { readAhead } from './read-ahead.ts';
 export { hashOfEnd, isSameText, markEqual, markTexts, type TextValues, textOf } from './texts.ts';
 export { TimeSlice } from './time-slice.ts';

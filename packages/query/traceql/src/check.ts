@@ -1,5 +1,6 @@
 // Checks and resolves complete queries, for evaluation.
 
+import { positionIn } from '@signaldb/query-kit/syntax';
 import type {
   Aggregate,
   Field,
@@ -80,14 +81,9 @@ const isTrue = (hint: Literal | undefined) => hint?.type === 'bool' && hint.valu
 
 function searchHints({ order, ascending, total }: Hints, text: string): Pick<SearchQuery, 'order' | 'wantsTotal'> {
   const by = order === undefined ? 'time' : order.type === 'string' ? order.value : '';
-  if (by !== 'time' && by !== 'duration') throw typeError(placeOfHint(text, 'order'), 'order is "time" or "duration"');
+  if (by !== 'time' && by !== 'duration')
+    throw typeError(positionIn(text, text.lastIndexOf('order')), 'order is "time" or "duration"');
   return { order: { by, ascending: isTrue(ascending) ?? false }, wantsTotal: isTrue(total) ?? false };
-}
-
-/** The tree has no position for hints, which are at the end of the query. */
-function placeOfHint(text: string, name: string) {
-  const before = text.slice(0, text.lastIndexOf(name)).split('\n');
-  return { line: before.length, column: before.at(-1)!.length + 1 };
 }
 
 class QueryChecker {

@@ -15,6 +15,7 @@ describe('a long query', () => {
     ['stages', `{} ${repeated('| count() > 1')}`],
     ['stages without operators', `{} ${repeated('| coalesce() ')}`],
     ['parentheses', `{ ${repeated('(')}`],
+    ['parentheses around spansets', repeated('(')],
     ['negations', `{ ${repeated('!')} true }`],
     ['signs', `{ ${repeated('-')} 1 = 1 }`],
     ['regular expressions', `{ ${repeated('.a =~ "(x{1000}){2}" || ')} true }`],
@@ -35,13 +36,11 @@ describe('a long query', () => {
 
   it('may have thousands of conditions, but not of sums', () => {
     expect(parseSearch(`{ ${repeated('.a != 1 || ')} .b = -2 }`).plan.found).toBeDefined();
-    expect(() => parse(`{ ${'1 + '.repeat(101)} 1 = 2 }`)).toThrow(
-      /more than 100 operators beside chains of && or \|\| in braces/,
-    );
+    expect(() => parse(`{ ${'1 + '.repeat(101)} 1 = 2 }`)).toThrow(/more than 100 operators/);
   });
 
   it('is refused beyond a length', () => {
-    expect(() => parse(' '.repeat(200_000))).toThrow(/longer than 131072 characters/);
-    expect(parseUnfinished(' '.repeat(200_000))).toBeUndefined();
+    expect(() => parse(' '.repeat(2_000_000))).toThrow(/longer than 1048576 characters/);
+    expect(parseUnfinished(' '.repeat(2_000_000))).toBeUndefined();
   });
 });

@@ -1,4 +1,3 @@
-export { compilePattern, type Pattern } from '@signaldb/query-kit';
 export * from './ast.ts';
 export { type MetricsQuery, parseMetricsQuery, parseSearch, type SearchQuery } from './check.ts';
 export type { Position } from './errors.ts';
@@ -13,7 +12,7 @@ export {
   unscopedIntrinsics,
 } from './intrinsics.ts';
 export { oppositeRelations } from './operators.ts';
-export { queryLengthMax, readQuoted } from './parse/lexer.ts';
+export { readQuoted } from './parse/lexer.ts';
 export { parse } from './parse/parse.ts';
 export { factOf, type PipelinePlan, planOf, type TraceFact, visitExpression, visitFields } from './plan.ts';
 export { parseUnfinished } from './tolerant.ts';

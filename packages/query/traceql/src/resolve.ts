@@ -1,6 +1,6 @@
 // Converts expressions to the form for evaluation.
 
-import { compilePattern, costOf, patternCostMax } from '@signaldb/query-kit';
+import { anyOf, compilePattern, listLengthMin, patternBudget } from '@signaldb/query-kit/patterns';
 import type { ComparisonOperator, FieldExpression, Literal } from './ast.ts';
 import { typeError } from './errors.ts';
 import { idDigits } from './intrinsics.ts';
@@ -15,13 +15,15 @@ type Comparison = FieldExpression & { node: 'comparison' };
  *
  * - constants are calculated, and are on the right side of comparisons, unless the operator can't be mirrored;
  * - an attribute that is used as a condition is compared with `true`, and comparisons with `nil` use `exists`;
+ * - a long list such as `.a = "x" || .a = "y" || …` is one regular expression, which needs one pass.
+ *   In a long list of integers, the comparisons share one field object, by which an engine recognises it;
  * - ids have all their digits, in lower case;
  * - conditions such as `nestedSetParent < 0`, which identify roots, test for a parent id, which needs no other span.
  *
  * Regular expressions are compiled once, to refuse invalid ones. There is a limit for all of a query together.
  */
 export class ExpressionResolver {
-  #patternCost = 0;
+  readonly #spend = patternBudget();
 
   /** Resolves an expression that is true or false for a span. @throws ParseError */
   condition(expression: FieldExpression): FieldExpression {
@@ -38,7 +40,7 @@ export class ExpressionResolver {
       case 'not':
         return { ...expression, operand: this.condition(expression.operand) };
       case 'logical':
-        return { ...expression, operands: expression.operands.map((operand) => this.condition(operand)) };
+        return withLists({ ...expression, operands: expression.operands.map((operand) => this.condition(operand)) });
       case 'negate':
       case 'exists':
         return { ...expression, operand: this.value(expression.operand) };
@@ -93,13 +95,38 @@ export class ExpressionResolver {
   #checkPattern(literal: Literal, { at }: FieldExpression): void {
     const text = literal.type === 'string' ? literal.value : '';
     try {
-      this.#patternCost += costOf(text);
-      if (this.#patternCost > patternCostMax) throw new Error('the regular expressions of the query are too large');
-      compilePattern(text);
+      compilePattern(text, this.#spend);
     } catch (error) {
       throw typeError(at, (error as Error).message);
     }
   }
+}
+
+function withLists(logical: FieldExpression & { node: 'logical' }): FieldExpression {
+  if (logical.operands.length < listLengthMin) return logical;
+  const [listed, operator] = logical.operator === '||' ? (['=', '=~'] as const) : (['!=', '!~'] as const);
+  const lists = Map.groupBy(logical.operands, (operand) => {
+    if (operand.node !== 'comparison' || operand.operator !== listed) return operand;
+    const { left, right } = operand;
+    if ((left.node !== 'attribute' && left.node !== 'intrinsic') || right.node !== 'literal') return operand;
+    return ['string', 'int'].includes(right.literal.type)
+      ? JSON.stringify([{ ...left, at: 0 }, right.literal.type])
+      : operand;
+  });
+  const operands = [...lists.values()].flatMap((same): FieldExpression[] => {
+    if (same.length < listLengthMin) return same;
+    const list = same as (Comparison & { right: { literal: Literal } })[];
+    const strings = list.flatMap(({ right: { literal } }) => (literal.type === 'string' ? literal.value : []));
+    if (strings.length === 0) return list.map((comparison) => ({ ...comparison, left: list[0]!.left }));
+    return [
+      {
+        ...list[0]!,
+        operator,
+        right: { node: 'literal', literal: { type: 'string', value: anyOf(strings) }, at: logical.at },
+      },
+    ];
+  });
+  return operands.length === 1 ? operands[0]! : { ...logical, operands };
 }
 
 const truth = (value: boolean, at: FieldExpression['at']): FieldExpression => ({

@@ -1,9 +1,9 @@
 // Parses the complete parts of queries that are still being typed.
 import { ParseError } from '@signaldb/query-kit/errors';
 import type { FieldExpression } from './ast.ts';
-import { type Token, tokenize } from './parse/lexer.ts';
+import { Lexer, type Token } from './parse/lexer.ts';
 import { parseField } from './parse/parse-field.ts';
-import { TokenStream } from './parse/token-stream.ts';
+import { Tokens } from './parse/tokens.ts';
 import { ExpressionResolver } from './resolve.ts';
 import { checkFilter } from './types.ts';
 
@@ -39,7 +39,7 @@ export function parseUnfinished(
       parts.filter((part) => part !== undefined),
     );
   };
-  const { closed, open } = bracesOf(readable(text));
+  const { closed, open } = bracesOf(new Lexer(text).readable());
   if (open) return conditionOf(open, false);
   const alternatives: FieldExpression[] = [];
   for (const inside of closed.slice(0, partsMax)) {
@@ -54,7 +54,7 @@ function joined(operator: '&&' | '||', operands: readonly FieldExpression[]): Fi
   return operands.length > 1 ? { node: 'logical', operator, operands, at: operands[0]!.at } : operands[0];
 }
 
-const isSymbol = (token: Token, symbol: string) => token.type === 'symbol' && token.text === symbol;
+const isSymbol = (token: Token, symbol: string) => token.kind === 'symbol' && token.text === symbol;
 
 /** The content of each pair of braces, and of the last one if it is still open. */
 function bracesOf(tokens: readonly Token[]): { closed: Token[][]; open: Token[] | undefined } {
@@ -65,7 +65,7 @@ function bracesOf(tokens: readonly Token[]): { closed: Token[][]; open: Token[] 
     else if (isSymbol(token, '}')) {
       if (open) closed.push(open);
       open = undefined;
-    } else if (token.type !== 'end') open?.push(token);
+    } else if (token.kind !== 'end') open?.push(token);
   }
   return { closed, open };
 }
@@ -91,29 +91,14 @@ function wholeCondition(
   const last = part.at(-1);
   if (!last) return undefined;
   try {
-    const tokens = new TokenStream([...part, { type: 'end', text: '', at: last.end, end: last.end }]);
+    const tokens = new Tokens(new Lexer(''), [...part, { ...last, kind: 'end' }]);
     const condition = parseField(tokens);
     checkFilter(condition);
     // A bare `span.http` at the end may be an unfinished name. Before `&&`, it is a condition.
     const isName = condition.node === 'attribute' || condition.node === 'intrinsic' || condition.node === 'parent';
-    return tokens.current.type === 'end' && !(isLast && isName) ? resolver.condition(condition) : undefined;
+    return tokens.peek().kind === 'end' && !(isLast && isName) ? resolver.condition(condition) : undefined;
   } catch (error) {
     if (error instanceof ParseError) return undefined;
     throw error;
-  }
-}
-
-// The tokens of the longest prefix that can be read. It is found by cutting the text at each error.
-function readable(text: string): Token[] {
-  const lines = text.split('\n');
-  for (;;) {
-    try {
-      return tokenize(lines.join('\n'));
-    } catch (error) {
-      if (!(error instanceof ParseError)) throw error;
-      lines.length = error.position.line;
-      const { line, column } = error.position;
-      lines[line - 1] = lines[line - 1]!.slice(0, column - 1);
-    }
   }
 }

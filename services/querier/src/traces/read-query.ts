@@ -14,8 +14,10 @@ export function readQuery<T>(parse: () => T, pipelinesOf: (query: T) => readonly
     if (!(error instanceof ParseError)) throw error;
     throw new GrpcError(Status.INVALID_ARGUMENT, `invalid TraceQL query: ${error.message}`);
   }
-  let fields = 0;
-  for (const pipeline of pipelinesOf(query)) visitFields(pipeline, () => fields++);
+  // The comparisons of a long list of values share one field object.
+  const distinct = new Set<unknown>();
+  for (const pipeline of pipelinesOf(query)) visitFields(pipeline, (field) => distinct.add(field));
+  const fields = distinct.size;
   if (fields > fieldsMax)
     throw new GrpcError(
       Status.INVALID_ARGUMENT,

@@ -1,120 +1,113 @@
-// Lets several queriers answer one long query. docs/design/read-path.md has the reasons.
-
+// Scatter-gather by time range. A query first runs whole on one querier. If that takes longer than `splitAfterMs`, a
+// querier picks times that divide the query's rows evenly, each querier gets the sub-query for one of these intervals,
+// and the router merges their results. Short queries never pay for this. docs/design/read-path.md has the reasons.
 import { divideTimes, type Ticket } from '@signaldb/protocol';
 import { orAfter } from '@signaldb/runtime/async';
 import { type Answer, collect, type Querier, type QuerierSource, runAction, runTicket } from '../querier-pool.ts';
 import { splitLogSearch, splitTraceSearch } from './searches.ts';
-import { splitLogMetrics, splitPromql, splitSpanMetrics } from './series.ts';
 import type { Split } from './split.ts';
 
-interface AskOptions {
-  readonly signal?: AbortSignal | undefined;
-  readonly timeoutMs: number;
-}
-
-/** More parts would cost too much: each passes the read barrier, and the router keeps all their answers in memory. */
-const partsMax = 8;
-/** How long a query that is already running waits for the borders of its parts. */
+/** More would cost too much: each passes the read barrier, and the router keeps all their results in memory. */
+const subqueriesMax = 8;
+/** How long a query that is already running waits for the boundaries of its sub-queries. */
 const planningMsMax = 1000;
-/** How often a part checks that its querier is still in the cluster. */
-const checkMs = 1000;
+/** How often a sub-query checks that its querier is still in the cluster. */
+const membershipCheckMs = 1000;
 
-function splitOf(ticket: Ticket): Split | undefined {
-  switch (ticket.kind) {
-    case 'search':
-      return splitTraceSearch(ticket);
-    case 'metrics':
-      return splitSpanMetrics(ticket);
-    case 'log_search':
-      return splitLogSearch(ticket);
-    case 'log_metrics':
-      return splitLogMetrics(ticket);
-    case 'promql':
-      return splitPromql(ticket);
-    default:
-      return undefined;
-  }
-}
+/** Runs a ticket on the first available of these queriers, within the time that is left of the query's. */
+type Run = (queriers: readonly Querier[], ticket: Ticket, ...signals: AbortSignal[]) => Promise<Answer>;
 
-/**
- * Returns the whole answer to a ticket. If one querier takes longer than `splitAfterMs`, the query starts again in parts.
- * Throws the errors of `runTicket`.
- */
+/** Returns the whole result of a ticket. Throws the errors of `runTicket`. */
 export async function askQueriers(
   source: QuerierSource,
   ticket: Ticket,
-  { signal, timeoutMs }: AskOptions,
+  { signal, timeoutMs }: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ): Promise<Answer> {
   const { splitAfterMs } = source;
   const queriers = source.queriers();
   const beganMs = performance.now();
-  const ask: Ask = (some, own, ...stops) => {
-    const signals = signal ? [signal, ...stops] : stops;
+  const run: Run = (candidates, query, ...signals) => {
     const spentMs = Math.floor(performance.now() - beganMs);
-    const options = {
-      timeoutMs,
-      spentMs,
-      ...(signals[0] && { signal: signals[1] ? AbortSignal.any(signals) : signals[0] }),
-    };
-    return unobserved(collect(runTicket({ queriers: () => some }, own, options)));
+    const options = { timeoutMs, spentMs, signal: signals.length > 0 ? AbortSignal.any([signal, ...signals]) : signal };
+    return abandonable(collect(runTicket({ queriers: () => candidates }, query, options)));
   };
-  const split = queriers.length > 1 && splitAfterMs !== undefined ? splitOf(ticket) : undefined;
-  if (!split) return ask(queriers, ticket);
+  if (queriers.length < 2 || splitAfterMs === undefined) return run(queriers, ticket);
 
-  const [stopWhole, stopParts] = [new AbortController(), new AbortController()];
-  const whole = splitAfterMs === 0 ? undefined : ask(queriers, ticket, stopWhole.signal);
-  const soon = whole && (await orAfter(whole, splitAfterMs!));
-  if (soon) return soon;
+  const [cancelWhole, cancelSubqueries] = [new AbortController(), new AbortController()];
+  const whole = splitAfterMs === 0 ? undefined : run(queriers, ticket, cancelWhole.signal);
+  const earlyResult = whole && (await orAfter(whole, splitAfterMs));
+  if (earlyResult) return earlyResult;
 
-  // The first querier is busy with the whole query, so the second is asked for borders. If it has none, for example
-  // because it is of the previous version, the whole query goes on.
-  const request = { ...split.rows, tenant: ticket.tenant, parts: Math.min(partsMax, queriers.length) };
-  const options = { timeoutMs: Math.min(timeoutMs, whole ? planningMsMax : timeoutMs), ...(signal && { signal }) };
-  const planned = runAction({ queriers: () => from(queriers, 1) }, divideTimes, request, options).then(
-    ([division]) => split.parts(division!.borders),
-    () => [],
+  // The whole query continues if it ends before the plan is made, or if no plan can be made.
+  const planning = plan(queriers, ticket, {
+    signal,
+    timeoutMs: whole ? Math.min(timeoutMs, planningMsMax) : timeoutMs,
+  });
+  const planned = await (whole ? Promise.race([planning, whole.then(() => undefined)]) : planning);
+  if (!planned) return whole ?? run(queriers, ticket);
+  cancelWhole.abort();
+  const results = planned.subqueries.map((subquery, index) =>
+    abandonable(
+      runSubquery(source, index, (candidates, cancel) => run(candidates, subquery, cancel, cancelSubqueries.signal)),
+    ),
   );
-  const parts = await Promise.race([planned, whole?.then(() => []) ?? planned]);
-  if (parts.length < 2) return whole ?? ask(queriers, ticket);
-  stopWhole.abort();
-  try {
-    const askOne: Ask = (some, part, stop) => ask(some, part, stop!, stopParts.signal);
-    const joined = await split.join(parts.map((part, i) => unobserved(askForPart(source, askOne, part, i))));
-    if (joined) return joined;
-  } finally {
-    stopParts.abort();
-  }
-  return ask(source.queriers(), ticket);
+  const merged = await planned.split.merge(results).finally(() => cancelSubqueries.abort());
+  return merged ?? run(source.queriers(), ticket);
 }
 
-type Ask = (queriers: readonly Querier[], ticket: Ticket, ...stops: AbortSignal[]) => Promise<Answer>;
+async function splitOf(ticket: Ticket): Promise<Split | undefined> {
+  if (ticket.kind === 'search') return splitTraceSearch(ticket);
+  if (ticket.kind === 'log_search') return splitLogSearch(ticket);
+  // This loads PromQL, which many installations never need.
+  const { splitLogMetrics, splitPromql, splitSpanMetrics } = await import('./series.ts');
+  if (ticket.kind === 'metrics') return splitSpanMetrics(ticket);
+  if (ticket.kind === 'log_metrics') return splitLogMetrics(ticket);
+  return ticket.kind === 'promql' ? splitPromql(ticket) : undefined;
+}
+
+/** Undefined if the query can't be split, for example because it is invalid or the querier is of an earlier version. */
+async function plan(queriers: readonly Querier[], ticket: Ticket, options: { signal: AbortSignal; timeoutMs: number }) {
+  try {
+    const split = await splitOf(ticket);
+    if (!split) return undefined;
+    const request = { ...split.rows, tenant: ticket.tenant, parts: Math.min(subqueriesMax, queriers.length) };
+    // The first querier is busy with the whole query.
+    const [division] = await runAction({ queriers: () => rotate(queriers, 1) }, divideTimes, request, options);
+    const subqueries = split.subqueries(division!.borders);
+    return subqueries.length > 1 ? { split, subqueries } : undefined;
+  } catch {
+    return undefined;
+  }
+}
 
 /**
- * Asks for the part with this number. It goes to the same querier each time, so that its rows are in that cache. If the
- * querier hangs and drops out of the cluster, another one is asked.
+ * The sub-query with an index goes to the same querier each time, so that its rows are in that cache. If the querier
+ * hangs and drops out of the cluster, the sub-query starts again on another one.
  */
-async function askForPart(source: QuerierSource, ask: Ask, part: Ticket, number: number): Promise<Answer> {
+async function runSubquery(
+  source: QuerierSource,
+  index: number,
+  run: (queriers: readonly Querier[], cancel: AbortSignal) => Promise<Answer>,
+): Promise<Answer> {
   for (;;) {
     const sorted = source.queriers().toSorted((a, b) => (a.location < b.location ? -1 : 1));
-    const queriers = from(sorted, number % sorted.length);
-    const stop = new AbortController();
-    const pending = ask(queriers, part, stop.signal);
+    const queriers = rotate(sorted, index % sorted.length);
+    const isStillMember = () => source.queriers().some(({ location }) => location === queriers[0]!.location);
+    const cancel = new AbortController();
+    const pending = run(queriers, cancel.signal);
     do {
-      const answer = await orAfter(pending, checkMs);
-      if (answer) return answer;
-    } while (source.queriers().some(({ location }) => location === queriers[0]!.location));
-    stop.abort();
+      const result = await orAfter(pending, membershipCheckMs);
+      if (result) return result;
+    } while (isStillMember());
+    cancel.abort();
   }
 }
 
-/** Keeps the failure of an abandoned answer from ending the process. Whoever awaits the answer still gets its error. */
-function unobserved(answer: Promise<Answer>): Promise<Answer> {
-  answer.catch(() => {});
-  return answer;
+/** Prevents an unhandled rejection if nothing awaits the result. Code that awaits it still gets the error. */
+function abandonable(result: Promise<Answer>): Promise<Answer> {
+  result.catch(() => {});
+  return result;
 }
 
-/** Rotates the list so that it begins at index `first`. The other queriers are tried if that one fails. */
-const from = (queriers: readonly Querier[], first: number): Querier[] => [
-  ...queriers.slice(first),
-  ...queriers.slice(0, first),
-];
+/** The list from index `first` on, and then its beginning. The later queriers are tried if that one fails. */
+const rotate = (queriers: readonly Querier[], first: number) => [...queriers.slice(first), ...queriers.slice(0, first)];

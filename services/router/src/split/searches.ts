@@ -1,24 +1,30 @@
-// Searches, divided by the times of their rows. A part is awaited only if the parts before it have found too few.
+// Searches with a limit, split by the times of their rows. Results are merged in the search's order, and a sub-query is
+// awaited only if those before it have found too few rows.
 import { logEntryRows, searchRows, type TicketOf } from '@signaldb/protocol';
 import { parseSearch } from '@signaldb/traceql';
 import { type Answer, joinOutcomes } from '../querier-pool.ts';
 import type { Split } from './split.ts';
 
-const rowsOf = ({ batches }: Answer): number => batches.reduce((sum, { numRows }) => sum + numRows, 0);
+type LogEntryRow = ReturnType<typeof logEntryRows.parse>[number];
+type SearchRow = ReturnType<typeof searchRows.parse>[number];
+
+const byId = (a: SearchRow, b: SearchRow) => (a.traceId < b.traceId ? -1 : 1);
 
 export function splitLogSearch(ticket: TicketOf<'log_search'>): Split | undefined {
   const { start, end, limit, direction, intervalNs } = ticket;
   if (intervalNs !== undefined) return undefined;
   return {
     rows: { signal: 'logs', start, end: end - 1n },
-    parts: (borders) => [...borders, end].map((to, i) => ({ ...ticket, start: borders[i - 1] ?? start, end: to })),
-    async join(answers) {
+    subqueries: (boundaries) =>
+      [...boundaries, end].map((to, i) => ({ ...ticket, start: boundaries[i - 1] ?? start, end: to })),
+    async merge(results) {
       const taken: Answer[] = [];
-      for (const answer of direction === 'backward' ? answers.toReversed() : answers) {
-        if (taken.reduce((sum, one) => sum + rowsOf(one), 0) >= limit) break;
-        taken.push(await answer);
+      const rows: LogEntryRow[] = [];
+      for (const pending of direction === 'backward' ? results.toReversed() : results) {
+        if (rows.length >= limit) break;
+        taken.push(await pending);
+        for (const batch of taken.at(-1)!.batches) for (const row of logEntryRows.parse(batch)) rows.push(row);
       }
-      const rows = taken.flatMap(({ batches }) => batches.flatMap((batch) => logEntryRows.parse(batch)));
       return {
         batches: [logEntryRows.encode(rows.slice(0, limit))],
         outcome: joinOutcomes(taken.map(({ outcome }) => outcome)),
@@ -34,29 +40,26 @@ export function splitTraceSearch(ticket: TicketOf<'search'>): Split | undefined 
   if (query && (query.order.by !== 'time' || query.order.ascending || query.wantsTotal)) return undefined;
   return {
     rows: { signal: 'traces', start, end },
-    parts: (borders) =>
-      [...borders, undefined].map((next, i) => ({
+    subqueries: (boundaries) =>
+      [...boundaries, undefined].map((next, i) => ({
         ...ticket,
-        part: { start: borders[i - 1], end: next === undefined ? next : next - 1n },
+        part: { start: boundaries[i - 1], end: next === undefined ? next : next - 1n },
       })),
-    async join(answers) {
+    async merge(results) {
       const taken: Answer[] = [];
-      const found = new Map<
-        string,
-        { readonly row: ReturnType<typeof searchRows.parse>[number]; readonly rank: bigint }
-      >();
-      for (const pending of answers.toReversed()) {
+      // The rank of a trace is the time by which the queriers chose it.
+      const found = new Map<string, { readonly row: SearchRow; readonly rank: bigint }>();
+      for (const pending of results.toReversed()) {
         if (found.size >= limit) break;
-        const answer = await pending;
-        const { ranks } = answer.outcome;
-        // A querier of the previous version ignores `part` and sends no ranks. Its answer is that of the whole search.
-        if (ranks === undefined) return answer;
-        taken.push(answer);
-        // A trace has its greatest rank in the newest part that finds it.
-        for (const row of answer.batches.flatMap((batch) => searchRows.parse(batch)))
+        const result = await pending;
+        const { ranks } = result.outcome;
+        // A querier of the previous version ignores `part` and sends no ranks. Its result is that of the whole search.
+        if (ranks === undefined) return result;
+        taken.push(result);
+        // A trace has its greatest rank in the newest sub-query that finds it.
+        for (const row of result.batches.flatMap((batch) => searchRows.parse(batch)))
           if (!found.has(row.traceId)) found.set(row.traceId, { row, rank: BigInt(ranks[row.traceId]!) });
       }
-      const byId = (a: { traceId: string }, b: { traceId: string }) => (a.traceId < b.traceId ? -1 : 1);
       const rows = [...found.values()]
         .sort((a, b) => Number(b.rank - a.rank) || byId(a.row, b.row))
         .slice(0, limit)

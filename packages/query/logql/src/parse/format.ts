@@ -1,8 +1,9 @@
 // Writes a query in a normal form, which parses to the same tree.
+
 import type { Grouping } from '@signaldb/promql/vector';
+import type { Matcher } from '@signaldb/query-kit/patterns';
 import type { Binary, Expression, Extraction, LabelFilter, RangeAggregation, Stage } from '../ast.ts';
 import { quote } from '../values/quote.ts';
-import type { Matcher } from '../values/regexp.ts';
 
 const formatMatcher = ({ name, operator, value }: Matcher): string => `${name}${operator}${quote(value)}`;
 const words = (...parts: readonly (string | false | undefined)[]): string => parts.filter(Boolean).join(' ');

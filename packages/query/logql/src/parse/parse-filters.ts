@@ -1,10 +1,13 @@
 // Selectors, line filters and label filters.
+
+import { ArgumentError } from '@signaldb/query-kit/errors';
+import { anyOf, createMatcher, listLengthMin, type Matcher, Regexp } from '@signaldb/query-kit/patterns';
+import { joinBalanced } from '@signaldb/query-kit/syntax';
 import type { LabelFilter, LineFilter, LineTest } from '../ast.ts';
-import { ArgumentError } from '../errors.ts';
 import { finderOf } from '../values/find-text.ts';
 import { compileIpRange } from '../values/ip.ts';
 import { linePatternTest, parseLinePattern } from '../values/line-pattern.ts';
-import { createFilterMatcher, createMatcher, joinNeeds, type Matcher, needsText, Regexp } from '../values/regexp.ts';
+import { createFilterMatcher, joinNeeds, needsOfRegexp, needsText } from '../values/regexp.ts';
 import { parseBytes, parseDuration, parseNumber, type Unit, unitReaders } from '../values/units.ts';
 import type { Tokens } from './tokens.ts';
 
@@ -14,7 +17,7 @@ export const lineOperators = ['|=', '!=', '|~', '!~', '|>', '!>'] as const;
 /** Parses the operator and the value that follow a name. */
 export function parseMatcher(tokens: Tokens, name: string, create = createMatcher): Matcher {
   const operator = tokens.expect(...matchOperators);
-  return tokens.compiled((text) => create(name, operator, operator.endsWith('~') ? tokens.countPattern(text) : text));
+  return tokens.compiled((text) => create(name, operator, text, tokens.spend));
 }
 
 /** Parses `{…}`. Unless `allowEmpty` is set, one matcher has to exclude lines without its label. */
@@ -26,7 +29,7 @@ export function parseMatchers(tokens: Tokens, allowEmpty = false): Matcher[] {
   if (allowEmpty || matchers.some(({ matches }) => !matches(''))) return matchers;
   return tokens.fail(
     'queries require at least one regexp or equality matcher that does not have an empty-compatible value; write app=~".+" instead of app=~".*"',
-    first,
+    first.start,
   );
 }
 
@@ -54,6 +57,13 @@ function patternTest(text: string): LineTest {
   return { kind: 'pattern', text, matches: linePatternTest(pattern), needs };
 }
 
+const regexpTest = (regexp: Regexp): LineTest => ({
+  kind: 'regexp',
+  text: regexp.source,
+  matches: regexp.test,
+  needs: needsOfRegexp(regexp),
+});
+
 function parseLineTest(tokens: Tokens, operator: LineFilter['operator']): LineTest {
   if (isIpNext(tokens)) return { kind: 'ip', needs: undefined, ...parseIp(tokens, operator) };
   return tokens.compiled((text): LineTest => {
@@ -62,8 +72,7 @@ function parseLineTest(tokens: Tokens, operator: LineFilter['operator']): LineTe
       return { kind: 'text', text, matches: (line) => find(line) >= 0, needs: needsText(text) };
     }
     if (operator[1] === '>') return patternTest(text);
-    const { test, needs } = new Regexp(tokens.countPattern(text));
-    return { kind: 'regexp', text, matches: test, needs };
+    return regexpTest(new Regexp(text, tokens));
   });
 }
 
@@ -74,6 +83,11 @@ export function parseLineFilter(tokens: Tokens): LineFilter {
   while (tokens.take('or')) tests.push(parseLineTest(tokens, operator));
   // Loki ignores an empty alternative, such as that of a dashboard's unset variable.
   const filled = operator === '|=' ? tests.filter(({ text }) => text !== '') : tests;
+  // One regular expression finds a long list of strings in one pass.
+  if (filled.length >= listLengthMin && filled.every(({ kind }) => kind === 'text')) {
+    const list = regexpTest(new Regexp(anyOf(filled.map(({ text }) => text)), tokens));
+    return { type: 'line-filter', operator: operator === '|=' ? '|~' : '!~', tests: [list] };
+  }
   return { type: 'line-filter', operator, tests: filled.length > 0 ? filled : tests };
 }
 
@@ -113,21 +127,32 @@ function parseCondition(tokens: Tokens): LabelFilter {
   return { type: 'comparison', name, operator: operator === '=' ? '==' : operator, ...parseConstant(tokens) };
 }
 
-function parseConjunction(tokens: Tokens): LabelFilter {
-  return tokens.nested((deepen) => {
-    let left = parseCondition(tokens);
-    for (; tokens.take('and'); deepen()) left = { type: 'and', left, right: parseCondition(tokens) };
-    const isConditionNext = tokens.symbol() === '(' || (tokens.peek().kind === 'word' && tokens.symbol() !== 'or');
-    // As in Loki, a comma or a space takes all that follows as its right side: `a, b or c` is `a and (b or c)`.
-    return tokens.take(',') || isConditionNext ? { type: 'and', left, right: parseLabelFilter(tokens) } : left;
-  });
+/** A long list such as `a="x" or a="y" or …` becomes one matcher, which looks a value up. */
+function join(tokens: Tokens, type: 'and' | 'or', filters: readonly LabelFilter[]): LabelFilter {
+  const [listed, operator] = type === 'or' ? (['=', '=~'] as const) : (['!=', '!~'] as const);
+  const matchers = filters.flatMap((filter) => (filter.type === 'matcher' ? filter.matcher : []));
+  const values = matchers.flatMap((one) =>
+    one.name === matchers[0]!.name && one.operator === listed ? one.value : [],
+  );
+  if (values.length >= listLengthMin && values.length === filters.length)
+    return { type: 'matcher', matcher: createMatcher(matchers[0]!.name, operator, anyOf(values)) };
+  return joinBalanced(tokens, filters, (left, right) => ({ type, left, right }));
 }
+
+const isConditionNext = (tokens: Tokens): boolean =>
+  tokens.symbol() === '(' || (tokens.peek().kind === 'word' && tokens.symbol() !== 'or');
 
 /** Parses conditions joined by `and` and `or`. A comma or a space also means `and`. */
 export function parseLabelFilter(tokens: Tokens): LabelFilter {
-  return tokens.nested((deepen) => {
-    let left = parseConjunction(tokens);
-    for (; tokens.take('or'); deepen()) left = { type: 'or', left, right: parseConjunction(tokens) };
-    return left;
+  return tokens.nested(() => {
+    // As in Loki, a comma or a space takes all that follows as its right side: `a, b or c` is `a and (b or c)`.
+    const alternatives: LabelFilter[] = [];
+    do {
+      const conditions = [parseCondition(tokens)];
+      while (tokens.take('and')) conditions.push(parseCondition(tokens));
+      if (tokens.take(',') || isConditionNext(tokens)) conditions.push(parseLabelFilter(tokens));
+      alternatives.push(join(tokens, 'and', conditions));
+    } while (tokens.take('or'));
+    return join(tokens, 'or', alternatives);
   });
 }

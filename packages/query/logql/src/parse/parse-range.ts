@@ -28,7 +28,7 @@ const parsePipeline = (tokens: Tokens, { matchers }: Pick<Lines['logs'], 'matche
 function parseOffset(tokens: Tokens): bigint {
   if (!tokens.take('offset')) return 0n;
   // The sign is a part of the duration, so no space may follow it.
-  const sign = tokens.peek(1).at === tokens.peek().at + 1 && tokens.take('-') ? -1n : 1n;
+  const sign = tokens.peek(1).start === tokens.peek().start + 1 && tokens.take('-') ? -1n : 1n;
   const ns = tokens.peek().kind === 'quantity' ? durationOf(tokens.peek().text) : undefined;
   if (ns === undefined) tokens.unexpected('a duration such as 5m');
   tokens.next();

@@ -1,10 +1,10 @@
+import { ArgumentError } from '@signaldb/query-kit/errors';
+import { Regexp } from '@signaldb/query-kit/patterns';
 import type { Extraction, LabelFormat, NamedLabel, Stage } from '../ast.ts';
-import { ArgumentError } from '../errors.ts';
 import { parseTemplate } from '../template/parse-template.ts';
 import { type JsonPath, parseJsonPath } from '../values/json-path.ts';
 import { parseLinePattern } from '../values/line-pattern.ts';
 import { quote } from '../values/quote.ts';
-import { Regexp } from '../values/regexp.ts';
 import { lineOperators, matchOperators, parseLabelFilter, parseLineFilter, parseMatcher } from './parse-filters.ts';
 import type { Tokens } from './tokens.ts';
 
@@ -50,8 +50,7 @@ function parseLogfmt(tokens: Tokens): Stage {
   };
 }
 
-function regexpStage(text: string): Stage {
-  const regexp = new Regexp(text);
+function regexpStage(regexp: Regexp): Stage {
   if (regexp.names.size === 0)
     throw new ArgumentError('at least one named capture must be supplied, such as (?P<name>\\w+)');
   return { type: 'regexp', regexp };
@@ -71,9 +70,12 @@ function parseFormats(tokens: Tokens): LabelFormat[] {
   return tokens.list(() => {
     const first = tokens.peek();
     const name = tokens.name();
-    if (name === '__error__') tokens.fail('__error__ cannot be formatted', first);
+    if (name === '__error__') tokens.fail('__error__ cannot be formatted', first.start);
     if (names.has(name))
-      tokens.fail(`multiple label name '${name}' not allowed in a single format operation; use two stages`, first);
+      tokens.fail(
+        `multiple label name '${name}' not allowed in a single format operation; use two stages`,
+        first.start,
+      );
     names.add(name);
     tokens.expect('=');
     return tokens.peek().kind === 'word'
@@ -106,7 +108,7 @@ function parseStage(tokens: Tokens): Stage {
     case 'logfmt':
       return parseLogfmt(tokens);
     case 'regexp':
-      return tokens.compiled((text) => regexpStage(tokens.countPattern(text)));
+      return tokens.compiled((text) => regexpStage(new Regexp(text, tokens)));
     case 'pattern':
       return tokens.compiled(patternStage);
     case 'unpack':

@@ -28,10 +28,10 @@ test.each([
   ['', 'col 1: syntax error: unexpected end of the query'],
   ['{a="x",}', 'col 8: syntax error: unexpected }'],
   ['{a=~".*"}', 'at least one regexp or equality matcher'],
-  ['{a="\\d"}', 'col 4: invalid char escape'],
-  ['{a="x}', 'literal not terminated'],
-  ['{a="x"}\n  |~ "("', 'line 2, col 6: error parsing regexp: missing closing )'],
-  ['{a="x"} |~ "(a{99}){99}"', 'too large'],
+  ['{a="\\d"}', 'col 5: invalid escape sequence'],
+  ['{a="x}', 'unterminated string'],
+  ['{a="x"}\n  |~ "("', 'line 2, col 6: invalid regular expression: missing closing )'],
+  ['{a="x"} |~ "(abc{99}){999}"', 'too large'],
   ['{a="x"} |~ ip("::1")', 'ip: invalid operation'],
   ['{a="x"} |= ip("10.0.0.9-10.0.0.1")', 'ip: invalid pattern'],
   ['{a="x"} |> "<a> b"', 'named captures are not allowed'],
@@ -68,9 +68,9 @@ test.each([
   ['a template', `{a="x"} | line_format "{{${'('.repeat(50_000)}"`],
   ['stages', `{a="x"}${' | json'.repeat(300)}`],
   ['expressions', `{a="x"}${' |~ "a{900}"'.repeat(60)}`],
-  ['characters', `{a="${'x'.repeat(200_000)}"}`],
+  ['characters', `{a="${'x'.repeat(2_000_000)}"}`],
 ])('a query with too many %s is refused', (_, query) => {
-  expect(() => parseQuery(query)).toThrow(/too large|too deeply|levels deep|the limit/);
+  expect(() => parseQuery(query)).toThrow(/too large|levels deep|the limit|more than|longer than/);
 });
 
 test('a query that is cut or has a character less is parsed or refused with a QueryError', () => {
@@ -90,4 +90,15 @@ test('the narrower parsers refuse what is more', () => {
   expect(parseSelector('{}', { allowEmpty: true })).toEqual([]);
   expect(() => parseSelector('{a="x"} |= "b"')).toThrow('expecting the end of the query');
   expect(() => parseLogQuery('vector(1)')).toThrow('only a log query');
+});
+
+test.each([
+  ['{a="x"} | LIST', 'b="N"', ' or ', /^\{a="x"\} \| b=~"0\|1\|/],
+  ['{a="x"} | LIST', 'b!="N"', ' and ', /^\{a="x"\} \| b!~"0\|1\|/],
+  ['{a="x"} | LIST', 'b=N', ' or ', /b==0 or b==1 or .* or b==2999$/],
+  ['{a="x"} |= LIST', '"N"', ' or ', /^\{a="x"\} \|~ "0\|1\|/],
+  ['LIST', 'vector(N)', ' or ', /^\({12,40}vector\(0\)/],
+])('%s takes thousands of items such as %s', (form, item, glue, formatted) => {
+  const list = Array.from({ length: 3000 }, (_, i) => item.replace('N', String(i))).join(glue);
+  expect(formatQuery(parseQuery(form.replace('LIST', list)))).toMatch(formatted);
 });

@@ -1,4 +1,6 @@
 import { type Grouping, isSetOperator, type Matching } from '@signaldb/promql/vector';
+import { type Matcher, Regexp } from '@signaldb/query-kit/patterns';
+import { joinBalanced } from '@signaldb/query-kit/syntax';
 import {
   type Binary,
   type Expression,
@@ -11,7 +13,6 @@ import {
   vectorFunctions,
 } from '../ast.ts';
 import { applyToNumbers } from '../values/operators.ts';
-import { type Matcher, Regexp } from '../values/regexp.ts';
 import { parseNumber } from '../values/units.ts';
 import { parseMatchers } from './parse-filters.ts';
 import { parseLogRange } from './parse-range.ts';
@@ -60,9 +61,9 @@ function parseRangeAggregation(tokens: Tokens, operator: RangeFunction, first: T
   const grouping = parseGrouping(tokens);
   const { unwrap, groups } = rangeFunctions[operator];
   if (grouping && !groups)
-    tokens.fail(`grouping not allowed for ${operator} aggregation; write sum by (…) (${operator}(…))`, first);
+    tokens.fail(`grouping not allowed for ${operator} aggregation; write sum by (…) (${operator}(…))`, first.start);
   if (unwrap === (range.unwrap ? 'never' : 'always'))
-    tokens.fail(`invalid aggregation ${operator} ${range.unwrap ? 'with' : 'without'} unwrap`, first);
+    tokens.fail(`invalid aggregation ${operator} ${range.unwrap ? 'with' : 'without'} unwrap`, first.start);
   return { type: 'range', operator, parameter, grouping, ...range };
 }
 
@@ -74,7 +75,7 @@ function parseVectorAggregation(tokens: Tokens, operator: VectorAggregation['ope
   tokens.expect(')');
   const grouping = before ?? parseGrouping(tokens);
   if (grouping && (operator === 'approx_topk' || (operator.startsWith('sort') && grouping.names.length > 0)))
-    tokens.fail(`grouping not allowed for ${operator} aggregation`, first);
+    tokens.fail(`grouping not allowed for ${operator} aggregation`, first.start);
   return { type: 'aggregation', operator, parameter, grouping, operand };
 }
 
@@ -87,7 +88,7 @@ function parseLabelReplace(tokens: Tokens): MetricQuery {
     string,
   ];
   tokens.expect(',');
-  const pattern = tokens.compiled((text) => ({ text, regexp: new Regexp(`^(?:${tokens.countPattern(text)})$`) }));
+  const pattern = tokens.compiled((text) => ({ text, regexp: new Regexp(`^(?:${text})$`, tokens) }));
   tokens.expect(')');
   return { type: 'label_replace', operand, name, replacement, from, ...pattern };
 }
@@ -132,33 +133,46 @@ function parseBinary(tokens: Tokens, left: Expression, level: number): MetricQue
   if (left.type === 'logs' || right.type === 'logs')
     tokens.fail(
       `${operator} needs metric queries on both sides, but got a log query; count its lines with count_over_time`,
-      first,
+      first.start,
     );
   if (!isSetOperator(operator)) {
     if (left.type === 'number' && right.type === 'number')
       return { type: 'number', value: applyToNumbers(operator, left.value, right.value) };
   } else if (left.type === 'number' || right.type === 'number')
-    tokens.fail(`unexpected literal for logical/set binary operation (${operator}); write vector(…)`, first);
+    tokens.fail(`unexpected literal for logical/set binary operation (${operator}); write vector(…)`, first.start);
   return { type: 'binary', operator, bool, matching, left, right };
 }
 
 function parseExpression(tokens: Tokens, levelMin = 0): Expression {
-  return tokens.nested((deepen) => {
-    for (let left = parseOperand(tokens); ; deepen()) {
+  return tokens.nested(() => {
+    for (let left = parseOperand(tokens); ; ) {
       const level = precedence.findIndex((operators: readonly string[]) => operators.includes(tokens.symbol()));
       if (level < levelMin) return left;
-      left = parseBinary(tokens, left, level);
+      const isUnion = isPlainOr(tokens);
+      if (!isUnion) tokens.countOperators();
+      left = isUnion ? parseUnion(tokens, left) : parseBinary(tokens, left, level);
     }
   });
+}
+
+const isPlainOr = (tokens: Tokens) =>
+  tokens.symbol() === 'or' && !['on', 'ignoring', 'bool'].includes(tokens.symbol(1));
+
+/** Without modifiers, `or` is associative. */
+function parseUnion(tokens: Tokens, first: Expression): Expression {
+  const links: Binary[] = [];
+  while (isPlainOr(tokens)) links.push(parseBinary(tokens, first, 0) as Binary);
+  const operands = [links[0]!.left, ...links.map(({ right }) => right)];
+  return joinBalanced(tokens, operands, (left, right) => ({ ...links[0]!, left, right }));
 }
 
 function parseMetric(tokens: Tokens): MetricQuery {
   const first = tokens.peek();
   const expression = parseExpression(tokens);
   if (expression.type === 'number')
-    tokens.fail('expected a vector, but got a number; write vector(…) around it', first);
+    tokens.fail('expected a vector, but got a number; write vector(…) around it', first.start);
   return expression.type === 'logs'
-    ? tokens.fail('expected a metric query, but got a log query; write count_over_time(… [5m]) around it', first)
+    ? tokens.fail('expected a metric query, but got a log query; write count_over_time(… [5m]) around it', first.start)
     : expression;
 }
 
@@ -180,7 +194,7 @@ export function parseLogQuery(text: string): LogQuery {
     const expression = parseExpression(tokens);
     return expression.type === 'logs'
       ? expression
-      : tokens.fail('only a log query is supported here, such as {app="shop"} |= "error"', { at: 0 });
+      : tokens.fail('only a log query is supported here, such as {app="shop"} |= "error"', 0);
   });
 }
 

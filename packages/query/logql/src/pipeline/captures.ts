@@ -1,7 +1,7 @@
 // The parsers `pattern` and `regexp`.
+import type { Regexp } from '@signaldb/query-kit/patterns';
 import { finderOf } from '../values/find-text.ts';
 import type { LinePattern } from '../values/line-pattern.ts';
-import type { Regexp } from '../values/regexp.ts';
 import type { Line, Step } from './line.ts';
 
 /** Up to this length, a search that compares at each position is faster than a call of `indexOf`, and still linear. */

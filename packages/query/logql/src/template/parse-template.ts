@@ -1,5 +1,5 @@
 // Parses templates in Go's syntax (https://pkg.go.dev/text/template).
-import { ArgumentError } from '../errors.ts';
+import { ArgumentError } from '@signaldb/query-kit/errors';
 import { unquote } from '../values/quote.ts';
 import { parseNumber } from '../values/units.ts';
 import { templateFunctions } from './functions.ts';

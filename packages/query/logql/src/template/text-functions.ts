@@ -1,9 +1,8 @@
-import { costOf } from '@signaldb/query-kit';
+import { ArgumentError } from '@signaldb/query-kit/errors';
+import { Regexp } from '@signaldb/query-kit/patterns';
 import { LRUCache } from 'lru-cache';
-import { ArgumentError } from '../errors.ts';
 import { finderOf, splitText } from '../values/find-text.ts';
 import { quote } from '../values/quote.ts';
-import { Regexp } from '../values/regexp.ts';
 import { type Context, define, Integer, isTrue, TemplateFailure, type TemplateFunction, type Value } from './value.ts';
 
 /** A part of a text between two positions in its bytes. */
@@ -125,11 +124,11 @@ function regexpOf(context: Context, source: string): Regexp {
   const regexps = regexpsOfQueries.get(context) ?? new LRUCache<string, Regexp>({ max: 16 });
   regexpsOfQueries.set(context, regexps);
   if (regexps.has(source)) return regexps.get(source)!;
-  context.spend(10_000 + Math.max(source.length, costOf(source)) * compileCost);
+  context.spend(10_000 + source.length * compileCost);
   try {
-    regexps.set(source, new Regexp(source));
+    regexps.set(source, new Regexp(source, { spend: (cost) => context.spend(cost * compileCost) }));
   } catch (error) {
-    throw error instanceof ArgumentError ? new TemplateFailure(error.message) : error;
+    throw error instanceof ArgumentError ? new TemplateFailure(((error.cause ?? error) as Error).message) : error;
   }
   return regexps.get(source)!;
 }

@@ -1,6 +1,7 @@
 // The argument of `ip("…")`: one address, a range or a network.
+
 import { isIP } from 'node:net';
-import { ArgumentError } from '../errors.ts';
+import { ArgumentError } from '@signaldb/query-kit/errors';
 import { quote } from './quote.ts';
 
 /** IPv6 addresses are numbered after all IPv4 addresses, so that no range has both kinds. */

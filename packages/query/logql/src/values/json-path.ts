@@ -1,4 +1,4 @@
-import { ArgumentError } from '../errors.ts';
+import { ArgumentError } from '@signaldb/query-kit/errors';
 import { quote } from './quote.ts';
 
 /** Keys of objects and positions in arrays, outermost first. */

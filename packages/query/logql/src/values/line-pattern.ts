@@ -1,5 +1,5 @@
 // Patterns such as `<ip> - - <_> "<method> <path>"`, for the parser `pattern` and the filters `|>` and `!>`.
-import { ArgumentError } from '../errors.ts';
+import { ArgumentError } from '@signaldb/query-kit/errors';
 import { finderOf } from './find-text.ts';
 
 /** `literals[0]`, `captures[0]`, `literals[1]` and so on. Only the first and the last literal may be empty. */

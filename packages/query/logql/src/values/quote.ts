@@ -1,17 +1,7 @@
 // String literals of Go (https://go.dev/ref/spec#String_literals), which queries and templates use.
+import { unescapeString } from '@signaldb/query-kit/syntax';
 
-const escapes: Readonly<Record<string, string>> = {
-  a: '\x07',
-  b: '\b',
-  f: '\f',
-  n: '\n',
-  r: '\r',
-  t: '\t',
-  v: '\v',
-  '\\': '\\',
-  '"': '"',
-};
-const letters = new Map(Object.entries(escapes).map(([letter, character]) => [character, letter]));
+const letters = new Map([...'\x07\b\f\n\r\t\v\\"'].map((character, i) => [character, 'abfnrtv\\"'[i]]));
 
 /** Writes a text in double quotes. Characters that can't be printed are escaped. */
 export function quote(text: string): string {
@@ -23,27 +13,14 @@ export function quote(text: string): string {
   return `"${escaped}"`;
 }
 
-const parts = /[^\\\n]+|\\(?:x[\da-fA-F]{2}|[0-3][0-7]{2}|u[\da-fA-F]{4}|U[\da-fA-F]{8}|.)|./gs;
-
-/** Returns the text of a literal, given with its quotes. Returns `undefined` if it has an invalid escape. */
+/** Returns the value of a literal, given with its quotes. Returns `undefined` if it has an invalid escape. */
 export function unquote(literal: string): string | undefined {
-  const inner = literal.slice(1, -1);
-  if (literal[0] === '`') return inner.replaceAll('\r', '');
-  const bytes: Buffer[] = [];
-  for (const [part] of inner.matchAll(parts)) {
-    const decoded = part[0] === '\\' ? decodeEscape(part, literal[0]!) : Buffer.from(part);
-    if (decoded === undefined || part === '\n') return undefined;
-    bytes.push(decoded);
-  }
-  return Buffer.concat(bytes).toString();
-}
-
-function decodeEscape(sequence: string, delimiter: string): Buffer | undefined {
-  const letter = sequence[1] ?? '';
-  if (letter === '"' || letter === "'") return letter === delimiter ? Buffer.from(letter) : undefined;
-  if (sequence.length <= 2) return letter in escapes ? Buffer.from(escapes[letter]!) : undefined;
-  if (letter <= '3') return Buffer.of(Number.parseInt(sequence.slice(1), 8));
-  const code = Number.parseInt(sequence.slice(2), 16);
-  if (letter === 'x') return Buffer.of(code);
-  return code > 0x10ffff || (code >= 0xd800 && code < 0xe000) ? undefined : Buffer.from(String.fromCodePoint(code));
+  const body = literal.slice(1, -1);
+  if (literal[0] === '`') return body.replaceAll('\r', '');
+  let isValid = !body.includes('\n');
+  const value = unescapeString(body, literal[0]!, () => {
+    isValid = false;
+    return '';
+  });
+  return isValid ? value.toWellFormed() : undefined;
 }

@@ -1,4 +1,5 @@
 // Numbers, durations and sizes in labels and queries. Clients see Go's texts for invalid ones in `__error_details__`.
+import { parseDurationMs } from '@signaldb/query-kit/time';
 import { quote } from './quote.ts';
 
 /** What a label's value is converted to. Durations are in nanoseconds. */
@@ -90,16 +91,8 @@ export function parseBytes(text: string): number | undefined {
   return typeof bytes === 'number' ? bytes : undefined;
 }
 
-const rangeSyntax = /^(?:(\d+)y)?(?:(\d+)w)?(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?(?:(\d+)ms)?$/;
-const msOfPart = [365 * 86_400_000, 7 * 86_400_000, 86_400_000, 3_600_000, 60_000, 1000, 1];
-
 /** Parses a duration in Prometheus' syntax, such as `1d12h`, to milliseconds. */
-export function parseDuration(text: string): number | undefined {
-  if (text === '0') return 0;
-  const parts = text === '' ? undefined : rangeSyntax.exec(text)?.slice(1);
-  const ms = parts?.reduce((sum, part, i) => sum + Number(part ?? 0) * msOfPart[i]!, 0);
-  return ms !== undefined && ms * 1e6 < 2 ** 63 ? ms : undefined;
-}
+export const parseDuration = (text: string): number | undefined => (text === '0' ? 0 : parseDurationMs(text));
 
 /** Writes a duration as Go does, such as `1h0m0s` or `1.5ms`. */
 export function formatGoDuration(ns: bigint): string {

@@ -1,9 +1,9 @@
 // The function `info`, which adds the labels of info series, such as `target_info`, to the series of the same target.
 // See https://prometheus.io/docs/prometheus/latest/querying/functions/#info.
 import { QueryError } from '@signaldb/query-kit/errors';
+import type { Matcher } from '@signaldb/query-kit/patterns';
 import { StepMerge } from '@signaldb/query-kit/series';
 import type { Call } from '../parse/ast.ts';
-import type { Matcher } from '../parse/matcher.ts';
 import { infoSelectorOf } from '../parse/walk.ts';
 import { workOf } from '../vector/budget.ts';
 import type { Frame } from '../vector/frame.ts';

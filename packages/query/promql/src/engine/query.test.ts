@@ -46,8 +46,8 @@ describe('a query', () => {
   });
 
   it('evaluates a long chain of operators', async () => {
-    const result = await instantQuery(`0${'+1'.repeat(5000)}`, 0, { source: new MemorySource() });
-    expect(result).toMatchObject({ type: 'scalar', value: 5000 });
+    const result = await instantQuery(`0${'+1'.repeat(1000)}`, 0, { source: new MemorySource() });
+    expect(result).toMatchObject({ type: 'scalar', value: 1000 });
   });
 
   it.each([

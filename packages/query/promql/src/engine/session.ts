@@ -1,7 +1,9 @@
 // The state of one running query: its options, its limits and its annotations.
+
 import { QueryError } from '@signaldb/query-kit/errors';
+import { positionIn } from '@signaldb/query-kit/syntax';
 import { stepsMax } from '@signaldb/query-kit/time';
-import { positionIn } from '../errors.ts';
+import { positionText } from '../parse/lexer.ts';
 import type { Annotation } from '../vector/annotations.ts';
 import { Budget } from '../vector/budget.ts';
 import { Frame, type Grid } from '../vector/frame.ts';
@@ -70,7 +72,9 @@ export class Session {
   /** The distinct annotations of one level, each with its position. */
   annotations(level: 'warning' | 'info'): string[] {
     return Array.from(this.#annotations[level], ([text, offset], i) =>
-      i < annotationsMax ? `${text} (${positionIn(this.#query, offset)})` : `more ${level} annotations omitted`,
+      i < annotationsMax
+        ? `${text} (${positionText(positionIn(this.#query, offset))})`
+        : `more ${level} annotations omitted`,
     );
   }
 

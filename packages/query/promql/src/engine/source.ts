@@ -1,6 +1,6 @@
 // The interface through which a query reads its samples.
+import type { Matcher } from '@signaldb/query-kit/patterns';
 import type { SampledSeries } from '../functions/range.ts';
-import type { Matcher } from '../parse/matcher.ts';
 
 /** A series as it is stored. The evaluator never changes it, so its arrays may be views into a cache. */
 export interface StoredSeries extends SampledSeries {

@@ -1,10 +1,9 @@
 // The functions that compute labels.
 
 import { QueryError } from '@signaldb/query-kit/errors';
-import type { RE2JS } from 're2js';
+import { Regexp } from '@signaldb/query-kit/patterns';
 import { quote } from '../errors.ts';
 import type { Expression } from '../parse/ast.ts';
-import { compilePattern } from '../parse/matcher.ts';
 import type { Frame } from '../vector/frame.ts';
 import { compareLabels, labelsFrom, labelValue, withLabel } from '../vector/labels.ts';
 import { relabel } from '../vector/relabel.ts';
@@ -18,15 +17,19 @@ export function checkLabelName(name: string): void {
   if (name === '' || !name.isWellFormed()) throw new QueryError('EXECUTION', `invalid label name ${quote(name)}`);
 }
 
-function joinValue(parts: readonly string[], separator: string): string {
-  const length = parts.reduce((sum, part) => sum + part.length + separator.length, -separator.length);
-  if (length <= labelLengthMax) return parts.join(separator);
-  throw new QueryError('LIMIT', `a computed label is longer than ${labelLengthMax} characters`);
+function checkLength(length: number): void {
+  if (length > labelLengthMax)
+    throw new QueryError('LIMIT', `a computed label is longer than ${labelLengthMax} characters`);
 }
 
-function patternOf(text: string): RE2JS {
+function joinValue(parts: readonly string[], separator: string): string {
+  checkLength(parts.reduce((sum, part) => sum + part.length + separator.length, -separator.length));
+  return parts.join(separator);
+}
+
+function patternOf(text: string): Regexp {
   try {
-    return compilePattern(text);
+    return new Regexp(`^(?:${text})$`, { dotAll: true });
   } catch (error) {
     throw new QueryError('EXECUTION', `label_replace(): ${(error as Error).message}`);
   }
@@ -37,19 +40,11 @@ export function labelReplace(frame: Frame, vector: Vector, strings: readonly str
   const [target, replacement, source, text] = strings as [string, string, string, string];
   const pattern = patternOf(text);
   checkLabelName(target);
-  const names = pattern.namedGroups();
-  // Texts and references alternate.
-  const template = replacement.split(/\$(\$|\{[\p{L}\p{Nd}_]+\}|[\p{L}\p{Nd}_]+)/u);
   const replace = (value: string): string | undefined => {
-    const match = pattern.matcher(value);
-    if (!match.matches()) return undefined;
-    const parts = template.map((part, i) => {
-      if (i % 2 === 0 || part === '$') return part;
-      const name = part.replace(/[{}]/g, '');
-      const group = /^(0|[1-9]\d*)$/.test(name) ? Number(name) : Object.hasOwn(names, name) ? names[name]! : Infinity;
-      return group <= pattern.groupCount() ? (match.group(group) ?? '') : '';
-    });
-    return joinValue(parts, '');
+    const groups = pattern.first(value);
+    const result = groups ? pattern.expand(replacement, groups, checkLength) : undefined;
+    checkLength(result?.length ?? 0);
+    return result;
   };
   const replaced = new Map<string, string | undefined>();
   return relabel(frame, vector, (labels) => {

@@ -1,6 +1,6 @@
 // The syntax tree of a query. It has no node for parentheses, and its durations are already computed.
+import type { Matcher } from '@signaldb/query-kit/patterns';
 import type { Aggregation, BinaryOperator, Grouping, Matching } from '../operators.ts';
-import type { Matcher } from './matcher.ts';
 import type { FunctionName } from './signatures.ts';
 
 /** The type of an expression. `vector` is an instant vector, and `matrix` is a range vector. */

@@ -4,7 +4,7 @@ import { isComparison, isSetOperator } from '../operators.ts';
 import type { Binary, Expression, ValueType } from './ast.ts';
 import type { Token } from './lexer.ts';
 import type { Signature } from './signatures.ts';
-import type { TokenStream } from './token-stream.ts';
+import type { Tokens } from './tokens.ts';
 
 const typeNames: Record<ValueType, string> = {
   scalar: 'a scalar',
@@ -14,27 +14,27 @@ const typeNames: Record<ValueType, string> = {
 };
 
 /** Checks the number and the types of the arguments of a function or an aggregation. */
-export function checkArguments(tokens: TokenStream, name: Token, signature: Signature, args: Expression[]): void {
+export function checkArguments(tokens: Tokens, name: Token, signature: Signature, args: Expression[]): void {
   const { length } = signature.args;
   const least = signature.lastCountMax ? length - 1 : length;
   const most = length - 1 + (signature.lastCountMax ?? 1);
   if (args.length < least || args.length > most) {
     const several = most === Infinity ? `at least ${least}` : `${least} ${most === least + 1 ? 'or' : 'to'} ${most}`;
     const expected = least === most ? least : several;
-    throw tokens.error(`${name.text}() takes ${expected} argument(s), got ${args.length}`, name.start);
+    tokens.fail(`${name.text}() takes ${expected} argument(s), got ${args.length}`, name.start);
   }
   for (const [i, { type, start }] of args.entries()) {
     const expected = signature.args[Math.min(i, length - 1)]!;
     if (type === expected) continue;
     const reason = `argument ${i + 1} of ${name.text}() must be ${typeNames[expected]}, got ${typeNames[type]}`;
-    throw tokens.error(reason, start);
+    tokens.fail(reason, start);
   }
 }
 
 /** Checks the operand of an operator, and returns its type. */
-export function operandType(tokens: TokenStream, operator: string, { type, start }: Expression): 'scalar' | 'vector' {
+export function operandType(tokens: Tokens, operator: string, { type, start }: Expression): 'scalar' | 'vector' {
   if (type === 'scalar' || type === 'vector') return type;
-  throw tokens.error(`"${operator}" needs a scalar or an instant vector, got ${typeNames[type]}`, start);
+  return tokens.fail(`"${operator}" needs a scalar or an instant vector, got ${typeNames[type]}`, start);
 }
 
 /** Returns what is wrong with the modifiers of a binary operation, if anything. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
+import { createMatcher } from '@signaldb/query-kit/patterns';
 import type { Expression } from './ast.ts';
-import { createMatcher } from './matcher.ts';
 import { parseQuery, parseSelector } from './parse.ts';
 
 /** Writes operators with parentheses around each operation. */
@@ -49,7 +49,7 @@ describe('the parser', () => {
     ['a{b="c}', '1:5', 'unterminated string'],
     ['a{b="\\d"}', '1:6', 'invalid escape sequence \\d'],
     ['a{b=~"("}', '1:6', 'invalid regular expression'],
-    [`a{b=~"${'(ab){999}'.repeat(10)}"}`, '1:6', 'the regular expressions are too large'],
+    [`a{b=~"${'(ab){999}'.repeat(10)}"}`, '1:6', 'the regular expression is too large'],
     ['a{b=1}', '1:5', 'unexpected "1", expected a string'],
     ['{b=~".*"}', '1:1', 'a selector needs'],
     ['a{"b"}', '1:1', 'the metric name is set twice'],
@@ -89,6 +89,13 @@ describe('the parser', () => {
     expect(() => parseQuery(start + part.repeat(300))).toThrow('nested more than');
   });
 
+  it('limits operators in a row, except in a list of alternatives', () => {
+    expect(() => parseQuery(`${'1*'.repeat(2000)}1`)).toThrow('more than 1000 operators');
+    expect(() => parseQuery(`${'1*'.repeat(300_000)}1`)).toThrow('more than 100000 tokens');
+    const names = Array.from({ length: 3000 }, (_, i) => `a${i}`);
+    expect(nesting(parseQuery(names.join(' or '))).match(/a\d+/g)).toEqual(names);
+  });
+
   it('reads a selector alone', () => {
     expect(parseSelector('up{job="a"}').map(({ name }) => name)).toEqual(['__name__', 'job']);
     expect(() => parseSelector('up[5m]')).toThrow('expected the end of the selector');
@@ -100,7 +107,7 @@ describe('a regular expression matches the whole value', () => {
     ['a.c', 'a\nc', 'abcd', undefined],
     ['(?i)get|put', 'PUT', 'gets', undefined],
     ['(a)|(b)', 'b', 'a)', undefined],
-    ['a\\|b', 'a|b', 'a', undefined],
+    ['a\\|b', 'a|b', 'a', ['a|b']],
     ['.+', ' ', '', undefined],
     ['(a\\.b|c|)', 'a.b', 'axb', ['a.b', 'c', '']],
   ])('%s', (pattern, matching, other, listed) => {

@@ -1,6 +1,7 @@
 // What can be said about a query from its syntax tree alone.
+
+import { createMatcher } from '@signaldb/query-kit/patterns';
 import type { Call, Expression, InstantSelector } from './ast.ts';
-import { createMatcher } from './matcher.ts';
 
 export function operandsOf(node: Expression): readonly Expression[] {
   switch (node.kind) {

@@ -1,11 +1,13 @@
 // Writes a query in the layout of Prometheus' `format_query`.
+import type { Matcher } from '@signaldb/query-kit/patterns';
 import { selectorsOf } from '../engine/selected-times.ts';
 import { quote } from '../errors.ts';
 import { formatDecimal } from '../format-number.ts';
 import type { Aggregate, Binary, Expression, Subquery, TimeShift } from '../parse/ast.ts';
-import { unitsMs } from '../parse/lexer.ts';
-import type { Matcher } from '../parse/matcher.ts';
-import { checkDepth, parseUnevaluated, splitName } from './written.ts';
+import { parseUnevaluated, splitName } from './written.ts';
+
+/** The length of each of the units `y w d h m s ms`. */
+const unitsMs = [365 * 86_400_000, 7 * 86_400_000, 86_400_000, 3_600_000, 60_000, 1000, 1];
 
 /** A longer expression gets a line for each of its operands. */
 const lineLengthMax = 100;
@@ -69,9 +71,8 @@ const enclosed = (head: string, operands: readonly Layout[]): Layout => ({
     `${indent(level)}${head}(\n${operands.map((each) => written(each, level + 1)).join(',\n')}\n${indent(level)})`,
 });
 
-function layoutOf(query: string, node: Expression, depth: number): Layout {
-  checkDepth(depth);
-  let layout = bareLayoutOf(query, node, (operand) => layoutOf(query, operand, depth + 1));
+function layoutOf(query: string, node: Expression): Layout {
+  let layout = bareLayoutOf(query, node, (operand) => layoutOf(query, operand));
   for (let left = node.parentheses ?? 0; left > 0; left--) layout = enclosed('', [layout]);
   return layout;
 }
@@ -116,7 +117,7 @@ function bareLayoutOf(query: string, node: Expression, of: (operand: Expression)
  * Returns a query with the same meaning in a standard layout, without comments.
  * @throws QueryError
  */
-export const formatQuery = (query: string): string => written(layoutOf(query, parseUnevaluated(query), 0), 0);
+export const formatQuery = (query: string): string => written(layoutOf(query, parseUnevaluated(query)), 0);
 
 /**
  * Returns the distinct selectors of a query, without ranges and modifiers.

@@ -42,6 +42,7 @@ it('lists the selectors of a query', () => {
   expect(selectorsIn('a / rate(a[1m]) + {b="c"} offset 1m').sort()).toEqual(['{__name__="a"}', '{b="c"}']);
 });
 
-it('refuses to print a chain that would fill the stack', () => {
-  expect(() => formatQuery(`${'1+'.repeat(600)}1`)).toThrow(/more than 500 nested operators/);
+it('prints the longest chain, and rejects a longer one', () => {
+  expect(formatQuery(`${'1+'.repeat(1000)}1`)).toContain('+');
+  expect(() => formatQuery(`${'1+'.repeat(1001)}1`)).toThrow(/more than 1000 operators/);
 });

@@ -3,7 +3,7 @@ import { formatDecimal } from '../format-number.ts';
 import { isSetOperator } from '../operators.ts';
 import type { Binary, Call, Expression, TimeShift } from '../parse/ast.ts';
 import { functionSignatures, type Signature } from '../parse/signatures.ts';
-import { checkDepth, parseUnevaluated, splitName } from './written.ts';
+import { parseUnevaluated, splitName } from './written.ts';
 
 const shift = ({ at, offsetMs = 0 }: TimeShift) => ({
   offset: offsetMs,
@@ -24,9 +24,8 @@ function functionOf({ name, type }: Call): object {
   return { name, argTypes: args, variadic: lastCountMax === Infinity ? -1 : lastCountMax, returnType: type };
 }
 
-function treeOf(query: string, node: Expression, depth: number): object {
-  checkDepth(depth);
-  let tree = bareTreeOf(query, node, (operand) => treeOf(query, operand, depth + 1));
+function treeOf(query: string, node: Expression): object {
+  let tree = bareTreeOf(query, node, (operand) => treeOf(query, operand));
   for (let left = node.parentheses ?? 0; left > 0; left--) tree = { type: 'parenExpr', expr: tree };
   return tree;
 }
@@ -70,4 +69,4 @@ function bareTreeOf(query: string, node: Expression, of: (operand: Expression) =
  * Returns the syntax tree of a query. Arithmetic in durations is already computed.
  * @throws QueryError
  */
-export const syntaxTreeOf = (query: string): object => treeOf(query, parseUnevaluated(query), 0);
+export const syntaxTreeOf = (query: string): object => treeOf(query, parseUnevaluated(query));

@@ -1,8 +1,9 @@
 // Runs scripts in the format of Prometheus' tests: `load`, `eval` and `clear`, each followed by its lines.
 
 import { QueryError } from '@signaldb/query-kit/errors';
+import { parseDurationMs } from '@signaldb/query-kit/time';
 import type { StepRangeMs } from '../engine/query.ts';
-import { parseDuration, tokenize } from '../parse/lexer.ts';
+import { Lexer } from '../parse/lexer.ts';
 import { labelsKey } from '../vector/labels.ts';
 import { checkAnnotations, checkSeries, type Expectation, matchesMessage, type ScriptResult } from './expectations.ts';
 import { nativeFromClassic } from './load.ts';
@@ -38,7 +39,7 @@ function commandsOf(script: string): Command[] {
 }
 
 function milliseconds(text: string): number {
-  const ms = parseDuration(text) ?? Math.round(Number(text) * 1000);
+  const ms = parseDurationMs(text) ?? Math.round(Number(text) * 1000);
   if (Number.isNaN(ms)) throw new Error(`invalid time "${text}"`);
   return ms;
 }
@@ -55,7 +56,7 @@ function checkResult(result: ScriptResult, range: StepRangeMs, expectations: Exp
   const find = (wanted: string) => expectations.find(({ kind }) => kind === wanted);
   checkAnnotations(result, expectations);
   if (result.type === 'string') {
-    if (result.text !== tokenize(find('string')?.detail ?? '')[0]!.text) throw new Error(`got "${result.text}"`);
+    if (result.text !== new Lexer(find('string')?.detail ?? '').string()) throw new Error(`got "${result.text}"`);
     return;
   }
   const { startMs, stepMs } = parseRange(find('range vector')?.detail ?? '')?.range ?? range;

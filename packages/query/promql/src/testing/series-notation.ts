@@ -3,7 +3,7 @@
 import { parseFloatText } from '../format-number.ts';
 import { combine } from '../histogram/arithmetic.ts';
 import type { Buckets, Histogram, ResetHint } from '../histogram/histogram.ts';
-import { TokenStream } from '../parse/token-stream.ts';
+import { Tokens } from '../parse/tokens.ts';
 import { type Labels, labelsFrom } from '../vector/labels.ts';
 import type { Sample } from '../vector/series.ts';
 
@@ -70,13 +70,13 @@ function expand(text: string): WrittenSeries['samples'] {
 }
 
 function parseLabels(text: string): Labels {
-  const tokens = new TokenStream(text);
+  const tokens = new Tokens(text);
   const name = tokens.peek().kind === 'word' ? tokens.next().text : '';
   const readLabel = (): [string, string] => {
     const { text: first } = tokens.next();
-    return tokens.accept('=') ? [first, tokens.next().text] : ['__name__', first];
+    return tokens.take('=') ? [first, tokens.next().text] : ['__name__', first];
   };
-  return labelsFrom([['__name__', name], ...(tokens.accept('{') ? tokens.list('}', readLabel) : [])]);
+  return labelsFrom([['__name__', name], ...(tokens.take('{') ? tokens.listUntil('}', readLabel) : [])]);
 }
 
 /** Parses a line with a series. A line with only a number is a scalar, and has no labels. */

@@ -35,3 +35,10 @@ export class ParseError extends QueryError {
     this.position = position;
   }
 }
+
+/** An argument such as a regular expression is invalid. The parser adds the position. */
+export class ArgumentError extends QueryError {
+  constructor(message: string) {
+    super('BAD_QUERY', message);
+  }
+}

@@ -1,12 +1,11 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import { boundedMatches, SlowPatternError } from '@signaldb/query-kit';
+import { boundedMatches, compilePattern, SlowPatternError } from '@signaldb/query-kit/patterns';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
 import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
-import { boundedPattern } from './bounded-pattern.ts';
 
 /** An expression that takes some time for each character, by a clock of its own. */
 function slowPattern(msPerCharacter: number) {
@@ -22,7 +21,7 @@ function slowPattern(msPerCharacter: number) {
 
 describe('a regular expression', () => {
   it('matches long and short values', () => {
-    const { matches } = boundedPattern('(a|b)+x');
+    const { matches } = compilePattern('(a|b)+x');
     expect(['abx', `${'ab'.repeat(10_000)}x`, 'ab', 'x'].map(matches)).toEqual([true, true, false, false]);
   });
 

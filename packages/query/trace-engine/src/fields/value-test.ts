@@ -1,11 +1,12 @@
 // Tests of a field's values against a constant: made once per query, applied once per distinct value.
+
 import type { Values } from '@signaldb/columns';
 import { longRange, markDoubles, markEqual, markLongs, markTexts } from '@signaldb/query-kit';
+import type { Pattern } from '@signaldb/query-kit/patterns';
 import {
   type ComparisonOperator,
   compareValues,
   type Literal,
-  type Pattern,
   type Scalar,
   typeOfScalar,
   valueOfLiteral,
@@ -35,6 +36,21 @@ export function isOfType(type: ScalarType): ValueTest {
     mark(values, hits) {
       hits.fill(1, 1);
       return values.count > 0;
+    },
+  };
+}
+
+/** A test that these integers pass, also as doubles. */
+export function isOneOf(integers: ReadonlySet<bigint>): ValueTest {
+  const passes = (value: Scalar): boolean =>
+    integers.has(Number.isInteger(value) ? BigInt(value as number) : (value as bigint));
+  return {
+    type: 'number',
+    passes,
+    mark(values, hits) {
+      const numbers = values.kind === 'long' ? values.longs : values.kind === 'double' ? values.doubles : [];
+      for (let code = 1; code <= values.count; code++) hits[code] = passes(numbers[code]!) ? 1 : 0;
+      return hits.includes(1);
     },
   };
 }

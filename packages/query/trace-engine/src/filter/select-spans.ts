@@ -10,7 +10,7 @@ import {
 import { patternsOf } from '../fields/bounded-pattern.ts';
 import { haveField, matchField } from '../fields/match-field.ts';
 import { type FieldReader, fieldReader } from '../fields/read-field.ts';
-import { isOfType, testAgainst } from '../fields/value-test.ts';
+import { isOfType, isOneOf, testAgainst } from '../fields/value-test.ts';
 import type { Spans } from '../spans/spans.ts';
 
 type Comparison = FieldExpression & { readonly node: 'comparison' };
@@ -35,15 +35,33 @@ export function selectSpans(spans: Spans, condition: FieldExpression | undefined
 }
 
 function selectByAll(spans: Spans, { operator, operands }: FieldExpression & { node: 'logical' }): Mask {
-  const [first, ...others] = operands;
-  const mask = selectSpans(spans, first);
-  for (const operand of others) {
-    if (operator === '||') or(mask, selectSpans(spans, operand));
+  const listed = operator === '||' ? '=' : '!=';
+  // The comparisons of a long list of integers share their field object. Any other operand is a group of its own.
+  const groups = Map.groupBy(operands, (operand) =>
+    operand.node === 'comparison' && operand.operator === listed && integerOf(operand) !== undefined
+      ? operand.left
+      : {},
+  );
+  const select = (group: FieldExpression[]) =>
+    group.length > 1 ? selectByList(spans, group as Comparison[]) : selectSpans(spans, group[0]!);
+  const [first, ...others] = groups.values();
+  const mask = select(first!);
+  for (const group of others) {
+    if (operator === '||') or(mask, select(group));
     // If no span meets one condition, the columns of the following ones aren't decoded.
     else if (isEmpty(mask)) break;
-    else and(mask, selectSpans(spans, operand));
+    else and(mask, select(group));
   }
   return mask;
+}
+
+const integerOf = ({ left, right }: Comparison): bigint | undefined =>
+  isField(left) && right.node === 'literal' && right.literal.type === 'int' ? right.literal.value : undefined;
+
+function selectByList(spans: Spans, list: readonly Comparison[]): Mask {
+  const { left, operator } = list[0] as Comparison & { left: Field };
+  const listed = matchField(spans, left, isOneOf(new Set(list.map((comparison) => integerOf(comparison)!))));
+  return operator === '=' ? listed : andNot(matchField(spans, left, isOfType('number')), listed);
 }
 
 function selectByComparison(spans: Spans, comparison: Comparison): Mask {

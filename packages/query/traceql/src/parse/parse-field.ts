@@ -13,19 +13,19 @@ import type {
 import { intrinsicTypes, kindCodes, statusCodes, unscopedIntrinsics } from '../intrinsics.ts';
 import { comparisonOperators, logicalOperators } from '../operators.ts';
 import type { Token } from './lexer.ts';
-import type { TokenStream } from './token-stream.ts';
+import type { Tokens } from './tokens.ts';
 
 /** Parses one expression and stops after it. */
-export function parseField(tokens: TokenStream): FieldExpression {
+export function parseField(tokens: Tokens): FieldExpression {
   return tokens.nested(() => parseLogical(tokens));
 }
 
 /** A chain of one operator is one node. Each change between `&&` and `||` makes the tree one level deeper. */
-function parseLogical(tokens: TokenStream): FieldExpression {
+function parseLogical(tokens: Tokens): FieldExpression {
   let left = parseComparison(tokens);
   for (let isFirst = true; ; isFirst = false) {
-    const { at } = tokens.current;
-    const operator = isFirst ? tokens.takeOne(logicalOperators) : tokens.takeJoin(logicalOperators);
+    const { at } = tokens.peek();
+    const operator = isFirst ? tokens.take(...logicalOperators) : tokens.takeJoin(logicalOperators);
     if (!operator) return left;
     const operands = [left, parseComparison(tokens)];
     while (tokens.take(operator)) operands.push(parseComparison(tokens));
@@ -34,11 +34,11 @@ function parseLogical(tokens: TokenStream): FieldExpression {
 }
 
 /** Several `=` and `!=` apply from left to right: `.a = 1 = .b` compares the truth of `.a = 1` with `.b`. */
-function parseComparison(tokens: TokenStream): FieldExpression {
+function parseComparison(tokens: Tokens): FieldExpression {
   let left = parseSum(tokens);
   for (let isFirst = true; ; isFirst = false) {
-    const { at } = tokens.current;
-    const operator = isFirst ? tokens.takeOne(comparisonOperators) : tokens.takeJoin(['=', '!='] as const);
+    const { at } = tokens.peek();
+    const operator = isFirst ? tokens.take(...comparisonOperators) : tokens.takeJoin(['=', '!='] as const);
     if (!operator) break;
     left = { node: 'comparison', operator, left, right: parseSum(tokens), at };
   }
@@ -47,29 +47,29 @@ function parseComparison(tokens: TokenStream): FieldExpression {
   return left;
 }
 
-function parseSum(tokens: TokenStream): FieldExpression {
+function parseSum(tokens: Tokens): FieldExpression {
   let left = parseProduct(tokens);
   for (;;) {
-    const { at } = tokens.current;
+    const { at } = tokens.peek();
     const operator = tokens.takeJoin(['+', '-']);
     if (!operator) return left;
     left = { node: 'arithmetic', operator, left, right: parseProduct(tokens), at };
   }
 }
 
-function parseProduct(tokens: TokenStream): FieldExpression {
+function parseProduct(tokens: Tokens): FieldExpression {
   let left = parseUnary(tokens);
   for (;;) {
-    const { at } = tokens.current;
+    const { at } = tokens.peek();
     const operator = tokens.takeJoin(['*', '/', '%']);
     if (!operator) return left;
     left = { node: 'arithmetic', operator, left, right: parseUnary(tokens), at };
   }
 }
 
-function parseUnary(tokens: TokenStream): FieldExpression {
-  const { at } = tokens.current;
-  const operator = tokens.takeOne(['!', '-']);
+function parseUnary(tokens: Tokens): FieldExpression {
+  const { at } = tokens.peek();
+  const operator = tokens.take('!', '-');
   if (!operator) return parsePower(tokens);
   const operand = tokens.nested(() => parseUnary(tokens));
   if (operator === '!') return { node: 'not', operand, at };
@@ -77,9 +77,9 @@ function parseUnary(tokens: TokenStream): FieldExpression {
   return negative ? { node: 'literal', literal: negative, at } : { node: 'negate', operand, at };
 }
 
-function parsePower(tokens: TokenStream): FieldExpression {
+function parsePower(tokens: Tokens): FieldExpression {
   const left = parsePrimary(tokens);
-  const { at } = tokens.current;
+  const { at } = tokens.peek();
   if (!tokens.takeJoin(['^'])) return left;
   return { node: 'arithmetic', operator: '^', left, right: tokens.nested(() => parseUnary(tokens)), at };
 }
@@ -90,19 +90,19 @@ export function negativeOf(literal: Literal): Literal | undefined {
   return literal.type === 'float' ? { ...literal, value: -literal.value } : undefined;
 }
 
-function parsePrimary(tokens: TokenStream): FieldExpression {
-  const token = tokens.current;
+function parsePrimary(tokens: Tokens): FieldExpression {
+  const token = tokens.peek();
   const { at } = token;
   if (tokens.take('(')) {
     const inner = parseField(tokens);
-    tokens.expect(')');
+    tokens.require(')');
     return inner;
   }
   const field = tryField(tokens);
   if (field) return field;
   const literal = tryLiteral(tokens);
   if (literal) return { node: 'literal', literal, at };
-  if (token.type === 'word')
+  if (token.kind === 'word')
     tokens.fail(
       `unknown field ${token.text}; an attribute is written .${token.text}, span.${token.text} or resource.${token.text}`,
       at,
@@ -111,19 +111,19 @@ function parsePrimary(tokens: TokenStream): FieldExpression {
 }
 
 /** Parses a field, if there is one. */
-function tryField(tokens: TokenStream): Field | undefined {
-  const token = tokens.current;
+function tryField(tokens: Tokens): Field | undefined {
+  const token = tokens.peek();
   const { at } = token;
   let field: Field | undefined;
-  if (token.type === 'attribute') field = attributeOf(token);
-  else if (token.type === 'scopedIntrinsic')
+  if (token.kind === 'attribute') field = attributeOf(token);
+  else if (token.kind === 'scopedIntrinsic')
     field = { node: 'intrinsic', intrinsic: scopedIntrinsic(token, tokens), at };
-  else if (token.type === 'word') field = unscopedIntrinsic(token.text, token);
+  else if (token.kind === 'word') field = unscopedIntrinsic(token.text, token);
   if (field) tokens.next();
   return field;
 }
 
-function attributeOf(token: Token & { type: 'attribute' }): Field {
+function attributeOf(token: Token & { kind: 'attribute' }): Field {
   const { at, name } = token;
   const inner = token.scope.replace(/^parent\.?/, '');
   const own: OwnField = { node: 'attribute', scope: (inner || 'any') as AttributeScope, name, at };
@@ -144,27 +144,27 @@ function unscopedIntrinsic(name: string, { at }: Token): OwnField | undefined {
   return intrinsic && { node: 'intrinsic', intrinsic, at };
 }
 
-function scopedIntrinsic({ value, at }: Token & { type: 'scopedIntrinsic' }, tokens: TokenStream): Intrinsic {
+function scopedIntrinsic({ value, at }: Token & { kind: 'scopedIntrinsic' }, tokens: Tokens): Intrinsic {
   if (Object.hasOwn(intrinsicTypes, value)) return value as Intrinsic;
   const known = Object.keys(intrinsicTypes).filter((name) => name.includes(':'));
   return tokens.fail(`unknown field ${value}; there are: ${known.join(', ')}`, at);
 }
 
 /** Parses a value, if there is one. */
-export function tryLiteral(tokens: TokenStream): Literal | undefined {
-  const token = tokens.current;
+export function tryLiteral(tokens: Tokens): Literal | undefined {
+  const token = tokens.peek();
   let literal: Literal | undefined;
-  if (token.type === 'string') literal = { type: 'string', value: token.value };
-  else if (token.type === 'int' || token.type === 'duration') literal = { type: token.type, value: token.value };
-  else if (token.type === 'float') literal = { type: 'float', value: token.value };
-  else if (token.type === 'word') literal = namedLiteral(token.text);
+  if (token.kind === 'string') literal = { type: 'string', value: token.value };
+  else if (token.kind === 'int' || token.kind === 'duration') literal = { type: token.kind, value: token.value };
+  else if (token.kind === 'float') literal = { type: 'float', value: token.value };
+  else if (token.kind === 'word') literal = namedLiteral(token.text);
   if (literal) tokens.next();
   return literal;
 }
 
 /** Parses a value, or a number after a minus sign. */
-export function trySignedLiteral(tokens: TokenStream): Literal | undefined {
-  const isNegative = tokens.is('-') && ['int', 'float', 'duration'].includes(tokens.peek().type);
+export function trySignedLiteral(tokens: Tokens): Literal | undefined {
+  const isNegative = tokens.is('-') && ['int', 'float', 'duration'].includes(tokens.peek(1).kind);
   if (isNegative) tokens.next();
   const literal = tryLiteral(tokens);
   return isNegative && literal ? negativeOf(literal) : literal;

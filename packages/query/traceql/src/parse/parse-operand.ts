@@ -1,9 +1,13 @@
 // Parses operators outside of braces: between spansets, numbers and series. By precedence, lowest first: && and ||,
 // comparison and structure, + and -, * / and %, ^.
+
+import { listLengthMin } from '@signaldb/query-kit/patterns';
+import { parserLimits } from '@signaldb/query-kit/syntax';
 import type {
   AggregateName,
   ArithmeticOperator,
   ComparisonOperator,
+  FieldExpression,
   ScalarExpression,
   SeriesExpression,
   SeriesOperand,
@@ -15,7 +19,7 @@ import type { Position } from '../errors.ts';
 import { comparisonOperators, logicalOperators, structuralOperators } from '../operators.ts';
 import { negativeOf, parseField, tryLiteral } from './parse-field.ts';
 import { constantOf } from './scalar-constant.ts';
-import type { TokenStream } from './token-stream.ts';
+import type { Tokens } from './tokens.ts';
 
 /** An operand, as far as its kind is known. */
 export type Operand =
@@ -26,32 +30,37 @@ export type Operand =
   | { readonly kind: 'series'; readonly series: SeriesExpression };
 
 /** Parses an expression in parentheses. */
-export type ParseParenthesized = (tokens: TokenStream) => Operand;
+export type ParseParenthesized = (tokens: Tokens) => Operand;
 
 const aggregates: readonly string[] = ['count', 'avg', 'min', 'max', 'sum'] satisfies AggregateName[];
 const arithmetic: readonly (readonly ArithmeticOperator[])[] = [['+', '-'], ['*', '/', '%'], ['^']];
 
 /** Parses an operand and all operators after it. */
-export function parseOperand(tokens: TokenStream, parenthesized: ParseParenthesized): Operand {
+export function parseOperand(tokens: Tokens, parenthesized: ParseParenthesized): Operand {
   return new OperandParser(tokens, parenthesized).logical();
 }
 
 class OperandParser {
-  readonly #tokens: TokenStream;
+  readonly #tokens: Tokens;
   readonly #parenthesized: ParseParenthesized;
 
-  constructor(tokens: TokenStream, parenthesized: ParseParenthesized) {
+  constructor(tokens: Tokens, parenthesized: ParseParenthesized) {
     this.#tokens = tokens;
     this.#parenthesized = parenthesized;
   }
 
   logical(): Operand {
+    const tokens = this.#tokens;
     let left = this.#relation();
-    for (;;) {
-      const { at } = this.#tokens.current;
-      const operator = this.#tokens.takeJoin(logicalOperators);
+    for (let { at } = tokens.peek(); ; { at } = tokens.peek()) {
+      const operator = tokens.take(...logicalOperators);
       if (!operator) return left;
-      left = this.#joined(operator, left, this.#relation(), at);
+      const operands = [left];
+      do operands.push(this.#relation());
+      while (tokens.take(operator));
+      const union = operator === '||' ? unionOfFilters(operands, at) : undefined;
+      tokens.countOperators(union ? 1 : operands.length - 1, parserLimits.traceqlOperatorsMax);
+      left = union ?? operands.reduce((a, b) => this.#joined(operator, a, b, at));
     }
   }
 
@@ -74,7 +83,7 @@ class OperandParser {
     const tokens = this.#tokens;
     let left = this.#sum(0);
     for (;;) {
-      const { at } = tokens.current;
+      const { at } = tokens.peek();
       const operator =
         left.kind === 'spansets' ? tokens.takeJoin(structuralOperators) : tokens.takeJoin(comparisonOperators);
       if (!operator) return left;
@@ -109,7 +118,7 @@ class OperandParser {
     if (!operators) return this.#unary();
     let left = this.#sum(level + 1);
     for (;;) {
-      const { at } = this.#tokens.current;
+      const { at } = this.#tokens.peek();
       const operator = this.#tokens.takeJoin(operators);
       if (!operator) return left;
       // `^` is right-associative: 2 ^ 3 ^ 2 is 2 ^ 9.
@@ -130,7 +139,7 @@ class OperandParser {
 
   #unary(): Operand {
     const tokens = this.#tokens;
-    const { at } = tokens.current;
+    const { at } = tokens.peek();
     if (!tokens.take('-')) return this.#primary();
     const operand = tokens.nested(() => this.#unary());
     if (operand.kind !== 'scalar') return tokens.fail('- takes a number', at);
@@ -145,7 +154,7 @@ class OperandParser {
 
   #primary(): Operand {
     const tokens = this.#tokens;
-    const { at, text } = tokens.current;
+    const { at, text } = tokens.peek();
     if (tokens.is('(')) return this.#parenthesized(tokens);
     if (tokens.take('{')) return { kind: 'spansets', spansets: this.#filter(at) };
     if (tokens.isCall() && aggregates.includes(text)) return { kind: 'scalar', scalar: this.#aggregate() };
@@ -160,16 +169,16 @@ class OperandParser {
     const tokens = this.#tokens;
     if (tokens.take('}')) return { node: 'filter', at };
     const filter = parseField(tokens);
-    tokens.expect('}', ' or an operator');
+    tokens.require('}', ' or an operator');
     return { node: 'filter', filter, at };
   }
 
   #aggregate(): ScalarExpression {
     const tokens = this.#tokens;
     const { at, text } = tokens.next();
-    tokens.expect('(');
+    tokens.require('(');
     const field = tokens.is(')') ? undefined : parseField(tokens);
-    tokens.expect(')', ' or an operator');
+    tokens.require(')', ' or an operator');
     if (field && text === 'count') tokens.fail('count() takes no field: it counts spans', field.at);
     if (!field && text !== 'count') tokens.fail(`${text}() takes a field, as in ${text}(duration)`, at);
     return { node: 'aggregate', name: text as AggregateName, ...(field && { field }), at };
@@ -177,8 +186,18 @@ class OperandParser {
 }
 
 /** A number that is combined with series. Durations are in seconds, like samples. */
-function seriesNumber(scalar: ScalarExpression, tokens: TokenStream): SeriesOperand {
+function seriesNumber(scalar: ScalarExpression, tokens: Tokens): SeriesOperand {
   const value = constantOf(scalar);
   if (value === undefined) return tokens.fail('series go with numbers, durations and other series', scalar.at);
   return { node: 'number', value, at: scalar.at };
+}
+
+/** Turns a long list `{ a } || { b } || …` into `{ a || b || … }`, which selects the same spans in one pass. */
+function unionOfFilters(operands: readonly Operand[], at: Position): Operand | undefined {
+  const [first, ...others] = operands.flatMap((operand) =>
+    operand.kind === 'spansets' && operand.spansets.node === 'filter' ? (operand.spansets.filter ?? []) : [],
+  );
+  if (operands.length < listLengthMin || others.length + 1 < operands.length) return undefined;
+  const filter: FieldExpression = { node: 'logical', operator: '||', operands: [first!, ...others], at };
+  return { kind: 'spansets', spansets: { node: 'filter', filter, at } };
 }

@@ -68,17 +68,26 @@ describe('errors name the place and what is wrong', () => {
       '{ foo = 1 }',
       'parse error at line 1, col 3: unknown field foo; an attribute is written .foo, span.foo or resource.foo',
     ],
-    ['{ .a = "x }', 'parse error at line 1, col 8: the string is not closed by "'],
+    ['{ .a = "x }', 'parse error at line 1, col 8: unterminated string; close it with "'],
     ['{\n  .a = 1h3 }', 'parse error at line 2, col 8: "1h3" is neither a number nor a duration'],
     ['{ .a = 1', 'parse error at line 1, col 9: unexpected end of the query, expected "}" or an operator'],
     ['{ .a = 1 } }', 'parse error at line 1, col 12: unexpected }, expected the end of the query, an operator or |'],
     ['{ .a < 1 < 2 }', 'parse error at line 1, col 10: unexpected <, comparisons can’t be chained: write them with &&'],
     ['{ . = 1 }', 'parse error at line 1, col 3: an attribute name is missing after the dot'],
-    ['{ .a = "\\q" }', 'parse error at line 1, col 10: unknown escape \\q'],
-    ['{ .a = "it\\\'s" }', "parse error at line 1, col 12: unknown escape \\'"],
-    ['{ .a = "\\x4" }', 'parse error at line 1, col 10: bad escape \\x4"'],
+    [
+      '{ .a = "\\q" }',
+      'parse error at line 1, col 9: invalid escape sequence \\q; write a backslash as \\\\, or use backticks',
+    ],
+    [
+      '{ .a = "it\\\'s" }',
+      "parse error at line 1, col 11: invalid escape sequence \\'; write a backslash as \\\\, or use backticks",
+    ],
+    [
+      '{ .a = "\\x4" }',
+      'parse error at line 1, col 9: invalid escape sequence \\x; write a backslash as \\\\, or use backticks',
+    ],
     ['{ .a ; }', 'parse error at line 1, col 6: unexpected ";"'],
-    [`{ ${'('.repeat(5000)}`, 'parse error at line 1, col 203: nested deeper than 200 levels'],
+    [`{ ${'('.repeat(5000)}`, 'parse error at line 1, col 253: the query is nested more than 250 levels deep'],
     ['{ span:nonsense = 1 }', expect.stringContaining('unknown field span:nonsense; there are: span:duration')],
     ['{ name > 1 }', "type error at line 1, col 8: a string can't be compared with a number"],
     ['{ duration = "1s" }', "type error at line 1, col 12: a number can't be compared with a string"],
@@ -101,4 +110,14 @@ describe('errors name the place and what is wrong', () => {
       }
     }
   });
+});
+
+it.each([
+  ['{ LIST }', '.pod = "VALUE"', ' || ', '=~'],
+  ['{ LIST }', 'name != "VALUE"', ' && ', '!~'],
+  ['LIST', '{ .pod = "VALUE" }', ' || ', '=~'],
+])('a list of thousands of values in %s, each as %s, becomes one comparison', (form, item, glue, operator) => {
+  const list = Array.from({ length: 2000 }, (_, i) => item.replace('VALUE', `a.${i}`)).join(glue);
+  const right = { literal: { value: expect.stringMatching(/^a\\\.0\|a\\\.1\|.*1999$/) } };
+  expect(parseSearch(form.replace('LIST', list)).pipeline.spansets).toMatchObject({ filter: { operator, right } });
 });

@@ -10,20 +10,21 @@ import type {
   SpansetExpression,
   Stage,
 } from '../ast.ts';
-import { tokenize } from './lexer.ts';
+import { Lexer } from './lexer.ts';
 import { parseField, trySignedLiteral } from './parse-field.ts';
 import { metricsFunctions, parseMetrics, parseSeriesFilters, parseSeriesStage } from './parse-metrics.ts';
 import { type Operand, parseOperand } from './parse-operand.ts';
-import { TokenStream } from './token-stream.ts';
+import { Tokens } from './tokens.ts';
 
 /** Parses a query without checking types. @throws ParseError */
 export function parse(text: string): Query {
-  const tokens = new TokenStream(tokenize(text));
-  if (tokens.current.type === 'end') tokens.fail('the query is empty; {} finds everything', tokens.current.at);
+  const lexer = new Lexer(text);
+  const tokens = new Tokens(lexer, lexer.all());
+  if (tokens.peek().kind === 'end') tokens.fail('the query is empty; {} finds everything', tokens.peek().at);
   const whole = parseWhole(tokens);
   if (whole.kind === 'scalar') return tokens.unexpected('expected a comparison, as in | count() > 2');
   const hints = parseHints(tokens);
-  if (tokens.current.type !== 'end') tokens.unexpected('expected the end of the query, an operator or |');
+  if (tokens.peek().kind !== 'end') tokens.unexpected('expected the end of the query, an operator or |');
   if (whole.kind === 'series') return { kind: 'metrics', series: whole.series, hints };
   return { kind: 'search', pipeline: whole.pipeline, hints };
 }
@@ -34,7 +35,7 @@ type Whole =
   | { readonly kind: 'series'; readonly series: SeriesExpression };
 
 /** Parses the content of parentheses, or the whole query without its hints. */
-function parseWhole(tokens: TokenStream): Whole {
+function parseWhole(tokens: Tokens): Whole {
   let whole = parseStart(tokens);
   while (tokens.is('|')) {
     if (whole.kind === 'scalar') return tokens.unexpected('expected a comparison before it, as in count() > 2');
@@ -47,8 +48,8 @@ function parseWhole(tokens: TokenStream): Whole {
   return whole;
 }
 
-function parseStart(tokens: TokenStream): Whole {
-  const { at, text } = tokens.current;
+function parseStart(tokens: Tokens): Whole {
+  const { at, text } = tokens.peek();
   if (tokens.isCall('by') || tokens.isCall('select'))
     return parseStage(tokens, { spansets: { node: 'filter', at }, stages: [] });
   if (tokens.isCall('coalesce') || (tokens.isCall() && metricsFunctions.includes(text)))
@@ -72,10 +73,10 @@ function wholeOf(operand: Operand, everything: Pipeline['spansets']): Whole {
 const pipelineOf = (spansets: SpansetExpression): Pipeline =>
   spansets.node === 'pipeline' ? spansets.pipeline : { spansets, stages: [] };
 
-function parseParenthesized(tokens: TokenStream): Operand {
-  const { at } = tokens.expect('(');
+function parseParenthesized(tokens: Tokens): Operand {
+  const { at } = tokens.next();
   const whole = tokens.nested(() => parseWhole(tokens));
-  tokens.expect(')', ' or an operator');
+  tokens.require(')', ' or an operator');
   if (whole.kind !== 'pipeline') return whole;
   const { pipeline } = whole;
   return {
@@ -85,8 +86,8 @@ function parseParenthesized(tokens: TokenStream): Operand {
 }
 
 /** Parses a stage after spans and a `|`. */
-function parseStage(tokens: TokenStream, pipeline: Pipeline): Whole {
-  const { at, text } = tokens.current;
+function parseStage(tokens: Tokens, pipeline: Pipeline): Whole {
+  const { at, text } = tokens.peek();
   const followedBy = (...stages: readonly Stage[]): Whole => ({
     kind: 'pipeline',
     pipeline: { ...pipeline, stages: [...pipeline.stages, ...stages] },
@@ -94,12 +95,12 @@ function parseStage(tokens: TokenStream, pipeline: Pipeline): Whole {
   if (tokens.isCall('by')) return followedBy(parseBy(tokens));
   if (tokens.isCall('select')) {
     tokens.next();
-    return followedBy({ node: 'select', fields: tokens.list(() => parseField(tokens)), at });
+    return followedBy({ node: 'select', fields: tokens.arguments(() => parseField(tokens)), at });
   }
   if (tokens.isCall('coalesce')) {
     tokens.next();
-    tokens.expect('(');
-    tokens.expect(')');
+    tokens.require('(');
+    tokens.require(')');
     return followedBy({ node: 'coalesce', at });
   }
   if (tokens.isCall('topk') || tokens.isCall('bottomk'))
@@ -121,18 +122,18 @@ function parseStage(tokens: TokenStream, pipeline: Pipeline): Whole {
   }
 }
 
-function parseBy(tokens: TokenStream): Stage {
+function parseBy(tokens: Tokens): Stage {
   const { at } = tokens.next();
-  return { node: 'by', fields: tokens.list(() => parseField(tokens)), at };
+  return { node: 'by', fields: tokens.arguments(() => parseField(tokens)), at };
 }
 
-function parseHints(tokens: TokenStream): Hints {
+function parseHints(tokens: Tokens): Hints {
   const hints: Record<string, Literal> = Object.create(null);
   if (!tokens.take('with')) return hints;
-  tokens.list(() => {
+  tokens.arguments(() => {
     const name = tokens.next();
-    if (name.type !== 'word') tokens.fail('expected the name of a hint, as in with(most_recent=true)', name.at);
-    tokens.expect('=');
+    if (name.kind !== 'word') tokens.fail('expected the name of a hint, as in with(most_recent=true)', name.at);
+    tokens.require('=');
     const literal = trySignedLiteral(tokens);
     if (!literal) tokens.unexpected('expected a value');
     hints[name.text] = literal;

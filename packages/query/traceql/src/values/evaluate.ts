@@ -1,6 +1,6 @@
 // Evaluates expressions over one span.
 
-import { compilePattern } from '@signaldb/query-kit';
+import { compilePattern } from '@signaldb/query-kit/patterns';
 import type { Field, FieldExpression } from '../ast.ts';
 import { calculateFields } from './units.ts';
 import { calculate, compareValues, scalarsOf, type Value, valueOfLiteral } from './values.ts';

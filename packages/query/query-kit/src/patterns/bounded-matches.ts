@@ -1,4 +1,4 @@
-import { QueryError } from './errors/index.ts';
+import { QueryError } from '../errors/index.ts';
 
 /** A regular expression takes so long that other requests would have to wait for minutes. */
 export class SlowPatternError extends QueryError {
@@ -20,6 +20,7 @@ const firstPart = 1000;
 
 /** The time for which this thread had a processor. */
 function threadCpuMs(): number {
+  if (typeof process === 'undefined') return performance.now();
   const { user, system } = process.threadCpuUsage();
   return (user + system) / 1000;
 }

@@ -1,0 +1,12 @@
+/** The limits of a query in TraceQL, LogQL and PromQL. They bound the time for parsing and the depth of the tree. */
+export const parserLimits = {
+  /** In UTF-16 code units. */
+  lengthMax: 1 << 20,
+  tokensMax: 100_000,
+  /** Levels of parentheses, arguments and signs. */
+  depthMax: 250,
+  /** Binary operators. A long list of alternatives, such as `a or b or …`, counts for only a few. */
+  operatorsMax: 1000,
+  /** TraceQL evaluates all its operators for a whole row group without a pause. */
+  traceqlOperatorsMax: 100,
+} as const;

@@ -1,0 +1,34 @@
+import { parserLimits, TokenStream } from '@signaldb/query-kit/syntax';
+import type { Token } from './lexer.ts';
+
+/** The tokens of a TraceQL query. */
+export class Tokens extends TokenStream<Token> {
+  is(symbol: string): boolean {
+    return this.symbol() === symbol;
+  }
+
+  /** Whether the next token is a word followed by `(`; if a name is given, this word. */
+  isCall(name?: string): boolean {
+    const { kind, text } = this.peek();
+    return kind === 'word' && (name === undefined || text === name) && this.symbol(1) === '(';
+  }
+
+  /** Consumes a symbol. `advice` follows its name in the error. */
+  require(symbol: string, advice = ''): void {
+    if (!this.take(symbol)) this.unexpected(`expected "${symbol}"${advice}`);
+  }
+
+  /** Takes one of these operators, which make the tree one level deeper. */
+  takeJoin<T extends string>(operators: readonly T[]): T | undefined {
+    if (operators.includes(this.symbol() as T)) this.countOperators(1, parserLimits.traceqlOperatorsMax);
+    return this.take(...operators);
+  }
+
+  /** Parses one or more items in parentheses, separated by commas. */
+  arguments<T>(parse: () => T): T[] {
+    this.require('(');
+    const items = this.list(parse);
+    this.require(')', ' or a comma');
+    return items;
+  }
+}
