@@ -277,33 +277,21 @@ async function exists(path: string): Promise<boolean> {
 }
 
 async function writeWhole(path: string, bytes: Uint8Array, fsync: boolean): Promise<void> {
-  const file = await open(path, 'wx');
-  try {
-    await file.writeFile(bytes);
-    if (fsync) await file.datasync();
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, 'wx');
+  await file.writeFile(bytes);
+  if (fsync) await file.datasync();
 }
 
 async function copyWhole(from: string, to: string, fsync: boolean): Promise<void> {
   await copyFile(from, to, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE);
   if (!fsync) return;
-  const file = await open(to, 'r+');
-  try {
-    await file.datasync();
-  } finally {
-    await file.close();
-  }
+  await using file = await open(to, 'r+');
+  await file.datasync();
 }
 
 async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, 'r');
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
+  await using folder = await open(path, 'r');
+  await folder.sync();
 }
 
 async function readPart(file: FileHandle, offset: number, length: number): Promise<Uint8Array> {

@@ -1,7 +1,6 @@
 export { hourColumn, keyValueListType } from './column-definitions.ts';
 export { type DroppedTable, lastDropMs, noteDrops } from './drop-notes.ts';
-export { nullsOf } from './null-column.ts';
-export { nullData, zerosFor } from './null-data.ts';
+export { nullsOf, zerosFor } from './null-column.ts';
 export { formatExactCounts, parseExactCounts, remoteWriteKeys, remoteWriteScopes } from './remote-write.ts';
 export {
   limitForms,

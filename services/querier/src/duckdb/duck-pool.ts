@@ -22,12 +22,8 @@ export class DuckPool {
 
   /** Describes a statement without running it. @throws DuckDbError */
   async describe(sql: string): Promise<StatementDescription> {
-    const connection = this.#database.connect();
-    try {
-      return await connection.describe(sql);
-    } finally {
-      await connection.close();
-    }
+    await using connection = this.#database.connect();
+    return await connection.describe(sql);
   }
 
   /** Runs one statement and returns its rows. @throws GrpcError RESOURCE_EXHAUSTED if there isn't enough memory */

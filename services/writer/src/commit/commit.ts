@@ -70,7 +70,7 @@ async function commitShares(commit: Commit): Promise<boolean> {
     if (!cold) return false;
     acknowledge(commit, 'iceberg_committed');
     for (const share of shares) table.commits.settle(share);
-    table.handle.retries.commit.recordSuccess();
+    table.retries.commit.recordSuccess();
     report(commit, cold, (performance.now() - startedAt) / 1000);
     return true;
   } catch (error) {
@@ -171,15 +171,14 @@ async function release({ table, shares, isUncertain }: Commit, error: Error): Pr
   // Another writer has committed these rows, or has given a column another type. When the rows arrive again, they are
   // converted to it.
   const mayFit = isUnstorable(error) || error instanceof MarkMovedError;
-  if (mayFit && table.handle.retries.commit.recordFailure(error) === 'retry') {
-    const moved = error instanceof MarkMovedError ? shares.filter(({ part }) => hasMoved(table, part, error)) : shares;
+  if (mayFit && table.retries.commit.recordFailure(error) === 'retry') {
+    const moved = error instanceof MarkMovedError ? shares.filter(({ part }) => hasMoved(part, error)) : shares;
     return endAll(moved, error.message);
   }
   for (const share of shares) await table.commits.giveUp(share, error, isUncertain);
 }
 
-const hasMoved = (table: TableWriter, part: LogTable, { marks }: MarkMovedError): boolean =>
-  !sameMark(marks[part.log.logId], table.logs.markOf(part));
+const hasMoved = (part: LogTable, { marks }: MarkMovedError): boolean => !sameMark(marks[part.log.logId], part.mark);
 
 /** How long a commit may wait for the catalog. */
 const catalogMsMax = 120_000;
@@ -195,7 +194,7 @@ const retryOptions = ({ context: { logger, stopping, metrics }, table, slot }: C
     error instanceof OutdatedFilesError ||
     error instanceof RepeatedWritesError ||
     (await table.drops.isDropped()) ||
-    table.handle.retries.commit.recordFailure(error) === 'give-up',
+    table.retries.commit.recordFailure(error) === 'give-up',
   pause: (wait: () => Promise<void>) => slot.pause(wait),
 });
 
@@ -275,7 +274,7 @@ async function append(commit: Commit, cold: readonly ColdFile[]): Promise<boolea
   const marks = Object.fromEntries(
     shares.map(({ part: { log }, cuts }) => [log.logId, { epoch: log.epoch, lsn: cuts.at(-1)!.lastLsn }]),
   );
-  const expectedMarks = Object.fromEntries(shares.map(({ part }) => [part.log.logId, table.logs.markOf(part)]));
+  const expectedMarks = Object.fromEntries(shares.map(({ part }) => [part.log.logId, part.mark]));
   const files = cold.map(({ dataFile }) => dataFile);
   const deletes = context.keys.deletesOf(state.metadata, files);
   const target = { catalog, store, ns, table: name, base: state.base, reader, now };
@@ -295,7 +294,7 @@ async function append(commit: Commit, cold: readonly ColdFile[]): Promise<boolea
     if (!Object.entries(marks).every(([log, mark]) => sameMark(error.marks[log], mark))) throw error;
     await state.refresh();
   }
-  for (const { part } of shares) table.logs.setMark(part, marks[part.log.logId]!);
+  for (const { part } of shares) part.mark = marks[part.log.logId];
   return true;
 }
 

@@ -1,5 +1,5 @@
 import { concatColumns, recordBatchOf } from '@signaldb/flight';
-import { nullData, zerosFor } from '@signaldb/tables';
+import { nullsOf, zerosFor } from '@signaldb/tables';
 import { type Data, Field, type RecordBatch, Schema } from 'apache-arrow';
 import type { RowTimeBounds } from '../rows/log-table.ts';
 import { newestAcceptedMs, type ReceivedRows } from '../rows/runs.ts';
@@ -94,7 +94,7 @@ function unionOf(parts: readonly FittedRows[]): Map<string, Field> {
 
 function columnOf(batch: RecordBatch, { name, type }: Field): Data {
   const index = batch.schema.fields.findIndex((field) => field.name === name);
-  return index < 0 ? nullData(type, batch.numRows, zerosFor(batch.numRows)) : batch.data.children[index]!;
+  return index < 0 ? nullsOf(type, batch.numRows, zerosFor(batch.numRows)) : batch.data.children[index]!;
 }
 
 function hull(a: RowTimeBounds, b: RowTimeBounds): RowTimeBounds {

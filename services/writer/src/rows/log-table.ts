@@ -1,3 +1,4 @@
+import type { Mark } from '@signaldb/iceberg';
 import type { LsnRange } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
 import type { Cut } from './cut.ts';
@@ -21,6 +22,8 @@ export class LogTable {
   readonly log: LogStream;
   /** Rows up to this LSN arrived in an earlier stream and won't be sent again. */
   readonly afterLsn: number;
+  /** The watermark that the table is expected to have for this WAL. */
+  mark: Mark | undefined;
   /** Rows up to this LSN were set aside by an earlier stream. Undefined until that is known. */
   asideThrough: number | undefined;
   /** Rows that an earlier stream has set aside and that are in the table by now. */

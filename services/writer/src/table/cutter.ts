@@ -7,7 +7,6 @@ import type { CommitQueue } from './commit-queue.ts';
 import type { DropHandling } from './drop-handling.ts';
 import { makeHotFiles, type TargetTable } from './make-hot-files.ts';
 import type { TableHandle } from './table-handle.ts';
-import type { TableParts } from './table-parts.ts';
 import { TableGoneError } from './table-state.ts';
 
 /** Cuts with fewer rows than this are joined before they are stored. */
@@ -25,7 +24,6 @@ interface CutOptions {
 }
 
 interface CutterParts extends TargetTable {
-  readonly logs: TableParts;
   readonly commits: CommitQueue;
   readonly drops: Pick<DropHandling, 'checkGone' | 'discardForCut'>;
 }
@@ -37,7 +35,6 @@ interface CutterParts extends TargetTable {
 export class Cutter {
   readonly #context: WriterContext;
   readonly #table: TableHandle;
-  readonly #logs: TableParts;
   readonly #parts: CutterParts;
   #lastCutAt = Number.NEGATIVE_INFINITY;
   #requested: Promise<void> | undefined;
@@ -46,7 +43,6 @@ export class Cutter {
   constructor(context: WriterContext, parts: CutterParts) {
     this.#context = context;
     this.#table = parts.table;
-    this.#logs = parts.logs;
     this.#parts = parts;
   }
 
@@ -65,9 +61,9 @@ export class Cutter {
    */
   cutAged(sinceMs: number, options: Pick<CutOptions, 'isCommitDue'>): Promise<void> | undefined {
     const isAged = (part: LogTable) => part.waitingRows > 0 && part.waitingSince <= sinceMs;
-    if (this.#isCuttingAged || !this.#logs.all.some(isAged)) return undefined;
+    if (this.#isCuttingAged || !this.#table.parts.some(isAged)) return undefined;
     this.#isCuttingAged = true;
-    const parts = this.#logs.all;
+    const parts = this.#table.parts;
     return this.#discardDropped()
       .catch(() => {}) // The commit tries again.
       .then(async () => {
@@ -83,7 +79,7 @@ export class Cutter {
    */
   async #discardDropped(): Promise<void> {
     await this.#parts.drops.discardForCut();
-    await Promise.all(this.#logs.all.map((part) => part.opened));
+    await Promise.all(this.#table.parts.map((part) => part.opened));
   }
 
   /**
@@ -91,18 +87,18 @@ export class Cutter {
    * a cut.
    */
   async flush(range: RowTimeBounds = {}): Promise<void> {
-    const waiting = () => this.#logs.all.filter((part) => part.waitingRows > 0 && part.mayHold(range));
+    const waiting = () => this.#table.parts.filter((part) => part.waitingRows > 0 && part.mayHold(range));
     await Promise.all(waiting().map((part) => part.opened));
     if (waiting().length > 0) {
       this.#requested ??= this.#cutAllWhenDue();
       await this.#requested;
     }
-    await Promise.all(this.#logs.all.flatMap((part) => part.cuts.map((cut) => cut.ready)));
+    await Promise.all(this.#table.parts.flatMap((part) => part.cuts.map((cut) => cut.ready)));
   }
 
   /** Makes hot files of all received rows at once. Resolves when the files exist. */
   async cutNow(): Promise<void> {
-    const parts = this.#logs.all;
+    const parts = this.#table.parts;
     await Promise.all(parts.map((part) => part.opened));
     for (const part of parts) this.cut(part);
     await Promise.all(parts.flatMap((part) => part.cuts.map((cut) => cut.ready)));
@@ -113,7 +109,7 @@ export class Cutter {
    * that can't be read in memory: rows of users' tables, and rows that their table can't take, which are set aside.
    */
   async makeReadable(range: RowTimeBounds): Promise<void> {
-    const parts = this.#logs.all;
+    const parts = this.#table.parts;
     await Promise.all(parts.map((part) => (part.state === 'opening' && part.mayHold(range) ? part.opened : undefined)));
     if (!parts.every((part) => this.isReadable(part, range))) await this.flush(range);
   }
@@ -139,7 +135,7 @@ export class Cutter {
     } finally {
       this.#requested = undefined; // After a failure, the next caller tries again.
     }
-    for (const part of this.#logs.all) this.cut(part);
+    for (const part of this.#table.parts) this.cut(part);
   }
 
   /** Makes hot files of the waiting rows. If the table can't take them, `reason` says why, and they are set aside. */

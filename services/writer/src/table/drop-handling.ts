@@ -7,14 +7,12 @@ import type { WriterContext } from '../writer-context.ts';
 import type { CommitQueue } from './commit-queue.ts';
 import type { Refusals } from './refusals.ts';
 import type { TableHandle } from './table-handle.ts';
-import type { TableParts } from './table-parts.ts';
 import { catalogMsMax, TableGoneError } from './table-state.ts';
 
 const cutMsMax = 500;
 
 interface DropHandlingParts {
   readonly table: TableHandle;
-  readonly logs: TableParts;
   readonly commits: CommitQueue;
   readonly refusals: Refusals;
   /** Called for each WAL when a user table is gone. */
@@ -92,9 +90,9 @@ export class DropHandling {
   discardAll(): void {
     this.#isGone = true;
     const { tenant, state } = this.#table;
-    const { logs, refusals, onDiscarded } = this.#parts;
+    const { refusals, onDiscarded } = this.#parts;
     if (state.uuid !== undefined) this.#context.keys.forget(state.uuid);
-    for (const part of logs.all) {
+    for (const part of this.#table.parts) {
       const rows = part.waitingRows + part.cuts.reduce((sum, cut) => sum + cut.rows, 0);
       const { log, firstUncommittedLsn: firstLsn, lastLsn } = part;
       onDiscarded(part);
@@ -108,11 +106,11 @@ export class DropHandling {
   /** For a signal's table that was dropped. Later rows will be in a new one. */
   async #startAnew(): Promise<void> {
     const { tenant, state } = this.#table;
-    const { logs, commits, onReplaced } = this.#parts;
-    const parts = logs.all;
+    const { commits, onReplaced } = this.#parts;
+    const parts = this.#table.parts;
     const droppedMs = await lastDropMs(this.#context.store, tenant, state.name);
     const isOld = ({ acceptedMs }: Run) => acceptedMs > 0 && acceptedMs <= droppedMs;
-    for (const part of parts) logs.setMark(part, undefined);
+    for (const part of parts) part.mark = undefined;
     for (const part of parts) {
       commits.discard(
         part,

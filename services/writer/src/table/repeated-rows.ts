@@ -7,11 +7,9 @@ import type { Run } from '../rows/runs.ts';
 import type { WriterContext } from '../writer-context.ts';
 import type { CommitQueue } from './commit-queue.ts';
 import type { TableHandle } from './table-handle.ts';
-import type { TableParts } from './table-parts.ts';
 
 interface RepeatedRowsParts {
   readonly table: TableHandle;
-  readonly logs: TableParts;
   readonly commits: CommitQueue;
 }
 
@@ -31,13 +29,11 @@ export type Place = 'new' | 'stored' | LogTable;
 export class RepeatedRows {
   readonly #context: WriterContext;
   readonly #table: TableHandle;
-  readonly #logs: TableParts;
   readonly #commits: CommitQueue;
 
-  constructor(context: WriterContext, { table, logs, commits }: RepeatedRowsParts) {
+  constructor(context: WriterContext, { table, commits }: RepeatedRowsParts) {
     this.#context = context;
     this.#table = table;
-    this.#logs = logs;
     this.#commits = commits;
   }
 
@@ -47,7 +43,7 @@ export class RepeatedRows {
     const { key } = this.#table;
     for (const first of this.#firstsOf(repeatKeys)) {
       if ((first.logId === logId && !first.isOnlyInTable) || !this.#isRepeated(first, acceptedMs)) continue;
-      const other = this.#logs.all.find(({ log }) => log.logId === first.logId);
+      const other = this.#table.parts.find(({ log }) => log.logId === first.logId);
       if (other?.holds(first.lsn) && other.lastLsn >= first.lsn) return other;
       // The stream that brought them may have ended in the meantime.
       const committing = this.#commits.partBeingCommitted(first.logId, first.lsn);
@@ -96,13 +92,13 @@ export class RepeatedRows {
     const lsn = Math.max(...firsts.filter(({ logId }) => logId === part.log.logId).map((first) => first.lsn));
     return {
       isHeld: () => part.holds(lsn) || this.#commits.partBeingCommitted(part.log.logId, lsn) !== undefined,
-      isCommitted: () => (this.#logs.markOf(part)?.lsn ?? 0) >= lsn,
+      isCommitted: () => (part.mark?.lsn ?? 0) >= lsn,
     };
   }
 
   /** Updates the spare cuts after rows were committed or discarded. */
   review(): void {
-    const spares = this.#logs.all.flatMap((part) =>
+    const spares = this.#table.parts.flatMap((part) =>
       part.cuts.flatMap((cut) => (cut.spareOf && !cut.spareOf.isHeld() ? [{ part, cut }] : [])),
     );
     // The spare cut that came first takes the place, so that two WALs never wait for each other.

@@ -1,16 +1,19 @@
 import type { Mark } from '@signaldb/iceberg';
 import { Turns } from '@signaldb/runtime/async';
 import { RetryBudget } from '../pacing/retry-budget.ts';
+import type { LogTable } from '../rows/log-table.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { tableKey } from './table-key.ts';
 import { TableState } from './table-state.ts';
 
-/** A table in the catalog, as all steps of writing it share it. It knows nothing of rows. */
+/** A table in the catalog, as all steps of writing it share it. */
 export class TableHandle {
   readonly tenant: string;
   /** Only for user tables: distinguishes the table from earlier and later ones with the same name. */
   readonly uuid: string | undefined;
   readonly state: TableState;
+  /** Its share of each WAL that has an open stream and has sent rows for it. The array is replaced, never changed. */
+  parts: readonly LogTable[] = [];
   /** Held during calls to the catalog. */
   readonly catalogTurn = new Turns();
   readonly retries: { readonly open: RetryBudget; readonly cut: RetryBudget; readonly commit: RetryBudget };

@@ -64,7 +64,7 @@ export class TableSet {
   marksOf(logId: string): Record<string, number> {
     const marks: Record<string, number> = {};
     for (const table of this.#tables.values()) {
-      const mark = table.drops.isGone ? undefined : table.handle.knownMarkOf(logId);
+      const mark = table.drops.isGone ? undefined : table.knownMarkOf(logId);
       const { tenant, name, uuid } = table;
       if (mark) marks[uuid === undefined ? `${tenant}/${name}` : `${tenant}/${name}/${uuid}`] = mark.lsn;
     }

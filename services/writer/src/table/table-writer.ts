@@ -16,7 +16,6 @@ import { Refusals } from './refusals.ts';
 import { RepeatedRows } from './repeated-rows.ts';
 import { restoredRows } from './restored-rows.ts';
 import { TableHandle } from './table-handle.ts';
-import { TableParts } from './table-parts.ts';
 import { catalogMsMax, TableGoneError } from './table-state.ts';
 
 /**
@@ -26,9 +25,7 @@ import { catalogMsMax, TableGoneError } from './table-state.ts';
  *
  * Each collaborator gets only those that were built before it. What concerns the others is reported back to this class.
  */
-export class TableWriter {
-  readonly handle: TableHandle;
-  readonly logs = new TableParts();
+export class TableWriter extends TableHandle {
   readonly refusals: Refusals;
   /** The cuts that can be committed, and what happened to earlier ones. */
   readonly commits: CommitQueue;
@@ -39,55 +36,23 @@ export class TableWriter {
   readonly #repeated: RepeatedRows;
 
   constructor(context: WriterContext, tenant: string, name: string, uuid?: string) {
-    const table = new TableHandle(context, tenant, name, uuid);
-    const { logs } = this;
-    const refusals = new Refusals(context, table);
+    super(context, tenant, name, uuid);
+    const refusals = new Refusals(context, this);
     const commits = new CommitQueue(context, refusals, () => this.#repeated.review());
     const drops = new DropHandling(context, {
-      table,
-      logs,
+      table: this,
       refusals,
       commits,
       onDiscarded: (part) => this.#letGo(part),
       onReplaced: (part) => this.#reopen(part),
     });
     this.#context = context;
-    this.handle = table;
     this.refusals = refusals;
     this.committedWrites = new CommittedWrites(context);
     this.commits = commits;
     this.drops = drops;
-    this.#repeated = new RepeatedRows(context, { table, logs, commits });
-    this.cutter = new Cutter(context, { table, logs, refusals, commits, drops });
-  }
-
-  get tenant(): TableHandle['tenant'] {
-    return this.handle.tenant;
-  }
-
-  get name(): TableHandle['name'] {
-    return this.handle.name;
-  }
-
-  get uuid(): TableHandle['uuid'] {
-    return this.handle.uuid;
-  }
-
-  get key(): TableHandle['key'] {
-    return this.handle.key;
-  }
-
-  get state(): TableHandle['state'] {
-    return this.handle.state;
-  }
-
-  get catalogTurn(): TableHandle['catalogTurn'] {
-    return this.handle.catalogTurn;
-  }
-
-  /** The WALs with open streams that have sent rows for this table. */
-  get parts(): readonly LogTable[] {
-    return this.logs.all;
+    this.#repeated = new RepeatedRows(context, { table: this, commits });
+    this.cutter = new Cutter(context, { table: this, refusals, commits, drops });
   }
 
   get isIdle(): boolean {
@@ -108,7 +73,7 @@ export class TableWriter {
     await this.catalogTurn.run(async () => {
       if (this.uuid === undefined) await within(catalogMsMax, 'reading watermarks', () => this.state.refresh());
       for (const part of this.parts) {
-        if (part.state !== 'open' || sameMark(this.state.markOf(part.log.logId), this.logs.markOf(part))) continue;
+        if (part.state !== 'open' || sameMark(this.state.markOf(part.log.logId), part.mark)) continue;
         part.log.end(new GrpcError(Status.ABORTED, `another writer has committed rows of log ${part.log.logId}`));
       }
     });
@@ -123,7 +88,7 @@ export class TableWriter {
       this.refusals.tell(log, received, this.drops.reason);
       return;
     }
-    const part = this.logs.of(log) ?? this.#attach(log);
+    const part = this.#partOf(log) ?? this.#attach(log);
     const rows = part.unseen(received);
     this.#context.metrics.skipped(received.batch.numRows - (rows?.batch.numRows ?? 0));
     if (!rows) return;
@@ -139,7 +104,7 @@ export class TableWriter {
    * them.
    */
   awaitStored(log: LogStream, lsn: number): boolean {
-    const part = this.logs.of(log);
+    const part = this.#partOf(log);
     if (part) part.awaitedLsn = Math.max(part.awaitedLsn, lsn);
     return part !== undefined;
   }
@@ -149,17 +114,22 @@ export class TableWriter {
     return this.parts.some((part) => (part.firstUncommittedLsn ?? Number.POSITIVE_INFINITY) <= part.awaitedLsn);
   }
 
+  #partOf(log: LogStream): LogTable | undefined {
+    return this.parts.find((part) => part.log === log);
+  }
+
   #attach(log: LogStream): LogTable {
     const part = new LogTable(log, this.state.signal?.timeColumn);
     part.onDrop = () => this.#detach(part);
-    this.logs.add(part);
+    this.parts = [...this.parts, part];
     log.tables.set(this.key, part);
     return part;
   }
 
   /** Called when the WAL's stream has ended or the table is gone. */
   #detach(part: LogTable): void {
-    this.logs.remove(part);
+    this.parts = this.parts.filter(({ log }) => log !== part.log);
+    part.mark = undefined;
     this.#letGoOf(part);
     this.commits.drop(part);
     if (!this.drops.isGone) this.#repeated.review();
@@ -214,14 +184,14 @@ export class TableWriter {
     part.refusal = undefined;
     for (let first = part.firstWaiting; first && log.isLive && !this.drops.isGone; first = part.firstWaiting) {
       try {
-        const { mark, lsn } = await findLogPosition(this.#context, this.handle, part, first);
+        const { mark, lsn } = await findLogPosition(this.#context, this, part, first);
         this.#begin(part, mark, lsn);
         return log.progress();
       } catch (error) {
         if (!log.isLive || this.drops.isGone) return;
         if (error instanceof GrpcError) return log.end(error);
         if (error instanceof TableGoneError && this.uuid !== undefined) return this.drops.discardAll();
-        const lsn = await setAsideThrough(this.#context, this.handle, part, 0);
+        const lsn = await setAsideThrough(this.#context, this, part, 0);
         this.#context.memory.give(part.skip({ lsn, acceptedMs: 0 }));
         if (!(error instanceof TableGoneError) && !isUnstorable(error)) return this.#refuse(part, error as Error);
         // Only these rows are affected. Later ones may have been accepted after the drop, or have columns that the
@@ -237,7 +207,7 @@ export class TableWriter {
     part.restored = restoredRows(this.state.metadata, part.log.logId);
     this.#context.memory.give(part.skip({ lsn, acceptedMs: this.state.acceptedAfterMs }));
     part.state = 'open';
-    this.logs.setMark(part, mark);
+    part.mark = mark;
     this.#repeated.settleLostWrites(part, mark?.lsn ?? 0);
     const { waitingSince } = part;
     const waiting = part.take();
@@ -245,7 +215,7 @@ export class TableWriter {
     for (const rows of waiting?.rows ?? []) this.#sort(part, rows);
     part.waitingSince = waitingSince;
     this.#repeated.review();
-    this.handle.retries.open.recordSuccess();
+    this.retries.open.recordSuccess();
     this.cutter.cutIfLarge(part);
   }
 

@@ -1,4 +1,4 @@
-import { nullData, zerosFor } from '@signaldb/tables';
+import { nullsOf, zerosFor } from '@signaldb/tables';
 import { type Data, type DataType, type Field, makeData, RecordBatch, type Schema, Struct } from 'apache-arrow';
 import { scopeOf } from '../attributes/attribute-name.ts';
 import { foldColumns } from './fold-columns.ts';
@@ -25,7 +25,7 @@ export function conformBatch(batch: RecordBatch, target: Schema): RecordBatch {
     if (columns) return retyped(foldColumns(batch, field.name, columns), field.type);
     const index = indexes.get(field.name);
     const own = index !== undefined && !folded.get(overflowOf(field.name, target))?.includes(field.name);
-    const data = own ? retyped(batch.data.children[index]!, field.type) : nullData(field.type, length, zeros);
+    const data = own ? retyped(batch.data.children[index]!, field.type) : nullsOf(field.type, length, zeros);
     if (!field.nullable && data.nullCount > 0) throw new ConformError(`column ${field.name} must not be null`);
     return data;
   });
