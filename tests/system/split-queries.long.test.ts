@@ -114,6 +114,11 @@ it.each<[string, string, Record<string, string>]>([
   ['promql', promql, { query: 'rate(orders_total[1m])' }],
   ['promql', promql, { query: 'increase(sold_total[1m])' }],
   ['promql', promql, { query: 'sold_total' }],
+  [
+    'promql',
+    promql,
+    { query: 'limitk(1, orders_total) or topk(1, 0 * orders_total) or limit_ratio(0.5, info(orders_total))' },
+  ],
   ['promql', promql, { query: 'max_over_time(sum(orders_total)[2m:7s])' }],
 ])('three queriers answer a ticket %s as one does: %s %j', async (kind, path, params) => {
   const whole = await ask('router-2', path, params);
@@ -132,6 +137,7 @@ it.each<[string, Record<string, string>]>([
   [search, { q: '{}', limit: '5' }],
   [logs, { query: all, limit: '5' }],
   [promql, { query: 'orders_total @ end()' }],
+  [promql, { query: 'orders_total - start()' }],
 ])('gives the same answer where parts would not, or one is enough: %s %j', async (path, params) => {
   const whole = await ask('router-2', path, params);
   expect(whole).toBeInstanceOf(Object);

@@ -63,7 +63,8 @@ export class RandomQueries {
     return this.#oneOf(
       selector,
       () => `${this.#word('min max count group')} ${this.#random.pick(groupings)} (${inner()})`,
-      () => `${this.#word('min max sum count first last present absent')}_over_time(${this.#range(names, depth - 1)})`,
+      () =>
+        `${this.#word('min max sum count first last present absent ts_of_min ts_of_max ts_of_first ts_of_last')}_over_time(${this.#range(names, depth - 1)})`,
       () => `${this.#word('changes resets idelta')}(${this.#range(names, depth - 1)})`,
       () => `${this.#word('abs ceil floor round sgn absent -')}(${inner()})`,
       () => `sum ${this.#random.pick(groupings)} (${inner()})`,
@@ -76,6 +77,7 @@ export class RandomQueries {
         `label_replace(${inner()}, "${this.#word('new job')}", "$2-$1", "${this.#word('job instance')}", "(.)(.*)")`,
       () => `label_join(${inner()}, "both", "/", "job", "k8s.zone")`,
       () => `${this.#word('hour minute day_of_week days_in_month floor')}(timestamp(${inner()}))`,
+      () => `limit_ratio(${this.#word('0.3 -0.6 1')}, ${inner()})`,
       () => `vector(scalar(${inner()}))`,
     );
   }
@@ -112,8 +114,9 @@ export class RandomQueries {
       () => `quantile ${grouping} (${this.#quantile()}, ${exact()})`,
       () => `${this.#word('topk bottomk')} ${grouping} (2, ${this.#exact(['temperature'], 0)})`,
       () => `count_values ${grouping} ("value", ${this.#exact(floats, 1)})`,
-      () => `${this.#word('deriv stddev_over_time stdvar_over_time')}(${range()})`,
+      () => `${this.#word('deriv stddev_over_time stdvar_over_time mad_over_time')}(${range()})`,
       () => `predict_linear(${range()}, 600)`,
+      () => `double_exponential_smoothing(${range()}, 0.3, 0.6)`,
       () => `quantile_over_time(${this.#quantile()}, ${range()})`,
       () => `${this.#word('sqrt ln log2 log10 exp atan tanh deg')}(${exact()})`,
       () => `${exact()} ${this.#word('/ ^ atan2')} ${this.#oneOf('2', '0', '-0.5', 'scalar(count({"special"}))')}`,

@@ -23,7 +23,7 @@ export async function withSignaldb(
   }
 }
 
-/** Runs the program `prometheus` at this path. It accepts remote write. `use` gets its origin. */
+/** Runs the program `prometheus` at this path. It accepts remote write, and has its experimental functions. `use` gets its origin. */
 export async function withPrometheus(
   path: string,
   config: object,
@@ -36,7 +36,12 @@ export async function withPrometheus(
     name: 'prometheus',
     command: path,
     program: '--config.file=prometheus.yml',
-    args: ['--storage.tsdb.path=data', `--web.listen-address=${address}`, '--web.enable-remote-write-receiver'],
+    args: [
+      '--storage.tsdb.path=data',
+      `--web.listen-address=${address}`,
+      '--web.enable-remote-write-receiver',
+      '--enable-feature=promql-experimental-functions',
+    ],
     cwd,
     readyUrl: `http://${address}/-/ready`,
   });

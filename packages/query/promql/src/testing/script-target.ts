@@ -1,10 +1,11 @@
 import { instantQuery, rangeQuery, type StepRangeMs } from '../engine/query.ts';
+import type { SeriesSource } from '../engine/source.ts';
 import type { Labels } from '../vector/labels.ts';
 import { type Sample, sampleOf } from '../vector/series.ts';
 import type { ScriptResult } from './expectations.ts';
 import { MemorySource } from './memory-source.ts';
 
-interface LoadedSeries {
+export interface LoadedSeries {
   readonly labels: Labels;
   readonly samples: readonly (readonly [timeMs: number, sample: Sample | 'stale'])[];
 }
@@ -31,19 +32,25 @@ export function memoryTarget(): ScriptTarget {
         }
       }
     },
-    async query(query, when) {
-      const options = { source };
-      const result = await (typeof when === 'number'
-        ? instantQuery(query, when, options)
-        : rangeQuery(query, when, options));
-      if (result.type === 'string') return { ...result, series: [], text: result.value };
-      if (result.type === 'scalar')
-        return { ...result, series: [{ labels: [], samples: [[Number(when), result.value]] }] };
-      const series = result.series.map((each) => ({
-        labels: each.labels,
-        samples: Array.from(each.timesMs, (timeMs, i) => [timeMs, sampleOf(each, i)] as const),
-      }));
-      return { ...result, series };
-    },
+    query: (query, when) => evaluateOver(source, query, when),
   };
+}
+
+/** Runs a query of a script in the evaluator. */
+export async function evaluateOver(
+  source: SeriesSource,
+  query: string,
+  when: number | StepRangeMs,
+): Promise<ScriptResult> {
+  const options = { source };
+  const result = await (typeof when === 'number'
+    ? instantQuery(query, when, options)
+    : rangeQuery(query, when, options));
+  if (result.type === 'string') return { ...result, series: [], text: result.value };
+  if (result.type === 'scalar') return { ...result, series: [{ labels: [], samples: [[Number(when), result.value]] }] };
+  const series = result.series.map((each) => ({
+    labels: each.labels,
+    samples: Array.from(each.timesMs, (timeMs, i) => [timeMs, sampleOf(each, i)] as const),
+  }));
+  return { ...result, series };
 }
