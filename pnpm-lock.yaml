@@ -422,6 +422,9 @@ importers:
       '@signaldb/otlp':
         specifier: workspace:*
         version: link:../otlp
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../../query/query-kit
 
   packages/ingest/otlp:
     dependencies:

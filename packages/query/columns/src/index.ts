@@ -15,6 +15,6 @@ export { sliceColumn } from './decoded-column.ts';
 export { bytesOfColumn, columnOf, gatherColumn } from './gather.ts';
 export { type OpenOptions, openRowGroups } from './parquet-row-groups.ts';
 export { bytesInBatch, toRecordBatch } from './record-batch.ts';
-export { RemainingRows, type RowRange } from './remaining-rows.ts';
+export { countBelow, RemainingRows, type RowRange } from './remaining-rows.ts';
 export { createSharedValues } from './shared-values.ts';
 export { SomeRows } from './some-rows.ts';

@@ -8,8 +8,8 @@ export {
   listStreams,
   measureVolume,
 } from './explore/index.ts';
-export { GroupLabels, type LabelSet, labelsOfRows, withTenantLabel } from './labels/index.ts';
-export { evaluateMetric, type MetricOptions } from './metric/evaluate-metric.ts';
-export { type ScanOptions, type SearchOptions, scanLogs, searchLogs } from './search/search-logs.ts';
+export { withTenantLabel } from './labels/index.ts';
+export { evaluateMetric } from './metric/evaluate-metric.ts';
+export { type ScanOptions, searchLogs } from './search/search-logs.ts';
 export { type LogGroup, logGroup, type RunOptions, Stats } from './select/log-group.ts';
 export { LogTail, type TailFile } from './tail/log-tail.ts';

@@ -33,7 +33,6 @@ import {
   type TicketOf,
 } from '@signaldb/protocol';
 import { QueryError } from '@signaldb/query-kit/errors';
-import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
 import { entryBatches, inBatches, lengthOfPairs } from './answer-batches.ts';
@@ -45,15 +44,11 @@ export async function answerLogTicket(
   ticket: TicketOf<LogKind>,
   run: QueryRun,
 ): Promise<RecordBatch[]> {
-  try {
-    if (ticket.kind === 'log_metrics') return await answerMetrics(context, ticket, run);
-    const { start: startNs, end: endNs } = ticket;
-    const answer = prepare(ticket);
-    const times = { min: startNs, max: endNs - 1n };
-    return await useLogs(context, { ...ticket, times }, run, (options) => answer({ ...options, startNs, endNs }));
-  } catch (error) {
-    throw toGrpcError(error);
-  }
+  if (ticket.kind === 'log_metrics') return answerMetrics(context, ticket, run);
+  const { start: startNs, end: endNs } = ticket;
+  const answer = prepare(ticket);
+  const times = { min: startNs, max: endNs - 1n };
+  return useLogs(context, { ...ticket, times }, run, (options) => answer({ ...options, startNs, endNs }));
 }
 
 async function answerMetrics(context: LogContext, ticket: TicketOf<'log_metrics'>, run: QueryRun) {

@@ -5,8 +5,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { LogTail, searchLogs, type TailFile } from '@signaldb/log-engine';
 import { parseLogQuery } from '@signaldb/logql';
 import type { TicketOf } from '@signaldb/protocol';
-import { toGrpcError } from '@signaldb/query-kit/statuses';
-import { allTime, overlaps } from '@signaldb/query-kit/time';
+import { allTime, latest, overlaps } from '@signaldb/query-kit/time';
 import type { RecordBatch } from 'apache-arrow';
 import { isFileGone } from '../files/fetch-file.ts';
 import { fileId, type TableFile } from '../files/table-file.ts';
@@ -42,20 +41,8 @@ function listedFile(file: TableFile): ListedFile {
   };
 }
 
-/** Yields the answer to a tail, until the caller stops reading or the signal aborts. */
+/** Yields the lines of a tail, until the caller stops reading or the signal aborts. */
 export async function* tailLogs(
-  context: LogContext,
-  ticket: TicketOf<'log_tail'>,
-  run: TailRun,
-): AsyncIterable<RecordBatch> {
-  try {
-    yield* follow(context, ticket, run);
-  } catch (error) {
-    throw toGrpcError(error);
-  }
-}
-
-async function* follow(
   context: LogContext,
   ticket: TicketOf<'log_tail'>,
   { signal, asQuery }: TailRun,
@@ -94,7 +81,7 @@ async function* follow(
     const groups = allGroups(
       await logs.open({ ...opener, isWanted: ({ times }) => overlaps(times, { min: startNs }) }),
     );
-    const range = { startNs, endNs: 2n ** 63n - 1n };
+    const range = { startNs, endNs: latest };
     const entries = await searchLogs(query, { ...range, groups, signal, memoryBytesMax, limit, direction: 'backward' });
     await advance(logs, files, signal);
     return entries;

@@ -1,4 +1,3 @@
-import { type Expression, parseQuery } from '@signaldb/logql';
 import type { QueryOutcome, Ticket } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
 import type { FastifyReply, FastifyRequest } from 'fastify';
@@ -34,12 +33,7 @@ export class Call extends QueryCall {
     return (this.request.params as { name: string }).name || refuse('the path lacks the name of a label');
   }
 
-  /** Parses the query. Refuses the request if it is invalid. */
-  parse(): Expression {
-    return parseQuery(this.q);
-  }
-
-  /** Asks a querier. Refuses the request if the answer may lack rows, unless the request allows that. */
+  /** Asks a querier. Rejects the request if the result may lack rows, unless the request allows that. */
   async ask(ticket: LogTicket): Promise<readonly RecordBatch[]> {
     const [tenant, ...otherTenants] = this.tenants;
     const { batches, outcome } = await this.run({ ...ticket, tenant: tenant!, otherTenants });
@@ -52,7 +46,7 @@ export class Call extends QueryCall {
     return (await this.ask(ticket)).flatMap((batch) => rows.parse(batch));
   }
 
-  /** What the request has cost, as `stats` of an answer. */
+  /** What the request has cost, as `stats` of a response. */
   statsJson(totalEntriesReturned: number): string {
     const execTime = this.reply.elapsedTime / 1000;
     const { inspectedBytes: bytes = 0, inspectedSpans: lines = 0 } = this.#metrics ?? {};

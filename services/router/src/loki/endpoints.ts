@@ -1,4 +1,4 @@
-// The answers of Loki's API, as JSON text: https://grafana.com/docs/loki/latest/reference/loki-http-api/
+// The responses of Loki's API, as JSON text: https://grafana.com/docs/loki/latest/reference/loki-http-api/
 
 import { formatQuery, isLogQuery, parseQuery } from '@signaldb/logql';
 import {
@@ -27,7 +27,7 @@ async function queryRange(call: Call): Promise<string> {
   const { params, q, config } = call;
   const times = range(params);
   const direction = choice(params, 'direction', ['backward', 'forward']);
-  if (!isLogQuery(call.parse())) {
+  if (!isLogQuery(parseQuery(call.q))) {
     const stepNs = stepOf(params, times);
     return metrics(call, alignToSteps(times, stepNs), stepNs);
   }
@@ -43,7 +43,7 @@ async function queryRange(call: Call): Promise<string> {
 
 function query(call: Call): Promise<string> {
   const timeNs = time(call.params, 'time') ?? nowNs() + 1_000_000n;
-  if (isLogQuery(call.parse()))
+  if (isLogQuery(parseQuery(call.q)))
     refuse('log queries are not supported as an instant query type, please change your query to a range query type');
   return metrics(call, { start: timeNs, end: timeNs }, 0n);
 }

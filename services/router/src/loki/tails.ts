@@ -4,7 +4,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { FlightMessage } from '@signaldb/flight';
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
-import { isLogQuery } from '@signaldb/logql';
+import { isLogQuery, parseQuery } from '@signaldb/logql';
 import { busyHeader, logEntryRows } from '@signaldb/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
@@ -82,7 +82,7 @@ export class Tails {
     const { params, q } = call;
     const [tenant, ...others] = call.tenants as [string, ...string[]];
     if (others.length > 0) refuse('a tail reads one tenant; open one for each');
-    if (!isLogQuery(call.parse())) refuse('a tail takes a log query, not a metric query');
+    if (!isLogQuery(parseQuery(call.q))) refuse('a tail takes a log query, not a metric query');
     // Loki waits this long for late lines. Here they are sent whenever they arrive.
     wholeNumber(params, 'delay_for', { min: 0, max: 5, default: 0 });
     const limit = lineLimit(params, 'limit', config.logLinesMax);

@@ -5,17 +5,7 @@ import { ByteRange } from './byte-range.ts';
 
 const [quote, backslash] = [0x22, 0x5c];
 const escaped = new Uint8Array(256);
-for (const [letter, character] of Object.entries({
-  b: '\b',
-  f: '\f',
-  n: '\n',
-  r: '\r',
-  t: '\t',
-  '"': '"',
-  '\\': '\\',
-  '/': '/',
-}))
-  escaped[letter.charCodeAt(0)] = character.charCodeAt(0);
+for (const letter of 'bfnrt"\\/') escaped[letter.charCodeAt(0)] = JSON.parse(`"\\${letter}"`).charCodeAt(0);
 
 const depthMax = 64;
 const scalar = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/;

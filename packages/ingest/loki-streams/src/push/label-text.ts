@@ -1,9 +1,8 @@
 import { OtlpDecodeError } from '@signaldb/otlp';
+import { unescapeString } from '@signaldb/query-kit/syntax';
 
 /** Loki allows fewer characters. `labelName` replaces the others when a query reads the label. */
 const bareName = /\s*([^\s=,{}"'`!~]+)/y;
-const escapes: Readonly<Record<string, number>> = { a: 7, b: 8, f: 12, n: 10, r: 13, t: 9, v: 11 };
-const numberedEscape = /x([0-9a-fA-F]{2})|([0-3][0-7]{2})|u([0-9a-fA-F]{4})|U(000[0-9a-fA-F]{5}|0010[0-9a-fA-F]{4})/y;
 
 /** Parses the labels of a stream in protobuf, a string such as `{app="shop", env="prod"}`. @throws OtlpDecodeError */
 export function parseLabelText(text: string): Map<string, string> {
@@ -55,7 +54,8 @@ function parseEscaped(text: string): Map<string, string> {
     while (at < text.length && text[at] !== quote) at += text[at] === '\\' && quote !== '`' ? 2 : 1;
     if (at >= text.length) return fail('a closing quote');
     const content = text.slice(start, at++);
-    return quote !== '`' && content.includes('\\') ? unescapeGo(content) : content;
+    // Some senders don't escape backslashes, so an unknown escape stays as it is.
+    return quote === '`' ? content : unescapeString(content, quote, (sequence) => sequence);
   }
 
   const labels = new Map<string, string>();
@@ -68,24 +68,4 @@ function parseEscaped(text: string): Map<string, string> {
   }
   if (peek() !== undefined) fail('the end');
   return labels;
-}
-
-/** Go's escapes. Some senders don't escape backslashes, so an unknown escape stays as it is. */
-function unescapeGo(content: string): string {
-  const bytes = Buffer.allocUnsafe(Buffer.byteLength(content));
-  let length = 0;
-  let at = 0;
-  for (let next = content.indexOf('\\'); next >= 0; next = content.indexOf('\\', at)) {
-    length += bytes.write(content.slice(at, next), length);
-    const letter = content[next + 1] ?? '';
-    numberedEscape.lastIndex = next + 1;
-    const [number, hex, octal, short, long] = numberedEscape.exec(content) ?? [];
-    const isKnown = Object.hasOwn(escapes, letter) || /["'\\]/.test(letter);
-    at = next + 1 + (number?.length ?? (isKnown ? 1 : 0));
-    if (hex ?? octal) bytes[length++] = Number.parseInt((hex ?? octal)!, hex ? 16 : 8);
-    else if (number) length += bytes.write(String.fromCodePoint(Number.parseInt((short ?? long)!, 16)), length);
-    else bytes[length++] = isKnown ? (escapes[letter] ?? letter.charCodeAt(0)) : 0x5c;
-  }
-  length += bytes.write(content.slice(at), length);
-  return bytes.toString('utf8', 0, length);
 }

@@ -9,7 +9,6 @@ import type { WordsColumn } from '../columns/words.ts';
 import type { Envelope } from './envelope.ts';
 import { appendOptionalId } from './ids.ts';
 import { SignalDecoder } from './signal-decoder.ts';
-import type { TableBuilder } from './table-builder.ts';
 
 const LOG_RECORD_FIELDS = 0b1_1111_1110_1110; // 1 to 12, except 4
 
@@ -17,44 +16,25 @@ const wordsOf = (ns: bigint): [lo: number, hi: number] => [Number(BigInt.asIntN(
 
 /** Converts log records to rows of `logs`. */
 export class LogDecoder extends SignalDecoder {
-  readonly #table: TableBuilder;
-  readonly #time: WordsColumn;
-  readonly #observedTime: WordsColumn;
-  readonly #receivedTime: WordsColumn;
-  readonly #timeIsObserved: BoolColumn;
-  readonly #traceId: TextColumn;
-  readonly #spanId: TextColumn;
-  readonly #severityNumber: Int32Column;
-  readonly #severityText: TextColumn;
-  readonly #body: TextColumn;
-  readonly #bodyValue: TextColumn;
-  readonly #eventName: TextColumn;
-  readonly #flags: WordsColumn;
-  readonly #droppedAttributes: WordsColumn;
+  readonly #table = this.tables[0]!;
+  readonly #time = this.#table.column('time') as WordsColumn;
+  readonly #observedTime = this.#table.column('observed_time') as WordsColumn;
+  readonly #receivedTime = this.#table.column('received_time') as WordsColumn;
+  readonly #timeIsObserved = this.#table.column('time_is_observed') as BoolColumn;
+  readonly #traceId = this.#table.column('trace_id') as TextColumn;
+  readonly #spanId = this.#table.column('span_id') as TextColumn;
+  readonly #severityNumber = this.#table.column('severity_number') as Int32Column;
+  readonly #severityText = this.#table.column('severity_text') as TextColumn;
+  readonly #body = this.#table.column('body') as TextColumn;
+  readonly #bodyValue = this.#table.column('body_value') as TextColumn;
+  readonly #eventName = this.#table.column('event_name') as TextColumn;
+  readonly #flags = this.#table.column('flags') as WordsColumn;
+  readonly #droppedAttributes = this.#table.column('dropped_attributes_count') as WordsColumn;
   readonly #value = new ValueCursor();
   /** The rows of the current request that have neither a time nor an observed time. */
   #timeless: number[] = [];
   /** The first row of the current request. */
   #firstRow: number | undefined;
-
-  constructor(tables: readonly TableBuilder[]) {
-    super(tables);
-    const table = tables[0]!;
-    this.#table = table;
-    this.#time = table.column('time') as WordsColumn;
-    this.#observedTime = table.column('observed_time') as WordsColumn;
-    this.#receivedTime = table.column('received_time') as WordsColumn;
-    this.#timeIsObserved = table.column('time_is_observed') as BoolColumn;
-    this.#traceId = table.column('trace_id') as TextColumn;
-    this.#spanId = table.column('span_id') as TextColumn;
-    this.#severityNumber = table.column('severity_number') as Int32Column;
-    this.#severityText = table.column('severity_text') as TextColumn;
-    this.#body = table.column('body') as TextColumn;
-    this.#bodyValue = table.column('body_value') as TextColumn;
-    this.#eventName = table.column('event_name') as TextColumn;
-    this.#flags = table.column('flags') as WordsColumn;
-    this.#droppedAttributes = table.column('dropped_attributes_count') as WordsColumn;
-  }
 
   override item(envelope: Envelope, start: number, end: number): void {
     const table = this.#table;

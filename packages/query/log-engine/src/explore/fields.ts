@@ -5,17 +5,18 @@ import {
   extractFields,
   type LogEntry,
   type LogQuery,
+  type MetricQuery,
   mayChange,
   parseBytes,
   parseGoDuration,
   parseLogQuery,
-  type RangeAggregation,
 } from '@signaldb/logql';
 import { QueryError } from '@signaldb/query-kit/errors';
-import { GroupLabels, type LabelColumn } from '../labels/index.ts';
+import { type LabelColumn, readLabel, readMetadata, readNames } from '../labels/index.ts';
 import { evaluateMetric } from '../metric/evaluate-metric.ts';
 import { type ScanOptions, scanLogs, searchLogs } from '../search/search-logs.ts';
-import { ListMemory } from './list-memory.ts';
+import { codesIn } from '../select/rows.ts';
+import { Run } from '../select/run.ts';
 
 export interface FieldOptions extends ScanOptions {
   /** How many of the newest lines are parsed. */
@@ -46,11 +47,11 @@ interface Field {
 class Fields {
   readonly byName = new Map<string, Field>();
   readonly #valuesMax: number;
-  readonly #memory: ListMemory;
+  readonly #run: Run;
 
   constructor(valuesMax: number, options: ScanOptions) {
     this.#valuesMax = valuesMax;
-    this.#memory = new ListMemory(options);
+    this.#run = new Run(options);
   }
 
   isFull(name: string): boolean {
@@ -62,7 +63,7 @@ class Fields {
     const field = this.byName.get(name) ?? { values: new Set(), parsers: new Set() };
     this.byName.set(name, field);
     if (!this.isFull(name) && !field.values.has(value)) {
-      this.#memory.add(value.length >> 2);
+      this.#run.addListItem(value.length >> 2);
       field.values.add(value);
     }
     return field;
@@ -70,11 +71,7 @@ class Fields {
 
   addColumn(name: string, column: LabelColumn | undefined, rows: Uint32Array): void {
     if (column === undefined) return;
-    const isSeen = new Uint8Array(column.count + 1);
-    for (const row of rows) {
-      const code = column.codes[row]!;
-      if (code === 0 || isSeen[code] === 1) continue;
-      isSeen[code] = 1;
+    for (const code of codesIn(column.codes, column.count, rows)) {
       this.add(name, column.text(code));
       if (this.isFull(name)) return;
     }
@@ -112,10 +109,10 @@ async function sampleFields(query: LogQuery, valuesMax: number, options: FieldOp
 export async function detectFields(query: LogQuery, options: FieldOptions): Promise<DetectedField[]> {
   const fields = await sampleFields(query, cardinalityMax, options);
   for await (const { group, rows } of scanLogs(query, { ...options, keepsDuplicates: true })) {
-    const labels = new GroupLabels(group.rows, options.signal);
-    for (const name of (await labels.names()).metadata) {
+    for (const name of (await readNames(group.rows, options.signal)).metadata) {
       const hasRoom = fields.byName.has(name) ? !fields.isFull(name) : fields.byName.size < options.limit;
-      if (hasRoom && keepsMetadata(query, name)) fields.addColumn(name, await labels.metadata(name), rows);
+      if (hasRoom && keepsMetadata(query, name))
+        fields.addColumn(name, await readMetadata(group.rows, name, options.signal), rows);
     }
   }
   return [...fields.byName]
@@ -144,7 +141,7 @@ export async function detectFieldValues(query: LogQuery, name: string, options: 
   let isStored = false;
   if (!isParsed && keepsMetadata(query, name)) {
     for await (const { group, rows } of scanLogs(query, { ...options, keepsDuplicates: true })) {
-      const column = await new GroupLabels(group.rows, options.signal).label(name);
+      const column = await readLabel(group.rows, name, options.signal);
       isStored ||= column !== undefined;
       fields.addColumn(name, column, rows);
       if (fields.isFull(name)) break;
@@ -161,24 +158,20 @@ async function parsedValues(query: LogQuery, name: string, options: FieldOptions
   // Logs Drilldown's queries have both parsers already.
   const parsers = query.stages.filter((stage) => 'extractions' in stage && stage.extractions.length === 0);
   const missing = stages.filter(({ type }) => !parsers.some((parser) => parser.type === type));
-  const operand: RangeAggregation = {
-    ...{ type: 'range', operator: 'count_over_time', parameter: undefined, unwrap: undefined, grouping: undefined },
+  const count: MetricQuery = {
+    ...{ type: 'range', operator: 'count_over_time', parameter: undefined, unwrap: undefined, offsetNs: 0n },
     logs: { ...query, stages: [...query.stages, ...missing] },
     rangeNs: options.endNs - options.startNs,
-    offsetNs: 0n,
+    grouping: { without: false, names: [name] },
   };
-  const timeNs = options.endNs - 1n;
+  const instant = { startNs: options.endNs - 1n, endNs: options.endNs - 1n, stepNs: 0n };
   try {
-    const { series } = await evaluateMetric(
-      {
-        type: 'aggregation',
-        operator: 'sum',
-        parameter: undefined,
-        grouping: { without: false, names: [name] },
-        operand,
-      },
-      { ...options, startNs: timeNs, endNs: timeNs, stepNs: 0n, seriesMax: options.limit + 1, partial: true },
-    );
+    const { series } = await evaluateMetric(count, {
+      ...options,
+      ...instant,
+      seriesMax: options.limit + 1,
+      partial: true,
+    });
     return series.map(({ labels }) => labels[1] ?? '');
   } catch (error) {
     if (error instanceof QueryError && error.code === 'LIMIT') return [];

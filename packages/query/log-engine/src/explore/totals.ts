@@ -1,16 +1,9 @@
 // Sums by step, for volumes and patterns.
 
-import type { RowGroup } from '@signaldb/columns';
+import type { Times } from '../select/times.ts';
 
-/** For each row, the number of its step, counted from 1970. Steps are whole milliseconds. */
-export async function readSteps(
-  rows: RowGroup,
-  stepMs: number,
-  signal?: AbortSignal,
-): Promise<(row: number) => number> {
-  const { values, codes } = (await rows.read(['time'], signal)).get('time')!;
-  if (values.kind !== 'long') throw new Error('the column time of logs has no integers');
-  const { words } = values;
+/** For each row, the number of its step in Unix time. Steps are whole milliseconds. */
+export function stepsOf({ codes, words }: Times, stepMs: number): (row: number) => number {
   return (row) => {
     const [low, high] = [words[2 * codes[row]!]! >>> 0, words[2 * codes[row]! + 1]!];
     // 2^32 ns are 4294 ms and 967,296 ns. In two parts, the products are exact.

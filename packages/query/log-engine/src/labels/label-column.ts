@@ -1,8 +1,7 @@
 // The values of one label for the rows of a row group, and the ways to combine such columns.
 
-import type { Codes, Values } from '@signaldb/columns';
-
-export type TextValues = Extract<Values, { kind: 'text' }>;
+import type { Codes } from '@signaldb/columns';
+import { isSameText, type TextValues } from '@signaldb/query-kit';
 
 /** The values of a label. Several codes may have the same text, and a code may belong to no row. */
 export interface LabelColumn {
@@ -98,7 +97,7 @@ export function distinct(column: LabelColumn): { value: LabelColumn; bytes: numb
     const code = codes[row]!;
     if (code === 0 || numberOfCode[code] !== 0) continue;
     // In a batch every row has a code of its own, and neighbours mostly have the same value.
-    const isRepeated = values !== undefined && last !== 0 && haveSameBytes(values, code, last);
+    const isRepeated = values !== undefined && last !== 0 && isSameText(values, code, values, last);
     numberOfCode[code] = isRepeated ? numberOfCode[last]! : numbers.numberOf(column.text(code));
     last = code;
   }
@@ -106,12 +105,4 @@ export function distinct(column: LabelColumn): { value: LabelColumn; bytes: numb
   for (let row = 0; row < codes.length; row++) renumbered[row] = numberOfCode[codes[row]!]!;
   const { texts } = numbers;
   return { value: columnOfTexts(renumbered, texts), bytes: renumbered.byteLength + bytesOfTexts(texts) };
-}
-
-function haveSameBytes({ bytes, starts, ends }: TextValues, a: number, b: number): boolean {
-  const [first, second] = [starts[a]!, starts[b]!];
-  const length = ends[a]! - first;
-  if (length !== ends[b]! - second) return false;
-  for (let i = length - 1; i >= 0; i--) if (bytes[first + i] !== bytes[second + i]) return false;
-  return true;
 }

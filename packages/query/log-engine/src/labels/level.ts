@@ -102,7 +102,6 @@ async function addSeverities({ codes, numbers }: FoundLevels, rows: RowGroup, si
 
 async function addLines({ codes, numbers }: FoundLevels, rows: RowGroup, signal?: AbortSignal): Promise<void> {
   const { values, codes: lines } = await readLines(rows, signal);
-  if (values.kind !== 'text') return;
   const { bytes, starts, ends } = values;
   const levelOf = new Uint8Array(values.count + 1);
   levelOf[0] = numbers.numberOf('unknown');

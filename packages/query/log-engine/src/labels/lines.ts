@@ -1,11 +1,18 @@
-import type { Column, RowGroup } from '@signaldb/columns';
+import type { Codes, Column, RowGroup } from '@signaldb/columns';
+import type { TextValues } from '@signaldb/query-kit';
 import { cached } from './cached.ts';
 import { textOfJson, textOfValue } from './value-text.ts';
 
-/** The lines of the rows, as a column of text. Code 0 is an empty line. A body that isn't text is converted. */
-export async function readLines(rows: RowGroup, signal?: AbortSignal): Promise<Column> {
+/** The line of row r is the value `codes[r]`. Code 0 is an empty line, and other codes may be empty too. */
+export interface Lines {
+  readonly codes: Codes;
+  readonly values: TextValues;
+}
+
+/** The lines of the rows. A body that isn't a string is converted. */
+export async function readLines(rows: RowGroup, signal?: AbortSignal): Promise<Lines> {
   const isText = (path: string) => rows.leaves.get(path) === 'text';
-  if (isText('body') && !isText('body_value')) return (await rows.read(['body'], signal)).get('body')!;
+  if (isText('body') && !isText('body_value')) return (await rows.read(['body'], signal)).get('body') as Lines;
   return cached(rows, 'lines', async () => {
     const columns = await rows.read(['body', 'body_value'].filter(isText), signal);
     return joinBodies(rows.rows, columns.get('body'), columns.get('body_value'));
@@ -37,6 +44,5 @@ function joinBodies(rows: number, texts: Column | undefined, others: Column | un
     ends[base + code] = size;
   }
   const values = { kind: 'text', count, bytes: Buffer.concat(parts, size), starts, ends } as const;
-  const value: Column = { length: rows, lists: [], values, isIdentity: false, codes };
-  return { value, bytes: size + 8 * count + codes.byteLength };
+  return { value: { values, codes }, bytes: size + 8 * count + codes.byteLength };
 }

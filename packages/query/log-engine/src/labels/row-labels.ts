@@ -1,22 +1,24 @@
 // All labels of single rows. A group may have as many names as rows, so this goes by row and not by name.
 
 import type { RowGroup } from '@signaldb/columns';
+import { PairIndex } from '@signaldb/hash';
 import { levelLabel, unknownService } from '@signaldb/loki-streams';
 import { cached } from './cached.ts';
-import { bytesOfTexts, distinct, type LabelColumn, type LabelSet } from './label-column.ts';
+import { combinationsOf } from './combinations.ts';
+import { bytesOfTexts, distinct, type LabelColumn, type LabelSet, streamKey } from './label-column.ts';
 import { readLevels } from './level.ts';
 import { type Overflow, readOverflow, type Scope } from './overflow.ts';
 import { clashSuffix } from './read-label.ts';
 import { isPushedRow, readPushed, readSource, readSourceIf, type Source, scopes, sourcesOf } from './sources.ts';
 
-export interface RowLabels {
+interface RowLabels {
   readonly stream: LabelSet;
   /** The structured metadata, with `detected_level`. */
   readonly metadata: LabelSet;
 }
 
 /** The streams of a group. */
-export interface Streams {
+interface Streams {
   /** For each row, the index of its stream in `labels`. */
   readonly codes: Uint32Array;
   /** Distinct sets of stream labels. */
@@ -67,6 +69,15 @@ async function readScope(
   return { overflow, columns: columns.flatMap((column, i) => (column ? { name: sources[i]!.name, column } : [])) };
 }
 
+/** A column in which rows with the same list of overflow labels have the same code. */
+function listsOf({ offsets, numbers }: Overflow): Pick<LabelColumn, 'codes' | 'count'> {
+  const pairs = new PairIndex();
+  const codes = new Uint32Array(offsets.length - 1);
+  for (let row = 0; row < codes.length; row++)
+    for (let i = offsets[row]!; i < offsets[row + 1]!; i++) codes[row] = 1 + pairs.numberOf(codes[row]!, numbers[i]!);
+  return { codes, count: pairs.size };
+}
+
 /** The stream of every row. The result is cached. */
 export function readStreams(rows: RowGroup, signal?: AbortSignal): Promise<Streams> {
   return cached(rows, 'streams', async () => {
@@ -77,47 +88,29 @@ export function readStreams(rows: RowGroup, signal?: AbortSignal): Promise<Strea
       return column && distinct(column).value;
     };
     const [resource, pushed] = await Promise.all([readScope(rows, 'resource', read, signal), readPushed(rows, signal)]);
-    const codes = new Uint32Array(rows.rows);
     const labels: LabelSet[] = [];
-    const byCodes = new Map<number | string, number>();
     const byLabels = new Map<string, number>();
     const streamOf = (row: number): number => {
       const own = new Map<string, string>();
       addLabels(own, resource, row, (isStreamAttribute) => isStreamAttribute || isPushedRow(pushed, row));
       if (!own.has('service_name')) own.set('service_name', unknownService);
       const stream = sorted(own);
-      const key = JSON.stringify([...stream]);
+      const key = streamKey(stream);
       if (!byLabels.has(key)) byLabels.set(key, labels.push(stream) - 1);
       return byLabels.get(key)!;
     };
-    const { overflow } = resource;
-    const columns = resource.columns.map(({ column }) => column);
-    // The key of a row's codes is a number if that is exact, because a text for each row is slow.
-    const isExact = !overflow && columns.reduce((product, { count }) => product * (count + 1), 2) < 2 ** 53;
-    const numberOf = (row: number): number => {
-      let number = isPushedRow(pushed, row) ? 1 : 0;
-      for (let i = 0; i < columns.length; i++) number = number * (columns[i]!.count + 1) + columns[i]!.codes[row]!;
-      return number;
-    };
-    const textOf = (row: number): string => {
-      let text = isPushedRow(pushed, row) ? 'p' : '';
-      for (const column of columns) text += `${column.codes[row]},`;
-      return text + (overflow?.numbers.subarray(overflow.offsets[row], overflow.offsets[row + 1]).join() ?? '');
-    };
+    const columns = [
+      ...resource.columns.map(({ column }) => column),
+      ...(resource.overflow ? [listsOf(resource.overflow)] : []),
+      ...(typeof pushed === 'boolean' ? [] : [{ codes: pushed, count: 1 }]),
+    ];
+    const codes = new Uint32Array(rows.rows);
+    for (let row = 0; row < codes.length; row++) codes[row] = row;
+    const { numbers, count } = combinationsOf(columns, codes);
+    const streams = new Int32Array(count).fill(-1);
     for (let row = 0; row < codes.length; row++) {
-      let isSame = row > 0 && overflow === undefined;
-      for (let i = 0; isSame && i < columns.length; i++) isSame = columns[i]!.codes[row] === columns[i]!.codes[row - 1];
-      if (isSame) {
-        codes[row] = codes[row - 1]!;
-        continue;
-      }
-      const key = isExact ? numberOf(row) : textOf(row);
-      let stream = byCodes.get(key);
-      if (stream === undefined) {
-        stream = streamOf(row);
-        byCodes.set(key, stream);
-      }
-      codes[row] = stream;
+      if (streams[numbers[row]!]! < 0) streams[numbers[row]!] = streamOf(row);
+      codes[row] = streams[numbers[row]!]!;
     }
     const bytes = labels.reduce((sum, own) => sum + 2 * bytesOfTexts([...own.values()]), codes.byteLength);
     return { value: { codes, labels }, bytes };
@@ -130,9 +123,9 @@ export function readStreams(rows: RowGroup, signal?: AbortSignal): Promise<Strea
  */
 export async function readRowLabels(
   group: RowGroup,
-  from: number,
-  to: number,
   signal?: AbortSignal,
+  from = 0,
+  to = group.rows,
 ): Promise<(row: number) => RowLabels> {
   const isWhole = 2 * (to - from) > group.rows;
   const [rows, first] = isWhole ? [group, 0] : [await someRows(group, from, to, signal), from];

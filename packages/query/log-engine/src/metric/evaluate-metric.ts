@@ -1,218 +1,142 @@
-// Metric queries. This evaluates their range aggregations, and @signaldb/logql the operators above them.
+// Metric queries. This directory evaluates their range aggregations, and @signaldb/logql the operators above them.
+//
+// A range aggregation is a sliding-window aggregation in two phases. The scan turns each selected line into a sample
+// (line-sampler.ts, add-samples.ts), and adds it to its series and segment of time (segments.ts). Then the windows of each
+// series are computed from its segments (partial-aggregates.ts, sample-lists.ts). Only segments and windows that have
+// samples take memory or time.
 import {
-  compileSampler,
   type EvaluateOptions,
   evaluateQuery,
   type MetricQuery,
   type MetricResult,
-  pipelineError,
   type RangeRequest,
   samplingOf,
 } from '@signaldb/logql';
-import { hasSamples, type Vector } from '@signaldb/promql/vector';
+import type { Vector } from '@signaldb/promql/vector';
+import { combinationsOf } from '../labels/index.ts';
 import { Duplicates } from '../select/duplicates.ts';
+import { type LineOrder, readOrders } from '../select/line-order.ts';
 import type { RunOptions } from '../select/log-group.ts';
 import { planOf } from '../select/plan.ts';
 import { RowPipeline } from '../select/row-pipeline.ts';
 import { Run } from '../select/run.ts';
 import { type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
-
-import { type Collector, collectorOf } from './collectors.ts';
-import { combinationsOf, countRun } from './combinations.ts';
-import { Segments } from './segments.ts';
-import { SeriesTable } from './series-table.ts';
+import { addByCombination, addEachLine } from './add-samples.ts';
+import type { Collector } from './collector.ts';
+import { LineSampler } from './line-sampler.ts';
+import { collectorOf } from './range-functions.ts';
+import { outside, Segments, WindowCursor } from './segments.ts';
 
 export interface MetricOptions extends RunOptions, Omit<EvaluateOptions, 'samplesMax' | 'pause'> {}
 
-/** The memory of a sample. */
+/** The memory of a sample of a result. */
 const sampleBytes = 9;
-/** In place of a series: the pipeline hasn't run for these labels yet. */
-const unknown = -2;
+/** A row whose labels are known costs this many times less than one that passes the pipeline. */
+const combinationSpeedup = 16;
+const windowsBetweenPauses = 4096;
 
-/** With more combinations than this, rows are added one by one. */
-const countedMax = 512;
-
-/** One range aggregation. */
-class RangeRun {
+class RangeEvaluation {
   readonly #request: RangeRequest;
   readonly #run: Run;
-  readonly #select: SelectOptions;
   readonly #segments: Segments;
   readonly #pipeline: RowPipeline;
-  readonly #sample: () => number | undefined;
+  readonly #sampler: LineSampler;
   readonly #collector: Collector;
-  readonly #series: SeriesTable;
-  #segmentOfRow = new Int16Array(0);
-  #value = 0;
-  #bytes = 0;
+  readonly #select: SelectOptions;
 
+  /** It keeps one series more than `seriesMax`, so that the caller notices the excess. */
   constructor(request: RangeRequest, seriesMax: number, run: Run) {
     const { range, timesNs, frame } = request;
     const sampling = samplingOf(range);
     const plan = planOf(range.logs.matchers, sampling.stages);
+    let reserved = 0;
     const reserve = (bytes: number) => {
-      this.#bytes += bytes;
-      run.checkMemory(
-        this.#bytes + frame.budget.used * sampleBytes,
-        'group by fewer labels, select fewer lines, or use a longer step',
-      );
+      reserved += bytes;
+      const remedy = 'group by fewer labels, select fewer lines, or use a longer step';
+      run.checkMemory(reserved + frame.budget.used * sampleBytes, remedy);
     };
     this.#request = request;
     this.#run = run;
     this.#segments = new Segments(range, timesNs);
     this.#pipeline = new RowPipeline(plan.stages, sampling, run);
-    this.#sample = compileSampler(this.#pipeline.line, { ...sampling, stages: plan.stages });
-    this.#collector = collectorOf(range, this.#segments, reserve);
-    const onNew = (bytes: number) => {
-      reserve(bytes);
-      this.#collector.addSeries();
-    };
-    this.#series = new SeriesTable(this.#pipeline.line, {
-      grouping: sampling.grouping,
-      countMax: seriesMax + 1,
-      onNew,
-    });
-    const readsLines = this.#pipeline.readsLines || sampling.value === 'bytes';
-    const readAhead: SelectOptions['readAhead'] = async ({ times }, slice) => {
-      const common = this.#segments.ofRange(times);
-      if (common === -1) return;
-      const needsTimes = common === undefined || this.#collector.needsTimes;
-      await Promise.all([needsTimes && slice.read(['time'], run.signal), this.#pipeline.readAhead(slice)]);
-    };
+    this.#sampler = new LineSampler(
+      this.#pipeline.line,
+      { ...sampling, stages: plan.stages },
+      { seriesMax: seriesMax + 1, reserve },
+    );
+    this.#collector = collectorOf(range, { segments: this.#segments.firstSteps.length, reserve });
     this.#select = {
       plan,
       range: () => this.#segments.range,
       direction: 'forward',
-      readsLines,
-      readAhead,
+      readsLines: this.#pipeline.readsLines || sampling.value === 'bytes',
       duplicates: new Duplicates(plan, run),
+      readAhead: async ({ times }, slice) => {
+        const segment = this.#segments.ofRange(times);
+        if (segment === outside) return;
+        await Promise.all([segment === undefined && slice.read(['time'], run.signal), this.#pipeline.readAhead(slice)]);
+      },
     };
   }
 
-  /** Reads until the end, or until there are more than `seriesMax` series. */
-  async collect(seriesMax: number): Promise<void> {
+  /** Reads the lines until the end, or until there are more than `seriesMax` series. */
+  async scan(seriesMax: number): Promise<void> {
     for await (const part of selectParts(this.#select, this.#run)) {
-      await this.#add(part);
-      if (this.#series.labels.length > seriesMax) return;
+      await this.#addPart(part);
+      if (this.#sampler.series.labels.length > seriesMax) return;
     }
   }
 
-  /** Runs the pipeline on the current line. Returns the series of its sample, or -1, and keeps the value. */
-  #measure(): number {
-    const value = this.#sample();
-    if (value === undefined) return -1;
-    if (this.#pipeline.line.isFaulty) throw pipelineError(this.#pipeline.line);
-    this.#value = value;
-    return this.#series.current();
-  }
-
-  async #add(part: Selected): Promise<void> {
-    const { rows } = part;
-    const collector = this.#collector;
-    const common = this.#segments.ofRange(part.group.times);
-    if (common === -1) return;
-    const times = common === undefined || collector.needsTimes ? await this.#run.timesOf(part.slice) : undefined;
-    if (this.#segmentOfRow.length < rows.length) this.#segmentOfRow = new Int16Array(2 * rows.length);
-    const segments = this.#segmentOfRow.subarray(0, rows.length);
-    if (times) this.#segments.ofRows(times, rows, segments);
-    else segments.fill(common!);
+  async #addPart(part: Selected): Promise<void> {
+    const { group, slice, rows } = part;
+    const [run, collector] = [this.#run, this.#collector];
+    // If a whole group is in one segment, its times aren't read.
+    const segment = this.#segments.ofRange(group.times);
+    if (segment === outside) return;
+    const times = segment === undefined ? await run.timesOf(slice) : undefined;
+    const order: LineOrder = [];
+    const writeOrder = collector.needsOrder ? await readOrders(group, part, run) : undefined;
+    const orderOf = (row: number) => (writeOrder ? writeOrder(row, order) : order);
     const { load, columns } = await this.#pipeline.open(part);
-    const add = (i: number, series: number, value: number) => {
-      const at = times && collector.needsTimes ? 2 * times.codes[rows[i]!]! : -1;
-      collector.add(
-        series,
-        segments[i]!,
-        value,
-        at < 0 ? 0 : times!.words[at + 1]!,
-        at < 0 ? 0 : times!.words[at]! >>> 0,
-      );
-    };
-    // If the stages read only labels, they run once for each combination of values.
+    const sampled = { rows, load, orderOf, sampler: this.#sampler, collector };
     const combinations = columns && !this.#select.readsLines ? combinationsOf(columns, rows) : undefined;
-    if (!combinations)
-      return this.#run.inChunks(rows.length, this.#pipeline.chunkMax, (from, to) => {
-        for (let i = from; i < to; i++) {
-          if (segments[i]! < 0) continue;
-          load(rows[i]!);
-          const series = this.#measure();
-          if (series >= 0) add(i, series, this.#value);
-        }
-      });
-    const { numbers, count } = combinations;
-    const [seriesOf, values, counts] = [
-      new Int32Array(count).fill(unknown),
-      new Float64Array(count),
-      new Uint32Array(count),
-    ];
-    const measure = (i: number) => {
-      load(rows[i]!);
-      seriesOf[numbers[i]!] = this.#measure();
-      values[numbers[i]!] = this.#value;
-    };
-    let next = 0;
-    return this.#run.inChunks(rows.length, this.#pipeline.chunkMax * 16, (_, to) => {
-      while (next < to) {
-        const from = next;
-        const segment = segments[from]!;
-        next = Math.max(
-          from + 1,
-          collector.addEqual && segment >= 0 && count <= countedMax
-            ? countRun(numbers, segments, from, counts, !times)
-            : 0,
-        );
-        if (segment < 0) continue;
-        if (next === from + 1) {
-          const number = numbers[from]!;
-          if (seriesOf[number] === unknown) measure(from);
-          if (seriesOf[number]! >= 0) add(from, seriesOf[number]!, values[number]!);
-          continue;
-        }
-        for (let number = 0; number < count; number++) {
-          if (counts[number] === 0) continue;
-          if (seriesOf[number] === unknown) measure(numbers.indexOf(number, from));
-          if (seriesOf[number]! >= 0) collector.addEqual!(seriesOf[number]!, segment, values[number]!, counts[number]!);
-        }
-      }
+    const addRun = combinations ? addByCombination(sampled, combinations) : addEachLine(sampled);
+    await run.inChunks(rows.length, this.#pipeline.chunkMax * (combinations ? combinationSpeedup : 1), (from, to) => {
+      if (times) this.#segments.forEachRun(times, rows, from, to, addRun);
+      else addRun(segment!, from, to);
     });
   }
 
+  /** Computes the windows of all series. */
   async vector(): Promise<Vector> {
     const { frame } = this.#request;
-    const { windows } = this.#segments;
-    const { labels } = this.#series;
+    const pauseEvery = this.#collector.isCostly ? 1 : windowsBetweenPauses;
     const vector: Vector = [];
-    let valueIn: ReturnType<Collector['windowsOf']>;
-    await this.#run.inChunks(
-      labels.length * frame.steps,
-      this.#request.range.parameter === undefined ? 4096 : 16,
-      (from, to) => {
-        for (let i = from; i < to; i++) {
-          const [series, step] = [Math.floor(i / frame.steps), i % frame.steps];
-          if (step === 0) valueIn = this.#collector.windowsOf(series);
-          frame.add(step, valueIn(windows[step]!));
-          if (step === frame.steps - 1) vector.push(frame.take(labels[series]!));
-        }
-      },
-    );
-    return vector.filter(hasSamples);
+    let windows = 0;
+    for (const [series, labels] of this.#sampler.series.labels.entries()) {
+      const { segments, valueIn } = this.#collector.read(series);
+      for (const cursor = new WindowCursor(this.#segments, segments); cursor.next(); ) {
+        frame.add(cursor.step, valueIn(cursor.from, cursor.to, this.#segments.windows[cursor.step]!.endNs));
+        if (++windows % pauseEvery === 0) await this.#run.pause();
+      }
+      vector.push(frame.take(labels));
+    }
+    return vector;
   }
 }
 
 /**
- * Answers a metric query.
+ * Evaluates a metric query.
  * @throws QueryError if a line with an error reaches it, or if it exceeds a limit
  */
 export function evaluateMetric(query: MetricQuery, options: MetricOptions): Promise<MetricResult> {
   const run = new Run(options);
   const source = async (request: RangeRequest) => {
     const seriesMax = request.isResult ? (options.seriesMax ?? Infinity) : Infinity;
-    const range = new RangeRun(request, seriesMax, run);
-    await range.collect(options.partial ? Infinity : seriesMax);
+    const range = new RangeEvaluation(request, seriesMax, run);
+    await range.scan(options.partial ? Infinity : seriesMax);
     return range.vector();
   };
-  return evaluateQuery(query, source, {
-    ...options,
-    samplesMax: Math.floor(run.memoryBytesMax / sampleBytes),
-    pause: () => run.pause(),
-  });
+  const samplesMax = Math.floor(run.memoryBytesMax / sampleBytes);
+  return evaluateQuery(query, source, { ...options, samplesMax, pause: () => run.pause() });
 }

@@ -4,9 +4,8 @@
 import { compileEntries, type LogEntry, type LogQuery } from '@signaldb/logql';
 import { textOf } from '@signaldb/query-kit';
 import type { BoundedRange } from '@signaldb/query-kit/time';
-import { labelsOfRows } from '../labels/index.ts';
+import { type Lines, readRowLabels } from '../labels/index.ts';
 import { Duplicates } from '../select/duplicates.ts';
-import type { Lines } from '../select/line-filter.ts';
 import { readOrders } from '../select/line-order.ts';
 import type { LogGroup, RunOptions } from '../select/log-group.ts';
 import { type Plan, planOf } from '../select/plan.ts';
@@ -143,14 +142,14 @@ export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Ru
     let done = 0;
     for (const part of byPages({ ...found, rows: Uint32Array.from(own, ({ row }) => row) })) {
       const hasLines = own.slice(done, done + part.rows.length).every(({ line }) => line !== undefined);
-      const [lineOf, labels] = await Promise.all([
+      const [lineOf, labelsOf] = await Promise.all([
         hasLines ? undefined : lineReader(part, run),
-        labelsOfRows(part.slice, part.rows, run.signal),
+        readRowLabels(part.slice, run.signal, part.rows[0], part.rows.at(-1)! + 1),
       ]);
       await run.inChunks(part.rows.length, 64, (from, to) => {
         for (let i = from; i < to; i++) {
           const hit = own[done++]!;
-          const entry = entryOf({ timeNs: hit.timeNs, line: hit.line ?? lineOf!(i), ...labels[i]! });
+          const entry = entryOf({ timeNs: hit.timeNs, line: hit.line ?? lineOf!(i), ...labelsOf(part.rows[i]!) });
           bytes += entry ? bytesOf(entry) : 0;
           run.checkMemory(bytes, 'ask for fewer lines');
           entries.set(hit, entry);
@@ -181,8 +180,8 @@ export async function searchLogs(query: LogQuery, options: SearchOptions): Promi
 export async function* scanLogs(
   query: LogQuery,
   options: ScanOptions,
+  run = new Run(options),
 ): AsyncGenerator<{ group: LogGroup; rows: Uint32Array }> {
-  const run = new Run(options);
   const plan = planOf(query.matchers, query.stages);
   const filter = new RowFilter(plan.stages, run);
   const range = () => ({ min: options.startNs, max: options.endNs - 1n });

@@ -6,14 +6,16 @@
 // time, then by stream, then by a hash of the line, and a row that is alone in its class drops out. So lines are read
 // only if they share their stream and time with another one. The result for a group is cached.
 import { hash } from 'node:crypto';
+import { countBelow } from '@signaldb/columns';
 import { hashBytes, PairIndex } from '@signaldb/hash';
+import { textOf } from '@signaldb/query-kit';
 import type { TimeRange } from '@signaldb/query-kit/time';
-import { cached, GroupLabels, streamKey } from '../labels/index.ts';
+import { cached, readLines, readRowLabels, readStreams, streamKey } from '../labels/index.ts';
 import { type Buckets, bucketsOf, rowsInBuckets } from './buckets.ts';
 import { compareOrders, hashOfString, type LineOrder, readOrders } from './line-order.ts';
 import type { LogGroup } from './log-group.ts';
 import type { Plan } from './plan.ts';
-import { byPages, type Part, positionOf, type Rows } from './rows.ts';
+import { byPages, type Part, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
 import { matchingParts } from './select-rows.ts';
 
@@ -53,7 +55,7 @@ export class Duplicates {
   /** The rows that aren't duplicates. They are counted from the group's row `first`. */
   async removeFrom(rows: Rows, group: LogGroup, first = 0): Promise<Rows> {
     const duplicates = await this.of(group);
-    let next = positionOf(duplicates, first + rows[0]!);
+    let next = countBelow(duplicates, first + rows[0]!);
     if (next === duplicates.length) return rows;
     return rows.filter((row) => {
       while (duplicates[next]! < first + row) next++;
@@ -133,13 +135,13 @@ const timeKeys: ReadKeys = async ({ slice }, run) => {
 };
 
 const streamKeys: ReadKeys = async ({ slice }, run) => {
-  const { codes, labels } = await new GroupLabels(slice, run.signal).streams();
+  const { codes, labels } = await readStreams(slice, run.signal);
   const hashes = labels.map((stream) => hashOfString(streamKey(stream)));
   return (row) => hashes[codes[row]!]!;
 };
 
 const lineKeys: ReadKeys = async ({ slice }, run) => {
-  const { codes, values } = await new GroupLabels(slice, run.signal).lines();
+  const { codes, values } = await readLines(slice, run.signal);
   const { bytes, starts, ends } = values;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   return (row) => hashBytes(view, starts[codes[row]!]!, ends[codes[row]!]! - starts[codes[row]!]!, 0);
@@ -184,8 +186,8 @@ async function duplicatesAmong(all: readonly Candidates[], group: LogGroup, run:
   for (const part of all) {
     const { slice, first, rows } = part;
     const [lines, labelsOf, orderOf] = await Promise.all([
-      new GroupLabels(slice, run.signal).lines(),
-      new GroupLabels(slice, run.signal).rowReader(),
+      readLines(slice, run.signal),
+      readRowLabels(slice, run.signal),
       readOrders(part.group, part, run),
     ]);
     await run.inChunks(rows.length, 1024, (from, to) => {
@@ -194,7 +196,7 @@ async function duplicatesAmong(all: readonly Candidates[], group: LogGroup, run:
         const { stream, metadata } = labelsOf(rows[i]!);
         const sent = [...metadata].filter(([name]) => name !== 'observed_timestamp');
         const header = JSON.stringify([line.order[0], line.order[1], [...stream], sent]);
-        const identity = digestOf(header + lines.text(lines.codes[rows[i]!]!));
+        const identity = digestOf(header + textOf(lines.values, lines.codes[rows[i]!]!));
         const known = firsts.get(identity);
         const [earlier, later] = known && compareOrders(known.order, line.order) < 0 ? [known, line] : [line, known];
         firsts.set(identity, earlier);

@@ -1,15 +1,9 @@
 // Line filters on bytes. A text is searched in all lines of a column at once, and only the lines that have it are decoded.
-import type { Codes } from '@signaldb/columns';
 import { finderOf, type LineFilter, type Needs } from '@signaldb/logql';
-import { or, type TextValues, textOf } from '@signaldb/query-kit';
+import { or, textOf } from '@signaldb/query-kit';
+import type { Lines } from '../labels/index.ts';
 import { type Rows, rowsMarked } from './rows.ts';
 import type { Run } from './run.ts';
-
-/** The line of row r is the value `codes[r]`. */
-export interface Lines {
-  readonly codes: Codes;
-  readonly values: TextValues;
-}
 
 /** Returns the position of the next match in some bytes, or -1. */
 type Search = (from: number) => number;

@@ -1,7 +1,7 @@
 // The order of lines: by time, and lines with the same time by arrival. It is the same wherever the rows are stored.
 import type { Codes, RowGroup } from '@signaldb/columns';
 import { fnv1a } from '@signaldb/hash';
-import { cached, GroupLabels } from '../labels/index.ts';
+import { cached, readStreamLabel } from '../labels/index.ts';
 import type { LogGroup } from './log-group.ts';
 import type { Part } from './rows.ts';
 import type { Run } from './run.ts';
@@ -14,7 +14,7 @@ import type { Run } from './run.ts';
  * - the place of the row among all groups of the query.
  */
 export type LineOrder = number[];
-const orderWidth = 6;
+export const orderWidth = 6;
 
 /** Compares the orders that begin at `a[i]` and at `b[j]`. */
 export function compareOrders(a: ArrayLike<number>, b: ArrayLike<number>, i = 0, j = 0): number {
@@ -30,7 +30,7 @@ export function hashOfString(text: string): number {
 /** The hash of row r's service is `hashes[codes[r]]`. */
 export const readServices = (rows: RowGroup, run: Run): Promise<{ codes: Codes; hashes: Int32Array }> =>
   cached(rows, 'hashes of services', async () => {
-    const { codes, count, text } = (await new GroupLabels(rows, run.signal).stream('service_name'))!;
+    const { codes, count, text } = (await readStreamLabel(rows, 'service_name', run.signal))!;
     const hashes = new Int32Array(count + 1).map((_, code) => hashOfString(text(code)));
     return { value: { codes, hashes }, bytes: codes.byteLength + hashes.byteLength };
   });

@@ -1,10 +1,10 @@
 // A scan of many lines decodes them page by page and keeps none. So it needs little new memory, and doesn't displace other
 // columns from the cache. Lines that are scanned a second time are likely to be asked for again, so they are kept.
-import type { RowGroup, TextPage } from '@signaldb/columns';
+import { countBelow, type RowGroup, type TextPage } from '@signaldb/columns';
 import type { TextValues } from '@signaldb/query-kit';
-import type { Lines } from './line-filter.ts';
+import type { Lines } from '../labels/index.ts';
 import type { LogGroup } from './log-group.ts';
-import { type Part, positionOf, type Rows } from './rows.ts';
+import type { Part, Rows } from './rows.ts';
 import type { Run } from './run.ts';
 
 const scannedKey = 'lines were scanned';
@@ -33,7 +33,7 @@ export async function fetchLinePages(
 export interface Portion {
   readonly rows: Rows;
   /** The lines are valid until those of the next portion of the query are read. */
-  readonly readLines: () => Lines;
+  readonly decode: () => Lines;
 }
 
 /** Divides the rows of a part by its pages. */
@@ -41,11 +41,11 @@ export function portionsOf({ slice, first, rows }: Part, pages: readonly TextPag
   const codes = new Uint32Array(slice.rows);
   return pages.map((page) => {
     const [from, to] = [Math.max(0, page.from - first), Math.min(slice.rows, page.to - first)];
-    const readLines = () => {
+    const decode = () => {
       const column = page.decode((size) => run.pageMemory(size));
       codes.set(column.codes.subarray(first + from - page.from, first + to - page.from), from);
       return { codes, values: column.values as TextValues };
     };
-    return { rows: rows.subarray(positionOf(rows, from), positionOf(rows, to)), readLines };
+    return { rows: rows.subarray(countBelow(rows, from), countBelow(rows, to)), decode };
   });
 }

@@ -1,6 +1,6 @@
 import type { RowGroup, RowRange } from '@signaldb/columns';
 import type { Needs } from '@signaldb/logql';
-import type { BoundedRange } from '@signaldb/query-kit/time';
+import { type BoundedRange, earliest, latest, type TimeRange } from '@signaldb/query-kit/time';
 
 /** A row group of a file of `logs`, or a batch of recent rows. */
 export interface LogGroup {
@@ -20,7 +20,7 @@ export interface LogGroup {
 interface LogGroupOptions extends Pick<LogGroup, 'rowsWith'> {
   readonly bytes?: number;
   /** Bounds to use if the rows themselves have none. */
-  readonly times?: { readonly min?: bigint | undefined; readonly max?: bigint | undefined };
+  readonly times?: TimeRange;
 }
 
 /** Creates a group of rows. `key` is its unique and permanent name. */
@@ -31,7 +31,7 @@ export function logGroup(key: string, rows: RowGroup, { bytes = 0, times, rowsWi
     bytes,
     rowsWith,
     hasDistinctRows: rows.hasDistinctRows,
-    times: rows.range('time') ?? { min: times?.min ?? -(2n ** 63n), max: times?.max ?? 2n ** 63n - 1n },
+    times: rows.range('time') ?? { min: times?.min ?? earliest, max: times?.max ?? latest },
   };
 }
 

@@ -1,8 +1,15 @@
 // Runs stages on single rows. A row gets only the stored labels that the query uses.
 import type { RowGroup } from '@signaldb/columns';
 import { isParser, type Label, Line, loadLabels, type Names, readsLine, type Stage } from '@signaldb/logql';
-import { GroupLabels, type LabelColumn } from '../labels/index.ts';
-import type { Lines } from './line-filter.ts';
+import {
+  distinctLabel,
+  type LabelColumn,
+  type Lines,
+  readLabel,
+  readNames,
+  readRowLabels,
+  readStreamLabel,
+} from '../labels/index.ts';
 import type { Run } from './run.ts';
 import type { Selected } from './select-parts.ts';
 import type { Times } from './times.ts';
@@ -80,8 +87,7 @@ export class RowPipeline {
 
   /** Brings the labels that the query names into the cache. */
   readAhead(slice: RowGroup): Promise<unknown> {
-    const labels = new GroupLabels(slice, this.#run.signal);
-    return Promise.all([...(this.#wanted ?? [])].map((name) => labels.label(name)));
+    return Promise.all([...(this.#wanted ?? [])].map((name) => readLabel(slice, name, this.#run.signal)));
   }
 
   #begin(row: number): void {
@@ -94,18 +100,18 @@ export class RowPipeline {
 
   async #openSlice(slice: RowGroup): Promise<OpenRows> {
     const { line } = this;
-    const labels = new GroupLabels(slice, this.#run.signal);
+    const { signal } = this.#run;
     if (this.#hasTemplate && this.readsLines) this.#times = await this.#run.timesOf(slice);
-    const names = this.#wanted ?? new Set(Object.values(await labels.names()).flat());
+    const names = this.#wanted ?? new Set(Object.values(await readNames(slice, signal)).flat());
     if (this.#wanted === undefined && names.size > columnsMax) {
-      const labelsOf = await labels.rowReader();
+      const labelsOf = await readRowLabels(slice, signal);
       const load = (row: number) => {
         this.#begin(row);
         loadLabels(line, labelsOf(row));
       };
       return { load, columns: undefined };
     }
-    const sources = (await Promise.all([...names].map((name) => this.#read(labels, name)))).flat();
+    const sources = (await Promise.all([...names].map((name) => this.#read(slice, name)))).flat();
     const load = (row: number) => {
       this.#begin(row);
       for (let i = 0; i < sources.length; i++) {
@@ -117,12 +123,12 @@ export class RowPipeline {
     return { load, columns: sources.map(({ column }) => column) };
   }
 
-  async #read(labels: GroupLabels, name: string): Promise<Source[]> {
-    const stored = await labels.label(name);
+  async #read(slice: RowGroup, name: string): Promise<Source[]> {
+    const { signal } = this.#run;
+    const stored = await readLabel(slice, name, signal);
     if (!stored) return [];
-    const column = stored.count <= fewValues ? decoded(stored) : (await labels.distinctLabel(name))!;
-    return [
-      { label: this.line.pin(name), column, stream: this.#hasParser ? (await labels.stream(name))?.codes : undefined },
-    ];
+    const column = stored.count <= fewValues ? decoded(stored) : (await distinctLabel(slice, name, signal))!;
+    const stream = this.#hasParser ? await readStreamLabel(slice, name, signal) : undefined;
+    return [{ label: this.line.pin(name), column, stream: stream?.codes }];
   }
 }

@@ -1,5 +1,5 @@
 // Lists of rows, and parts of row groups.
-import type { RowGroup, RowRange } from '@signaldb/columns';
+import { type Codes, countBelow, type RowGroup, type RowRange } from '@signaldb/columns';
 
 /** Numbers of rows, in ascending order. The array may be shared, so it must not be changed. */
 export type Rows = Uint32Array;
@@ -21,6 +21,13 @@ export function rowsMarked(rows: Rows, marks: Uint8Array, wanted = 1): Rows {
   let count = 0;
   for (let i = 0; i < rows.length; i++) if (marks[i] === wanted) kept[count++] = rows[i]!;
   return kept.subarray(0, count);
+}
+
+/** The distinct codes of some rows, in ascending order. No code is greater than `greatest`. */
+export function codesIn(codes: Codes, greatest: number, rows: Rows): Rows {
+  const isUsed = new Uint8Array(greatest + 1);
+  for (let i = 0; i < rows.length; i++) isUsed[codes[rows[i]!]!] = 1;
+  return rowsMarked(firstRows(greatest + 1), isUsed);
 }
 
 /** Some rows within a slice of a row group. */
@@ -48,23 +55,12 @@ export function sliceOf(group: RowGroup, { from, to }: RowRange): RowGroup {
   };
 }
 
-/** The position of the first row that isn't below `row`. */
-export function positionOf(rows: Rows, row: number): number {
-  let [from, to] = [0, rows.length];
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if (rows[middle]! < row) from = middle + 1;
-    else to = middle;
-  }
-  return from;
-}
-
 /** Divides a part into the runs of pages that have its rows. It stays whole if most of its pages have some. */
 export function byPages(part: Part): Part[] {
   const { slice, first, rows } = part;
   const runs: { from: number; to: number }[] = [];
   let covered = 0;
-  for (let i = 0; i < rows.length; i = positionOf(rows, runs.at(-1)!.to)) {
+  for (let i = 0; i < rows.length; i = countBelow(rows, runs.at(-1)!.to)) {
     const from = rows[i]! - (rows[i]! % pageRows);
     const to = Math.min(slice.rows, from + pageRows);
     if (runs.at(-1)?.to === from) runs.at(-1)!.to = to;
@@ -73,7 +69,7 @@ export function byPages(part: Part): Part[] {
   }
   if (covered > 0.75 * slice.rows) return [part];
   return runs.map(({ from, to }) => {
-    const own = rows.slice(positionOf(rows, from), positionOf(rows, to));
+    const own = rows.slice(countBelow(rows, from), countBelow(rows, to));
     for (let i = 0; i < own.length; i++) own[i]! -= from;
     return { slice: sliceOf(slice, { from, to }), first: first + from, rows: own };
   });

@@ -22,6 +22,7 @@ export class Run {
   #numbers: Map<LogGroup, number> | undefined;
   /** The bounds of each group's times, rounded. */
   #bounds: { readonly mins: Float64Array; readonly maxes: Float64Array } | undefined;
+  #listBytes = 0;
   #page = Buffer.alloc(0);
   #times: { readonly of: RowGroup; readonly times: Promise<Times> } | undefined;
 
@@ -76,6 +77,12 @@ export class Run {
       from = to;
       await this.pause();
     }
+  }
+
+  /** Counts an item of a list that has no limit on its length. Its string is copied a few times on its way to the client. */
+  addListItem(length: number): void {
+    this.#listBytes += 128 + 4 * length;
+    this.checkMemory(this.#listBytes, 'use a narrower selector or a shorter range of time');
   }
 
   /** @throws QueryError if the bytes exceed the query's memory */

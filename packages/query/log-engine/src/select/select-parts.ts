@@ -3,9 +3,9 @@
 
 import type { RowGroup, TextPage } from '@signaldb/columns';
 import { type BoundedRange, isWithin, overlaps } from '@signaldb/query-kit/time';
-import { GroupLabels } from '../labels/index.ts';
+import { type Lines, readLines } from '../labels/index.ts';
 import type { Duplicates } from './duplicates.ts';
-import { filterLines, type Lines } from './line-filter.ts';
+import { filterLines } from './line-filter.ts';
 import { fetchLinePages, portionsOf } from './line-pages.ts';
 import type { LogGroup } from './log-group.ts';
 import type { Plan } from './plan.ts';
@@ -57,8 +57,7 @@ export interface SelectOptions {
 
 /** Reads the lines of a part, and counts their bytes. */
 export async function readLinesOf({ slice, rows }: Omit<Part, 'first'>, run: Run): Promise<Lines> {
-  const lines = await new GroupLabels(slice, run.signal).lines();
-  return counted(lines, rows, run);
+  return counted(await readLines(slice, run.signal), rows, run);
 }
 
 function counted(lines: Lines, rows: Rows, { stats }: Run): Lines {
@@ -86,13 +85,13 @@ async function* narrow(
   run: Run,
 ): AsyncGenerator<Selected> {
   const { plan, range, direction, duplicates } = options;
-  const portions = pages ? portionsOf(part, pages, run) : [{ rows: part.rows, readLines: undefined }];
-  for (let { rows, readLines } of direction === 'backward' ? portions.reverse() : portions) {
+  const portions = pages ? portionsOf(part, pages, run) : [{ rows: part.rows, decode: undefined }];
+  for (let { rows, decode } of direction === 'backward' ? portions.reverse() : portions) {
     if (!isWithin(group.times, range())) rows = rowsWithin(await run.timesOf(part.slice), rows, range());
     run.stats.lines += rows.length;
     let lines: Lines | undefined;
     if (rows.length > 0 && needsLines(options))
-      lines = readLines ? counted(readLines(), rows, run) : await readLinesOf({ ...part, rows }, run);
+      lines = decode ? counted(decode(), rows, run) : await readLinesOf({ ...part, rows }, run);
     for (const filter of plan.lineFilters) if (rows.length > 0) rows = await filterLines(lines!, rows, filter, run);
     if (rows.length > 0 && duplicates) rows = await duplicates.removeFrom(rows, group, part.first);
     if (rows.length > 0) yield { ...part, group, rows, lines };

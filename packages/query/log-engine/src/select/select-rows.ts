@@ -2,23 +2,24 @@
 import { pathOf, type RowGroup } from '@signaldb/columns';
 import { joinNeeds, type Matcher } from '@signaldb/logql';
 import { and, elementsWith, isEmpty, type Mask, markEqual, not, or, rowsIn, textOf } from '@signaldb/query-kit';
-import { cached, GroupLabels } from '../labels/index.ts';
+import { cached, distinctLabel, readLabel } from '../labels/index.ts';
 import { hasZero } from '../labels/label-column.ts';
 import { scopes, sourcesOf } from '../labels/sources.ts';
 import type { LogGroup } from './log-group.ts';
 import type { Condition, Plan } from './plan.ts';
-import { byPages, firstRows, type Part, type Rows, sliceOf } from './rows.ts';
+import { byPages, firstRows, type Part, sliceOf } from './rows.ts';
 import type { Run } from './run.ts';
 
 /** Up to this number, all values of a column are decoded and tested, even if some repeat. */
 const fewValues = 256;
 
 /** The rows that match. A boolean stands for all rows or none. */
-async function matchLabel(labels: GroupLabels, { name, operator, value, matches }: Matcher): Promise<Mask | boolean> {
-  let column = await labels.label(name);
+async function matchLabel(rows: RowGroup, matcher: Matcher, signal?: AbortSignal): Promise<Mask | boolean> {
+  const { name, operator, value, matches } = matcher;
+  let column = await readLabel(rows, name, signal);
   if (!column) return matches('');
   const stored = operator.endsWith('=') && value !== '' ? column.values : undefined;
-  if (!stored && column.count > fewValues) column = (await labels.distinctLabel(name))!;
+  if (!stored && column.count > fewValues) column = (await distinctLabel(rows, name, signal))!;
   const { codes, count } = column;
   const hits = new Uint8Array(Math.max(count, stored?.count ?? 0) + 1);
   if (stored) markEqual(stored, value, hits);
@@ -29,33 +30,21 @@ async function matchLabel(labels: GroupLabels, { name, operator, value, matches 
   return isEmpty(mask) ? false : mask;
 }
 
-async function match(labels: GroupLabels, condition: Condition): Promise<Mask | boolean> {
-  if (condition.type === 'matcher') return matchLabel(labels, condition.matcher);
-  return join(condition.type, await match(labels, condition.left), () => match(labels, condition.right));
+async function match(rows: RowGroup, condition: Condition, signal?: AbortSignal): Promise<Mask | boolean> {
+  if (condition.type === 'matcher') return matchLabel(rows, condition.matcher, signal);
+  return matchAll(rows, condition.type, [condition.left, condition.right], signal);
 }
 
-async function join(
-  type: 'and' | 'or',
-  left: Mask | boolean,
-  other: () => Promise<Mask | boolean>,
-): Promise<Mask | boolean> {
+/** Joins conditions, and reads no further column once the result is certain. */
+async function matchAll(rows: RowGroup, type: 'and' | 'or', conditions: readonly Condition[], signal?: AbortSignal) {
   const decisive = type === 'or';
-  if (left === decisive) return left;
-  const right = await other();
-  if (typeof left === 'boolean' || right === decisive) return right;
-  return typeof right === 'boolean' ? left : (type === 'and' ? and : or)(left, right);
-}
-
-/** The rows that meet all conditions. */
-async function matchingRows(
-  group: RowGroup,
-  conditions: readonly Condition[],
-  signal: AbortSignal | undefined,
-): Promise<Rows> {
-  const labels = new GroupLabels(group, signal);
-  let found: Mask | boolean = true;
-  for (const condition of conditions) found = await join('and', found, () => match(labels, condition));
-  return typeof found === 'boolean' ? firstRows(found ? group.rows : 0) : rowsIn(found);
+  let found: Mask | undefined;
+  for (const condition of conditions) {
+    const own = await match(rows, condition, signal);
+    if (own === decisive) return decisive;
+    if (typeof own !== 'boolean') found = found ? (type === 'and' ? and : or)(found, own) : own;
+  }
+  return found ?? !decisive;
 }
 
 /** The side file knows the column `trace_id`, but an attribute can give the same label. */
@@ -88,7 +77,9 @@ export async function matchingParts(group: LogGroup, plan: Plan, { signal }: Run
   const isMost = ranges.reduce((sum, { from, to }) => sum + to - from, 0) > 0.75 * group.rows.rows;
   const partsOf = async (range: (typeof ranges)[number]) => {
     const slice = sliceOf(group.rows, range);
-    return byPages({ slice, first: range.from, rows: await matchingRows(slice, plan.conditions, signal) });
+    const found = await matchAll(slice, 'and', plan.conditions, signal);
+    const rows = typeof found === 'boolean' ? firstRows(found ? slice.rows : 0) : rowsIn(found);
+    return byPages({ slice, first: range.from, rows });
   };
   return (await Promise.all((isMost ? whole : ranges).map(partsOf))).flat();
 }

@@ -2,14 +2,17 @@
 
 import type { RowGroup } from '@signaldb/columns';
 import { hashBytes, mix } from '@signaldb/hash';
-import { GroupLabels, streamKey } from '../labels/index.ts';
+import { readLines, readStreams, streamKey } from '../labels/index.ts';
 import { hashOfString } from '../select/line-order.ts';
 import { readTimes } from '../select/times.ts';
 
 /** For each of the rows, a fingerprint of 53 bits: 21 from its stream and time, and 32 from its line and time. */
 export async function printsOfRows(group: RowGroup, rows: Uint32Array, signal?: AbortSignal): Promise<Float64Array> {
-  const labels = new GroupLabels(group, signal);
-  const [lines, streams, times] = await Promise.all([labels.lines(), labels.streams(), readTimes(group, signal)]);
+  const [lines, streams, times] = await Promise.all([
+    readLines(group, signal),
+    readStreams(group, signal),
+    readTimes(group, signal),
+  ]);
   const { bytes, starts, ends } = lines.values;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const ofStream: number[] = [];

@@ -8,7 +8,7 @@
 
 import type { LogEntry, LogQuery } from '@signaldb/logql';
 import { QueryError } from '@signaldb/query-kit/errors';
-import { type BoundedRange, earliest, latest, overlaps } from '@signaldb/query-kit/time';
+import { type BoundedRange, earliest, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { Hit } from '../search/first-rows.ts';
 import { readEntries, scanLogs } from '../search/search-logs.ts';
 import { Duplicates } from '../select/duplicates.ts';
@@ -16,7 +16,7 @@ import { compareOrders, readOrders } from '../select/line-order.ts';
 import type { LogGroup } from '../select/log-group.ts';
 import { planOf } from '../select/plan.ts';
 import { Run } from '../select/run.ts';
-import { readTimes, rowsWithin } from '../select/times.ts';
+import { readTimes } from '../select/times.ts';
 import { PrintPool, printsOfRows } from './line-prints.ts';
 
 /** A file or batch of a listing. */
@@ -27,7 +27,7 @@ export interface TailFile {
   /** Only for a committed file: its partition. Compaction joins files of one partition. */
   readonly partition?: string | undefined;
   /** Bounds of its rows' times. An end that isn't known is undefined. */
-  readonly times: { readonly min?: bigint | undefined; readonly max?: bigint | undefined };
+  readonly times: TimeRange;
 }
 
 /** Opens files of the current listing, or committed files of the previous one. */
@@ -223,14 +223,9 @@ function rowGrowth(added: readonly TailFile[], gone: readonly TailFile[]): Map<s
   return growth;
 }
 
-async function rowsOutside({ group, rows }: NewRows, range: BoundedRange, signal: AbortSignal) {
-  const within = rowsWithin(await readTimes(group.rows, signal), rows, range);
-  let next = 0;
-  return rows.filter((row) => {
-    if (row !== within[next]) return true;
-    next++;
-    return false;
-  });
+async function rowsOutside({ group, rows }: NewRows, { min, max }: BoundedRange, signal: AbortSignal) {
+  const { codes, longs } = await readTimes(group.rows, signal);
+  return rows.filter((row) => longs[codes[row]!]! < min || longs[codes[row]!]! > max);
 }
 
 const arrivalOf = ({ group }: NewRows): bigint => group.rows.range('received_time')?.min ?? 0n;

@@ -5,8 +5,9 @@ import { jsonPush, type Stream } from '@signaldb/loki-streams/testing/push-reque
 import { createSignalAppender } from '@signaldb/otlp-rows';
 import { bytesReader } from '@signaldb/parquet';
 import { encode } from '@signaldb/parquet/testing/batches';
+import { textOf } from '@signaldb/query-kit';
 import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
-import { GroupLabels } from '../labels/index.ts';
+import { readLines, readRowLabels } from '../labels/index.ts';
 import { type LogGroup, logGroup } from '../select/log-group.ts';
 import { readTimes } from '../select/times.ts';
 
@@ -46,14 +47,17 @@ export async function storeRequests(
 export async function entriesOf(groups: readonly LogGroup[]): Promise<StoredEntry[]> {
   const entries: StoredEntry[] = [];
   for (const { rows } of groups) {
-    const labels = new GroupLabels(rows);
     const [lines, labelsOf, times] = await Promise.all([
-      labels.lines(),
-      labels.rowReader(),
+      readLines(rows),
+      readRowLabels(rows),
       readTimes(rows, undefined),
     ]);
     for (let row = 0; row < rows.rows; row++)
-      entries.push({ timeNs: times.longs[times.codes[row]!]!, line: lines.text(lines.codes[row]!), ...labelsOf(row) });
+      entries.push({
+        timeNs: times.longs[times.codes[row]!]!,
+        line: textOf(lines.values, lines.codes[row]!),
+        ...labelsOf(row),
+      });
   }
   return entries;
 }

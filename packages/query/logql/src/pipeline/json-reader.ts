@@ -25,24 +25,15 @@ const CLOSE_OBJECT = 0x7d;
 const isSpace = (byte: number): boolean =>
   byte <= 0x20 && (byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09);
 
-const escapes: Readonly<Record<string, string>> = {
-  b: '\b',
-  f: '\f',
-  n: '\n',
-  r: '\r',
-  t: '\t',
-  '"': '"',
-  '\\': '\\',
-  '/': '/',
-};
+const escapes = new Map([...'bfnrt"\\/'].map((letter, i) => [letter, '\b\f\n\r\t"\\/'[i]!]));
 
 /** Replaces the escapes of a JSON string. Returns `undefined` if one is invalid. */
 export function unescapeJson(text: string): string | undefined {
   let isValid = true;
   const result = text.replace(/\\(?:u([\da-fA-F]{4})|(.?))/gs, (_, code: string | undefined, letter: string) => {
     if (code !== undefined) return String.fromCharCode(Number.parseInt(code, 16));
-    isValid &&= letter in escapes;
-    return escapes[letter] ?? '';
+    isValid &&= escapes.has(letter);
+    return escapes.get(letter) ?? '';
   });
   return isValid && result.isWellFormed() ? result : undefined;
 }

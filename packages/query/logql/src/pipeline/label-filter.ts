@@ -1,5 +1,5 @@
+import { comparisons } from '@signaldb/promql/vector';
 import type { LabelFilter } from '../ast.ts';
-import { comparisons } from '../values/operators.ts';
 import { type Unit, unitReaders } from '../values/units.ts';
 import type { Line, Step } from './line.ts';
 

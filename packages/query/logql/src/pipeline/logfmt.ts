@@ -22,8 +22,8 @@ class PairReader {
   /** The value, if it had escapes. */
   unescaped: string | undefined;
   /** Why the current pair is invalid. */
-  fault: string | undefined;
-  faultAt = 0;
+  #fault: string | undefined;
+  #faultAt = 0;
   at = 0;
   readonly #line: Line;
 
@@ -31,13 +31,24 @@ class PairReader {
     this.#line = line;
   }
 
-  /** Goes to the next pair. Returns false at the end of the line. */
-  next(): boolean {
+  /** Goes to the next valid pair. Returns false at the end of the line or, if `strict`, with an error at an invalid pair. */
+  next(strict: boolean): boolean {
+    while (this.#read()) {
+      if (this.#fault === undefined) return true;
+      if (!strict) continue;
+      const position = this.#faultAt - this.#line.start + 1;
+      this.#line.failParser('LogfmtParserErr', `logfmt syntax error at pos ${position} : ${this.#fault}`);
+      break;
+    }
+    return false;
+  }
+
+  #read(): boolean {
     const { bytes, end } = this.#line;
     let { at } = this;
     while (at < end && bytes[at]! <= SPACE) at++;
     if (at >= end) return false;
-    this.fault = this.unescaped = undefined;
+    this.#fault = this.unescaped = undefined;
     this.keyStart = at;
     let bits = 0;
     while (at < end && delimiters[bytes[at]!] === 0) bits |= bytes[at++]!;
@@ -74,8 +85,8 @@ class PairReader {
   }
 
   #fail(at: number, fault: string): true {
-    this.fault = fault;
-    this.faultAt = this.at = at;
+    this.#fault = fault;
+    this.#faultAt = this.at = at;
     return true;
   }
 
@@ -93,13 +104,6 @@ class PairReader {
   value(): string {
     return this.unescaped ?? this.#line.slice(this.start, this.end);
   }
-
-  report(): void {
-    this.#line.failParser(
-      'LogfmtParserErr',
-      `logfmt syntax error at pos ${this.faultAt - this.#line.start + 1} : ${this.fault}`,
-    );
-  }
 }
 
 type Options = Extract<Stage, { type: 'logfmt' }>;
@@ -111,12 +115,7 @@ export function logfmtStep(line: Line, { strict, keepEmpty }: Pick<Options, 'str
   const neverFound = !strict && line.error.isAwaited ? 1 : 0;
   return () => {
     reader.at = line.start;
-    while (line.missing > neverFound && reader.next()) {
-      if (reader.fault !== undefined) {
-        if (!strict) continue;
-        reader.report();
-        break;
-      }
+    while (line.missing > neverFound && reader.next(strict)) {
       if (!line.mayWant(false, reader.keyStart, reader.keyEnd)) continue;
       const { label } = line.keyAt(undefined, reader.keyStart, reader.keyEnd);
       const target = label && line.target(label);
@@ -136,12 +135,7 @@ export function logfmtKeysStep(line: Line, { strict, extractions }: Options): St
   const keys = new Set(keyOfName.values());
   return () => {
     reader.at = line.start;
-    while (line.missing > 0 && reader.next()) {
-      if (reader.fault !== undefined) {
-        if (!strict) continue;
-        reader.report();
-        break;
-      }
+    while (line.missing > 0 && reader.next(strict)) {
       const { name } = line.keyAt(undefined, reader.keyStart, reader.keyEnd);
       for (const field of fields) {
         // As in Loki, a key with the name of the label counts too, unless it was chosen for another one.

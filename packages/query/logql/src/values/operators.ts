@@ -1,14 +1,4 @@
-import { arithmetic, isComparison } from '@signaldb/promql/vector';
-
-/** The comparisons of two numbers. */
-export const comparisons = {
-  '==': (a: number, b: number) => a === b,
-  '!=': (a: number, b: number) => a !== b,
-  '<': (a: number, b: number) => a < b,
-  '<=': (a: number, b: number) => a <= b,
-  '>': (a: number, b: number) => a > b,
-  '>=': (a: number, b: number) => a >= b,
-};
+import { arithmetic, comparisons, isComparison } from '@signaldb/promql/vector';
 
 /** Applies an operator to two numbers. A comparison gives 0 or 1. Unlike in PromQL, a division by 0 gives NaN. */
 export function applyToNumbers(

@@ -16,4 +16,5 @@ export {
   withLabel,
 } from './labels.ts';
 export { mergeEqual } from './relabel.ts';
+export { comparisons } from './sample-operation.ts';
 export { hasSamples, type Series, sizeOf, type Vector } from './series.ts';

@@ -11,7 +11,7 @@ import type { Sample } from './series.ts';
 /** Gives a sample, the outcome of a comparison, or nothing if the operator isn't defined for these samples. */
 export type SampleOperation = (left: Sample, right: Sample) => Sample | boolean | undefined;
 
-const comparisons: Record<ComparisonOperator, (left: number, right: number) => boolean> = {
+export const comparisons: Record<ComparisonOperator, (left: number, right: number) => boolean> = {
   '==': (left, right) => left === right,
   '!=': (left, right) => left !== right,
   '<': (left, right) => left < right,

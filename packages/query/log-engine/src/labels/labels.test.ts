@@ -3,7 +3,17 @@ import { type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
 import { pushToOtlp } from '@signaldb/loki-streams';
 import { jsonPush } from '@signaldb/loki-streams/testing/push-request';
 import { createSignalAppender } from '@signaldb/otlp-rows';
-import { GroupLabels, labelsOfRows } from './group-labels.ts';
+import {
+  distinctLabel,
+  readLabel,
+  readLines,
+  readMetadata,
+  readNames,
+  readRowLabels,
+  readStreamLabel,
+  readStreams,
+} from './index.ts';
+import { textOfValue } from './value-text.ts';
 
 const time = 1767225600000000000n;
 const traceId = '0af7651916cd43dd8448eb211c80319c';
@@ -121,11 +131,10 @@ function store(attributeColumnsMax: number): RowGroup {
 // With few columns, most attributes are in the overflow columns.
 test.each([200, 3, 0])('rows and columns have the same labels, with %i attribute columns', async (columns) => {
   const group = store(columns);
-  const labels = new GroupLabels(group);
-  const [lines, reader, names] = await Promise.all([labels.lines(), labels.rowReader(), labels.names()]);
+  const [lines, reader, names] = await Promise.all([readLines(group), readRowLabels(group), readNames(group)]);
   for (const [row, { line, ...own }] of expected.entries()) {
-    expect(lines.text(lines.codes[row]!)).toBe(line);
-    for (const { stream, metadata } of [reader(row), ...(await labelsOfRows(group, [row]))]) {
+    expect(textOfValue(lines.values, lines.codes[row]!)).toBe(line);
+    for (const { stream, metadata } of [reader(row), (await readRowLabels(group, undefined, row, row + 1))(row)]) {
       expect({ stream: Object.fromEntries(stream), metadata: Object.fromEntries(metadata) }).toEqual(own);
       expect([...metadata.keys()]).toEqual([...metadata.keys()].sort());
     }
@@ -133,16 +142,16 @@ test.each([200, 3, 0])('rows and columns have the same labels, with %i attribute
     expect(names.metadata).toEqual(expect.arrayContaining(Object.keys(own.metadata)));
   }
   for (const name of [...names.stream, ...names.metadata, 'absent']) {
-    const valuesOf = async (kind: 'label' | 'distinctLabel' | 'stream' | 'metadata') => {
-      const column = await labels[kind](name);
+    const valuesOf = async (read: typeof readLabel) => {
+      const column = await read(group, name);
       return expected.map((_, row) => (column?.codes[row] ? column.text(column.codes[row]!) : undefined));
     };
     const both = expected.map(({ stream, metadata }) => stream[name] ?? metadata[name]);
-    expect([name, await valuesOf('stream')]).toEqual([name, expected.map(({ stream }) => stream[name])]);
-    expect([name, await valuesOf('metadata')]).toEqual([name, expected.map(({ metadata }) => metadata[name])]);
-    expect([await valuesOf('label'), await valuesOf('distinctLabel')]).toEqual([both, both]);
+    expect([name, await valuesOf(readStreamLabel)]).toEqual([name, expected.map(({ stream }) => stream[name])]);
+    expect([name, await valuesOf(readMetadata)]).toEqual([name, expected.map(({ metadata }) => metadata[name])]);
+    expect([await valuesOf(readLabel), await valuesOf(distinctLabel)]).toEqual([both, both]);
   }
-  expect([...(await labels.streams()).codes]).toEqual([0, 0, 1, 2, 2]);
+  expect([...(await readStreams(group)).codes]).toEqual([0, 0, 1, 2, 2]);
 });
 
 test('the level of pushed rows is found without reading their lines', async () => {
@@ -169,7 +178,7 @@ test('the level of pushed rows is found without reading their lines', async () =
     paths.push(...wanted);
     return read(wanted);
   };
-  const { codes, text } = (await new GroupLabels(group).label('detected_level'))!;
+  const { codes, text } = (await readLabel(group, 'detected_level'))!;
   expect(Array.from(codes, text)).toEqual(['info', 'unknown']);
   expect(paths.sort()).toEqual(['scope_name', 'severity_number']);
 });

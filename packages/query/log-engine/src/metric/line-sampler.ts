@@ -1,0 +1,62 @@
+// Turns a line into a sample: its value, and the number of its series.
+import { compileSampler, type Label, type Line, pipelineError, type Sampling, seriesLabels } from '@signaldb/logql';
+import type { Labels } from '@signaldb/promql/vector';
+import { SeriesTable } from '@signaldb/query-kit/series';
+
+/** In place of a series, for a line that gives no sample. */
+export const noSeries = -1;
+
+/** The memory of a series and of each of its names and values, besides their characters. */
+const seriesBytes = 300;
+const stringBytes = 60;
+
+interface SamplerOptions {
+  /** The samples of further series are dropped. */
+  readonly seriesMax: number;
+  readonly reserve: (bytes: number) => void;
+}
+
+export class LineSampler {
+  readonly series = new SeriesTable<Labels>();
+  /** The value of the last sample. */
+  value = 0;
+  readonly #line: Line;
+  readonly #sample: () => number | undefined;
+  readonly #grouping: Sampling['grouping'];
+  readonly #options: SamplerOptions;
+  /** The labels that identify a series. Undefined for `without`. */
+  readonly #by: readonly Label[] | undefined;
+  readonly #key: (string | undefined)[] = [];
+
+  constructor(line: Line, sampling: Sampling, options: SamplerOptions) {
+    const { grouping } = sampling;
+    this.#line = line;
+    this.#sample = compileSampler(line, sampling);
+    this.#grouping = grouping;
+    this.#options = options;
+    this.#by = grouping.without ? undefined : grouping.names.map((name) => line.pin(name));
+  }
+
+  /**
+   * Runs the pipeline on the current line. Returns the series of its sample, or `noSeries`, and sets `value`.
+   * @throws QueryError if the line ends with an error
+   */
+  sample(): number {
+    const value = this.#sample();
+    if (value === undefined) return noSeries;
+    if (this.#line.isFaulty) throw pipelineError(this.#line);
+    this.value = value;
+    const [by, key] = [this.#by, this.#key];
+    if (by) for (let i = 0; i < by.length; i++) key[i] = by[i]!.value;
+    else key[0] = JSON.stringify(seriesLabels(this.#line, this.#grouping));
+    const known = this.series.find(key);
+    return known >= 0 ? known : this.#addSeries();
+  }
+
+  #addSeries(): number {
+    if (this.series.labels.length >= this.#options.seriesMax) return noSeries;
+    const labels = seriesLabels(this.#line, this.#grouping);
+    this.#options.reserve(labels.reduce((bytes, { length }) => bytes + stringBytes + 2 * length, seriesBytes));
+    return this.series.add(this.#key, labels);
+  }
+}
