@@ -10,6 +10,7 @@ import { fetchRows, planReads } from './select/plan.ts';
 import { fetchAhead, type MetricStore } from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
 import { Selector } from './select/selector.ts';
+import { withRequiredReplicas } from './select/stream-labels.ts';
 import { labelsOfEntries } from './series-index/label-sets.ts';
 
 export interface Exemplar {
@@ -72,9 +73,10 @@ export async function listExemplars(store: MetricStore, listing: Listing): Promi
     );
   };
   for (const matchers of listing.selectors) {
-    const selector = new Selector(store, matchers, mayHaveExemplars);
+    const shown = withRequiredReplicas(withExemplars, matchers);
+    const selector = new Selector(shown, matchers, mayHaveExemplars);
     const times = { startMs, endMs: endMs + pointDelayMsMax };
-    const { found, reads } = await planReads(withExemplars, selector, times, seriesMax);
+    const { found, reads } = await planReads(shown, selector, times, seriesMax);
     await fetchAhead(
       store,
       reads,

@@ -1,5 +1,6 @@
 export { listExemplars, pointDelayMsMax } from './exemplars.ts';
 export { type Listing, listLabelNames, listLabelValues, listMetadata, listSeries } from './lists.ts';
+export { contextMs } from './merge/times.ts';
 export { metricTables } from './rows/metric.ts';
 export { labelNameOf } from './rows/otlp-names.ts';
 export type { MetricStore, PointGroup, Times } from './select/point-groups.ts';

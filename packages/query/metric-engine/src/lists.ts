@@ -6,7 +6,7 @@ import { FoundSeries } from './select/found-series.ts';
 import { type MetricStore, type Times, visitIndexes } from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
 import { Selector } from './select/selector.ts';
-import { LabelLookup, labelsOf } from './select/stream-labels.ts';
+import { LabelLookup, labelsOf, withRequiredReplicas } from './select/stream-labels.ts';
 import { type GroupIndex, type GroupSummary, noLabel } from './series-index/group-index.ts';
 
 /** The series that a list is about. */
@@ -18,7 +18,11 @@ export interface Listing extends Times {
 }
 
 const selectorsOf = (store: MetricStore, { selectors }: Listing): Selector[] =>
-  (selectors.length > 0 ? selectors : [[]]).map((matchers) => new Selector(store, matchers));
+  (selectors.length > 0 ? selectors : [[]]).map(
+    (matchers) => new Selector(withRequiredReplicas(store, matchers), matchers),
+  );
+
+const rulesOf = (store: MetricStore, { selectors }: Listing) => withRequiredReplicas(store, selectors.flat());
 
 function checkSize(size: number, { seriesMax }: Listing, what: string): void {
   if (size > seriesMax)
@@ -30,7 +34,7 @@ function checkSize(size: number, { seriesMax }: Listing, what: string): void {
  * @throws QueryError
  */
 export async function listSeries(store: MetricStore, listing: Listing, limit = Infinity): Promise<Labels[]> {
-  const found = new FoundSeries(store);
+  const found = new FoundSeries(rulesOf(store, listing));
   const selectors = selectorsOf(store, listing);
   await visitIndexes(
     store,
@@ -94,9 +98,10 @@ async function collect(
 }
 
 /** The names of the series' labels, sorted. @throws QueryError */
-export function listLabelNames(store: MetricStore, listing: Listing): Promise<string[]> {
+export async function listLabelNames(store: MetricStore, listing: Listing): Promise<string[]> {
   const entries = new Set<string>();
-  return collect(store, listing, entries, {
+  const { replicaLabels } = rulesOf(store, listing);
+  const sorted = await collect(store, listing, entries, {
     ofMetric({ boundLabel, outputs }) {
       entries.add('__name__');
       if (outputs.some(({ bound }) => bound !== '')) entries.add(boundLabel!);
@@ -113,10 +118,12 @@ export function listLabelNames(store: MetricStore, listing: Listing): Promise<st
       };
     },
   });
+  return sorted.filter((name) => !replicaLabels?.includes(name));
 }
 
 /** The values that a label has in the series, sorted. @throws QueryError */
-export function listLabelValues(store: MetricStore, listing: Listing, label: string): Promise<string[]> {
+export async function listLabelValues(store: MetricStore, listing: Listing, label: string): Promise<string[]> {
+  if (rulesOf(store, listing).replicaLabels?.includes(label)) return [];
   const entries = new Set<string>();
   const ofMetric = ({ boundLabel, outputs }: SelectedMetric) => {
     for (const { name, bound } of outputs) {
@@ -158,5 +165,8 @@ export async function listMetadata(store: MetricStore, times: Times): Promise<Me
     return false;
   };
   await visitIndexes(store, times, take, () => {});
-  return [...found.keys()].sort().map((key) => found.get(key)!);
+  const all = [...found.keys()].sort().map((key) => found.get(key)!);
+  // The samples of remote write 1.0 have no help text. It arrives apart from them.
+  const described = new Set(all.filter(({ help }) => help !== '').map(({ name }) => name));
+  return all.filter(({ name, help }) => help !== '' || !described.has(name));
 }

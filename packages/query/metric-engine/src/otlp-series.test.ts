@@ -1,6 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { otlpMetric, otlpRequest, type TestPoint } from './testing/otlp-points.ts';
-import { ask, inBatches, storeOf } from './testing/test-store.ts';
+import { remoteWriteScopes } from '@signaldb/tables';
+import { listMetadata } from './lists.ts';
+import { inScope, otlpMetric, otlpRequest, type TestPoint } from './testing/otlp-points.ts';
+import { ask, inBatches, storeOf, warningsOf } from './testing/test-store.ts';
 
 const t0 = Date.UTC(2026, 0, 1);
 const at = (seconds: number) => t0 + seconds * 1000;
@@ -42,9 +44,10 @@ describe('labels', () => {
   };
   const groups = inBatches(otlpRequest(resource, gauge({ job: 'own', zone: 'b' })));
 
-  it('adds the resource, whose job wins and whose other attributes lose', async () => {
+  it('adds the resource, whose job renames the attribute job and whose other attributes lose', async () => {
     expect(await ask(storeOf(groups), '{job="shop/cart"}', t0)).toEqual({
-      'g{instance=7,job=shop/cart,pod=p,service_instance_id=7,service_name=cart,service_namespace=shop,zone=b}': [1],
+      'g{exported_job=own,instance=7,job=shop/cart,pod=p,service_instance_id=7,service_name=cart,service_namespace=shop,zone=b}':
+        [1],
       'target_info{instance=7,job=shop/cart,pod=p,zone=a}': [1],
     });
     expect(await ask(storeOf(groups), 'g{zone="a"} or g{job="own"}', t0)).toEqual({});
@@ -53,27 +56,26 @@ describe('labels', () => {
   it('leaves attributes that are not promoted to target_info', async () => {
     const limited = storeOf(groups, { resourceLabels: new Set(['service_name']) });
     expect(await ask(limited, 'g{pod=""} * on (job, instance) group_left (pod) target_info', t0)).toEqual({
-      '{instance=7,job=shop/cart,pod=p,service_name=cart,zone=b}': [1],
+      '{exported_job=own,instance=7,job=shop/cart,pod=p,service_name=cart,zone=b}': [1],
     });
   });
 
-  it('has target_info for as long as the resource has points', async () => {
-    const long = storeOf(
-      inBatches(
-        otlpRequest(
-          resource,
-          otlpMetric(
-            'gauge',
-            'g',
-            [0, 3000].map((s) => ({ timeMs: at(s), asInt: 1 })),
-          ),
-        ),
-      ),
-    );
-    const counts = [-1, 0, 1500, 3299, 3300].map(
-      async (s) => Object.keys(await ask(long, 'target_info', at(s))).length,
-    );
-    expect(await Promise.all(counts)).toEqual([0, 1, 1, 1, 0]);
+  it('has target_info for 5 minutes after each point of the resource', async () => {
+    const points = [0, 80, 160, 3000].map((s) => ({ timeMs: at(s), asInt: 1 }));
+    const gap = storeOf(inBatches(otlpRequest(resource, otlpMetric('gauge', 'g', points))));
+    const counts = [-1, 0, 459, 460, 2999, 3299, 3300].map((s) => ask(gap, 'count(target_info)', at(s)));
+    expect((await Promise.all(counts)).map((result) => result['{}']?.[0] ?? 0)).toEqual([0, 1, 1, 0, 0, 1, 0]);
+  });
+
+  it.each<[Record<string, string>, Record<string, string>, string]>([
+    [{}, { job: 'mail' }, 'job=mail'],
+    [{ job: 'mail' }, { job: 'mail' }, 'job=mail'],
+    [{ instance: 'a' }, { instance: 'b' }, 'exported_instance=b,instance=a'],
+    [{ job: 'a' }, { job: 'b', exported_job: 'c' }, 'exported_exported_job=b,exported_job=c,job=a'],
+    [{}, { le: 'x', quantile: 'y' }, 'exported_le=x,quantile=y'],
+  ])('keeps an attribute that a label would replace: %j and %j', async (ofResource, attributes, expected) => {
+    const request = otlpRequest(ofResource, otlpMetric('histogram', 'h', [{ timeMs: t0, count: 1, attributes }]));
+    expect(await ask(storeOf(inBatches(request)), 'h_count', t0)).toEqual({ [`h_count{${expected}}`]: [1] });
   });
 });
 
@@ -121,6 +123,34 @@ describe('kinds of metrics', () => {
     ]);
   });
 
+  it('has one bucket +Inf if that is also an explicit bound', async () => {
+    const point = { timeMs: t0, count: 10, explicitBounds: [1, 'Infinity'], bucketCounts: [7, 3, 0] };
+    expect(await ask(store(otlpMetric('histogram', 'h', [point])), 'h_bucket', t0)).toEqual({
+      'h_bucket{le=1}': [7],
+      'h_bucket{le=+Inf}': [10],
+    });
+  });
+
+  it('keeps the width of a zero bucket', async () => {
+    const point = { timeMs: t0, count: 4, zeroCount: 4, zeroThreshold: 20 };
+    const wide = store(otlpMetric('exponential', 'e', [point]));
+    expect(await ask(wide, 'histogram_quantile(1, e)', t0)).toEqual({ '{}': [20] });
+  });
+
+  it('lists no metadata without help beside that with help', async () => {
+    const samples = otlpRequest(
+      {},
+      otlpMetric('exponential', 'e', [{ timeMs: t0 }]),
+      otlpMetric('exponential', 'f', [{ timeMs: t0 }]),
+    );
+    const family = otlpRequest({}, otlpMetric('gauge', { name: 'e', description: 'Help' }, [{ timeMs: t0 }]));
+    const groups = inBatches(inScope(remoteWriteScopes.samples, samples), inScope(remoteWriteScopes.metadata, family));
+    expect(await listMetadata(storeOf(groups), { startMs: t0, endMs: t0 })).toMatchObject([
+      { name: 'e', help: 'Help' },
+      { name: 'f', help: '' },
+    ]);
+  });
+
   it.each(['gauge', 'histogram', 'exponential', 'summary', 'deltaCounter'] as const)(
     'ends a series of a %s at its flag',
     async (kind) => {
@@ -149,6 +179,12 @@ describe('deltas', () => {
     );
   const regular = counter(...[60, 120, 180, 240].map((s): [number, number, number] => [s, 120, s - 60]));
   const sameStart = counter([60, 120, 0], [120, 120, 0], [180, 120, 0], [240, 120, 0]);
+  const twoWorkers = counter(
+    ...[60, 120, 180, 240].flatMap((s): [number, number, number][] => [
+      [s, 120, s - 60],
+      [s + 25, 60, s - 35],
+    ]),
+  );
   const sparse = counter([10, 1], [10, 1], [10, 3], [2000, 7, 1985]);
 
   it.each([
@@ -159,7 +195,20 @@ describe('deltas', () => {
     ['irate(d_total[5m])', 250, regular, 2],
     ['increase(d_total[1h])', 250, regular, 480],
     ['resets(d_total[1h])', 250, regular, 0],
-    ['sum(d_total)', 250, regular, 480],
+    ['sum(d_total)', 250, regular, 120],
+    ['sum_over_time(d_total[3m])', 250, regular, 360],
+    ['increase(d_total[15s])', 250, regular, 120],
+    ['increase(d_total[90s])', 250, regular, 240],
+    ['delta(d_total[3m])', 250, regular, 360],
+    ['idelta(d_total[3m])', 250, regular, 120],
+    ['rate(d_total[15s])', 100, regular, 2],
+    ['rate(d_total[15s])', 100, sameStart, 2],
+    ['rate(d_total[15s])', 100, twoWorkers, 3],
+    ['rate(d_total[2m])', 190, twoWorkers, 3],
+    ['rate(d_total[20s])', 2010, sparse, 7 / 20],
+    ['sum_over_time(rate(d_total[15s])[10m:15s]) * 15', 400, regular, 480],
+    ['sum_over_time(rate(d_total[20s])[10m:20s]) * 20', 400, twoWorkers, 720],
+    ['sum_over_time(rate(d_total[100s])[10m:1s])', 400, counter([60, 9, 0]), 9],
     ['rate(d_total[2m])', 250, sameStart, 2],
     ['irate(d_total[2m])', 250, sameStart, 2],
     ['increase(d_total[1m])', 30, sparse, 5],
@@ -182,8 +231,30 @@ describe('deltas', () => {
     expect(await ask(twice, 'histogram_quantile(1, rate(e[1m]))', t0)).toEqual({ '{}': [2] });
   });
 
-  it('continues a counter whose sender changes to deltas', async () => {
-    const cumulative = otlpMetric('counter', 'd', [{ timeMs: t0, asInt: 100 }]);
-    expect(await ask(store(cumulative, counter([10, 5])), 'd_total[1m]', at(10))).toEqual({ 'd_total{}': [100, 105] });
+  it.each([
+    ['increase(d_total[1m])', 0],
+    ['sum_over_time(d_total[1m])', 0],
+    ['timestamp(d_total)', 0],
+    ['d_total - d_total offset 1m', 1],
+    ['max_over_time(d_total[1m])', 1],
+  ])('warns if %s takes them for running totals', async (query, count) => {
+    expect(await warningsOf(store(regular), query, at(250))).toEqual(
+      Array(count).fill(expect.stringContaining('deltas')),
+    );
+  });
+
+  it.each([
+    [-10, 60, 0],
+    [10, 5, 1],
+    [100, 7, 0],
+  ])('follows a sender that changes to deltas, at %d s', async (seconds, expected, warnings) => {
+    const cumulative = otlpMetric(
+      'counter',
+      'd',
+      [-60, -30, -10].map((s) => ({ timeMs: at(s), asInt: 100 + s })),
+    );
+    const both = store(cumulative, counter([10, 5, -10], [70, 7, 10]));
+    expect(await ask(both, 'increase(d_total[1m])', at(seconds))).toEqual({ '{}': [expected] });
+    expect(await warningsOf(both, 'increase(d_total[1m])', at(seconds))).toHaveLength(warnings);
   });
 });

@@ -1,8 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { labelsFrom, labelValue, parseSelector } from '@signaldb/promql';
+import { remoteWriteScopes } from '@signaldb/tables';
 import { listLabelNames, listLabelValues, listSeries } from './lists.ts';
 import type { PointGroup } from './select/point-groups.ts';
-import { otlpMetric, otlpRequest } from './testing/otlp-points.ts';
+import { inScope, otlpMetric, otlpRequest } from './testing/otlp-points.ts';
 import { ask, inBatches, inFiles, storeOf, textOf } from './testing/test-store.ts';
 
 const t0 = Date.UTC(2026, 0, 1);
@@ -135,7 +136,7 @@ describe('a file that is sorted by series', () => {
     const listing = { selectors: [], startMs: 0, endMs: Infinity, seriesMax: 100 };
     expect(await listLabelValues(store, listing, '__name__')).toEqual(['m', 'n', 'o']);
     expect(await listLabelNames(store, listing)).toEqual(['__name__', 'a']);
-    expect(reads).toEqual(['3: time,value from 4 to 8']);
+    expect(reads).toEqual(['3: time,value,start_time from 4 to 8']);
   });
 
   it.each([
@@ -158,11 +159,20 @@ describe('a file that is sorted by series', () => {
 
   it.each<[string, (bytes: Uint8Array) => Uint8Array]>([
     ['is empty', (bytes) => bytes.subarray(0, 0)],
-    ['has a later version', (bytes) => bytes.with(7, 2)],
+    ['has a later version', (bytes) => bytes.with(7, 3)],
     ['has a damaged directory', (bytes) => bytes.with(40, bytes[40]! ^ 1)],
     ['lacks its second half', (bytes) => bytes.subarray(0, bytes.length >> 1)],
   ])('gives the same answer if its side file %s', async (_, damage) => {
     expect(await ask(storeOf(await open(damage)), 'n{a="6"}[1m]', t0 + 10)).toEqual(expected);
+  });
+
+  it.each([
+    ['OTLP', requests, false],
+    ['remote write', requests.map((request) => inScope(remoteWriteScopes.samples, request)), true],
+  ])('uses a side file of version 1 only if its translation is the same: %s', async (_, sent, isUsed) => {
+    const groups = await inFiles(sent, { order: bySeries, rowGroupRowsMax: 20, sideFile: (bytes) => bytes.with(7, 1) });
+    expect(groups.map(({ stored }) => stored !== undefined)).toEqual(groups.map(() => isUsed));
+    expect(await ask(storeOf(groups), 'n{a="6"}[1m]', t0 + 10)).toEqual(expected);
   });
 
   it('leaves out deleted rows, which its side file still lists', async () => {

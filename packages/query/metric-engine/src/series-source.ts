@@ -1,12 +1,19 @@
 // The samples of a selector, in batches of whole series: plan the reads from the indexes, divide the streams into batches,
 // copy each batch's rows into one array, and return its series as views into that array.
 import type { Selection, SeriesSource, StoredSeries } from '@signaldb/promql';
+import { mergeFamilies, mixedSenders, type Part } from './merge/merge-family.ts';
+import { mergeParts, orderOf, sortSamples } from './merge/merge-samples.ts';
+import { alternates, zerosAtStarts } from './merge/start-times.ts';
+import { contextMs } from './merge/times.ts';
+import { isSpread } from './rows/metric.ts';
 import { type Batch, divide } from './select/batches.ts';
 import { firstOutputSection, RunCopier, StreamSamples, samplePaths, timesSection } from './select/copy-samples.ts';
-import { mergeParts, orderOf, sortSamples } from './select/merge-samples.ts';
 import { fetchRows, type Plan, planReads } from './select/plan.ts';
-import { fetchAhead, type MetricStore, type Times } from './select/point-groups.ts';
+import { fetchAhead, type MetricStore, type Times, visitIndexes } from './select/point-groups.ts';
 import { Selector } from './select/selector.ts';
+import { withRequiredReplicas } from './select/stream-labels.ts';
+import type { GroupSummary } from './series-index/group-index.ts';
+import { mergeSpans } from './series-index/spans.ts';
 
 /** `target_info` has a sample at each multiple of this, while its resource has points. */
 const targetIntervalMs = 60_000;
@@ -16,6 +23,7 @@ const streamsPerPause = 256;
 interface Scan extends Plan {
   readonly store: MetricStore;
   readonly times: Times;
+  readonly warn: Selection['warn'];
   /** By their numbers in `found`. */
   readonly streams: readonly StreamSamples[];
   /** The array that all batches use. The evaluator drops each batch before it asks for the next. */
@@ -28,7 +36,7 @@ function streamsOf({ found, reads, targets }: Plan, times: Times): StreamSamples
   for (const read of reads)
     for (let run = 0; run < read.streams.length; run++) streams[read.streams[run]!]!.capacity += read.lengths[run]!;
   for (const [stream, spans] of targets)
-    for (const { startMs, endMs } of spans) {
+    for (const { startMs, endMs } of mergeSpans(spans)) {
       const lengthMs = Math.max(0, Math.min(endMs, times.endMs) - Math.max(startMs, times.startMs));
       streams[stream]!.capacity += Math.floor(lengthMs / targetIntervalMs) + 3;
     }
@@ -42,7 +50,7 @@ function writeTarget({ numbers, times }: Scan, stream: StreamSamples, spans: rea
     numbers[stream.next(firstOutputSection)] = 1;
     if (timeMs >= times.startMs && timeMs <= times.endMs) stream.length++;
   };
-  for (const { startMs, endMs } of spans) {
+  for (const { startMs, endMs } of mergeSpans(spans)) {
     add(startMs);
     const firstMs = Math.ceil(Math.max(startMs, times.startMs) / targetIntervalMs) * targetIntervalMs;
     for (let timeMs = firstMs; timeMs <= Math.min(endMs, times.endMs); timeMs += targetIntervalMs) add(timeMs);
@@ -52,7 +60,10 @@ function writeTarget({ numbers, times }: Scan, stream: StreamSamples, spans: rea
 }
 
 function readBatch({ store, streams, numbers, times }: Scan, batch: Batch): Promise<void> {
-  const pathsIn = samplePaths([...new Set(batch.streams.map((stream) => streams[stream]!.selected))]);
+  const pathsIn = samplePaths(
+    [...new Set(batch.streams.map((stream) => streams[stream]!.selected))],
+    store.usesStartTimes,
+  );
   return fetchAhead(
     store,
     batch.reads,
@@ -70,44 +81,90 @@ function areEqual(a: Float64Array, b: Float64Array): boolean {
   return true;
 }
 
+/** The start time of each sample of a stream. That of a delta is its own time if it is unknown or later. */
+function startsOf({ startsMs, firstStartMs, selected }: StreamSamples, timesMs: Float64Array): Float64Array {
+  const starts = startsMs?.subarray(0, timesMs.length) ?? new Float64Array(timesMs.length).fill(firstStartMs);
+  return selected.metric.isDelta ? timesMs.map((timeMs, i) => Math.min(starts[i] || timeMs, timeMs)) : starts;
+}
+
+/** The sorted samples of each output of a stream. */
+function outputsOf({ store, found, streams, numbers, warn }: Scan, number: number, timesMs: Float64Array) {
+  const stream = streams[number]!;
+  const { metric } = stream.selected;
+  const { series } = found.streams[number]!;
+  const stale = stream.stale?.subarray(0, stream.length);
+  const deltaStartsMs = metric.isDelta ? startsOf(stream, timesMs) : undefined;
+  const hasStarts = !metric.isDelta && (stream.startsMs !== undefined || store.usesStartTimes);
+  const startsMs = hasStarts ? startsOf(stream, timesMs) : undefined;
+  const order = startsMs || !stream.isOrdered ? orderOf(timesMs) : undefined;
+  const onConflict = () => warn(mixedSenders(found.labels[series[0]!]!));
+  if (startsMs && !metric.isVerbatim && alternates(startsMs, order!)) onConflict();
+  return series.map((seriesNumber, output): StoredSeries => {
+    const values = stream.section(numbers, firstOutputSection + output);
+    const { histograms } = stream;
+    const copied = { labels: found.labels[seriesNumber]!, timesMs, values, histograms, stale, deltaStartsMs };
+    const sorted = stream.isOrdered ? copied : sortSamples(copied, order!, onConflict);
+    const zeros = startsMs && store.usesStartTimes ? zerosAtStarts(metric, copied, startsMs, order!) : undefined;
+    return zeros?.values.length ? mergeParts([zeros, sorted]) : sorted;
+  });
+}
+
 /** The series of a batch whose rows have been copied. */
 async function seriesOf(scan: Scan, batch: Batch): Promise<StoredSeries[]> {
   const { store, found, streams, targets, numbers } = scan;
   const complete: StoredSeries[] = [];
-  const shared: StoredSeries[] = [];
+  const shared: Part[] = [];
   let timesMs: Float64Array = new Float64Array(0);
   for (let i = 0; i < batch.streams.length; i++) {
     if ((i + 1) % streamsPerPause === 0) await store.slice.pause();
     const number = batch.streams[i]!;
-    const stream = streams[number]!;
-    const { series, isShared, selected } = found.streams[number]!;
-    if (selected.metric.kind === 'target') writeTarget(scan, stream, targets.get(number)!);
-    if (stream.length === 0) continue;
+    const samples = streams[number]!;
+    const stream = found.streams[number]!;
+    if (stream.selected.metric.kind === 'target') writeTarget(scan, samples, targets.get(number)!);
+    if (samples.length === 0) continue;
     // The series of one target usually have the same times. With the same array, the evaluator finds their windows once.
-    const ownTimesMs = stream.section(numbers, timesSection);
+    const ownTimesMs = samples.section(numbers, timesSection);
     if (!areEqual(ownTimesMs, timesMs)) timesMs = ownTimesMs;
-    const { histograms } = stream;
-    const stale = stream.stale?.subarray(0, stream.length);
-    const deltaStartsMs = selected.metric.isDelta ? stream.section(numbers, stream.startsSection) : undefined;
-    const order = stream.isOrdered ? undefined : orderOf(timesMs);
-    for (let output = 0; output < series.length; output++) {
-      const values = stream.section(numbers, firstOutputSection + output);
-      const part = { labels: found.labels[series[output]!]!, timesMs, values, histograms, stale, deltaStartsMs };
-      (isShared ? shared : complete).push(order ? sortSamples(part, order) : part);
+    for (const series of outputsOf(scan, number, timesMs)) {
+      if (stream.isShared) shared.push({ stream, series });
+      else complete.push(series);
     }
-    stream.histograms = stream.stale = undefined;
+    samples.histograms = samples.stale = samples.startsMs = undefined;
   }
-  for (const parts of Map.groupBy(shared, ({ labels }) => labels).values()) complete.push(mergeParts(parts));
-  return complete;
+  return complete.concat(await mergeFamilies(shared, scan.warn, () => store.slice.pause()));
+}
+
+/** Whether a selector matches a metric that `isSpread` in any row group of these times. */
+async function hasSpreadMetric(store: MetricStore, selector: Selector, times: Times): Promise<boolean> {
+  let isFound = false;
+  const check = ({ metrics }: GroupSummary) => {
+    isFound ||= metrics.some((metric) => isSpread(metric) && selector.selected(metric));
+    return false;
+  };
+  await visitIndexes(store, times, check, () => {});
+  return isFound;
+}
+
+/** Plans the reads for the selection's own times, or also for the context around them if its series need that. */
+async function planSelection(tenant: MetricStore, { matchers, startMs, endMs, seriesMax }: Selection) {
+  const withContext = { startMs: startMs - contextMs, endMs: endMs + contextMs };
+  const groups = tenant.groups(withContext);
+  const store = { ...tenant, groups: () => groups };
+  const selector = new Selector(store, matchers);
+  if (!store.usesStartTimes) {
+    const times = { startMs, endMs };
+    const plan = await planReads(store, selector, times, seriesMax, (found) => found.needsContext);
+    if (!plan.found.needsContext && !(await hasSpreadMetric(store, selector, withContext))) return { ...plan, times };
+  }
+  return { ...(await planReads(store, selector, withContext, seriesMax)), times: withContext };
 }
 
 async function* select(store: MetricStore, selection: Selection): AsyncGenerator<StoredSeries[]> {
-  const times = { startMs: selection.startMs, endMs: selection.endMs };
-  const plan = await planReads(store, new Selector(store, selection.matchers), times, selection.seriesMax);
-  const streams = streamsOf(plan, times);
+  const plan = await planSelection(store, selection);
+  const streams = streamsOf(plan, plan.times);
   const batches = divide(plan, streams, store.samplesMax);
   const numbers = new Float64Array(batches.reduce((size, batch) => Math.max(size, batch.size), 0));
-  const scan = { ...plan, store, times, streams, numbers };
+  const scan = { ...plan, store, streams, numbers, warn: selection.warn };
   for (const batch of batches) {
     await readBatch(scan, batch);
     yield await seriesOf(scan, batch);
@@ -116,5 +173,5 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
 
 /** The series of a store, for one PromQL query. */
 export const seriesSourceOf = (store: MetricStore): SeriesSource => ({
-  select: (selection) => select(store, selection),
+  select: (selection) => select(withRequiredReplicas(store, selection.matchers), selection),
 });

@@ -1,5 +1,6 @@
 // The answers to the tickets of Prometheus' API.
 import {
+  contextMs,
   type Listing,
   listExemplars,
   listLabelNames,
@@ -57,9 +58,6 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
       limits: { samplesMax, seriesMax, stepsMax },
       signal: run.signal,
       pause: () => store.slice.pause(),
-      onRunningTotals() {
-        run.outcome.dependsOnStart = true;
-      },
       ...(lookbackMs !== undefined && { lookbackMs }),
     };
     return stepMs === undefined ? instantQuery(q, endMs, options) : rangeQuery(q, { startMs, endMs, stepMs }, options);
@@ -67,8 +65,8 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
   const expression = stepMs === undefined ? parseQuery(q) : parseQuery(q, { stepMs, rangeMs: endMs - startMs });
   const selectors = selectorsOf(expression, { startMs, endMs }, lookbackMs);
   const times = {
-    startMs: selectors.reduce((least, one) => Math.min(least, Math.floor(one.startMs)), Infinity),
-    endMs: selectors.reduce((greatest, one) => Math.max(greatest, Math.ceil(one.endMs)), -Infinity),
+    startMs: selectors.reduce((least, one) => Math.min(least, Math.floor(one.startMs) - contextMs), Infinity),
+    endMs: selectors.reduce((greatest, one) => Math.max(greatest, Math.ceil(one.endMs) + contextMs), -Infinity),
   };
   const result = await useMetrics(context, { tenant, times }, run, answer);
   return encodePromqlResult('series' in result ? { ...result, series: cut(result.series, ticket.limit, run) } : result);

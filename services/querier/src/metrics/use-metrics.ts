@@ -26,11 +26,17 @@ export function useMetrics<T>(
 ): Promise<T> {
   const { promqlSamplesMax: samplesMax, promqlResourceAttributes: promoted } = context.config;
   const resourceLabels = promoted.includes('*') ? undefined : new Set(promoted.map(labelNameOf));
+  const {
+    promqlScopeLabel: hasScopeLabel,
+    promqlReplicaLabels: replicaLabels,
+    promqlStartTimes: usesStartTimes,
+  } = context.config;
+  const options = { resourceLabels, hasScopeLabel, replicaLabels, usesStartTimes, samplesMax };
   const { signal } = run;
   return scanTables(context, [{ tenant, tables: metricTables, times: rangeOf(times) }], run, ([listed]) => {
     const groupsAt = pointGroups(context, listed!);
     const groups = (wanted: Times) => groupsAt(rangeOf(wanted));
-    return work({ groups, resourceLabels, samplesMax, slice: new TimeSlice(signal), signal }, listed!);
+    return work({ ...options, groups, slice: new TimeSlice(signal), signal }, listed!);
   });
 }
 

@@ -12,8 +12,6 @@ export class Outcome {
   inspectedTraces = 0;
   /** How many traces a search matches, if it counts them. */
   matchedTraces: number | undefined;
-  /** Whether the values depend on where the range begins, as those of delta metrics do. */
-  dependsOnStart: boolean | undefined;
   /** For a part of a search. */
   ranks: Readonly<Record<string, string>> | undefined;
   /** Whether rows were left out because they exceed the limit in the ticket. */
@@ -73,7 +71,6 @@ export class Outcome {
       ...(this.isCut && { isCut: true }),
       metrics: { inspectedBytes, inspectedFiles, inspectedSpans, inspectedTraces, matchedTraces },
       ranks: this.ranks,
-      dependsOnStart: this.dependsOnStart,
       stages: [...this.stages.done],
     });
   }

@@ -33,6 +33,9 @@ export interface Metric {
   readonly bounds: readonly string[];
 }
 
+/** The label that distinguishes the series of one point. */
+export const boundLabels: Partial<Record<Metric['kind'], string>> = { classic: 'le', summary: 'quantile' };
+
 export const targetInfo: Metric = {
   kind: 'target',
   name: 'target_info',
@@ -44,6 +47,9 @@ export const targetInfo: Metric = {
   hasSum: false,
   bounds: [],
 };
+
+/** Whether the points of a metric also give results before their own times. */
+export const isSpread = ({ kind, isDelta }: Metric): boolean => isDelta || kind === 'target';
 
 const kinds: Readonly<Record<string, MetricKind>> = {
   metrics_gauge: 'float',

@@ -15,7 +15,7 @@ export const histogramPaths = {
 };
 
 const [schemaMin, schemaMax] = [-4, 8];
-/** What Prometheus gives every histogram from OTLP. */
+/** What Prometheus gives a histogram from OTLP. A wider zero bucket is kept, because its observations lie in it. */
 const otlpZeroThreshold = 1e-128;
 const noBuckets: Buckets = { indexes: [], counts: [] };
 
@@ -79,7 +79,7 @@ export function histogramAt({ kind, isVerbatim }: Metric, columns: Columns, row:
     hint: hint === 'gauge' || hint === 'reset' ? hint : 'unknown',
     count,
     sum: number('sum'),
-    zeroThreshold: isVerbatim ? number('zero_threshold') : otlpZeroThreshold,
+    zeroThreshold: isVerbatim ? number('zero_threshold') : Math.max(number('zero_threshold') || 0, otlpZeroThreshold),
     zeroCount,
     positive: coarser(positive, scale - schemaMax),
     negative: coarser(negative, scale - schemaMax),

@@ -23,9 +23,9 @@ function pathsOf({ metric: { kind }, outputs }: SelectedMetric): string[] {
 }
 
 /** Returns the columns of a row group that have the samples of these metrics. */
-export function samplePaths(metrics: readonly SelectedMetric[]): (rows: RowGroup) => string[] {
+export function samplePaths(metrics: readonly SelectedMetric[], usesStartTimes = false): (rows: RowGroup) => string[] {
   const paths = [...new Set(['time', ...metrics.flatMap(pathsOf)])];
-  if (metrics.some(({ metric }) => metric.isDelta)) paths.push('start_time');
+  if (usesStartTimes || metrics.some(({ metric }) => !metric.isVerbatim)) paths.push('start_time');
   return (rows) => {
     const flags = rows.range('flags');
     return flags?.min === 0n && flags.max === 0n ? paths : [...paths, 'flags'];
@@ -35,7 +35,7 @@ export function samplePaths(metrics: readonly SelectedMetric[]): (rows: RowGroup
 export const timesSection = 0;
 export const firstOutputSection = 1;
 
-/** The samples of one stream. Its part of the array has sections for the times, for each output, and for start times. */
+/** The samples of one stream. Its part of the array has sections for the times and for each output. */
 export class StreamSamples {
   readonly selected: SelectedMetric;
   /** The length of each section. */
@@ -47,18 +47,17 @@ export class StreamSamples {
   isOrdered = true;
   stale: Uint8Array | undefined;
   histograms: (Histogram | undefined)[] | undefined;
+  /** The start time of the first sample, or 0 if it has none. */
+  firstStartMs = 0;
+  /** The start time of each sample. Absent while they are equal, as they are until the sender restarts. */
+  startsMs: Float64Array | undefined;
 
   constructor(selected: SelectedMetric) {
     this.selected = selected;
   }
 
-  /** Only deltas have this section. */
-  get startsSection(): number {
-    return firstOutputSection + this.selected.outputs.length;
-  }
-
   get size(): number {
-    return this.capacity * (this.startsSection + Number(this.selected.metric.isDelta));
+    return this.capacity * (firstOutputSection + this.selected.outputs.length);
   }
 
   /** The position of the next sample of a section. */
@@ -94,6 +93,15 @@ function convertTimes(values: Values): Float64Array | undefined {
   return convertedTimes.get(values);
 }
 
+/** Whether the first `count` selected rows have the same code. */
+function isConstant(column: Column | undefined, count: number): boolean {
+  if (!column) return true;
+  const { codes } = column;
+  const first = codes[selectedRows[0]!];
+  for (let i = 1; i < count; i++) if (codes[selectedRows[i]!] !== first) return false;
+  return true;
+}
+
 /** Copies runs of one read. */
 export class RunCopier {
   readonly #read: PlannedRead;
@@ -106,6 +114,7 @@ export class RunCopier {
   readonly #timesMs: Float64Array | undefined;
   readonly #flags: Column | undefined;
   readonly #value: Column | undefined;
+  readonly #starts: Column | undefined;
 
   constructor(read: PlannedRead, { columns, order }: FetchedRows, numbers: Float64Array, times: Times) {
     this.#read = read;
@@ -115,6 +124,7 @@ export class RunCopier {
     this.#times = times;
     this.#flags = columns.get('flags');
     this.#value = columns.get('value');
+    this.#starts = columns.get('start_time');
     const time = columns.get('time');
     if (time?.values.kind !== 'long') return;
     this.#timeCodes = time.codes;
@@ -135,7 +145,7 @@ export class RunCopier {
     for (; from < to; from += selectedRows.length) {
       const count = this.#copyTimes(stream, from, Math.min(from + selectedRows.length, to));
       if (this.#flags) this.#copyFlags(this.#flags, stream, count);
-      if (metric.isDelta) this.#copyStarts(stream, count);
+      if (count > 0) this.#copyStarts(stream, count);
       if (metric.kind === 'float') this.#copyNumbers(this.#value, stream, firstOutputSection, count);
       else if (isNative(metric)) this.#copyHistograms(stream, count);
       else this.#copyOutputs(stream, count);
@@ -183,14 +193,13 @@ export class RunCopier {
     for (let i = 0; i < count; i++) if (values.words[2 * codes[selectedRows[i]!]!]! & staleFlag) stream.markStale(i);
   }
 
-  /** A start that is unknown or after the point's time becomes that time. */
   #copyStarts(stream: StreamSamples, count: number): void {
-    const column = this.#columns.get('start_time');
-    for (let i = 0; i < count; i++) {
-      const timeMs = this.#numbers[stream.next(timesSection) + i]!;
-      const startMs = timeMsAt(column, selectedRows[i]!) || timeMs;
-      this.#numbers[stream.next(stream.startsSection) + i] = Math.min(startMs, timeMs);
-    }
+    const column = this.#starts;
+    const firstMs = timeMsAt(column, selectedRows[0]!) ?? 0;
+    if (stream.length === 0) stream.firstStartMs = firstMs;
+    if (!stream.startsMs && firstMs === stream.firstStartMs && isConstant(column, count)) return;
+    stream.startsMs ??= new Float64Array(stream.capacity).fill(stream.firstStartMs);
+    for (let i = 0; i < count; i++) stream.startsMs[stream.length + i] = timeMsAt(column, selectedRows[i]!) ?? 0;
   }
 
   /** A gauge or sum without a value is a stale marker. Other nulls are 0. */

@@ -1,10 +1,12 @@
 // Numbers the distinct streams and series of all row groups, by 64-bit hashes of their labels. The labels of a series are
-// assembled once. Streams that share a series are joined into a family (union-find), so that they are read together.
+// assembled once. Streams whose samples are merged or compared form a family (union-find), which is read together.
 import { PairIndex } from '@signaldb/hash';
 import type { Labels } from '@signaldb/promql';
+import { isSpread } from '../rows/metric.ts';
 import type { GroupIndex } from '../series-index/group-index.ts';
+import { hashLabels } from '../series-index/hashes.ts';
 import type { SelectedMetric } from './selected-metric.ts';
-import { type LabelRules, labelsOf } from './stream-labels.ts';
+import { type LabelRules, labelsOf, processKeyOf } from './stream-labels.ts';
 
 /** A stream with all its rows in the row groups of a query. */
 export interface FoundStream {
@@ -15,6 +17,10 @@ export interface FoundStream {
   parent: number;
   /** Whether its samples have to be merged with others. */
   isShared: boolean;
+  /** The values of its replica labels, or "". */
+  replica: string;
+  /** Equal for OTLP's gauges that differ only in what a restart changes. Other streams have no such number. */
+  siblings: number | undefined;
 }
 
 /** Any odd number. Multiplying by it makes a resource's label hash differently from the same label of a point. */
@@ -36,10 +42,17 @@ export class FoundSeries {
   readonly streams: FoundStream[] = [];
   /** By the number of the series. */
   readonly labels: Labels[] = [];
+  /** Whether samples around a query's times affect its result, as those of replicas, siblings and deltas do. */
+  needsContext = false;
   readonly #firstStreamOfSeries: number[] = [];
   readonly #rules: LabelRules;
   readonly #streamNumbers = new PairIndex();
   readonly #seriesNumbers = new PairIndex();
+  readonly #resourceNumbers = new PairIndex();
+  /** By the number of the resource, the hash of its `processKeyOf`. */
+  readonly #processHashes: Int32Array[] = [];
+  readonly #siblingNumbers = new PairIndex();
+  readonly #firstSiblings: number[] = [];
 
   constructor(rules: LabelRules) {
     this.#rules = rules;
@@ -70,16 +83,47 @@ export class FoundSeries {
     this.streams[stream]!.isShared = this.streams[other]!.isShared = true;
   }
 
+  #addToSiblings(index: GroupIndex, stream: number, number: number): void {
+    const found = this.streams[number]!;
+    const { metric, hash } = found.selected;
+    if (metric.type !== 'gauge' || metric.isVerbatim || metric.isDelta) return;
+    const { setHashes } = index;
+    const { resources, attributes } = index.data;
+    // The resource of `target_info` is stored as the attributes of its points.
+    const resource = (metric.kind === 'target' ? attributes : resources)[stream]!;
+    const point = (metric.kind === 'target' ? resources : attributes)[stream]!;
+    const resourceNumber = this.#resourceNumbers.numberOf(setHashes[2 * resource]!, setHashes[2 * resource + 1]!);
+    this.#processHashes[resourceNumber] ??= hashLabels({ process: processKeyOf(index, resource) });
+    const process = this.#processHashes[resourceNumber];
+    const low = process[0]! + setHashes[2 * point]! + hash[0]!;
+    const high = process[1]! + setHashes[2 * point + 1]! + hash[1]!;
+    found.siblings = this.#siblingNumbers.numberOf(low | 0, high | 0);
+    if (found.siblings === this.#firstSiblings.length) this.#firstSiblings.push(number);
+    else {
+      this.#join(number, this.#firstSiblings[found.siblings]!);
+      this.needsContext = true;
+    }
+  }
+
   #addStream(index: GroupIndex, stream: number, selected: SelectedMetric): void {
     const { outputs, boundLabel } = selected;
     const number = this.streams.length;
     const series: number[] = new Array(outputs.length);
-    this.streams.push({ selected, series, parent: number, isShared: false });
+    const found: FoundStream = { selected, series, parent: number, isShared: false, replica: '', siblings: undefined };
+    this.streams.push(found);
+    this.#addToSiblings(index, stream, number);
+    this.needsContext ||= isSpread(selected.metric);
     const common: string[] = [];
     let low = 0;
     let high = 0;
     for (const label of labelsOf(this.#rules, index, stream, boundLabel)) {
-      common.push(index.nameOf(label), index.data.values[label]!);
+      const name = index.nameOf(label);
+      if (this.#rules.replicaLabels?.includes(name)) {
+        found.replica += `${index.data.values[label]}\0`;
+        this.needsContext = true;
+        continue;
+      }
+      common.push(name, index.data.values[label]!);
       low = (low + index.labelHashes[2 * label]!) | 0;
       high = (high + index.labelHashes[2 * label + 1]!) | 0;
     }

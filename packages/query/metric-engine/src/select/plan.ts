@@ -30,7 +30,7 @@ export interface Plan {
   readonly found: FoundSeries;
   /** In the order of their first times. */
   readonly reads: readonly PlannedRead[];
-  /** For each stream of `target_info`, the times from the first to the last point of its resource in each row group. */
+  /** For each stream of `target_info`, the spans of time in which its resource has points, in each row group. */
   readonly targets: ReadonlyMap<number, readonly Times[]>;
 }
 
@@ -79,12 +79,16 @@ function narrowRead(whole: PlannedRead, selectedRows: number): PlannedRead[] {
   return ranges.reduce((sum, { fromRow, toRow }) => sum + toRow - fromRow, 0) > rowsMax ? [whole] : ranges;
 }
 
-/** @throws QueryError if the selector exceeds a limit */
+/**
+ * @param isAbandoned whether the caller will discard the plan, which then stays incomplete
+ * @throws QueryError if the selector exceeds a limit
+ */
 export async function planReads(
   store: MetricStore,
   selector: Selector,
   times: Times,
   seriesMax: number,
+  isAbandoned?: (found: FoundSeries) => boolean,
 ): Promise<Plan> {
   const found = new FoundSeries(store);
   const reads: PlannedRead[] = [];
@@ -93,6 +97,7 @@ export async function planReads(
   let scratch: Runs = { streams: new Uint32Array(), starts: new Uint32Array(), lengths: new Uint32Array() };
   const mayMatch = selector.mayMatch.bind(selector);
   await visitIndexes(store, times, mayMatch, (index, group) => {
+    if (isAbandoned?.(found)) return;
     const { rowStarts, rowCounts, order, isAscending } = index.data;
     if (scratch.streams.length < rowStarts.length) scratch = mapRuns(scratch, () => new Uint32Array(rowStarts.length));
     const { streams, starts, lengths } = scratch;

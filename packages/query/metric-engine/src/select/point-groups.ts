@@ -26,6 +26,12 @@ export interface MetricStore {
   groups(times: Times): Promise<readonly PointGroup[]>;
   /** The resource attributes that are labels of OTLP's series, by the names of the labels. Default: all. */
   readonly resourceLabels?: ReadonlySet<string> | undefined;
+  /** Whether the name of the instrumentation scope is a label of OTLP's series. */
+  readonly hasScopeLabel?: boolean | undefined;
+  /** Series that differ only in these labels are copies from replicas of one server, and are merged. */
+  readonly replicaLabels?: readonly string[] | undefined;
+  /** Whether a counter gets a sample with the value 0 at its start time. */
+  readonly usesStartTimes?: boolean | undefined;
   /** The number of samples that may be in memory at one time. */
   readonly samplesMax: number;
   readonly slice: TimeSlice;

@@ -1,6 +1,6 @@
 // The series that a metric has for each of its streams: one, or one for each bucket, quantile, count and sum.
 import { formatDecimal } from '@signaldb/promql';
-import type { Metric } from '../rows/metric.ts';
+import { boundLabels, type Metric } from '../rows/metric.ts';
 import { hashLabels } from '../series-index/hashes.ts';
 
 /** One of the series of each stream. */
@@ -27,11 +27,9 @@ export interface SelectedMetric {
   readonly hash: Int32Array;
 }
 
-export const boundLabels: Partial<Record<Metric['kind'], string>> = { classic: 'le', summary: 'quantile' };
-
 /** Equal for metrics whose rows are read in the same way. */
-export const metricKey = ({ kind, name, isVerbatim, isDelta, hasSum, bounds }: Metric): string =>
-  `${kind} ${isVerbatim} ${isDelta} ${hasSum} ${bounds} ${name}`;
+export const metricKey = ({ kind, name, type, isVerbatim, isDelta, hasSum, bounds }: Metric): string =>
+  `${kind} ${isVerbatim || type} ${isDelta} ${hasSum} ${bounds} ${name}`;
 
 function outputsOf({ kind, name, bounds, hasSum }: Metric): Omit<Output, 'hash'>[] {
   if (!boundLabels[kind]) return [{ name, bound: '', source: 'value' }];

@@ -1,11 +1,11 @@
 // Applies the matchers of a selector in three stages: to a row group's summary, to its metrics, and to their streams.
 // There are no posting lists: the streams of a matching metric are scanned, and each label value is tested once.
 import type { Matcher } from '@signaldb/promql';
-import type { Metric } from '../rows/metric.ts';
+import { boundLabels, type Metric } from '../rows/metric.ts';
 import { type GroupIndex, type GroupSummary, noLabel, tickOf } from '../series-index/group-index.ts';
 import { labelKeyOf, mayHaveLabel } from '../series-index/label-filter.ts';
 import type { Times } from './point-groups.ts';
-import { boundLabels, metricKey, type SelectedMetric, selectOutputs } from './selected-metric.ts';
+import { metricKey, type SelectedMetric, selectOutputs } from './selected-metric.ts';
 import { LabelLookup, type LabelRules } from './stream-labels.ts';
 
 const cachedResultsMax = 100_000;
@@ -60,7 +60,9 @@ export class Selector {
     this.#rules = rules;
     this.#isWanted = isWanted;
     this.#nameMatchers = sorted.filter(({ name }) => name === '__name__');
-    this.#labelMatchers = sorted.filter(({ name }) => name !== '__name__');
+    // Merged series lack the replica labels, so all of them match `prometheus_replica=""`.
+    const isAlwaysTrue = ({ name, operator }: Matcher) => operator === '=' && rules.replicaLabels?.includes(name);
+    this.#labelMatchers = sorted.filter((matcher) => matcher.name !== '__name__' && !isAlwaysTrue(matcher));
     // The bounds of histograms and summaries aren't in the filter.
     this.#filterKeys = this.#labelMatchers
       .filter(({ name, values }) => values && !values.has('') && !Object.values(boundLabels).includes(name))

@@ -1,16 +1,37 @@
-// The labels of a stream come from two sorted sets, the resource's and the point's. The point's label takes precedence,
-// except for `job` and `instance`.
+// The labels of a stream come from two sorted sets, the resource's and the point's. The point's label takes precedence.
+import type { Matcher } from '@signaldb/promql';
 import { type GroupIndex, noLabel } from '../series-index/group-index.ts';
+import { scopeLabel } from '../series-index/label-sets.ts';
 import type { MetricStore } from './point-groups.ts';
 
 /** The settings that decide which labels a series has. */
-export type LabelRules = Pick<MetricStore, 'resourceLabels'>;
-
-const isIdentifying = (name: string): boolean => name === 'job' || name === 'instance';
+export type LabelRules = Pick<MetricStore, 'resourceLabels' | 'hasScopeLabel' | 'replicaLabels'>;
 
 /** Whether a resource's label is a label of its series. */
-const isPromoted = ({ resourceLabels }: LabelRules, name: string): boolean =>
-  resourceLabels === undefined || resourceLabels.has(name) || isIdentifying(name);
+function isPromoted({ resourceLabels, hasScopeLabel = false }: LabelRules, name: string): boolean {
+  if (name === scopeLabel) return hasScopeLabel;
+  return resourceLabels === undefined || resourceLabels.has(name) || name === 'job' || name === 'instance';
+}
+
+/** A matcher that requires a replica label, such as `prometheus_replica!=""`, selects each replica's own series. */
+export const withRequiredReplicas = (store: MetricStore, matchers: readonly Matcher[]): MetricStore => ({
+  ...store,
+  replicaLabels: store.replicaLabels?.filter(
+    (label) => !matchers.some(({ name, matches }) => name === label && !matches('')),
+  ),
+});
+
+/** Attributes that a restart may change, as labels. */
+const volatileName = /^(process_|telemetry_|container_id$|service_version$)/;
+
+/** What the resources of a process and of its successor have in common: `job` and `instance`, or else all that is stable. */
+export function processKeyOf(index: GroupIndex, set: number): string {
+  const labels = [...index.data.setLabels.subarray(index.setStarts[set], index.setStarts[set + 1])];
+  const hasInstance = labels.some((label) => index.nameOf(label) === 'instance');
+  const isStable = (name: string) => (hasInstance ? name === 'job' || name === 'instance' : !volatileName.test(name));
+  const stable = labels.filter((label) => isStable(index.nameOf(label)));
+  return JSON.stringify(stable.flatMap((label) => [index.nameOf(label), index.data.values[label]]));
+}
 
 /** The labels of a stream except `omitted`, as their numbers in the index, sorted by name. */
 export function labelsOf(rules: LabelRules, index: GroupIndex, stream: number, omitted: string | undefined): number[] {
@@ -29,8 +50,7 @@ export function labelsOf(rules: LabelRules, index: GroupIndex, stream: number, o
     const ofPoint = pointRank <= resourceRank ? setLabels[inPoint++]! : noLabel;
     const name = index.nameOf(ofPoint === noLabel ? ofResource : ofPoint);
     if (name === omitted) continue;
-    if (ofResource !== noLabel && isIdentifying(name)) labels.push(ofResource);
-    else if (ofPoint !== noLabel) labels.push(ofPoint);
+    if (ofPoint !== noLabel) labels.push(ofPoint);
     else if (isPromoted(rules, name)) labels.push(ofResource);
   }
   return labels;
@@ -42,23 +62,23 @@ const notLookedUp = -2;
 export class LabelLookup {
   readonly #index: GroupIndex;
   readonly #name: number;
-  readonly #preferredSets: ArrayLike<number>;
-  readonly #fallbackSets: ArrayLike<number> | undefined;
+  readonly #pointSets: ArrayLike<number>;
+  readonly #resourceSets: ArrayLike<number> | undefined;
   readonly #labelOfSet: Int32Array;
 
   constructor(rules: LabelRules, index: GroupIndex, name: string) {
     const { names, resources, attributes, setSizes } = index.data;
     this.#index = index;
     this.#name = names.indexOf(name);
-    this.#preferredSets = isIdentifying(name) ? resources : attributes;
-    if (isPromoted(rules, name)) this.#fallbackSets = isIdentifying(name) ? attributes : resources;
+    this.#pointSets = attributes;
+    if (isPromoted(rules, name)) this.#resourceSets = resources;
     this.#labelOfSet = new Int32Array(setSizes.length).fill(notLookedUp);
   }
 
   /** The number of the stream's label, or `noLabel`. */
   labelOf(stream: number): number {
-    const label = this.#labelIn(this.#preferredSets[stream]!);
-    return label === noLabel && this.#fallbackSets ? this.#labelIn(this.#fallbackSets[stream]!) : label;
+    const label = this.#labelIn(this.#pointSets[stream]!);
+    return label === noLabel && this.#resourceSets ? this.#labelIn(this.#resourceSets[stream]!) : label;
   }
 
   #labelIn(set: number): number {

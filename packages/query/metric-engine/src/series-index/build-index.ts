@@ -3,10 +3,11 @@
 import type { Codes, Column, Columns, RowGroup } from '@signaldb/columns';
 import { PairIndex } from '@signaldb/hash';
 import { millisecondsOf } from '../rows/cells.ts';
-import { type Metric, metricAt, metricColumns, metricPaths, targetInfo } from '../rows/metric.ts';
+import { boundLabels, type Metric, metricAt, metricColumns, metricPaths, targetInfo } from '../rows/metric.ts';
 import { type DistinctRows, distinctRows } from './distinct-rows.ts';
 import { GroupIndex, type GroupSummary, narrow, tickOf } from './group-index.ts';
 import { isAttributePath, LabelSets } from './label-sets.ts';
+import { addSpan, mergeSpans, type Span } from './spans.ts';
 
 /** The columns of a group from which its index is built. */
 export function indexedPaths(table: string, { leaves }: Pick<RowGroup, 'leaves'>): string[] {
@@ -77,7 +78,7 @@ function numberStreams(parts: RowParts, rows: number) {
   return { streamOfRow, firstRows: firstRows.subarray(0, triples.size), runs };
 }
 
-/** Gives each stream its metric and its label sets. Returns the set of each resource's `target_info`, by its own set. */
+/** Gives each stream its metric and its label sets. Returns the set of `target_info` by the number of the resource. */
 function addLabels(
   streams: Streams,
   firstRows: Uint32Array,
@@ -102,9 +103,11 @@ function addLabels(
     if (resourceSets[number] === 0) {
       const { resource, target } = sets.addResource(row);
       resourceSets[number] = resource;
-      if (target !== undefined) targets.set(resource, target);
+      if (target !== undefined) targets.set(number, target);
     }
     streams.resources[stream] = resourceSets[number]!;
+    const boundLabel = boundLabels[metrics[metric]!.kind];
+    streams.attributes[stream] = sets.withoutClashes(pointSets[point]!, resourceSets[number]!, boundLabel);
   }
   return targets;
 }
@@ -123,26 +126,38 @@ function addRows(streams: Streams, streamOfRow: Uint32Array, time: Column | unde
   return isAscending;
 }
 
-/** Adds the streams of `target_info` after `count` others. Each lasts as long as its resource. Returns their times. */
+/** For each resource, the spans of time in which it has points. */
+function spansOf({ numbers, firstRows }: DistinctRows, time: Column | undefined): Span[][] {
+  const spans = firstRows.map((): Span[] => []);
+  if (time?.values.kind !== 'long') return spans;
+  const { codes, values } = time;
+  for (let row = 0; row < numbers.length; row++) {
+    if (row > 0 && codes[row] === codes[row - 1] && numbers[row] === numbers[row - 1]) continue;
+    const timeMs = millisecondsOf(values.words, codes[row]!);
+    addSpan(spans[numbers[row]!]!, timeMs, timeMs);
+  }
+  return spans.map(mergeSpans);
+}
+
+/** Adds a stream of `target_info` for each span of a resource, after `count` others. Returns their times. */
 function addTargets(
   streams: Streams,
   count: number,
   metric: number,
   targets: ReadonlyMap<number, number>,
-  setCount: number,
+  spans: readonly Span[][],
 ): number[] {
-  const targetOf = new Uint32Array(setCount);
-  for (const [i, [resource, target]] of [...targets].entries()) {
-    targetOf[resource] = count + i;
-    streams.metrics[count + i] = metric;
-    streams.attributes[count + i] = target;
-    streams.rowStarts[count + i] = i;
-  }
-  for (let stream = 0; stream < count; stream++) {
-    const target = targetOf[streams.resources[stream]!]!;
-    if (target > 0) streams.cover(target, streams.firstTimesMs[stream]!, streams.lastTimesMs[stream]!);
-  }
-  return [...targets].flatMap((_, i) => [streams.firstTimesMs[count + i]!, streams.lastTimesMs[count + i]!]);
+  const timesMs: number[] = [];
+  for (const [resource, target] of targets)
+    for (const { startMs, endMs } of spans[resource]!) {
+      const position = timesMs.length / 2;
+      streams.metrics[count + position] = metric;
+      streams.attributes[count + position] = target;
+      streams.rowStarts[count + position] = position;
+      streams.cover(count + position, startMs, endMs);
+      timesMs.push(startMs, endMs);
+    }
+  return timesMs;
 }
 
 function summaryOf(metrics: readonly Metric[], { firstTimesMs, lastTimesMs }: Streams): GroupSummary {
@@ -173,22 +188,26 @@ export function buildIndex(table: string, columns: Columns, rows: number): Group
     [...columns].flatMap(([path, column]) => (isAttributePath(scope, path) ? [column] : []));
   const parts = {
     metrics: distinctRows(metricColumns(table, columns), rows),
-    resources: distinctRows(attributesOf('resource'), rows),
+    resources: distinctRows(attributesOf('resource').concat(columns.get('scope_name') ?? []), rows),
     points: distinctRows(attributesOf('metric'), rows),
   };
   const metrics = parts.metrics.firstRows.map((row) => metricAt(table, columns, row));
   const { streamOfRow, firstRows, runs } = numberStreams(parts, rows);
   const count = firstRows.length;
-  const streams = new Streams(count + parts.resources.firstRows.length);
+  const spans = metrics.every(({ isVerbatim }) => isVerbatim) ? [] : spansOf(parts.resources, columns.get('time'));
+  const streams = new Streams(count + spans.flat().length);
   const sets = new LabelSets(columns);
   const targets = addLabels(streams, firstRows, parts, metrics, sets);
   const labels = sets.finish();
   const isAscending = addRows(streams, streamOfRow, columns.get('time'));
   const byStream = runs > count ? sortByKey(streamOfRow, count) : undefined;
   if (byStream) streams.rowStarts.set(byStream.starts.subarray(0, count));
-  const targetTimesMs = addTargets(streams, count, metrics.length, targets, labels.setSizes.length);
-  const summary = summaryOf(targets.size > 0 ? [...metrics, targetInfo] : metrics, streams);
-  const { order, starts } = sortByKey(streams.metrics.subarray(0, count + targets.size), summary.metrics.length);
+  const targetTimesMs = addTargets(streams, count, metrics.length, targets, spans);
+  const summary = summaryOf(targetTimesMs.length > 0 ? [...metrics, targetInfo] : metrics, streams);
+  const { order, starts } = sortByKey(
+    streams.metrics.subarray(0, count + targetTimesMs.length / 2),
+    summary.metrics.length,
+  );
   return new GroupIndex(summary, {
     ...labels,
     targetTimesMs,

@@ -118,7 +118,7 @@ export class GroupIndex {
     return this.data.names[this.data.labelNames[label]!]!;
   }
 
-  /** The times from the first to the last point of the resource of a stream of `target_info`. */
+  /** The span of time of a stream of `target_info`. */
   targetTimes(stream: number): { startMs: number; endMs: number } {
     const { targetTimesMs, rowStarts } = this.data;
     return { startMs: targetTimesMs[2 * rowStarts[stream]!]!, endMs: targetTimesMs[2 * rowStarts[stream]! + 1]! };

@@ -31,9 +31,11 @@ interface Directory {
   }[];
 }
 
-/** The last byte is the version. */
-const magic = Buffer.from('SDBSER\x00\x01', 'latin1');
-const headerBytes = magic.length + 4;
+const magic = Buffer.from('SDBSER\x00', 'latin1');
+const version = 2;
+/** This version translates OTLP differently, and is equal for remote write. */
+const verbatimVersion = 1;
+const headerBytes = magic.length + 1 + 4;
 /** The first read gets this much, which is the whole directory of most files. */
 const firstReadBytes = 16 << 10;
 const frameBytesMax = 256 << 20;
@@ -109,7 +111,9 @@ function joinSections(sections: readonly SeriesSection[]): Uint8Array {
   }));
   const directory = compress(Buffer.from(JSON.stringify({ metrics, groups } satisfies Directory)));
   // Not a part of Node's pool, so that it can be transferred to another thread.
-  return new Uint8Array(Buffer.concat([magic, ...withLength(directory), ...sections.map(({ bytes }) => bytes)]));
+  return new Uint8Array(
+    Buffer.concat([magic, Uint8Array.of(version), ...withLength(directory), ...sections.map(({ bytes }) => bytes)]),
+  );
 }
 
 /** The stored index of one row group. */
@@ -144,7 +148,9 @@ export async function openSeriesIndex(
 ): Promise<SeriesIndexFile | undefined> {
   const first = Buffer.from(await read(0, firstReadBytes));
   if (first.length < headerBytes || !magic.equals(first.subarray(0, magic.length))) return undefined;
-  const end = headerBytes + first.readUInt32LE(magic.length);
+  const storedVersion = first[magic.length];
+  if (storedVersion !== version && storedVersion !== verbatimVersion) return undefined;
+  const end = headerBytes + first.readUInt32LE(magic.length + 1);
   if (end > frameBytesMax) return undefined;
   const compressed = (end <= first.length ? first : await read(0, end)).subarray(headerBytes, end);
   return unlessDamaged(() => {
@@ -166,6 +172,7 @@ export async function openSeriesIndex(
         maxTimeMs,
         labelFilter,
       };
+      if (storedVersion === verbatimVersion && !summary.metrics.every(({ isVerbatim }) => isVerbatim)) return undefined;
       return storedIndex(summary, read, start, length);
     });
     return { groups, bytes };

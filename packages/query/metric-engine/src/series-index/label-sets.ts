@@ -1,6 +1,6 @@
 // Converts the attributes of rows to sets of labels.
 import type { Codes, Column, Columns } from '@signaldb/columns';
-import { entriesAt, entryPaths, labelTextOf, listTextAt } from '../rows/cells.ts';
+import { entriesAt, entryPaths, labelTextOf, listTextAt, textAt } from '../rows/cells.ts';
 import { labelNameOf } from '../rows/otlp-names.ts';
 import { type IndexData, narrow } from './group-index.ts';
 
@@ -45,6 +45,10 @@ interface LabelColumn {
   readonly labels: Int32Array;
 }
 
+/** The instrumentation scope is stored as this label of the resource. */
+export const scopeLabel = 'otel_scope_name';
+/** An attribute of a point that would be replaced by one of these labels gets the prefix `exported_`. */
+const reservedNames = ['job', 'instance', 'le', 'quantile'];
 const identifyingKeys = ['service.name', 'service.namespace', 'service.instance.id'];
 const identifyingNames = identifyingKeys.map(labelNameOf);
 
@@ -68,6 +72,8 @@ export class LabelSets {
   readonly #values: string[] = [];
   readonly #setSizes = [0];
   readonly #setLabels: number[] = [];
+  /** The labels with reserved names of each resource's set, and all labels of the points' sets that have such a name. */
+  readonly #reserved = new Map<number, number[]>();
 
   constructor(columns: Columns) {
     const of = (scope: Scope) =>
@@ -85,10 +91,29 @@ export class LabelSets {
 
   /** Adds the set of a point's attributes, and returns its number. */
   addPoint(row: number, isVerbatim: boolean): number {
-    return this.#add(this.#labelsAt('metric', row, isVerbatim));
+    const labels = this.#labelsAt('metric', row, isVerbatim);
+    const set = this.#add(labels);
+    if (!isVerbatim && labels.some((label) => this.#isReserved(label))) this.#reserved.set(set, labels);
+    return set;
   }
 
-  /** Adds the set of a resource, with `job` and `instance`, and that of its `target_info` if it has one. */
+  /** A point's set in which the labels are renamed that the resource or the bounds of its metric would replace. */
+  withoutClashes(point: number, resource: number, boundLabel: string | undefined): number {
+    const labels = this.#reserved.get(point);
+    if (!labels) return point;
+    const clashes = (label: number) =>
+      this.#nameOf(label) === boundLabel ||
+      this.#reserved.get(resource)?.some((other) => other !== label && this.#nameOf(other) === this.#nameOf(label));
+    if (!labels.some(clashes)) return point;
+    const entries = labels.map((label): Entry => {
+      let name = this.#nameOf(label);
+      if (clashes(label)) while (labels.some((other) => this.#nameOf(other) === name)) name = `exported_${name}`;
+      return [name, this.#values[label]!];
+    });
+    return this.#add(entries.sort(byFirst).map(([name, value]) => this.#label(this.#name(name), value)));
+  }
+
+  /** Adds the set of a resource, with `job`, `instance` and its scope, and that of its `target_info` if it has one. */
   addResource(row: number): { readonly resource: number; readonly target: number | undefined } {
     const labels = this.#labelsAt('resource', row, false);
     const overflow = entriesAt(this.#columns, overflowPaths.resource, row);
@@ -100,19 +125,24 @@ export class LabelSets {
       this.#label(this.#name('job'), job ?? ''),
       this.#label(this.#name('instance'), instance ?? ''),
     ].filter((label) => label >= 0);
-    const nameOf = (label: number) => this.#nameTexts[this.#labelNames[label]!]!;
-    const withIdentity = (own: readonly number[]) =>
+    const nameOf = (label: number) => this.#nameOf(label);
+    const addWith = (own: readonly number[], added: readonly number[]) =>
       this.#add(
         own
-          .filter((label) => !identity.some((other) => nameOf(other) === nameOf(label)))
-          .concat(identity)
+          .filter((label) => !added.some((other) => nameOf(other) === nameOf(label)))
+          .concat(added)
           .sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1)),
       );
+    const scope = this.#label(this.#name(scopeLabel), textAt(this.#columns.get('scope_name'), row));
+    const resource = addWith(labels, scope < 0 ? identity : [...identity, scope]);
+    this.#reserved.set(
+      resource,
+      this.#setLabels
+        .slice(this.#setLabels.length - this.#setSizes[resource]!)
+        .filter((label) => this.#isReserved(label)),
+    );
     const others = labels.filter((label) => !identifyingNames.includes(nameOf(label)));
-    return {
-      resource: withIdentity(labels),
-      target: identity.length > 0 && others.length > 0 ? withIdentity(others) : undefined,
-    };
+    return { resource, target: identity.length > 0 && others.length > 0 ? addWith(others, identity) : undefined };
   }
 
   finish(): Pick<IndexData, 'names' | 'values' | 'labelNames' | 'setSizes' | 'setLabels'> {
@@ -178,6 +208,14 @@ export class LabelSets {
   #add(labels: readonly number[]): number {
     for (const label of labels) this.#setLabels.push(label);
     return this.#setSizes.push(labels.length) - 1;
+  }
+
+  #nameOf(label: number): string {
+    return this.#nameTexts[this.#labelNames[label]!]!;
+  }
+
+  #isReserved(label: number): boolean {
+    return reservedNames.includes(this.#nameOf(label));
   }
 
   #name(name: string): number {

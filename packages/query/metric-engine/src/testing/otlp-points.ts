@@ -50,3 +50,11 @@ export function otlpMetric(
 export const otlpRequest = (resource: Attributes, ...metrics: object[]) => ({
   resourceMetrics: [{ resource: { attributes: keyValues(resource) }, scopeMetrics: [{ metrics }] }],
 });
+
+/** The same request from an instrumentation scope. */
+export const inScope = (name: string, { resourceMetrics }: ReturnType<typeof otlpRequest>) => ({
+  resourceMetrics: resourceMetrics.map(({ resource, scopeMetrics }) => ({
+    resource,
+    scopeMetrics: scopeMetrics.map(({ metrics }) => ({ scope: { name }, metrics })),
+  })),
+});

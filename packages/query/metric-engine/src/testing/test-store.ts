@@ -74,3 +74,7 @@ export async function ask(store: MetricStore, query: string, timeMs: number): Pr
   if (new Set(entries.map(([text]) => text)).size < entries.length) throw new Error(`${query} has a series twice`);
   return Object.fromEntries(entries);
 }
+
+/** The warnings of an instant query. */
+export const warningsOf = async (store: MetricStore, query: string, timeMs: number): Promise<readonly string[]> =>
+  (await instantQuery(query, timeMs, { source: seriesSourceOf(store) })).warnings;

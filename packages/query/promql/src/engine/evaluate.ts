@@ -1,5 +1,5 @@
 // Evaluates a syntax tree from its leaves up. Each node is visited once, and computes all steps.
-import { deltaFunctions } from '../functions/deltas.ts';
+import { deltaSpreadMsMax, ofDeltas } from '../functions/deltas.ts';
 import { instantFunctions } from '../functions/instant.ts';
 import { absent, checkLabelName } from '../functions/label-functions.ts';
 import { constantTimeFunctions, type RangeFunctionName, rangeFunctions } from '../functions/over-time.ts';
@@ -183,12 +183,14 @@ async function evaluateRangeCall(
   const windows = new Windows(shiftedGrid(scope, range), range.rangeMs);
   const vector: Vector = [];
   const checkedNames = new Set(['']);
+  const aheadMs = Math.max(0, deltaSpreadMsMax - range.rangeMs);
   const hasConstantCost = constantTimeFunctions.has(name);
-  for await (const batch of evaluateRange(scope, range, name in deltaFunctions)) {
+  for await (const batch of evaluateRange(scope, range)) {
     for (const input of batch) {
-      windows.locate(input.timesMs);
-      const compute = input.deltaStartsMs ? deltaFunctions[name]! : rangeFunctions[name];
-      const isCheap = !input.histograms && !input.deltaStartsMs && hasConstantCost;
+      // The rate of a window may come from a delta that ends after it.
+      windows.locate(input.timesMs, input.deltaStartsMs && name === 'rate' ? aheadMs : 0);
+      const compute = input.deltaStartsMs ? ofDeltas(name) : rangeFunctions[name];
+      const isCheap = !input.histograms && !input.deltaStartsMs && !input.baselines && hasConstantCost;
       const work = workOf(input, windows.count + (isCheap ? input.values.length : windows.size));
       // Long windows that overlap can take minutes for one series, so it is computed in runs.
       const runSize = Math.max(workPerPause / (input.histograms ? workPerHistogram : 1), input.values.length);
@@ -218,15 +220,11 @@ function checkCounterName(frame: Frame, series: Series, checked: Set<string>): v
 }
 
 /** Yields the series of a range vector in batches, with the samples for the windows of all steps. */
-export async function* evaluateRange(
-  scope: Scope,
-  node: RangeSelector | Subquery,
-  keepsDeltas = false,
-): AsyncGenerator<SampledSeries[]> {
+export async function* evaluateRange(scope: Scope, node: RangeSelector | Subquery): AsyncGenerator<SampledSeries[]> {
   const { session } = scope;
   const ends = shiftedGrid(scope, node);
   if (node.kind === 'range') {
-    for await (const batch of readSeries(scope, node, ends, node.rangeMs, keepsDeltas)) yield batch.map(withoutStale);
+    for await (const batch of readSeries(scope, node, ends, node.rangeMs)) yield batch.map(withoutStale);
     return;
   }
   // The steps of a subquery are multiples of their length, so they don't depend on the time of the query.

@@ -1,13 +1,13 @@
 // Selectors: from stored samples to the steps of a query.
-import { runningTotals } from '../functions/deltas.ts';
 import { filterSamples, type SampledSeries } from '../functions/range.ts';
 import { type Histogram, noBuckets, type ResetHint } from '../histogram/histogram.ts';
 import { isReset } from '../histogram/layout.ts';
 import type { InstantSelector, RangeSelector, TimeShift } from '../parse/ast.ts';
+import { annotations } from '../vector/annotations.ts';
 import { workOf } from '../vector/budget.ts';
 import type { Fold } from '../vector/fold.ts';
 import { type Frame, firstStepFrom, type Grid } from '../vector/frame.ts';
-import type { Labels } from '../vector/labels.ts';
+import { type Labels, metricName } from '../vector/labels.ts';
 import { hasSamples, type Series, sizeOf, type Vector } from '../vector/series.ts';
 import type { Session } from './session.ts';
 import type { StoredSeries } from './source.ts';
@@ -36,7 +36,7 @@ export const lastTimeMs = ({ startMs, stepMs, steps }: Grid): number => startMs 
 
 /** Removes the buckets, which makes arithmetic cheap. Counter resets are detected first, and kept as hints. */
 function withTotalsOnly(series: StoredSeries, firstHint: ResetHint): StoredSeries {
-  if (!series.histograms || series.deltaStartsMs) return series;
+  if (!series.histograms || series.deltaStartsMs || series.baselines) return series;
   let previous: Histogram | undefined;
   const histograms = series.histograms.map((histogram, i) => {
     if (!histogram || series.stale?.[i]) return histogram;
@@ -49,26 +49,20 @@ function withTotalsOnly(series: StoredSeries, firstHint: ResetHint): StoredSerie
   return { ...series, histograms };
 }
 
-/** Reads the series for windows of `rangeMs` that end at the times of a grid. Deltas become counters, unless they are kept. */
+/** Reads the series for windows of `rangeMs` that end at the times of a grid. */
 export async function* readSeries(
   { session, histogramUse }: Scope,
-  { kind, matchers }: InstantSelector | RangeSelector,
+  { kind, matchers, start }: InstantSelector | RangeSelector,
   ends: Grid,
   rangeMs: number,
-  keepsDeltas = false,
 ): AsyncGenerator<readonly StoredSeries[]> {
   const { source, signal } = session.options;
   const startMs = ends.startMs - rangeMs + 1;
   const selection = { matchers, startMs, endMs: lastTimeMs(ends), seriesMax: session.seriesAvailable, signal };
+  const warn = (message: string) => session.frame(ends, start).annotate(`PromQL warning: ${message}`);
   // A range usually begins in the middle of a counter. Prometheus knows that from its storage, and warns accordingly.
   const firstHint = kind === 'range' ? 'not_reset' : 'unknown';
-  const converted = (series: StoredSeries) => {
-    if (keepsDeltas && !series.deltaStartsMs?.includes(NaN)) return series;
-    session.options.onRunningTotals?.();
-    return runningTotals(series, startMs, series.stale);
-  };
-  for await (const stored of source.select(selection)) {
-    const batch = stored.some(({ deltaStartsMs }) => deltaStartsMs) ? stored.map(converted) : stored;
+  for await (const batch of source.select({ ...selection, warn })) {
     signal?.throwIfAborted();
     session.countSeries(batch.length);
     const size = sizeOf(batch);
@@ -121,6 +115,7 @@ export async function selectInstant(scope: Scope, node: InstantSelector, wanted:
   const vector: Vector = [];
   for await (const batch of readSeries(scope, node, ends, lookbackMs)) {
     for (const input of batch) {
+      if (input.deltaStartsMs && wanted === 'values') frame.annotate(annotations.rawDeltas(metricName(input.labels)));
       addLatest(frame, input, ends, lookbackMs, wanted);
       const { steps } = endSeries(frame, input.labels, vector, fold);
       if (frame.budget.recordWork(workOf(input, input.values.length + steps.length))) await frame.budget.pause();

@@ -31,8 +31,6 @@ export interface QueryOptions {
   readonly signal?: AbortSignal;
   /** Called during long computations. It should let the event loop run, so that a timeout can abort the signal. */
   readonly pause?: () => Promise<void>;
-  /** Called if deltas are read as a counter. Its values depend on where the query begins. */
-  readonly onRunningTotals?: () => void;
 }
 
 const defaultLimits: Limits = { samplesMax: 50_000_000, seriesMax: 1_000_000, stepsMax };

@@ -12,12 +12,14 @@ export interface StoredSeries extends SampledSeries {
 export interface Selection {
   /** A series has to match all of them. */
   readonly matchers: readonly Matcher[];
-  /** The first and the last time of interest, both included. Samples outside them are allowed, and ignored. */
+  /** The first and the last time of interest, both included. Samples outside them are allowed. */
   readonly startMs: number;
   readonly endMs: number;
   /** The query fails if it gets more series than this, so a source may stop after one more. */
   readonly seriesMax: number;
   readonly signal: AbortSignal | undefined;
+  /** Adds a warning to the result, such as that the samples of a series are unreliable. */
+  readonly warn: (message: string) => void;
 }
 
 /** The stored samples of one tenant. */

@@ -1,86 +1,143 @@
-// Series of deltas, in which each sample is the increase since the previous one. Prometheus has no such series.
-import { add, combine, multiply } from '../histogram/arithmetic.ts';
+// Series of deltas, in which each sample is the increase from its start time to its own. Totals are sums of samples.
+// A rate spreads each sample over its interval if the window is shorter than that.
+import { combine, multiply } from '../histogram/arithmetic.ts';
 import type { Histogram } from '../histogram/histogram.ts';
 import { areCompatible } from '../histogram/layout.ts';
-import { sumOf } from '../statistics.ts';
+import { CompensatedSum, sumOf } from '../statistics.ts';
 import { annotations } from '../vector/annotations.ts';
 import { metricName } from '../vector/labels.ts';
-import type { Sample } from '../vector/series.ts';
-import { eachWindow, histogramsIn, type RangeCall, type RangeFunction, type SampledSeries } from './range.ts';
+import { type Sample, sampleOf } from '../vector/series.ts';
+import { type RangeFunctionName, rangeFunctions } from './over-time.ts';
+import { eachWindow, type RangeCall, type RangeFunction, type SampledSeries } from './range.ts';
 
-/**
- * Converts deltas to a counter that begins at zero before `startMs`. Earlier samples and stale markers add nothing.
- * A sample whose `deltaStartsMs` is NaN is a counter's value already, and later deltas add to it.
- */
-export function runningTotals<T extends SampledSeries>(series: T, startMs: number, stale?: Uint8Array): T {
-  const { timesMs, deltaStartsMs } = series;
-  if (!deltaStartsMs) return series;
-  const values = series.values.slice();
-  const histograms = series.histograms?.slice();
-  let total = 0;
-  let totalHistogram: Histogram | undefined;
-  for (let i = 0; i < values.length; i++) {
-    if (timesMs[i]! < startMs || stale?.[i]) continue;
-    const isDelta = !Number.isNaN(deltaStartsMs[i]);
-    const histogram = histograms?.[i];
-    if (histogram) {
-      const earlier = isDelta && totalHistogram && areCompatible([totalHistogram, histogram]) && totalHistogram;
-      totalHistogram = earlier ? add(earlier, histogram) : histogram;
-      histograms[i] = totalHistogram;
-    } else {
-      total = isDelta ? total + values[i]! : values[i]!;
-      values[i] = total;
-    }
+/** The longest interval over which a delta is spread. A source yields the deltas this far around a selection. */
+export const deltaSpreadMsMax = 300_000;
+
+/** The result for the samples `from` to `to - 1`, in a window that ends at `endMs`. */
+type DeltaFunction = (call: RangeCall, from: number, to: number, endMs: number) => Sample | undefined;
+
+const isDelta = ({ deltaStartsMs }: SampledSeries, i: number): boolean => !Number.isNaN(deltaStartsMs![i]);
+
+/** Adds up the deltas, each times its weight, and divides the sum. Those with the weight 0 are left out. */
+function sumOfDeltas({ frame, input }: RangeCall, from: number, to: number, divisor = 1, weightOf = (_: number) => 1) {
+  const floats = new CompensatedSum();
+  const histograms: Histogram[] = [];
+  let hasFloats = false;
+  for (let i = from; i < to; i++) {
+    const weight = isDelta(input, i) ? weightOf(i) : 0;
+    if (weight === 0) continue;
+    const sample = sampleOf(input, i);
+    hasFloats ||= typeof sample === 'number';
+    if (typeof sample === 'number') floats.add(sample * weight);
+    else histograms.push(weight === 1 ? sample : multiply(sample, weight));
   }
-  return { ...series, values, histograms, deltaStartsMs: undefined };
-}
-
-function scaledSum({ frame, input }: RangeCall, from: number, to: number, factor: number): Sample | undefined {
-  const histograms = input.histograms && histogramsIn(input, from, to);
-  if (!histograms?.length) return sumOf(input.values, from, to) * factor;
-  if (histograms.length < to - from) frame.annotate(annotations.mixedRange(metricName(input.labels)));
+  if (histograms.length === 0) return hasFloats ? floats.value / divisor : undefined;
+  if (hasFloats) frame.annotate(annotations.mixedRange(metricName(input.labels)));
   else if (!areCompatible(histograms)) frame.annotate(annotations.exponentialAndCustom(metricName(input.labels)));
-  else return multiply(combine(histograms, sumOf, 'gauge'), factor);
+  else return multiply(combine(histograms, sumOf, 'gauge'), 1 / divisor);
   return undefined;
 }
 
-/** Start times mean nothing then: the series has several senders, or its sender gives all deltas the same start. */
-const overlapsNeighbour = ({ timesMs, deltaStartsMs }: SampledSeries, i: number): boolean =>
-  (i > 0 && deltaStartsMs![i]! < timesMs[i - 1]!) || (i + 1 < timesMs.length && deltaStartsMs![i + 1]! < timesMs[i]!);
+/** Whether a sample has a previous one, which is near enough that every query reads both. */
+const hasPrevious = ({ timesMs }: SampledSeries, i: number): boolean =>
+  i > 0 && i < timesMs.length && timesMs[i]! - timesMs[i - 1]! <= deltaSpreadMsMax;
 
-/**
- * `increase` is the sum of the deltas in the window. If the series reports at both ends of the window, the deltas may
- * cover up to one interval more or less than the window, and their sum is scaled to its length.
- */
-function windowSum(isRate: boolean): RangeFunction {
-  return (call) => {
-    const { timesMs, deltaStartsMs: startsMs } = call.input;
-    const { ends, rangeMs } = call.windows;
-    eachWindow(call, (from, to, step) => {
-      const endMs = ends.startMs + step * ends.stepMs;
-      const firstStartMs = startsMs![from]!;
-      const lastMs = timesMs[to - 1]!;
-      const spansWindow = firstStartMs <= endMs - rangeMs && endMs - lastMs < lastMs - startsMs![to - 1]!;
-      const coveredMs = spansWindow && !overlapsNeighbour(call.input, from) ? lastMs - firstStartMs : rangeMs;
-      return scaledSum(call, from, to, (isRate ? 1000 : rangeMs) / coveredMs);
-    });
-  };
+/** The start of a delta. Some senders repeat the start of their process, and mean the time of the previous sample. */
+function startOf(series: SampledSeries, i: number): number {
+  const startsMs = series.deltaStartsMs!;
+  return hasPrevious(series, i) && startsMs[i] === startsMs[i - 1] ? series.timesMs[i - 1]! : startsMs[i]!;
 }
 
-/** The last delta, divided by the time that it covers, or else by the time since the previous sample. */
-const lastRate: RangeFunction = (call) => {
-  const { timesMs, deltaStartsMs: startsMs } = call.input;
-  eachWindow(call, (from, to) => {
-    const last = to - 1;
-    const ownMs = overlapsNeighbour(call.input, last) ? 0 : timesMs[last]! - startsMs![last]!;
-    const coveredMs = ownMs || (last > from ? timesMs[last]! - timesMs[last - 1]! : 0);
-    return coveredMs > 0 ? scaledSum(call, last, to, 1000 / coveredMs) : undefined;
+const lengthOf = (series: SampledSeries, i: number): number => series.timesMs[i]! - startOf(series, i);
+
+/** How long after the previous sample a delta starts. It is negative if the series has several senders. */
+const pauseBefore = (series: SampledSeries, i: number): number =>
+  hasPrevious(series, i) ? startOf(series, i) - series.timesMs[i - 1]! : Infinity;
+
+/** The shorter of the pauses on both sides of a delta. */
+const pauseAround = (series: SampledSeries, i: number): number =>
+  Math.min(pauseBefore(series, i), pauseBefore(series, i + 1));
+
+/**
+ * The time that the deltas of a window stand for. If one sender reports steadily at both ends, they cover up to one
+ * interval more or less than the window. Otherwise nothing has happened in the rest of the window.
+ */
+function coveredMs(series: SampledSeries, from: number, to: number, endMs: number, rangeMs: number): number {
+  if (from === to) return rangeMs;
+  const firstLengthMs = lengthOf(series, from);
+  const pauseMs = pauseAround(series, from);
+  const isSteady = firstLengthMs <= Math.min(rangeMs, deltaSpreadMsMax) && pauseMs >= 0 && pauseMs < firstLengthMs / 10;
+  const lastMs = series.timesMs[to - 1]!;
+  const spansWindow = startOf(series, from) <= endMs - rangeMs && endMs - lastMs < lengthOf(series, to - 1);
+  return isSteady && spansWindow ? lastMs - startOf(series, from) : rangeMs;
+}
+
+/** A delta that is longer than the window counts, with its own rate, for the windows that begin within its interval. */
+const rate: DeltaFunction = (call, from, to, endMs) => {
+  const { input } = call;
+  const { rangeMs } = call.windows;
+  const beginMs = endMs - rangeMs;
+  const spanMs = coveredMs(input, from, to, endMs, rangeMs);
+  let end = to;
+  while (end < input.timesMs.length && input.timesMs[end]! <= beginMs + deltaSpreadMsMax) end++;
+  return sumOfDeltas(call, from, end, spanMs / 1000, (i) => {
+    const lengthMs = Math.min(lengthOf(input, i), deltaSpreadMsMax);
+    if (lengthMs <= rangeMs) return i < to ? 1 : 0;
+    return input.timesMs[i]! - lengthMs <= beginMs ? spanMs / lengthMs : 0;
   });
 };
 
-/** The functions that read deltas themselves, by name. All others get `runningTotals`. */
-export const deltaFunctions: Readonly<Record<string, RangeFunction | undefined>> = {
-  rate: windowSum(true),
-  increase: windowSum(false),
-  irate: lastRate,
+/** The last delta, divided by its interval, or else by the time since the previous sample. */
+const lastRate: DeltaFunction = (call, from, to) => {
+  const { input } = call;
+  const last = to - 1;
+  const sincePreviousMs = last > from ? input.timesMs[last]! - input.timesMs[last - 1]! : 0;
+  const lengthMs = (pauseBefore(input, last) < 0 ? 0 : lengthOf(input, last)) || sincePreviousMs;
+  return lengthMs > 0 ? sumOfDeltas(call, last, to, lengthMs / 1000) : undefined;
 };
+
+const total: DeltaFunction = (call, from, to) => sumOfDeltas(call, from, to);
+
+const deltaFunctions: Partial<Record<RangeFunctionName, DeltaFunction>> = {
+  rate,
+  increase: total,
+  delta: total,
+  irate: lastRate,
+  idelta: (call, _, to) => sumOfDeltas(call, to - 1, to),
+  resets: () => 0,
+};
+
+/** The functions whose ordinary result is what users expect of deltas. */
+const unaffected: readonly string[] = ['sum_over_time', 'count_over_time', 'present_over_time', 'absent_over_time'];
+
+/** The number of deltas before each sample of a series, and of all. */
+function deltaCounts(series: SampledSeries): Uint32Array {
+  const counts = new Uint32Array(series.values.length + 1);
+  for (let i = 0; i < series.values.length; i++) counts[i + 1] = counts[i]! + Number(isDelta(series, i));
+  return counts;
+}
+
+/** A function for a series with deltas. Windows from before or after its sender used deltas get the ordinary function. */
+export function ofDeltas(name: RangeFunctionName): RangeFunction {
+  const [ordinary, compute] = [rangeFunctions[name], deltaFunctions[name]];
+  return (call) => {
+    const { frame, input, windows } = call;
+    if (!compute) {
+      if (!unaffected.includes(name)) frame.annotate(annotations.rawDeltas(metricName(input.labels)));
+      return ordinary(call);
+    }
+    const counts = deltaCounts(input);
+    const isCumulative = (i: number) =>
+      windows.from[i]! < windows.to[i]! && counts[windows.from[i]!] === counts[windows.to[i]!];
+    for (let first = call.first, end = first; first < call.end; first = end) {
+      while (end < call.end && isCumulative(end) === isCumulative(first)) end++;
+      if (isCumulative(first)) ordinary({ ...call, first, end });
+      else
+        eachWindow({ ...call, first, end }, (from, to, step) => {
+          if (counts[to]! - counts[from]! < to - from)
+            frame.annotate(annotations.mixedDeltas(metricName(input.labels)));
+          return compute(call, from, to, windows.ends.startMs + step * windows.ends.stepMs);
+        });
+    }
+  };
+}

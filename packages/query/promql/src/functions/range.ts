@@ -17,6 +17,11 @@ export interface SampledSeries {
    * unknown. NaN marks a sample that is a counter's value instead.
    */
   readonly deltaStartsMs?: Float64Array | undefined;
+  /**
+   * Where an element is set, the sample comes from another replica than the previous one. The element is the value that
+   * this replica's counter had at the time of the previous sample.
+   */
+  readonly baselines?: (Sample | undefined)[] | undefined;
 }
 
 /** The windows of one series that have samples. Window `i` is that of `steps[i]`, with the samples `from[i]` to `to[i] - 1`. */
@@ -32,6 +37,7 @@ export class Windows {
   size = 0;
   /** The times for which the windows were found. The buckets of a histogram may share them. */
   #timesMs: Float64Array | undefined;
+  #aheadMs = 0;
 
   constructor(ends: Grid, rangeMs: number) {
     this.ends = ends;
@@ -41,9 +47,12 @@ export class Windows {
     this.to = new Int32Array(ends.steps);
   }
 
-  /** Finds the windows of a series. A window includes its end but not its start. */
-  locate(timesMs: Float64Array): void {
-    if (timesMs === this.#timesMs) return;
+  /**
+   * Finds the windows of a series. A window includes its end but not its start.
+   * @param aheadMs an empty window is listed too if a sample follows within this time
+   */
+  locate(timesMs: Float64Array, aheadMs = 0): void {
+    if (timesMs === this.#timesMs && aheadMs === this.#aheadMs) return;
     const { ends, steps, from, to, rangeMs } = this;
     const { startMs, stepMs, steps: stepCount } = ends;
     const { length } = timesMs;
@@ -55,7 +64,8 @@ export class Windows {
       const endMs = startMs + step * stepMs;
       while (next < length && timesMs[next]! <= endMs) next++;
       while (first < next && timesMs[first]! <= endMs - rangeMs) first++;
-      if (first === next) step = firstStepFrom(ends, timesMs.at(next));
+      if (first === next && next === length) break;
+      if (first === next && timesMs[next]! > endMs + aheadMs) step = firstStepFrom(ends, timesMs[next]! - aheadMs);
       else {
         steps[count] = step++;
         from[count] = first;
@@ -64,6 +74,7 @@ export class Windows {
       }
     }
     this.#timesMs = timesMs;
+    this.#aheadMs = aheadMs;
     this.count = count;
     this.size = size;
   }
@@ -105,12 +116,13 @@ export const histogramsIn = ({ histograms }: SampledSeries, from: number, to: nu
 
 /** Returns a series with only the samples whose index passes a test. */
 export function filterSamples(series: SampledSeries, keep: (index: number) => boolean): SampledSeries {
-  const { labels, timesMs, values, histograms, deltaStartsMs } = series;
+  const { labels, timesMs, values, histograms, deltaStartsMs, baselines } = series;
   return {
     labels,
     timesMs: timesMs.filter((_, i) => keep(i)),
     values: values.filter((_, i) => keep(i)),
     histograms: histograms && Array.from(histograms).filter((_, i) => keep(i)),
     ...(deltaStartsMs && { deltaStartsMs: deltaStartsMs.filter((_, i) => keep(i)) }),
+    ...(baselines && { baselines: Array.from(baselines).filter((_, i) => keep(i)) }),
   };
 }

@@ -20,14 +20,38 @@ function isCounterReset(previous: Sample, current: Sample): boolean {
   return typeof current === 'number' || isReset(previous, current);
 }
 
+/** The value that the counter of a sample had at the time of the previous sample. */
+const previousOf = (series: SampledSeries, i: number): Sample => series.baselines?.[i] ?? sampleOf(series, i - 1);
+
 /** Returns the indexes of the samples that follow a counter reset. */
-export function resetsOf({ values, histograms }: SampledSeries): number[] {
+export function resetsOf(series: SampledSeries): number[] {
+  const { values, histograms, baselines } = series;
   const resets: number[] = [];
-  if (histograms) {
+  if (histograms || baselines) {
     for (let i = 1; i < values.length; i++)
-      if (isCounterReset(histograms[i - 1] ?? values[i - 1]!, histograms[i] ?? values[i]!)) resets.push(i);
+      if (isCounterReset(previousOf(series, i), sampleOf(series, i))) resets.push(i);
   } else for (let i = 1; i < values.length; i++) if (values[i]! < values[i - 1]!) resets.push(i);
   return resets;
+}
+
+/** Where a window changes its replica without a reset: the last sample of the old one, and the baseline of the new one. */
+function replicaChanges<T extends Sample>(series: SampledSeries, from: number, to: number): [T, T][] {
+  const changes: [T, T][] = [];
+  for (let i = from + 1; i < to; i++) {
+    const baseline = series.baselines?.[i];
+    if (baseline !== undefined && !isCounterReset(baseline, sampleOf(series, i)))
+      changes.push([sampleOf(series, i - 1) as T, baseline as T]);
+  }
+  return changes;
+}
+
+/** The scrape interval of a window, in seconds. Two samples of different replicas may be much closer than that. */
+function intervalOf({ timesMs, baselines }: SampledSeries, from: number, to: number): number {
+  if (!baselines?.slice(from + 1, to).some((baseline) => baseline !== undefined))
+    return (timesMs[to - 1]! - timesMs[from]!) / 1000 / (to - 1 - from);
+  let longestMs = 0;
+  for (let i = from + 1; i < to; i++) longestMs = Math.max(longestMs, timesMs[i]! - timesMs[i - 1]!);
+  return longestMs / 1000;
 }
 
 /** How the change between the first and the last sample of each window is extended to the whole window, in seconds. */
@@ -44,7 +68,8 @@ interface Extensions {
 const knownExtensions = new WeakMap<Windows, Extensions>();
 
 /** A series that begins or ends within a window is extended by half an interval only. */
-function extensionsOf({ windows, input: { timesMs } }: RangeCall, seconds: number): Extensions {
+function extensionsOf({ windows, input }: RangeCall, seconds: number): Extensions {
+  const { timesMs } = input;
   const { from: froms, to: tos, rangeMs } = windows;
   const { startMs, stepMs, steps } = windows.ends;
   let known = knownExtensions.get(windows);
@@ -61,7 +86,7 @@ function extensionsOf({ windows, input: { timesMs } }: RangeCall, seconds: numbe
     if (to - from < 2) continue;
     const endMs = startMs + windows.steps[window]! * stepMs;
     const sampled = (timesMs[to - 1]! - timesMs[from]!) / 1000;
-    const interval = sampled / (to - 1 - from);
+    const interval = intervalOf(input, from, to);
     let before = (timesMs[from]! - (endMs - rangeMs)) / 1000;
     let after = (endMs - timesMs[to - 1]!) / 1000;
     if (before >= interval * 1.1) before = interval / 2;
@@ -85,7 +110,7 @@ function extrapolation({ sampled, before, after }: Extensions, window: number, s
 
 /** Computes windows of floats. The cost of a window doesn't grow with its size. */
 function floatChanges(call: RangeCall, isCounter: boolean, resets: readonly number[], seconds: number): void {
-  const { values } = call.input;
+  const { values, baselines } = call.input;
   const { steps, from: froms, to: tos } = call.windows;
   const extensions = extensionsOf(call, seconds);
   const { sampled, before, factors } = extensions;
@@ -98,6 +123,8 @@ function floatChanges(call: RangeCall, isCounter: boolean, resets: readonly numb
     let change = values[to - 1]! - first;
     while (firstReset < resets.length && resets[firstReset]! <= from) firstReset++;
     for (let i = firstReset; i < resets.length && resets[i]! < to; i++) change += values[resets[i]! - 1]!;
+    if (baselines && isCounter)
+      for (const [last, baseline] of replicaChanges<number>(call.input, from, to)) change += last - baseline;
     // Most counters are far from zero, and need no division. The factor 2 is a margin for rounding.
     const isNearZero =
       isCounter && sampled[window]! * first <= 2 * before[window]! * change && change > 0 && first >= 0;
@@ -150,8 +177,10 @@ function mixedChange(call: RangeCall, isCounter: boolean, resets: readonly numbe
   else {
     const firstCount = window[0]!.count;
     const positions = resets.filter((index) => index > from && index < to).map((index) => index - from);
-    const change = histogramChange(call, window, isCounter, positions);
+    let change = histogramChange(call, window, isCounter, positions);
     if (!change) return;
+    for (const [last, baseline] of isCounter ? replicaChanges<Histogram>(input, from, to) : [])
+      if (last !== baseline && areCompatible([change, baseline])) change = subtract(add(change, last), baseline);
     const shareToZero = isCounter && change.count > 0 && firstCount >= 0 ? firstCount / change.count : Infinity;
     const factor = extrapolation(extensionsOf(call, seconds), first, shareToZero) / seconds;
     frame.add(windows.steps[first]!, multiply(change, factor));
@@ -189,7 +218,8 @@ export function instantChange(kind: 'irate' | 'idelta'): RangeFunction {
     const { input } = call;
     eachWindow(call, (from, to) => {
       if (to - from < 2) return undefined;
-      const change = lastChange(call, sampleOf(input, to - 2), sampleOf(input, to - 1), kind === 'irate');
+      const previous = kind === 'irate' ? previousOf(input, to - 1) : sampleOf(input, to - 2);
+      const change = lastChange(call, previous, sampleOf(input, to - 1), kind === 'irate');
       if (change === undefined || kind === 'idelta') return change;
       const seconds = (input.timesMs[to - 1]! - input.timesMs[to - 2]!) / 1000;
       return typeof change === 'number' ? change / seconds : divide(change, seconds);

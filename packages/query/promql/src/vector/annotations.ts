@@ -1,4 +1,5 @@
-// Warnings and infos. Clients and Prometheus' test scripts compare their texts, so these are the texts of Prometheus.
+// Warnings and infos. Clients and Prometheus' test scripts compare their texts, so these are Prometheus' texts
+// wherever it has one.
 import { quote } from '../errors.ts';
 import { formatGeneral } from '../format-number.ts';
 
@@ -44,6 +45,9 @@ export const annotations = {
   incompatibleLayout: (operator: string) =>
     warning(`incompatible bucket layout encountered for binary operator ${operator}`),
   conflictingResets: (operation: Operation) => warning(`conflicting counter resets during histogram ${operation}`),
+  rawDeltas: (name: string) =>
+    warning(`the samples of ${quote(name)} are deltas, not running totals; use increase(), rate() or sum_over_time()`),
+  mixedDeltas: (name: string) => warning(`ignored cumulative samples in a range that also has deltas ${named(name)}`),
   sortInRangeQuery: () => warning('sort is ineffective for range queries since results are always ordered by labels'),
   possiblyNotCounter: (name: string) =>
     info(`metric might not be a counter, name does not end in _total/_sum/_count/_bucket: ${quote(name)}`),

@@ -16,7 +16,7 @@ export function orderOf(timesMs: Float64Array): Uint32Array {
 }
 
 /** A series that is built from samples of others. */
-class SampleList implements StoredSeries {
+export class SampleList implements StoredSeries {
   readonly labels: StoredSeries['labels'];
   readonly timesMs: Float64Array;
   readonly values: Float64Array;
@@ -74,7 +74,7 @@ function compareNumbers(a: number, b: number): number {
 }
 
 /** Merges sample `i` of a series into the last sample of the list, which has the same time. */
-function mergeIntoLast(list: SampleList, series: StoredSeries, i: number): void {
+function mergeIntoLast(list: SampleList, series: StoredSeries, i: number, onConflict?: () => void): void {
   const last = list.length - 1;
   const rank = rankOf(series, i);
   const rankDifference = rank - rankOf(list, last);
@@ -90,24 +90,29 @@ function mergeIntoLast(list: SampleList, series: StoredSeries, i: number): void 
     kept && added
       ? compareNumbers(added.count, kept.count) || compareNumbers(added.sum, kept.sum)
       : compareNumbers(series.values[i]!, list.values[last]!);
+  if (rankDifference === 0 && difference !== 0 && rank !== ranks.staleMarker) onConflict?.();
   if ((rankDifference || difference) > 0) list.copy(series, i, last);
 }
 
-/** @param order the result of `orderOf` for the times of the series */
-export function sortSamples(series: StoredSeries, order: Uint32Array): StoredSeries {
+/**
+ * @param order the result of `orderOf` for the times of the series
+ * @param onConflict called if one time has different values
+ */
+export function sortSamples(series: StoredSeries, order: Uint32Array, onConflict?: () => void): StoredSeries {
   const list = new SampleList(series.labels, order.length);
   for (let at = 0; at < order.length; at++) {
     const i = order[at]!;
-    if (at > 0 && series.timesMs[i] === list.timesMs[list.length - 1]) mergeIntoLast(list, series, i);
+    if (at > 0 && series.timesMs[i] === list.timesMs[list.length - 1]) mergeIntoLast(list, series, i, onConflict);
     else list.copy(series, i);
   }
   return list.finish();
 }
 
 /** Merges the parts that a series has in several streams. */
-export function mergeParts(parts: readonly StoredSeries[]): StoredSeries {
+export function mergeParts(parts: readonly StoredSeries[], onConflict?: () => void): StoredSeries {
+  if (parts.length === 1) return parts[0]!;
   const length = parts.reduce((sum, { values }) => sum + values.length, 0);
   const all = new SampleList(parts[0]!.labels, length);
   for (const part of parts) for (let i = 0; i < part.values.length; i++) all.copy(part, i);
-  return sortSamples(all.finish(), orderOf(all.timesMs));
+  return sortSamples(all.finish(), orderOf(all.timesMs), onConflict);
 }

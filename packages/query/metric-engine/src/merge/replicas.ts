@@ -1,0 +1,134 @@
+// Merges the copies of a series that the replicas of a Prometheus server send. Replicas are ranked by name. A sample
+// counts unless a replica of higher rank covers its time, so the others fill that replica's gaps.
+//
+// Each decision looks only at samples within `gapMsMax`. So it is the same for every query that reads this far around
+// its own times, and it needs no state.
+import { type Sample, type StoredSeries, sampleOf } from '@signaldb/promql';
+import { orderOf, SampleList } from './merge-samples.ts';
+import { countUpTo } from './times.ts';
+
+/** Longer scrape intervals count as this one. */
+const intervalMsMax = 120_000;
+/** Two samples that are more intervals apart have a gap between them. */
+const gapIntervals = 1.5;
+const gapMsMax = gapIntervals * intervalMsMax;
+/** Samples that are at most this share of an interval apart count as simultaneous. */
+const toleranceIntervals = 0.05;
+
+/** The copy of one replica. */
+interface Replica {
+  readonly all: StoredSeries;
+  /** Without the stale markers. */
+  readonly samples: StoredSeries;
+}
+
+function replicaOf(all: StoredSeries): Replica {
+  if (!all.stale) return { all, samples: all };
+  const samples = new SampleList(all.labels, all.stale.length);
+  for (const [i, isStale] of all.stale.entries()) if (!isStale) samples.copy(all, i);
+  return { all, samples: samples.finish() };
+}
+
+/** The scrape interval at a sample: the distance to the nearer of its neighbours. */
+function intervalAt(timesMs: Float64Array, i: number): number {
+  const beforeMs = i > 0 ? timesMs[i]! - timesMs[i - 1]! : Infinity;
+  const afterMs = i + 1 < timesMs.length ? timesMs[i + 1]! - timesMs[i]! : Infinity;
+  return Math.min(beforeMs, afterMs, intervalMsMax);
+}
+
+/** Whether a replica has sent nothing after this time for at least a gap. */
+function endsAt({ all: { timesMs } }: Replica, timeMs: number): boolean {
+  return (timesMs[countUpTo(timesMs, timeMs)] ?? Infinity) - timeMs > gapMsMax;
+}
+
+/** Marks the samples of `other` that `preferred` makes needless. */
+function markCovered(preferred: Replica, other: Replica, isCovered: Uint8Array): void {
+  const preferredMs = preferred.samples.timesMs;
+  const { timesMs } = other.samples;
+  for (let i = 0, next = 0; i < timesMs.length; i++) {
+    while (next < preferredMs.length && preferredMs[next]! <= timesMs[i]!) next++;
+    const sinceMs = next > 0 ? timesMs[i]! - preferredMs[next - 1]! : Infinity;
+    const untilMs = next < preferredMs.length ? preferredMs[next]! - timesMs[i]! : Infinity;
+    const intervalMs = intervalAt(timesMs, i);
+    if (sinceMs + untilMs <= gapIntervals * intervalMs) isCovered[i] = 1;
+    else if (Math.min(sinceMs, untilMs) <= toleranceIntervals * intervalMs) isCovered[i] = 1;
+    // The newest sample doesn't take over before the preferred replica's next one is due.
+    else if (sinceMs <= intervalMs && endsAt(other, timesMs[i]!)) isCovered[i] = 1;
+  }
+}
+
+/** Whether a replica still has the series at this time. */
+function isLive({ all: { timesMs, stale } }: Replica, timeMs: number): boolean {
+  const latest = countUpTo(timesMs, timeMs) - 1;
+  if (latest < 0 || stale?.[latest]) return false;
+  return timeMs - timesMs[latest]! <= gapIntervals * intervalAt(timesMs, latest);
+}
+
+/** A sample or stale marker of one replica. */
+interface Pick {
+  readonly series: StoredSeries;
+  readonly index: number;
+}
+
+const timeOf = ({ series, index }: Pick): number => series.timesMs[index]!;
+const sizeOf = (sample: Sample): number => (typeof sample === 'number' ? sample : sample.count);
+
+/** A series' samples on both sides of a time, and its value at that time if it is a float that hasn't decreased. */
+function around(series: StoredSeries, timeMs: number) {
+  const next = countUpTo(series.timesMs, timeMs);
+  const [fromMs, toMs] = [series.timesMs[next - 1] ?? -Infinity, series.timesMs[next] ?? Infinity];
+  if (toMs - fromMs > gapMsMax) return undefined;
+  const [before, after] = [sampleOf(series, next - 1), sampleOf(series, next)];
+  if (typeof before !== 'number' || typeof after !== 'number' || after < before) return { before, after };
+  return { before, after, value: before + ((after - before) * (timeMs - fromMs)) / (toMs - fromMs) };
+}
+
+/**
+ * The value that the counter of `to` had at the time of `from`. Usually both replicas scrape the same counter. But each
+ * has its own counters about itself, and their clocks differ, so a lower value is no reset and a higher one no increase.
+ */
+function baselineOf(from: Pick, to: Pick): Sample {
+  const [previous, current] = [sampleOf(from.series, from.index), sampleOf(to.series, to.index)];
+  const own = around(to.series, timeOf(from));
+  const other = around(from.series, timeOf(to));
+  const fitsOwn = !own || sizeOf(own.before) <= sizeOf(previous);
+  const fitsOther = !other || sizeOf(current) <= sizeOf(other.after);
+  if (sizeOf(previous) <= sizeOf(current) && (own ? fitsOwn : fitsOther)) return previous;
+  if (own) return own.value ?? own.before;
+  if (other?.value === undefined || typeof current !== 'number') return current;
+  return current - (other.value - sizeOf(previous));
+}
+
+/** The samples that no replica of higher rank covers, and the stale markers at which no other replica has the series. */
+function picksOf(replica: Replica, rank: number, replicas: readonly Replica[]): Pick[] {
+  const { all, samples } = replica;
+  const isCovered = new Uint8Array(samples.timesMs.length);
+  for (const preferred of replicas.slice(0, rank)) markCovered(preferred, replica, isCovered);
+  const picks: Pick[] = [];
+  for (let index = 0; index < isCovered.length; index++) if (!isCovered[index]) picks.push({ series: samples, index });
+  for (const [index, isStale] of all.stale?.entries() ?? [])
+    if (isStale && !replicas.some((other) => isLive(other, all.timesMs[index]!))) picks.push({ series: all, index });
+  return picks;
+}
+
+/** @param copies in the order of their replicas' names */
+export function mergeReplicas(copies: readonly StoredSeries[]): StoredSeries {
+  const replicas = copies.map(replicaOf);
+  const [first, ...others] = replicas as [Replica, ...Replica[]];
+  const fills = others.flatMap((replica, i) => picksOf(replica, i + 1, replicas));
+  if (fills.length === 0 && !first.all.stale) return first.all;
+  const picks = picksOf(first, 0, replicas).concat(fills);
+  const merged = new SampleList(first.all.labels, picks.length);
+  const baselines: (Sample | undefined)[] = new Array(picks.length);
+  let previous: Pick | undefined;
+  for (const position of orderOf(new Float64Array(picks.map(timeOf)))) {
+    const pick = picks[position]!;
+    if (merged.length > 0 && merged.timesMs[merged.length - 1] === timeOf(pick)) continue;
+    merged.copy(pick.series, pick.index);
+    if (pick.series.stale?.[pick.index]) continue;
+    if (previous && previous.series !== pick.series && timeOf(pick) - timeOf(previous) <= gapMsMax)
+      baselines[merged.length - 1] = baselineOf(previous, pick);
+    previous = pick;
+  }
+  return { ...merged.finish(), ...(baselines.some(() => true) && { baselines: baselines.slice(0, merged.length) }) };
+}
