@@ -23,6 +23,7 @@ const slowSuites = [
   'loki-senders',
   'opentelemetry',
   'prometheus',
+  'prometheus-pair',
   'promql-random',
   'promql-scripts',
   'pipeline-examples',

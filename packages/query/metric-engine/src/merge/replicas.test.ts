@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { parseSelector } from '@signaldb/promql';
 import { remoteWriteScopes } from '@signaldb/tables';
 import { listLabelNames, listLabelValues, listSeries } from '../lists.ts';
-import { inScope, otlpMetric, otlpRequest } from '../testing/otlp-points.ts';
+import { inScope, otlpMetric, otlpRequest, type TestPoint } from '../testing/otlp-points.ts';
 import { ask, inBatches, storeOf, textOf, warningsOf } from '../testing/test-store.ts';
 
 const t0 = Date.UTC(2026, 0, 1);
@@ -14,7 +14,7 @@ type Scrape = (seconds: number) => number | 'stale' | undefined;
 /** A pair that scrapes every 15 seconds for 20 minutes, `b` with a delay. */
 function pair(a: Scrape, b: Scrape, delay = 7, kind: 'gauge' | 'exponential' = 'gauge') {
   const requestOf = (replica: string, scrape: Scrape, first: number) => {
-    const points = Array.from({ length: 80 }, (_, i) => first + 15 * i).flatMap((seconds) => {
+    const points = Array.from({ length: 80 }, (_, i) => first + 15 * i).flatMap((seconds): TestPoint[] => {
       const value = scrape(seconds);
       const point = { timeMs: at(seconds), attributes: { cluster: 'west', replica } };
       if (typeof value !== 'number') return value ? [{ ...point, flags: 1 }] : [];

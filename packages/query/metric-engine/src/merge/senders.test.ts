@@ -43,7 +43,7 @@ describe('a restart', () => {
     ['all workers while they run', 600, 111],
     ['each worker until its sample is overdue', 660, 1111],
     ['no worker that was replaced', 661, 1110],
-    ['a worker that has stopped without a successor for 5 minutes', 1300, 1110],
+    ['a worker without a successor until the lookback ends', 1300, 1110],
   ])('counts %s', async (_, seconds, expected) => {
     const workers = [
       process({ ...instance, 'process.pid': '1' }, 1, everyMinute(0, 600)),
@@ -82,7 +82,7 @@ describe('senders with the same labels', () => {
     ['a restart', [sender([0, 60], -100), sender([180, 240], 100)], 0],
     ['a scope that is renamed', [inScope('a', sender([0, 60], -100)), inScope('b', sender([180, 240], 100))], 0],
     ['deltas', ['a', 'b'].map((scope, i) => inScope(scope, sender(early, -1 - i, { kind: 'deltaCounter' }))), 0],
-  ])('%s: %#', async (_, requests, count) => {
+  ])('tells whether %s are mixed', async (_, requests, count) => {
     for (const groups of [inBatches(...requests), requests.flatMap((request) => inBatches(request))])
       expect(await warningsOf(storeOf(groups), 'sum(rate(c_total[5m]))', at(300))).toEqual(
         Array(count).fill(expect.stringContaining('"c_total" mixes the samples of several senders')),
