@@ -301,6 +301,8 @@ export interface SchemaVersion {
   changes: string;
   /** The registered services that support it. */
   serviceIds: string[];
+  /** Only services that read the event type have registered it. It doesn't count as the newest version. */
+  readersOnly: boolean;
 }
 
 /** SignalDB: two healthy services, of which one reads event types that the other sends. */
@@ -2208,6 +2210,7 @@ function createBaseSchemaVersion(): SchemaVersion {
     registeredAtMs: 0n,
     changes: "",
     serviceIds: [],
+    readersOnly: false,
   };
 }
 
@@ -2243,6 +2246,9 @@ export const SchemaVersion: MessageFns<SchemaVersion> = {
     }
     for (const v of message.serviceIds) {
       writer.uint32(66).string(v!);
+    }
+    if (message.readersOnly !== false) {
+      writer.uint32(72).bool(message.readersOnly);
     }
     return writer;
   },
@@ -2334,6 +2340,14 @@ export const SchemaVersion: MessageFns<SchemaVersion> = {
             message.serviceIds.push(reader.string());
             continue;
           }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.readersOnly = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2372,6 +2386,11 @@ export const SchemaVersion: MessageFns<SchemaVersion> = {
         : globalThis.Array.isArray(object?.service_ids)
         ? object.service_ids.map((e: any) => globalThis.String(e))
         : [],
+      readersOnly: isSet(object.readersOnly)
+        ? globalThis.Boolean(object.readersOnly)
+        : isSet(object.readers_only)
+        ? globalThis.Boolean(object.readers_only)
+        : false,
     };
   },
 
@@ -2401,6 +2420,9 @@ export const SchemaVersion: MessageFns<SchemaVersion> = {
     if (message.serviceIds?.length) {
       obj.serviceIds = message.serviceIds;
     }
+    if (message.readersOnly !== false) {
+      obj.readersOnly = message.readersOnly;
+    }
     return obj;
   },
 
@@ -2419,6 +2441,7 @@ export const SchemaVersion: MessageFns<SchemaVersion> = {
       : 0n;
     message.changes = object.changes ?? "";
     message.serviceIds = object.serviceIds?.map((e) => e) || [];
+    message.readersOnly = object.readersOnly ?? false;
     return message;
   },
 };

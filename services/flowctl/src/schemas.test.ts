@@ -238,6 +238,15 @@ describe('neighbours', () => {
     await writer.close();
   });
 
+  it('that only read do not set the newest version, until a sender has the same schema', async () => {
+    const newest = async () => (await flowctl.controlPlane.getSchema({ eventType: 'read' })).version;
+    await join('sender', '', 'output', 'read', v1);
+    await join('reader', '', 'input', 'read', v2);
+    expect(await newest()).toBe(1);
+    await join('upgraded', '', 'output', 'read', v2);
+    expect(await newest()).toBe(2);
+  });
+
   it('of users never keep SignalDB out, and their problems are listed', async () => {
     await join('mine', '', 'input', 'foreign', v1);
     await join('a3', 'acceptor', 'output', 'foreign', v2);

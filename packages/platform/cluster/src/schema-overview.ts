@@ -8,6 +8,8 @@ export interface SchemaVersion {
   readonly compatibleVersions: readonly number[];
   /** Milliseconds since 1970; 0 if the registry has no time for it. */
   readonly registeredAtMs: number;
+  /** Only services that read the event type have registered it. It doesn't count as the newest version. */
+  readonly readersOnly: boolean;
   /** The first differences from the previous version; empty for the first version. */
   readonly changes: string;
   /** The registered services that support it. */

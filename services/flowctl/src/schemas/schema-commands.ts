@@ -13,6 +13,7 @@ import {
 import type { Schema } from 'apache-arrow';
 import { readSchemaFile, schemaInfoOf } from './schema-file.ts';
 import { parseSchema } from './schema-formats.ts';
+import { newestVersions } from './schema-overview.ts';
 
 const common = { ...clusterCommandConfig, ...outputConfig };
 const version = z.number().int().min(1).optional();
@@ -34,13 +35,13 @@ function withAdvice(error: unknown): never {
   throw isNotFound(error) ? new Error(`The ${error.details}. "signaldb schemas list" shows those that exist.`) : error;
 }
 
-function overviewText({ versions, connections }: SchemaOverview, isWide: boolean): string {
+function overviewText(overview: SchemaOverview, isWide: boolean): string {
+  const { versions, connections } = overview;
   const time = (ms: number) => (ms === 0 ? '-' : new Date(ms).toISOString());
   if (!isWide) {
-    const newest = new Map(versions.map((each) => [each.eventType, each]));
     return textTable(
       ['EVENT TYPE', 'VERSION', 'FINGERPRINT', 'REGISTERED', 'SERVICES'],
-      [...newest.values()].map((each) => [
+      newestVersions(overview).map((each) => [
         each.eventType,
         String(each.version),
         each.fingerprint.slice(0, 12),
@@ -53,7 +54,7 @@ function overviewText({ versions, connections }: SchemaOverview, isWide: boolean
     ['EVENT TYPE', 'VERSION', 'FINGERPRINT', 'FORMAT', 'REGISTERED', 'READS', 'SERVICES', 'CHANGES'],
     versions.map((each) => [
       each.eventType,
-      String(each.version),
+      `${each.version}${each.readersOnly ? ' (readers only)' : ''}`,
       each.fingerprint,
       each.format,
       time(each.registeredAtMs),
@@ -111,7 +112,8 @@ const register = defineCommand({
       const { fingerprint } = await parseSchema(given);
       const orNothing = (error: unknown) => (isNotFound(error) ? undefined : Promise.reject(error));
       const known = await plane.getSchema({ eventType: eventType!, fingerprint }).catch(orNothing);
-      if (known) return { ...known, isNew: false };
+      // Registering it again makes a reader's schema a version like any other.
+      if (known) return { ...(await plane.registerSchema(given)), isNew: false };
       const newest = await registered(plane, eventType!).catch(orNothing);
       const problem = newest && evolutionProblem(newest.schema, schema, config.mode);
       if (problem)

@@ -1,5 +1,6 @@
 import type { SchemaOverview } from '@signaldb/cluster';
 import type { Metrics } from '@signaldb/runtime';
+import { newestVersions } from './schema-overview.ts';
 import type { SchemaRegistry } from './schema-registry.ts';
 
 /** Limits the series of each gauge, because users name the event types and services. */
@@ -29,9 +30,9 @@ function defineMetrics(metrics: Metrics): { registry: SchemaRegistry | undefined
     help: 'The newest version of an event type’s schema',
     labels: ['event_type'],
     async collect(gauge) {
-      const newest = new Map((await overview()).versions.map(({ eventType, version }) => [eventType, version]));
+      const newest = newestVersions(await overview());
       gauge.reset();
-      for (const [event_type, version] of [...newest].slice(0, seriesMax)) gauge.set({ event_type }, version);
+      for (const { eventType, version } of newest.slice(0, seriesMax)) gauge.set({ event_type: eventType }, version);
     },
   });
   metrics.gauge({

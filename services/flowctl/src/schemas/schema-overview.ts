@@ -1,11 +1,15 @@
 import type { SchemaConnection, SchemaOverview, SchemaVersion } from '@signaldb/cluster';
 import { changesText, compatibility } from '@signaldb/schema';
-import type { RegisteredSchema } from '../state/schemas.ts';
+import { newestIndex, type RegisteredSchema } from '../state/schemas.ts';
 import type { FlowState } from '../state/state.ts';
 import { connectionOf, type ReadSupported } from './connections.ts';
 
 /** The differences of a version from the previous one, which never change. */
 const knownChanges = new WeakMap<RegisteredSchema, string>();
+
+/** The newest version of each event type. */
+export const newestVersions = ({ versions }: SchemaOverview): SchemaVersion[] =>
+  [...Map.groupBy(versions, ({ eventType }) => eventType).values()].map((all) => all[newestIndex(all)]!);
 
 /** Lists the versions of each event type, and the connections between healthy services. */
 export async function schemaOverview({ schemas, services }: FlowState, read: ReadSupported): Promise<SchemaOverview> {
@@ -24,8 +28,9 @@ export async function schemaOverview({ schemas, services }: FlowState, read: Rea
         fingerprint,
         format,
         compatibleVersions,
+        readersOnly: schema.readersOnly ?? false,
         registeredAtMs: schema.registeredAtMs ?? 0,
-        changes: i === 0 ? '' : await changesOf(all[i - 1]!, schema, read),
+        changes: i === 0 ? '' : await changesOf(all[newestIndex(all.slice(0, i))]!, schema, read),
         serviceIds: [...new Set(supporters.get(`${fingerprint} ${eventType}`)?.map(({ info }) => info.serviceId))],
       });
     }

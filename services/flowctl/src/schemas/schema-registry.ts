@@ -5,7 +5,7 @@ import { Turns } from '@signaldb/runtime/async';
 import { CompatibilityLevel, compatibility } from '@signaldb/schema';
 import { checkEventType, evolutionModeOf } from '../membership/validate.ts';
 import type { Machine } from '../state/machine.ts';
-import { type RegisteredSchema, schemaReference } from '../state/schemas.ts';
+import { newestIndex, type RegisteredSchema, schemaReference } from '../state/schemas.ts';
 import { checkEvolution } from './check-evolution.ts';
 import { checkNeighbours, type ReadSupported } from './connections.ts';
 import { isBinaryFormat, type ParsedSchema, parseSchema } from './schema-formats.ts';
@@ -42,7 +42,7 @@ export interface SchemaRegistry {
 }
 
 export function createSchemaRegistry(machine: Machine, now: () => number): SchemaRegistry {
-  const versionsOf = (eventType: string) => machine.state.schemas.get(eventType) ?? [];
+  const versionsOf = (eventType: string): readonly RegisteredSchema[] => machine.state.schemas.get(eventType) ?? [];
   const parsed = new WeakMap<SchemaInfo, Promise<ParsedSchema>>();
   /** Changes run one after another, so that each is checked against the result of the one before. */
   const changes = new Turns();
@@ -63,7 +63,7 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
 
   function get({ eventType, version = 0, fingerprint: wanted = '' }: SchemaQuery): SchemaInfo {
     const versions = versionsOf(eventType);
-    const byVersion = version === 0 ? versions.at(-1) : versions[version - 1];
+    const byVersion = versions[version === 0 ? newestIndex(versions) : version - 1];
     const found = wanted ? versions.find((schema) => schema.schemaFingerprint === wanted) : byVersion;
     if (found) return found;
     const which = wanted ? ` with the fingerprint ${wanted}` : version === 0 ? '' : ` of version ${version}`;
@@ -109,7 +109,7 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
       const index = versions.findIndex((version) => isSame(version, schema));
       const ownIndex = versions.findLastIndex((version) => supported.some((own) => isSame(own, version)));
       const isNew = index < 0 && schema.schemaDefinition !== '';
-      const olderIndex = isNew && ownIndex < 0 ? versions.length - 1 : ownIndex;
+      const olderIndex = isNew && ownIndex < 0 ? newestIndex(versions) : ownIndex;
       const previous = versions[olderIndex];
       if (previous && (isNew || index > olderIndex)) {
         const older = (await parse(previous)).schema;
@@ -121,7 +121,7 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
     }
   }
 
-  async function add(info: SchemaInfo, serviceId?: string): Promise<SchemaInfo> {
+  async function add(info: SchemaInfo, readersOnly: boolean, serviceId?: string): Promise<SchemaInfo> {
     const { schema } = await parse(info);
     // The schemas are compared here and not in the state machine, because replicas of another version might come to
     // another result.
@@ -132,8 +132,10 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
         const { level } = compatibility((await parse(older)).schema, schema);
         if ((level & CompatibilityLevel.backward) !== 0) compatibleVersions.push(older.version);
       }
+      const { readersOnly: _, ...given }: RegisteredSchema = info;
       const added: RegisteredSchema = {
-        ...info,
+        ...given,
+        ...(readersOnly && { readersOnly }),
         version: versions.length + 1,
         compatibleVersions,
         registeredAtMs: now(),
@@ -164,7 +166,7 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
       return inTurn(async () => {
         const service = machine.state.services.get(serviceId);
         if (service) await checkChanges(service.info, [schema]);
-        return add(schema, serviceId);
+        return add(schema, service !== undefined && onlyReads(service.info, schema), serviceId);
       });
     },
     async registerSupported(service, admit) {
@@ -176,14 +178,19 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
         await checkChanges(service, schemas);
         await checkConnections({ ...service, supportedSchemas: schemas });
         for (const schema of schemas) {
-          const isRegistered = versionsOf(schema.eventType).some((version) => isSame(version, schema));
-          if (schema.schemaDefinition !== '' && !isRegistered) await add(schema);
+          const known = versionsOf(schema.eventType).find((version) => isSame(version, schema));
+          const isReader = onlyReads(service, schema);
+          if (known ? known.readersOnly && !isReader : schema.schemaDefinition !== '')
+            await add(known ?? schema, isReader);
         }
         return admit({ ...service, supportedSchemas: schemas.map(schemaReference) });
       });
     },
   };
 }
+
+const onlyReads = ({ inputEventTypes, outputEventTypes }: ServiceInfo, { eventType }: SchemaInfo): boolean =>
+  inputEventTypes.includes(eventType) && !outputEventTypes.includes(eventType);
 
 const isSame = (a: SchemaInfo, b: SchemaInfo): boolean =>
   a.eventType === b.eventType && a.schemaFingerprint === b.schemaFingerprint;

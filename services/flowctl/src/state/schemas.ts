@@ -6,6 +6,14 @@ import { type FlowState, withEntry } from './state.ts';
 export interface RegisteredSchema extends SchemaInfo {
   /** Milliseconds since 1970. Absent if SignalDB 0.1 registered it. */
   readonly registeredAtMs?: number;
+  /** Only services that read the event type have registered it, so it may have just the columns that they need. */
+  readonly readersOnly?: boolean;
+}
+
+/** The index of the newest version that isn't only a reader's. Without such a version, the index of the last one. */
+export function newestIndex(versions: readonly Pick<RegisteredSchema, 'readersOnly' | 'version'>[]): number {
+  const index = versions.findLastIndex(({ readersOnly }) => !readersOnly);
+  return index < 0 ? versions.length - 1 : index;
 }
 
 /**
@@ -16,8 +24,13 @@ export function registerSchema(
   state: FlowState,
   { schema, serviceId }: CommandOf<'register-schema'>,
 ): readonly [state: FlowState, outcome: Outcome<SchemaInfo>] {
-  const versions = state.schemas.get(schema.eventType) ?? [];
+  const versions: readonly RegisteredSchema[] = state.schemas.get(schema.eventType) ?? [];
   const same = versions.find((version) => version.schemaFingerprint === schema.schemaFingerprint);
+  if (same?.readersOnly && !(schema as RegisteredSchema).readersOnly) {
+    const { readersOnly: _, ...sent } = same;
+    const schemas = withEntry(state.schemas, schema.eventType, versions.with(versions.indexOf(same), sent));
+    return [withSupport({ ...state, schemas }, serviceId, sent), done(sent)];
+  }
   if (same) return [withSupport(state, serviceId, same), done(same)];
   if (schema.version !== versions.length + 1) {
     return [state, refused('ABORTED', `"${schema.eventType}" already has version ${versions.length}.`)];
