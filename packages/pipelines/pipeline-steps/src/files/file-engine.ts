@@ -20,6 +20,19 @@ export class FileEngine {
     yield* await connection.query(`SELECT * FROM ${from} OFFSET ${skip}`, { batchRows, batchBytesMax: 4 << 20 });
   }
 
+  /** The values of SQL expressions for the rows of a batch that meet a condition. */
+  async select(rows: RecordBatch, list: string, condition = 'true'): Promise<RecordBatch[]> {
+    await using connection = await this.memory.connect();
+    connection.registerBatches('batches', [rows]);
+    return await Array.fromAsync(
+      await connection.query(`SELECT ${list} FROM batches AS signaldb_row WHERE ${condition}`),
+    );
+  }
+
+  async column<T>(rows: RecordBatch, expression: string): Promise<T[]> {
+    return (await this.select(rows, expression)).flatMap((batch) => [...batch.getChildAt(0)!]);
+  }
+
   /** Writes batches with the same schema to a Parquet file. */
   async writeParquet(path: string, batches: readonly RecordBatch[], codec: ArrowSettings['compression']) {
     await using connection = await this.memory.connect();
@@ -43,16 +56,13 @@ export class FileEngine {
   }
 
   /** Each row as a JSON object. */
-  async jsonLines(batch: RecordBatch): Promise<string[]> {
-    await using connection = await this.memory.connect();
-    connection.registerBatches('batches', [batch]);
-    const result = await connection.query('SELECT to_json(signaldb_row)::VARCHAR FROM batches AS signaldb_row');
-    return [...((await result.table()).getChildAt(0) ?? [])];
+  jsonLines(batch: RecordBatch): Promise<string[]> {
+    return this.column(batch, 'to_json(signaldb_row)::VARCHAR');
   }
 }
 
 /** A path as SQL. DuckDB takes every path as a pattern, so the characters of patterns are escaped. */
-export const pathLiteral = (path: string): string => quoteLiteral(path.replace(/[*?[]/g, '[$&]'));
+const pathLiteral = (path: string): string => quoteLiteral(path.replace(/[*?[]/g, '[$&]'));
 
 export const parquetScan = (path: string): string => `read_parquet(${pathLiteral(path)}, hive_partitioning = false)`;
 

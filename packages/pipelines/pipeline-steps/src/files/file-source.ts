@@ -1,9 +1,4 @@
-import { createHash } from 'node:crypto';
-import type { Stats } from 'node:fs';
-import { glob, open, readdir, stat } from 'node:fs/promises';
-import { join, relative, resolve } from 'node:path';
-import { DuckDbError } from '@signaldb/duckdb';
-import { IpcError } from '@signaldb/flight';
+// The source `file`. Its position says how far each file has been read, so files may grow and arrive in any order.
 import {
   arrowBatchType,
   type Emit,
@@ -13,246 +8,250 @@ import {
   type Source,
   type StepContext,
   type StepSpec,
+  stringRows,
 } from '@signaldb/pipeline';
-import type { RecordBatch } from 'apache-arrow';
-import type { FileSourceConfig } from './file-config.ts';
+import type { Schema } from 'apache-arrow';
+import { type FileSourceConfig, fileFormats, formatOf } from './file-config.ts';
 import type { FileEngine } from './file-engine.ts';
-import { formatOfName, readFileRows } from './read-file.ts';
-
-/** Files are read in the order of their names, so one place says what has been read of all of them. */
-interface Place {
-  readonly name: string;
-  readonly bytes: number;
-  /** Of the first and the last of these bytes. It shows whether a file was appended to or replaced. */
-  readonly hash: string;
-  readonly rows: number;
-  readonly isAtEnd: boolean;
-  /** The number of files with earlier names. If it rises, a file has arrived out of order. */
-  readonly earlier: number;
-}
-
-interface FileEntry {
-  readonly name: string;
-  readonly bytes: number;
-  readonly modifiedMs: number;
-  readonly isSettled: boolean;
-}
+import { type FilePosition, type PositionV1, parsePosition, positionText, type TrackedFile } from './file-position.ts';
+import { contentBytes, type FilePart, FileReader, isText, type OnRows } from './file-reader.ts';
+import { type ListedFile, Listing } from './listing.ts';
+import { savedShape, shapeOf } from './text/column-types.ts';
+import { isCompressed } from './text/file-bytes.ts';
+import type { TextPlace } from './text/records.ts';
+import { headBytesMax } from './text/text-reader.ts';
+import { compacted, continues, findMoved, type Tracking, trackFiles } from './track-files.ts';
 
 const listingIntervalMs = 1000;
-/** A watched file that has changed within this time may end in the middle of a line. */
-const settleMs = 1000;
-const hashedBytes = 16_384;
-const roundBytesMax = 32 << 20;
-const { compare: compareNumbered } = new Intl.Collator('en', { numeric: true });
-/** `part-9` comes before `part-10`. */
-const compareNames = (a: string, b: string): number => compareNumbered(a, b) || Number(a > b) - Number(a < b);
-const placeOf = (position: Position | undefined): Place | undefined => (position ? JSON.parse(position) : undefined);
+/** How long a watched file has to be unchanged to count as complete. */
+const quietMs = {
+  /** A file that can't be read in parts. */
+  whole: 1000,
+  /** The last line of a file that was delivered without a line end. */
+  lastLine: 5000,
+  /** The same, if the file has been seen growing: its writer may be waiting for its buffer to fill. */
+  growingLine: 60_000,
+};
+const roundMax = { bytes: 32 << 20, files: 100 };
+/** Before the first row, the types are found from this much of the files. */
+const surveyMax = { bytes: 64 << 20, files: 1000 };
+const beginning: TextPlace = { offset: 0, line: 0 };
+const unlimited = { recordsMax: Infinity, bytesMax: Infinity, endOffset: Infinity };
 
-/** The source `file`. It can read any range again, as long as the files stay as they are. */
+/** It can read a round again, as long as the bytes of that round stay as they are. */
 export class FileSource implements Source {
   readonly #config: FileSourceConfig;
-  readonly #baseDir: string;
+  readonly #context: StepContext;
   readonly #engine: FileEngine;
-  readonly #signal: AbortSignal;
-  #files: readonly FileEntry[] = [];
-  #listedMs = Number.NEGATIVE_INFINITY;
-  /** The open file, so that the next round needn't skip rows. `rest` has been read but not emitted. */
-  #cursor: { at: string; batches: AsyncGenerator<RecordBatch>; rest: RecordBatch | undefined } | undefined;
+  readonly #listing: Listing;
+  readonly #reader: FileReader;
+  #seen:
+    | {
+        readonly from: Position | undefined;
+        readonly atMs: number;
+        readonly position: FilePosition;
+        readonly tracking: Tracking;
+      }
+    | undefined;
 
-  constructor({ config }: StepSpec<FileSourceConfig>, { baseDir, signal }: StepContext, engine: FileEngine) {
+  constructor({ config }: StepSpec<FileSourceConfig>, context: StepContext, engine: FileEngine) {
     this.#config = config;
-    this.#baseDir = baseDir;
+    this.#context = context;
     this.#engine = engine;
-    this.#signal = signal;
+    this.#listing = new Listing(config, context.baseDir);
+    this.#reader = new FileReader(config, engine);
+    this.#reader.onTitles = (file, titles) =>
+      context.logger.info({ file, lines: titles.length }, 'left out a title above the header');
   }
 
   async poll(from: Position | undefined) {
-    const place = placeOf(from);
-    if (performance.now() - this.#listedMs >= listingIntervalMs) await this.#list(place);
-    const next = this.#next(place);
-    if (next) return this.#config.watch && !next.isSettled ? 'idle' : 'ready';
+    const { position, tracking } = await this.#look(from);
+    const hasMoves =
+      position.files.some((file) => tracking.tracked.get(file.name) !== file) || position.older !== tracking.older;
+    if (hasMoves || tracking.present.some((file) => this.#isReady(file, tracking))) return 'ready';
     if (this.#config.watch) return 'idle';
     if (from === undefined)
       throw new PermanentError(
-        `no file with data matches ${resolve(this.#baseDir, this.#config.path)}. Correct config.path, or set config.watch to wait for files`,
+        `no file with data matches ${this.#listing.pathOf(this.#config.path)}. Correct config.path, or set config.watch to wait for files`,
       );
     return 'ended';
   }
 
-  /** A round reads from one file. */
   async read({ from, to, rowsMax }: ReadRange, emit: Emit): Promise<Position> {
-    const [before, target] = [placeOf(from), placeOf(to)];
-    if (to !== undefined && to === from) return to;
-    if (target) await this.#list(target);
-    const file = target ? this.#files.find(({ name }) => name === target.name) : this.#next(before);
-    if (!file && !target) return from ?? '';
-    if (!file || (target && file.bytes < target.bytes))
-      throw new PermanentError(`${target?.name} has to be read again, but is gone or shorter. Restore it`);
-    const skip = before?.name === file.name ? before.rows : 0;
-    const wanted = target ? target.rows - skip : rowsMax;
-    const { rows, isAtEnd } = await this.#emitRows(file, { skip, wanted, isExact: target !== undefined }, emit);
-    if (target && rows < wanted) throw new PermanentError(`${file.name} has lost rows since it was read. Restore it`);
-    const place: Place = {
-      name: file.name,
-      bytes: file.bytes,
-      hash: await this.#hashOf(file),
-      rows: skip + rows,
-      isAtEnd,
-      earlier: this.#files.indexOf(file),
-    };
-    return to ?? JSON.stringify(place);
+    if (to !== undefined) {
+      if (to !== from) await this.#readAgain(from, parsePosition(to), emit);
+      return to;
+    }
+    const { position, tracking } = await this.#look(from);
+    const ready = tracking.present.filter((file) => this.#isReady(file, tracking));
+    if (position.shape === undefined) await this.#survey(ready);
+    else this.#reader.text.shape = shapeOf(position.shape);
+    const tracked = new Map(tracking.tracked);
+    const round: [string, TextPlace][] = [];
+    const left = { ...unlimited, recordsMax: rowsMax, bytesMax: roundMax.bytes };
+    for (const file of ready.slice(0, roundMax.files)) {
+      if (left.recordsMax <= 0 || left.bytesMax <= 0) break;
+      const { name, bytes, modifiedMs, inode } = file;
+      const known = tracked.get(name);
+      const start = { offset: known?.offset ?? 0, line: known?.line ?? 0 };
+      const part = this.#partOf(file, known);
+      const hash = await this.#listing.hashOf(name, bytes);
+      const { end, isAtEnd, ...read } = await this.#reader.read(part, start, left, this.#onRows(name, emit));
+      if (!isCompressed(name) && (await this.#listing.hashOf(name, bytes)) !== hash)
+        throw new Error(`${name} was replaced while it was read`);
+      const hasTail = !part.isFinal && end.offset < bytes;
+      const state = !isAtEnd ? 'more' : hasTail ? 'tail' : 'done';
+      const hasGrown = known !== undefined && (known.hasGrown || bytes > known.bytes);
+      tracked.set(name, {
+        name,
+        bytes,
+        modifiedMs,
+        inode,
+        hash,
+        format: part.format,
+        head: part.head,
+        ...end,
+        state,
+        ...(hasGrown && { hasGrown }),
+      });
+      round.push([name, start]);
+      left.recordsMax -= read.records;
+      left.bytesMax -= read.bytes;
+    }
+    const files = compacted({ ...tracking, tracked }, new Set(round.map(([name]) => name)), this.#config.path);
+    const { shape } = this.#reader.text;
+    return positionText({ ...files, round, shape: shape.fields && savedShape(shape) });
   }
 
   lagSeconds(position: Position | undefined): number {
-    const place = placeOf(position);
-    const file = this.#files.find((entry) => hasRowsAfter(entry, place));
-    return file ? Math.max(0, Date.now() - file.modifiedMs) / 1000 : 0;
+    const parsed = parsePosition(position);
+    const done = new Map(('files' in parsed ? parsed.files : []).map((file) => [file.name, file]));
+    const waiting = (this.#seen?.tracking.present ?? []).filter(
+      ({ name, bytes }) => done.get(name)?.bytes !== bytes || done.get(name)?.state === 'more',
+    );
+    return waiting.reduce((lag, { modifiedMs }) => Math.max(lag, (Date.now() - modifiedMs) / 1000), 0);
   }
 
-  async describe() {
-    await this.#list();
-    this.#listedMs = Number.NEGATIVE_INFINITY;
-    const [first] = this.#files;
-    if (first) for await (const batch of this.#rows(first.name, 0)) return batch.schema;
-    return undefined;
+  /** The types of CSV and JSON depend on the position, so only those of other files are known before the start. */
+  async describe(): Promise<Schema | undefined> {
+    const [first] = await this.#listing.files();
+    const format = first && formatOf(first.name, this.#config);
+    if (!first || !format || isText({ format })) return undefined;
+    let schema: Schema | undefined;
+    await this.#reader.read(
+      this.#partOf(first, undefined),
+      beginning,
+      { ...unlimited, recordsMax: 1 },
+      async ([rows]) => {
+        schema = rows?.schema;
+      },
+    );
+    return schema;
   }
 
-  async close(): Promise<void> {
-    await this.#cursor?.batches.return(undefined);
+  close(): Promise<void> {
+    return this.#reader.close();
   }
 
-  async #emitRows(file: FileEntry, range: { skip: number; wanted: number; isExact: boolean }, emit: Emit) {
-    const { skip, wanted, isExact } = range;
-    const keyAt = (rows: number) => `${file.name} ${file.bytes} ${rows}`;
-    if (this.#cursor?.at !== keyAt(skip)) {
-      await this.#cursor?.batches.return(undefined);
-      this.#cursor = { at: keyAt(skip), batches: this.#rows(file.name, skip), rest: undefined };
+  async #look(from: Position | undefined) {
+    const seen = this.#seen;
+    if (seen && seen.from === from && performance.now() - seen.atMs < listingIntervalMs) return seen;
+    const parsed = parsePosition(from);
+    const position = 'files' in parsed ? parsed : await this.#upgraded(parsed);
+    const tracking = await trackFiles(this.#listing, position, this.#config.path);
+    this.#seen = { from, atMs: performance.now(), position, tracking };
+    return this.#seen;
+  }
+
+  #isReady(file: ListedFile, { tracked }: Tracking): boolean {
+    const known = tracked.get(file.name);
+    if (known && known.bytes === file.bytes)
+      return known.state === 'more' || (known.state === 'tail' && this.#partOf(file, known).isFinal);
+    if (!this.#config.watch || quietForMs(file) >= quietMs.whole) return true;
+    // A new file beside a growing one may be its copy, which rotation is about to truncate.
+    const mayBeCopy = !known && [...tracked.keys()].some((name) => file.name.startsWith(name));
+    return !mayBeCopy && !this.#partOf(file, known).isFinal;
+  }
+
+  #partOf(file: ListedFile, known: TrackedFile | undefined): FilePart {
+    const { name, bytes } = file;
+    const format = known?.format ?? formatOf(name, this.#config);
+    if (!format)
+      throw new PermanentError(`the name of ${name} shows no format. Set config.format to ${fileFormats.join(', ')}`);
+    const isGrowing = known !== undefined && (known.hasGrown || bytes > known.bytes);
+    const waitMs = isGrowing ? quietMs.growingLine : quietMs.lastLine;
+    const isFinal = !this.#config.watch || !isText({ format }) || isCompressed(name) || quietForMs(file) >= waitMs;
+    const head = known?.offset ? known.head : Math.min(contentBytes(file), headBytesMax);
+    return { name, path: this.#listing.pathOf(name), format, bytes, head, isFinal };
+  }
+
+  #onRows(name: string, emit: Emit): OnRows {
+    const eventType = this.#config.event_type ?? arrowBatchType;
+    return async (batches, bad) => {
+      for (const rows of batches) await emit({ eventType, rows });
+      for (const { line, text, reason } of bad) {
+        const rows = stringRows([
+          ['file', [name]],
+          ['line', [String(line)]],
+          ['text', [text]],
+        ]);
+        await this.#context.reject({ eventType, rows }, `${name}, line ${line}: ${reason}`);
+      }
+      await this.#engine.memory.room(this.#context.signal);
+    };
+  }
+
+  async #survey(files: readonly ListedFile[]): Promise<void> {
+    let left = surveyMax.bytes;
+    for (const file of files.slice(0, surveyMax.files)) {
+      const format = formatOf(file.name, this.#config);
+      if (left <= 0 || !format || !isText({ format })) continue;
+      // The round that reads a damaged file reports it.
+      left -= await this.#reader.survey(this.#partOf(file, undefined), left).catch(() => 0);
     }
-    const cursor = this.#cursor;
-    let rows = 0;
-    for (let bytes = 0; rows < wanted && (isExact || bytes < roundBytesMax); ) {
-      await this.#engine.memory.room(this.#signal);
-      const batch: RecordBatch | undefined = cursor.rest ?? (await cursor.batches.next()).value;
-      if (!batch) return { rows, isAtEnd: true };
-      const taken = Math.min(batch.numRows, wanted - rows);
-      const part = taken < batch.numRows ? batch.slice(0, taken) : batch;
-      cursor.rest = taken < batch.numRows ? batch.slice(taken) : undefined;
-      rows += taken;
-      bytes += part.data.byteLength;
-      cursor.at = keyAt(skip + rows);
-      await emit({ eventType: this.#config.event_type ?? arrowBatchType, rows: part });
-    }
-    return { rows, isAtEnd: false };
   }
 
-  async *#rows(name: string, skip: number): AsyncGenerator<RecordBatch> {
-    try {
-      yield* readFileRows(resolve(this.#baseDir, name), { engine: this.#engine, config: this.#config, skip });
-    } catch (error) {
-      if (!(error instanceof DuckDbError || error instanceof IpcError || error instanceof PermanentError)) throw error;
-      // Other steps may hold the memory, so a later attempt can succeed.
-      if (error instanceof DuckDbError && error.kind === 'Out of Memory')
-        throw new Error(
-          `${name} can't be read within the ${this.#engine.memory.bytesMax >> 20} MiB that all file steps share. Raise memory.bytesMax, or write smaller row groups`,
-        );
-      const message = `${name} can't be read: ${error.message.split(/\n+(?:Possible|The search space)/)[0]}`;
-      // A watched file may still be being written.
-      throw this.#config.watch ? new Error(message) : new PermanentError(message);
+  async #readAgain(from: Position | undefined, target: FilePosition | PositionV1, emit: Emit): Promise<void> {
+    const position = 'files' in target ? target : await this.#upgraded(target, parsePosition(from) as PositionV1);
+    if (position.shape !== undefined) this.#reader.text.shape = shapeOf(position.shape);
+    for (const [name, start] of position.round) {
+      const known = position.files.find((file) => file.name === name)!;
+      if (start.offset === known.offset) continue;
+      const same = await this.#listing.file(name);
+      const file =
+        same && (await continues(this.#listing, same, known))
+          ? same
+          : await findMoved(this.#listing, known, await this.#listing.beside(name), { isReplaced: true });
+      if (!file) throw new PermanentError(`${name} has to be read again, but is gone or has changed. Restore it`);
+      const part = { ...this.#partOf(file, known), bytes: known.bytes, isFinal: true };
+      const { end } = await this.#reader.read(
+        part,
+        start,
+        { ...unlimited, endOffset: known.offset },
+        this.#onRows(name, emit),
+      );
+      if (end.offset < known.offset) throw new PermanentError(`${name} has lost rows since it was read. Restore it`);
     }
   }
 
-  #next(place: Place | undefined): FileEntry | undefined {
-    if (!place) return this.#files[0];
-    if (this.#files.filter(({ name }) => compareNames(name, place.name) < 0).length > place.earlier)
-      throw new PermanentError(
-        `a new file has a name before ${place.name}, which has been read. Give it a later name, or reset the pipeline`,
-      );
-    const current = this.#files.find(({ name }) => name === place.name);
-    if (current ? current.bytes < place.bytes : !place.isAtEnd)
-      throw new PermanentError(
-        `${place.name} is gone or shorter than when it was read. Restore it, or reset the pipeline`,
-      );
-    return this.#files.find((file) => hasRowsAfter(file, place));
-  }
-
-  async #hashOf({ name, bytes }: Pick<Place, 'name' | 'bytes'>): Promise<string> {
-    await using file = await open(resolve(this.#baseDir, name));
-    const [hash, length] = [createHash('sha256'), Math.min(bytes, hashedBytes)];
-    for (const start of [0, bytes - length])
-      hash.update((await file.read(Buffer.alloc(length), 0, length, start)).buffer);
-    return hash.digest('base64url').slice(0, 12);
-  }
-
-  /** Finds the files, and checks that the one of a place is still the same. */
-  async #list(place?: Place): Promise<void> {
-    const path = resolve(this.#baseDir, this.#config.path);
-    const found = await statIfPresent(path);
-    const paths = found?.isFile() ? [path] : await this.#match(found ? path : undefined);
-    const files: FileEntry[] = [];
-    for (const each of paths) {
-      const info = await statIfPresent(each);
-      if (info?.isFile() && info.size > 0)
-        files.push({
-          name: relative(this.#baseDir, each),
-          bytes: info.size,
-          modifiedMs: info.mtimeMs,
-          isSettled: Math.abs(Date.now() - info.mtimeMs) >= settleMs,
-        });
-    }
-    if (place && files.some(({ name }) => name === place.name) && (await this.#hashOf(place)) !== place.hash)
-      throw new PermanentError(
-        `${place.name} has changed since it was read. Give new files later names, or reset the pipeline`,
-      );
-    const grown = place?.isAtEnd && files.some(({ name, bytes }) => name === place.name && bytes > place.bytes);
-    if (grown) await this.#checkLastLine(place);
-    this.#files = files.sort((a, b) => compareNames(a.name, b.name));
-    this.#listedMs = performance.now();
-  }
-
-  /** Half a line of CSV can pass for a row. The rest of it shows that the row was wrong. */
-  async #checkLastLine({ name, bytes }: Place): Promise<void> {
-    if ((this.#config.format ?? formatOfName(name)) !== 'csv' || /\.(gz|zst)$/i.test(name)) return;
-    await using file = await open(resolve(this.#baseDir, name));
-    // In UTF-16, a line break has two bytes.
-    const { buffer } = await file.read(Buffer.alloc(3), 0, 3, Math.max(0, bytes - 2));
-    if (!/\n\0.$|[\r\n].?$/s.test(buffer.toString('latin1')))
-      throw new PermanentError(
-        `the last line of ${name} was read before it was complete, so its row may be wrong. Append whole lines, or rename a file when it is complete. Then reset the pipeline`,
-      );
-  }
-
-  /** The files of a folder, or of the pattern. */
-  async #match(folder: string | undefined): Promise<string[]> {
-    const { path, format } = this.#config;
-    if (folder) return (await filesBelow(folder)).filter((file) => format ?? formatOfName(file));
-    const paths: string[] = [];
-    for await (const name of glob(path, { cwd: this.#baseDir })) paths.push(resolve(this.#baseDir, name));
-    return paths;
+  /** A position of version 1 in the present form. With `before`, it has the round between the two. */
+  async #upgraded(
+    { name, bytes, hash, rows, isAtEnd, earlier }: PositionV1,
+    before?: PositionV1,
+  ): Promise<FilePosition> {
+    const file = await this.#listing.file(name);
+    const format = formatOf(name, this.#config) ?? 'csv';
+    const head = Math.min(contentBytes({ name, bytes }), headBytesMax);
+    const part = { name, path: this.#listing.pathOf(name), format, bytes, head, isFinal: true };
+    const placeAfter = async (count: number) =>
+      file ? this.#reader.placeAfterRows(part, count) : { offset: count, line: 0 };
+    const state = isAtEnd ? 'done' : 'more';
+    return {
+      files: [{ name, bytes, hash, format, head, modifiedMs: 0, inode: '', state, ...(await placeAfter(rows)) }],
+      older: { name, count: earlier, changedMs: Number.MAX_SAFE_INTEGER, path: this.#config.path },
+      round: before ? [[name, await placeAfter(before.name === name ? before.rows : 0)]] : [],
+    };
   }
 }
 
-/** Names that mark files which aren't data, or not yet. */
-const leftOut = /^[._]|\.tmp$|^lost\+found$/;
-
-/** Unlike `glob`, this fails for a folder that it can't read, whose rows would be missing. */
-async function filesBelow(folder: string): Promise<string[]> {
-  const found: string[][] = [];
-  for (const entry of (await readdir(folder, { withFileTypes: true }).catch(unlessAbsent)) ?? []) {
-    const path = join(folder, entry.name);
-    if (!leftOut.test(entry.name)) found.push(entry.isDirectory() ? await filesBelow(path) : [path]);
-  }
-  return found.flat();
-}
-
-const statIfPresent = (path: string): Promise<Stats | undefined> => stat(path).catch(unlessAbsent);
-
-function unlessAbsent(error: NodeJS.ErrnoException): undefined {
-  if (error.code !== 'ENOENT' && error.code !== 'ENOTDIR') throw error;
-}
-
-function hasRowsAfter(file: FileEntry, place: Place | undefined): boolean {
-  if (!place) return true;
-  return file.name === place.name
-    ? !place.isAtEnd || file.bytes > place.bytes
-    : compareNames(file.name, place.name) > 0;
-}
+const quietForMs = ({ modifiedMs }: ListedFile): number => Math.abs(Date.now() - modifiedMs);

@@ -1,7 +1,7 @@
 import { recordBatchOf } from '@signaldb/flight';
 import { type JsonRows, jsonOfColumn } from '@signaldb/protocol';
 import { fingerprint } from '@signaldb/schema';
-import { type Field, makeData, type RecordBatch, type Schema } from 'apache-arrow';
+import { Field, makeData, type RecordBatch, Schema, Utf8 } from 'apache-arrow';
 
 /** Some rows of a batch, which share its memory. */
 export function sliceRows(rows: RecordBatch, first: number, count: number): RecordBatch {
@@ -22,6 +22,27 @@ export function noRows(schema: Schema): RecordBatch {
     return makeData({ type, length: 0, nullCount: 0, valueOffsets, children, child: children[0] } as never);
   };
   return recordBatchOf(schema, schema.fields.map(empty), 0);
+}
+
+/** A batch of string columns, given by name. Undefined is null. */
+export function stringRows(columns: readonly (readonly [string, readonly (string | undefined)[]])[]): RecordBatch {
+  const length = columns[0]?.[1].length ?? 0;
+  const type = new Utf8();
+  const children = columns.map(([, values]) => {
+    const joined = values.join('');
+    const isAscii = Buffer.byteLength(joined) === joined.length;
+    const data = isAscii ? Buffer.from(joined) : Buffer.from(values.map((value) => value?.toWellFormed()).join(''));
+    const valueOffsets = new Int32Array(length + 1);
+    const nullBitmap = new Uint8Array((length + 7) >> 3);
+    let nullCount = 0;
+    values.forEach((value, row) => {
+      if (value === undefined) nullCount++;
+      else nullBitmap[row >> 3]! |= 1 << (row & 7);
+      valueOffsets[row + 1] = valueOffsets[row]! + (isAscii ? (value?.length ?? 0) : Buffer.byteLength(value ?? ''));
+    });
+    return makeData({ type, length, nullCount, nullBitmap, valueOffsets, data });
+  });
+  return recordBatchOf(new Schema(columns.map(([name]) => new Field(name, type, true))), children, length);
 }
 
 const fingerprints = new WeakMap<Schema, string>();

@@ -110,6 +110,12 @@ export function inOrder(steps: readonly StepSpec[], before: (step: StepSpec) => 
   }
 }
 
+/** The steps that get the rows of a step, directly or through others. */
+export function stepsBelow({ steps }: Pick<PipelineSpec, 'steps'>, id: string): StepSpec[] {
+  const ids = new Set([id]);
+  return steps.filter((step) => step.inputs.some((input) => ids.has(input)) && ids.add(step.id));
+}
+
 /** What an operator has to allow for a step. */
 export function permissionsOf<Host>(step: StepSpec, types: readonly StepType<Host>[]): readonly Permission[] {
   const own = typeOf(step, types).needs?.(step) ?? [];
