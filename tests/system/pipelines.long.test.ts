@@ -36,7 +36,12 @@ beforeAll(async () => {
     write,
   });
   const auth = {
-    tokens: [account('owner', 'default', true), account('reader', 'default', false), account('other', 'other', true)],
+    tokens: [
+      account('owner', 'default', true),
+      account('reader', 'default', false),
+      account('other', 'other', true),
+      account('typed', 'typed', true),
+    ],
   };
   const flags = { signaldb: ['--writer-commit-interval-ms=100'] };
   cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth, flags });
@@ -130,6 +135,118 @@ it(
     }
     await start('together');
     await rowsAre('SELECT v FROM together', [{ v: 2 }]);
+  },
+  timeoutMs,
+);
+
+const tableStep = (id: string, table: string, config: object = {}, input?: string) => ({
+  ...{ id, type: 'table', config: { table, ...(!input && { from: 'beginning' }), ...config } },
+  ...(input && { inputs: [input] }),
+});
+const copy = (name: string, from: string, to: string, config: object = {}) =>
+  pipelineFile(name, { sources: [tableStep('in', from)], sinks: [tableStep('out', to, config, 'in')] });
+const rollup = (name: string, from: string, config: object, source = 'in') =>
+  pipelineFile(name, {
+    sources: [tableStep(source, from)],
+    processors: [
+      {
+        id: 'sums',
+        type: 'rollup',
+        inputs: [source],
+        config: { table: name, every: '1000d', aggregates: { n: 'count(*)' }, ...config },
+      },
+    ],
+  });
+
+async function rejectionOf(name: string, file: string): Promise<string> {
+  const response = await client.call('PUT', `pipelines/${name}`, file);
+  expect(response.status).toBe(422);
+  return response.text();
+}
+
+it(
+  'rejects what would count rows twice',
+  async () => {
+    await client.sql(`CREATE TABLE visits AS SELECT TIMESTAMP '2026-01-01' AS seen, 1 AS id`);
+    await client.sql('CREATE TABLE keyed (id INTEGER PRIMARY KEY, seen TIMESTAMP)');
+    const counts = (source?: string) => rollup('counts', 'visits', { time: 'seen' }, source);
+    expect(await rejectionOf('counts', rollup('counts', 'keyed', { time: 'seen' }))).toContain('would count both');
+
+    await client.start('counts', counts());
+    await client.start('first', copy('first', 'visits', 'visits_b'));
+    await rowsAre('SELECT n FROM counts', [{ n: 1 }]);
+    await rowsAre('SELECT id FROM visits_b', [{ id: 1 }]);
+    await client.start('counts', counts());
+    expect(await rejectionOf('counts', counts('renamed'))).toContain('would count twice');
+    expect(await (await client.call('POST', 'pipelines/counts/reset')).text()).toContain('would count twice');
+    await client.json('DELETE', 'pipelines/counts');
+    expect(await rejectionOf('counts', counts())).toContain('drop the table');
+    await client.sql('DROP TABLE counts');
+    await client.start('counts', counts());
+
+    await client.sql('CREATE TABLE filled AS FROM visits');
+    for (const table of ['visits_b', 'filled'])
+      expect(await rejectionOf('again', copy('again', 'visits', table))).toContain('would count twice');
+    await client.start('again', copy('again', 'visits', 'filled', { allow_duplicates: true }));
+    await client.sql(`CREATE TABLE unrelated AS SELECT TIMESTAMP '2025-01-01' AS seen, 2 AS id`);
+    await client.start('second', copy('second', 'visits_b', 'unrelated'));
+    expect(await rejectionOf('third', copy('third', 'unrelated', 'Visits'))).toContain(
+      'in a circle: unrelated → visits',
+    );
+    for (const name of ['counts', 'again', 'first', 'second']) await client.json('DELETE', `pipelines/${name}`);
+  },
+  timeoutMs,
+);
+
+it(
+  'follows an attribute from integers to doubles, through a view, a copy and a rollup by it',
+  async () => {
+    const send = async (...values: (object | undefined)[]) => {
+      const logRecords = values.map((value) => ({ attributes: value ? [{ key: 'total', value }] : [] }));
+      const response = await fetch(`http://127.0.0.1:${cluster.ports.otlpHttp}/v1/logs`, {
+        method: 'POST',
+        headers: { authorization: 'Bearer typed', 'content-type': 'application/json' },
+        body: JSON.stringify({ resourceLogs: [{ scopeLogs: [{ logRecords }] }] }),
+      });
+      expect(response.status).toBe(200);
+    };
+    client = as('typed');
+    try {
+      await send({ intValue: 10 }, undefined);
+      const aggregates = { n: 'count(*)', total: 'sum("log.total")' };
+      await client.start('totals', rollup('totals', 'log_lines', { time: 'time', by: ['log.total'], aggregates }));
+      const renamed = {
+        id: 'name',
+        type: 'sql',
+        inputs: ['in'],
+        config: { query: 'SELECT "log.total" AS x, 1 AS y FROM input' },
+      };
+      const steps = {
+        sources: [tableStep('in', 'logs')],
+        processors: [renamed],
+        sinks: [tableStep('out', 'copied', {}, 'name')],
+      };
+      await client.start('copied', pipelineFile('copied', steps));
+      await rowsAre('SELECT x FROM copied ORDER BY x', [{ x: 10 }, { x: null }]);
+      await client.start('twice', copy('twice', 'copied', 'twice'));
+      await rowsAre('SELECT sum(n) AS n FROM totals', [{ n: 2 }]);
+      await rowsAre('SELECT count(*) AS n FROM twice', [{ n: 2 }]);
+
+      await send({ doubleValue: 19.5 }, { intValue: 10 }, undefined);
+      await rowsAre('SELECT "log.total" AS x, n, total FROM totals ORDER BY x', [
+        { x: 10, n: 2, total: 20 },
+        { x: 19.5, n: 1, total: 19.5 },
+        { x: null, n: 2, total: null },
+      ]);
+      await rowsAre('SELECT count(*) AS n FROM twice', [{ n: 5 }]);
+      await client.sql('INSERT INTO twice VALUES (0.5, 1)');
+      await rowsAre(
+        'FROM twice WHERE x > 0 ORDER BY x',
+        [0.5, 10, 10, 19.5].map((x) => ({ x, y: 1 })),
+      );
+    } finally {
+      client = as('owner');
+    }
   },
   timeoutMs,
 );

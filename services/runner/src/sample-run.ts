@@ -77,14 +77,12 @@ function sampleSource(
 async function sampleSql(queries: Queries, step: StepSpec, samples: JsonRows): Promise<string> {
   const config = step.type === 'table' ? (step.config as TableSourceConfig) : undefined;
   const table = config && quoteName(config.table);
-  const described = table && (await queries.all({ sql: `DESCRIBE ${table}` }).catch(() => undefined));
-  const columns = described ? described.batches.flatMap(jsonRows) : [];
-  const types = new Map(columns.map((column) => [column.column_name, String(column.column_type)]));
+  const types = table ? await queries.columns(table).catch(() => undefined) : undefined;
   const names = [...new Set(samples.flatMap(Object.keys))];
-  const values = samples.map((row) => `(${names.map((name) => literal(row[name], types.get(name))).join(', ')})`);
+  const values = samples.map((row) => `(${names.map((name) => literal(row[name], types?.get(name))).join(', ')})`);
   const rows = `FROM (VALUES ${values.join(', ')}) AS sample(${names.map(quoteName).join(', ')})`;
   if (!config) return rows;
-  return sourceSql(config, described ? `((FROM ${table} LIMIT 0) UNION ALL BY NAME ${rows})` : `(${rows})`);
+  return sourceSql(config, types ? `((FROM ${table} LIMIT 0) UNION ALL BY NAME ${rows})` : `(${rows})`);
 }
 
 function literal(value: unknown, type: string | undefined): string {

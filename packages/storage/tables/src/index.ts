@@ -2,6 +2,7 @@ export { hourColumn, keyValueListType } from './column-definitions.ts';
 export { type DroppedTable, lastDropMs, noteDrops } from './drop-notes.ts';
 export { nullsOf, zerosFor } from './null-column.ts';
 export { formatExactCounts, parseExactCounts, remoteWriteKeys, remoteWriteScopes } from './remote-write.ts';
+export { replacedName, successorIdOf, withoutReplaced } from './replaced-columns.ts';
 export {
   limitForms,
   parseLimits,
@@ -19,7 +20,7 @@ export {
 } from './row-version.ts';
 export type { Signal } from './signal.ts';
 export type { RowOrder, SignalTable } from './signal-table.ts';
-export { type SignalName, signalNames, signals, signalTableOf, signalTables } from './signals.ts';
+export { type SignalName, signalNames, signals, signalTableOf, signalTables, signalViews } from './signals.ts';
 export {
   encodeOptionsOf,
   isSortedFile,

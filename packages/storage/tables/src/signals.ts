@@ -18,3 +18,10 @@ const byName = new Map(signalTables.map((table) => [table.name, table]));
 
 /** The signal's table with this name, or undefined for a user's own table. */
 export const signalTableOf = (name: string): SignalTable | undefined => byName.get(name);
+
+/** The views that every tenant has, each with the table that it shows row by row. */
+export const signalViews: ReadonlyMap<string, string> = new Map([
+  ['spans', 'traces'],
+  ['span_events', 'traces'],
+  ['log_lines', 'logs'],
+]);

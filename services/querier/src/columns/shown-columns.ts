@@ -1,5 +1,5 @@
 import { quoteIdentifier } from '@signaldb/duckdb';
-import { hourColumn, signalTableOf } from '@signaldb/tables';
+import { hourColumn, signalTableOf, successorIdOf } from '@signaldb/tables';
 import type { TableColumn } from './table-columns.ts';
 
 /** SQL for the end of a span. Start and duration are 64-bit integers that wrap around, and so does their sum. */
@@ -18,7 +18,7 @@ export interface ShownColumn extends TableColumn {
  */
 export function shownColumns(table: string, stored: readonly TableColumn[]): ShownColumn[] {
   const signal = signalTableOf(table);
-  if (signal === undefined) return stored.map(shownColumn);
+  if (signal === undefined) return withReplacedValues(stored.map(shownColumn));
   return stored
     .filter(({ name }) => name !== hourColumn)
     .map((column) => shownColumn(signal.alwaysSet.includes(column.name) ? { ...column, isRequired: true } : column))
@@ -30,6 +30,21 @@ function shownColumn(column: TableColumn): ShownColumn {
   const { name, shown } = column;
   if (shown === undefined) return column;
   return { ...column, type: shown.type, expression: shown.expression(quoteIdentifier(name)) };
+}
+
+/** Shows the values of replaced columns in their successors, and leaves the replaced columns out. */
+function withReplacedValues(columns: ShownColumn[]): ShownColumn[] {
+  const replaced = Map.groupBy(columns, ({ name }) => successorIdOf(name));
+  replaced.delete(undefined);
+  if (replaced.size === 0) return columns;
+  const hidden = new Set(columns.flatMap(({ fieldId }) => replaced.get(fieldId) ?? []));
+  const sqlOf = ({ name, expression }: ShownColumn) => expression ?? quoteIdentifier(name);
+  return columns
+    .filter((column) => !hidden.has(column))
+    .map((column) => {
+      const older = replaced.get(column.fieldId)?.map((old) => `TRY_CAST(${sqlOf(old)} AS ${column.type})`);
+      return older ? { ...column, expression: `coalesce(${sqlOf(column)}, ${older.join(', ')})` } : column;
+    });
 }
 
 function endOf({ type }: TableColumn): ShownColumn {

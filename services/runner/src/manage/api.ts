@@ -8,6 +8,7 @@ import {
   jsonRows,
   PipelineFileError,
   type PipelineSpec,
+  problemText,
   readPipeline,
   StepError,
   StepMonitor,
@@ -27,6 +28,7 @@ import { orAborted, orAfter } from '@signaldb/runtime/async';
 import type { RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
 import { changePipeline, newPipelineId, specOf, withFile } from './changes.ts';
+import { doubleCountProblems, type Start } from './double-counts.ts';
 import { progressOf } from './managed-pipeline.ts';
 import { fieldOf, type OwnPipeline, permissionProblems } from './own-pipelines.ts';
 import { rollupProblems, windowProblems } from './rollup-tables.ts';
@@ -61,10 +63,12 @@ export async function answer(options: ApiOptions, request: PipelineRequest, sign
       return tap(options, request, signal);
     case 'status':
       return status(options, await find(options, request));
-    default:
-      await find(options, request);
+    default: {
+      const record = await find(options, request);
+      if (verb === 'reset') await checkReset(options, record, signal);
       await changePipeline(options.host, request, (before) => before && changeOf(options, verb, before));
       return verb === 'delete' ? {} : status(options, await find(options, request));
+    }
   }
 }
 
@@ -140,11 +144,13 @@ async function checkAndApply(
         },
       ],
     };
+  const before = (await options.host.controlPlane.pipelines.list(tenant)).find((record) => record.name === name);
   const refused = [
     ...(verb === 'apply' ? permissionProblems(spec, options.host.config) : []),
     ...(await rollupProblems(options.host, { tenant, id: '' }, spec)),
     ...(await windowProblems(options.host, tenant, spec)),
   ];
+  if (refused.length === 0) refused.push(...(await doubleCounts(options, { tenant, spec, baseDir, signal }, before)));
   const problems = refused.length > 0 ? refused : await stepProblems(options, spec, request, signal);
   if (problems.length > 0 || verb === 'check') return { problems };
   await changePipeline(options.host, { tenant, name }, (before) => {
@@ -152,6 +158,28 @@ async function checkAndApply(
     return withFile(before, { yaml, baseDir, isFromSettings: false });
   });
   return { problems, pipeline: await status(options, await find(options, { tenant, name })) };
+}
+
+/** @param before is absent if the pipeline starts without positions */
+function doubleCounts(
+  { host }: ApiOptions,
+  start: Pick<Start, 'tenant' | 'spec' | 'baseDir' | 'signal'>,
+  before?: PipelineRecord,
+): Promise<PipelineProblem[]> {
+  const mayReadFiles = host.config.allow.includes('files');
+  return doubleCountProblems(host, {
+    ...start,
+    mayReadFiles,
+    id: before?.id ?? '',
+    progress: before && progressOf(before),
+  });
+}
+
+/** After a reset, the positions are gone. So it is rejected if the pipeline couldn't start again. */
+async function checkReset(options: ApiOptions, record: PipelineRecord, signal: AbortSignal): Promise<void> {
+  const spec = specOf(record);
+  const [problem] = spec ? await doubleCounts(options, { ...record, spec, signal }) : [];
+  if (problem) throw new GrpcError(Status.FAILED_PRECONDITION, problemText(problem));
 }
 
 async function stepProblems(

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type PipelineSpec, readPipeline } from '@signaldb/pipeline';
 import type { PipelineChange, PipelineRecord } from '@signaldb/protocol';
+import { signalViews } from '@signaldb/tables';
 import type { RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
 import type { TableSourceConfig } from '../steps/table-source.ts';
@@ -53,7 +54,10 @@ export async function changePipeline(
 
 function sourcesOf(name: string, yaml = ''): { readonly id: string; readonly table: string }[] {
   const sources = specOf({ name, yaml })?.steps.filter(({ role, type }) => role === 'source' && type === 'table') ?? [];
-  return sources.map(({ id, config }) => ({ id, table: (config as TableSourceConfig).table }));
+  return sources.flatMap(({ id, config }) => {
+    const { table } = config as TableSourceConfig;
+    return [...new Set([table, signalViews.get(table) ?? table])].map((one) => ({ id, table: one }));
+  });
 }
 
 /** The change that gives a pipeline a file and lets it run. It keeps its positions. */

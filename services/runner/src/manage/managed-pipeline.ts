@@ -15,6 +15,7 @@ import type { Logger, Metrics } from '@signaldb/runtime';
 import { backoffMs, pause } from '@signaldb/runtime/async';
 import type { RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
+import { doubleCountProblems } from './double-counts.ts';
 import { type OwnPipeline, permissionProblems } from './own-pipelines.ts';
 import { rollupProblems } from './rollup-tables.ts';
 
@@ -131,16 +132,21 @@ export class ManagedPipeline {
       const trusted = own.find((one) => one.tenant === tenant && one.name === name && one.yaml === yaml);
       const [refusal] = trusted ? [] : permissionProblems(spec, host.config);
       if (refusal) throw new Error(refusal.message);
-      const shared = await rollupProblems(host, record, spec);
-      if (shared.length > 0) throw new PipelineFileError(shared);
+      const { baseDir } = trusted ?? record;
+      const progress = progressOf(record);
+      const problems = [
+        ...(await rollupProblems(host, record, spec)),
+        ...(await doubleCountProblems(host, { ...record, spec, baseDir, progress, mayReadFiles: true, signal })),
+      ];
+      if (problems.length > 0) throw new PipelineFileError(problems);
       if (record.runId !== this.runId) this.#beginRun(record, spec);
       await runPipeline({
         ...{ spec, types: stepTypes, host, tenant, pipelineId, epoch, signal, stepBytesMax, replayThrough },
-        baseDir: (trusted ?? record).baseDir,
+        baseDir,
         logger: this.#logger,
         monitors: this.monitors,
         state: this.state,
-        saved: progressOf(record),
+        saved: progress,
         save: async (progress) => void (await this.#change(epoch, { checkpoint: JSON.stringify(progress) })),
       });
       await this.#change(epoch, { state: 'completed' });

@@ -1,5 +1,5 @@
 // A rollup reads its totals, adds a round's rows and writes them back. So no other step may write to its table.
-import type { PipelineSpec, StepSpec } from '@signaldb/pipeline';
+import { type PipelineSpec, type StepSpec, stepsBelow } from '@signaldb/pipeline';
 import { type PipelineProblem, type PipelineRecord, producerProperty } from '@signaldb/protocol';
 import type { RunnerHost } from '../host.ts';
 import { loadTable } from '../tables/load-table.ts';
@@ -52,15 +52,13 @@ export async function rollupProblems(
   return problems;
 }
 
-function problemOf(use: TableUse, writer: TableUse, { steps }: PipelineSpec): string | undefined {
+function problemOf(use: TableUse, writer: TableUse, spec: PipelineSpec): string | undefined {
   const other = `the step "${writer.step.id}" of the pipeline "${writer.pipeline.name}"`;
   if (!isSource(use))
     return isRollup(use) || isRollup(writer)
       ? `${other} writes to ${use.table} too, and the two would overwrite each other's totals. Name another table, or give one rollup all inputs`
       : undefined;
-  const below = new Set([use.step.id]);
-  for (const { id, inputs } of steps) if (inputs.some((input) => below.has(input))) below.add(id);
-  const rollup = isRollup(writer) && steps.find(({ id, type }) => type === 'rollup' && below.has(id));
+  const rollup = isRollup(writer) && stepsBelow(spec, use.step.id).find(({ type }) => type === 'rollup');
   return rollup
     ? `${other} writes totals to ${use.table} again and again, which "${rollup.id}" would add up. Read the input of that rollup instead`
     : undefined;

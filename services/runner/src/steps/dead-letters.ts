@@ -19,7 +19,7 @@ export const deadLetterSink: SinkType<Config, RunnerHost> = {
   config,
   delivery: () => 'exactly once',
   async open({ id, config: { table, retention } }, context, host) {
-    const output = new TableOutput({ table, key: [], time: 'failed_at', retention }, id, context, host);
+    const output = new TableOutput({ table, key: () => [], time: 'failed_at', retention }, id, context, host);
     return {
       transaction: output,
       write: ({ rows }) => output.write(rows),

@@ -26,3 +26,6 @@ export const retention = z
     }
   }, `write ${limitForms}`)
   .optional();
+
+/** Turns off the check that a source which starts at the beginning brings no rows that the table has already. */
+export const allowDuplicates = z.boolean().default(false);

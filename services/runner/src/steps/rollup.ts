@@ -13,17 +13,24 @@ import {
   type ProcessorType,
   type StepContext,
   type StepSpec,
+  stepsBelow,
 } from '@signaldb/pipeline';
 import { DataType, type RecordBatch, type Schema } from 'apache-arrow';
 import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
+import { loadTable } from '../tables/load-table.ts';
 import { Queries, quoteName, quoteText } from '../tables/query.ts';
-import { TableOutput } from '../tables/table-output.ts';
+import { keyOf, TableOutput } from '../tables/table-output.ts';
 import { type Aggregate, aggregateAdvice, aggregatesOf } from './aggregates.ts';
 import { queryBatch } from './batch-query.ts';
-import { retention, userTable } from './output-config.ts';
+import { allowDuplicates, retention, userTable } from './output-config.ts';
 
 const windowColumn = 'window_start';
+/**
+ * The columns of a primary key can't be null or change their type. So unless all columns of `by` are strings, this
+ * column takes their place in the key.
+ */
+const groupColumn = 'group_key';
 
 const config = z
   .strictObject({
@@ -38,6 +45,7 @@ const config = z
       )
       .refine((all) => Object.keys(all).length > 0, 'add one, such as "requests: count(*)"'),
     retention,
+    allow_duplicates: allowDuplicates,
   })
   .superRefine(({ by, aggregates }, context) => {
     const own = Object.entries(aggregates).flatMap(([name, text]) => aggregatesOf(name, text) ?? []);
@@ -60,16 +68,13 @@ export const rollupProcessor: ProcessorType<Config, RunnerHost> = {
   delivery: () => 'exactly once',
   outputEventTypes: () => [arrowBatchType],
   async open(step, context, host) {
-    const above = new Set(step.inputs);
-    for (const { id, type, inputs } of context.pipeline.steps.toReversed()) {
-      if (!above.has(id)) continue;
-      if (type === 'rollup')
-        throw new PermanentError(
-          `"${id}" sends totals again and again, which this step would add up. Give both rollups the same input`,
-        );
-      for (const input of inputs) above.add(input);
-    }
-    return new Rollup(step, context, host);
+    const next = stepsBelow(context.pipeline, step.id).find(({ type }) => type === 'rollup');
+    if (next)
+      throw new PermanentError(
+        `it sends totals again and again, which "${next.id}" would add up. Give both rollups the same input`,
+      );
+    const metadata = await loadTable(host.catalog, context.tenant, step.config.table);
+    return new Rollup(step, context, host, metadata && keyOf(metadata));
   },
 };
 
@@ -84,18 +89,29 @@ class Rollup implements Processor {
   readonly #context: StepContext;
   readonly #queries: Queries;
   readonly #aggregates: readonly Aggregate[];
-  readonly #keys: string;
+  /** An existing table decides this. Otherwise, the types of the first rows do. */
+  #hasGroupKey: boolean | undefined;
   #groups: RecordBatch[] = [];
   #mergeAtBytes = groupBytes.merged;
 
-  constructor({ id, config }: StepSpec<Config>, context: StepContext, host: RunnerHost) {
-    const key = [windowColumn, ...config.by];
-    this.transaction = new TableOutput({ ...config, key, time: windowColumn }, id, context, host);
+  constructor(
+    { id, config }: StepSpec<Config>,
+    context: StepContext,
+    host: RunnerHost,
+    tableKey: string[] | undefined,
+  ) {
     this.#config = config;
     this.#context = context;
     this.#queries = new Queries(host, context);
     this.#aggregates = Object.entries(config.aggregates).flatMap(([name, text]) => aggregatesOf(name, text)!);
-    this.#keys = key.map(quoteName).join(', ');
+    const isNameTaken = [...config.by, ...Object.keys(config.aggregates)].includes(groupColumn);
+    this.#hasGroupKey = isNameTaken ? false : tableKey?.includes(groupColumn);
+    const output = { ...config, key: () => this.#key(), time: windowColumn, isDerived: true };
+    this.transaction = new TableOutput(output, id, context, host);
+  }
+
+  #key(): string[] {
+    return [windowColumn, ...(this.#hasGroupKey ? [groupColumn] : this.#config.by)];
   }
 
   async describe(input: Schema): Promise<Schema> {
@@ -135,7 +151,7 @@ class Rollup implements Processor {
       await this.transaction.write(rows).catch((error: unknown) => {
         if (!(error instanceof MisfitError)) throw error;
         throw new PermanentError(
-          `its totals don't fit the table ${this.#config.table}: ${error.message}. Cast the input, as in sum(x::DOUBLE), and name a new table`,
+          `its totals don't fit the table ${this.#config.table}: ${error.message}. Name a new table`,
         );
       });
       await emit({ eventType: arrowBatchType, rows });
@@ -158,22 +174,31 @@ class Rollup implements Processor {
   }
 
   #mergeSql(inputs: readonly string[], table?: string): string {
-    const keys = this.#keys;
-    const columns = `${keys}, ${this.#aggregates.map(({ name }) => quoteName(name)).join(', ')}`;
-    const own = inputs.map((name) => `SELECT ${columns} FROM ${quoteName(name)}`).join(' UNION ALL ');
-    const stored =
-      table === undefined
-        ? ''
-        : ` UNION ALL SELECT ${columns} FROM ${quoteName(table)} SEMI JOIN (${own}) USING (${keys})`;
-    const merged = this.#aggregates.map(({ name, merged }) => `${merged} AS ${quoteName(name)}`);
-    return `SELECT ${keys}, ${merged.join(', ')} FROM (${own}${stored}) GROUP BY ${keys}`;
+    const key = this.#key();
+    const keys = key.map(quoteName).join(', ');
+    const columns = [
+      ...[windowColumn, ...this.#config.by].map((name) => ({
+        name,
+        merged: key.includes(name) ? quoteName(name) : `any_value(${quoteName(name)})`,
+      })),
+      ...this.#aggregates,
+      ...(this.#hasGroupKey ? [{ name: groupColumn, merged: groupColumn }] : []),
+    ];
+    const select = (from: string) =>
+      `SELECT ${columns.map(({ name }) => quoteName(name)).join(', ')} FROM ${quoteName(from)}`;
+    const own = inputs.map(select).join(' UNION ALL ');
+    const stored = table === undefined ? '' : ` UNION ALL ${select(table)} SEMI JOIN (${own}) USING (${keys})`;
+    const merged = columns.map(({ name, merged }) => `${merged} AS ${quoteName(name)}`);
+    return `SELECT ${merged.join(', ')} FROM (${own}${stored}) GROUP BY ${keys}`;
   }
 
-  /** A key can't be null. A missing text becomes the empty one, and other rows without a key are rejected. */
+  /** A missing string becomes the empty one. Rows without a time, or with a null in the primary key, are rejected. */
   #groupSql({ fields }: Schema): string {
     const { time, every, by } = this.#config;
     const typeOf = (name: string) => fields.find((field) => field.name.toLowerCase() === name.toLowerCase())?.type;
-    const required = (name: string) => `coalesce(input.${quoteName(name)}, error(${quoteText(`${name} is null`)}))`;
+    const required = (name: string, advice = '') =>
+      `coalesce(input.${quoteName(name)}, error(${quoteText(`${name} is null${advice}`)}))`;
+    this.#hasGroupKey ??= by.some((name) => !DataType.isUtf8(typeOf(name)));
     const timeType = typeOf(time);
     if (timeType && !DataType.isInt(timeType) && !DataType.isTimestamp(timeType) && !DataType.isDate(timeType))
       throw new PermanentError(
@@ -184,14 +209,26 @@ class Rollup implements Processor {
       : `coalesce(epoch_us(${required(time)}), error(${quoteText(`${time} is infinite`)}))`;
     const everyUs = every * 1000;
     const window = `make_timestamp(${us} - (${us} % ${everyUs} + ${everyUs}) % ${everyUs})::TIMESTAMPTZ`;
-    const keys = by.map(
-      (name) =>
-        `${DataType.isUtf8(typeOf(name)) ? `coalesce(input.${quoteName(name)}, '')` : required(name)} AS ${quoteName(name)}`,
-    );
+    const keys = by.map((name) => {
+      const column = `input.${quoteName(name)}`;
+      if (DataType.isUtf8(typeOf(name))) return `coalesce(${column}, '') AS ${quoteName(name)}`;
+      const advice = ', which the key of this table doesn’t allow. A new table has a group for such rows';
+      return `${this.#hasGroupKey ? column : required(name, advice)} AS ${quoteName(name)}`;
+    });
     const values = this.#aggregates.map(({ name, ofRows }) => `${ofRows} AS ${quoteName(name)}`);
     const places = [0, ...by].map((_, i) => i + 1);
-    return `SELECT ${[`${window} AS ${windowColumn}`, ...keys, ...values].join(',\n')}\nFROM input GROUP BY ${places.join(', ')}`;
+    const grouped = `SELECT ${[`${window} AS ${windowColumn}`, ...keys, ...values].join(',\n')}\nFROM input GROUP BY ${places.join(', ')}`;
+    if (!this.#hasGroupKey) return grouped;
+    const parts = by.map((name) => keyPartSql(quoteName(name), typeOf(name)));
+    return `SELECT *, to_json([${parts.join(', ')}])::VARCHAR AS ${groupColumn} FROM (${grouped})`;
   }
+}
+
+/** A value as a string that is the same in all types of numbers, so that 200 and 200.0 are one group. */
+function keyPartSql(column: string, type: DataType | undefined): string {
+  if (!DataType.isFloat(type) && !DataType.isDecimal(type)) return `${column}::VARCHAR`;
+  // Adding 0 turns -0 into 0.
+  return String.raw`regexp_replace((${column} + 0)::VARCHAR, '\.0+$|(\.\d*[1-9])0+$', '\1')`;
 }
 
 const bytesOf = (batches: readonly RecordBatch[]): number =>

@@ -1,10 +1,9 @@
 import { MisfitError } from '@signaldb/fit-rows';
-import { PermanentError, type SinkType, withoutBadRows } from '@signaldb/pipeline';
+import { type SinkType, withoutBadRows } from '@signaldb/pipeline';
 import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
 import { TableOutput } from '../tables/table-output.ts';
-import { retention, userOrMetricTable } from './output-config.ts';
-import type { TableSourceConfig } from './table-source.ts';
+import { allowDuplicates, retention, userOrMetricTable } from './output-config.ts';
 
 const config = z
   .strictObject({
@@ -13,6 +12,7 @@ const config = z
     key: z.array(z.string().min(1)).default([]),
     time: z.string().min(1).optional(),
     retention,
+    allow_duplicates: allowDuplicates,
   })
   .refine(({ mode, key }) => mode !== 'upsert' || key.length > 0, {
     path: ['key'],
@@ -34,13 +34,7 @@ export const tableSink: SinkType<z.output<typeof config>, RunnerHost> = {
   config,
   delivery: () => 'exactly once',
   async open({ id, config }, context, host) {
-    const loop = context.pipeline.steps.find(
-      (step) =>
-        step.role === 'source' && step.type === 'table' && (step.config as TableSourceConfig).table === config.table,
-    );
-    if (loop)
-      throw new PermanentError(`"${loop.id}" would read these rows again and again. Write them to another table`);
-    const output = new TableOutput(config, id, context, host);
+    const output = new TableOutput({ ...config, key: () => config.key }, id, context, host);
     return {
       transaction: output,
       describe: (schema) => output.prepare(schema).then(() => undefined),

@@ -1,4 +1,4 @@
-import type { TableMetadata } from '@signaldb/iceberg';
+import { currentSchema, type TableMetadata } from '@signaldb/iceberg';
 import {
   arrowBatchType,
   duration,
@@ -10,12 +10,14 @@ import {
   type SourceType,
   type StepContext,
   type StepSpec,
+  stepsBelow,
 } from '@signaldb/pipeline';
 import type { TablePart } from '@signaldb/protocol';
-import { signalTableOf } from '@signaldb/tables';
+import { signalTableOf, signalViews } from '@signaldb/tables';
 import type { Schema } from 'apache-arrow';
 import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
+import { isAttribute } from '../tables/follow-types.ts';
 import { holdProperty } from '../tables/holds.ts';
 import { loadTable } from '../tables/load-table.ts';
 import {
@@ -46,8 +48,15 @@ export const tableSource: SourceType<TableSourceConfig, RunnerHost> = {
   config,
   canReplay: () => true,
   outputEventTypes: () => [arrowBatchType],
-  open: async (step, context, host) => new TableSource(step, context, host),
+  async open(step, context, host) {
+    const table = tableOfSource(step.config.table, await host.controlPlane.tableLocations(context.tenant));
+    return new TableSource(step, table, context, host);
+  },
 };
+
+/** The table whose commits a source follows. A built-in view stands for its table, unless a table has its name. */
+export const tableOfSource = (name: string, tables: { has(name: string): boolean }): string =>
+  tables.has(name) ? name : (signalViews.get(name) ?? name);
 
 /** The query for a source's rows. `from` is SQL that stands for the table. */
 export function sourceSql({ table, columns, where }: TableSourceConfig, from = quoteName(table)): string {
@@ -67,12 +76,18 @@ class TableSource implements Source {
   readonly #host: RunnerHost;
   readonly #queries: Queries;
   readonly #hold: string;
+  readonly #table: string;
+  readonly #rollup: string | undefined;
+  /** The SQL types of the columns that SQL showed at the start, including the attributes of uncommitted rows. */
+  #shown: ReadonlyMap<string, string> = new Map();
   #known: { readonly location: string | undefined; readonly metadata: TableMetadata | undefined } | undefined;
   /** Where a new pipeline begins: at the table as it was when this step was opened, however long the others take. */
   #first: TablePosition | undefined;
   #heldAt = Number.NEGATIVE_INFINITY;
 
-  constructor({ id, config }: StepSpec<TableSourceConfig>, context: StepContext, host: RunnerHost) {
+  constructor({ id, config }: StepSpec<TableSourceConfig>, table: string, context: StepContext, host: RunnerHost) {
+    this.#table = table;
+    this.#rollup = stepsBelow(context.pipeline, id).find(({ type }) => type === 'rollup')?.id;
     this.#config = config;
     this.#context = context;
     this.#host = host;
@@ -82,12 +97,25 @@ class TableSource implements Source {
 
   async describe(): Promise<Schema> {
     const metadata = await this.#load();
-    const part = metadata && { table: this.#config.table, tableUuid: metadata['table-uuid'], snapshots: [] };
-    if (part) return (await this.#queries.all({ sql: sourceSql(this.#config), part })).schema;
-    const { table } = this.#config;
-    if (!signalTableOf(table))
+    const table = this.#table;
+    if (!metadata && !signalTableOf(table))
       throw new Error(`there is no table "${table}". Create it, or correct the name and its case`);
-    return (await this.#queries.all({ sql: `FROM (${sourceSql(this.#config)}\n) LIMIT 0` })).schema;
+    // While uncommitted rows are unavailable, the committed ones can be read all the same.
+    if (signalTableOf(table)) this.#shown = await this.#queries.columns(quoteName(table)).catch(() => this.#shown);
+    const part = metadata && { table, tableUuid: metadata['table-uuid'], snapshots: [] };
+    return (await this.#queries.all({ sql: `FROM (${this.#sql()}\n) LIMIT 0`, ...(part && { part }) })).schema;
+  }
+
+  /** An attribute that only uncommitted rows have is null in the committed ones. */
+  #sql(): string {
+    const metadata = this.#known?.metadata;
+    const committed = new Set(metadata && currentSchema(metadata).fields.map(({ name }) => name.toLowerCase()));
+    const nulls = [...this.#shown]
+      .filter(([name]) => metadata && isAttribute(name) && !committed.has(name.toLowerCase()))
+      .map(([name, type]) => `NULL::${type} AS ${quoteName(name)}`);
+    const table = quoteName(this.#config.table);
+    const padded = `(FROM ${table} UNION ALL BY NAME SELECT ${nulls.join(', ')} WHERE false) AS ${table}`;
+    return sourceSql(this.#config, nulls.length > 0 ? padded : table);
   }
 
   async poll(from: Position | undefined): Promise<'ready' | 'idle'> {
@@ -103,7 +131,7 @@ class TableSource implements Source {
     const to = range.to === undefined ? this.#next(from, metadata, range.rowsMax) : this.#parse(range.to);
     const part = from?.uuid && to && partBetween(from, to, this.#existing(metadata), this.#config.rewrites);
     if (part && !(range.shortcut && (await this.#readThrough(range.shortcut, part))))
-      for await (const rows of this.#queries.rows({ sql: sourceSql(this.#config), part }))
+      for await (const rows of this.#queries.rows({ sql: this.#sql(), part }))
         await emit({ eventType: arrowBatchType, rows });
     return range.to ?? JSON.stringify(to);
   }
@@ -118,7 +146,7 @@ class TableSource implements Source {
    * false if that isn't possible. If the query fails, the step has to find the rows that cause it.
    */
   async #readThrough({ step, emit, count }: Shortcut, part: TablePart): Promise<boolean> {
-    const input = `(${sourceSql(this.#config)}\n)`;
+    const input = `(${this.#sql()}\n)`;
     const sql = queryOn(step, input);
     if (sql === undefined) return false;
     const batches = this.#queries.rowsIfComplete({ sql, part });
@@ -138,30 +166,31 @@ class TableSource implements Source {
 
   /** The first round reads nothing. It only fixes where the reading begins. */
   #next(from: TablePosition | undefined, metadata: TableMetadata | undefined, rowsMax: number): TablePosition {
-    const { table, delay, rewrites } = this.#config;
+    const { delay, rewrites } = this.#config;
     if (!from) return this.#first!;
     const untilMs = delay > 0 ? this.#host.access.clusterKey.now() - delay : Number.POSITIVE_INFINITY;
-    if (from.uuid) return nextPosition(from, this.#existing(metadata), { rowsMax, untilMs, rewrites });
+    if (from.uuid)
+      return nextPosition(from, this.#existing(metadata), { rowsMax, untilMs, rewrites, rollup: this.#rollup });
     // A signal's table appears with its first rows, all of which are new.
     const isWhole = metadata?.snapshots.every((snapshot) => snapshot['sequence-number'] <= metadata.snapshots.length);
-    return isWhole ? { ...from, uuid: metadata!['table-uuid'] } : firstPosition(table, metadata, 'beginning');
+    return isWhole ? { ...from, uuid: metadata!['table-uuid'] } : firstPosition(this.#table, metadata, 'beginning');
   }
 
   #existing(metadata: TableMetadata | undefined): TableMetadata {
-    if (!metadata) throw new Error(`the table ${this.#config.table} was dropped or renamed`);
+    if (!metadata) throw new Error(`the table ${this.#table} was dropped or renamed`);
     return metadata;
   }
 
   /** A position in another table, which the step had before its file was changed, counts as none. */
   #parse(position: Position | undefined): TablePosition | undefined {
     const parsed: TablePosition | undefined = position === undefined ? undefined : JSON.parse(position);
-    return parsed?.table === this.#config.table ? parsed : undefined;
+    return parsed?.table === this.#table ? parsed : undefined;
   }
 
   /** The name of the metadata file shows whether the table has changed, and is much smaller. */
   async #load(): Promise<TableMetadata | undefined> {
     const { tenant } = this.#context;
-    const { table } = this.#config;
+    const table = this.#table;
     const location = (await this.#host.controlPlane.tableLocations(tenant)).get(table);
     if (!this.#known || this.#known.location !== location)
       this.#known = { location, metadata: await loadTable(this.#host.catalog, tenant, table) };
@@ -174,7 +203,7 @@ class TableSource implements Source {
     const behind = first - Number(metadata.properties[this.#hold]);
     const mayWait = behind > 0 && behind < holdLag.snapshots && performance.now() - this.#heldAt < holdLag.ms;
     if (behind === 0 || mayWait || uuid !== metadata['table-uuid']) return;
-    await this.#host.catalog.commitTable(this.#context.tenant, this.#config.table, {
+    await this.#host.catalog.commitTable(this.#context.tenant, this.#table, {
       requirements: [{ type: 'assert-table-uuid', uuid }],
       updates: [{ action: 'set-properties', updates: { [this.#hold]: String(first) } }],
     });

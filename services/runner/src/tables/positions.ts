@@ -62,6 +62,12 @@ function addsRows(snapshot: Snapshot, rewrites: RewriteRule): boolean {
   return added === 'new' || (added === 'mixed' && rewrites !== 'skip');
 }
 
+const replacesRows = (snapshot: Snapshot): boolean =>
+  addedRowsOf(snapshot) === 'mixed' || Number(snapshot.summary['added-delete-files']) > 0;
+
+export const replacedRowsProblem = (table: string, rollup: string): string =>
+  `rows of the table ${table} replace earlier ones, and the rollup "${rollup}" would count both. Use a view with GROUP BY instead, or read a table that only gets new rows`;
+
 function rewritten({ table }: TablePosition, snapshot: Snapshot): PermanentError {
   return new PermanentError(
     `another engine has rewritten files of the table ${table} in the snapshot ${snapshot['snapshot-id']}, so its new rows can't be told from the old ones. Set config.rewrites to "read" to get all rows of these files, or to "skip" to get none, and run the pipeline again`,
@@ -104,13 +110,15 @@ interface RoundLimits {
   /** Later snapshots wait. */
   readonly untilMs: number;
   readonly rewrites: RewriteRule;
+  /** The id of a rollup that adds the rows up, and so can't take a row that replaces another. */
+  readonly rollup?: string | undefined;
 }
 
 /** The end of a round of about `rowsMax` rows. Rounds consist of whole files. @throws PermanentError */
 export function nextPosition(
   from: TablePosition,
   metadata: TableMetadata,
-  { rowsMax, untilMs, rewrites }: RoundLimits,
+  { rowsMax, untilMs, rewrites, rollup }: RoundLimits,
 ): TablePosition {
   const { filesDone, ...whole } = from;
   if (filesDone !== undefined) {
@@ -128,6 +136,10 @@ export function nextPosition(
     if (rewrites === 'fail' && addedRowsOf(snapshot) === 'mixed') {
       if (last) break;
       throw rewritten(from, snapshot);
+    }
+    if (rollup !== undefined && replacesRows(snapshot) && addsRows(snapshot, rewrites)) {
+      if (last) break;
+      throw new PermanentError(replacedRowsProblem(from.table, rollup));
     }
     if (addsRows(snapshot, rewrites)) {
       // The round would have a replaced row and its replacement, and files with deletes are read in no certain order.

@@ -3,7 +3,7 @@ import { clockOffsetMsMax } from '@signaldb/cluster';
 import type { FlightMessage } from '@signaldb/flight';
 import { createHmacSeal } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
-import type { StepContext } from '@signaldb/pipeline';
+import { jsonRows, type StepContext } from '@signaldb/pipeline';
 import { queryOutcome, stepQuery, type TablePart, ticketKeyPurpose } from '@signaldb/protocol';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import type { RunnerHost } from '../host.ts';
@@ -52,6 +52,16 @@ export class Queries {
     for await (const message of this.#messages(query)) messages.push(message);
     const batches = messages.flatMap(({ batch }) => (batch?.numRows ? [batch] : []));
     return { schema: messages.find(({ schema }) => schema)!.schema!, batches };
+  }
+
+  async isEmpty(sql: string): Promise<boolean> {
+    return (await this.all({ sql: `FROM (${sql}\n) LIMIT 1` })).batches.length === 0;
+  }
+
+  /** The names of a query's columns, with their SQL types. */
+  async columns(sql: string): Promise<Map<string, string>> {
+    const rows = (await this.all({ sql: `DESCRIBE ${sql}` })).batches.flatMap(jsonRows);
+    return new Map(rows.map((row) => [String(row.column_name), String(row.column_type)]));
   }
 
   async *#messages({ sql, inputs = {}, part }: Query): AsyncGenerator<FlightMessage> {

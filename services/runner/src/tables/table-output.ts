@@ -1,6 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import { changeColumn, fitRows, MisfitError } from '@signaldb/fit-rows';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
+  changeTable,
   currentSchema,
   identifierFields,
   sqlTypesOf,
@@ -26,19 +28,23 @@ import {
   tenantHeader,
 } from '@signaldb/protocol';
 import { isKeyedTable, retentionColumnProperty, retentionProperty, signalTableOf } from '@signaldb/tables';
-import { Field, type RecordBatch, Schema } from 'apache-arrow';
+import { DataType, Field, type RecordBatch, Schema } from 'apache-arrow';
 import type { RunnerHost } from '../host.ts';
+import { commonColumn, derivedProperty, isAttribute, mismatchesOf, replaceColumn } from './follow-types.ts';
 import { loadTable } from './load-table.ts';
 import { fitMetricRows } from './metric-rows.ts';
+import { isQueryFault, Queries, quoteName } from './query.ts';
 import { Transaction } from './transaction.ts';
 
 export interface OutputTable {
   readonly table: string;
   /** The columns by which later rows replace earlier ones. Empty: rows are appended. */
-  readonly key: readonly string[];
+  readonly key: () => readonly string[];
   /** The column by whose days a new table is partitioned, and by which its retention is counted. */
   readonly time?: string | undefined;
   readonly retention?: string | undefined;
+  /** Whether the table's types follow those of the rows, whoever has created it. */
+  readonly isDerived?: boolean;
 }
 
 /** A table as it was when it was prepared for rows of a schema. */
@@ -46,6 +52,12 @@ interface Target {
   readonly schema: Schema;
   readonly uuid: string | undefined;
   readonly fit: (rows: RecordBatch) => RecordBatch;
+  /** Absent for a signal's table. */
+  readonly metadata?: TableMetadata;
+  /** Whether the table's types have been widened as far as possible. */
+  readonly hasFollowed?: boolean;
+  /** Converts the columns that the table has as strings. */
+  readonly castSql?: string | undefined;
 }
 
 /** The name under which a table records a step's rounds. */
@@ -58,6 +70,7 @@ export class TableOutput implements SinkTransaction {
   readonly #context: StepContext;
   readonly #output: OutputTable;
   readonly #producer: string;
+  readonly #queries: Queries;
   #target: Target | undefined;
   #open: { readonly transaction: Transaction; readonly uuid: string | undefined } | undefined;
 
@@ -65,33 +78,80 @@ export class TableOutput implements SinkTransaction {
     this.#host = host;
     this.#context = context;
     this.#output = output;
+    this.#queries = new Queries(host, context);
     this.#producer = producerOf(context.pipeline.name, stepId, context.pipelineId);
   }
 
   /** Makes the table ready for rows of this schema. Rejects if their types don't fit. A check changes nothing. */
   async prepare(schema: Schema): Promise<void> {
     if (this.#target && isSameSchema(this.#target.schema, schema)) return;
-    const signal = signalTableOf(this.#output.table);
-    const target = signal
+    const { table } = this.#output;
+    const signal = signalTableOf(table);
+    this.#target = signal
       ? { schema, uuid: undefined, fit: (rows: RecordBatch) => fitMetricRows(rows, signal) }
       : await this.#prepareUserTable(schema);
-    try {
-      target?.fit(noRows(schema));
-    } catch (error) {
-      if (!(error instanceof MisfitError)) throw error;
-      throw new Error(`its rows don't fit the table ${this.#output.table}: ${error.message}`);
-    }
-    this.#target = target;
+    const misfit = this.#target && (await this.#fit(noRows(schema)).then(() => undefined, misfitOnly));
+    if (!misfit) return;
+    this.#target = undefined;
+    throw new Error(`its rows don't fit the table ${table}: ${misfit.message}`);
   }
 
   /** @throws MisfitError if some values don't fit. None of the rows is written then */
   async write(rows: RecordBatch): Promise<void> {
     await this.prepare(rows.schema);
-    const { fit, uuid } = this.#target!;
-    const fitted = fit(rows);
+    const fitted = await this.#fit(rows);
+    const { uuid } = this.#target!;
     this.#open ??= { transaction: this.#begin(uuid), uuid };
     if (this.#open.uuid !== uuid) throw new Error(`the table ${this.#output.table} was replaced`);
-    await this.#open.transaction.add(fitted);
+    for (const batch of fitted) await this.#open.transaction.add(batch);
+  }
+
+  /** The rows in the table's stored types. If they don't fit, the table's types follow theirs. @throws MisfitError */
+  async #fit(rows: RecordBatch): Promise<RecordBatch[]> {
+    const target = this.#target!;
+    try {
+      const { castSql: sql } = target;
+      const cast =
+        sql && rows.numRows > 0 ? (await this.#queries.all({ sql, inputs: { input: rows } })).batches : [rows];
+      return sql && rows.numRows === 0 ? [] : cast.map(target.fit);
+    } catch (error) {
+      if (!(error instanceof MisfitError) || !target.metadata || target.hasFollowed) throw error;
+      const strings = await this.#followTypes(target.metadata, rows);
+      if (this.#context.isCheck && strings) return [];
+      const casts = strings?.map(quoteName).map((name) => `${name}::VARCHAR AS ${name}`) ?? [];
+      const castSql = casts.length > 0 ? `SELECT * REPLACE (${casts.join(', ')}) FROM input` : undefined;
+      this.#target = { ...(await this.#prepareUserTable(target.schema))!, hasFollowed: true, castSql };
+      return this.#fit(rows);
+    }
+  }
+
+  /**
+   * Widens the columns that follow their source.
+   * @returns the columns of the rows that the table has as strings. Undefined if no column follows
+   */
+  async #followTypes(metadata: TableMetadata, { schema, numRows }: RecordBatch): Promise<string[] | undefined> {
+    const { table: name, isDerived } = this.#output;
+    const { tenant, isCheck } = this.#context;
+    const { properties } = metadata;
+    // Tables from before the property existed: a type that can't be converted at all would stop their pipeline.
+    const wouldStop = numRows === 0 && producerMarkOf(properties, this.#producer) !== undefined;
+    const allFollow = isDerived || derivedProperty in properties || wouldStop;
+    const mismatches = mismatchesOf(metadata, schema).filter(({ stored }) => allFollow || isAttribute(stored.name));
+    if (mismatches.length === 0) return undefined;
+    const strings: string[] = [];
+    for (const mismatch of isCheck ? [] : mismatches) {
+      const column = await commonColumn(this.#queries, name, mismatch);
+      if (!column) continue;
+      if (DataType.isUtf8(column.type) && !DataType.isUtf8(mismatch.given.type)) strings.push(mismatch.given.name);
+      const differs = (base: TableMetadata) => mismatchesOf(base, new Schema([column])).length > 0;
+      if (!differs(metadata)) continue;
+      await this.#ask(alterTable, { name, schemaIpc: nullableSchema([column]) }).catch(async (error: unknown) => {
+        if (!isQueryFault(error)) throw error;
+        const change = (base: TableMetadata) => (differs(base) ? replaceColumn(base, column) : undefined);
+        await changeTable(this.#host.catalog, tenant, name, randomUUID(), change);
+      });
+    }
+    return strings;
   }
 
   async committed(): Promise<Checkpoint | undefined> {
@@ -120,7 +180,8 @@ export class TableOutput implements SinkTransaction {
   }
 
   async #prepareUserTable(schema: Schema): Promise<Target | undefined> {
-    const { table: name, key, time, retention } = this.#output;
+    const { table: name, time, retention } = this.#output;
+    const key = this.#output.key();
     const { isCheck } = this.#context;
     const fields = schema.fields.filter((field) => key.length === 0 || field.name !== changeColumn);
     const absent = [...key, ...(time ? [time] : [])].find((column) => !fields.some((field) => field.name === column));
@@ -153,11 +214,12 @@ export class TableOutput implements SinkTransaction {
     }
     const columns = userColumns(currentSchema(metadata), sqlTypesOf(metadata.properties));
     const keys = key.length > 0 ? keyOf(metadata) : undefined;
-    return { schema, uuid: metadata['table-uuid'], fit: (rows) => fitRows(rows, { columns, keys }) };
+    return { schema, metadata, uuid: metadata['table-uuid'], fit: (rows) => fitRows(rows, { columns, keys }) };
   }
 
   async #create(fields: readonly Field[]): Promise<TableMetadata> {
-    const { table: name, key, time } = this.#output;
+    const { table: name, time } = this.#output;
+    const key = this.#output.key();
     const request = {
       name,
       schemaIpc: nullableSchema(fields),
@@ -165,6 +227,10 @@ export class TableOutput implements SinkTransaction {
       ...(time && { partitionSpec: { fields: [{ column: time, transform: 'day' }] } }),
     };
     const failure = await this.#ask(createTable, request).catch((error: unknown) => error);
+    if (failure === undefined) {
+      const updates = [{ action: 'set-properties', updates: { [derivedProperty]: 'true' } }] as const;
+      await this.#host.catalog.commitTable(this.#context.tenant, name, { requirements: [], updates });
+    }
     // Another step may have created it at the same time.
     const metadata = await this.#load();
     if (metadata) return metadata;
@@ -174,10 +240,10 @@ export class TableOutput implements SinkTransaction {
   }
 
   #checkKey(metadata: TableMetadata): void {
-    const { table, key } = this.#output;
+    const { table } = this.#output;
     if (!takesRows(metadata))
       throw new PermanentError(`only other engines write to ${table}, which has Iceberg's format version 3`);
-    const [present, wanted] = [keyOf(metadata), key].map((names) =>
+    const [present, wanted] = [keyOf(metadata), this.#output.key()].map((names) =>
       names
         .map((name) => name.toLowerCase())
         .sort()
@@ -201,7 +267,12 @@ export class TableOutput implements SinkTransaction {
   }
 }
 
-const keyOf = (metadata: TableMetadata): string[] =>
+function misfitOnly(error: unknown): MisfitError {
+  if (error instanceof MisfitError) return error;
+  throw error;
+}
+
+export const keyOf = (metadata: TableMetadata): string[] =>
   isKeyedTable(metadata.properties) ? identifierFields(currentSchema(metadata)).map(({ name }) => name) : [];
 
 const nullableSchema = (fields: readonly Field[]): string =>

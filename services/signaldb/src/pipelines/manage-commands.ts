@@ -126,7 +126,7 @@ export const manageCommands: readonly Command[] = [
   confirmed(
     'reset',
     'starts a pipeline anew, as its sources’ "from" says',
-    'The pipeline forgets its place, but its tables keep their rows. Drop them first if it reads from the beginning, or rows count twice.',
+    'The pipeline forgets its place, but its tables keep their rows. If it reads from the beginning, drop them first.',
   ),
   confirmed('delete', 'removes a pipeline, but not its tables', 'The pipeline and its place are deleted.'),
 ];

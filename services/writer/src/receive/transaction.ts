@@ -67,6 +67,7 @@ class Transaction {
   #waiting: RecordBatch[] = [];
   #waitingBytes = 0;
   #batches = 0;
+  #columns = '';
   #versionMs = 0;
   #tableUuid: string | undefined;
 
@@ -87,7 +88,11 @@ class Transaction {
       // A later round has to replace the rows of an earlier one, whatever the clocks of the writers say.
       const before = producerMarkOf(state.metadata.properties, this.#producer);
       this.#versionMs = Math.max(this.#versionMs, (before?.versionMs ?? 0) + 1);
+    } else if (String(batch.schema.fields) !== this.#columns) {
+      // The producer has added or changed a column during the round.
+      await catalogTurn.run(() => state.refresh());
     }
+    this.#columns = String(batch.schema.fields);
     this.#waiting.push(withVersions(this.#producer, this.#received(batch)).batch);
     this.#waitingBytes += batch.data.byteLength;
     if (this.#waitingBytes < waitingBytesMax) return;

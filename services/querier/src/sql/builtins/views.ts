@@ -1,4 +1,5 @@
 import { quoteIdentifier } from '@signaldb/duckdb';
+import { signalViews } from '@signaldb/tables';
 import type { ShownColumn } from '../../columns/shown-columns.ts';
 import { severity } from './log-content.ts';
 
@@ -60,7 +61,7 @@ const statuses = "CASE status_code WHEN 1 THEN 'ok' WHEN 2 THEN 'error' ELSE 'un
 export const builtinViews: readonly BuiltinView[] = [
   {
     name: 'spans',
-    reads: 'traces',
+    reads: signalViews.get('spans')!,
     comment:
       'The table traces in types for people: times as TIMESTAMP (UTC), durations in milliseconds, kinds and statuses as words',
     timeColumn: 'start_time',
@@ -78,7 +79,7 @@ export const builtinViews: readonly BuiltinView[] = [
   },
   {
     name: 'span_events',
-    reads: 'traces',
+    reads: signalViews.get('span_events')!,
     comment: 'Events of spans, one row an event',
     from: '(SELECT trace_id, span_id, service_name, name AS span_name, unnest(events) AS event FROM traces WHERE events IS NOT NULL)',
     columns: (stored) => [
@@ -91,7 +92,7 @@ export const builtinViews: readonly BuiltinView[] = [
   },
   {
     name: 'log_lines',
-    reads: 'logs',
+    reads: signalViews.get('log_lines')!,
     comment: 'The table logs in types for people: times as TIMESTAMP (UTC), severity as a word',
     timeColumn: 'time',
     from: 'logs',

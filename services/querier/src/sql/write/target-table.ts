@@ -1,7 +1,7 @@
 import { quoteIdentifier } from '@signaldb/duckdb';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { currentSchema, identifierFields, sqlTypesOf, type TableMetadata } from '@signaldb/iceberg';
-import { isKeyedTable } from '@signaldb/tables';
+import { isKeyedTable, withoutReplaced } from '@signaldb/tables';
 import { shownType } from '../../columns/shown-type.ts';
 import { type ChangedTable, mergeChange } from './change-writer.ts';
 import { eraseAdvice } from './named-table.ts';
@@ -22,7 +22,7 @@ export interface TargetTable {
 export function targetTable(metadata: TableMetadata, name: string, { effect }: InsertStatement): TargetTable {
   const changed = effect && changedTable(metadata, name, effect === 'REPLACE' ? 'INSERT OR REPLACE' : effect);
   const sqlTypes = sqlTypesOf(metadata.properties);
-  const columns = currentSchema(metadata).fields.map(
+  const columns = withoutReplaced(currentSchema(metadata).fields).map(
     ({ id, name: column, type, required }) =>
       `${quoteIdentifier(column)} ${shownType(id, type, sqlTypes).type}${required ? ' NOT NULL' : ''}`,
   );
@@ -49,5 +49,5 @@ export function changedTable(metadata: TableMetadata, name: string, effect: stri
       Status.INVALID_ARGUMENT,
       `${effect} needs a table with a PRIMARY KEY, and ${name} has none; create another table with CREATE TABLE, and copy the rows with INSERT${eraseAdvice(effect)}`,
     );
-  return { columns: schema.fields.map(({ name: column }) => column), keys };
+  return { columns: withoutReplaced(schema.fields).map(({ name: column }) => column), keys };
 }
