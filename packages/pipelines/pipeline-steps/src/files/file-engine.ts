@@ -1,6 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { quoteLiteral } from '@signaldb/duckdb';
 import type { ArrowSettings } from '@signaldb/pipeline';
 import type { RecordBatch } from 'apache-arrow';
@@ -24,9 +25,9 @@ export class FileEngine {
   async select(rows: RecordBatch, list: string, condition = 'true'): Promise<RecordBatch[]> {
     await using connection = await this.memory.connect();
     connection.registerBatches('batches', [rows]);
-    return await Array.fromAsync(
+    return await Readable.from(
       await connection.query(`SELECT ${list} FROM batches AS signaldb_row WHERE ${condition}`),
-    );
+    ).toArray();
   }
 
   async column<T>(rows: RecordBatch, expression: string): Promise<T[]> {

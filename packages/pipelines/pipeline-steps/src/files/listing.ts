@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { glob, open, readdir, stat } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
+import { Readable } from 'node:stream';
 import { type FileSourceConfig, formatOf } from './file-config.ts';
 import { isCompressed, readContent } from './text/file-bytes.ts';
 
@@ -50,7 +51,7 @@ export class Listing {
       ? (await filesBelow(path)).filter((file) => formatOf(file, this.#config))
       : found
         ? [path]
-        : await Array.fromAsync(glob(this.#config.path, { cwd: this.#baseDir }));
+        : await Readable.from(glob(this.#config.path, { cwd: this.#baseDir })).toArray();
     return this.#describe(paths);
   }
 

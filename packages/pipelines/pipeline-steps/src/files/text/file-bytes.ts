@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { pipeline } from 'node:stream';
+import { pipeline, Readable } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 
 const chunkBytes = 1 << 20;
@@ -21,4 +21,4 @@ export async function* contentOf(path: string, start: number, end: number): Asyn
 }
 
 export const readContent = async (path: string, start: number, end: number): Promise<Buffer> =>
-  Buffer.concat(await Array.fromAsync(contentOf(path, start, end)));
+  Buffer.concat(await Readable.from(contentOf(path, start, end)).toArray());
