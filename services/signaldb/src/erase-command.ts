@@ -1,3 +1,4 @@
+import { progressPrinter } from './erase-progress.ts';
 import { join } from 'node:path';
 import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
@@ -34,7 +35,7 @@ export const erase = defineCommand({
     checkName(tenant, 'namespace');
     const { store } = openConfiguredStore({ config: config.store, defaultDir: join(config.dataDir, 'warehouse') });
     const credentials = credentialsOf(config);
-    // With the cluster's key at hand, the account only counts the rows, so it needs no more than the right to read them.
+    // With the cluster's key at hand, the account only counts the rows, so it needs no more than permission to read them.
     const ofCluster = clusterCredentials(config);
     const authorization = credentials.key.authorization();
     const endpoint = { url: flightUrlOf(config), credentials, ...clientTls(config) };
@@ -51,6 +52,7 @@ export const erase = defineCommand({
       return rows;
     };
     try {
+      process.stderr.write(`Counting the matching rows of ${tenant}.${table}.\n`);
       const count = await countRows().catch(async (error) => {
         throw await explainFlightError(error, endpoint);
       });
@@ -72,6 +74,7 @@ export const erase = defineCommand({
             table,
             where,
             countRows,
+            onProgress: progressPrinter((line) => process.stderr.write(line)),
           });
         },
         ofCluster.source ? ofCluster : credentials,

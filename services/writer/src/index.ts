@@ -7,4 +7,4 @@ export {
   maintenanceSteps,
   type StepResult,
 } from './maintenance/by-hand.ts';
-export { type EraseOptions, eraseFromTable } from './maintenance/erase.ts';
+export { type EraseOptions, type EraseProgress, eraseFromTable } from './maintenance/erase.ts';

@@ -5,7 +5,7 @@ import { writerConfig } from '../config.ts';
 import { openStream, spansOf, timeOfSpans } from '../testing/acceptor.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
-import { type EraseOptions, eraseFromTable } from './erase.ts';
+import { type EraseOptions, type EraseProgress, eraseFromTable } from './erase.ts';
 
 let duckdb: DuckDbReader;
 beforeAll(async () => {
@@ -61,6 +61,17 @@ it('writes files with such rows anew, and leaves no older file', async () => {
       .flatMap((file) => [file, sideFileOf(file, 'traceFilter'), sideFileOf(file, 'traceIndex')])
       .sort(),
   );
+});
+
+it('reports each file, the rows that it waits for, and the old files', async () => {
+  const reported: EraseProgress[] = [];
+  const left = [0, 5];
+  await erase(`"span.k" = 'v2'`, { countRows: async () => left.pop()!, onProgress: (step) => reported.push(step) });
+  const steps = reported.map(({ step }) => step).join(' ');
+  expect(steps).toMatch(/^(files )+commits (files )+deletion$/);
+  expect(reported[0]).toEqual({ step: 'files', checked: 0, files: 3, rows: 0 });
+  expect(reported).toContainEqual({ step: 'commits', rows: 5 });
+  expect(reported.at(-2)).toMatchObject({ rows: 3 });
 });
 
 it('refuses a table whose older files have to stay', async () => {

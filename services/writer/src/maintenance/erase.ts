@@ -27,6 +27,15 @@ export interface ErasedRows {
   readonly files: number;
 }
 
+/** What an erasure is doing. */
+export type EraseProgress =
+  /** It checks and rewrites the table's files. `rows` were erased so far. */
+  | { readonly step: 'files'; readonly checked: number; readonly files: number; readonly rows: number }
+  /** It waits for rows that writers haven't committed. `rows` is the number that queries still find. */
+  | { readonly step: 'commits'; readonly rows: number }
+  /** It waits until no query can still be reading the old files. */
+  | { readonly step: 'deletion'; readonly files: number; readonly leftMs: number };
+
 export interface EraseOptions extends StoredData {
   readonly tenant: string;
   readonly table: string;
@@ -36,12 +45,15 @@ export interface EraseOptions extends StoredData {
   readonly countRows: () => Promise<number>;
   /** How long queries may find rows that no committed file has. Default 2 minutes. */
   readonly stuckMsMax?: number;
+  /** Called before each file, after each round, and regularly during the last wait. */
+  readonly onProgress?: (progress: EraseProgress) => void;
 }
 
 /** The pause between two rounds, in which writers may commit further rows. */
 const pauseMs = 1000;
 /** After this many commit intervals, rows that were accepted before are in their table, unless something fails. */
 const commitsAwaited = 3;
+const waitReportMs = 60_000;
 
 /**
  * Erases rows from a table until no query finds any, then expires all older snapshots and deletes their files. Resolves
@@ -49,7 +61,7 @@ const commitsAwaited = 3;
  * condition isn't valid.
  */
 export async function eraseFromTable(options: EraseOptions): Promise<ErasedRows> {
-  const { catalog, tenant, table: name, signal } = options;
+  const { catalog, tenant, table: name, signal, onProgress } = options;
   return withTools(options, async ({ context, database, deletions }) => {
     const table = maintainedTable(context, tenant, name, await catalog.loadTable(tenant, name));
     expectErasable(table);
@@ -63,7 +75,12 @@ export async function eraseFromTable(options: EraseOptions): Promise<ErasedRows>
     expectManifests(table, missing);
     expectErasable(table); // A tag may have been created meanwhile.
     deletions.add(filesToDelete);
-    await deletions.finish(signal);
+    const dueMs = performance.now() + context.config.deleteGraceMs;
+    const report = () =>
+      onProgress?.({ step: 'deletion', files: deletions.count, leftMs: Math.max(0, dueMs - performance.now()) });
+    if (deletions.count > 0) report();
+    const timer = setInterval(report, waitReportMs);
+    await deletions.finish(signal).finally(() => clearInterval(timer));
     return erased;
   });
 }
@@ -83,24 +100,25 @@ function expectErasable({ tenant, name, state: { metadata } }: MaintainedTable):
   );
 }
 
-interface Erasure extends Pick<EraseOptions, 'where' | 'countRows' | 'stuckMsMax'> {
+interface Erasure extends Pick<EraseOptions, 'where' | 'countRows' | 'stuckMsMax' | 'onProgress'> {
   readonly connection: Connection;
 }
 
 /** Erases rows until no query finds any. */
 async function eraseAll(context: MaintenanceContext, table: MaintainedTable, erasure: Erasure): Promise<ErasedRows> {
-  const { countRows, stuckMsMax = 120_000 } = erasure;
+  const { countRows, onProgress, stuckMsMax = 120_000 } = erasure;
   // A query doesn't find rows that were replaced since, but these may still be on their way into a file.
   const commitsMs = hasUniqueKeys(table.state.metadata) ? commitsAwaited * context.config.commitIntervalMs : 0;
   const settledAt = performance.now() + commitsMs;
   const erased = { rows: 0, files: 0 };
   for (let progressAt = performance.now(); ; await sleep(pauseMs, undefined, { signal: context.stopping })) {
     const began = performance.now();
-    const { rows, files } = await eraseRows(context, table, erasure);
+    const { rows, files } = await eraseRows(context, table, erasure, erased.rows);
     erased.rows += rows;
     erased.files += files;
     const left = await countRows();
     if (left === 0 && began >= settledAt) return erased;
+    onProgress?.({ step: 'commits', rows: left });
     if (left === 0 || rows > 0) progressAt = performance.now();
     if (performance.now() - progressAt > stuckMsMax)
       throw new Error(
@@ -117,7 +135,8 @@ async function eraseAll(context: MaintenanceContext, table: MaintainedTable, era
 async function eraseRows(
   context: MaintenanceContext,
   table: MaintainedTable,
-  { connection, where }: Erasure,
+  { connection, where, onProgress }: Erasure,
+  rowsBefore: number,
 ): Promise<ErasedRows> {
   const { store, reader, stopping } = context;
   await table.catalogTurn.run(() => table.state.refresh());
@@ -127,8 +146,9 @@ async function eraseRows(
     throw new Error(`rows of ${table.tenant}.${table.name} can't be erased: ${plan.unsupported.join(', ')}`);
   const erased = { rows: 0, files: 0 };
   const refused: NotRewritableError[] = [];
-  for (const planned of plan.files) {
+  for (const [checked, planned] of plan.files.entries()) {
     stopping.throwIfAborted();
+    onProgress?.({ step: 'files', checked, files: plan.files.length, rows: rowsBefore + erased.rows });
     const rows = await countRowsOf(context, table, connection, { planned, where });
     if (rows === 0) continue;
     try {
