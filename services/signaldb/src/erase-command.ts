@@ -1,4 +1,3 @@
-import { progressPrinter } from './erase-progress.ts';
 import { join } from 'node:path';
 import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
@@ -18,6 +17,7 @@ import {
 import { createLogger, defineCommand, defineConfig } from '@signaldb/runtime';
 import { eraseFromTable } from '@signaldb/writer';
 import { signaldbConfig } from './config.ts';
+import { progressPrinter } from './erase-progress.ts';
 import { explainFlightError, flightUrlOf, flightUrlSetting } from './flight-endpoint.ts';
 
 /** `signaldb erase <tenant> <table> <condition>`: erases personal data. */

@@ -15,7 +15,10 @@ it('prints the beginning of each step, and otherwise a line every five seconds',
   ];
   let nowMs = 0;
   const lines: string[] = [];
-  const print = progressPrinter((line) => lines.push(line), () => nowMs);
+  const print = progressPrinter(
+    (line) => lines.push(line),
+    () => nowMs,
+  );
   for (const [seconds, progress, line] of steps) {
     nowMs = seconds * 1000;
     print(progress);

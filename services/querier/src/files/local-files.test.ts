@@ -221,3 +221,21 @@ it('deletes the copies of files that are gone, but not while a query uses them',
   while (existsSync(gone.path)) await sleep(1);
   expect([used, other].map(({ path }) => existsSync(path))).toEqual([true, true]);
 });
+
+it('fetches a copy again only after the former one is deleted', async () => {
+  const keys = Array.from({ length: 30 }, (_, i) => `file-${i}`);
+  await Promise.all(keys.map((key) => put(key, 10)));
+  const wereThere: boolean[] = [];
+  const download: ObjectStore['download'] = (key, path) => {
+    wereThere.push(existsSync(path));
+    return store.download(key, path);
+  };
+  origins = { ...origins, store: { ...origins.store, download } };
+  const files = open();
+  for (const key of keys) (await files.pin('t', object(key), 10)).release();
+  for (const key of keys) {
+    files.forget((id) => id === `s3://bucket/${key}`);
+    expect(existsSync((await files.pin('t', object(key), 10)).path)).toBe(true);
+  }
+  expect(wereThere).toEqual(Array(60).fill(false));
+});

@@ -1,0 +1,49 @@
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, it, jest } from '@jest/globals';
+import { querierConfig } from '../config.ts';
+import { FileAccess } from '../files/file-access.ts';
+import { LocalFiles } from '../files/local-files.ts';
+import { fileId } from '../files/table-file.ts';
+import { Outcome } from '../query/outcome.ts';
+import { tracesOf } from '../testing/spans.ts';
+import { TestWorld } from '../testing/test-world.ts';
+import { createTableReader } from './create-table-reader.ts';
+import type { IsGone } from './listed-files.ts';
+
+it('takes a file as unused only from the end of its query on, however long that runs', async () => {
+  const world = await TestWorld.open();
+  let nowMs = 0;
+  const clock = jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  try {
+    await world.write('traces', tracesOf([{ trace: 'a', id: '1' }]));
+    const origins = { store: world.store, clients: world.cluster };
+    const localFiles = new LocalFiles({ dir: join(world.dir, 'cache'), origins, bytesMax: 1 });
+    const gone: IsGone[] = [];
+    const reader = createTableReader({
+      config: querierConfig.parse({}),
+      catalog: world.catalog,
+      store: world.store,
+      access: new FileAccess({ origins, localFiles, traceFilterBytesMax: 1, sideFileBytesMax: 1, infoBytesMax: 1 }),
+      peers: world.cluster,
+      manifestBytesMax: 0,
+      onFilesGone: (isGone) => gone.push(isGone),
+    });
+    const open = (table: string) => reader.open({ tenant: 'default', tables: [table], times: {} }, new Outcome());
+    const otherQueryAfter = async (seconds: number) => {
+      nowMs += seconds * 1000;
+      (await open('logs')).close();
+      await nextTurn();
+    };
+    const slow = await open('traces');
+    const id = fileId(slow.tables.get('traces')!.files[0]!.source);
+    await otherQueryAfter(60);
+    expect(gone).toEqual([]);
+    slow.close();
+    await otherQueryAfter(60);
+    expect(gone.map((isGone) => isGone(id))).toEqual([true]);
+  } finally {
+    clock.mockRestore();
+    await world.close();
+  }
+});
