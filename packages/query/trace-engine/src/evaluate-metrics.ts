@@ -1,32 +1,27 @@
-import type { TimeRange } from '@signaldb/query-kit/time';
+import { overlaps } from '@signaldb/query-kit/time';
 import {
   type Compare,
-  compareText,
   evaluateSeries,
-  keyOfLabels,
+  firstSeries,
   type Metrics,
   type MetricsQuery,
   type MetricsRange,
-  type Series,
-  type SeriesExpression,
+  SampleRuns,
+  type SparseSeries,
   type TimeSteps,
   timeSteps,
 } from '@signaldb/traceql';
 import { evaluateCompare } from './compare/evaluate-compare.ts';
-import { collect } from './metrics/collect.ts';
-import type { Collector } from './metrics/collector.ts';
-import { FirstSeries } from './metrics/first-series.ts';
-import { SpanMeasurer } from './metrics/measure-spans.ts';
-import { samplesMax, TooManySeriesError } from './metrics/series-table.ts';
-import { withSummaries } from './metrics/use-summaries.ts';
+import { evaluateFunction, type FunctionOptions } from './metrics/evaluate-function.ts';
 import { spanNodes } from './run/paths.ts';
 import type { SpanGroup } from './run/span-group.ts';
-import { groupsWithin } from './run/times.ts';
 import type { TraceLimit } from './run/trace-limit.ts';
-import type { PlacesInUse, TracePlaces } from './run/trace-places.ts';
+import type { TracePlaces } from './run/trace-places.ts';
 
-/** How many times as many series as an answer can have may be counted, if `topk()` or a comparison selects from them. */
-const selectableFactor = 10;
+/** Operators such as `topk()` may work on this many times as many series as the result can have. */
+const operandFactor = 10;
+/** Operators take time for each series and step. This limits their product. */
+const operandStepsMax = 2 ** 25;
 
 /** The spans of a tenant. */
 export interface SpansOfTenant {
@@ -39,10 +34,10 @@ export interface SpansOfTenant {
 
 export interface MetricsOptions {
   readonly query: MetricsQuery;
-  /** Their spans are measured together. Traces with the same id in different tenants remain different traces. */
+  /** Their spans are aggregated together. Traces with the same id in different tenants remain different traces. */
   readonly tenants: readonly SpansOfTenant[];
   readonly range: MetricsRange;
-  /** Of more series, only the first ones in the order of their labels are measured. If series have thousands of samples, fewer are allowed. */
+  /** Of more series, or of series with more than `samplesMax` samples, the first ones in the order of their labels are returned. */
   readonly seriesMax: number;
   /** The greatest number of exemplars per series. The query may ask for fewer. */
   readonly exemplarsMax: number;
@@ -50,102 +45,58 @@ export interface MetricsOptions {
 }
 
 export interface MetricsResult {
-  readonly series: readonly Series[];
-  /** Whether series were left out. `topk()` and other operations have then seen only the first ones. */
+  readonly series: readonly SparseSeries[];
+  /** Whether series were left out. `topk()` and other operators have then seen only the first ones. */
   readonly isCut: boolean;
   readonly steps: TimeSteps;
-  /** The groups that may have spans of the time range. Those whose results were kept aren't read. */
+  /** The groups that may have spans of the time range. Those whose results were cached aren't read. */
   readonly inspected: readonly SpanGroup[];
 }
 
-/** Evaluates a metrics query. @throws TooManyTracesError */
+/** Evaluates a metrics query. @throws QueryError, TooManyTracesError */
 export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsResult> {
-  const { query, range, seriesMax } = options;
-  const steps = timeSteps(range);
-  const selects = query.series.node !== 'metrics' && query.series.node !== 'compare';
-  const collecting = { ...options, steps, seriesMax: selects ? selectableFactor * seriesMax : seriesMax };
+  const { query, signal } = options;
+  const steps = timeSteps(options.range);
   const times = { min: steps.first - steps.stepNs + 1n, max: steps.first + steps.stepNs * BigInt(steps.count - 1) };
-  const tenants = options.tenants.map((tenant) => new TenantInUse(tenant, times));
+  const tenants = options.tenants.map(({ groups, places, traceLimit }) => ({
+    inspected: groups.filter((group) => overlaps(group.times, times)),
+    places: places.onDemand(groups),
+    traceLimit,
+  }));
+  let isCut = false;
+  const onCut = () => {
+    isCut = true;
+  };
+  const hasOperators = query.series.node !== 'metrics' && query.series.node !== 'compare';
+  const operandSeriesMax = Math.min(operandFactor * options.seriesMax, Math.floor(operandStepsMax / steps.count));
+  const functionOptions: FunctionOptions = {
+    tenants,
+    steps,
+    seriesMax: hasOperators ? operandSeriesMax : options.seriesMax,
+    exemplarsMax: Math.min(query.exemplarsMax ?? options.exemplarsMax, options.exemplarsMax),
+    onCut,
+    signal,
+  };
   try {
-    const found = new Map<SeriesExpression, FoundSeries>();
-    for (const node of spanNodes(query.series)) found.set(node, await seriesOf(node, { ...collecting, tenants }));
-    const series = evaluateSeries(query.series, (node) => found.get(node)!.series);
-    const kept = selects ? series.slice(0, seriesMax) : series;
-    return {
-      series: kept,
-      isCut: kept.length < series.length || [...found.values()].some(({ isCut }) => isCut),
-      steps,
-      inspected: tenants.flatMap(({ inspected }) => inspected),
-    };
+    const hasSpans = options.tenants.some(({ groups }) => groups.length > 0);
+    const found = new Map<Metrics | Compare, readonly SparseSeries[]>();
+    for (const node of spanNodes(query.series)) found.set(node, await seriesOf(node, functionOptions, hasSpans));
+    const series = firstSeries(
+      evaluateSeries(query.series, (node) => found.get(node)!, onCut),
+      onCut,
+      { ...(hasOperators && { seriesMax: options.seriesMax }), samplesIn: ({ extent }) => extent.to - extent.from },
+    );
+    return { series, isCut, steps, inspected: tenants.flatMap(({ inspected }) => inspected) };
   } finally {
-    await Promise.all(tenants.map((tenant) => tenant.release()));
+    await Promise.all(tenants.map(({ places }) => places.release()));
   }
 }
 
-class TenantInUse {
-  /** The groups that may have spans of the time range. */
-  readonly inspected: readonly SpanGroup[];
-  readonly hasSpans: boolean;
-  readonly traceLimit: TraceLimit | undefined;
-  readonly #tenant: SpansOfTenant;
-  #inUse: Promise<PlacesInUse> | undefined;
-
-  constructor(tenant: SpansOfTenant, times: TimeRange) {
-    this.inspected = groupsWithin(tenant.groups, times);
-    this.hasSpans = tenant.groups.length > 0;
-    this.traceLimit = tenant.traceLimit;
-    this.#tenant = tenant;
-  }
-
-  readonly places = (): Promise<PlacesInUse> => (this.#inUse ??= this.#tenant.places.use(this.#tenant.groups));
-
-  async release(): Promise<void> {
-    (await this.#inUse?.catch(() => undefined))?.release();
-  }
-}
-
-interface SeriesOptions extends Omit<MetricsOptions, 'tenants'> {
-  readonly steps: TimeSteps;
-  readonly tenants: readonly TenantInUse[];
-}
-
-interface FoundSeries {
-  readonly series: readonly Series[];
-  readonly isCut: boolean;
-}
-
-async function seriesOf(node: Metrics | Compare, options: SeriesOptions): Promise<FoundSeries> {
+async function seriesOf(node: Metrics | Compare, options: FunctionOptions, hasSpans: boolean): Promise<SparseSeries[]> {
   if (node.node === 'compare') return evaluateCompare(node, options);
-  const exemplarsMax = Math.min(options.query.exemplarsMax ?? options.exemplarsMax, options.exemplarsMax);
-  const seriesMax = Math.min(options.seriesMax, Math.floor(samplesMax / options.steps.count));
-  try {
-    const measurer = new SpanMeasurer(node, { ...options, seriesMax, exemplarsMax });
-    await collect(node, measurer, options, (groups) => withSummaries(groups, node, options.steps));
-    const series = measurer.finish();
-    return { series: series.length > 0 ? series : seriesOfNoSpans(node, options), isCut: false };
-  } catch (error) {
-    if (!(error instanceof TooManySeriesError)) throw error;
-    return firstSeriesOf(node, { ...options, seriesMax, exemplarsMax });
-  }
-}
-
-/** A count without `by()` is 0 if no span matches, as in Tempo. Tenants without any spans have no series. */
-function seriesOfNoSpans({ field, by }: Metrics, { steps, tenants }: SeriesOptions): Series[] {
-  if (field !== undefined || by.length > 0 || !tenants.some(({ hasSpans }) => hasSpans)) return [];
-  return [{ labels: [], samples: new Array<number>(steps.count).fill(0), exemplars: [] }];
-}
-
-async function firstSeriesOf(node: Metrics, options: SeriesOptions): Promise<FoundSeries> {
-  // One more series tells whether any is left out. `first` also limits the series of the measurer.
-  const first = new FirstSeries(node, options.steps, options.seriesMax + 1);
-  const measurer = new SpanMeasurer(node, { ...options, seriesMax: Number.POSITIVE_INFINITY });
-  const { paths, needsWholeTraces } = measurer;
-  const pass = (add: Collector['add']) => collect(node, { paths, needsWholeTraces, add }, options);
-  await pass((spans, mask) => first.add(spans, mask));
-  await pass((spans, mask) => measurer.add(spans, first.keep(spans, mask)));
-  const all = measurer
-    .finish()
-    .map((series) => ({ series, key: keyOfLabels(series.labels) }))
-    .sort((a, b) => compareText(a.key, b.key));
-  return { series: all.slice(0, options.seriesMax).map(({ series }) => series), isCut: all.length > options.seriesMax };
+  const series = firstSeries(await evaluateFunction(node, options), options.onCut, { seriesMax: options.seriesMax });
+  // A count without `by()` is 0 if no span matches, as in Tempo. Tenants without any spans have no series.
+  const isTotalCount = node.field === undefined && node.by.length === 0;
+  if (series.length > 0 || !isTotalCount || !hasSpans) return series;
+  return [{ labels: [], samples: new SampleRuns().fillTo(options.steps.count, 0), exemplars: [] }];
 }

@@ -5,7 +5,6 @@ export {
   type MetricsResult,
   type SpansOfTenant,
 } from './evaluate-metrics.ts';
-export { TooManySeriesError } from './metrics/series-table.ts';
 export { type ReadTraceOptions, readTrace, type TraceRows } from './read-trace.ts';
 export { columnsOfMetrics, columnsOfSearch, spanNodes } from './run/paths.ts';
 export { PlacesOfTenants } from './run/places-of-tenants.ts';
@@ -15,6 +14,6 @@ export { TooManyTracesError, type TracePlaces } from './run/trace-places.ts';
 export { type AnyValueJson, anyValueOf, scalarValueOf } from './search/any-value.ts';
 export type { FoundSpan, FoundSpanset, FoundTrace, KeyValueJson } from './search/describe-traces.ts';
 export { type SearchOptions, type SearchResult, searchTraces } from './search/search-traces.ts';
-export { type Examples, summarizedRowsMin } from './summary/format.ts';
+export { type Summaries, summarizedRowsMin } from './summary/format.ts';
 export { openSummary, summaryKind } from './summary/read-summary.ts';
 export { type AttributePlace, attributeNames, type FieldValue, fieldValues } from './tags.ts';

@@ -11,11 +11,12 @@ import {
   TimeSlice,
   textOf,
 } from '@signaldb/query-kit';
-import type { TimeRange } from '@signaldb/query-kit/time';
+import { isWithin, type TimeRange } from '@signaldb/query-kit/time';
 import {
   type Field,
   type FieldExpression,
   formatExpression,
+  isOfSpanAlone,
   type Scalar,
   scalarsOf,
   type Value,
@@ -23,11 +24,11 @@ import {
 import { FirstValues } from './first-values.ts';
 import { codesOfRows } from './pipeline/group-rows.ts';
 import { pathsOfExpression, pathsOfField } from './run/paths.ts';
-import { type Found, isOfSpanAlone, PipelineRun, type PipelineRunOptions } from './run/pipeline-run.ts';
+import { type Found, PipelineRun, type PipelineRunOptions } from './run/pipeline-run.ts';
 import { readSpans, type SpanGroup } from './run/span-group.ts';
-import { groupsRunningIn, isWithin, keepRunningIn } from './run/times.ts';
+import { groupsRunningIn, keepRunningIn } from './run/times.ts';
 import type { TraceLimit } from './run/trace-limit.ts';
-import type { PlacesInUse, TracePlaces } from './run/trace-places.ts';
+import type { TracePlaces } from './run/trace-places.ts';
 import { isUnsent } from './spans/sources.ts';
 import type { Spans } from './spans/spans.ts';
 
@@ -137,13 +138,12 @@ async function* matchingSpans(
 ): AsyncGenerator<Found> {
   const at = { line: 1, column: 1 };
   const conditionPaths = ['trace_id', 'start_time', ...pathsOfExpression(condition)];
-  let inUse: Promise<PlacesInUse> | undefined;
+  const placesOfAll = known.onDemand(groups);
   const run = new PipelineRun({
     pipeline: { spansets: { node: 'filter', ...(condition && { filter: condition }), at }, stages: [] },
-    plan: { isPerSpan: true, facts: new Set(), found: condition, required: [] },
-    wantsWholeTraces: wantsWholeTraces || !isOfSpanAlone(condition),
-    paths: (group) => [...conditionPaths, ...(isWithin(group, times) ? [] : ['duration_ns']), ...paths(group)],
-    places: () => (inUse ??= known.use(groups)),
+    wantsWholeTraces,
+    paths: (group) => [...conditionPaths, ...(isWithin(group.times, times) ? [] : ['duration_ns']), ...paths(group)],
+    places: placesOfAll,
     limit: traceLimit,
     signal,
   });
@@ -153,7 +153,7 @@ async function* matchingSpans(
       if (!isEmpty(mask)) yield { spans, mask };
     }
   } finally {
-    (await inUse?.catch(() => undefined))?.release();
+    await placesOfAll.release();
   }
 }
 
@@ -172,7 +172,7 @@ export async function fieldValues(
   const needs = { paths: () => paths, wantsWholeTraces: !isOfSpanAlone(field) };
   const inspected = groupsRunningIn(options.groups, options.times);
   const takesAll = options.condition === undefined && isOfSpanAlone(field);
-  const whole = new Set(takesAll ? inspected.filter((group) => isWithin(group, options.times)) : []);
+  const whole = new Set(takesAll ? inspected.filter((group) => isWithin(group.times, options.times)) : []);
   for await (const values of valuesOfGroups([...whole], field, options)) for (const value of values) found.add(value);
   const others = whole.size > 0 ? inspected.filter((group) => !whole.has(group)) : options.groups;
   for await (const { spans, mask } of matchingSpans({ ...options, groups: others }, needs))

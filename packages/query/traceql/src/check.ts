@@ -18,7 +18,7 @@ import { typeError } from './errors.ts';
 import { labelOf } from './format.ts';
 import { comparisons } from './operators.ts';
 import { parse } from './parse/parse.ts';
-import { type PipelinePlan, planOf, visitFields } from './plan.ts';
+import { fieldsOfPipeline, type PipelinePlan, planOf } from './plan.ts';
 import { ExpressionResolver } from './resolve.ts';
 import { checkFilter, checkNamesField, checkNumber, typeOf } from './types.ts';
 
@@ -52,7 +52,7 @@ export function parseSearch(text: string): SearchQuery {
   const pipeline = new QueryChecker().pipeline(query.pipeline);
   const selected = new Map<string, Field>();
   const add = (field: Field) => selected.set(labelOf(field), field);
-  visitFields(query.pipeline, add);
+  fieldsOfPipeline(query.pipeline).forEach(add);
   for (const stage of query.pipeline.stages) if (stage.node === 'select') (stage.fields as Field[]).forEach(add);
   return { pipeline, plan: planOf(pipeline), selected: [...selected.values()], ...searchHints(query.hints, text) };
 }

@@ -14,18 +14,23 @@ export {
 export { oppositeRelations } from './operators.ts';
 export { readQuoted } from './parse/lexer.ts';
 export { parse } from './parse/parse.ts';
-export { factOf, type PipelinePlan, planOf, type TraceFact, visitExpression, visitFields } from './plan.ts';
+export { fieldsOf, fieldsOfPipeline, isOfSpanAlone, planOf } from './plan.ts';
 export { parseUnfinished } from './tolerant.ts';
 export { checkFilter } from './types.ts';
-export { aggregate, aggregateOf, bucketOf, numbersOf } from './values/aggregate.ts';
+export { aggregate, bucketBound, bucketNumberOf, compensated, numbersOf, roundingErrorOf } from './values/aggregate.ts';
 export { compileExpression, type ReadField } from './values/evaluate.ts';
+export { SampleRuns } from './values/sample-runs.ts';
 export {
   type Exemplar,
   evaluateSeries,
+  firstSeries,
   keyOfLabels,
   type Labels,
   listedCountMin,
   type Series,
+  type SparseSeries,
+  samplesMax,
+  sortByLabels,
 } from './values/series.ts';
 export { type MetricsRange, stepOf, type TimeSteps, timeSteps } from './values/time-steps.ts';
 export { calculateFields, calculateScalars, isDuration, isDurationScalar } from './values/units.ts';

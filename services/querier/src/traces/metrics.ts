@@ -1,7 +1,7 @@
 import { type KeyValueJson, metricsRows, type TicketOf } from '@signaldb/protocol';
 import { widen } from '@signaldb/query-kit/time';
 import { anyValueOf, columnsOfMetrics, evaluateMetrics, spanNodes } from '@signaldb/trace-engine';
-import { type Labels, parseMetricsQuery, type Series } from '@signaldb/traceql';
+import { type Labels, parseMetricsQuery, type SparseSeries } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
 import type { QueryContext } from './context.ts';
@@ -40,13 +40,14 @@ export async function queryMetrics(
   });
 }
 
-function toBatch(series: readonly Series[], firstTime: bigint, step: bigint): RecordBatch {
+/** Each series is sent from its first sample to its last. */
+function toBatch(series: readonly SparseSeries[], firstTime: bigint, step: bigint): RecordBatch {
   return metricsRows.encode(
     series.map(({ labels, samples, exemplars }) => ({
       labels: labelsJson(labels),
-      firstTime,
+      firstTime: firstTime + BigInt(samples.extent.from) * step,
       step,
-      samples,
+      samples: samples.toArray(samples.extent),
       exemplars: exemplars.map((exemplar) => ({ ...exemplar, startNs: String(exemplar.startNs) })),
     })),
   );

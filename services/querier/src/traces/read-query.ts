@@ -1,6 +1,6 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { ParseError } from '@signaldb/query-kit/errors';
-import { type Pipeline, visitFields } from '@signaldb/traceql';
+import { fieldsOfPipeline, type Pipeline } from '@signaldb/traceql';
 
 /** The greatest number of fields in a query. Each is looked up in every row group, while other queries wait. */
 const fieldsMax = 500;
@@ -15,9 +15,7 @@ export function readQuery<T>(parse: () => T, pipelinesOf: (query: T) => readonly
     throw new GrpcError(Status.INVALID_ARGUMENT, `invalid TraceQL query: ${error.message}`);
   }
   // The comparisons of a long list of values share one field object.
-  const distinct = new Set<unknown>();
-  for (const pipeline of pipelinesOf(query)) visitFields(pipeline, (field) => distinct.add(field));
-  const fields = distinct.size;
+  const fields = new Set(pipelinesOf(query).flatMap(fieldsOfPipeline)).size;
   if (fields > fieldsMax)
     throw new GrpcError(
       Status.INVALID_ARGUMENT,

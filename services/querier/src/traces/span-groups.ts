@@ -3,10 +3,10 @@ import type { MemoryConsumer } from '@signaldb/runtime';
 import type { SideFileKind } from '@signaldb/side-files';
 import { type TraceFilter, type TraceMatch, traceFilterKind } from '@signaldb/side-files/trace-index';
 import {
-  type Examples,
   openSummary,
   PlacesOfTenants,
   type SpanGroup,
+  type Summaries,
   spanGroup,
   summarizedRowsMin,
   summaryKind,
@@ -124,7 +124,7 @@ export class SpanGroups {
       onRead: () => noteRowsRead({ file: key, key: `${key} ${i}` }),
       // Side files count deleted rows too.
       ...(!(rows instanceof RemainingRows) && {
-        examples: async () => (await this.#summaryOf(file))?.get(i),
+        summaries: async () => (await this.#summaryOf(file))?.get(i),
         valueCounts: async () => (await this.#countsOf(file, valueCountsKind))?.get(i),
         rowsOfTraces: async (fingerprints: readonly number[]) =>
           rowsOfTraces(await this.#filterOf(file), i, fingerprints),
@@ -138,7 +138,7 @@ export class SpanGroups {
     return mayHave ? this.#options.sideFiles.get(file, kind) : undefined;
   }
 
-  #summaryOf(file: TableFile): Promise<ReadonlyMap<number, Examples> | undefined> {
+  #summaryOf(file: TableFile): Promise<ReadonlyMap<number, Summaries> | undefined> {
     const place = { cache: this.#options.rowGroups.cache, key: `${fileId(file.source)} summary` };
     return this.#countsOf(file, { ...summaryKind, open: (bytes) => openSummary(summaryKind.open(bytes), place) });
   }

@@ -1,5 +1,5 @@
-// Builds the counts of the values in a file of spans, from which compare() answers.
-
+// Builds the side file from which compare() reads counts instead of spans. For each row group, it counts the values of
+// each attribute by time interval and by category of span.
 import { ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { allRows, rowsIn } from '@signaldb/query-kit';
@@ -9,28 +9,31 @@ import { pathsOfField } from '../run/paths.ts';
 import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { Spans } from '../spans/spans.ts';
 import { canBeSummarized, isUsual, secondsOfRows } from '../summary/build-summary.ts';
-import { CellCounts } from './cell-counts.ts';
+import { AttributeBuilder } from './attribute-builder.ts';
 import {
   attributesIn,
-  type CountedRows,
+  type BinnedRows,
+  checkAttributeCount,
   countField,
   countOverflow,
-  expectRoomBeside,
-  ofRoots,
-  ofSpans,
   overflowPaths,
+  rootFields,
+  spanFields,
 } from './count-attributes.ts';
-import { classesOf, countedColumns } from './stored-counts.ts';
-import { classCount, packCounts, type StoredAttribute, writeValueCounts } from './values-format.ts';
+import { categoriesOf, countedColumns } from './stored-counts.ts';
+import { categoryCount, packCounts, type StoredAttribute, writeValueCounts } from './values-format.ts';
 
-/** The lengths of slices in seconds. Usual steps are multiples of them. */
-const sliceSeconds = [1, 5, 15, 60, 300, 3600];
-/** The shortest slices are chosen that have this many spans on average. */
-const spansPerSliceMin = 1000;
-/** These limit the memory of building. The attributes in the overflow columns are counted all at once. */
-const [rowsMax, overflowValuesMax] = [262_144, 262_144];
+/** The possible lengths of intervals. Usual steps are multiples of them. */
+const intervalSeconds = [1, 5, 15, 60, 300, 3600];
+/** The shortest intervals are chosen that have this many spans on average. */
+const spansPerIntervalMin = 1000;
+/** These two limit the memory of building. The attributes in the overflow columns are counted all at once. */
+const rowsMax = 262_144;
+const overflowValuesMax = 262_144;
 /** Larger counts aren't stored. */
 const bytesPerSpanMax = 3;
+
+const builtInFields = [...spanFields, ...rootFields];
 
 /** Builds the counts for a Parquet file whose columns have the table's names. Throws ParquetError. */
 export async function buildValueCounts(file: ByteReader): Promise<Uint8Array> {
@@ -38,86 +41,83 @@ export async function buildValueCounts(file: ByteReader): Promise<Uint8Array> {
   const packed = new Map<number, Uint8Array>();
   for (const [ordinal, rows] of groups.entries()) {
     try {
-      const own = await countGroup(rows);
+      const own = await countRowGroup(rows);
       if (own !== undefined && own.length <= bytesPerSpanMax * rows.rows) packed.set(ordinal, own);
     } catch (error) {
+      // A row group with too many attributes gets no counts.
       if (!(error instanceof QueryError)) throw error;
     }
   }
   return writeValueCounts(packed);
 }
 
-async function countGroup(rows: RowGroup): Promise<Uint8Array | undefined> {
+async function countRowGroup(rows: RowGroup): Promise<Uint8Array | undefined> {
   const group = spanGroup('', rows);
   if (rows.rows > rowsMax || !canBeSummarized(group)) return undefined;
-  const read = await readSpans(group, [...[...ofSpans, ...ofRoots].flatMap(pathsOfField), ...overflowPaths]);
+  const read = await readSpans(group, [...builtInFields.flatMap(pathsOfField), ...overflowPaths]);
   // These keep what is derived from them, which the empty cache doesn't.
   const spans = new Spans({ rows: read.rows, epoch: read.epoch, columns: read.columns });
-  const inOverflow = overflowPaths.reduce((sum, path) => sum + (spans.columns(path)[0]?.length ?? 0), 0) / 2;
-  const sliced = isUsual(spans) && inOverflow <= overflowValuesMax ? slicesOf(spans) : undefined;
-  if (sliced === undefined) return undefined;
-  const { slices, cells } = sliced;
+  const overflowValues = overflowPaths.reduce((sum, path) => sum + (spans.columns(path)[0]?.length ?? 0), 0) / 2;
+  if (!isUsual(spans) || overflowValues > overflowValuesMax) return undefined;
+  const { bins, intervals } = binsOf(spans) ?? {};
+  if (bins === undefined || intervals === undefined) return undefined;
   const mask = allRows(spans.rows);
-  const counted: CountedRows = {
+  const binCount = categoryCount * intervals.length;
+  const attributes = await countAttributes(group, spans, {
     mask,
     rows: rowsIn(mask),
-    cells,
-    width: classCount * slices.length,
-    first: 0,
+    bins,
+    firstBin: 0,
+    binCount,
     weight: 1,
-  };
-  return packCounts({
-    columns: countedColumns(rows),
-    slices,
-    attributes: await countAttributes(group, spans, counted),
   });
+  return packCounts({ columns: countedColumns(rows), slices: intervals, attributes });
 }
 
-async function countAttributes(group: SpanGroup, spans: Spans, counted: CountedRows): Promise<StoredAttribute[]> {
-  const columns = new Set(attributesIn(group.rows).map(labelOf));
+/** Finishes each attribute as soon as it is counted, so that one column is in memory at a time. */
+async function countAttributes(group: SpanGroup, spans: Spans, binned: BinnedRows): Promise<StoredAttribute[]> {
   const attributes: StoredAttribute[] = [];
-  const open = new Map<string, CellCounts>();
-  const countsOf = (label: string): CellCounts => {
-    expectRoomBeside(attributes.length + open.size);
-    open.set(label, new CellCounts(counted.width));
-    return open.get(label)!;
+  const builders = new Map<string, AttributeBuilder>();
+  const builderOf = (label: string): AttributeBuilder => {
+    builders.set(label, new AttributeBuilder(binned.binCount));
+    checkAttributeCount(attributes.length + builders.size);
+    return builders.get(label)!;
   };
-  const store = (): void => {
-    for (const [label, counts] of open) attributes.push(counts.stored(label));
-    open.clear();
+  const finish = (): void => {
+    for (const [label, builder] of builders) attributes.push(builder.finish(label));
+    builders.clear();
   };
-  for (const field of [...ofSpans, ...ofRoots]) countField(spans, field, counted, () => countsOf(labelOf(field)));
-  store();
-  countOverflow(spans, counted, (label) => (columns.has(label) ? undefined : countsOf(label)));
-  // One column is in memory at a time.
+  for (const field of builtInFields) countField(spans, field, binned, () => builderOf(labelOf(field)));
+  finish();
+  const inColumns = new Set(attributesIn(group.rows).map(labelOf));
+  countOverflow(spans, binned, (label) => (inColumns.has(label) ? undefined : builderOf(label)));
+  finish();
   for (const field of attributesIn(group.rows)) {
-    store();
-    countField(await readSpans(group, pathsOfField(field)), field, counted, () => countsOf(labelOf(field)));
+    countField(await readSpans(group, pathsOfField(field)), field, binned, () => builderOf(labelOf(field)));
+    finish();
   }
-  store();
   return attributes;
 }
 
-/** The cell of each span, and the first and last start in each slice. Undefined if even the longest slices have few spans. */
-function slicesOf(spans: Spans) {
+/** The bin of each span, and the first and last start in each interval. Undefined if even the longest intervals have few spans. */
+function binsOf(spans: Spans) {
   const seconds = secondsOfRows(spans);
-  const distinct = [...new Set(seconds.filter((second, row) => row === 0 || second !== seconds[row - 1]))].sort(
-    (a, b) => a - b,
-  );
+  const isNewSecond = (row: number): boolean => row === 0 || seconds[row] !== seconds[row - 1];
+  const distinct = [...new Set(seconds.filter((_, row) => isNewSecond(row)))].sort((a, b) => a - b);
   const endsOf = (length: number) => [...new Set(distinct.map((second) => Math.ceil(second / length)))];
-  const length = sliceSeconds.find((own) => endsOf(own).length * spansPerSliceMin <= spans.rows);
+  const length = intervalSeconds.find((own) => endsOf(own).length * spansPerIntervalMin <= spans.rows);
   if (length === undefined) return undefined;
-  const numbers = new Map(endsOf(length).map((end, number) => [end, number]));
-  const firsts = new Float64Array(numbers.size).fill(Number.POSITIVE_INFINITY);
-  const lasts = new Float64Array(numbers.size).fill(Number.NEGATIVE_INFINITY);
+  const intervalOfEnd = new Map(endsOf(length).map((end, interval) => [end, interval]));
+  const firsts = new Float64Array(intervalOfEnd.size).fill(Number.POSITIVE_INFINITY);
+  const lasts = new Float64Array(intervalOfEnd.size).fill(Number.NEGATIVE_INFINITY);
   const { starts, epoch } = spans;
-  const cells = new Uint32Array(classesOf(spans));
-  for (let row = 0, slice = 0; row < cells.length; row++) {
-    if (row === 0 || seconds[row] !== seconds[row - 1]) slice = numbers.get(Math.ceil(seconds[row]! / length))!;
-    cells[row]! += classCount * slice;
-    firsts[slice] = Math.min(firsts[slice]!, starts[row]!);
-    lasts[slice] = Math.max(lasts[slice]!, starts[row]!);
+  const bins = categoriesOf(spans);
+  for (let row = 0, interval = 0; row < bins.length; row++) {
+    if (isNewSecond(row)) interval = intervalOfEnd.get(Math.ceil(seconds[row]! / length))!;
+    bins[row]! += categoryCount * interval;
+    firsts[interval] = Math.min(firsts[interval]!, starts[row]!);
+    lasts[interval] = Math.max(lasts[interval]!, starts[row]!);
   }
   const timeOf = (ns: number): string => `${epoch + BigInt(ns)}`;
-  return { cells, slices: Array.from(firsts, (first, i) => [timeOf(first), timeOf(lasts[i]!)] as const) };
+  return { bins, intervals: Array.from(firsts, (first, i) => [timeOf(first), timeOf(lasts[i]!)] as const) };
 }

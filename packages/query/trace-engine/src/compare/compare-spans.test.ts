@@ -8,9 +8,9 @@ import {
   evaluateMetrics as referenceMetrics,
   seededRandom,
 } from '@signaldb/traceql/reference';
-import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { readSpans } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
+import { evaluateDense } from '../testing/dense-metrics.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 import { SpanComparer } from './compare-spans.ts';
@@ -25,7 +25,7 @@ async function compared(attributes: readonly Attributes[]) {
   };
   const groups = storeTraces([trace], { groups: 1, random: seededRandom(1) });
   const places = new TracePlaces();
-  const { series } = await evaluateMetrics({
+  const { series } = await evaluateDense({
     query,
     tenants: [{ groups, places }],
     range,
@@ -68,8 +68,8 @@ describe('compare()', () => {
         await pass.add(read, allRows(read.rows));
       }
       const values = comparer
-        .finish()
-        .series.flatMap(({ labels }) => labels.filter(([, value]) => value !== undefined));
+        .finish(() => {})
+        .flatMap(({ labels }) => labels.filter(([, value]) => value !== undefined));
       return ['span.frequent', 'span.rare'].map((name) => values.filter(([other]) => other === name).length);
     };
     expect(await valuesOf(1 << 20)).toEqual([1, 2]);

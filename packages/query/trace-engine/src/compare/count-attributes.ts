@@ -1,5 +1,5 @@
-// Counts the values of all attributes of some spans, for a query or for the stored counts of a file.
-
+// Counts the values of attributes by bin, for a query or for the stored counts of a file. Rows are counted by their
+// dictionary codes, so each distinct value is looked up once.
 import { pathOf, type RowGroup } from '@signaldb/columns';
 import { ScratchInts } from '@signaldb/parquet/scan';
 import type { Mask } from '@signaldb/query-kit';
@@ -9,12 +9,13 @@ import { visitOverflow } from '../fields/overflow.ts';
 import { codesOfRows } from '../pipeline/group-rows.ts';
 import { isUnsent } from '../spans/sources.ts';
 import type { Spans } from '../spans/spans.ts';
-import type { Side, ValueCounts } from './value-counts.ts';
+import type { ValueDictionary } from './value-dictionary.ts';
 
 const at = { line: 1, column: 1 };
 const intrinsicsOf = (...names: Intrinsic[]) => names.map((intrinsic): Field => ({ node: 'intrinsic', intrinsic, at }));
-export const ofSpans = intrinsicsOf('span:name', 'span:kind', 'span:status', 'span:statusMessage');
-export const ofRoots = intrinsicsOf('trace:rootName', 'trace:rootService');
+/** The fields that are compared besides the attributes. Those of the root need all spans of a trace. */
+export const spanFields = intrinsicsOf('span:name', 'span:kind', 'span:status', 'span:statusMessage');
+export const rootFields = intrinsicsOf('trace:rootName', 'trace:rootService');
 
 const scopes = ['resource', 'span'] as const;
 const attribute = (scope: (typeof scopes)[number], name: string): Field => ({ node: 'attribute', scope, name, at });
@@ -31,99 +32,99 @@ export const attributesIn = ({ leaves }: RowGroup): Field[] =>
 
 const attributesMax = 10_000;
 
-/** @throws QueryError if one more attribute than these would be too many */
-export function expectRoomBeside(attributes: number): void {
-  if (attributes >= attributesMax)
-    throw new QueryError(
-      'LIMIT',
-      `the spans have more than ${attributesMax} different attributes, too many to compare: narrow the spans down, for instance to one service`,
-    );
+/** @throws QueryError if the number of attributes exceeds the limit */
+export function checkAttributeCount(count: number): void {
+  if (count <= attributesMax) return;
+  const message = `the spans have more than ${attributesMax} different attributes, too many to compare: narrow the spans down, for instance to one service`;
+  throw new QueryError('LIMIT', message);
 }
 
-export interface CountedRows {
+/** The rows to count, and the bin of each. The caller decides what a bin means. */
+export interface BinnedRows {
   readonly mask: Mask;
   /** The rows in the mask. */
   readonly rows: Uint32Array;
-  /** For each row, twice the number of its step, counted from `first`, plus 1 if the row is in the selection. */
-  readonly cells: Uint32Array;
-  /** The number of cells. */
-  readonly width: number;
-  readonly first: number;
-  /** -1 takes back rows that were counted. */
+  /** For each row, its bin minus `firstBin`, which is less than `binCount`. */
+  readonly bins: Uint32Array;
+  readonly firstBin: number;
+  readonly binCount: number;
+  /** -1 subtracts rows that were counted before. */
   readonly weight: 1 | -1;
 }
 
-/** Where the values of one attribute are counted. */
-export type Counts = Pick<ValueCounts, 'numberOf' | 'numberOfText' | 'add'>;
+/** Receives the counts of one attribute. */
+export interface Counter {
+  readonly values: ValueDictionary;
+  add(value: number, bin: number, count: number): void;
+}
 
-export const sideOf = (cell: number): Side => ((cell & 1) === 1 ? 'selection' : 'baseline');
+// In place of the number of a code's value.
+const notLookedUp = 0;
+const absent = -1;
 
-/** Instead of the number of a value that isn't counted. */
-const notCounted = -1;
-
-/** Codes have one of three types. Loops that see only one type are several times faster. */
+/** Codes have one of three array types. Loops that see only one type are several times faster. */
 const wideCodes = new ScratchInts();
 
-/** Counts the values of a field. `countsOf` is only called if a row has a value. */
-export function countField(spans: Spans, field: Field, counted: CountedRows, countsOf: () => Counts): void {
-  const { mask, rows, cells, width, first, weight } = counted;
-  const { codes: narrow, codeMax, valueAt, texts } = codesOfRows(spans, field, mask);
-  if (narrow === undefined) return;
-  const codes = wideCodes.take(narrow.length);
-  codes.set(narrow);
-  let counts: Counts | undefined;
-  const numberOf = (code: number): number => {
-    const isText = texts !== undefined && texts.starts[code]! < texts.ends[code]!;
-    const value = isText ? undefined : valueAt(code);
-    if (!isText && (value === undefined || isUnsent(field, value))) return notCounted;
-    counts ??= countsOf();
-    return isText ? counts.numberOfText(texts.bytes, texts.starts[code]!, texts.ends[code]!) : counts.numberOf(value);
+/** Counts the values of a field. `counterOf` is called only if a row has a value. */
+export function countField(spans: Spans, field: Field, binned: BinnedRows, counterOf: () => Counter): void {
+  const { mask, rows, bins, firstBin, binCount, weight } = binned;
+  const { codes: narrowCodes, codeMax, valueAt, texts } = codesOfRows(spans, field, mask);
+  if (narrowCodes === undefined) return;
+  const codes = wideCodes.take(narrowCodes.length);
+  codes.set(narrowCodes);
+  let counter: Counter | undefined;
+  const dictionary = () => {
+    counter ??= counterOf();
+    return counter.values;
   };
-  const known = new Int32Array(codeMax + 1);
-  const add = (code: number, cell: number, count: number): void => {
-    if (known[code] === 0) known[code] = numberOf(code);
-    if (known[code] !== notCounted) counts!.add(sideOf(cell), known[code]!, first + (cell >> 1), weight * count);
+  const lookUp = (code: number): number => {
+    if (texts !== undefined && texts.starts[code]! < texts.ends[code]!)
+      return dictionary().numberOfUtf8(texts.bytes, texts.starts[code]!, texts.ends[code]!);
+    const value = valueAt(code);
+    return value === undefined || isUnsent(field, value) ? absent : dictionary().numberOf(value);
   };
-  if (known.length * width > rows.length) {
+  const valueOfCode = new Int32Array(codeMax + 1);
+  const add = (code: number, bin: number, count: number): void => {
+    if (valueOfCode[code] === notLookedUp) valueOfCode[code] = lookUp(code);
+    if (valueOfCode[code] !== absent) counter!.add(valueOfCode[code]!, firstBin + bin, weight * count);
+  };
+  const pairCount = valueOfCode.length * binCount;
+  if (pairCount > rows.length) {
     // Most attributes are missing in most rows.
-    const skipped = valueAt(0) === undefined ? 0 : -1;
-    for (let i = 0; i < rows.length; i++) if (codes[rows[i]!] !== skipped) add(codes[rows[i]!]!, cells[rows[i]!]!, 1);
-  } else {
-    // Neighbouring spans start in few steps, so most rows have a value and a step that others have, too.
-    const found = countCells(codes, rows, cells, new Uint32Array(known.length * width), width);
-    for (let at = 0; at < found.length; at++) if (found[at]! > 0) add(Math.floor(at / width), at % width, found[at]!);
+    const nullCode = valueAt(0) === undefined ? 0 : -1;
+    for (let i = 0; i < rows.length; i++) if (codes[rows[i]!] !== nullCode) add(codes[rows[i]!]!, bins[rows[i]!]!, 1);
+    return;
   }
+  // There are fewer pairs of a code and a bin than rows, so the pairs are counted in an array first.
+  const counts = countPairs(codes, binned, new Uint32Array(pairCount));
+  for (let pair = 0; pair < pairCount; pair++)
+    if (counts[pair]! > 0) add(Math.floor(pair / binCount), pair % binCount, counts[pair]!);
 }
 
-/** Adds each row to `found`, at its code times `width` plus its cell. */
-function countCells(
-  codes: Int32Array,
-  rows: Uint32Array,
-  cells: Uint32Array,
-  found: Uint32Array,
-  width: number,
-): Uint32Array {
-  if (rows.length === cells.length)
-    for (let row = 0; row < cells.length; row++) found[Math.imul(codes[row]!, width) + cells[row]!]!++;
-  else for (let i = 0; i < rows.length; i++) found[Math.imul(codes[rows[i]!]!, width) + cells[rows[i]!]!]!++;
-  return found;
+/** Adds each row to `counts`, at its code × `binCount` + its bin. */
+function countPairs(codes: Int32Array, { rows, bins, binCount }: BinnedRows, counts: Uint32Array): Uint32Array {
+  if (rows.length === bins.length)
+    for (let row = 0; row < bins.length; row++) counts[Math.imul(codes[row]!, binCount) + bins[row]!]!++;
+  else for (let i = 0; i < rows.length; i++) counts[Math.imul(codes[rows[i]!]!, binCount) + bins[rows[i]!]!]!++;
+  return counts;
 }
 
-/** Counts the attributes in the overflow columns, except for those for whose label `countsOf` returns undefined. */
+/** Counts the attributes in the overflow columns, except for those for whose label `counterOf` returns undefined. */
 export function countOverflow(
   spans: Spans,
-  { mask, cells, first, weight }: CountedRows,
-  countsOf: (label: string) => Counts | undefined,
+  { mask, bins, firstBin, weight }: BinnedRows,
+  counterOf: (label: string) => Counter | undefined,
 ): void {
   for (const scope of scopes)
     visitOverflow(spans, `${scope}_overflow`, mask, (name) => {
-      const counts = countsOf(labelOf(attribute(scope, name)));
-      if (counts === undefined) return undefined;
-      const known = new Map<number | undefined, number>();
+      const counter = counterOf(labelOf(attribute(scope, name)));
+      if (counter === undefined) return undefined;
+      const valueOfCode = new Map<number, number>();
       return (row, value, code) => {
-        const number = (code === undefined ? undefined : known.get(code)) ?? counts.numberOf(value());
-        known.set(code, number);
-        counts.add(sideOf(cells[row]!), number, first + (cells[row]! >> 1), weight);
+        const known = code === undefined ? undefined : valueOfCode.get(code);
+        const number = known ?? counter.values.numberOf(value());
+        if (code !== undefined) valueOfCode.set(code, number);
+        counter.add(number, firstBin + bins[row]!, weight);
       };
     });
 }

@@ -1,89 +1,80 @@
-// Runs a comparison over the spans of tenants. Where a row group has stored counts that fit, they replace its scan.
-
-import { type Compare, planOf, type Series, type TimeSteps } from '@signaldb/traceql';
+// Evaluates compare(). Stored counts replace the scan of a row group where they fit the query. They omit rare values, so
+// an attribute whose result could depend on those is then counted again, by a scan.
+import { type Compare, planOf, type SparseSeries } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
 import { type CollectedTenant, collect } from '../metrics/collect.ts';
+import type { FunctionOptions } from '../metrics/evaluate-function.ts';
 import { partWithTraces } from '../run/rows-of-traces.ts';
 import { readSpans, type SpanGroup } from '../run/span-group.ts';
 import type { PlacesInUse } from '../run/trace-places.ts';
 import { SpanComparer } from './compare-spans.ts';
-import { fetchCounts, mayUseStoredCounts, storedCells } from './stored-counts.ts';
+import { fetchCounts, mapToBins, mayUseStoredCounts, notCounted } from './stored-counts.ts';
 
-interface Options {
-  readonly steps: TimeSteps;
-  readonly tenants: readonly CollectedTenant[];
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** The counts of this many groups are fetched at the same time. */
+/** The counts of this many row groups are fetched at the same time. */
 const groupsAtOnce = 64;
 
 /** @throws QueryError, TooManyTracesError */
-export async function evaluateCompare(
-  node: Compare,
-  options: Options,
-): Promise<{ readonly series: readonly Series[]; readonly isCut: boolean }> {
+export async function evaluateCompare(node: Compare, options: FunctionOptions): Promise<SparseSeries[]> {
   const valueBytesMax = options.tenants[0]?.traceLimit?.sideBytesMax;
   const comparer = new SpanComparer(node, { ...options, valueBytesMax });
-  const usesCounts = mayUseStoredCounts(node);
-  if (usesCounts) for (const tenant of options.tenants) await countTenant(node, comparer, tenant, options);
-  if (!usesCounts || comparer.forgetUncertain()) for (const pass of comparer.passes) await collect(node, pass, options);
-  return comparer.finish();
+  const usesStored = mayUseStoredCounts(node);
+  if (usesStored) for (const tenant of options.tenants) await countTenant(node, comparer, tenant, options);
+  if (!usesStored || comparer.forgetUncertain()) for (const pass of comparer.passes) await collect(node, pass, options);
+  return comparer.finish(options.onCut);
 }
 
 /**
- * Stored counts have the root that each trace has within its row group. For traces that are in several groups, that is
- * taken back, and their rows go through the pass for roots as if they were the whole group.
+ * Counts the spans of a tenant, from stored counts where possible. These have the root that each trace has within its row
+ * group, which may be wrong for a trace in several row groups. So the rows of such traces are subtracted with that root,
+ * and counted again with the true one.
  */
-async function countTenant(node: Compare, comparer: SpanComparer, tenant: CollectedTenant, options: Options) {
+async function countTenant(node: Compare, comparer: SpanComparer, tenant: CollectedTenant, options: FunctionOptions) {
   const { steps, signal } = options;
-  const scanned: SpanGroup[] = [];
-  const unneeded = new Set<SpanGroup>();
-  const shared = new Map<SpanGroup, SpanGroup>();
+  const withoutCounts: SpanGroup[] = [];
+  const forRoots: SpanGroup[] = [];
+  /** For row groups whose stored roots were used: their rows of traces that are in several row groups. */
+  const sharedParts = new Map<SpanGroup, SpanGroup>();
   for (let at = 0; at < tenant.inspected.length; at += groupsAtOnce) {
     const groups = tenant.inspected.slice(at, at + groupsAtOnce);
     const fetched = await Promise.all(groups.map((group) => fetchCounts(group, node, signal)));
     for (const [i, group] of groups.entries()) {
-      const stored = fetched[i] && storedCells(fetched[i], group.rows, steps);
-      if (stored?.targets.every((target) => target < 0)) {
-        unneeded.add(group);
-        continue;
+      const stored = fetched[i] && mapToBins(fetched[i], group.rows, steps);
+      if (stored === undefined) {
+        withoutCounts.push(group);
+        forRoots.push(group);
+      } else if (stored.queryBins.some((bin) => bin !== notCounted)) {
+        const part = await partWithTraces(group, [...(await tenant.places()).sharedIn(group)]);
+        await comparer.addStored(stored, { withRoots: part !== undefined });
+        if (part) sharedParts.set(group, part);
+        forRoots.push(part ?? group);
       }
-      const some = stored && (await partWithTraces(group, [...(await tenant.places()).sharedIn(group)]));
-      if (stored) await comparer.addStored(stored, some !== undefined);
-      else scanned.push(group);
-      if (some) shared.set(group, some);
     }
   }
   const over = (inspected: readonly SpanGroup[], places = tenant.places) => ({
+    tenants: [{ ...tenant, inspected: inspected.filter(hasRows), places }],
     signal,
-    tenants: [{ inspected, places, traceLimit: tenant.traceLimit }],
   });
-  await collect(node, comparer.spanPass, over(scanned));
-  const forRoots = tenant.inspected
-    .filter((group) => !unneeded.has(group))
-    .map((group) => shared.get(group) ?? group)
-    .filter(({ rows }) => rows.rows > 0);
-  const places = async () => withReplaced(await tenant.places(), shared);
-  await collect(node, comparer.rootPass(), over(forRoots, places));
-  const takeBack = comparer.rootPass(-1);
-  for (const some of shared.values()) {
-    if (some.rows.rows === 0) continue;
-    const spans = await readSpans(some, takeBack.paths(some), signal);
-    await takeBack.add(spans, selectSpans(spans, planOf(node.pipeline).found));
+  await collect(node, comparer.pass({ spans: true }), over(withoutCounts));
+  const placesOfParts = async () => withParts(await tenant.places(), sharedParts);
+  await collect(node, comparer.pass({ roots: true }), over(forRoots, placesOfParts));
+  const subtract = comparer.pass({ roots: true, weight: -1 });
+  for (const part of [...sharedParts.values()].filter(hasRows)) {
+    const spans = await readSpans(part, subtract.paths(part), signal);
+    await subtract.add(spans, selectSpans(spans, planOf(node.pipeline).found));
   }
 }
 
-/** Makes `places` name the part of a group that `replaced` has for it, instead of the whole group. */
-function withReplaced(places: PlacesInUse, replaced: ReadonlyMap<SpanGroup, SpanGroup>): PlacesInUse {
-  const originals = new Map([...replaced].map(([original, other]) => [other, original]));
-  const originalOf = (group: SpanGroup): SpanGroup => originals.get(group) ?? group;
-  const replace = (groups: readonly SpanGroup[]): SpanGroup[] =>
-    groups.map((group) => replaced.get(group) ?? group).filter(({ rows }) => rows.rows > 0);
+const hasRows = ({ rows }: SpanGroup): boolean => rows.rows > 0;
+
+/** Makes `places` name the part of a row group, where `parts` has one, instead of the whole. */
+function withParts(places: PlacesInUse, parts: ReadonlyMap<SpanGroup, SpanGroup>): PlacesInUse {
+  const wholes = new Map([...parts].map(([whole, part]) => [part, whole]));
+  const wholeOf = (group: SpanGroup): SpanGroup => wholes.get(group) ?? group;
+  const partsOf = (groups: readonly SpanGroup[]) => groups.map((group) => parts.get(group) ?? group).filter(hasRows);
   return {
-    sharedIn: (group) => places.sharedIn(originalOf(group)),
-    groupsOf: (fingerprint) => replace(places.groupsOf(fingerprint)),
-    neighboursOf: (group) => replace(places.neighboursOf(originalOf(group))),
+    sharedIn: (group) => places.sharedIn(wholeOf(group)),
+    groupsOf: (fingerprint) => partsOf(places.groupsOf(fingerprint)),
+    neighboursOf: (group) => partsOf(places.neighboursOf(wholeOf(group))),
     release: places.release,
   };
 }

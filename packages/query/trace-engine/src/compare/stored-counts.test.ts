@@ -18,11 +18,11 @@ import {
   Utf8,
   vectorFromArray,
 } from 'apache-arrow';
-import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { buildSummary } from '../summary/build-summary.ts';
 import { openSummary, summaryKind } from '../summary/read-summary.ts';
+import { evaluateDense } from '../testing/dense-metrics.ts';
 import { buildValueCounts } from './build-values.ts';
 import { mergeValueCounts, openValueCounts, unpackCounts, valueOfStored } from './values-format.ts';
 
@@ -83,7 +83,7 @@ beforeAll(async () => {
   });
   file = (await createEncoder({ workers: 0 }).encode(batches, { rowGroupRowsMax: rowsPerGroup }))[0]!.bytes;
   const cache = new ColumnCache({ bytesMax: 1 << 28 });
-  const examples = await openSummary(summaryKind.open(await buildSummary(bytesReader(file))), { cache, key: 's' });
+  const summaries = await openSummary(summaryKind.open(await buildSummary(bytesReader(file))), { cache, key: 's' });
   const counts = openValueCounts(await buildValueCounts(bytesReader(file)));
   const fingerprints = spans.map(({ trace }) => traceFingerprint(Buffer.from(trace), 0, 32));
   const all = await openRowGroups(bytesReader(file), { cache, key: 'file' });
@@ -91,7 +91,7 @@ beforeAll(async () => {
     const first = all.slice(0, i).reduce((sum, own) => sum + own.rows, 0);
     const own = fingerprints.slice(first, first + rows.rows);
     return spanGroup(`${i}`, watched(rows, i), {
-      examples: async () => examples.get(i),
+      summaries: async () => summaries.get(i),
       valueCounts: async () => counts.get(i),
       fingerprints: async () => Uint32Array.from(new Set(own)),
       rowsOfTraces: async (wanted) => own.flatMap((one, from) => (wanted.includes(one) ? { from, to: from + 1 } : [])),
@@ -119,7 +119,7 @@ async function compare(text: string, own: readonly SpanGroup[], stepNs = 5n * se
   const range = { startNs: startNs + fromSecond * second, endNs: startNs + 40n * second, stepNs };
   const tenants = [{ groups: own, places: new TracePlaces() }];
   const query = parseMetricsQuery(text);
-  const { series } = await evaluateMetrics({ query, tenants, range, seriesMax: 1e5, exemplarsMax: 0 });
+  const { series } = await evaluateDense({ query, tenants, range, seriesMax: 1e5, exemplarsMax: 0 });
   return series.map(({ labels, samples }) => `${keyOfLabels(labels)} ${samples}`);
 }
 

@@ -1,25 +1,41 @@
-// Decides whether the stored counts of a row group answer a comparison, and adds them.
+// Reads the stored counts of a row group for a query. They are binned by time interval and category of span, and a query
+// by step and cohort. So they fit if each interval is within one step, and each category within one cohort.
 import type { RowGroup } from '@signaldb/columns';
 import { ScratchInts } from '@signaldb/parquet/scan';
-import { type Compare, labelOf, planOf, statusCodes, type TimeSteps } from '@signaldb/traceql';
+import { type Compare, labelOf, planOf, statusCodes, stepOf, type TimeSteps } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
-import { isOfClass, needsNames } from '../metrics/use-summaries.ts';
+import { isSummarized, summaryFor } from '../metrics/use-summaries.ts';
 import { pathsOfExpression, pathsOfField } from '../run/paths.ts';
-import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
-import { hasValue } from '../spans/span-links.ts';
+import { readSpans, type SpanGroup } from '../run/span-group.ts';
 import type { Spans } from '../spans/spans.ts';
+import { parentIdTest } from '../spans/trace-facts.ts';
 import { readNumbers } from '../summary/format.ts';
-import { attributesIn, sideOf } from './count-attributes.ts';
-import { others, type Side, sides, type ValueCounts } from './value-counts.ts';
-import { classCount, type StoredAttribute, unpackCounts, valueOfStored } from './values-format.ts';
+import { attributesIn } from './count-attributes.ts';
+import { binOf, type Cohort, cohorts, type ValueCounts } from './value-counts.ts';
+import { otherValues } from './value-dictionary.ts';
+import {
+  categoryCount,
+  errorFlag,
+  rootFlag,
+  type StoredAttribute,
+  unpackCounts,
+  valueOfStored,
+} from './values-format.ts';
 
-/** The counts of a row group, and where a query counts their cells. */
-export interface StoredCells {
+/** In place of a query's bin. */
+export const notCounted = -1;
+
+interface FetchedCounts {
+  readonly packed: Uint8Array;
+  /** The cohort of each category. Undefined for those that the query doesn't count. */
+  readonly cohortOf: readonly (Cohort | undefined)[];
+}
+
+/** The counts of a row group, and where a query counts them. */
+export interface MappedCounts extends Pick<FetchedCounts, 'cohortOf'> {
   readonly attributes: readonly StoredAttribute[];
-  /** Undefined for a class whose spans aren't compared. */
-  readonly sideOfClass: readonly (Side | undefined)[];
-  /** For each cell, twice its step, plus 1 if it is in the selection. -1 if it isn't counted. */
-  readonly targets: Int32Array;
+  /** The query's bin for each stored bin. */
+  readonly queryBins: Int32Array;
 }
 
 /** See `StoredCounts.columns`. */
@@ -28,117 +44,92 @@ export const countedColumns = (rows: RowGroup): string[] =>
     .map((field) => `${labelOf(field)} ${rows.fieldIds?.get(pathsOfField(field)[0]!) ?? ''}`)
     .sort();
 
-/** The class of each span, see `classCount`. */
-export function classesOf(spans: Spans): Uint8Array {
-  const classes = new Uint8Array(spans.rows);
-  const [[parents], [statuses]] = [spans.columns('parent_span_id'), spans.columns('status_code')];
-  const hasParent = parents ? hasValue(parents) : () => false;
-  for (let row = 0; row < classes.length; row++) classes[row] = hasParent(row) ? 0 : 2;
-  if (statuses?.values.kind !== 'long') return classes;
+/** The category of each span. */
+export function categoriesOf(spans: Spans): Uint32Array {
+  const categories = new Uint32Array(spans.rows);
+  const hasParent = parentIdTest(spans);
+  for (let row = 0; row < categories.length; row++) if (!hasParent(row)) categories[row] = rootFlag;
+  const [statuses] = spans.columns('status_code');
+  if (statuses?.values.kind !== 'long') return categories;
   const { codes, values } = statuses;
-  for (let row = 0; row < classes.length; row++)
-    if (values.words[2 * codes[row]!] === statusCodes.error) classes[row]!++;
-  return classes;
+  for (let row = 0; row < categories.length; row++)
+    if (values.words[2 * codes[row]!] === statusCodes.error) categories[row]! |= errorFlag;
+  return categories;
 }
 
-/** Whether stored counts can answer a comparison, if the spans of each class turn out to be on the same side. */
+/** Whether summaries can tell if a query's conditions put each category into one cohort. */
 export function mayUseStoredCounts({ pipeline, selection, within }: Compare): boolean {
-  const { isPerSpan, found, facts } = planOf(pipeline);
-  return isPerSpan && facts.size === 0 && within === undefined && isOfClass(found) && isOfClass(selection);
+  const { isOfSpanAlone, found } = planOf(pipeline);
+  return isOfSpanAlone && within === undefined && isSummarized(found) && isSummarized(selection);
 }
 
 /**
- * Fetches a group's stored counts, and finds out from its summary whether each class of spans is in the selection or in
- * the baseline. Undefined if the group has no counts, or if the query's conditions divide a class.
+ * Fetches the stored counts of a row group, and evaluates the query's conditions over its summary. Undefined if it has no
+ * counts, or if the conditions divide a category.
  */
-export async function fetchCounts(group: SpanGroup, { pipeline, selection }: Compare, signal?: AbortSignal) {
+export async function fetchCounts(
+  group: SpanGroup,
+  { pipeline, selection }: Compare,
+  signal?: AbortSignal,
+): Promise<FetchedCounts | undefined> {
   const conditions = [planOf(pipeline).found, selection];
-  const [packed, { name, duration } = {}] = await Promise.all([group.valueCounts?.(), group.examples?.()]);
-  const rows = needsNames(conditions) ? name : (name ?? duration);
-  if (packed === undefined || rows === undefined) return undefined;
+  const [packed, summary] = await Promise.all([group.valueCounts?.(), summaryFor(group, conditions)]);
+  if (packed === undefined || summary === undefined) return undefined;
   const paths = ['parent_span_id', 'status_code', ...conditions.flatMap(pathsOfExpression)];
-  const examples = await readSpans(spanGroup('', rows), paths, signal);
-  const [found, selected] = conditions.map((condition) => selectSpans(examples, condition));
-  const sideOfClass = new Map<number, Side | undefined>();
-  for (const [row, own] of classesOf(examples).entries()) {
-    const side = found![row] === 0 ? undefined : selected![row] === 1 ? 'selection' : 'baseline';
-    if (sideOfClass.has(own) && sideOfClass.get(own) !== side) return undefined;
-    sideOfClass.set(own, side);
+  const spans = await readSpans(summary, paths, signal);
+  const [found, selected] = conditions.map((condition) => selectSpans(spans, condition));
+  const known = new Map<number, Cohort | undefined>();
+  for (const [row, category] of categoriesOf(spans).entries()) {
+    const cohort = found![row] === 1 ? (selected![row] as Cohort) : undefined;
+    if (known.has(category) && known.get(category) !== cohort) return undefined;
+    known.set(category, cohort);
   }
-  return { packed, sideOfClass: Array.from({ length: classCount }, (_, own) => sideOfClass.get(own)) };
+  return { packed, cohortOf: Array.from({ length: categoryCount }, (_, category) => known.get(category)) };
 }
 
-/**
- * Unpacks stored counts and assigns their slices of time to the query's steps. Undefined if a step begins within a slice,
- * or the group's columns have changed since they were counted.
- */
-export function storedCells(
-  { packed, sideOfClass }: NonNullable<Awaited<ReturnType<typeof fetchCounts>>>,
+/** Undefined if a step begins within an interval, or if the table's columns have changed since they were counted. */
+export function mapToBins(
+  { packed, cohortOf }: FetchedCounts,
   rows: RowGroup,
-  { first, stepNs, count }: TimeSteps,
-): StoredCells | undefined {
-  const { columns, slices, attributes } = unpackCounts(packed);
-  const stepOf = (time: string): number => {
-    const after = BigInt(time) - first;
-    return Math.max(-1, Math.min(count, Number(after / stepNs + (after % stepNs > 0n ? 1n : 0n))));
-  };
-  if (slices.some(([from, to]) => stepOf(from) !== stepOf(to))) return undefined;
+  steps: TimeSteps,
+): MappedCounts | undefined {
+  const { columns, slices: intervals, attributes } = unpackCounts(packed);
+  const stepAt = (time: string): number => Math.max(-1, Math.min(steps.count, stepOf(steps, BigInt(time))));
+  if (intervals.some(([from, to]) => stepAt(from) !== stepAt(to))) return undefined;
   if (columns.join('\0') !== countedColumns(rows).join('\0')) return undefined;
-  const steps = slices.map(([from]) => stepOf(from));
-  const targets = Int32Array.from({ length: slices.length * classCount }, (_, cell) => {
-    const [step, side] = [steps[Math.floor(cell / classCount)]!, sideOfClass[cell % classCount]];
-    return side === undefined || step < 0 || step >= count ? -1 : 2 * step + (side === 'selection' ? 1 : 0);
+  const queryBins = intervals.flatMap(([from]) => {
+    const step = stepAt(from);
+    const isCounted = step >= 0 && step < steps.count;
+    return cohortOf.map((cohort) => (isCounted && cohort !== undefined ? binOf(step, cohort) : notCounted));
   });
-  return { attributes, sideOfClass, targets };
+  return { attributes, cohortOf, queryBins: Int32Array.from(queryBins) };
 }
 
 const scratch = new ScratchInts();
 
-/** Adds the counts of an attribute. `countsOf` is called if any of them belongs to the query. */
+/** Adds the counts of an attribute. `countsOf` is called only if any of them belongs to the query. */
 export function addStored(
-  { values, everywhere, lacking, counts: text }: StoredAttribute,
-  { sideOfClass, targets }: StoredCells,
+  { values, everywhere, lacking, counts: encoded }: StoredAttribute,
+  { cohortOf, queryBins }: MappedCounts,
   countsOf: () => ValueCounts,
 ): void {
-  const numbers = scratch.take(text.length);
-  const end = readNumbers(Buffer.from(text, 'latin1'), numbers, 0);
+  const numbers = scratch.take(encoded.length);
+  const end = readNumbers(Buffer.from(encoded, 'latin1'), numbers, 0);
   let counts: ValueCounts | undefined;
-  for (let at = 0, place = -1; at < end; place++) {
-    const next = at + 1 + 2 * numbers[at]!;
-    const found = addUp(numbers, at + 1, next, targets);
-    at = next;
-    if (found === 0) continue;
-    counts ??= countsOf();
-    const value = place < 0 ? others : counts.numberOf(valueOfStored(values[place]!));
-    for (let i = next - 2 * found; i < next; i += 2)
-      counts.add(sideOf(numbers[i]!), value, numbers[i]! >> 1, numbers[i + 1]!);
-  }
-  for (const side of sides) {
-    const most = lacking.reduce((sum, own, i) => sum + (sideOfClass[i] === side ? own : 0), 0);
-    if (most > 0) counts?.noteLacking(side, most, values.slice(0, everywhere).map(valueOfStored));
-  }
-}
-
-/**
- * Replaces the pairs of a cell's distance and its count by pairs of a target and its count, which end at `to`. Returns their
- * number. Most neighbouring slices are in the same step, so there are far fewer.
- */
-function addUp(numbers: Int32Array, from: number, to: number, targets: Int32Array): number {
-  let cell = 0;
-  for (let at = from; at < to; at += 2) cell += numbers[at]!;
-  let first = to;
-  for (let at = to - 2; at >= from; at -= 2) {
-    const [target, count] = [targets[cell]!, numbers[at + 1]!];
-    cell -= numbers[at]!;
-    if (target < 0) continue;
-    // The pair before the last may be the same side's.
-    if (first < to && numbers[first] === target) numbers[first + 1]! += count;
-    else if (first + 2 < to && numbers[first + 2] === target) numbers[first + 3]! += count;
-    else {
-      first -= 2;
-      numbers[first] = target;
-      numbers[first + 1] = count;
+  // The first list is that of the omitted values.
+  for (let at = 0, index = -1; at < end; index++) {
+    let value = index < 0 ? otherValues : undefined;
+    for (let entries = numbers[at++]!, storedBin = 0; entries > 0; entries--) {
+      storedBin += numbers[at++]!;
+      const count = numbers[at++]!;
+      if (queryBins[storedBin] === notCounted) continue;
+      counts ??= countsOf();
+      value ??= counts.values.numberOf(valueOfStored(values[index]!));
+      counts.add(value, queryBins[storedBin]!, count);
     }
   }
-  return (to - first) / 2;
+  for (const cohort of cohorts) {
+    const omittedMax = lacking.reduce((sum, count, category) => (cohortOf[category] === cohort ? sum + count : sum), 0);
+    if (omittedMax > 0) counts?.noteOmitted(cohort, omittedMax, values.slice(0, everywhere).map(valueOfStored));
+  }
 }

@@ -3,26 +3,31 @@ import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { type SideFilePart, withHeader, withoutHeader } from '@signaldb/side-files';
 import type { Keyword, Scalar, Value } from '@signaldb/traceql';
 
-/** Spans are counted in four classes: 1 is added for an error, and 2 for having no parent. */
-export const classCount = 4;
+/** A span's category is the sum of these flags. */
+export const errorFlag = 1;
+export const rootFlag = 2;
+export const categoryCount = 4;
 
 export interface StoredAttribute {
   /** As `compare()` names it. */
   readonly label: string;
   readonly values: readonly StoredValue[];
-  /** So many of the first values are counted in all classes. The others are counted in those whose `lacking` is 0. */
+  /** So many of the first values are counted in all categories. The others are counted in those whose `lacking` is 0. */
   readonly everywhere: number;
-  /** For each class, how many spans have the most frequent value that isn't counted. */
+  /** For each category, how many spans have the most frequent value that is omitted. */
   readonly lacking: readonly number[];
-  /** Numbers, see `numbersText`. For the values that aren't counted, and then for each value: its number of cells, and each cell's distance from the one before and its count. */
+  /**
+   * Lists of numbers, see `numbersText`: one for the omitted values, then one for each value. A list has its number of
+   * bins, and for each bin its distance from the one before and its count.
+   */
   readonly counts: string;
 }
 
-/** The counts of a row group. The cell of a span is its slice times `classCount`, plus its class. */
+/** The counts of a row group. A span's bin is its time interval × `categoryCount` + its category. */
 export interface StoredCounts {
   /** For each attribute that has a column: its label, a space, and the column's field id if it has one. They are sorted. */
   readonly columns: readonly string[];
-  /** The first and the last start time of each slice, in nanoseconds since 1970. */
+  /** The first and the last start of a span in each time interval, as Unix time in nanoseconds. */
   readonly slices: readonly (readonly [string, string])[];
   readonly attributes: readonly StoredAttribute[];
 }

@@ -2,8 +2,8 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { boundedMatches, compilePattern, SlowPatternError } from '@signaldb/query-kit/patterns';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
-import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { TracePlaces } from '../run/trace-places.ts';
+import { evaluateDense } from '../testing/dense-metrics.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 
@@ -65,7 +65,7 @@ describe('the limit of time', () => {
       let nowMs = 0;
       jest.spyOn(performance, 'now').mockImplementation(() => (nowMs += 300));
       jest.spyOn(process, 'threadCpuUsage').mockImplementation(() => ({ user: performance.now() * 1000, system: 0 }));
-      const answer = evaluateMetrics({
+      const answer = evaluateDense({
         query: parseMetricsQuery(q),
         tenants: [{ groups, places: new TracePlaces() }],
         range: { startNs: epochNs, endNs: epochNs + 1000n },

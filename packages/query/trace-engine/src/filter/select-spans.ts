@@ -3,9 +3,9 @@ import {
   compileExpression,
   type Field,
   type FieldExpression,
+  fieldsOf,
   typeOfScalar,
   valueOfLiteral,
-  visitExpression,
 } from '@signaldb/traceql';
 import { patternsOf } from '../fields/bounded-pattern.ts';
 import { haveField, matchField } from '../fields/match-field.ts';
@@ -90,8 +90,7 @@ function selectRowByRow(spans: Spans, condition: FieldExpression): Mask {
 /** Returns a function that evaluates an expression for a row. */
 export function expressionReader(spans: Spans, expression: FieldExpression): FieldReader {
   if (isField(expression)) return fieldReader(spans, expression);
-  const readers = new Map<Field, FieldReader>();
-  visitExpression(expression, (field) => readers.set(field, fieldReader(spans, field)));
+  const readers = new Map(fieldsOf(expression).map((field) => [field, fieldReader(spans, field)]));
   const evaluate = compileExpression(expression, patternsOf(expression));
   let at = 0;
   const read = (field: Field) => readers.get(field)!(at);

@@ -1,45 +1,55 @@
-import { type Compare, type Metrics, planOf } from '@signaldb/traceql';
+import type { Mask } from '@signaldb/query-kit';
+import type { Compare, Metrics } from '@signaldb/traceql';
 import { PipelineRun, type Visits } from '../run/pipeline-run.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import type { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse } from '../run/trace-places.ts';
-import type { Collector } from './collector.ts';
+import type { Spans } from '../spans/spans.ts';
+
+/** Receives matching spans, one row group at a time. */
+export interface Collector {
+  /** The columns of a row group that the collector reads. */
+  readonly paths: (group: SpanGroup) => readonly string[];
+  /** Whether it reads fields that depend on all spans of a trace. */
+  readonly needsWholeTraces: boolean;
+  /** `selection` is the same for the same mask of the same spans. */
+  add(spans: Spans, mask: Mask, selection?: string): void | Promise<void>;
+  /** If the result for a selection of a row group is cached: a function that adds it. The row group then isn't read. */
+  cached?(group: SpanGroup, selection: string): (() => void) | undefined;
+}
 
 export interface CollectedTenant {
-  /** The groups whose spans are collected. */
+  /** The row groups whose spans are collected. */
   readonly inspected: readonly SpanGroup[];
   readonly places: () => Promise<PlacesInUse>;
-  readonly traceLimit: TraceLimit | undefined;
+  readonly traceLimit?: TraceLimit | undefined;
 }
 
-/** Gives a collector the spans that a function's pipeline selects. */
+export interface CollectOptions {
+  readonly tenants: readonly CollectedTenant[];
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Gives a collector the spans that a function's pipeline selects. `replace` may substitute summaries for row groups. */
 export async function collect(
-  node: Metrics | Compare,
+  { pipeline }: Metrics | Compare,
   collector: Collector,
-  { tenants, signal }: { readonly tenants: readonly CollectedTenant[]; readonly signal?: AbortSignal | undefined },
+  { tenants, signal }: CollectOptions,
   replace = async (groups: readonly SpanGroup[]): Promise<readonly SpanGroup[]> => groups,
 ): Promise<void> {
-  for (const { inspected, places, traceLimit } of tenants) {
-    const run = new PipelineRun({
-      pipeline: node.pipeline,
-      plan: planOf(node.pipeline),
-      paths: collector.paths,
-      wantsWholeTraces: collector.needsWholeTraces,
-      places,
-      limit: traceLimit,
-      signal,
-    });
-    const groups = await replace(inspected);
-    for await (const { spans, mask, selection } of run.findIn(groups, visitsOf(collector, run.selection)))
+  const { paths, needsWholeTraces: wantsWholeTraces } = collector;
+  for (const { inspected, places, traceLimit: limit } of tenants) {
+    const run = new PipelineRun({ pipeline, paths, wantsWholeTraces, places, limit, signal });
+    const cached = (group: SpanGroup) => (run.selection ? collector.cached?.(group, run.selection) : undefined);
+    const visits: Visits = {
+      isNeeded: (group) => cached(group) === undefined,
+      begin(group) {
+        const addCached = cached(group);
+        addCached?.();
+        return addCached ? 'skip' : 'read';
+      },
+    };
+    for await (const { spans, mask, selection } of run.findIn(await replace(inspected), visits))
       await collector.add(spans, mask, selection);
   }
-}
-
-/** Groups whose results are kept needn't be read. */
-function visitsOf(collector: Collector, selection: string | undefined): Visits {
-  if (selection === undefined || collector.addKept === undefined) return {};
-  return {
-    begin: (group) => (collector.addKept!(group, selection) ? 'skip' : 'read'),
-    isNeeded: (group) => !collector.hasKept?.(group, selection),
-  };
 }

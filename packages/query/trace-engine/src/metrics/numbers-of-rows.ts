@@ -18,7 +18,7 @@ export function numbersOfRows(spans: Spans, expression: FieldExpression, mask: M
   const column = soleColumn(spans, expression);
   if (column?.values.kind !== 'long' && column?.values.kind !== 'double') return readNumbers(spans, expression, mask);
   const { codes, values } = column;
-  const byValue = values.kind === 'double' ? values.doubles : keptNumbers(spans, expression, values);
+  const byValue = values.kind === 'double' ? values.doubles : cachedNumbers(spans, expression, values);
   const [rows, numbers] = [new Uint32Array(mask.length), new Float64Array(mask.length)];
   let count = 0;
   for (let row = 0; row < mask.length; row++) {
@@ -32,7 +32,7 @@ export function numbersOfRows(spans: Spans, expression: FieldExpression, mask: M
 }
 
 /** Converts 64-bit integers once, because that takes as long as everything else. */
-function keptNumbers(spans: Spans, expression: FieldExpression, values: LongValues): Float64Array {
+function cachedNumbers(spans: Spans, expression: FieldExpression, values: LongValues): Float64Array {
   return spans.derived(`numbers of ${formatExpression(expression)}`, () => {
     const value = numbersByValue(values);
     return { value, bytes: value.byteLength };

@@ -1,130 +1,175 @@
-import { type BucketCounts, bucketAt, bucketOf, bucketsMax, sumCounts, valueIn } from './bucket-counts.ts';
-import { CountTable } from './count-table.ts';
-import { type CellNumbers, type GiveNumber, rankInCells } from './rank-in-cells.ts';
-import { joinSorted, numbersIn, rankedIn, type SortedCells, sortCells } from './sorted-cells.ts';
+// Mergeable quantiles. Up to `exactMax` values are kept as a sorted list. More are counted in a log-linear histogram, as
+// in HdrHistogram, with 128 buckets between two powers of two. The twist: a bucket is represented by its smallest value,
+// not by its bound, so a quantile is always a value that occurred. Neither form depends on how the values were divided.
+import { HashIndex } from '@signaldb/hash';
+import { rowsByGroup } from '../spans/group-traces.ts';
 
-/** Up to this many numbers are stored exactly. If there are more, they are counted in buckets. */
-export const exactMax = 2 ** 20;
-/** The same for sorted numbers of other objects, which aren't copied. Most of them are in the column cache anyway. */
-export const sharedMax = 2 ** 24;
-/** If the cells of another object have fewer numbers on average, these are copied. A list for each cell would take more memory. */
-const listLengthMin = 16;
+/** The quantiles of up to this many values are exact. Those of more are too small by at most 0.8 %. */
+export const exactMax = 1000;
+/** With less memory than this, the parts of distributions aren't merged. */
+const compactedBytesMin = 16 << 20;
+/** The memory of a part besides its numbers. */
+const partBytes = 200;
 
-/** Quantiles of the numbers in many cells. They are exact, unless there are very many numbers. */
-export class Quantiles {
-  #exact: CellNumbers[] = [];
-  #exactCount = 0;
-  /** The counts of added numbers. The key is the cell × `bucketsMax` + the bucket. */
-  readonly #counts = new CountTable();
-  /** The sorted numbers of other quantiles, by cell. */
-  readonly #merged = new Map<number, Float64Array[]>();
-  #mergedCount = 0;
-  /** The counts of merged numbers, by cell. */
-  readonly #mergedCounts = new Map<number, BucketCounts>();
-  #sorted: SortedCells | undefined;
+/** Some values of a distribution. It never changes, so queries can share it. */
+interface Part {
+  readonly total: number;
+  /** Ascending: all values, or the smallest value of each bucket. */
+  readonly values: Float64Array;
+  /** For buckets: how many values each has, together with those before it. */
+  readonly cumulative?: Float64Array;
+}
 
-  /** Adds a number to each cell. Keeps both arrays, and changes that of the cells. */
-  add(cells: Uint32Array, numbers: Float64Array): void {
-    this.#exact.push({ cells: withoutRest(cells), numbers: withoutRest(numbers) });
-    this.#exactCount += cells.length;
-    if (this.#exactCount > exactMax) this.#countExact();
-  }
+/** Distributions of values, numbered from 0. */
+export class Distributions {
+  bytes = 0;
+  readonly #parts = new Map<number, Part[]>();
+  #compactAtBytes = compactedBytesMin;
 
-  /**
-   * Adds the numbers of another object, which has at most `exactMax` and gets no more. `cells` has the cell here for each
-   * cell there, or -1 for those to leave out.
-   */
-  merge(other: Quantiles, cells: Int32Array): void {
-    const sorted = other.#sort();
-    const { starts, numbers } = sorted;
-    if (numbers.length < listLengthMin * (starts.length - 1)) {
-      const { cells: own, numbers: wanted } = numbersIn(sorted, cells);
-      this.add(own, wanted);
-      return;
+  /** Adds `values[i]` to the distribution `numbers[i]`, which is less than `count`. */
+  add(numbers: Uint32Array, values: Float64Array, count: number): void {
+    const { starts, rows } = rowsByGroup(numbers, count);
+    const grouped = new Float64Array(rows.length);
+    for (let i = 0; i < rows.length; i++) grouped[i] = values[rows[i]!]!;
+    for (let number = 0; number < count; number++) {
+      const total = starts[number + 1]! - starts[number]!;
+      if (total === 0) continue;
+      this.#addPart(number, merged([{ total, values: grouped.subarray(starts[number], starts[number + 1]) }]));
     }
-    for (let i = 0; i < starts.length - 1; i++) {
-      if (cells[i]! < 0 || starts[i] === starts[i + 1]) continue;
-      this.#mergeList(cells[i]!, numbers.subarray(starts[i], starts[i + 1]));
-      this.#mergedCount += starts[i + 1]! - starts[i]!;
+  }
+
+  /** Adds a distribution of another object to one of this. */
+  merge(number: number, other: Distributions, otherNumber: number): void {
+    for (const part of other.#parts.get(otherNumber)!) this.#addPart(number, part);
+  }
+
+  /** The smallest value that is at least as large as a fraction `q` of the values (the nearest-rank method). */
+  quantile(number: number, q: number): number {
+    const parts = this.#parts.get(number)!;
+    const total = totalOf(parts);
+    const rank = Math.max(1, Math.ceil(q * total));
+    const value = parts.length === 1 && total <= exactMax ? parts[0]!.values[rank - 1]! : valueOfRank(parts, rank);
+    // Adding 0 turns -0 into 0. They compare as equal, so either may have been found.
+    return (total > exactMax ? smallestInBucketOf(parts, value) : value) + 0;
+  }
+
+  #addPart(number: number, part: Part): void {
+    const parts = this.#parts.get(number);
+    if (parts) parts.push(part);
+    else this.#parts.set(number, [part]);
+    this.bytes += bytesOf(part);
+    if (this.bytes > this.#compactAtBytes) this.#compact();
+  }
+
+  #compact(): void {
+    this.bytes = 0;
+    for (const parts of this.#parts.values()) {
+      if (parts.length > 1) parts.splice(0, parts.length, merged(parts));
+      this.bytes += bytesOf(parts[0]!);
     }
-    if (this.#mergedCount > sharedMax) this.#countMerged();
-  }
-
-  /** The approximate memory of the numbers that are stored exactly. */
-  get bytes(): number {
-    return 12 * this.#exactCount;
-  }
-
-  #mergeList(cell: number, numbers: Float64Array): void {
-    const lists = this.#merged.get(cell);
-    if (lists) lists.push(numbers);
-    else this.#merged.set(cell, [numbers]);
-  }
-
-  #sort(): SortedCells {
-    this.#sorted ??= sortCells(this.#exact);
-    this.#exact = [];
-    return this.#sorted;
-  }
-
-  #countExact(): void {
-    for (const { cells, numbers } of this.#exact)
-      for (let i = 0; i < cells.length; i++) this.#counts.add(cells[i]! * bucketsMax + bucketOf(numbers[i]!));
-    this.#exact = [];
-    this.#exactCount = 0;
-  }
-
-  #countMerged(): void {
-    for (const [cell, lists] of this.#merged) this.#addCounts(cell, [], lists);
-    this.#merged.clear();
-    this.#mergedCount = 0;
-  }
-
-  #addCounts(cell: number, counts: readonly BucketCounts[], lists: readonly Float64Array[]): void {
-    const known = this.#mergedCounts.get(cell);
-    this.#mergedCounts.set(cell, sumCounts(known ? [known, ...counts] : counts, lists));
-  }
-
-  /**
-   * Calls `give` with the quantiles of each cell: the smallest of its numbers that is at least as large as a fraction
-   * `q` of them. May be called once.
-   */
-  read(quantiles: readonly number[], give: GiveNumber): void {
-    const rankOf = (q: number, total: number): number => Math.max(1, Math.ceil(q * total));
-    const isExact = this.#counts.size === 0 && this.#mergedCounts.size === 0;
-    if (isExact && this.#merged.size === 0) {
-      rankInCells(this.#exact, (total) => quantiles.map((q) => rankOf(q, total) - 1), give);
-      return;
-    }
-    if (isExact) {
-      const { starts, numbers } = this.#sort();
-      for (let cell = 0; cell < starts.length - 1; cell++)
-        if (starts[cell]! < starts[cell + 1]!) this.#mergeList(cell, numbers.subarray(starts[cell], starts[cell + 1]));
-      for (const [cell, parts] of this.#merged) {
-        const total = parts.reduce((sum, { length }) => sum + length, 0);
-        const lists = parts.length ** 2 > total ? [joinSorted(parts, total)] : parts;
-        quantiles.forEach((q, index) => {
-          give(cell, index, rankedIn(lists, rankOf(q, total)));
-        });
-      }
-      return;
-    }
-    this.#countExact();
-    this.#countMerged();
-    for (const [cell, entries] of Map.groupBy(this.#counts.entries(), ([key]) => Math.floor(key / bucketsMax))) {
-      const buckets = entries.map(([key]) => key % bucketsMax);
-      this.#addCounts(cell, [{ buckets, counts: entries.map(([, count]) => count) }], []);
-    }
-    for (const [cell, counts] of this.#mergedCounts) {
-      const total = Array.from(counts.counts).reduce((sum, count) => sum + count, 0);
-      quantiles.forEach((q, index) => {
-        give(cell, index, valueIn(bucketAt(counts, rankOf(q, total))));
-      });
-    }
+    this.#compactAtBytes = Math.max(compactedBytesMin, 2 * this.bytes);
   }
 }
 
-/** Copies an array if it uses only a small part of its memory. */
-function withoutRest<T extends Uint32Array | Float64Array>(array: T): T {
-  return array.byteLength * 2 < array.buffer.byteLength ? (array.slice() as T) : array;
+const bytesOf = ({ values, cumulative }: Part): number => partBytes + values.byteLength * (cumulative ? 2 : 1);
+const totalOf = (parts: readonly Part[]): number => parts.reduce((sum, { total }) => sum + total, 0);
+
+/** How many values the first `length` elements of a part stand for. */
+const countIn = ({ cumulative }: Part, length: number): number =>
+  cumulative === undefined || length === 0 ? length : cumulative[length - 1]!;
+
+const double = new Float64Array(1);
+const words = new Int32Array(double.buffer);
+/** The upper word of a double has 20 bits of its mantissa. A bucket keeps 7 of them. */
+const droppedBits = 13;
+
+/** Buckets are numbered in the order of their values. */
+function bucketOf(value: number): number {
+  double[0] = Math.abs(value);
+  const magnitude = words[1]! >>> droppedBits;
+  return value < 0 ? -magnitude | 0 : magnitude;
+}
+
+/** The buckets of the histogram that is being built. */
+const buckets = new HashIndex(1024);
+
+/** Merges parts, whose values needn't be sorted, into a new one. */
+function merged(parts: readonly Part[]): Part {
+  const total = totalOf(parts);
+  if (total > exactMax) return histogramOf(parts, total);
+  const values = new Float64Array(total);
+  let end = 0;
+  for (const part of parts) {
+    values.set(part.values, end);
+    end += part.total;
+  }
+  return { total, values: values.sort() };
+}
+
+function histogramOf(parts: readonly Part[], total: number): Part {
+  const smallest: number[] = [];
+  const counts: number[] = [];
+  buckets.clear();
+  for (const part of parts) {
+    const { values, cumulative } = part;
+    for (let i = 0; i < values.length; i++) {
+      const value = values[i]!;
+      const bucket = bucketOf(value);
+      let entry = buckets.find(bucket);
+      if (entry < 0) {
+        entry = buckets.add(bucket);
+        smallest.push(value);
+        counts.push(0);
+      }
+      if (value < smallest[entry]!) smallest[entry] = value;
+      counts[entry]! += cumulative === undefined ? 1 : cumulative[i]! - countIn(part, i);
+    }
+  }
+  const values = new Float64Array(smallest).sort();
+  let seen = 0;
+  return { total, values, cumulative: values.map((value) => (seen += counts[buckets.find(bucketOf(value))]!)) };
+}
+
+/** The value of a rank, counted from 1. A binary search in each part narrows its bounds, so the parts needn't be merged. */
+function valueOfRank(parts: readonly Part[], rank: number): number {
+  let tooSmall = Number.NaN;
+  let found = Number.POSITIVE_INFINITY;
+  for (const { values } of parts) {
+    for (let low = 0, high = values.length; low < high; ) {
+      const middle = (low + high) >> 1;
+      const value = values[middle]!;
+      if (value <= tooSmall) low = middle + 1;
+      else if (value >= found) high = middle;
+      else if (countUpTo(parts, value) < rank) tooSmall = value;
+      else found = value;
+    }
+  }
+  return found;
+}
+
+function countUpTo(parts: readonly Part[], value: number): number {
+  let count = 0;
+  for (const part of parts) count += countIn(part, lengthUpTo(part.values, value));
+  return count;
+}
+
+function smallestInBucketOf(parts: readonly Part[], value: number): number {
+  const bucket = bucketOf(value);
+  let smallest = value;
+  for (const { values } of parts)
+    for (let i = lengthUpTo(values, value) - 1; i >= 0 && bucketOf(values[i]!) === bucket; i--)
+      smallest = Math.min(smallest, values[i]!);
+  return smallest;
+}
+
+/** How many of the sorted values are at most `value`, by a binary search. */
+function lengthUpTo(values: Float64Array, value: number): number {
+  let low = 0;
+  let high = values.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (values[middle]! <= value) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -7,9 +7,9 @@ import {
   evaluateMetrics as referenceMetrics,
   seededRandom,
 } from '@signaldb/traceql/reference';
-import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
 import { TracePlaces } from '../run/trace-places.ts';
+import { evaluateDense } from '../testing/dense-metrics.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 
 const seed = Number(process.env.SEED ?? 1);
@@ -40,7 +40,7 @@ it('agrees with the reference interpreter on random queries over random traces',
       if (text.includes('quantile') && /\) [-+*/<>=!]/.test(text)) continue;
       const query = parseMetricsQuery(text);
       const expected = referenceMetrics(query, traces, range);
-      const { series } = await evaluateMetrics({ query, tenants, range, seriesMax: 1e5, exemplarsMax: 0 });
+      const { series } = await evaluateDense({ query, tenants, range, seriesMax: 1e5, exemplarsMax: 0 });
       expect([seed, text, series.map(keyOf)]).toEqual([seed, text, expected.map(keyOf)]);
       expect([seed, text, expected.filter((one, k) => !isNear(one, series[k]!)).map(keyOf)]).toEqual([seed, text, []]);
       found += expected.length;

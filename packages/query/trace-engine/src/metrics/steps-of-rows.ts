@@ -6,7 +6,7 @@ import type { Spans } from '../spans/spans.ts';
 export interface SteppedRows {
   readonly mask: Mask;
   /** For each row in the mask, the number of the step in which it starts. */
-  readonly steps: Int32Array;
+  readonly steps: Uint32Array;
   /** The first step that has any spans, and the number of steps from it to the last one that has any. */
   readonly first: number;
   readonly count: number;
@@ -21,22 +21,27 @@ export function stepsOfRows(
   const { starts } = spans;
   const offset = Number(spans.epoch - first);
   const length = Number(stepNs);
-  const steps = new Int32Array(selected.length);
+  const steps = new Uint32Array(selected.length);
   const mask = new Uint8Array(selected.length);
-  let [least, greatest] = [count, -1];
-  // Neighbouring spans often start in the same step, which begins after `above` and ends at `upTo`.
-  let [step, isCounted, above, upTo] = [0, 0, 0, 0];
+  let firstUsed = count;
+  let lastUsed = -1;
+  // Neighbouring spans often start in the same step, which begins after `stepStart` and ends at `stepEnd`.
+  let step = 0;
+  let stepStart = 0;
+  let stepEnd = 0;
   for (let row = 0; row < steps.length; row++) {
     if (selected[row] === 0) continue;
     const start = offset + starts[row]!;
-    if (!(start > above && start <= upTo)) {
+    if (start <= stepStart || start > stepEnd) {
       step = Math.ceil(start / length);
-      [above, upTo] = [(step - 1) * length, step * length];
-      isCounted = step >= 0 && step < count ? 1 : 0;
-      if (isCounted === 1) [least, greatest] = [Math.min(least, step), Math.max(greatest, step)];
+      stepStart = (step - 1) * length;
+      stepEnd = step * length;
     }
+    if (step < 0 || step >= count) continue;
     steps[row] = step;
-    mask[row] = isCounted;
+    mask[row] = 1;
+    if (step < firstUsed) firstUsed = step;
+    if (step > lastUsed) lastUsed = step;
   }
-  return greatest < 0 ? undefined : { steps, mask, first: least, count: greatest - least + 1 };
+  return lastUsed < 0 ? undefined : { steps, mask, first: firstUsed, count: lastUsed - firstUsed + 1 };
 }

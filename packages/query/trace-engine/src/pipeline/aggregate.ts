@@ -1,11 +1,13 @@
-import type { Mask } from '@signaldb/query-kit';
+import { type Mask, rowsIn } from '@signaldb/query-kit';
 import {
   type Aggregate,
   type AggregateName,
   aggregate,
   calculateScalars,
+  compensated,
   type FieldExpression,
   type Pipeline,
+  roundingErrorOf,
   type ScalarExpression,
   type Value,
   valueOfLiteral,
@@ -46,7 +48,7 @@ export function evaluateScalar(
   }
 }
 
-/** Calls `visit` for each aggregate that has to be part of the answer, because a comparison uses it. */
+/** Calls `visit` for each aggregate that has to be part of the result, because a comparison uses it. */
 export function visitAggregates(scalar: ScalarExpression, visit: (aggregate: Aggregate) => void): void {
   if (scalar.node === 'aggregate') visit(scalar);
   if (scalar.node !== 'scalarArithmetic') return;
@@ -60,6 +62,8 @@ class Numbers {
   readonly #counts: Uint32Array;
   /** The sum, or the least or greatest number so far. */
   readonly #results: Float64Array;
+  /** What rounding has taken from the sum. */
+  readonly #errors: Float64Array;
   readonly #isWhole: boolean;
   /** Whether all results are exact as doubles. */
   isExact = true;
@@ -69,6 +73,7 @@ class Numbers {
     this.#isWhole = isWhole;
     this.#counts = new Uint32Array(sets);
     this.#results = new Float64Array(sets);
+    this.#errors = new Float64Array(isWhole ? 0 : sets);
   }
 
   add(set: number, value: number): void {
@@ -78,7 +83,10 @@ class Numbers {
     let result = value;
     if (this.#name === 'min') result = isFirst || value < known ? value : known;
     else if (this.#name === 'max') result = isFirst || value > known ? value : known;
-    else result = known + value;
+    else {
+      result = known + value;
+      if (!this.#isWhole) this.#errors[set]! += roundingErrorOf(known, value);
+    }
     this.#results[set] = result;
     if (this.#isWhole && Math.abs(result) + Math.abs(value) > Number.MAX_SAFE_INTEGER) this.isExact = false;
   }
@@ -87,7 +95,8 @@ class Numbers {
   number(set: number): number {
     const count = this.#counts[set]!;
     if (count === 0) return Number.NaN;
-    return this.#name === 'avg' ? this.#results[set]! / count : this.#results[set]!;
+    const result = this.#isWhole ? this.#results[set]! : compensated(this.#results[set]!, this.#errors[set]!);
+    return this.#name === 'avg' ? result / count : result;
   }
 
   result(set: number): Value {
@@ -115,14 +124,8 @@ export function aggregateSets(spans: Spans, { name, field }: Aggregate, sets: Sp
     if (numbers.isExact) return Object.assign((set: number) => numbers.result(set), { asNumber });
   }
   const read = expressionReader(spans, field);
-  const valuesOf = new Map<number, Value[]>();
-  for (let row = 0; row < mask.length; row++) {
-    if (mask[row] === 0) continue;
-    const values = valuesOf.get(setOf[row]!);
-    if (values === undefined) valuesOf.set(setOf[row]!, [read(row)]);
-    else values.push(read(row));
-  }
-  return (set) => aggregate(name, valuesOf.get(set) ?? []);
+  const rowsOf = Map.groupBy(rowsIn(mask), (row) => setOf[row]!);
+  return (set) => aggregate(name, rowsOf.get(set)?.map(read) ?? []);
 }
 
 /** The numbers of a field that is stored in a single column. */

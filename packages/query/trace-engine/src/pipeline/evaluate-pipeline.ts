@@ -82,7 +82,7 @@ function withFact(facts: readonly SpansetFact[], fact: SpansetFact): readonly Sp
   return at < 0 ? [...facts, fact] : facts.with(at, fact);
 }
 
-/** Up to this many combinations of spansets and values, a table has the new spanset of each. */
+/** Up to this many combinations of spansets and values, an array has the new spanset of each. It is faster than `PairIndex`. */
 const combinationsMax = 2 ** 22;
 
 /** Divides spansets by the values of their rows. */

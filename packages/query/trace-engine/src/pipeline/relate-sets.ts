@@ -60,15 +60,18 @@ const finders: Readonly<Record<Relation, Finder>> = {
     const { nodes, lastPlaces } = spanTrees(spans);
     const { starts, rows } = spans.links.spansOf;
     const found = noRows(of.length);
-    // Up to where the spans lie below one that was passed, by spanset.
-    const reach = new Int32Array(count).fill(none);
+    // For each spanset: the last preorder position below any of its spans in `of` that the walk has passed.
+    const subtreeEnds = new Int32Array(count).fill(none);
     for (let place = 0; place < nodes.length; place++) {
       const node = nodes[place]!;
-      for (let i = starts[node]!; i < starts[node + 1]!; i++)
-        found[rows[i]!] = reach[setOf[rows[i]!]!]! >= place ? 1 : 0;
       for (let i = starts[node]!; i < starts[node + 1]!; i++) {
-        const set = setOf[rows[i]!]!;
-        if (of[rows[i]!] === 1 && lastPlaces[node]! > reach[set]!) reach[set] = lastPlaces[node]!;
+        const row = rows[i]!;
+        if (place <= subtreeEnds[setOf[row]!]!) found[row] = 1;
+      }
+      for (let i = starts[node]!; i < starts[node + 1]!; i++) {
+        const row = rows[i]!;
+        const set = setOf[row]!;
+        if (of[row] === 1) subtreeEnds[set] = Math.max(subtreeEnds[set]!, lastPlaces[node]!);
       }
     }
     return found;

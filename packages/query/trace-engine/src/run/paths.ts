@@ -3,14 +3,14 @@ import {
   type Compare,
   type Field,
   type FieldExpression,
+  fieldsOf,
+  fieldsOfPipeline,
   type Metrics,
   type MetricsQuery,
   type Pipeline,
   planOf,
   type SearchQuery,
   type SeriesOperand,
-  visitExpression,
-  visitFields,
 } from '@signaldb/traceql';
 import { type ComputedName, sourcesOf } from '../spans/sources.ts';
 
@@ -47,9 +47,7 @@ export function pathsOfField(field: Field): readonly string[] {
 }
 
 export function pathsOfExpression(expression: FieldExpression | undefined): readonly string[] {
-  const paths: string[] = [];
-  visitExpression(expression, (field) => paths.push(...pathsOfField(field)));
-  return paths;
+  return fieldsOf(expression).flatMap(pathsOfField);
 }
 
 /** The columns that a search needs to find traces. */
@@ -59,11 +57,8 @@ export function pathsOfSearch({ pipeline, order }: Pick<SearchQuery, 'pipeline' 
 
 /** The columns that a pipeline needs. */
 export function pathsOfPipeline(pipeline: Pipeline): readonly string[] {
-  const paths = new Set(planOf(pipeline).isPerSpan ? identity : linked);
-  visitFields(pipeline, (field) => {
-    for (const path of pathsOfField(field)) paths.add(path);
-  });
-  return [...paths];
+  const ids = planOf(pipeline).isPerSpan ? identity : linked;
+  return [...new Set([...ids, ...fieldsOfPipeline(pipeline).flatMap(pathsOfField)])];
 }
 
 /** The columns that are needed to describe matching traces. */

@@ -1,5 +1,5 @@
 import { allRows, isEmpty, type Mask, readAhead, TimeSlice } from '@signaldb/query-kit';
-import { type FieldExpression, factOf, type Pipeline, type PipelinePlan, visitExpression } from '@signaldb/traceql';
+import { type FieldExpression, isOfSpanAlone, type Pipeline, planOf } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { spansetsOfTraces } from '../pipeline/spansets.ts';
@@ -38,11 +38,10 @@ export interface Visits {
 
 export interface PipelineRunOptions {
   readonly pipeline: Pipeline;
-  readonly plan: PipelinePlan;
   /** All columns of a group that are needed for the result. */
   readonly paths: (group: SpanGroup) => readonly string[];
   /** Whether only complete traces are returned, even if the pipeline doesn't need them. */
-  readonly wantsWholeTraces?: boolean;
+  readonly wantsWholeTraces?: boolean | undefined;
   /** Tells which groups contain which traces. Only called if needed. */
   readonly places: () => Promise<PlacesInUse>;
   /** Applies to traces in several groups. Default: there is none. */
@@ -70,9 +69,9 @@ export class PipelineRun {
   constructor(options: PipelineRunOptions) {
     this.#options = options;
     this.#slice = new TimeSlice(options.signal);
-    const { isPerSpan, facts, found } = options.plan;
-    this.#looksAtSpans = isPerSpan && facts.size === 0 && !options.wantsWholeTraces;
-    this.#found = found !== undefined && isOfSpanAlone(found) ? found : undefined;
+    const plan = planOf(options.pipeline);
+    this.#looksAtSpans = plan.isOfSpanAlone && !options.wantsWholeTraces;
+    this.#found = isOfSpanAlone(plan.found) ? plan.found : undefined;
     this.#foundKey = keyOfQuery(this.#found);
     this.#pipelineKey = this.#looksAtSpans ? undefined : keyOfQuery(options.pipeline);
   }
@@ -154,13 +153,4 @@ export class PipelineRun {
     const isBeside = (group: SpanGroup): boolean => !this.#groups.has(group);
     yield* gatherTraces(traces, numbers, { places: await places(), paths, limit, isBeside, signal });
   }
-}
-
-/** Whether an expression can be evaluated without other spans of the trace. */
-export function isOfSpanAlone(expression: FieldExpression | undefined): boolean {
-  let is = true;
-  visitExpression(expression, (field) => {
-    if (factOf(field) !== undefined) is = false;
-  });
-  return is;
 }

@@ -6,8 +6,8 @@ import { bytesReader } from '@signaldb/parquet';
 import { encode } from '@signaldb/parquet/testing/batches';
 import { parseMetricsQuery, parseSearch } from '@signaldb/traceql';
 import { randomTrace, resourceSpansOf, seededRandom } from '@signaldb/traceql/reference';
-import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { searchTraces } from '../search/search-traces.ts';
+import { evaluateDense } from '../testing/dense-metrics.ts';
 import { type SpanGroup, spanGroup } from './span-group.ts';
 import { TracePlaces } from './trace-places.ts';
 
@@ -73,7 +73,7 @@ describe('row groups are read ahead', () => {
   it('in a query that needs all of them', async () => {
     const { groups, places, requests } = await openFiles();
     const query = parseMetricsQuery('{} | rate() by(name)');
-    const ask = () => evaluateMetrics({ query, tenants: [{ groups, places }], range, seriesMax: 1e5, exemplarsMax: 0 });
+    const ask = () => evaluateDense({ query, tenants: [{ groups, places }], range, seriesMax: 1e5, exemplarsMax: 0 });
     const { series } = await ask();
     expect(series.length).toBeGreaterThan(1);
     expect([requests.files.size, requests.most]).toEqual([fileCount, expect.any(Number)]);
@@ -83,7 +83,7 @@ describe('row groups are read ahead', () => {
   it('but only a few if they are large', async () => {
     const { groups, places, requests } = await openFiles(100 << 20);
     const query = parseMetricsQuery('{} | rate() by(name)');
-    await evaluateMetrics({ query, tenants: [{ groups, places }], range, seriesMax: 1e5, exemplarsMax: 0 });
+    await evaluateDense({ query, tenants: [{ groups, places }], range, seriesMax: 1e5, exemplarsMax: 0 });
     expect([requests.files.size, requests.most]).toEqual([fileCount, 3]);
   });
 

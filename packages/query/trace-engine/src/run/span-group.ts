@@ -1,5 +1,5 @@
 import type { Column, RowGroup, RowRange } from '@signaldb/columns';
-import type { TimeRange } from '@signaldb/query-kit/time';
+import { type BoundedRange, earliest, latest, type TimeRange } from '@signaldb/query-kit/time';
 import { groupTraces } from '../spans/group-traces.ts';
 import { Spans } from '../spans/spans.ts';
 
@@ -11,47 +11,39 @@ export interface SpanGroup {
   /** Its approximate size in storage or memory. */
   readonly bytes: number;
   /** Bounds of the spans' start times; they may be wider. */
-  readonly times: { readonly min: bigint; readonly max: bigint };
+  readonly times: BoundedRange;
   /** Fingerprints of the ids of all traces with spans in the group. There may be additional ones. */
   readonly fingerprints: () => Promise<Uint32Array>;
   /** If the group was opened for one trace: the rows that may belong to it. `to` is exclusive. */
   readonly traceRows?: RowRange | undefined;
   /** Called whenever columns of the group are read. */
   readonly onRead?: (() => void) | undefined;
-  /** The group's part of its file's summary, if there is one: a span for each class of spans that are alike. */
-  readonly examples?: (() => Promise<Partial<Record<'name' | 'duration', RowGroup>> | undefined>) | undefined;
+  /** The group's part of its file's summary, if there is one. */
+  readonly summaries?: (() => Promise<Partial<Record<'name' | 'duration', RowGroup>> | undefined>) | undefined;
   /** The group's part of its file's counts of values, if there is one. It is for `unpackCounts`. */
   readonly valueCounts?: (() => Promise<Uint8Array | undefined>) | undefined;
   /** Ranges that have all rows of the traces with these fingerprints. Undefined if they aren't known. */
   readonly rowsOfTraces?: ((fingerprints: readonly number[]) => Promise<readonly RowRange[] | undefined>) | undefined;
-  /** Whether the rows are the examples of a summary. */
-  readonly hasExamples?: boolean;
+  /** Whether the rows are those of a summary. */
+  readonly isSummary?: boolean;
 }
 
-const [earliest, latest] = [-(2n ** 63n), 2n ** 63n - 1n];
-
-export interface SpanGroupOptions extends Pick<SpanGroup, 'examples' | 'valueCounts' | 'rowsOfTraces'> {
+export interface SpanGroupOptions extends Omit<SpanGroup, 'key' | 'rows' | 'bytes' | 'times' | 'fingerprints'> {
   readonly bytes?: number;
   /** Bounds to use if the rows themselves have none. */
   readonly times?: TimeRange;
   /** Default: they are calculated from the trace ids. */
   readonly fingerprints?: () => Promise<Uint32Array | undefined>;
-  readonly traceRows?: RowRange | undefined;
-  readonly onRead?: () => void;
 }
 
 /** Creates a group of rows. `key` is its unique and permanent name. */
 export function spanGroup(key: string, rows: RowGroup, options: SpanGroupOptions = {}): SpanGroup {
-  const { times = {}, bytes = 0, fingerprints, traceRows, onRead, examples, valueCounts, rowsOfTraces } = options;
+  const { times = {}, bytes = 0, fingerprints } = options;
   return {
+    ...options,
     key,
     rows,
     bytes,
-    traceRows,
-    onRead,
-    examples,
-    valueCounts,
-    rowsOfTraces,
     times: rows.range('start_time') ?? { min: times.min ?? earliest, max: times.max ?? latest },
     async fingerprints() {
       const known = await fingerprints?.();

@@ -1,22 +1,8 @@
 import { and, elementsWith, type Mask, markLongs } from '@signaldb/query-kit';
-import { earliest, latest, type TimeRange } from '@signaldb/query-kit/time';
+import { type BoundedRange, earliest, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import { longReader, startReader } from '../spans/column-readers.ts';
 import type { Spans } from '../spans/spans.ts';
 import type { SpanGroup } from './span-group.ts';
-
-/** Whether a group may have spans that start in a range. */
-export function overlaps({ times }: Pick<SpanGroup, 'times'>, { min = earliest, max = latest }: TimeRange): boolean {
-  return times.min <= max && times.max >= min;
-}
-
-/** The groups that may have spans that start in a range. */
-export const groupsWithin = (groups: readonly SpanGroup[], times: TimeRange): readonly SpanGroup[] =>
-  groups.filter((group) => overlaps(group, times));
-
-/** Whether all of a group's spans start in a range. */
-export function isWithin({ times }: Pick<SpanGroup, 'times'>, { min = earliest, max = latest }: TimeRange): boolean {
-  return times.min >= min && times.max <= max;
-}
 
 /** Removes spans from a mask that don't start in a range. */
 export function keepStartsIn(spans: Spans, { min = earliest, max = latest }: TimeRange, mask: Mask): Mask {
@@ -29,14 +15,14 @@ export function keepStartsIn(spans: Spans, { min = earliest, max = latest }: Tim
 }
 
 /** The times from the start of a group's first span to the end of its last one. They may be wider. */
-export function extentOf({ times, rows }: SpanGroup): Pick<SpanGroup, 'times'> {
+export function extentOf({ times, rows }: SpanGroup): BoundedRange {
   const longest = rows.range('duration_ns')?.max ?? 0n;
-  return { times: { min: times.min, max: times.max + (longest > 0n ? longest : 0n) } };
+  return { min: times.min, max: times.max + (longest > 0n ? longest : 0n) };
 }
 
 /** The groups that may have spans that are running at some time of a range. */
 export const groupsRunningIn = (groups: readonly SpanGroup[], times: TimeRange): readonly SpanGroup[] =>
-  groups.filter((group) => overlaps(group, times) || overlaps(extentOf(group), times));
+  groups.filter((group) => overlaps(group.times, times) || overlaps(extentOf(group), times));
 
 /** Removes spans from a mask that aren't running at any time of a range. */
 export function keepRunningIn(spans: Spans, { min, max }: TimeRange, mask: Mask): Mask {

@@ -118,6 +118,13 @@ export class TracePlaces {
     };
   }
 
+  /** Returns a function that calls `use` when it is first needed. Call its `release` at the end of the query. */
+  onDemand(groups: readonly SpanGroup[]): (() => Promise<PlacesInUse>) & { release(): Promise<void> } {
+    let inUse: Promise<PlacesInUse> | undefined;
+    const release = async () => (await inUse?.catch(() => undefined))?.release();
+    return Object.assign(() => (inUse ??= this.use(groups)), { release });
+  }
+
   /** The result can be kept, because a group that is added later finds this one among its own neighbours. */
   #neighboursOf(known: Known): readonly number[] {
     if (known.neighbours !== undefined) return known.neighbours;

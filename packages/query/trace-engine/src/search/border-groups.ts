@@ -1,9 +1,9 @@
 // A search finds the traces that overlap its range of times, even if their matching spans start outside of it.
 
 import { TimeSlice } from '@signaldb/query-kit';
-import type { TimeRange } from '@signaldb/query-kit/time';
+import { hull, isWithin, overlaps, type TimeRange, widen } from '@signaldb/query-kit/time';
 import type { SpanGroup } from '../run/span-group.ts';
-import { extentOf, groupsRunningIn, isWithin, overlaps } from '../run/times.ts';
+import { extentOf, groupsRunningIn } from '../run/times.ts';
 import type { PlacesInUse } from '../run/trace-places.ts';
 
 /**
@@ -22,37 +22,26 @@ export async function borderGroups(
   signal: AbortSignal | undefined,
 ): Promise<SpanGroup[]> {
   const running = groupsRunningIn(groups, times);
-  const reach = running.reduce<TimeRange>((range, group) => hull(range, extentOf(group).times), times);
+  const reach = running.reduce<TimeRange>((range, group) => hull(range, extentOf(group)), times);
   const eligible = new Set([...groupsRunningIn(groups, withPause(reach)), ...groups.filter(isSmall)]);
   // One long span makes the groups of many hours eligible. Only its own group connects them with the range.
   const near = new Set(groupsRunningIn(groups, withPause(times)));
   const isPlausible = (a: SpanGroup, b: SpanGroup): boolean =>
-    (near.has(a) && near.has(b)) || isSmall(a) || isSmall(b) || overlaps(extentOf(a), withPause(extentOf(b).times));
+    (near.has(a) && near.has(b)) || isSmall(a) || isSmall(b) || overlaps(extentOf(a), withPause(extentOf(b)));
   const found = new Set(running);
   if (eligible.size > found.size) {
     const [places, slice] = [await placesOfAll(), new TimeSlice(signal)];
     for (const group of eligible) {
       for (const other of places.neighboursOf(group)) {
         if (!eligible.has(other) || !isPlausible(group, other)) continue;
-        const { min = 0n, max = 0n } = hull(extentOf(group).times, extentOf(other).times);
-        if (overlaps({ times: { min, max } }, times)) found.add(group).add(other);
+        if (overlaps(hull(extentOf(group), extentOf(other)), times)) found.add(group).add(other);
       }
       await slice.pause();
     }
   }
-  return [...found].filter((group) => !isWithin(group, times));
+  return [...found].filter((group) => !isWithin(group.times, times));
 }
 
 const isSmall = ({ rows }: SpanGroup): boolean => rows.rows <= smallRowsMax;
 
-const withPause = ({ min, max }: TimeRange): TimeRange => ({
-  min: min === undefined ? undefined : min - pauseNsMax,
-  max: max === undefined ? undefined : max + pauseNsMax,
-});
-
-function hull({ min, max }: TimeRange, other: SpanGroup['times']): TimeRange {
-  return {
-    min: min === undefined || min < other.min ? min : other.min,
-    max: max === undefined || max > other.max ? max : other.max,
-  };
-}
+const withPause = (times: TimeRange): TimeRange => widen(times, pauseNsMax);

@@ -1,3 +1,4 @@
+import { rowsIn } from '@signaldb/query-kit';
 import { type Field, labelOf, type SearchQuery, type Value } from '@signaldb/traceql';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { gatherTraces } from '../run/gather-traces.ts';
@@ -111,16 +112,9 @@ function summaryOf(spans: Spans, trace: number): Omit<FoundTrace, 'isCut' | 'spa
 
 function spansetsByTrace(spans: Spans, { query, spansMax }: DescribeOptions): Map<number, FoundSpanset[]> {
   const { mask, setOf, facts } = evaluatePipeline(spans, query.pipeline);
-  const rowsOfSet = new Map<number, number[]>();
-  for (let row = 0; row < mask.length; row++) {
-    if (mask[row] === 0) continue;
-    const rows = rowsOfSet.get(setOf[row]!);
-    if (rows === undefined) rowsOfSet.set(setOf[row]!, [row]);
-    else rows.push(row);
-  }
   const describe = spanDescriber(spans, query);
   const byTrace = new Map<number, FoundSpanset[]>();
-  for (const [set, rows] of rowsOfSet) {
+  for (const [set, rows] of Map.groupBy(rowsIn(mask), (row) => setOf[row]!)) {
     const trace = spans.traces.ofRow[rows[0]!]!;
     const first = rows.map(describe.keyOf).sort(describe.compareKeys).slice(0, spansMax);
     const spanset = {

@@ -1,10 +1,10 @@
 import { andNot, type Mask, rowsIn } from '@signaldb/query-kit';
-import type { TimeRange } from '@signaldb/query-kit/time';
+import { isWithin, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { SearchQuery } from '@signaldb/traceql';
 import { pathsOfSearch } from '../run/paths.ts';
 import { type Found, type Next, PipelineRun } from '../run/pipeline-run.ts';
 import type { SpanGroup } from '../run/span-group.ts';
-import { isWithin, keepStartsIn, overlaps } from '../run/times.ts';
+import { keepStartsIn } from '../run/times.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';
 import { startReader } from '../spans/column-readers.ts';
@@ -52,8 +52,7 @@ export interface SearchResult {
 /** Finds traces. The result doesn't depend on how the spans are divided into groups. */
 export async function searchTraces(options: SearchOptions): Promise<SearchResult> {
   const { query, groups, places, traceLimit, signal, inStage = (_stage, work) => work() } = options;
-  let inUse: Promise<PlacesInUse> | undefined;
-  const placesOfAll = (): Promise<PlacesInUse> => (inUse ??= places.use(groups));
+  const placesOfAll = places.onDemand(groups);
   try {
     const paths = pathsOfSearch(query);
     const run = new PipelineRun({
@@ -89,7 +88,7 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
       ...(query.wantsTotal && { total: ranking.total }),
     };
   } finally {
-    (await inUse?.catch(() => undefined))?.release();
+    await placesOfAll.release();
   }
 }
 
@@ -97,7 +96,7 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
 function wholeTracesRun({ query, traceLimit, signal }: SearchOptions, places: () => Promise<PlacesInUse>): PipelineRun {
   const paths = pathsOfSearch({ ...query, order: { ...query.order, by: 'duration' } });
   // A query that judges each span on its own doesn't fail because of a large trace.
-  const isPerSpan = query.plan.isPerSpan && query.plan.facts.size === 0 && query.order.by === 'time';
+  const isPerSpan = query.plan.isOfSpanAlone && query.order.by === 'time';
   const limit = isPerSpan ? new TraceLimit(traceLimit) : traceLimit;
   return new PipelineRun({ ...query, paths: () => paths, wantsWholeTraces: true, places, limit, signal });
 }
@@ -138,7 +137,7 @@ class Ranking {
 
   /** The groups that may contain matching spans, the most relevant first. */
   order(groups: readonly SpanGroup[]): readonly SpanGroup[] {
-    const wanted = groups.filter((group) => overlaps(group, this.#searched));
+    const wanted = groups.filter((group) => overlaps(group.times, this.#searched));
     return wanted.sort((a, b) => (this.#bestRank(a) > this.#bestRank(b) ? -1 : 1));
   }
 
@@ -165,7 +164,7 @@ class Ranking {
     const endOf = traceEnds(spans);
     for (const [trace, rows] of Map.groupBy(rowsIn(andNot(mask, inside)), (row) => traces.ofRow[row]!)) {
       const [start, duration] = [startOf(firstRows[trace]!), durationOf(trace)];
-      if (!overlaps({ times: { min: start, max: endOf(trace) } }, times)) continue;
+      if (!overlaps({ min: start, max: endOf(trace) }, times)) continue;
       const id = traces.id(trace);
       if (query.wantsTotal && !counted.has(trace)) this.#divided.add(id);
       if (query.order.by === 'duration') this.#top.offer(id, this.#isAscending ? -duration : duration);
@@ -186,7 +185,7 @@ class Ranking {
   /** @param shared the fingerprints of traces that other groups may have, too. Only needed to count traces. Default: all */
   add({ spans, mask: found, group }: Found, shared?: ReadonlySet<number>): void {
     const [times, { query }] = [this.#searched, this.#options];
-    const mask = group && isWithin(group, times) ? found : keepStartsIn(spans, times, found);
+    const mask = group && isWithin(group.times, times) ? found : keepStartsIn(spans, times, found);
     const { traces } = spans;
     const ranks = query.order.by === 'time' ? this.#ranksByTime(spans, mask) : this.#ranksByDuration(spans, mask);
     const leastRounded = () =>

@@ -3,6 +3,7 @@ import {
   compileExpression,
   type Field,
   type FieldExpression,
+  fieldsOf,
   labelOf,
   type OwnField,
   type Pipeline,
@@ -10,7 +11,6 @@ import {
   type SpansetExpression,
   scalarsOf,
   type Value,
-  visitExpression,
 } from '@signaldb/traceql';
 import { type FieldReader, fieldReader, itemsReader } from '../fields/read-field.ts';
 import type { Spans } from '../spans/spans.ts';
@@ -101,13 +101,11 @@ function filtersIn(spansets: SpansetExpression): FieldExpression[] {
 function conditionsOf(expression: FieldExpression): Condition[] {
   if (expression.node === 'logical') return expression.operands.flatMap(conditionsOf);
   if (expression.node === 'not') return [];
-  const fields: Field[] = [];
-  visitExpression(expression, (field) => fields.push(field));
   // Few searches show a field with several values, so regular expressions are compiled only then.
   let compiled: Condition['evaluate'] | undefined;
   const evaluate = (read: ReadField): Value => {
     compiled ??= compileExpression(expression);
     return compiled(read);
   };
-  return [{ expression, fields, evaluate }];
+  return [{ expression, fields: fieldsOf(expression), evaluate }];
 }

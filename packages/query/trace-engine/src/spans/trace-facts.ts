@@ -1,4 +1,4 @@
-import type { Column } from '@signaldb/columns';
+import { latest } from '@signaldb/query-kit/time';
 import { longReader, startReader } from './column-readers.ts';
 import { hasValue, none } from './span-links.ts';
 import { spanOrder } from './span-order.ts';
@@ -62,19 +62,18 @@ function exactEnds(spans: Spans, trace: number): [first: number, last: number] {
 }
 
 const atLeast0 = (value: bigint): bigint => (value > 0n ? value : 0n);
-const timeMax = 2n ** 63n - 1n;
 const atMost = (value: bigint, max: bigint): bigint => (value > max ? max : value);
 
 /** Returns a function for the exact durations of traces in nanoseconds. */
 export function traceDurations(spans: Spans): (trace: number) => bigint {
   const [{ firstRows }, startOf, endOf] = [traceFacts(spans), startReader(spans), traceEnds(spans)];
-  return (trace) => (firstRows[trace] === none ? 0n : atMost(endOf(trace) - startOf(firstRows[trace]!), timeMax));
+  return (trace) => (firstRows[trace] === none ? 0n : atMost(endOf(trace) - startOf(firstRows[trace]!), latest));
 }
 
 /** The latest end of a span, for each trace that has spans. */
 export function traceEnds(spans: Spans): (trace: number) => bigint {
   const [{ lastRows }, startOf, durationOf] = [traceFacts(spans), startReader(spans), longReader(spans, 'duration_ns')];
-  return (trace) => atMost(startOf(lastRows[trace]!) + atLeast0(durationOf(lastRows[trace]!) ?? 0n), timeMax);
+  return (trace) => atMost(startOf(lastRows[trace]!) + atLeast0(durationOf(lastRows[trace]!) ?? 0n), latest);
 }
 
 /** Durations in nanoseconds. */
@@ -92,8 +91,8 @@ export function durationsOf(spans: Spans): Float64Array {
 }
 
 /** Returns a function that tells whether a row's span names a parent. */
-function parentIdTest(spans: Spans): (row: number) => boolean {
-  const [column]: readonly (Column | undefined)[] = spans.columns('parent_span_id');
+export function parentIdTest(spans: Spans): (row: number) => boolean {
+  const [column] = spans.columns('parent_span_id');
   return column === undefined ? () => false : hasValue(column);
 }
 

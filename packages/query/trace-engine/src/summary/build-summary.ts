@@ -1,4 +1,6 @@
-// Builds the summary of a file of spans: in each row group, one example for all spans that are alike, with their counts.
+// Builds the summary of a file of spans: for each row group, a GROUP BY with two grouping sets. A group is stored as its
+// longest span, with the number of its spans in each second.
+
 import {
   type Column,
   ColumnCache,
@@ -9,30 +11,24 @@ import {
   type RowGroup,
   toRecordBatch,
 } from '@signaldb/columns';
+import { PairIndex } from '@signaldb/hash';
 import { type ByteReader, createEncoder } from '@signaldb/parquet';
 import { textOf } from '@signaldb/query-kit';
+import { nsPerSecond } from '@signaldb/query-kit/time';
 import { withHeader } from '@signaldb/side-files';
-import { bucketOf } from '@signaldb/traceql';
+import { bucketNumberOf } from '@signaldb/traceql';
 import { Int32, RecordBatch, Utf8, vectorFromArray } from 'apache-arrow';
 import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { numbersByValue, type Spans } from '../spans/spans.ts';
-import {
-  countsPath,
-  divisionPath,
-  divisions,
-  nsPerSecond,
-  numbersText,
-  rowGroupPath,
-  secondOf,
-  summaryFormat,
-} from './format.ts';
+import { durationsOf } from '../spans/trace-facts.ts';
+import { countsPath, groupingPath, groupings, numbersText, rowGroupPath, secondOf, summaryFormat } from './format.ts';
 
 const required = ['trace_id', 'span_id', 'start_time', 'duration_ns'];
 const copied = [...required, 'parent_span_id', 'service_name', 'name', 'kind', 'status_code'];
 const resourceKeys = pathOf('resource_overflow', 'key');
 
-/** A summary has one row, the example, for all spans that are alike. If these are fewer on average, it saves too little. */
-const spansPerExampleMin = 16;
+/** If the groups have fewer spans on average, a summary saves too little. */
+const spansPerGroupMin = 16;
 /** Within this time, differences of start times are exact as doubles. */
 const extentNsMax = 100n * 86_400n * nsPerSecond;
 
@@ -50,31 +46,34 @@ export async function buildSummary(file: ByteReader): Promise<Uint8Array> {
 export const canBeSummarized = ({ times, rows }: SpanGroup): boolean =>
   times.max - times.min <= extentNsMax && required.every((path) => rows.leaves.has(path));
 
-/** The examples of a row group, for each division into classes that is worth it. */
+/** The rows of a row group's summary, for each grouping set that is worth it. */
 async function summarize(rows: RowGroup, ordinal: number): Promise<RecordBatch[]> {
   const group = spanGroup('', rows);
   if (!canBeSummarized(group)) return [];
   const spans = await readSpans(group, [...copied, resourceKeys]);
   if (!isUsual(spans)) return [];
-  const durations = numbersOfRows(spans.required('duration_ns'));
-  const [common, seconds] = [commonClasses(spans), secondsOfRows(spans)];
-  return divisions.flatMap((division, number) => {
-    const classes = divided(common, division === 'name' ? spans.columns('name')[0]?.codes : bucketsOf(durations));
-    if (classes.count * spansPerExampleMin > spans.rows) return [];
-    const examples = longestOf(classes, durations);
-    const constant = (value: number) => vectorFromArray(new Array(examples.length).fill(value), new Int32()).data[0]!;
-    const { schema, data } = toRecordBatch(columnsAt(spans, examples), examples.length);
+  const durations = durationsOf(spans);
+  const [common, seconds] = [commonGroups(spans), secondsOfRows(spans)];
+  return groupings.flatMap((grouping, number) => {
+    const groups = divided(
+      common,
+      grouping === 'name' ? spans.columns('name')[0]?.codes : durations.map(bucketNumberOf),
+    );
+    if (groups.count * spansPerGroupMin > spans.rows) return [];
+    const longest = longestOf(groups, durations);
+    const constant = (value: number) => vectorFromArray(new Array(longest.length).fill(value), new Int32()).data[0]!;
+    const { schema, data } = toRecordBatch(columnsAt(spans, longest), longest.length);
     return new RecordBatch({
       ...Object.fromEntries(schema.names.map((name, i) => [name, data.children[i]!])),
       [rowGroupPath]: constant(ordinal),
-      [divisionPath]: constant(number),
-      [countsPath]: vectorFromArray(countsOf(seconds, classes, examples), new Utf8()).data[0]!,
+      [groupingPath]: constant(number),
+      [countsPath]: vectorFromArray(countsOf(seconds, groups, longest), new Utf8()).data[0]!,
     });
   });
 }
 
-/** The row of the longest span of each class. */
-function longestOf({ count, ofRow }: Classes, durations: Float64Array): Uint32Array {
+/** The row of the longest span of each group. */
+function longestOf({ count, ofRow }: Groups, durations: Float64Array): Uint32Array {
   const rows = new Uint32Array(count);
   const longest = new Float64Array(count).fill(Number.NEGATIVE_INFINITY);
   for (let row = 0; row < ofRow.length; row++) {
@@ -104,39 +103,28 @@ function numbersOfRows({ values, codes }: Column): Float64Array {
   return numbers;
 }
 
-/** Rows that are alike have the same number, from 0 to `count` - 1. */
-interface Classes {
+/** Rows of one group have the same number, from 0 to `count` - 1. */
+interface Groups {
   readonly count: number;
   readonly ofRow: Uint32Array;
 }
 
-/** Classes by service, kind, status and having a parent. */
-function commonClasses(spans: Spans): Classes {
+/** Groups by service, kind, status and having a parent. */
+function commonGroups(spans: Spans): Groups {
   // Equal numbers have equal codes only if the column has a dictionary.
   const [kinds, statuses] = ['kind', 'status_code'].map((path) => spans.columns(path).map(numbersOfRows)[0]);
   const hasParent = spans.columns('parent_span_id')[0]?.codes.map((code) => Math.min(code, 1));
-  const all: Classes = { count: 1, ofRow: new Uint32Array(spans.rows) };
+  const all: Groups = { count: 1, ofRow: new Uint32Array(spans.rows) };
   return [spans.columns('service_name')[0]?.codes, kinds, statuses, hasParent].reduce(divided, all);
 }
 
-const bucketsOf = (durations: Float64Array): Float64Array =>
-  durations.map((ns) => (ns > 0 ? 1 + Math.round(Math.log2(bucketOf(ns))) : 0));
-
-/** Divides classes further, so that their rows have equal codes. */
-function divided(classes: Classes, codes: ArrayLike<number> | undefined): Classes {
-  if (codes === undefined) return classes;
-  const numbers = new Map<number, number>();
+/** Divides groups further, so that their rows have equal codes. */
+function divided(groups: Groups, codes: ArrayLike<number> | undefined): Groups {
+  if (codes === undefined) return groups;
+  const pairs = new PairIndex();
   const ofRow = new Uint32Array(codes.length);
-  for (let row = 0; row < ofRow.length; row++) {
-    const key = codes[row]! * classes.count + classes.ofRow[row]!;
-    let number = numbers.get(key);
-    if (number === undefined) {
-      number = numbers.size;
-      numbers.set(key, number);
-    }
-    ofRow[row] = number;
-  }
-  return { count: numbers.size, ofRow };
+  for (let row = 0; row < ofRow.length; row++) ofRow[row] = pairs.numberOf(codes[row]!, groups.ofRow[row]!);
+  return { count: pairs.size, ofRow };
 }
 
 /** The second of each span since 1970, see `secondOf`. */
@@ -152,8 +140,8 @@ export function secondsOfRows({ epoch, starts }: Spans): Float64Array {
   return seconds;
 }
 
-/** For each class, the text of the column `counts`. */
-function countsOf(secondAt: Float64Array, { count, ofRow }: Classes, examples: Uint32Array): string[] {
+/** For each group, the text of the column `counts`. */
+function countsOf(secondAt: Float64Array, { count, ofRow }: Groups, longest: Uint32Array): string[] {
   const bySecond = Array.from({ length: count }, () => new Map<number, number>());
   for (let row = 0; row < ofRow.length; row++) {
     const [counts, second] = [bySecond[ofRow[row]!]!, secondAt[row]!];
@@ -161,7 +149,7 @@ function countsOf(secondAt: Float64Array, { count, ofRow }: Classes, examples: U
   }
   return bySecond.map((counts, number) => {
     const seconds = [...counts.keys()].sort((a, b) => a - b);
-    const first = secondAt[examples[number]!]! - seconds[0]!;
+    const first = secondAt[longest[number]!]! - seconds[0]!;
     return numbersText(
       seconds.flatMap((second, i) => [i === 0 ? first : second - seconds[i - 1]!, counts.get(second)!]),
     );

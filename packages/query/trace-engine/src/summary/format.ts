@@ -1,26 +1,25 @@
 // The summary of a file of spans. docs/formats/span-summary.md describes it.
+
 import type { RowGroup } from '@signaldb/columns';
+import { nsPerSecond } from '@signaldb/query-kit/time';
 import type { SideFileFormat } from '@signaldb/side-files';
 
-/** The column that says how many spans an example stands for, second by second. */
+/** The column that says how many spans a row stands for, second by second. */
 export const countsPath = 'counts';
 /** The column with the number of the data file's row group. */
 export const rowGroupPath = 'row_group';
 
-/** The column with the number of the division. */
-export const divisionPath = 'division';
+/** The column with the number of the grouping set. */
+export const groupingPath = 'division';
 
-/** What the spans of a class have in common besides service, kind, status and having a parent. */
-export const divisions = ['name', 'duration'] as const;
-export type Division = (typeof divisions)[number];
+/** The grouping sets: what a summary groups by besides service, kind, status and having a parent. */
+export const groupings = ['name', 'duration'] as const;
 
-/** The examples of a row group. A division with too many classes is missing. */
-export type Examples = Partial<Record<Division, RowGroup>>;
+/** The summaries of a row group. One with too many rows is missing. */
+export type Summaries = Partial<Record<(typeof groupings)[number], RowGroup>>;
 
 /** Smaller files are scanned as fast as their summary is fetched, so they have none. */
 export const summarizedRowsMin = 20_000;
-
-export const nsPerSecond = 1_000_000_000n;
 
 /** The first whole second that isn't before a time. Steps include their end, so all spans of a second share their step. */
 export const secondOf = (ns: bigint): bigint => ns / nsPerSecond + (ns % nsPerSecond > 0n ? 1n : 0n);

@@ -6,11 +6,11 @@ import { startReader } from '../spans/column-readers.ts';
 import type { Spans } from '../spans/spans.ts';
 import {
   countsPath,
-  divisionPath,
-  divisions,
-  type Examples,
+  groupingPath,
+  groupings,
   readNumbers,
   rowGroupPath,
+  type Summaries,
   secondOf,
   summaryFormat,
 } from './format.ts';
@@ -21,21 +21,21 @@ export const summaryKind = {
   open: (bytes: Uint8Array): Uint8Array => withoutHeader(summaryFormat, bytes),
 };
 
-/** The examples of a file's row groups, by the numbers of these. Some row groups may have none. */
+/** The summaries of a file's row groups, by the numbers of these. Some row groups may have none. */
 export async function openSummary(
   parquet: Uint8Array,
   options: { readonly cache: ColumnCache; readonly key: string },
-): Promise<ReadonlyMap<number, Examples>> {
+): Promise<ReadonlyMap<number, Summaries>> {
   const groups = parquet.length === 0 ? [] : await openRowGroups(bytesReader(parquet), options);
-  const examples = new Map<number, Examples>();
+  const summaries = new Map<number, Summaries>();
   for (const group of groups) {
-    const [ordinal, division] = [rowGroupPath, divisionPath].map((path) => Number(group.range(path)!.min));
-    examples.set(ordinal!, { ...examples.get(ordinal!), [divisions[division!]!]: group });
+    const [ordinal, grouping] = [rowGroupPath, groupingPath].map((path) => Number(group.range(path)!.min));
+    summaries.set(ordinal!, { ...summaries.get(ordinal!), [groupings[grouping!]!]: group });
   }
-  return examples;
+  return summaries;
 }
 
-/** Entry i says that `counts[i]` spans like the example `rows[i]` start in the second that ends at `seconds[i]`. */
+/** Entry i says that `counts[i]` spans like the row `rows[i]` start in the second that ends at `seconds[i]`. */
 export interface CountedSeconds {
   readonly rows: Uint32Array;
   /** Since 1970. */
@@ -43,7 +43,7 @@ export interface CountedSeconds {
   readonly counts: Uint32Array;
 }
 
-/** What examples stand for. Undefined for the spans of a data file. */
+/** What the rows of a summary stand for. Undefined for the spans of a data file. */
 export function countedSeconds(spans: Spans): CountedSeconds | undefined {
   const [column] = spans.columns(countsPath);
   if (column === undefined) return undefined;

@@ -4,9 +4,9 @@ import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { keyOfLabels, parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
 import { Int32, Int64, Table, Utf8, vectorFromArray } from 'apache-arrow';
-import { evaluateMetrics } from '../evaluate-metrics.ts';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
+import { evaluateDense } from '../testing/dense-metrics.ts';
 import { buildSummary } from './build-summary.ts';
 import { numbersText, readNumbers } from './format.ts';
 import { openSummary, summaryKind } from './read-summary.ts';
@@ -52,9 +52,9 @@ beforeAll(async () => {
   const [file] = await createEncoder({ workers: 0 }).encode(batches, { rowGroupRowsMax: rowsPerGroup });
   const cache = new ColumnCache({ bytesMax: 1 << 26 });
   summary = await buildSummary(bytesReader(file!.bytes));
-  const examples = await openSummary(summaryKind.open(summary), { cache, key: 'summary' });
+  const summaries = await openSummary(summaryKind.open(summary), { cache, key: 'summary' });
   groups = (await openRowGroups(bytesReader(file!.bytes), { cache, key: 'file' })).map((rows, i) =>
-    spanGroup(`${i}`, rows, { examples: async () => examples.get(i), onRead: () => scanned.add(i) }),
+    spanGroup(`${i}`, rows, { summaries: async () => summaries.get(i), onRead: () => scanned.add(i) }),
   );
 });
 
@@ -63,7 +63,7 @@ async function measure(text: string, own: readonly SpanGroup[], stepNs: bigint) 
   const range = { startNs: startNs + 30n * second, endNs: startNs + 150n * second, stepNs };
   const tenants = [{ groups: own, places: new TracePlaces() }];
   const query = parseMetricsQuery(text);
-  return (await evaluateMetrics({ query, tenants, range, seriesMax: 1e5, exemplarsMax: 5 })).series;
+  return (await evaluateDense({ query, tenants, range, seriesMax: 1e5, exemplarsMax: 5 })).series;
 }
 
 it.each<[string, number[], bigint?]>([
@@ -84,7 +84,7 @@ it.each<[string, number[], bigint?]>([
   scanned.clear();
   const found = await measure(text, groups, stepNs);
   expect([...scanned].sort()).toEqual(read);
-  const withoutSummary = groups.map((group) => ({ ...group, examples: undefined }));
+  const withoutSummary = groups.map((group) => ({ ...group, summaries: undefined }));
   const samplesOf = (all: typeof found) => Object.fromEntries(all.map((s) => [keyOfLabels(s.labels), s.samples]));
   expect(found.length).toBeGreaterThan(0);
   expect(samplesOf(found)).toEqual(samplesOf(await measure(text, withoutSummary, stepNs)));

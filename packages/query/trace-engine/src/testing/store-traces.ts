@@ -1,8 +1,16 @@
-import { RemainingRows, type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
+import { ColumnCache, openRowGroups, RemainingRows, type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
 import { createSignalAppender } from '@signaldb/otlp-rows';
+import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { type PlainTrace, type Random, resourceSpansOf } from '@signaldb/traceql/reference';
 import type { RecordBatch } from 'apache-arrow';
+import { buildValueCounts } from '../compare/build-values.ts';
+import { openValueCounts } from '../compare/values-format.ts';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
+import { buildSummary } from '../summary/build-summary.ts';
+import { openSummary, summaryKind } from '../summary/read-summary.ts';
+
+/** The order of the rows in the table's files. */
+const order = { groupBy: 'trace_id', time: 'start_time' };
 
 interface StoreOptions {
   readonly groups: number;
@@ -13,7 +21,36 @@ interface StoreOptions {
 
 /** Stores traces as OTLP senders bring them, with the spans of a trace in several groups. */
 export function storeTraces(traces: readonly PlainTrace[], options: StoreOptions): SpanGroup[] {
-  const { groups, random, deleted = [] } = options;
+  const { deleted = [] } = options;
+  return batchesOf(traces, options).map((batch, i) => spanGroup(`batch ${i}`, withoutTraces(batch, deleted)));
+}
+
+/** The same with a Parquet file in place of each batch. */
+export async function storeFiles(
+  traces: readonly PlainTrace[],
+  {
+    withSideFiles,
+    rowGroupRowsMax = 1e6,
+    ...options
+  }: StoreOptions & { withSideFiles?: true; rowGroupRowsMax?: number },
+): Promise<SpanGroup[]> {
+  const cache = new ColumnCache({ bytesMax: 1 << 26 });
+  const groups: SpanGroup[] = [];
+  for (const [key, batch] of batchesOf(traces, options).entries()) {
+    const [encoded] = await createEncoder({ workers: 0 }).encode([batch], { rowGroupRowsMax, order });
+    const file = bytesReader(encoded!.bytes);
+    const summary = withSideFiles && summaryKind.open(await buildSummary(file));
+    const summaries = summary && (await openSummary(summary, { cache, key: `summary ${key}` }));
+    const counts = withSideFiles && openValueCounts(await buildValueCounts(file));
+    for (const [i, rows] of (await openRowGroups(file, { cache, key: `${key}` })).entries()) {
+      const sideFiles = { summaries: async () => summaries?.get(i), valueCounts: async () => counts?.get(i) };
+      groups.push(spanGroup(`file ${key} ${i}`, rows, sideFiles));
+    }
+  }
+  return groups;
+}
+
+function batchesOf(traces: readonly PlainTrace[], { groups, random, deleted = [] }: StoreOptions): RecordBatch[] {
   const parts = Array.from({ length: groups }, () => createSignalAppender({ signal: 'traces' }));
   for (const { traceId, spans } of [...deleted, ...traces]) {
     const home = random(groups);
@@ -23,9 +60,7 @@ export function storeTraces(traces: readonly PlainTrace[], options: StoreOptions
       parts[part]!.commit(1);
     }
   }
-  return parts
-    .flatMap((appender) => appender.seal())
-    .map(({ batch }, i) => spanGroup(`batch ${i}`, withoutTraces(batch, deleted)));
+  return parts.flatMap((appender) => appender.seal()).map(({ batch }) => batch);
 }
 
 function withoutTraces(batch: RecordBatch, deleted: readonly PlainTrace[]): RowGroup {

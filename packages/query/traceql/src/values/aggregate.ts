@@ -1,4 +1,4 @@
-import type { AggregateName, MetricsFunction } from '../ast.ts';
+import type { AggregateName } from '../ast.ts';
 import { calculate, compareValues, type Scalar, scalarsOf, type Value } from './values.ts';
 
 /** The numbers among some values. Every element of an array, and every event, counts. NaN is left out. */
@@ -31,36 +31,43 @@ function isFurther(name: 'min' | 'max', value: bigint | number, known: bigint | 
 function sumOf(numbers: readonly (bigint | number)[]): bigint | number {
   const whole = numbers.reduce<bigint>((sum, value) => (typeof value === 'bigint' ? sum + value : sum), 0n);
   const others = numbers.filter((value) => typeof value === 'number');
-  if (others.length > 0) return others.reduce((a, b) => a + b, Number(whole));
-  return calculate('+', whole, 0n) as bigint | number;
+  if (others.length === 0) return calculate('+', whole, 0n) as bigint | number;
+  let [sum, error] = [Number(whole), 0];
+  for (const value of others) {
+    error += roundingErrorOf(sum, value);
+    sum += value;
+  }
+  return compensated(sum, error);
 }
 
-/** The aggregate that a metrics function calculates for each step. */
-export const aggregateOf: Readonly<Partial<Record<MetricsFunction, AggregateName>>> = {
-  rate: 'count',
-  count_over_time: 'count',
-  min_over_time: 'min',
-  max_over_time: 'max',
-  avg_over_time: 'avg',
-  sum_over_time: 'sum',
-};
+/**
+ * What `a + b` loses by rounding, exactly (Knuth's TwoSum). Adding up these errors doubles the precision of a sum, so
+ * that its rounded value doesn't depend on the order of its terms, unless they cancel each other almost completely.
+ */
+export function roundingErrorOf(a: number, b: number): number {
+  const sum = a + b;
+  const partOfB = sum - a;
+  return a - (sum - partOfB) + (b - partOfB);
+}
+
+/** A sum, corrected by its rounding errors. */
+export function compensated(sum: number, error: number): number {
+  return Number.isFinite(sum) ? sum + error : sum;
+}
 
 const double = new Float64Array(1);
 const words = new Int32Array(double.buffer);
-const smallestNormal = 2 ** -1022;
+const exponentBias = 1023;
+/** The bits of the mantissa in the upper word of a double. */
+const mantissaBits = 20;
 
-/**
- * The bucket of `histogram_over_time`: the smallest power of two that isn't less than the value, or 0 for values up to
- * 0.
- */
-export function bucketOf(value: bigint | number): number {
-  const number = Number(value);
-  if (number <= 0) return 0;
-  if (!Number.isFinite(number) || number < smallestNormal) return number <= smallestNormal ? smallestNormal : number;
-  // The mantissa of a power of two is zero.
-  double[0] = number;
-  const isPower = (words[1]! & 0xfffff) === 0 && words[0] === 0;
-  words[0] = 0;
-  words[1]! &= ~0xfffff;
-  return isPower ? number : double[0]! * 2;
+/** The number of a value's bucket in `histogram_over_time`. Buckets are numbered from 0 in ascending order. */
+export function bucketNumberOf(value: number): number {
+  if (value <= 0) return 0;
+  double[0] = value;
+  const isPowerOfTwo = (words[1]! & ((1 << mantissaBits) - 1)) === 0 && words[0] === 0;
+  return (words[1]! >>> mantissaBits) + (isPowerOfTwo ? 0 : 1);
 }
+
+/** The greatest value in a bucket: a power of two, or 0 for the bucket of all values up to 0. */
+export const bucketBound = (number: number): number => (number === 0 ? 0 : 2 ** (number - exponentBias));

@@ -1,5 +1,5 @@
 /**
- * The time range of a metrics query, in nanoseconds since 1970. Without a step, the answer has one sample for the whole
+ * The time range of a metrics query, as Unix time in nanoseconds. Without a step, the result has one sample for the whole
  * range.
  */
 export interface MetricsRange {
@@ -19,7 +19,7 @@ export interface TimeSteps {
 
 /**
  * Samples are at multiples of the step, from the last one before the start to the first one after the end, so that the
- * answer covers whole steps. Queries with overlapping times therefore have equal samples.
+ * result covers whole steps. Queries with overlapping times therefore have equal samples.
  */
 export function timeSteps({ startNs, endNs, stepNs }: MetricsRange): TimeSteps {
   if (stepNs === undefined) return { first: endNs, stepNs: endNs - startNs, count: 1 };
@@ -27,10 +27,8 @@ export function timeSteps({ startNs, endNs, stepNs }: MetricsRange): TimeSteps {
   return { first, stepNs, count: Number((last - first) / stepNs) + 1 };
 }
 
-/** The number of the step that contains a time, or undefined if it is outside. */
-export function stepOf({ first, stepNs, count }: TimeSteps, timeNs: bigint): number | undefined {
-  const step = Number(-floorTo(first - timeNs, stepNs) / stepNs);
-  return step >= 0 && step < count ? step : undefined;
-}
+/** The number of the step that contains a time. It may be negative or beyond the last step. */
+export const stepOf = ({ first, stepNs }: TimeSteps, timeNs: bigint): number =>
+  Number(-floorTo(first - timeNs, stepNs) / stepNs);
 
 const floorTo = (value: bigint, unit: bigint): bigint => value - (((value % unit) + unit) % unit);

@@ -29,7 +29,7 @@ function resultOf(query: string): string {
     );
     return letters.toSorted().join('; ') || 'nothing';
   } catch (error) {
-    if (error instanceof ParseError) return `refused: ${error.message}`;
+    if (error instanceof ParseError) return `rejected: ${error.message}`;
     throw error;
   }
 }

@@ -23,7 +23,7 @@ export function spansIn(pipeline: Pipeline, traces: readonly PlainTrace[], steps
     const facts = new TraceFacts(trace);
     return spansOf(runPipeline(facts, pipeline, trace.spans)).flatMap((span) => {
       const step = stepOf(steps, span.startNs);
-      return step === undefined ? [] : [{ facts, span, traceId: trace.traceId, step, values: [] }];
+      return step < 0 || step >= steps.count ? [] : [{ facts, span, traceId: trace.traceId, step, values: [] }];
     });
   });
 }

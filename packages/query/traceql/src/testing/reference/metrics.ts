@@ -1,7 +1,8 @@
-import type { Metrics } from '../../ast.ts';
+import type { AggregateName, Compare, Metrics, MetricsFunction } from '../../ast.ts';
 import type { MetricsQuery } from '../../check.ts';
 import { labelOf } from '../../format.ts';
-import { aggregate, aggregateOf, bucketOf, numbersOf } from '../../values/aggregate.ts';
+import { aggregate, bucketBound, bucketNumberOf, numbersOf } from '../../values/aggregate.ts';
+import { SampleRuns } from '../../values/sample-runs.ts';
 import { evaluateSeries, keyOfLabels, type Labels, type Series } from '../../values/series.ts';
 import { type MetricsRange, type TimeSteps, timeSteps } from '../../values/time-steps.ts';
 import { isDuration } from '../../values/units.ts';
@@ -21,14 +22,20 @@ export function evaluateMetrics(
   { exemplarsMax = 0 }: { readonly exemplarsMax?: number } = {},
 ): readonly Series[] {
   const steps = timeSteps(range);
-  return evaluateSeries(query.series, (expression) => {
+  const fromSpans = (expression: Metrics | Compare): readonly Series[] => {
     const found = spansIn(expression.pipeline, traces, steps);
     if (expression.node === 'compare') return compareSpans(expression, found, steps);
     const isTotalCount = expression.field === undefined && expression.by.length === 0;
     if (isTotalCount && found.length === 0 && traces.length > 0)
       return [{ labels: [], samples: new Array<number>(steps.count).fill(0), exemplars: [] }];
     return seriesOf(expression, found, steps, exemplarsMax);
-  });
+  };
+  const encoded = (node: Metrics | Compare) =>
+    fromSpans(node).map((one) => ({ ...one, samples: SampleRuns.of(one.samples) }));
+  const onCut = () => {
+    throw new RangeError('the result has too many samples');
+  };
+  return evaluateSeries(query.series, encoded, onCut).map((one) => ({ ...one, samples: one.samples.toArray() }));
 }
 
 function seriesOf(metrics: Metrics, found: readonly FoundSpan[], steps: TimeSteps, exemplarsMax: number): Series[] {
@@ -45,7 +52,10 @@ function seriesOf(metrics: Metrics, found: readonly FoundSpan[], steps: TimeStep
     const values = measured ? numbersOf([valueFor(one.facts, one.span, measured)]) : [];
     if (metrics.function === 'histogram_over_time') {
       for (const value of values)
-        add([...labels, ['__bucket', bucketOf(value) / unit]], { ...one, values: [Number(value) / unit] });
+        add([...labels, ['__bucket', bucketBound(bucketNumberOf(Number(value))) / unit]], {
+          ...one,
+          values: [Number(value) / unit],
+        });
     } else if (!measured || values.length > 0)
       add(labels, { ...one, values: values.map((value) => Number(value) / unit) });
   }
@@ -60,6 +70,16 @@ function seriesOf(metrics: Metrics, found: readonly FoundSpan[], steps: TimeStep
       : [make(labels, spans, samplerOf(metrics, steps))],
   );
 }
+
+/** The aggregate that a metrics function calculates for each step. */
+const aggregateOf: Readonly<Partial<Record<MetricsFunction, AggregateName>>> = {
+  rate: 'count',
+  count_over_time: 'count',
+  min_over_time: 'min',
+  max_over_time: 'max',
+  avg_over_time: 'avg',
+  sum_over_time: 'sum',
+};
 
 type Sampler = (spans: readonly FoundSpan[]) => number | undefined;
 

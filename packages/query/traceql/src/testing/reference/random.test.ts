@@ -28,7 +28,7 @@ it('random queries mean the same however they are written and spans are ordered,
     const turned = traces.map((trace) => ({ ...trace, spans: trace.spans.toReversed() })).toReversed();
     expect([text, ids(evaluateSearch(written, turned))]).toEqual([text, ids(answer)]);
 
-    const { found: condition, required, isPerSpan } = planOf(query.pipeline);
+    const { found: condition, isPerSpan } = planOf(query.pipeline);
     const answers = new Map(answer.map((trace) => [trace.traceId, new Set(spansOf(trace.spansets))]));
     for (const trace of traces) {
       const facts = new TraceFacts(trace);
@@ -36,8 +36,6 @@ it('random queries mean the same however they are written and spans are ordered,
       const meets = trace.spans.filter((span) => !condition || valueFor(facts, span, condition) === true);
       if (isPerSpan) expect([text, new Set(meets)]).toEqual([text, spans ?? new Set()]);
       for (const span of spans ?? []) expect([text, meets.includes(span)]).toEqual([text, true]);
-      for (const one of spans ? required : [])
-        expect([text, trace.spans.some((span) => valueFor(facts, span, one) === true)]).toEqual([text, true]);
     }
   }
   expect(found).toBeGreaterThan(100);

@@ -1,9 +1,9 @@
 import { expect, it, jest } from '@jest/globals';
 import { type MetricsRange, parseMetricsQuery } from '@signaldb/traceql';
 import { evaluateMetrics as referenceMetrics, seededRandom } from '@signaldb/traceql/reference';
-import { evaluateMetrics } from '../evaluate-metrics.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
+import { evaluateDense } from '../testing/dense-metrics.ts';
 import { epochNs, plainSpan, spanIdOf } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 
@@ -25,12 +25,12 @@ const tenants = [{ groups: storeTraces(traces, { groups: 1, random }), places: n
 const [{ rows }] = tenants[0]!.groups as [SpanGroup];
 const [derived, known] = [jest.spyOn(rows, 'derived'), jest.spyOn(rows, 'known')];
 
-/** The summaries that were made or used since the last call. */
-function summaries(): unknown[] {
-  const isSummary = (key: string | undefined) => key?.startsWith('measured by');
-  const made = derived.mock.results.filter((_, i) => isSummary(derived.mock.calls[i]![0])).map(({ value }) => value);
+/** The partial results that were made or used since the last call. */
+function partialResults(): unknown[] {
+  const isPartial = (key: string | undefined) => key?.startsWith('partial result of');
+  const made = derived.mock.results.filter((_, i) => isPartial(derived.mock.calls[i]![0])).map(({ value }) => value);
   const kept = known.mock.results
-    .filter((_, i) => isSummary(known.mock.calls[i]![0]))
+    .filter((_, i) => isPartial(known.mock.calls[i]![0]))
     .flatMap(({ value }) => value ?? []);
   for (const spy of [derived, known]) spy.mockClear();
   return [...made, ...(kept as { readonly value: unknown }[]).map(({ value }) => value)];
@@ -46,11 +46,11 @@ it.each([
   '{} | histogram_over_time(span.size)',
   '{} | quantile_over_time(duration, 0, .5, .99, 1) by(name)',
   '{ name = "n1" } >> { name = "n2" } | rate()',
-])('%s uses the summaries of row groups again for other times', async (q) => {
+])('%s uses the partial results of row groups again for other times', async (q) => {
   const query = parseMetricsQuery(q);
   const ask = async (from: bigint, to: bigint) => {
     const range = { startNs: epochNs + from * minuteNs, endNs: epochNs + to * minuteNs, stepNs: minuteNs };
-    const { series } = await evaluateMetrics({ query, tenants, range, seriesMax: 1000, exemplarsMax: 0 });
+    const { series } = await evaluateDense({ query, tenants, range, seriesMax: 1000, exemplarsMax: 0 });
     const expected = referenceMetrics(query, traces, range);
     expect(series.map(({ labels }) => labels)).toEqual(expected.map(({ labels }) => labels));
     for (const [i, { samples }] of expected.entries())
@@ -59,19 +59,19 @@ it.each([
         else expect(series[i]!.samples[step]).toBeCloseTo(sample, 9);
   };
   await ask(-1n, 6n);
-  const made = summaries();
+  const made = partialResults();
   expect(made.length).toBeGreaterThan(0);
   expect(made).not.toContain(undefined);
   await ask(3n, 12n);
-  const used = summaries();
+  const used = partialResults();
   expect(used.length).toBe(made.length);
-  expect(used.every((summary, i) => summary === made[i])).toBe(true);
+  expect(used.every((partial, i) => partial === made[i])).toBe(true);
 });
 
-it('does not use the summaries for a single sample, which can begin between their steps', async () => {
+it('does not use the partial results for a single sample, which can begin between their steps', async () => {
   const query = parseMetricsQuery('{} | count_over_time()');
   const ask = async (range: MetricsRange) => {
-    const { series } = await evaluateMetrics({ query, tenants, range, seriesMax: 1000, exemplarsMax: 0 });
+    const { series } = await evaluateDense({ query, tenants, range, seriesMax: 1000, exemplarsMax: 0 });
     expect(series.map(({ samples }) => samples)).toEqual(referenceMetrics(query, traces, range).map((s) => s.samples));
   };
   await ask({ startNs: epochNs, endNs: epochNs + 5n * minuteNs, stepNs: minuteNs });
@@ -96,7 +96,7 @@ it('takes no memory for every step of every series if there are many of both', a
   });
   try {
     const one = { groups, places: new TracePlaces() };
-    const { series } = await evaluateMetrics({ query, tenants: [one], range, seriesMax: 5000, exemplarsMax: 0 });
+    const { series } = await evaluateDense({ query, tenants: [one], range, seriesMax: 5000, exemplarsMax: 0 });
     expect(series.length).toBeGreaterThan(40);
   } finally {
     globalThis.Float64Array = original;

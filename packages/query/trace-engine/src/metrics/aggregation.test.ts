@@ -1,15 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { type PlainSpan, seededRandom, showSeries } from '@signaldb/traceql/reference';
-import { evaluateMetrics, type MetricsOptions } from '../evaluate-metrics.ts';
+import type { MetricsOptions } from '../evaluate-metrics.ts';
 import { TracePlaces } from '../run/trace-places.ts';
+import { evaluateDense } from '../testing/dense-metrics.ts';
 import { epochNs, plainSpan, spanIdOf } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 
 const seriesOf = async (...query: Parameters<typeof evaluate>) => (await evaluate(...query)).series;
 
 function evaluate(spans: readonly PlainSpan[], q: string, options: Partial<MetricsOptions> = {}) {
-  return evaluateMetrics({
+  return evaluateDense({
     query: parseMetricsQuery(q),
     tenants: [
       {

@@ -1,0 +1,212 @@
+// A hash aggregation of spans by the fields of `by()` and by step. Aggregations can be merged, so the partial result of a
+// row group can be cached. A histogram is a count that is also grouped by its bucket.
+
+import { PairIndex } from '@signaldb/hash';
+import { type Mask, noRows, rowsIn } from '@signaldb/query-kit';
+import { nsPerSecond } from '@signaldb/query-kit/time';
+import {
+  bucketBound,
+  bucketNumberOf,
+  isDuration,
+  keyOfLabels,
+  type Labels,
+  type Metrics,
+  type SparseSeries,
+  sortByLabels,
+  stepOf,
+  type TimeSteps,
+} from '@signaldb/traceql';
+import type { Spans } from '../spans/spans.ts';
+import { durationsOf } from '../spans/trace-facts.ts';
+import type { CountedSeconds } from '../summary/read-summary.ts';
+import { Accumulators } from './accumulators.ts';
+import { type Candidates, Exemplars } from './exemplars.ts';
+import { Groups } from './groups.ts';
+import { numbersOfRows } from './numbers-of-rows.ts';
+import { stepsOfRows } from './steps-of-rows.ts';
+
+export interface AggregationOptions {
+  readonly steps: TimeSteps;
+  /** Beyond these two limits, methods throw TooManySeriesError. There is an accumulator for each series and step with spans. */
+  readonly groupsMax: number;
+  readonly accumulatorsMax: number;
+  /** The greatest number of exemplars per group. */
+  readonly exemplarsMax: number;
+}
+
+/** The memory of an exemplar, and of a group besides the strings of its labels. */
+const exemplarBytes = 300;
+const groupBytes = 500;
+
+interface SeriesId {
+  readonly series: number;
+  readonly group: number;
+  /** 0 unless the function is a histogram. */
+  readonly bucket: number;
+}
+
+export class Aggregation {
+  readonly #metrics: Metrics;
+  readonly #steps: TimeSteps;
+  readonly #groups: Groups;
+  /** For histograms, numbers the series by group and bucket. Other functions have one series for each group. */
+  readonly #buckets: PairIndex | undefined;
+  readonly #accumulators: Accumulators;
+  readonly #exemplars: Exemplars;
+  /** Converts values to the unit of the result: durations are aggregated in nanoseconds, and shown in seconds. */
+  readonly #unit: number;
+
+  constructor(metrics: Metrics, { steps, groupsMax, accumulatorsMax, exemplarsMax }: AggregationOptions) {
+    this.#metrics = metrics;
+    this.#steps = steps;
+    this.#groups = new Groups(metrics.by, groupsMax);
+    this.#buckets = metrics.function === 'histogram_over_time' ? new PairIndex() : undefined;
+    this.#accumulators = new Accumulators(metrics.function, { steps: steps.count, accumulatorsMax });
+    const prefers = metrics.function === 'min_over_time' ? 'least' : 'greatest';
+    this.#exemplars = new Exemplars({ steps: steps.count, windows: exemplarsMax, prefers });
+    this.#unit = metrics.field && isDuration(metrics.field) ? 1e9 : 1;
+  }
+
+  /** The approximate memory that it takes. */
+  get bytes(): number {
+    const eachBytes = groupBytes + this.#exemplars.windows * exemplarBytes;
+    const ofGroups = this.#groups.labels.reduce((sum, labels) => sum + eachBytes + 4 * keyOfLabels(labels).length, 0);
+    return ofGroups + this.#accumulators.bytes;
+  }
+
+  /** Adds the selected spans that start within the steps. */
+  addSpans(spans: Spans, selected: Mask): void {
+    const observed = this.#observe(spans, selected);
+    if (observed === undefined) return;
+    this.#accumulators.add({ ...observed, series: this.#seriesOfAll(observed.groups, observed.values) });
+    this.#offerExemplars(spans, observed);
+  }
+
+  /** Adds the spans that the selected rows of a summary stand for. The steps have to be whole seconds. */
+  addSummary(summary: Spans, selected: Mask, counted: CountedSeconds): void {
+    const firstSecond = Number(this.#steps.first / nsPerSecond);
+    const stepSeconds = Number(this.#steps.stepNs / nsPerSecond);
+    const allRows = new Uint32Array(counted.rows.length);
+    const steps = new Uint32Array(allRows.length);
+    const weights = new Uint32Array(allRows.length);
+    const used = noRows(summary.rows);
+    let size = 0;
+    for (let i = 0; i < allRows.length; i++) {
+      const row = counted.rows[i]!;
+      const step = Math.ceil((counted.seconds[i]! - firstSecond) / stepSeconds);
+      if (selected[row] === 0 || step < 0 || step >= this.#steps.count) continue;
+      used[row] = 1;
+      allRows[size] = row;
+      steps[size] = step;
+      weights[size++] = counted.counts[i]!;
+    }
+    if (size === 0) return;
+    const rows = allRows.subarray(0, size);
+    const values = this.#buckets ? durationsAt(summary, rows) : new Float64Array(0);
+    const groups = gather(this.#groups.ofRows(summary, used), rows);
+    this.#accumulators.add({ series: this.#seriesOfAll(groups, values), steps, values, weights });
+    // Each row of a summary is one of the spans that it stands for.
+    const observed = this.#exemplars.windows > 0 ? this.#observe(summary, used) : undefined;
+    if (observed) this.#offerExemplars(summary, observed);
+  }
+
+  /** Adds the part of another aggregation that is within the steps. Its steps have the same length and alignment. */
+  merge(other: Aggregation): void {
+    const offset = Number((other.#steps.first - this.#steps.first) / this.#steps.stepNs);
+    const groups: number[] = [];
+    for (const { series: otherSeries, group: otherGroup, bucket } of other.#listSeries()) {
+      other.#accumulators.forEach(otherSeries, (otherStep, accumulator) => {
+        const step = otherStep + offset;
+        if (step < 0 || step >= this.#steps.count) return;
+        groups[otherGroup] ??= this.#groups.numberOf(other.#groups.labels[otherGroup]!);
+        const group = groups[otherGroup];
+        const series = this.#buckets?.numberOf(group, bucket) ?? group;
+        this.#accumulators.merge(series, step, other.#accumulators, accumulator);
+        this.#exemplars.offer(group, step, other.#exemplars.at(otherGroup, otherStep));
+      });
+    }
+  }
+
+  /** The series in the order of their labels. Each is calculated when it is taken. Some may have no sample. */
+  *results(): Generator<SparseSeries> {
+    const { function: name, quantiles } = this.#metrics;
+    const listed = this.#listSeries().flatMap((source): { labels: Labels; source: SeriesId; quantile?: number }[] => {
+      const labels = this.#groups.labels[source.group]!;
+      if (this.#buckets)
+        return [{ source, labels: [...labels, ['__bucket', bucketBound(source.bucket) / this.#unit]] }];
+      if (name !== 'quantile_over_time') return [{ source, labels }];
+      return quantiles.map((quantile) => ({ source, labels: [...labels, ['p', quantile]], quantile }));
+    });
+    let divisor = this.#buckets ? 1 : this.#unit;
+    if (name === 'rate') divisor = Number(this.#steps.stepNs) / 1e9;
+    for (const { labels, source, quantile } of sortByLabels(listed)) {
+      const { series, group, bucket } = source;
+      const samples = this.#accumulators.samplesOf(series, divisor, quantile);
+      const exemplars = this.#exemplars
+        .of(group)
+        .filter(({ value }) => this.#buckets === undefined || bucketNumberOf(value) === bucket)
+        .map((exemplar) => {
+          // If spans are counted, the exemplar is shown at the height of its sample.
+          const step = stepOf(this.#steps, exemplar.startNs);
+          return { ...exemplar, value: this.#metrics.field ? exemplar.value / this.#unit : samples.at(step)! };
+        });
+      yield { labels, samples, exemplars };
+    }
+  }
+
+  /** One observation for each selected span within the steps, or for each value of the function's field. */
+  #observe(spans: Spans, selected: Mask): Candidates | undefined {
+    const stepped = stepsOfRows(spans, selected, this.#steps);
+    if (stepped === undefined) return undefined;
+    const { field } = this.#metrics;
+    const { rows, numbers } = field
+      ? numbersOfRows(spans, field, stepped.mask)
+      : { rows: rowsIn(stepped.mask), numbers: new Float64Array(0) };
+    const groups = gather(this.#groups.ofRows(spans, stepped.mask), rows);
+    return { rows, groups, steps: gather(stepped.steps, rows), values: numbers };
+  }
+
+  /** If spans are counted, the longest ones are chosen. */
+  #offerExemplars(spans: Spans, observed: Candidates): void {
+    if (this.#exemplars.windows === 0) return;
+    const values = this.#metrics.field ? observed.values : durationsAt(spans, observed.rows);
+    this.#exemplars.offerRows(spans, { ...observed, values }, this.#groups.labels.length);
+  }
+
+  #seriesOfAll(groups: Uint32Array, values: Float64Array): Uint32Array {
+    const buckets = this.#buckets;
+    if (buckets === undefined) return groups;
+    const series = new Uint32Array(groups.length);
+    // An observation usually has the group of the previous one in its bucket, which saves a look-up.
+    const previous = new Int32Array(bucketNumberOf(Number.POSITIVE_INFINITY) + 1).fill(-1);
+    for (let i = 0; i < series.length; i++) {
+      const bucket = bucketNumberOf(values[i]!);
+      const other = previous[bucket]!;
+      series[i] = other >= 0 && groups[other] === groups[i] ? series[other]! : buckets.numberOf(groups[i]!, bucket);
+      previous[bucket] = i;
+    }
+    return series;
+  }
+
+  #listSeries(): SeriesId[] {
+    const buckets = this.#buckets;
+    return Array.from({ length: buckets?.size ?? this.#groups.labels.length }, (_, series) => ({
+      series,
+      group: buckets?.firstOf(series) ?? series,
+      bucket: buckets?.secondOf(series) ?? 0,
+    }));
+  }
+}
+
+function gather(byRow: Uint32Array, rows: Uint32Array): Uint32Array {
+  const gathered = new Uint32Array(rows.length);
+  for (let i = 0; i < rows.length; i++) gathered[i] = byRow[rows[i]!]!;
+  return gathered;
+}
+
+function durationsAt(spans: Spans, rows: Uint32Array): Float64Array {
+  const byRow = durationsOf(spans);
+  const durations = new Float64Array(rows.length);
+  for (let i = 0; i < rows.length; i++) durations[i] = byRow[rows[i]!]!;
+  return durations;
+}
