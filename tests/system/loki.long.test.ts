@@ -324,6 +324,10 @@ describe('Loki’s API', () => {
     await clientOf('other').push([{ labels: { app: 'mail' }, entries: [[at(1), 'sent']] }]);
     expect((await clientOf('other', limitedToken).ask('label/app/values')).json.data).toEqual(['mail']);
     expect((await clientOf('shop|other').ask('label/app/values')).json.data).toEqual(['cart', 'mail']);
+    const forged = { app: 'mail', __tenant_id__: 'shop' };
+    await clientOf('other').push([{ labels: forged, entries: [[at(2), 'forged']] }]);
+    const ofShop = { query: '{__tenant_id__="shop"}' };
+    expect((await clientOf('shop|other').ask('label/app/values', ofShop)).json.data).toEqual(['cart']);
     expect((await clientOf('shop|other', limitedToken).ask('labels')).status).toBe(403);
     expect((await lokiClient(cluster.ports).ask('labels')).status).toBe(401);
   });
@@ -392,7 +396,7 @@ describe('Loki’s API', () => {
     expect(await tail.closed).toBe(1006);
   }, 30_000);
 
-  it('tails each line once, also late and equal ones, for a client that pauses; and stops with tails open', async () => {
+  it('tails each line once, also late and resent ones, for a client that pauses; and stops with tails open', async () => {
     const live = clientOf('live');
     const push = (...entries: [bigint, string][]) => live.push([{ labels: { app: 'live' }, entries }]);
     await push([at(1), 'too old'], [at(2), 'before 1'], [at(3), 'before 2']);
@@ -405,8 +409,8 @@ describe('Loki’s API', () => {
         at(round),
         `${round}.${i} ${'x'.repeat(4000)}`,
       ]);
-      const entries: [bigint, string][] = [...many, [at(-86_400 * round), `late ${round}`], [at(9), 'equal']];
-      await push(...entries, [at(round), 'hidden']);
+      const entries: [bigint, string][] = [...many, [at(-86_400 * round), `late ${round}`]];
+      await push(...entries, [at(round), 'hidden'], [at(1), 'too old'], [at(3), 'before 2']);
       sent.push(...entries.map(([, line]) => line));
       if (round === 3) tail.socket.resume();
       if (round !== 2)

@@ -141,7 +141,12 @@ function firstLevelWord(bytes: Uint8Array, start: number, end: number): Level | 
     const word = at;
     while (at < end && separators[bytes[at]!] === 0) at++;
     const level = mayBeLevel && at - word >= 3 ? words.find(bytes, word, at) : undefined;
-    if (level !== undefined && !isOtherKey(level, bytes[word]!, excerpt(bytes, at, end))) return level;
+    if (
+      level !== undefined &&
+      !isUrlParameter(bytes, start, word) &&
+      !isOtherKey(level, bytes[word]!, excerpt(bytes, at, end))
+    )
+      return level;
     mayBeLevel = at < end && separators[bytes[at]!] === mayPrecedeWord;
     words = bytes[at] === esc ? colouredWords : wordsInText;
     // A colour, such as `ESC[1;31m`, ends with a letter.
@@ -149,6 +154,10 @@ function firstLevelWord(bytes: Uint8Array, start: number, end: number): Level | 
   }
   return undefined;
 }
+
+/** Whether a word is the value of a parameter in a URL, as in `GET /logs?level=error`. */
+const isUrlParameter = (bytes: Uint8Array, start: number, word: number): boolean =>
+  bytes[word - 1] === equals && /[?&][^\s"]*$/.test(excerpt(bytes, Math.max(start, word - 40), word));
 
 const afterKey = /^(?:"\s*:\s*|=)/;
 const noValue = /^(?:null|nil|<nil>|none|undefined|false|0|""|\[\]|\{\}|"(?:null|nil|<nil>|none)")?(?:[\s,}]|$)/i;

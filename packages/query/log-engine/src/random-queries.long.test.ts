@@ -1,4 +1,5 @@
-// Compares the engine with the reference interpreter. `SEED=7 ROUNDS=5000 LINES=30000` runs other and more queries.
+// Compares the engine with the reference interpreter, and its results over several layouts of the same pushes.
+// `SEED=7 ROUNDS=5000 LINES=30000` runs other and more queries.
 
 import { beforeAll, expect, test } from '@jest/globals';
 import {
@@ -18,11 +19,12 @@ import {
   referenceSearch,
   seededRandom,
 } from '@signaldb/logql/reference';
+import type { Stream } from '@signaldb/loki-streams/testing/push-request';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { evaluateMetric } from './metric/evaluate-metric.ts';
 import { scanLogs, searchLogs } from './search/search-logs.ts';
 import type { LogGroup } from './select/log-group.ts';
-import { entriesOf, storeLines } from './testing/store-lines.ts';
+import { entriesOf, storeLines, storeRequests } from './testing/store-lines.ts';
 
 const [seed, rounds, lineCount] = [
   Number(process.env.SEED ?? 1),
@@ -127,4 +129,67 @@ test('metric queries', async () => {
     if (Array.isArray(found) && found.length > 0) answered++;
   }
   expect(answered).toBeGreaterThan(rounds / 5);
+}, 3_600_000);
+
+/** Pushes whose lines have whole seconds. Some of them repeat lines of earlier ones. */
+function randomPushes(): Stream[][] {
+  const sent: Stream[] = [];
+  const nextLine = (): Stream => {
+    if (sent.length > 0 && random(4) === 0) return sent[random(sent.length)]!;
+    const { labels, line, metadata } = randomLine(random);
+    sent.push({ labels, entries: [[epochNs + BigInt(random(60)) * second, line, metadata]] });
+    return sent.at(-1)!;
+  };
+  return Array.from({ length: 12 }, () => Array.from({ length: Math.ceil(lineCount / 12) }, nextLine));
+}
+
+test('no result depends on whether rows are in memory, committed or compacted, or were sent again', async () => {
+  const pushes = randomPushes();
+  const store = (form: 'batch' | 'file', ...lsns: number[]) =>
+    storeRequests(
+      lsns.map((lsn) => pushes[lsn]!),
+      form,
+      lsns,
+    );
+  const seen = new Set<string>();
+  const isNew = ({ labels, entries: [entry] }: Stream) => {
+    const [time, line, metadata] = entry!;
+    const key = JSON.stringify([labels, `${time}`, line, Object.entries(metadata!).sort()]);
+    return !seen.has(key) && Boolean(seen.add(key));
+  };
+  const sentOnce = await storeRequests(
+    pushes.map((streams) => streams.filter(isNew)),
+    'batch',
+  );
+  // Compaction joins files in any order, and a listing has them in any order.
+  const layouts = [
+    await store('batch', ...pushes.keys()),
+    (
+      await Promise.all([
+        store('batch', 10, 11),
+        store('file', 3, 4, 5),
+        store('file', 7, 0, 2),
+        store('file', 1),
+        store('batch', 6, 8, 9),
+      ])
+    ).flat(),
+    await store('file', ...[...pushes.keys()].reverse()),
+  ];
+  const range = { startNs: epochNs, endNs: epochNs + 60n * second };
+  for (let round = 0; round < rounds; round++) {
+    const [logs, metric] = [randomLogQuery(random), randomMetricQuery(random)];
+    const search = {
+      ...range,
+      limit: [1, 7, 1000][random(3)]!,
+      direction: random(2) === 0 ? 'backward' : 'forward',
+    } as const;
+    const resultsOf = async (groups: LogGroup[]) => ({
+      queries: [logs, metric],
+      lines: await searchLogs(parseLogQuery(logs), { ...search, groups }),
+      series: await outcomeOf(
+        evaluateMetric(parseQuery(metric) as MetricQuery, { ...range, stepNs: 20n * second, groups }),
+      ),
+    });
+    expect(await resultsOf(layouts[round % layouts.length]!)).toEqual(await resultsOf(sentOnce));
+  }
 }, 3_600_000);
