@@ -550,6 +550,24 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
 
+  packages/pipelines/rules:
+    dependencies:
+      '@signaldb/logql':
+        specifier: workspace:*
+        version: link:../../query/logql
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../../query/promql
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../../query/query-kit
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
+      '@signaldb/traceql':
+        specifier: workspace:*
+        version: link:../../query/traceql
+
   packages/platform/access:
     dependencies:
       '@signaldb/cluster':
@@ -1289,6 +1307,9 @@ importers:
       '@signaldb/query-kit':
         specifier: workspace:*
         version: link:../../packages/query/query-kit
+      '@signaldb/rules':
+        specifier: workspace:*
+        version: link:../../packages/pipelines/rules
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../packages/platform/runtime
@@ -1310,6 +1331,9 @@ importers:
       ws:
         specifier: 8.23.4
         version: 8.23.4
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
     devDependencies:
       '@grpc/grpc-js':
         specifier: 1.14.7
@@ -1338,15 +1362,24 @@ importers:
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../../packages/storage/iceberg
+      '@signaldb/otlp':
+        specifier: workspace:*
+        version: link:../../packages/ingest/otlp
       '@signaldb/pipeline':
         specifier: workspace:*
         version: link:../../packages/pipelines/pipeline
       '@signaldb/pipeline-steps':
         specifier: workspace:*
         version: link:../../packages/pipelines/pipeline-steps
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../../packages/query/promql
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@signaldb/rules':
+        specifier: workspace:*
+        version: link:../../packages/pipelines/rules
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../packages/platform/runtime
@@ -1407,6 +1440,9 @@ importers:
       '@signaldb/router':
         specifier: workspace:*
         version: link:../router
+      '@signaldb/rules':
+        specifier: workspace:*
+        version: link:../../packages/pipelines/rules
       '@signaldb/runner':
         specifier: workspace:*
         version: link:../runner

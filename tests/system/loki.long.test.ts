@@ -308,7 +308,7 @@ describe('Loki’s API', () => {
     ['index/volume', {}, 400, /query is missing/],
     ['format_query', { query: '{' }, 400, /^\{"status":"invalid-query"/],
     ['tail', { query: '{app="cart"}' }, 400, /WebSocket/],
-    ['rules', {}, 404, /docs\/loki-api.md/],
+    ['delete', {}, 404, /docs\/loki-api.md/],
     ['push', {}, 404, /4318/],
   ])('refuses %s with %j', async (path, params, status, message) => {
     const answer = await loki.ask(path, params, {}, path === 'push' ? 'POST' : 'GET');

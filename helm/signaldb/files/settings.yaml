@@ -127,3 +127,10 @@ flowctl.backupIntervalMs: { unit: milliseconds, default: 300000, isInteger: true
 flowctl.backupsKept: { default: 24, isInteger: true, minimum: 1 }
 flowctl.catalogRequestBytesMax: { unit: bytes, default: 16777216, isInteger: true, minimum: 1 }
 runner.flightPort: { default: 8818, isInteger: true, minimum: 0, maximum: 65535 }
+rules.repeatIntervalMs: { unit: milliseconds, default: 14400000, isInteger: true, minimum: 1000 }
+rules.intervalMs: { unit: milliseconds, default: 60000, isInteger: true, minimum: 1000 }
+rules.queryOffsetMs: { unit: milliseconds, default: 0, isInteger: true, minimum: 0 }
+rules.queryTimeoutMs: { unit: milliseconds, default: 120000, isInteger: true, minimum: 1 }
+rules.queriesAtOnce: { default: 2, isInteger: true, minimum: 1 }
+rules.seriesMax: { default: 500000, isInteger: true, minimum: 1 }
+rules.alertsMax: { default: 10000, isInteger: true, minimum: 1 }

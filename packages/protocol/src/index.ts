@@ -133,6 +133,23 @@ export {
   tagRows,
   tagValueRows,
 } from './query/traces/trace-answers.ts';
+export {
+  evaluatesRules,
+  type LiveRuleGroup,
+  previewRule,
+  type RulePreviewRequest,
+  ruleRunnerMetadata,
+  ruleStates,
+  writeSamples,
+} from './rules/rule-actions.ts';
+export {
+  type RuleGroupRecord,
+  type RuleGroupsChange,
+  type RuleStore,
+  ruleGroupId,
+  ruleLimits,
+  ruleStoreMethods,
+} from './rules/rule-store.ts';
 export { tenantHeader, tenantPattern } from './values.ts';
 export { type DurabilityLevel, durabilityLevels } from './write/durability.ts';
 export {

@@ -133,7 +133,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     });
     const { catalog } = deps;
     const barrier = () => logEnds({ log, live, intake, sender, membership, copies });
-    const flight = withRights(createAcceptorFlight({ write, tables, catalog, barrier, copies: copies?.kept }));
+    const flight = withRights(createAcceptorFlight({ write, intake, tables, catalog, barrier, copies: copies?.kept }));
     const requests = createRequestMetrics('acceptor', deps.metrics, logger);
     const listeners = await openListeners({
       config,

@@ -8,7 +8,7 @@ import { type CatalogOptions, createCatalog } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { ControlPlaneServiceService as ComponentService } from '@signaldb/proto/flowctl/v1/control_plane';
-import { type ClusterState, pipelineStoreMethods } from '@signaldb/protocol';
+import { type ClusterState, pipelineStoreMethods, ruleStoreMethods } from '@signaldb/protocol';
 import {
   createProbe,
   createShutdown,
@@ -32,6 +32,7 @@ import { createLeases } from './membership/leases.ts';
 import { admitMembers } from './membership/members.ts';
 import { createPipelineRuns } from './pipelines/pipeline-runs.ts';
 import { pipelineStoreService } from './pipelines/pipeline-store.ts';
+import { ruleStoreService } from './rules/rule-store.ts';
 import { schemaMetrics } from './schemas/schema-metrics.ts';
 import { createSchemaRegistry } from './schemas/schema-registry.ts';
 import { clusterState } from './state/cluster-state.ts';
@@ -74,7 +75,7 @@ export interface Flowctl {
 
 /** Clocks that are synchronised differ by less. */
 const aheadMsMax = 60_000;
-/** The largest requests contain configurations of pipelines. */
+/** The largest requests contain pipelines or rules. */
 const requestBytesMax = 16 * 2 ** 20;
 
 /** Starts the services of the control plane: gRPC, and the Iceberg REST catalog. */
@@ -167,6 +168,7 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
       componentService(controlPlane, () => machine.state),
     );
     server.addService(pipelineStoreMethods, pipelineStoreService(controlPlane.pipelines));
+    server.addService(ruleStoreMethods, ruleStoreService(controlPlane.rules));
     server.addHealth();
     server.addReflection(fileDescriptorSet);
     const catalogServer = await createCatalogServer({

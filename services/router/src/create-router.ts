@@ -16,6 +16,7 @@ import { addLokiApi } from './loki/http-api.ts';
 import { addPipelineApi } from './pipelines/http-api.ts';
 import { addPrometheusApi } from './prometheus/http-api.ts';
 import { type QuerierSource, runAction } from './querier-pool.ts';
+import { addRulesApi } from './rules/http-api.ts';
 import { addSqlApi } from './sql/http-api.ts';
 import { addTempoApi } from './tempo/http-api.ts';
 import { addStreamingQuerier } from './tempo/streaming-querier.ts';
@@ -61,7 +62,8 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     return Object.entries(checks).flatMap(([name, outcome]) => (outcome === 'ok' ? [] : [`${name}: ${outcome}`]));
   };
   const api = createHttpServer({ access, requests, onError });
-  addPrometheusApi(api, { config, source, requests, onError, notReady, version: programVersion });
+  const rules = { controlPlane, cluster, source };
+  addPrometheusApi(api, { config, source, rules, requests, onError, notReady, version: programVersion });
   const acceptorFor = acceptorsOf(cluster);
   addSqlApi(api, { source, acceptorFor });
   const loki = addLokiApi(api, { config, source, metrics, onError, version: programVersion });
@@ -74,6 +76,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     metricsText: () => metrics.text(),
   });
   await addPipelineApi(api, cluster);
+  await addRulesApi(api, rules);
   addConsolePages(api);
   addConsoleApi(api, { access, controlPlane, cluster, source, version: programVersion });
   await api.ready();

@@ -6,7 +6,7 @@ export const runnerConfig = defineConfig({
   enabled: z
     .boolean()
     .default(true)
-    .describe('Whether pipelines run. If not, they are kept, and continue when it is set again'),
+    .describe('Whether pipelines and rules run. If not, they are kept, and continue when it is set again'),
   host: host().describe('Address that the runner listens on'),
   flightPort: port().default(8818).describe('Arrow Flight, for routers. The single process does not open it'),
   advertisedHost: advertisedHost(),

@@ -4,7 +4,7 @@ import { prepareService, type ServiceDeps, serveFlight } from '@signaldb/cluster
 import type { FlightService } from '@signaldb/flight';
 import type { Catalog } from '@signaldb/iceberg';
 import { FileMemory, removeLeftWorkloads } from '@signaldb/pipeline-steps';
-import { actionHandler, actionService, managePipelines } from '@signaldb/protocol';
+import { actionHandler, actionService, managePipelines, ruleRunnerMetadata } from '@signaldb/protocol';
 import { createShutdown, MemoryBudget, toStartupError } from '@signaldb/runtime';
 import type { RunnerConfig } from './config.ts';
 import type { RunnerHost } from './host.ts';
@@ -13,9 +13,12 @@ import { settingsApplier } from './manage/apply-settings.ts';
 import { readOwnPipelines } from './manage/own-pipelines.ts';
 import { Supervisor } from './manage/supervisor.ts';
 import { createRunnerMetrics, heartbeatFigures } from './metrics.ts';
+import type { RulesConfig } from './rules/config.ts';
+import { startRules } from './rules/start-rules.ts';
 
 export interface RunnerDeps extends ServiceDeps {
   readonly config: RunnerConfig;
+  readonly rules: RulesConfig;
   /** A folder for temporary files. */
   readonly dataDir: string;
   readonly catalog: Catalog;
@@ -58,7 +61,9 @@ export async function createRunner(deps: RunnerDeps): Promise<Runner> {
     const handler = actionHandler(managePipelines, (request, call) =>
       answer({ host, supervisor, own, logger }, request, call.signal),
     );
-    const service = actionService([handler]);
+    const { externalUrl = 'http://localhost:3200' } = deps.rules;
+    const rules = opened.add('rules', startRules({ host, config: { ...deps.rules, externalUrl }, logger, metrics }));
+    const service = actionService([handler, ...rules.handlers]);
     const guard = (open: Partial<FlightService>) => access.internalFlight(open);
     const port = await serveFlight(deps, opened, { role: 'runner', config, service, guard, graceMs: 1000 });
     if (port !== undefined) logger.info({ flightPort: port }, 'the runner is listening');
@@ -66,7 +71,7 @@ export async function createRunner(deps: RunnerDeps): Promise<Runner> {
     const serviceId = inproc ? 'runner' : `runner-${config.advertisedHost ?? hostname()}-${port}`;
     cluster.register({
       flight: { ...config, port },
-      info: { serviceId, type: 'pipeline', role: 'runner' },
+      info: { serviceId, type: 'pipeline', role: 'runner', metadata: ruleRunnerMetadata },
       load: () => heartbeatFigures(supervisor.pipelines.values()),
     });
     return { host, settingsApplied: applied.promise, close: () => opened.run() };

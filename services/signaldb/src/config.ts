@@ -3,7 +3,7 @@ import { flowctlConfig } from '@signaldb/flowctl';
 import { storeConfig } from '@signaldb/object-store';
 import { querierConfig } from '@signaldb/querier';
 import { routerConfig } from '@signaldb/router';
-import { runnerConfig } from '@signaldb/runner';
+import { rulesConfig, runnerConfig } from '@signaldb/runner';
 import { authConfig, commonConfig, defineConfig, path, tlsConfig, type z } from '@signaldb/runtime';
 import { writerConfig } from '@signaldb/writer';
 
@@ -20,6 +20,7 @@ export const signaldbConfig = defineConfig({
   router: routerConfig,
   flowctl: flowctlConfig,
   runner: runnerConfig,
+  rules: rulesConfig,
 });
 
 export type SignaldbConfig = z.output<typeof signaldbConfig>;

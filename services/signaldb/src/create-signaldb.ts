@@ -105,9 +105,11 @@ export async function createSignaldb({ config, ...common }: SignaldbDeps): Promi
       'router',
       await createRouter({ ...listening, controlPlane, inproc, config: config.router }),
     );
+    const { externalUrl = `${tls ? 'https' : 'http'}://localhost:${router.httpPort}` } = config.rules;
+    const rules = { ...config.rules, externalUrl };
     const runner = opened.add(
       'runner',
-      await createRunner({ ...listening, ...cluster, config: config.runner, dataDir: folder.path('runner') }),
+      await createRunner({ ...listening, ...cluster, config: config.runner, rules, dataDir: folder.path('runner') }),
     );
     return { acceptor, writer, router, runner, flowctl, storeUrl, close: () => opened.run() };
   } catch (error) {

@@ -36,6 +36,7 @@ export const deleteTenant = defineCommand({
         if (!config.yes && !(await isConfirmed(`${loss} Delete it? [y/N] `)))
           throw new Error(`${loss} Nothing was changed. Add --yes to confirm.`);
         await deletePipelines(plane, tenant);
+        await deleteRules(plane, tenant);
         const { tables, files, bytes } = await eraseTenant({ catalog, store, tenant, quietMs: config.quietMs });
         await deletePipelines(plane, tenant); // `runner.spanMetrics` may have added one meanwhile.
         process.stdout.write(
@@ -56,6 +57,15 @@ async function deletePipelines({ pipelines }: ControlPlane, tenant: string): Pro
   });
   for (const { name, epoch } of all.filter((one) => one.tenant === tenant))
     await pipelines.change({ tenant, name, epoch, change: null });
+}
+
+/** Their results would create the tables of metrics again. */
+async function deleteRules({ rules }: ControlPlane, tenant: string): Promise<void> {
+  const remove = await rules.list(tenant).catch((error: GrpcError) => {
+    if (error.code === Status.UNIMPLEMENTED) return []; // The control plane has an earlier version.
+    throw error;
+  });
+  if (remove.length > 0) await rules.change({ tenant, remove, put: [] });
 }
 
 interface Erased {

@@ -18,6 +18,8 @@ import { withPipelines } from './pipelines/status-command.ts';
 import { testCommand } from './pipelines/test-command.ts';
 import { translate } from './pipelines/translate-command.ts';
 import { backup, restore } from './restore-command.ts';
+import { ruleFileCommands } from './rules/file-commands.ts';
+import { ruleServerCommands } from './rules/server-commands.ts';
 import { discardSetAside, listSetAside } from './set-aside-commands.ts';
 import { sql } from './sql-command.ts';
 
@@ -33,6 +35,8 @@ await runService({
     ...manageCommands,
     ...processorCommands,
     translate,
+    ...ruleFileCommands,
+    ...ruleServerCommands,
     dashboard,
     check,
     sql,

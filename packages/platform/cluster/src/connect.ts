@@ -4,6 +4,7 @@ import {
   behindInAnyTable,
   type ClusterState,
   pipelineStoreMethods,
+  ruleStoreMethods,
   type SchemaInfo,
   serviceInfo,
   wire,
@@ -114,6 +115,12 @@ export function connectControlPlane(
       list: (tenant) => channel.unary(pipelineStoreMethods.list, { tenant }),
       change: (change) => channel.unary(pipelineStoreMethods.change, change),
       runs: (tenant) => channel.unary(pipelineStoreMethods.runs, { tenant }),
+    },
+    rules: {
+      list: (tenant) => channel.unary(ruleStoreMethods.list, { tenant }),
+      change: (change) => channel.unary(ruleStoreMethods.change, change),
+      claim: (key) => channel.unary(ruleStoreMethods.claim, key),
+      save: (checkpoint) => channel.unary(ruleStoreMethods.save, checkpoint),
     },
     async close() {
       closed.abort();

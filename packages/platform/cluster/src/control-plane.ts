@@ -10,6 +10,7 @@ import type {
   OpenLogRequest,
   PipelineStore,
   Registration,
+  RuleStore,
   SchemaInfo,
   SchemaQuery,
   ServiceInfo,
@@ -91,6 +92,7 @@ export interface ControlPlane {
   /** All versions of all event types, and which services can read which. @throws UNIMPLEMENTED by SignalDB 0.1 */
   listSchemas(): Promise<SchemaOverview>;
   readonly pipelines: PipelineStore;
+  readonly rules: RuleStore;
   /** Closes the connections and ends all watches. */
   close(): Promise<void>;
 }

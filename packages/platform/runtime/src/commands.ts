@@ -20,7 +20,7 @@ import { programVersion } from './version.ts';
 export interface CommandDefinition<S extends ConfigSchema> {
   /** One or several words: `logs list`. */
   readonly name: string;
-  /** The parameters after the name, as `--help` shows them: `<log id>`, or `[file]` for an optional one. */
+  /** The parameters after the name, as `--help` shows them: `<log id>`, `[file]` for an optional one, `<file>...` for several. */
   readonly parameters?: readonly string[];
   /** One line for the help. */
   readonly description: string;
@@ -115,7 +115,8 @@ async function run(
   refuseFlagsOfNpm(config, flags, env);
   const settings = loadConfig(config, { env, argv: flags });
   const required = command.parameters.filter((name) => !name.startsWith('['));
-  if (parameters.length < required.length || parameters.length > command.parameters.length) {
+  const parametersMax = command.parameters.at(-1)?.endsWith('...') ? Infinity : command.parameters.length;
+  if (parameters.length < required.length || parameters.length > parametersMax) {
     const hasSpaces = command.parameters.length > 0 && parameters.length > command.parameters.length;
     const advice = hasSpaces ? '. Put a parameter that has spaces in quotes' : '';
     throw new StartupError(

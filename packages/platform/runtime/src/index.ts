@@ -21,7 +21,7 @@ export { diskProblem, freeDiskBytes } from './disk-space.ts';
 export { editDistance } from './edit-distance.ts';
 export { type FileLock, lockFile } from './file-lock.ts';
 export { InputError } from './input/input-error.ts';
-export { readTextFile } from './input/text-file.ts';
+export { decodeText, readTextFile } from './input/text-file.ts';
 export { parseAmount } from './input/units.ts';
 export { operatorYamlLimits } from './input/yaml-syntax.ts';
 export { parseYaml, plainYaml, type YamlNode } from './input/yaml-tree.ts';

@@ -1,6 +1,7 @@
 // The pipelines in the control plane's state, and the gRPC service by which runners read and change them.
 import { z } from 'zod';
-import { answerMessage, type Content, fields, type Message, requestMessage } from '../message.ts';
+import { jsonMethod } from '../json-method.ts';
+import { answerMessage, type Content, fields, requestMessage } from '../message.ts';
 import { count, tenantName, text } from '../values.ts';
 
 /** The size limit of a pipeline's YAML file, in characters. */
@@ -68,23 +69,11 @@ export interface PipelineStore {
   runs(tenant: string): Promise<readonly PipelineRun[]>;
 }
 
-function method<Request, Response>(name: string, request: Message<Request>, response: Message<Response>) {
-  return {
-    path: `/signaldb.Pipelines/${name}`,
-    requestStream: false,
-    responseStream: false,
-    requestSerialize: (value: Request) => Buffer.from(request.encode(value)),
-    requestDeserialize: (bytes: Buffer) => request.parse(bytes),
-    responseSerialize: (value: Response) => Buffer.from(response.encode(value)),
-    responseDeserialize: (bytes: Buffer) => response.parse(bytes),
-  } as const;
-}
-
 const ofTenant = requestMessage('request for pipelines', fields({ tenant: tenantName.optional() }));
 
 /** `PipelineStore` over gRPC. The messages are JSON. */
 export const pipelineStoreMethods = {
-  list: method('List', ofTenant, answerMessage('list of pipelines', z.array(record))),
-  change: method('Change', change, answerMessage('epoch of a pipeline', count)),
-  runs: method('Runs', ofTenant, answerMessage('list of runs', z.array(run))),
+  list: jsonMethod('/signaldb.Pipelines/List', ofTenant, answerMessage('list of pipelines', z.array(record))),
+  change: jsonMethod('/signaldb.Pipelines/Change', change, answerMessage('epoch of a pipeline', count)),
+  runs: jsonMethod('/signaldb.Pipelines/Runs', ofTenant, answerMessage('list of runs', z.array(run))),
 } as const;

@@ -16,9 +16,12 @@ import {
   type LogEnd,
   listTables,
   logCopyHeader,
+  writeSamples,
 } from '@signaldb/protocol';
 import { writeAckFor } from '@signaldb/protocol/write-stream';
 import type { KeptCopies } from '../copies/kept-copies.ts';
+import type { Intake } from '../intake.ts';
+import { toGrpcError } from '../refusal.ts';
 import { alterTable } from '../user-tables/alter-table.ts';
 import { describeTable } from '../user-tables/describe-table.ts';
 import type { UserTables } from '../user-tables/user-tables.ts';
@@ -29,6 +32,7 @@ import type { WriteStream } from './writes.ts';
 
 export interface AcceptorFlightOptions {
   readonly write: WriteStream;
+  readonly intake: Pick<Intake, 'remoteWrite'>;
   readonly tables: UserTables;
   /** The ends of this acceptor's log, and of those that it recovers. */
   readonly barrier: () => AsyncIterable<LogEnd>;
@@ -54,7 +58,7 @@ function listHandler(tables: UserTables): ActionHandler {
  * The acceptor's Flight service: writes, changes of tables and views, read barriers, and copies of write-ahead logs.
  */
 export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<FlightService> {
-  const { write, tables, catalog, barrier, copies } = options;
+  const { write, intake, tables, catalog, barrier, copies } = options;
   return {
     async *doPut(messages, context) {
       const writeAck = writeAckFor(context.metadata);
@@ -96,6 +100,13 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
         return { name, status: 'dropped' };
       }),
       actionHandler(describeTableAction, ({ name }, context) => describeTable(catalog, callTenant(context), name)),
+      actionHandler(writeSamples, async (body, context) => {
+        const { rejected } = await intake
+          .remoteWrite({ tenant: callTenant(context), encoding: 'remote-write-1', body, isSnappy: false })
+          .catch((error) => Promise.reject(toGrpcError(error, 0)));
+        if (rejected) throw new GrpcError(Status.INVALID_ARGUMENT, rejected.reason);
+        return {};
+      }),
       actionHandler(barrierAction, barrier),
       ...(copies ? [actionHandler(fetchLogCopy, (request) => copies.read(request))] : []),
     ]),

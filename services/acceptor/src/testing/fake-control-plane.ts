@@ -190,6 +190,7 @@ export function createFakeControlPlane(): FakeControlPlane {
     },
     listServices: async () => [],
     registerSchema: async (schema) => schema,
+    rules: { list: noRules, change: noRules, claim: noRules, save: noRules },
     pipelines: {
       list: async () => [],
       change: () => Promise.reject(new Error('no pipelines here')),
@@ -201,3 +202,5 @@ export function createFakeControlPlane(): FakeControlPlane {
   };
   return plane;
 }
+
+const noRules = () => Promise.reject(new Error('no rules here'));

@@ -10,6 +10,7 @@ import {
   checkServiceVersion,
 } from '../membership/validate.ts';
 import { createPipelineStore } from '../pipelines/pipeline-store.ts';
+import { createRuleStore } from '../rules/rule-store.ts';
 import { inTextFormat } from '../schemas/schema-formats.ts';
 import type { SchemaRegistry } from '../schemas/schema-registry.ts';
 import { clusterState } from '../state/cluster-state.ts';
@@ -86,6 +87,7 @@ export function createControlPlane({ machine, leases, schemas, watched, now }: C
     getSchema: async (query) => inTextFormat(schemas.get(query)),
     listSchemas: () => schemas.overview(),
     pipelines: createPipelineStore(machine, now),
+    rules: createRuleStore(machine),
     close: async () => {},
   };
 }

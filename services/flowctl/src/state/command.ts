@@ -1,4 +1,4 @@
-import type { LogBehind, PipelineChange, SchemaInfo, ServiceInfo } from '@signaldb/protocol';
+import type { LogBehind, PipelineChange, RuleGroupsChange, SchemaInfo, ServiceInfo } from '@signaldb/protocol';
 import type { RunStatus } from './state.ts';
 
 /**
@@ -73,6 +73,16 @@ export type Command =
   | { readonly type: 'bind-store'; readonly clusterId: string; readonly generation: number }
   | { readonly type: 'swap-pointers'; readonly changes: readonly PointerSwap[] }
   | ({ readonly type: 'change-pipeline'; readonly atMs: number } & PipelineChange)
+  | ({ readonly type: 'change-rule-groups' } & RuleGroupsChange)
+  | { readonly type: 'claim-rule-group'; readonly id: string }
+  | {
+      readonly type: 'save-rule-group';
+      readonly id: string;
+      readonly epoch: number;
+      /** Absent if the alerts haven't changed. */
+      readonly checkpoint?: string | undefined;
+      readonly aliveAtMs: number;
+    }
   | {
       readonly type: 'create-run';
       readonly runId: string;

@@ -25,6 +25,9 @@ const fields: { readonly [T in Command['type']]: FieldsOf<T> } = {
   'bind-store': { clusterId: true, generation: true },
   'swap-pointers': { changes: true },
   'change-pipeline': { tenant: true, name: true, epoch: true, change: true, atMs: true },
+  'change-rule-groups': { tenant: true, remove: true, put: true },
+  'claim-rule-group': { id: true },
+  'save-rule-group': { id: true, epoch: true, checkpoint: true, aliveAtMs: true },
   'create-run': { runId: true, pipelineName: true, configYaml: true, componentIds: true, atMs: true },
   'update-run': { runId: true, status: true, error: true, metricsJson: true, atMs: true },
 };

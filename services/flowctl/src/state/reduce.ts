@@ -4,6 +4,7 @@ import type { Command, Outcome } from './command.ts';
 import { copyLog, offerCopy } from './copies.ts';
 import { assignLog, drainLog, giveUpLog, openLog, reportLog } from './logs.ts';
 import { changePipeline } from './pipelines.ts';
+import { changeRuleGroups, claimRuleGroup, saveRuleGroup } from './rule-groups.ts';
 import { createRun, updateRun } from './runs.ts';
 import { registerSchema } from './schemas.ts';
 import { register, setHealth, unregister } from './services.ts';
@@ -49,6 +50,12 @@ export function reduce(state: FlowState, command: Command): readonly [state: Flo
       return bindStore(state, command);
     case 'change-pipeline':
       return changePipeline(state, command);
+    case 'change-rule-groups':
+      return changeRuleGroups(state, command);
+    case 'claim-rule-group':
+      return claimRuleGroup(state, command);
+    case 'save-rule-group':
+      return saveRuleGroup(state, command);
     case 'create-run':
       return createRun(state, command);
     case 'update-run':

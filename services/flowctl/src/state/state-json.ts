@@ -12,8 +12,9 @@ export function stateToJson(state: FlowState): string {
     logs: [...state.logs],
     schemas: [...state.schemas],
     runs: [...state.runs],
-    // Versions without pipelines refuse a snapshot with this field.
+    // Versions without pipelines or rules reject a snapshot with their field.
     pipelines: state.pipelines.size > 0 ? [...state.pipelines] : undefined,
+    ruleGroups: state.ruleGroups.size > 0 ? [...state.ruleGroups] : undefined,
     namespaces: [...state.namespaces].map(([name, { properties, tables }]) => [name, [...properties], [...tables]]),
   });
 }
@@ -31,6 +32,7 @@ export function stateFromJson(text: string): FlowState {
     schemas: new Map(json.schemas),
     runs: new Map(json.runs),
     pipelines: new Map(json.pipelines),
+    ruleGroups: new Map(json.ruleGroups),
     namespaces: new Map(
       namespaces.map(([name, properties, tables]): [string, NamespaceRecord] => [
         name,

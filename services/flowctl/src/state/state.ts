@@ -1,4 +1,4 @@
-import type { LogCopies, LogEntry, PipelineRecord, SchemaInfo, ServiceInfo } from '@signaldb/protocol';
+import type { LogCopies, LogEntry, PipelineRecord, RuleGroupRecord, SchemaInfo, ServiceInfo } from '@signaldb/protocol';
 
 /** A registered service. What changes with every heartbeat isn't stored here. Leases keep it in memory. */
 export interface ServiceRecord {
@@ -65,6 +65,8 @@ export interface FlowState {
   readonly runs: ReadonlyMap<string, RunRecord>;
   /** By `<tenant>/<name>`. */
   readonly pipelines: ReadonlyMap<string, PipelineRecord>;
+  /** By `ruleGroupId`. */
+  readonly ruleGroups: ReadonlyMap<string, RuleGroupRecord>;
   /** The secret that the services of this cluster share, in base64. Empty until it is created. */
   readonly clusterKey: string;
   /** Identifies this cluster in its object store. Empty until the store was reached for the first time. */
@@ -82,6 +84,7 @@ export const initialState: FlowState = {
   namespaces: new Map(),
   runs: new Map(),
   pipelines: new Map(),
+  ruleGroups: new Map(),
   clusterKey: '',
   clusterId: '',
   storeGeneration: 0,

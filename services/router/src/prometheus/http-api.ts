@@ -9,12 +9,15 @@ import { type HttpServerOptions, reportError } from '../http/http-server.ts';
 import { httpError } from '../http/http-status.ts';
 import { buildInfo, noEndpoint, sendText } from '../http/responses.ts';
 import type { QueryRouteOptions } from '../query-call.ts';
+import type { RulesApiOptions } from '../rules/call.ts';
+import { stateHandler } from '../rules/http-api.ts';
 import type { EndpointName } from './endpoints.ts';
 
 export interface PrometheusApiOptions extends QueryRouteOptions, Pick<HttpServerOptions, 'requests' | 'onError'> {
   /** The checks that fail. Empty if the router is ready. */
   readonly notReady: () => Promise<readonly string[]>;
   readonly version: string;
+  readonly rules: RulesApiOptions;
 }
 
 /** Clients enable features by Prometheus' version. This is the one whose language and API the router supports. */
@@ -73,15 +76,11 @@ function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
       },
     });
   }
-  // With the field `features`, Grafana would take the server for Mimir.
-  const constants = {
-    'status/buildinfo': buildInfo(prometheusVersion, options.version),
-    // SignalDB evaluates no rules.
-    rules: { groups: [] },
-    alerts: { alerts: [] },
-  };
-  for (const [path, data] of Object.entries(constants))
-    api.route({ method, url: `/${path}`, handler: async () => ({ status: 'success', data }) });
+  for (const what of ['rules', 'alerts'] as const)
+    api.route({ method, url: `/${what}`, handler: stateHandler(what, options.rules) });
+  // Grafana edits the rules of a server that has this feature, through Mimir's API.
+  const data = { ...buildInfo(prometheusVersion, options.version), features: { ruler_config_api: 'true' } };
+  api.route({ method, url: '/status/buildinfo', handler: async () => ({ status: 'success', data }) });
 }
 
 const formTooLarge = () =>

@@ -18,6 +18,7 @@ export const topLevelNames: readonly string[] = [
   'router',
   'flowctl',
   'runner',
+  'rules',
 ];
 
 /** The credentials of commands. They may stay in the environment of a shell that also runs other commands or a server. */

@@ -28,7 +28,7 @@ export const parseBoolean = (text: string): boolean | undefined => booleans.get(
 export function parseList(text: string): string[] {
   return unwrap(text)
     .replace(/^\[([^[\]]*)\]$/, '$1')
-    .split(',')
+    .split(/[,\n]/)
     .map(unwrap)
     .filter(Boolean);
 }
@@ -40,7 +40,7 @@ export function parseList(text: string): string[] {
 export function typedValue(value: unknown, leaf: ConfigLeaf, cwd: string): unknown {
   if (typeof value !== 'string' || leaf.isExact) return value;
   // A secret may contain spaces and quotes. Its line end comes from `echo` or from an editor.
-  if (leaf.secret) return value.replace(/[\r\n]+$/, '');
+  if (leaf.secret && leaf.type === 'string') return value.replace(/[\r\n]+$/, '');
   if (leaf.isPath) return typedPath(value, cwd);
   const text = unwrap(value);
   switch (leaf.type) {

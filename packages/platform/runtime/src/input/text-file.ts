@@ -27,7 +27,7 @@ export function readBytes(file: string): Buffer {
  * Decodes UTF-8, UTF-16 or Windows-1252. The result has no byte order mark, and its lines end with LF.
  * @throws InputError for other encodings and for binary data
  */
-function decodeText(bytes: Buffer): string {
+export function decodeText(bytes: Buffer): string {
   const utf16 = utf16Of(bytes);
   const lines = utf16
     ? new TextDecoder(utf16).decode(bytes).split(lineEnd)

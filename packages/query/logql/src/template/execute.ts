@@ -1,5 +1,4 @@
 // Runs templates. Loops and functions can make much from little, so all work for a line is counted against a limit.
-import { templateFunctions } from './functions.ts';
 import type { Branch, Command, Node, Operand, Pipeline, Place, Template } from './nodes.ts';
 import { Time } from './time.ts';
 import { methodOf } from './time-functions.ts';
@@ -54,15 +53,15 @@ export class TemplateRunner {
   }
 
   /**
-   * Returns the text for the current line, or the failure.
+   * Returns the text for the current line, or the failure. `data` is the value of the dot.
    * @throws QueryError if the template does too much work
    */
-  run(): string | TemplateFailure {
-    this.#variables = [{ name: '$', value: this.#context.labels }];
+  run(data: Value = this.#context.labels): string | TemplateFailure {
+    this.#variables = [{ name: '$', value: data }];
     this.#output = '';
     this.#depth = 0;
     try {
-      this.#nodes(this.#template.nodes, this.#context.labels);
+      this.#nodes(this.#template.nodes, data);
       return this.#output;
     } catch (error) {
       if (error instanceof TemplateFailure) return error;
@@ -195,7 +194,7 @@ export class TemplateRunner {
     else if (operand.type === 'variable') value = this.#variable(operand.name).value;
     else if (operand.type === 'pipeline') value = this.#pipeline(operand.pipeline, dot);
     else if (operand.type === 'function')
-      value = this.#call(operand.name, templateFunctions.get(operand.name)!, operand, dot, bare);
+      value = this.#call(operand.name, this.#template.functions.get(operand.name)!, operand, dot, bare);
     for (let i = 0; i < fields.length && value !== undefined; i++) {
       const name = fields[i]!;
       const own = i === fields.length - 1 ? call : bare;

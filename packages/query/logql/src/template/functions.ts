@@ -88,7 +88,8 @@ const escapeScript = (text: string): string =>
       : `\\u${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}`,
   );
 
-const builtIn: Readonly<Record<string, TemplateFunction>> = {
+/** The functions that every Go template has. */
+export const builtIn: Readonly<Record<string, TemplateFunction>> = {
   // The executor stops evaluating the arguments of these two at the one that decides.
   and: define('aa*', (_, ...values: Value[]) => values.at(-1)),
   or: define('aa*', (_, ...values: Value[]) => values.at(-1)),

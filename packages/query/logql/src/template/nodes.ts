@@ -1,5 +1,5 @@
 // The tree of a template in Go's syntax (https://pkg.go.dev/text/template).
-import type { Value } from './value.ts';
+import type { TemplateFunction, Value } from './value.ts';
 
 /** The part of the template that a node came from, for error messages. */
 export interface Place {
@@ -48,6 +48,7 @@ export interface Template {
   readonly source: string;
   readonly nodes: readonly Node[];
   readonly definitions: ReadonlyMap<string, readonly Node[]>;
+  readonly functions: ReadonlyMap<string, TemplateFunction>;
   /** The labels that it may read. Undefined if it may read all. */
   readonly labels: ReadonlySet<string> | undefined;
   /** Whether it may read the line or its time. */

@@ -32,6 +32,7 @@ const constants = new Map<string, Value>([
 class TemplateParser {
   readonly #name: string;
   readonly #source: string;
+  readonly #functions: Template['functions'];
   readonly #definitions = new Map<string, readonly Node[]>();
   #labels: Set<string> | undefined = new Set();
   #readsLine = false;
@@ -40,8 +41,9 @@ class TemplateParser {
   #depth = 0;
   #loops = 0;
 
-  constructor(name: string, source: string) {
+  constructor(name: string, source: string, functions: Template['functions']) {
     this.#name = name;
+    this.#functions = functions;
     this.#source = source;
   }
 
@@ -53,6 +55,7 @@ class TemplateParser {
       source: this.#source,
       nodes,
       definitions: this.#definitions,
+      functions: this.#functions,
       labels: this.#labels,
       readsLine: this.#readsLine,
     };
@@ -244,7 +247,7 @@ class TemplateParser {
       return this.#variables.includes(name)
         ? ({ type: 'variable', name } as const)
         : this.#fail(`undefined variable "${name}"`);
-    if (!templateFunctions.has(name)) this.#fail(`function "${name}" not defined`);
+    if (!this.#functions.has(name)) this.#fail(`function "${name}" not defined`);
     this.#readsLine ||= name === '__line__' || name === '__timestamp__';
     return { type: 'function', name } as const;
   }
@@ -267,7 +270,8 @@ class TemplateParser {
 }
 
 /**
- * Parses a template. `name` begins the messages of its errors.
+ * Parses a template. `name` begins the messages of its errors. The functions are LogQL's by default.
  * @throws ArgumentError if it is invalid
  */
-export const parseTemplate = (name: string, source: string): Template => new TemplateParser(name, source).parse();
+export const parseTemplate = (name: string, source: string, functions = templateFunctions): Template =>
+  new TemplateParser(name, source, functions).parse();

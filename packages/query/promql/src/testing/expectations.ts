@@ -1,8 +1,8 @@
 // Compares the result of an `eval` with the lines below it.
 import { type Bucket, bucketsOf, compact, type Histogram } from '../histogram/histogram.ts';
+import type { WrittenSeries } from '../notation/series-notation.ts';
 import { formatLabels, type Labels } from '../vector/labels.ts';
 import type { Sample } from '../vector/series.ts';
-import type { WrittenSeries } from './series-notation.ts';
 
 /** A line such as `expect warn msg: …`. */
 export interface Expectation {

@@ -1,8 +1,8 @@
 // The command `load_with_nhcb`.
 import { parseFloatText } from '../format-number.ts';
 import { type Histogram, noBuckets } from '../histogram/histogram.ts';
+import type { WrittenSeries } from '../notation/series-notation.ts';
 import { type Labels, labelsKey, labelValue, metricName, withLabel } from '../vector/labels.ts';
-import type { WrittenSeries } from './series-notation.ts';
 
 /** The parts of a classic histogram at one step. */
 interface Classic {

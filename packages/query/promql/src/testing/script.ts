@@ -3,12 +3,12 @@
 import { QueryError } from '@signaldb/query-kit/errors';
 import { parseDurationMs } from '@signaldb/query-kit/time';
 import type { StepRangeMs } from '../engine/query.ts';
+import { parseSeries } from '../notation/series-notation.ts';
 import { Lexer } from '../parse/lexer.ts';
 import { labelsKey } from '../vector/labels.ts';
 import { checkAnnotations, checkSeries, type Expectation, matchesMessage, type ScriptResult } from './expectations.ts';
 import { nativeFromClassic } from './load.ts';
 import { memoryTarget, type ScriptTarget } from './script-target.ts';
-import { parseSeries } from './series-notation.ts';
 
 /** The outcome of one `eval`. */
 export interface Outcome {

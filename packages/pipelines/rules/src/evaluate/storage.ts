@@ -1,0 +1,25 @@
+// What an evaluation reads and writes.
+import type { Labels } from '@signaldb/promql';
+import type { Rule } from '../files/rule-group.ts';
+import type { Sample } from '../templates/alert-template.ts';
+
+/** An instant query. */
+export interface RuleQuery extends Pick<Rule, 'language' | 'expr' | 'rangeMs'> {
+  readonly timeMs: number;
+}
+
+/** A sample, or a stale marker, which ends its series. */
+export interface WrittenSample {
+  readonly labels: Labels;
+  readonly value: Sample['value'] | 'stale';
+}
+
+/** The data of one tenant. */
+export interface RuleStorage {
+  /** Rejects unless the result is complete. */
+  query(query: RuleQuery): Promise<readonly Sample[]>;
+  /** Resolves when later queries see the samples. */
+  write(samples: readonly WrittenSample[], timeMs: number): Promise<void>;
+  /** Lets other work run during a long evaluation. */
+  readonly pause?: () => Promise<void>;
+}

@@ -1,0 +1,72 @@
+// Finds out in which languages a rule's query is valid.
+import { isLogQuery, parseQuery as parseLogQL } from '@signaldb/logql';
+import { type Matcher, parseQuery as parsePromQL, parseSelector, selectorsIn } from '@signaldb/promql';
+import { parseMetricsQuery } from '@signaldb/traceql';
+import type { Language } from './rule-group.ts';
+
+export const languageNames: Readonly<Record<Language, string>> = {
+  promql: 'PromQL',
+  logql: 'LogQL',
+  traceql: 'TraceQL',
+  sql: 'SQL',
+};
+
+const sqlComments = /--.*|\/\*[\s\S]*?(?:\*\/|$)/g;
+const looksLikeSql = (expr: string) => /^[\s(]*(?:select|with|from)[\s(*]/i.test(expr.replace(sqlComments, ' '));
+
+const checks: Readonly<Record<Language, (expr: string) => string | undefined>> = {
+  promql(expr) {
+    const { type } = parsePromQL(expr);
+    if (type === 'vector' || type === 'scalar') return undefined;
+    return `a rule needs an instant vector or a scalar, not a ${type === 'matrix' ? 'range vector' : type}`;
+  },
+  logql: (expr) =>
+    isLogQuery(parseLogQL(expr))
+      ? 'a rule needs a metric query, such as count_over_time({app="shop"} |= "error" [5m]) > 0'
+      : undefined,
+  traceql: (expr) => void parseMetricsQuery(expr),
+  // Only a querier has a parser of SQL.
+  sql: (expr) => (looksLikeSql(expr) ? undefined : 'a rule needs a query that begins with SELECT, WITH or FROM'),
+};
+
+/** Why a query is invalid in a language. Undefined if it is valid. */
+export function queryProblem(expr: string, language: Language): string | undefined {
+  try {
+    return checks[language](expr);
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+/** For each selector of a valid PromQL query, its conditions on the metric name. */
+export const nameMatchersOf = (expr: string): Matcher[][] =>
+  selectorsIn(expr).map((selector) => parseSelector(selector).filter(({ name }) => name === '__name__'));
+
+/**
+ * The languages in which a query is valid: none, one, or PromQL and LogQL. `rate({app="shop"}[5m])` is valid in both.
+ * A query without selectors has the same result in both, and counts as PromQL.
+ */
+export function languagesOf(expr: string): Language[] {
+  const isValid = (language: Language) => queryProblem(expr, language) === undefined;
+  if (!isValid('promql')) return (['logql', 'traceql', 'sql'] as const).filter(isValid).slice(0, 1);
+  const selectors = nameMatchersOf(expr);
+  const namesNoMetric = selectors.length > 0 && selectors.every((matchers) => matchers.length === 0);
+  return namesNoMetric && isValid('logql') ? ['promql', 'logql'] : ['promql'];
+}
+
+/** The language that an invalid query was most likely meant to be in, so that its author gets a useful message. */
+export function likelyLanguage(expr: string): Language {
+  const code = expr.replace(/"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`/g, '""');
+  if (/^[\s(]*\{/.test(code) && /\|\s*(?:rate|\w+_over_time)\s*\(|&&|\{\s*(?:\.|span[.:]|resource\.)/.test(code))
+    return 'traceql';
+  return /\||\}\s*!~/.test(code) ? 'logql' : 'promql';
+}
+
+const sqlTokens = new RegExp(
+  String.raw`'[^']*'|"[^"]*"|\$\$[\s\S]*?\$\$|${sqlComments.source}|(?<![\w.])(now\s*\(\s*\)|current_timestamp\b)`,
+  'gi',
+);
+
+/** Replaces `now()` and `current_timestamp` in SQL with the time of an evaluation. */
+export const sqlAt = (sql: string, timeMs: number): string =>
+  sql.replace(sqlTokens, (token, now) => (now ? `(TIMESTAMPTZ '${new Date(timeMs).toISOString()}')` : token));

@@ -1,0 +1,118 @@
+// A group of rules as it is written, and as it is evaluated.
+// https://prometheus.io/docs/prometheus/latest/configuration/recording_rules/
+import { hash } from 'node:crypto';
+import { parseDurationMs } from '@signaldb/query-kit/time';
+
+export const languages = ['promql', 'logql', 'traceql', 'sql'] as const;
+export type Language = (typeof languages)[number];
+
+/** Labels or annotations by name. */
+export type StringMap = Readonly<Record<string, string>>;
+
+/** A rule with the names and values of its file. */
+export interface WrittenRule {
+  readonly record?: string | undefined;
+  readonly alert?: string | undefined;
+  readonly expr: string;
+  readonly language?: Language | undefined;
+  readonly range?: string | undefined;
+  readonly for?: string | undefined;
+  readonly keep_firing_for?: string | undefined;
+  readonly labels?: StringMap | undefined;
+  readonly annotations?: StringMap | undefined;
+}
+
+/** A group with the names and values of its file. */
+export interface WrittenGroup {
+  readonly name: string;
+  readonly interval?: string | undefined;
+  readonly query_offset?: string | undefined;
+  /** Mimir's earlier name of `query_offset`. */
+  readonly evaluation_delay?: string | undefined;
+  readonly limit?: number | undefined;
+  readonly language?: Language | undefined;
+  readonly labels?: StringMap | undefined;
+  readonly rules: readonly WrittenRule[];
+}
+
+/** A group that has passed all checks. The control plane stores it as JSON: see docs/formats/rules.md. */
+export interface GroupDefinition {
+  readonly version: 1;
+  readonly written: WrittenGroup;
+  /** The language of each rule. */
+  readonly languages: readonly Language[];
+}
+
+export interface Rule {
+  /** Identifies the rule within its group. It stays the same while the rule keeps its name and labels. */
+  readonly id: string;
+  readonly type: 'alerting' | 'recording';
+  readonly name: string;
+  readonly language: Language;
+  readonly expr: string;
+  /** The time before each evaluation whose spans a TraceQL query measures. */
+  readonly rangeMs: number;
+  readonly forMs: number;
+  readonly keepFiringForMs: number;
+  /** Includes those of the group. */
+  readonly labels: StringMap;
+  readonly annotations: StringMap;
+}
+
+export interface RuleGroup {
+  readonly name: string;
+  readonly intervalMs: number;
+  readonly queryOffsetMs: number;
+  /** The most series or alerts of each rule. 0 means no limit. */
+  readonly limit: number;
+  readonly rules: readonly Rule[];
+}
+
+/** The values for groups that don't set their own. */
+export type GroupDefaults = Pick<RuleGroup, 'intervalMs' | 'queryOffsetMs'>;
+
+const standardDefaults: GroupDefaults = { intervalMs: 60_000, queryOffsetMs: 0 };
+const defaultRangeMs = 300_000;
+
+/** Parses a duration such as `1h30m` to milliseconds. Undefined if it is absent or invalid. */
+export const durationMs = (text: string | undefined): number | undefined =>
+  text === undefined ? undefined : text === '0' ? 0 : parseDurationMs(text);
+
+/** Applies the defaults to a definition. */
+export function groupOf({ written, languages }: GroupDefinition, defaults = standardDefaults): RuleGroup {
+  const repeats = new Map<string, number>();
+  const rules = written.rules.map((rule, i): Rule => {
+    const type = rule.alert === undefined ? 'recording' : 'alerting';
+    const name = rule.alert ?? rule.record!;
+    const labels = { ...written.labels, ...rule.labels };
+    const identity = JSON.stringify([type, name, Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1))]);
+    const repeat = repeats.get(identity) ?? 0;
+    repeats.set(identity, repeat + 1);
+    return {
+      id: hash('sha256', identity + repeat).slice(0, 16),
+      type,
+      name,
+      language: languages[i]!,
+      expr: rule.expr,
+      rangeMs: durationMs(rule.range) ?? defaultRangeMs,
+      forMs: durationMs(rule.for) ?? 0,
+      keepFiringForMs: durationMs(rule.keep_firing_for) ?? 0,
+      labels,
+      annotations: rule.annotations ?? {},
+    };
+  });
+  return {
+    name: written.name,
+    intervalMs: durationMs(written.interval) || defaults.intervalMs,
+    queryOffsetMs: durationMs(written.query_offset ?? written.evaluation_delay) ?? defaults.queryOffsetMs,
+    limit: written.limit ?? 0,
+    rules,
+  };
+}
+
+/** Reads a stored definition. @throws Error if a later release has written it */
+export function parseDefinition(json: string): GroupDefinition {
+  const definition = JSON.parse(json) as GroupDefinition;
+  if (definition.version === 1) return definition;
+  throw new Error(`the rule group is stored in format ${definition.version}; upgrade this service to read it`);
+}

@@ -1,0 +1,64 @@
+// Groups, rules and alerts in the JSON of Prometheus' API: https://prometheus.io/docs/prometheus/latest/querying/api/#rules
+import { formatDecimal } from '@signaldb/promql';
+import { type Alert, stateOf } from '../evaluate/alerts.ts';
+import type { GroupState, RuleState } from '../evaluate/rule-state.ts';
+import type { Rule, RuleGroup } from '../files/rule-group.ts';
+import { pairsOf } from '../templates/alert-template.ts';
+
+const timeJson = (timeMs: number | undefined) =>
+  timeMs === undefined ? '0001-01-01T00:00:00Z' : new Date(timeMs).toISOString();
+
+const valueJson = (value: number): string =>
+  Number.isFinite(value) ? value.toExponential().replace(/(?<=e[-+])\d$/, '0$&') : formatDecimal(value);
+
+const evaluationJson = ({ evaluatedAtMs, durationMs = 0 }: Omit<GroupState, 'rules'>) => ({
+  evaluationTime: durationMs / 1000,
+  lastEvaluation: timeJson(evaluatedAtMs),
+});
+
+const alertJson = (alert: Alert) => ({
+  labels: Object.fromEntries(pairsOf(alert.labels)),
+  annotations: alert.annotations,
+  state: stateOf(alert),
+  activeAt: timeJson(alert.activeAtMs),
+  ...(alert.keepFiringSinceMs !== undefined && { keepFiringSince: timeJson(alert.keepFiringSinceMs) }),
+  value: valueJson(alert.value),
+});
+
+/** The pending and firing alerts of a rule. */
+export const alertsJson = (state: RuleState | undefined) =>
+  [...(state?.alerts.values() ?? [])].filter((alert) => stateOf(alert) !== 'resolved').map(alertJson);
+
+/** `language` is SignalDB's own field. */
+export function ruleJson(rule: Rule, state: RuleState | undefined, { hasAlerts }: { readonly hasAlerts: boolean }) {
+  const isEvaluated = state?.evaluatedAtMs !== undefined;
+  const common = {
+    type: rule.type,
+    name: rule.name,
+    query: rule.expr.trim(),
+    language: rule.language,
+    labels: rule.labels,
+    health: !isEvaluated ? 'unknown' : state.error ? 'err' : 'ok',
+    ...(state?.error && { lastError: state.error }),
+    ...evaluationJson(state ?? {}),
+  };
+  if (rule.type === 'recording') return common;
+  const alerts = alertsJson(state);
+  const worst = ['firing', 'pending'].find((wanted) => alerts.some((alert) => alert.state === wanted));
+  return {
+    ...common,
+    state: worst ?? (isEvaluated ? 'inactive' : 'unknown'),
+    duration: rule.forMs / 1000,
+    keepFiringFor: rule.keepFiringForMs / 1000,
+    annotations: rule.annotations,
+    alerts: hasAlerts ? alerts : [],
+  };
+}
+
+/** A group without its file and its rules. */
+export const groupJson = ({ name, intervalMs, limit }: RuleGroup, state: GroupState) => ({
+  name,
+  interval: intervalMs / 1000,
+  limit,
+  ...evaluationJson(state),
+});

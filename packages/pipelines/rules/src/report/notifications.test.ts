@@ -1,0 +1,104 @@
+import { expect, test } from '@jest/globals';
+import type { Alert } from '../evaluate/alerts.ts';
+import { groupWith, minute } from '../testing/simulated-group.ts';
+import { ruleJson } from './api-json.ts';
+import { notificationsFor, type ReceiverKind, withClassicNames } from './notifications.ts';
+
+const rule = groupWith([{ alert: 'Down', expr: 'up{a="#&"} == 0' }]).rules[0]!;
+const hour = 60 * minute;
+const firing: Alert = {
+  labels: ['alertname', 'Down', 'site', 'own'],
+  annotations: {},
+  value: 0.5,
+  activeAtMs: 0,
+  firedAtMs: hour,
+  receipts: {},
+};
+const site = { externalUrl: 'http://db', tenant: undefined, externalLabels: ['region', 'eu', 'site', 'north'] };
+
+function bodies(kind: ReceiverKind, alerts: readonly Partial<Alert>[], more: { nowMs?: number; tenant?: string } = {}) {
+  const occasion = { ...site, intervalMs: 1000, queryOffsetMs: 0, repeatMs: hour, nowMs: hour, ...more };
+  const rules = [{ rule, alerts: alerts.map((alert) => ({ ...firing, ...alert })) }];
+  return notificationsFor({ kind, id: 'x' }, rules, occasion).map(({ body }) => body);
+}
+
+const told = (isResolved: boolean) => ({ receipts: { x: { atMs: hour, isResolved } } });
+
+test.each<[string, Partial<Alert>, number, boolean, boolean]>([
+  ['a pending alert', { firedAtMs: undefined }, 0, false, false],
+  ['a new firing alert', {}, 0, true, true],
+  ['a firing alert after a minute', told(false), minute, false, false],
+  ['a firing alert after more than a minute', told(false), minute + 1, true, false],
+  ['a firing alert after the repeat interval', told(false), hour, true, true],
+  ['the end of an alert', { ...told(false), resolvedAtMs: hour }, 0, true, true],
+  ['the end of an alert again', { ...told(true), resolvedAtMs: hour }, 2 * minute, true, false],
+  ['the end of an alert that nobody was told of', { resolvedAtMs: hour }, 0, true, false],
+])('sends %s', (_, alert, afterMs, toAlertmanager, toWebhook) => {
+  const sent = (kind: ReceiverKind) => bodies(kind, [alert], { nowMs: hour + afterMs }).length > 0;
+  expect([sent('alertmanager'), sent('webhook'), sent('slack')]).toEqual([toAlertmanager, toWebhook, toWebhook]);
+});
+
+test('Alertmanager gets batches of alerts that expire, with external labels and a link', () => {
+  const [first, second] = bodies('alertmanager', Array(257).fill({})) as unknown[][];
+  expect(first).toHaveLength(256);
+  expect(second).toEqual([
+    {
+      labels: { alertname: 'Down', region: 'eu', site: 'own' },
+      annotations: {},
+      startsAt: '1970-01-01T01:00:00.000Z',
+      endsAt: '1970-01-01T01:04:00.000Z',
+      generatorURL: 'http://db/#/metrics?q=up%7Ba%3D%22%23%26%22%7D+%3D%3D+0&from=0&to=3600000',
+    },
+  ]);
+});
+
+test.each([
+  [{}, undefined],
+  [{ tenant: 'own' }, 'own'],
+])('a rule of %j cannot pose as another tenant', (more, label) => {
+  const [[alert]] = bodies('alertmanager', [{ labels: ['signaldb_tenant', 'other'] }], more) as [
+    [{ labels: Record<string, string> }],
+  ];
+  expect(alert.labels.signaldb_tenant).toBe(label);
+});
+
+test('a webhook gets the start and the end of an alert under one key', () => {
+  const [start, end] = bodies('webhook', [{}, { ...told(false), resolvedAtMs: 2 * hour }]) as { groupKey: string }[];
+  expect(start).toMatchObject({ version: '4', status: 'firing', alerts: [{ endsAt: '0001-01-01T00:00:00Z' }] });
+  expect(end).toMatchObject({
+    groupKey: start!.groupKey,
+    status: 'resolved',
+    alerts: [{ endsAt: '1970-01-01T02:00:00.000Z' }],
+  });
+});
+
+test('Slack gets one message for many alerts, in which values stay text', () => {
+  const alert = { labels: ['a', '<!here>'], annotations: { summary: '<http://x|y> & z' } };
+  const [message, ...others] = bodies('slack', Array(25).fill(alert)) as { attachments: unknown[] }[];
+  expect([others, message!.attachments.length]).toEqual([[], 20]);
+  expect(message).toMatchObject({ text: '[FIRING:25] Down (the first 20 are shown)', mrkdwn: false });
+  expect(JSON.stringify(message)).not.toMatch(/[<>]/);
+});
+
+test('an old Alertmanager gets only the alerts with new names again', () => {
+  const [body] = bodies('alertmanager', [{}, { labels: ['1st', 'a', 'service.name', 'b'] }]);
+  expect(withClassicNames(body)).toMatchObject([{ labels: { _1st: 'a', service_name: 'b' } }]);
+});
+
+test("the API shows a rule's state as Prometheus does", () => {
+  expect(ruleJson(rule, undefined, { hasAlerts: true })).toMatchObject({
+    health: 'unknown',
+    state: 'unknown',
+    alerts: [],
+  });
+  const alerts = new Map([
+    ['a', firing],
+    ['b', { ...firing, resolvedAtMs: 1 }],
+  ]);
+  expect(ruleJson(rule, { alerts, evaluatedAtMs: 0, error: 'x' }, { hasAlerts: true })).toMatchObject({
+    health: 'err',
+    lastError: 'x',
+    state: 'firing',
+    alerts: [{ value: '5e-01', activeAt: '1970-01-01T00:00:00.000Z' }],
+  });
+});

@@ -1,0 +1,71 @@
+import { type RuleGroupRecord, ruleGroupId, ruleLimits } from '@signaldb/protocol';
+import { type CommandOf, done, type Outcome, refused } from './command.ts';
+import { type FlowState, withEntry } from './state.ts';
+
+type Step<T> = readonly [state: FlowState, outcome: Outcome<T>];
+
+const total = (groups: readonly RuleGroupRecord[], size: (group: RuleGroupRecord) => number): number =>
+  groups.reduce((sum, group) => sum + size(group), 0);
+
+const groupsOf = (groups: FlowState['ruleGroups'], tenant: string) =>
+  [...groups.values()].filter((group) => group.tenant === tenant);
+
+function excessOf(groups: readonly RuleGroupRecord[]): string | undefined {
+  const amounts = [
+    [groups.length, ruleLimits.groups, 'rule groups'],
+    [total(groups, ({ rules }) => rules), ruleLimits.rules, 'rules'],
+    [total(groups, ({ definition }) => definition.length), ruleLimits.definitionChars, 'characters of rules'],
+  ] as const;
+  const [amount, limit, what] = amounts.find(([amount, limit]) => amount > limit) ?? [];
+  return what && `the tenant would have ${amount} ${what}, and the limit is ${limit}. Delete some`;
+}
+
+/** Removes and stores groups of one tenant. The outcome is the number of removed groups. */
+export function changeRuleGroups(
+  state: FlowState,
+  { tenant, remove, put }: CommandOf<'change-rule-groups'>,
+): Step<number> {
+  const ruleGroups = new Map(state.ruleGroups);
+  const wanted = new Map(put.map((group) => [ruleGroupId({ ...group, tenant }), group]));
+  let removed = 0;
+  for (const group of groupsOf(ruleGroups, tenant)) {
+    const isNamed = remove.some(
+      ({ source, namespace, name = group.name }) =>
+        source === group.source && namespace === group.namespace && name === group.name,
+    );
+    if (isNamed && !wanted.has(ruleGroupId(group))) removed += Number(ruleGroups.delete(ruleGroupId(group)));
+  }
+  const changed = [...wanted].filter(([id, { definition }]) => ruleGroups.get(id)?.definition !== definition);
+  for (const [id, group] of changed) {
+    const before = ruleGroups.get(id) ?? { epoch: 0, checkpoint: '', aliveAtMs: 0 };
+    ruleGroups.set(id, { ...before, ...group, tenant, version: state.nextEpoch });
+  }
+  if (removed + changed.length === 0) return [state, done(0)];
+  const excess = excessOf(groupsOf(ruleGroups, tenant));
+  if (excess) return [state, refused('FAILED_PRECONDITION', excess)];
+  // Runners watch the revision.
+  return [{ ...state, ruleGroups, nextEpoch: state.nextEpoch + 1, revision: state.revision + 1 }, done(removed)];
+}
+
+export function claimRuleGroup(state: FlowState, { id }: CommandOf<'claim-rule-group'>): Step<RuleGroupRecord> {
+  const before = state.ruleGroups.get(id);
+  if (!before) return [state, refused('NOT_FOUND', 'the rule group was deleted')];
+  const after = { ...before, epoch: state.nextEpoch };
+  return [
+    { ...state, ruleGroups: withEntry(state.ruleGroups, id, after), nextEpoch: state.nextEpoch + 1 },
+    done(after),
+  ];
+}
+
+export function saveRuleGroup(state: FlowState, command: CommandOf<'save-rule-group'>): Step<null> {
+  const { id, epoch, aliveAtMs } = command;
+  const before = state.ruleGroups.get(id);
+  if (before?.epoch !== epoch)
+    return [state, refused('ABORTED', 'the rule group was deleted, or another runner has it')];
+  const { checkpoint = before.checkpoint } = command;
+  const ruleGroups = withEntry(state.ruleGroups, id, { ...before, checkpoint, aliveAtMs });
+  const chars = total(groupsOf(ruleGroups, before.tenant), (group) => group.checkpoint.length);
+  if (chars <= ruleLimits.allCheckpointChars) return [{ ...state, ruleGroups }, done(null)];
+  const message = `the tenant's alerts take more than ${ruleLimits.allCheckpointChars} characters; aggregate the rules that have many`;
+  return [state, refused('FAILED_PRECONDITION', message)];
+}

@@ -1,0 +1,82 @@
+// What the handlers of all rule APIs share.
+import { tenantHeader, tenantOf } from '@signaldb/access';
+import type { ControlPlane, JoinedService } from '@signaldb/cluster';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { describeStatement, type RuleGroupRecord, type RuleGroupsChange } from '@signaldb/protocol';
+import { type GroupDefinition, RuleFileError, readRuleGroup } from '@signaldb/rules';
+import { decodeText, InputError } from '@signaldb/runtime';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { accountOf } from '../http/request.ts';
+import { type QuerierSource, runAction } from '../querier-pool.ts';
+
+export interface RulesApiOptions {
+  readonly controlPlane: Pick<ControlPlane, 'rules'>;
+  readonly cluster: Pick<JoinedService, 'membership' | 'clients'>;
+  readonly source: QuerierSource;
+}
+
+export const invalid = (message: string): never => {
+  throw new GrpcError(Status.INVALID_ARGUMENT, message);
+};
+
+export const notFound = (reply: FastifyReply, text: string) =>
+  reply.code(404).type('text/plain; charset=utf-8').send(text);
+
+export const tenantIn = (request: FastifyRequest): string =>
+  tenantOf(accountOf(request), request.headers[tenantHeader] as string | undefined);
+
+export const namesIn = (request: FastifyRequest) => request.params as { namespace?: string; group?: string };
+
+const compare = (a: string, b: string) => (a < b ? -1 : Number(a > b));
+
+/** The tenant's groups, sorted by namespace and name. */
+export async function groupsOf(request: FastifyRequest, { controlPlane }: RulesApiOptions): Promise<RuleGroupRecord[]> {
+  const groups = await controlPlane.rules.list(tenantIn(request)).catch((error: GrpcError) => {
+    if (error.code === Status.UNIMPLEMENTED) return []; // The control plane has an earlier version.
+    throw error;
+  });
+  return groups.toSorted(
+    (a, b) => compare(a.namespace, b.namespace) || compare(a.name, b.name) || compare(a.source, b.source),
+  );
+}
+
+/** Reads the YAML in the body. @throws GrpcError INVALID_ARGUMENT, with a line for each problem */
+export function readBody<T>(request: FastifyRequest, read: (text: string) => T): T {
+  try {
+    return read(decodeText((request.body as Buffer | undefined) ?? Buffer.alloc(0)));
+  } catch (error) {
+    if (error instanceof InputError) invalid(`line ${error.line}: ${error.message}`);
+    if (error instanceof RuleFileError) invalid(error.message);
+    throw error;
+  }
+}
+
+export const groupInBody = (request: FastifyRequest, preferred?: 'promql' | 'logql'): GroupDefinition =>
+  readBody(request, (text) => readRuleGroup(text, { preferred })) ??
+  invalid('the body is empty; send a rule group as YAML');
+
+const sqlCheckMsMax = 10_000;
+const neverRuns = /syntax error|parser error|only queries|one statement at a time/i;
+
+/** Rejects SQL that can never run. A missing table may still be created, and a querier may be unavailable. */
+export async function checkSql(definitions: readonly GroupDefinition[], tenant: string, { source }: RulesApiOptions) {
+  const signal = AbortSignal.timeout(sqlCheckMsMax);
+  for (const { written, languages } of definitions) {
+    for (const { expr: sql, alert, record } of written.rules.filter((_, i) => languages[i] === 'sql')) {
+      const problem = await runAction(source, describeStatement, { tenant, sql }, { signal }).then(
+        ([found]) => (found?.schema ? undefined : 'it must be a query that changes nothing'),
+        ({ details = '' }: GrpcError) => (neverRuns.test(details) ? details : undefined),
+      );
+      if (problem) invalid(`invalid SQL in the rule ${JSON.stringify(alert ?? record)}: ${problem}`);
+    }
+  }
+}
+
+export function entryOf(
+  source: string,
+  namespace: string,
+  definition: GroupDefinition,
+): RuleGroupsChange['put'][number] {
+  const { written, languages } = definition;
+  return { source, namespace, name: written.name, definition: JSON.stringify(definition), rules: languages.length };
+}

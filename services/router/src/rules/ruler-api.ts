@@ -1,0 +1,61 @@
+// The ruler APIs of Mimir and Loki, which Grafana's editor, mimirtool, lokitool and Alloy use.
+// https://grafana.com/docs/mimir/latest/references/http-api/#ruler
+import { parseDefinition } from '@signaldb/rules';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { stringify } from 'yaml';
+import { checkSql, entryOf, groupInBody, groupsOf, namesIn, notFound, type RulesApiOptions, tenantIn } from './call.ts';
+
+interface RulerOptions extends RulesApiOptions {
+  /** Each API shows only the groups that were stored for it. */
+  readonly groupSource: 'prometheus' | 'loki';
+}
+
+/** Grafana recognises a ruler by these texts. */
+const noGroup = 'group does not exist';
+const noGroups = 'no rule groups found';
+
+const accepted = (reply: FastifyReply) =>
+  reply.code(202).send({ status: 'success', data: null, errorType: '', error: '' });
+
+/** Go's clients read YAML 1.1, where `on` and `no` need quotes. */
+const sendYaml = (reply: FastifyReply, value: unknown) =>
+  reply.type('application/yaml').send(stringify(value, { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false }));
+
+export async function read(request: FastifyRequest, reply: FastifyReply, options: RulerOptions) {
+  const { namespace, group } = namesIn(request);
+  const found = (await groupsOf(request, options)).filter(
+    (one) =>
+      one.source === options.groupSource &&
+      one.namespace === (namespace || one.namespace) &&
+      one.name === (group || one.name),
+  );
+  const written = ({ definition }: { definition: string }) => parseDefinition(definition).written;
+  if (group) return found[0] ? sendYaml(reply, written(found[0])) : notFound(reply, noGroup);
+  if (found.length === 0 && options.groupSource === 'loki') return notFound(reply, noGroups);
+  const byNamespace = Map.groupBy(found, (one) => one.namespace);
+  return sendYaml(reply, Object.fromEntries(Array.from(byNamespace, ([name, groups]) => [name, groups.map(written)])));
+}
+
+export async function store(request: FastifyRequest, reply: FastifyReply, options: RulerOptions) {
+  const { groupSource, controlPlane } = options;
+  const tenant = tenantIn(request);
+  const definition = groupInBody(request, groupSource === 'loki' ? 'logql' : 'promql');
+  await checkSql([definition], tenant, options);
+  await controlPlane.rules.change({
+    tenant,
+    remove: [],
+    put: [entryOf(groupSource, namesIn(request).namespace!, definition)],
+  });
+  return accepted(reply);
+}
+
+export async function remove(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  { groupSource, controlPlane }: RulerOptions,
+) {
+  const { namespace = '', group: name } = namesIn(request);
+  const change = { tenant: tenantIn(request), remove: [{ source: groupSource, namespace, name }], put: [] };
+  if ((await controlPlane.rules.change(change)) > 0) return accepted(reply);
+  return notFound(reply, name === undefined ? 'group namespace does not exist' : noGroup);
+}

@@ -1,0 +1,102 @@
+// Prometheus' `/api/v1/rules` and `/api/v1/alerts`: https://prometheus.io/docs/prometheus/latest/querying/api/#rules
+import { hash } from 'node:crypto';
+import { type Matcher, parseSelector } from '@signaldb/promql';
+import { callAction, evaluatesRules, type LiveRuleGroup, ruleGroupId, ruleStates } from '@signaldb/protocol';
+import { alertsJson, decodeState, groupJson, groupOf, parseDefinition, type Rule, ruleJson } from '@signaldb/rules';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { clientGone } from '../http/request.ts';
+import { groupsOf, invalid, type RulesApiOptions, tenantIn } from './call.ts';
+
+/** Grafana asks for the rules of its Prometheus and Loki data sources at the same URL. This header tells them apart. */
+const kindHeader = 'x-signaldb-rules';
+const runnerMsMax = 5000;
+
+/** The groups with their state. One that no runner reports has the state of its last checkpoint. */
+async function statesOf(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
+  const { membership, clients } = options.cluster;
+  const kind = request.headers[kindHeader];
+  if (kind !== undefined && kind !== 'prometheus' && kind !== 'loki')
+    invalid(`${kindHeader} must be prometheus or loki`);
+  const records = await groupsOf(request, options);
+  const runners = records.length > 0 ? membership.services('runner').filter(evaluatesRules) : [];
+  const limits = { signal: clientGone(reply), timeoutMs: runnerMsMax };
+  const reports = await Promise.allSettled(
+    runners.map(({ location }) => callAction(clients.get(location), ruleStates, { tenant: tenantIn(request) }, limits)),
+  );
+  const reported = reports.flatMap((report) => (report.status === 'fulfilled' ? report.value : []));
+  const live = new Map<string, LiveRuleGroup>(reported.sort((a, b) => a.epoch - b.epoch).map((one) => [one.id, one]));
+  const groups = records.flatMap((record) => {
+    const definition = parseDefinition(record.definition);
+    const isLoki =
+      record.source === 'loki' || (record.source !== 'prometheus' && definition.languages.includes('logql'));
+    if (kind !== undefined && isLoki !== (kind === 'loki')) return [];
+    const own = live.get(ruleGroupId(record));
+    const group = groupOf(definition, own && { intervalMs: own.intervalMs, queryOffsetMs: 0 });
+    return [{ record, group, state: decodeState(own?.state ?? record.checkpoint) }];
+  });
+  const isDown = records.length > 0 && (runners.length === 0 || reports.some(({ status }) => status === 'rejected'));
+  return {
+    groups,
+    notes: isDown ? { warnings: ['a runner is unavailable, so its groups show their last stored state'] } : {},
+  };
+}
+
+function filtersOf(request: FastifyRequest) {
+  const params = new URLSearchParams(`${request.url.replace(/^[^?]*\??/, '')}&${request.body ?? ''}`);
+  const type = params.get('type')?.toLowerCase() || undefined;
+  if (type && type !== 'alert' && type !== 'record') invalid('invalid parameter "type": it must be alert or record');
+  const excludes = params.get('exclude_alerts') || 'false';
+  if (!/^(?:[01tf]|true|false)$/i.test(excludes))
+    invalid('invalid parameter "exclude_alerts": it must be true or false');
+  const [limit, token] = [params.get('group_limit') || undefined, params.get('group_next_token') || undefined];
+  if (limit !== undefined && !/^[1-9]\d*$/.test(limit))
+    invalid('invalid parameter "group_limit": it must be 1 or more');
+  if (token && !limit) invalid('invalid parameter "group_next_token": it needs "group_limit"');
+  const selectors = params.getAll('match[]').map((text): readonly Matcher[] => {
+    try {
+      return parseSelector(text);
+    } catch (error) {
+      return invalid(`invalid parameter "match[]": ${(error as Error).message}`);
+    }
+  });
+  const allows = (name: string, value: string) => !params.has(name) || params.has(name, value);
+  // The value of a template isn't known in advance.
+  const fixed = ({ labels }: Rule, name: string) =>
+    Object.hasOwn(labels, name) && !labels[name]!.includes('{{') ? labels[name]! : '';
+  const allowsRule = (rule: Rule) =>
+    rule.type.startsWith(type ?? '') &&
+    allows('rule_name[]', rule.name) &&
+    (selectors.length === 0 || selectors.some((all) => all.every((one) => one.matches(fixed(rule, one.name)))));
+  return { allows, allowsRule, hasAlerts: /^[0f]/i.test(excludes), limit: Number(limit ?? Infinity), token };
+}
+
+export async function rules(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
+  const filters = filtersOf(request);
+  const { groups, notes } = await statesOf(request, reply, options);
+  const listed = groups
+    .filter(({ record }) => filters.allows('file[]', record.namespace) && filters.allows('rule_group[]', record.name))
+    .map((one) => ({
+      ...one,
+      rules: one.group.rules.filter(filters.allowsRule),
+      token: hash('sha1', ruleGroupId(one.record)),
+    }))
+    .filter((one) => one.rules.length > 0);
+  const from = filters.token ? listed.findIndex(({ token }) => token === filters.token) : 0;
+  if (from < 0) invalid('invalid parameter "group_next_token": its group is gone; start again without it');
+  const page = listed.slice(from, from + filters.limit).map(({ record, group, state, rules }) => ({
+    ...groupJson(group, state),
+    file: record.namespace,
+    source: record.source,
+    rules: rules.map((rule) => ruleJson(rule, state.rules.get(rule.id), filters)),
+  }));
+  return { status: 'success', data: { groups: page, groupNextToken: listed[from + filters.limit]?.token }, ...notes };
+}
+
+export async function alerts(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
+  const { groups, notes } = await statesOf(request, reply, options);
+  return {
+    status: 'success',
+    data: { alerts: groups.flatMap(({ state }) => [...state.rules.values()].flatMap(alertsJson)) },
+    ...notes,
+  };
+}

@@ -1,0 +1,125 @@
+// The queries and writes of one tenant's rules, sent to queriers and acceptors.
+import { setImmediate } from 'node:timers/promises';
+import { clockOffsetMsMax, rendezvous } from '@signaldb/cluster';
+import type { FlightClient } from '@signaldb/flight';
+import { createHmacSeal } from '@signaldb/flight-sql';
+import { GrpcError, Status } from '@signaldb/grpc';
+import {
+  busyHeader,
+  callAction,
+  type QueryOutcome,
+  queryOutcome,
+  type Ticket,
+  tenantHeader,
+  ticketKeyPurpose,
+  ticketMessage,
+  writeSamples,
+} from '@signaldb/protocol';
+import type { RuleQuery, RuleStorage, Sample, WrittenSample } from '@signaldb/rules';
+import { createBackoff, type Turns } from '@signaldb/runtime/async';
+import type { RecordBatch } from 'apache-arrow';
+import type { RunnerHost } from '../host.ts';
+import type { RulesConfig } from './config.ts';
+import { samplesIn, ticketOf } from './query-results.ts';
+import { writeRequests } from './remote-write.ts';
+
+export interface StorageOptions {
+  readonly host: Pick<RunnerHost, 'membership' | 'clients' | 'access'>;
+  readonly config: Pick<RulesConfig, 'queryTimeoutMs' | 'seriesMax'>;
+  readonly tenant: string;
+  /** Limits the queries that run at once. */
+  readonly turns: Turns;
+  /** Until this Unix time in milliseconds, calls to unavailable services are repeated. */
+  readonly retryUntilMs: number;
+  readonly signal: AbortSignal;
+}
+
+const writeTimeoutMs = 15_000;
+const resultBytesMax = 128 << 20;
+
+const isTemporary = ({ code, metadata }: GrpcError, role: string): boolean =>
+  code === Status.UNAVAILABLE ||
+  (code === Status.RESOURCE_EXHAUSTED && (role === 'acceptor' || !!metadata?.has(busyHeader)));
+
+/** Its calls reject with an Error whose message is meant for the rule's author. */
+export class ClusterStorage implements RuleStorage {
+  readonly pause = () => setImmediate();
+  readonly #options: StorageOptions;
+
+  constructor(options: StorageOptions) {
+    this.#options = options;
+  }
+
+  async query(query: RuleQuery): Promise<Sample[]> {
+    const { tenant, config } = this.#options;
+    return samplesIn(await this.run(ticketOf(query, { tenant, limit: config.seriesMax })), query.language);
+  }
+
+  /** The complete result of a ticket. */
+  run(ticket: Ticket): Promise<RecordBatch[]> {
+    return this.#call('querier', (querier) => this.#options.turns.run(() => this.#fetch(querier, ticket)));
+  }
+
+  async write(samples: readonly WrittenSample[], timeMs: number): Promise<void> {
+    const { tenant, signal } = this.#options;
+    const options = { metadata: { [tenantHeader]: tenant }, signal, timeoutMs: writeTimeoutMs };
+    for (const request of writeRequests(samples, timeMs))
+      await this.#call('acceptor', (acceptor) => callAction(acceptor, writeSamples, request, options));
+  }
+
+  /** Each attempt goes to a service that hasn't failed yet. The tenant's usual one is first, because of its caches. */
+  async #call<T>(role: string, attempt: (client: FlightClient) => Promise<T>): Promise<T> {
+    const { host, tenant, retryUntilMs, signal } = this.#options;
+    const backoff = createBackoff();
+    const failed = new Set<string>();
+    const untried = () => host.membership.services(role).filter(({ serviceId }) => !failed.has(serviceId));
+    for (;;) {
+      signal.throwIfAborted();
+      const service = rendezvous(tenant, untried(), ({ serviceId }) => serviceId);
+      try {
+        if (!service) throw new GrpcError(Status.UNAVAILABLE, `no ${role} is available`);
+        failed.add(service.serviceId);
+        return await attempt(host.clients.get(service.location));
+      } catch (error) {
+        if (!(error instanceof GrpcError)) throw error;
+        if (isTemporary(error, role) && untried().length > 0) continue;
+        if (!isTemporary(error, role) || Date.now() >= retryUntilMs) throw new Error(error.details, { cause: error });
+      }
+      failed.clear();
+      await backoff.wait(signal);
+    }
+  }
+
+  async #fetch(querier: FlightClient, ticket: Ticket): Promise<RecordBatch[]> {
+    const { host, config, signal } = this.#options;
+    const { clusterKey } = host.access;
+    const key = clusterKey.derive(ticketKeyPurpose);
+    const sealed = createHmacSeal({ key, lifetimeMs: clockOffsetMsMax, nowMs: clusterKey.now }).seal(
+      ticketMessage.encode(ticket),
+    );
+    const tooLarge = (what: string) => new Error(`the result has more than ${what}; aggregate the query`);
+    const batches: RecordBatch[] = [];
+    let [rows, bytes] = [0, 0];
+    let outcome: QueryOutcome | undefined;
+    try {
+      for await (const { batch, appMetadata } of querier.doGet(sealed, { signal, timeoutMs: config.queryTimeoutMs })) {
+        if (appMetadata?.length) outcome = queryOutcome.parse(appMetadata);
+        if (!batch?.numRows) continue;
+        batches.push(batch);
+        rows += batch.numRows;
+        bytes += batch.data.byteLength;
+        if (ticket.kind === 'sql' && rows > config.seriesMax)
+          throw tooLarge(`${config.seriesMax} rows (rules.seriesMax)`);
+        if (bytes > resultBytesMax) throw tooLarge(`${resultBytesMax} bytes`);
+      }
+    } catch (error) {
+      if ((error as GrpcError).code !== Status.DEADLINE_EXCEEDED) throw error;
+      throw new Error(`the query took too long (rules.queryTimeoutMs): ${(error as GrpcError).details}`);
+    }
+    if (!outcome) throw new GrpcError(Status.UNAVAILABLE, 'the querier’s response ended early');
+    if (outcome.status !== 'COMPLETE')
+      throw new GrpcError(Status.UNAVAILABLE, `the result would be incomplete: ${outcome.reasons.join('; ')}`);
+    if (outcome.isCut) throw tooLarge(`${'limit' in ticket ? ticket.limit : config.seriesMax} series`);
+    return batches;
+  }
+}

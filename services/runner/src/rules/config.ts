@@ -1,0 +1,56 @@
+import { defineConfig, path, z } from '@signaldb/runtime';
+
+/** The messages don't repeat the value, because a URL may contain a password or a token. */
+const httpUrl = (pattern: RegExp, example: string) =>
+  z.string().refine((text) => pattern.test(text) && URL.canParse(text), `expected a URL such as ${example}`);
+
+/** The settings of rules, which the runner evaluates. */
+export const rulesConfig = defineConfig({
+  files: z
+    .array(path())
+    .default([])
+    .describe('Rule files, directories of them, or patterns such as rules/*.yml. They are read again when they change'),
+  alertmanagers: z
+    .array(httpUrl(/^https?:\/\//i, 'http://alertmanager:9093'))
+    .default([])
+    .meta({ secret: true })
+    .describe('URLs of Alertmanagers. Each gets all alerts'),
+  webhooks: z
+    .array(httpUrl(/^(slack\+)?https?:\/\//i, 'https://example.org/hook'))
+    .default([])
+    .meta({ secret: true })
+    .describe(
+      'URLs that are notified without an Alertmanager. Those of hooks.slack.com, and those with slack+ in front, get Slack’s format',
+    ),
+  repeatIntervalMs: z
+    .number()
+    .int()
+    .min(1000)
+    .default(4 * 3_600_000)
+    .describe('How often webhooks are reminded of an alert that is still firing'),
+  externalUrl: httpUrl(/^https?:\/\/[^?#]+$/i, 'https://signaldb.example.org')
+    .optional()
+    .describe('The console’s URL in the links of alerts. Default: localhost, with the router’s port'),
+  externalLabels: z
+    .record(z.string().min(1), z.string())
+    .default({})
+    .describe('Labels that are added to every notification, unless the alert has them'),
+  intervalMs: z.number().int().min(1000).default(60_000).describe('The interval of groups that set none'),
+  queryOffsetMs: z.number().int().min(0).default(0).describe('The query_offset of groups that set none'),
+  queryTimeoutMs: z.number().int().min(1).default(120_000).describe('The time limit of a rule’s query'),
+  queriesAtOnce: z
+    .number()
+    .int()
+    .min(1)
+    .default(2)
+    .describe('How many queries of one tenant’s rules a runner runs at once'),
+  seriesMax: z
+    .number()
+    .int()
+    .min(1)
+    .default(500_000)
+    .describe('The most series that the rules of one tenant write, on each runner'),
+  alertsMax: z.number().int().min(1).default(10_000).describe('The most pending and firing alerts of one rule'),
+});
+
+export type RulesConfig = z.output<typeof rulesConfig>;

@@ -1,0 +1,64 @@
+// Says when an alerting rule would have fired.
+import { GrpcError, Status } from '@signaldb/grpc';
+import { parsePromqlResult, type RulePreviewRequest } from '@signaldb/protocol';
+import { groupOf, parseDefinition, previewAlerts, type Rule, type Sample, sampleAt, samplesOf } from '@signaldb/rules';
+import { Turns } from '@signaldb/runtime/async';
+import { ClusterStorage } from './cluster-storage.ts';
+import { type RulesHost, siteOf } from './group-run.ts';
+import { ticketOf } from './query-results.ts';
+
+/** PromQL and LogQL need one query for all steps. TraceQL and SQL need one for each. */
+const stepsMax = { promql: 1500, logql: 1500, traceql: 120, sql: 120 };
+const seriesMax = 500;
+
+interface Steps {
+  readonly tenant: string;
+  /** The times of the queries, which lie `offsetMs` before those of the alerts. */
+  readonly timesMs: readonly number[];
+  readonly stepMs: number;
+  readonly offsetMs: number;
+}
+
+async function* resultsOf(rule: Rule, { tenant, timesMs, stepMs, offsetMs }: Steps, storage: ClusterStorage) {
+  let samplesAt = (timeMs: number): Promise<Sample[]> | Sample[] => storage.query({ ...rule, timeMs });
+  if (rule.language === 'promql' || rule.language === 'logql') {
+    const ticket = ticketOf(
+      { ...rule, timeMs: timesMs.at(-1)! },
+      { tenant, limit: seriesMax },
+      { startMs: timesMs[0]!, stepMs },
+    );
+    const result = parsePromqlResult(await storage.run(ticket));
+    const byTime = new Map(timesMs.map((timeMs): [number, Sample[]] => [timeMs, []]));
+    for (const series of result.type === 'matrix' ? result.series : [])
+      for (const [i, timeMs] of series.timesMs.entries()) byTime.get(timeMs)?.push(sampleAt(series, i));
+    samplesAt = (timeMs) => (result.type === 'matrix' ? byTime.get(timeMs)! : samplesOf(result));
+  }
+  for (const timeMs of timesMs) {
+    yield { timeMs: timeMs + offsetMs, samples: await samplesAt(timeMs) };
+    await storage.pause();
+  }
+}
+
+/** Returns the function that serves previews. Two run at a time, apart from the tenants' rules. */
+export function createPreviewer({ host, config }: RulesHost) {
+  const busy = () => new GrpcError(Status.RESOURCE_EXHAUSTED, 'too many previews are running; try again in a moment');
+  const previews = new Turns({ atOnce: 2, queue: { max: 8, error: busy } });
+  return ({ tenant, definition, startMs, endMs }: RulePreviewRequest, signal: AbortSignal) =>
+    previews.run(async () => {
+      const { rules, intervalMs, queryOffsetMs: offsetMs } = groupOf(parseDefinition(definition), config);
+      const rule = rules[0]!;
+      const stepMs = intervalMs * Math.max(1, Math.ceil((endMs - startMs) / intervalMs / stepsMax[rule.language]));
+      // LogQL's steps are multiples of their length.
+      const firstMs = Math.floor(Math.max(0, startMs - offsetMs) / stepMs) * stepMs;
+      const length = Math.max(1, Math.floor((endMs - offsetMs - firstMs) / stepMs) + 1);
+      const timesMs = Array.from({ length }, (_, i) => firstMs + i * stepMs);
+      const limits = { ...config, seriesMax };
+      const storage = new ClusterStorage({ host, config: limits, tenant, turns: new Turns(), retryUntilMs: 0, signal });
+      const results = resultsOf(rule, { tenant, timesMs, stepMs, offsetMs }, storage);
+      const alerts = await previewAlerts(rule, results, siteOf(config, tenant)).catch(({ message, cause }: Error) => {
+        const isUnavailable = (cause as GrpcError | undefined)?.code === Status.UNAVAILABLE;
+        throw new GrpcError(isUnavailable ? Status.UNAVAILABLE : Status.INVALID_ARGUMENT, message);
+      });
+      return { language: rule.language, stepMs, alerts };
+    });
+}

@@ -1,0 +1,70 @@
+// The Alertmanagers and webhooks of the settings. Their URLs may contain secrets, so only their hosts are logged.
+import { hash } from 'node:crypto';
+import { unescape as decodePercents } from 'node:querystring';
+import { tenantHeader } from '@signaldb/protocol';
+import { type ReceiverKind, withClassicNames } from '@signaldb/rules';
+import type { RulesConfig } from './config.ts';
+
+export interface Receiver {
+  readonly kind: ReceiverKind;
+  /** The same on all runners. */
+  readonly id: string;
+  readonly host: string;
+  /** Resolves when the receiver has accepted the message. @throws Error, whose message has no secret */
+  send(body: unknown, tenant: string, signal: AbortSignal): Promise<void>;
+}
+
+/** The receiver has rejected this message, and may accept others. */
+export class RejectedError extends Error {}
+
+const timeoutMs = 10_000;
+const rejections = [400, 413, 422];
+
+function createReceiver(kind: ReceiverKind, address: string): Receiver {
+  const url = new URL(address);
+  const credentials = url.username || url.password ? decodePercents(`${url.username}:${url.password}`) : undefined;
+  url.username = url.password = '';
+  if (kind === 'alertmanager') url.pathname = `${url.pathname.replace(/\/(api\/v2\/alerts\/?)?$/, '')}/api/v2/alerts`;
+
+  async function post(body: unknown, tenant: string, signal: AbortSignal): Promise<number> {
+    const headers = {
+      'content-type': 'application/json',
+      'user-agent': 'SignalDB',
+      ...(kind === 'alertmanager' && { [tenantHeader]: tenant }),
+      ...(credentials && { authorization: `Basic ${Buffer.from(credentials).toString('base64')}` }),
+    };
+    const limit = AbortSignal.timeout(timeoutMs);
+    try {
+      // A redirect would turn the POST into a GET, which looks like a success.
+      const init = { method: 'POST', headers, body: JSON.stringify(body), redirect: 'manual' } as const;
+      const response = await fetch(url, { ...init, signal: AbortSignal.any([signal, limit]) });
+      await response.body?.cancel();
+      return response.status;
+    } catch (error) {
+      const { code = 'unknown cause' } = ((error as Error).cause ?? {}) as { code?: string };
+      throw new Error(limit.aborted ? `no response within ${timeoutMs} ms` : `the connection failed (${code})`);
+    }
+  }
+
+  return {
+    kind,
+    id: hash('sha256', kind + url.href).slice(0, 8),
+    host: url.host,
+    async send(body, tenant, signal) {
+      let status = await post(body, tenant, signal);
+      // Before 0.27, Alertmanager rejects the alerts with names such as `service.name`, and stores the others.
+      const renamed = status === 400 && kind === 'alertmanager' ? withClassicNames(body) : [];
+      if (renamed.length > 0) status = await post(renamed, tenant, signal);
+      if (status >= 300) throw new (rejections.includes(status) ? RejectedError : Error)(`HTTP status ${status}`);
+    },
+  };
+}
+
+export function receiversOf({ alertmanagers, webhooks }: Pick<RulesConfig, 'alertmanagers' | 'webhooks'>): Receiver[] {
+  const hooks = [...new Set(webhooks)].map((text) => {
+    const address = text.replace(/^slack\+/i, '');
+    const isSlack = address !== text || /^hooks\.slack(-gov)?\.com$/.test(new URL(address).hostname);
+    return createReceiver(isSlack ? 'slack' : 'webhook', address);
+  });
+  return [...[...new Set(alertmanagers)].map((url) => createReceiver('alertmanager', url)), ...hooks];
+}

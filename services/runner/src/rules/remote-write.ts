@@ -1,0 +1,91 @@
+// Encodes the results of rules as requests of remote write 1.0: https://prometheus.io/docs/specs/prw/remote_write_spec/
+import { WireWriter } from '@signaldb/otlp';
+import type { WrittenSample } from '@signaldb/rules';
+
+type Histogram = Extract<WrittenSample['value'], object>;
+
+/** An acceptor takes actions of up to 1 MiB. */
+const requestBytesMax = 512 << 10;
+const customBoundsSchema = -53;
+const [varint, fixed64] = [0, 1];
+
+function writeDouble(wire: WireWriter, field: number, value: number): void {
+  wire.tag(field, fixed64);
+  wire.double(value);
+}
+
+function writeSigned(wire: WireWriter, field: number, value: number): void {
+  wire.tag(field, varint);
+  wire.varint32((value << 1) ^ (value >> 31));
+}
+
+function writeTime(wire: WireWriter, field: number, timeMs: number): void {
+  wire.tag(field, varint);
+  wire.varint64(timeMs, Math.floor(timeMs / 2 ** 32));
+}
+
+function writeDoubles(wire: WireWriter, field: number, values: readonly number[]): void {
+  const start = wire.open(field);
+  for (const value of values) wire.double(value);
+  wire.close(start);
+}
+
+/** A span is a run of neighbouring buckets. The counts follow two fields after the spans. */
+function writeBuckets(wire: WireWriter, spansField: number, { indexes, counts }: Histogram['positive']): void {
+  for (let from = 0, to = 1; from < indexes.length; from = to++) {
+    while (indexes[to] === indexes[to - 1]! + 1) to++;
+    const span = wire.open(spansField);
+    writeSigned(wire, 1, indexes[from]! - (from === 0 ? 0 : indexes[from - 1]! + 1));
+    wire.tag(2, varint);
+    wire.varint32(to - from);
+    wire.close(span);
+  }
+  writeDoubles(wire, spansField + 2, counts);
+}
+
+function writeHistogram(wire: WireWriter, histogram: Histogram, timeMs: number): void {
+  const start = wire.open(4);
+  writeDouble(wire, 2, histogram.count);
+  writeDouble(wire, 3, histogram.sum);
+  writeSigned(wire, 4, histogram.bounds ? customBoundsSchema : histogram.schema);
+  writeDouble(wire, 5, histogram.zeroThreshold);
+  writeDouble(wire, 7, histogram.zeroCount);
+  writeBuckets(wire, 8, histogram.negative);
+  writeBuckets(wire, 11, histogram.positive);
+  writeTime(wire, 15, timeMs);
+  writeDoubles(wire, 16, histogram.bounds ?? []);
+  wire.close(start);
+}
+
+function writeFloat(wire: WireWriter, value: number | 'stale', timeMs: number): void {
+  const start = wire.open(2);
+  wire.tag(1, fixed64);
+  // A stale marker is a NaN with these bits.
+  if (value === 'stale') wire.fixed64(2, 0x7ff0_0000);
+  else wire.double(Number.isNaN(value) ? Number.NaN : value);
+  writeTime(wire, 2, timeMs);
+  wire.close(start);
+}
+
+/** Yields uncompressed requests that together have all samples. */
+export function* writeRequests(samples: readonly WrittenSample[], timeMs: number): Generator<Uint8Array> {
+  const wire = new WireWriter(4096);
+  // Most names and values occur in many series.
+  const encoded = new Map<string, Uint8Array>();
+  const bytesOf = (text: string) => encoded.get(text) ?? encoded.set(text, Buffer.from(text)).get(text)!;
+  for (const [i, { labels, value }] of samples.entries()) {
+    const series = wire.open(1);
+    for (let at = 0; at < labels.length; at += 2) {
+      const label = wire.open(1);
+      wire.bytes(1, bytesOf(labels[at]!));
+      wire.bytes(2, bytesOf(labels[at + 1]!));
+      wire.close(label);
+    }
+    if (typeof value === 'object') writeHistogram(wire, value, timeMs);
+    else writeFloat(wire, value, timeMs);
+    wire.close(series);
+    if (wire.length < requestBytesMax && i < samples.length - 1) continue;
+    yield wire.finish();
+    wire.clear();
+  }
+}

@@ -1,0 +1,109 @@
+// Keeps the groups of `rules.files` in the control plane's state. A runner stores its files when it starts and when
+// they change, and not otherwise, so that runners with different copies don't undo each other's changes.
+import { statSync } from 'node:fs';
+import { resolve, sep } from 'node:path';
+import { defaultTenant, isTenant } from '@signaldb/access';
+import { GrpcError, Status } from '@signaldb/grpc';
+import type { RuleGroupRecord, RuleGroupsChange, RuleStore } from '@signaldb/protocol';
+import { expandPaths, type FileGroup, RuleFileError, readRuleFile } from '@signaldb/rules';
+import { callerDir, InputError } from '@signaldb/runtime';
+import { aborted, orAborted, pause } from '@signaldb/runtime/async';
+import type { RulesHost } from './group-run.ts';
+
+const source = 'file';
+const lookEveryMs = 500;
+
+/** Changes when a file is written or replaced, also through the symbolic links of a Kubernetes volume. */
+function stampOf(file: string): string {
+  const stats = statSync(file, { throwIfNoEntry: false });
+  return `${file} ${stats?.mtimeMs} ${stats?.ctimeMs} ${stats?.size} ${stats?.ino}`;
+}
+
+const isFrom = (file: string, { namespace }: RuleGroupRecord) =>
+  namespace === file || namespace.startsWith(`${file}#`) || namespace.startsWith(file + sep);
+
+/** The namespace is the path. Objects in one file may have groups of the same name, and then it has theirs too. */
+function entriesOf(file: string, groups: readonly FileGroup[]): RuleGroupsChange['put'] {
+  const byName = Map.groupBy(groups, ({ definition }) => definition.written.name);
+  return groups.map(({ definition, namespace = '' }) => ({
+    source,
+    namespace: byName.get(definition.written.name)!.length > 1 ? `${file}#${namespace}` : file,
+    name: definition.written.name,
+    definition: JSON.stringify(definition),
+    rules: definition.languages.length,
+  }));
+}
+
+async function storeFile(store: RuleStore, file: string, stored: readonly RuleGroupRecord[]): Promise<void> {
+  const groups = readRuleFile(file);
+  const invalid = groups.find(({ tenant = defaultTenant }) => !isTenant(tenant));
+  if (invalid) throw new RuleFileError([new InputError('the tenant of this group is not a valid name', invalid.line)]);
+  const wanted = Map.groupBy(groups, ({ tenant = defaultTenant }) => tenant);
+  for (const tenant of new Set([...wanted.keys(), ...stored.map((group) => group.tenant)])) {
+    const remove = stored.filter((group) => group.tenant === tenant);
+    await store.change({ tenant, remove, put: entriesOf(file, wanted.get(tenant) ?? []) });
+  }
+}
+
+/**
+ * Brings the state in line with the files. Returns why files were rejected. Their stored groups stay as they are.
+ * @throws GrpcError if the control plane is unavailable
+ */
+async function storeFiles(store: RuleStore, files: readonly string[]): Promise<string[]> {
+  const stored = (await store.list()).filter((group) => group.source === source);
+  const gone = stored.filter((group) => !files.some((file) => isFrom(file, group)));
+  for (const [tenant, remove] of Map.groupBy(gone, (group) => group.tenant))
+    await store.change({ tenant, remove, put: [] });
+  const problems: string[] = [];
+  for (const file of files) {
+    try {
+      await storeFile(
+        store,
+        file,
+        stored.filter((group) => isFrom(file, group)),
+      );
+    } catch (error) {
+      const tooLarge: readonly number[] = [
+        Status.FAILED_PRECONDITION,
+        Status.INVALID_ARGUMENT,
+        Status.RESOURCE_EXHAUSTED,
+      ];
+      if (error instanceof RuleFileError) problems.push(error.in(file));
+      else if (error instanceof GrpcError && tooLarge.includes(error.code)) problems.push(`${file}: ${error.details}`);
+      else throw error;
+    }
+  }
+  return problems;
+}
+
+/** Resolves after `closing` has aborted. */
+export async function watchRuleFiles(
+  { host, config, logger, metrics }: RulesHost,
+  closing: AbortSignal,
+): Promise<void> {
+  const paths = config.files.map((path) => resolve(callerDir(), path));
+  let [seen, stored, failure]: (string | undefined)[] = [];
+  await Promise.race([host.membership.ready, aborted(closing)]);
+  for (; !closing.aborted; await pause(lookEveryMs, closing)) {
+    try {
+      const files = expandPaths(paths);
+      // A control plane that was restored from a backup has older rules. Its services register again.
+      const stamp = [host.membership.epoch, ...files.map(stampOf)].join('\n');
+      // A file that is being written is read when it has stopped changing.
+      const isSteady = stamp === (seen ?? stamp);
+      seen = stamp;
+      if (stamp === stored || !isSteady) continue;
+      const problems = await orAborted(storeFiles(host.controlPlane.rules, files), closing);
+      [stored, failure] = [stamp, undefined];
+      metrics.fileErrors.set(problems.length);
+      for (const reason of problems) logger.error({ reason }, 'a rule file is rejected, and its previous rules go on');
+      if (paths.length === 0) return;
+      logger[files.length > 0 ? 'info' : 'warn']({ files: files.length - problems.length }, 'loaded rules.files');
+    } catch (error) {
+      const { message } = error as Error;
+      if (message !== failure && paths.length > 0 && !closing.aborted)
+        logger.warn({ reason: message }, 'cannot load rules.files yet, will keep trying');
+      failure = message;
+    }
+  }
+}
