@@ -77,7 +77,7 @@ querier.sqlTimeoutMs: { unit: milliseconds, default: 300000, isInteger: true, mi
 querier.splitRowsMin: { default: 1000000, isInteger: true, minimum: 1 }
 querier.splitBytesMin: { unit: bytes, default: 67108864, isInteger: true, minimum: 1 }
 querier.splitFilesMax: { default: 10000, isInteger: true, minimum: 1 }
-querier.sqlTextBytesMax: { unit: bytes, default: 65536, isInteger: true, minimum: 1 }
+querier.sqlTextBytesMax: { unit: bytes, default: 262144, isInteger: true, minimum: 1 }
 querier.sqlTablesMax: { default: 48, isInteger: true, minimum: 1 }
 querier.sqlTenantsMax: { default: 8, isInteger: true, minimum: 1 }
 querier.sqlConcurrentMax: { isInteger: true, minimum: 1 }

@@ -20,6 +20,8 @@ export interface GrpcLimits {
   readonly sendBufferBytes: number;
   /** The size of all headers of a request. Each counts with 32 additional bytes. */
   readonly headerBytesMax: number;
+  /** The size of the URL and the headers of an HTTP/1.1 request. Default: `headerBytesMax`. */
+  readonly http1HeaderBytesMax?: number;
   /** The number of headers of a request. */
   readonly headersMax: number;
   /** The number of concurrent calls on all connections. Further calls are refused. */

@@ -43,7 +43,7 @@ export const querierConfig = defineConfig({
   splitFilesMax: count(10_000).describe(
     'A result isn’t split if the table has more files than this, because tickets list them',
   ),
-  sqlTextBytesMax: bytes(64 * 1024).describe('Largest SQL statement, in bytes'),
+  sqlTextBytesMax: bytes(256 * 1024).describe('Largest SQL statement, in bytes'),
   sqlTablesMax: count(48).describe('Number of tables that one SQL query may use'),
   sqlTenantsMax: count(8).describe('Number of tenants whose SQL process is kept for the next query'),
   sqlConcurrentMax: fromBudget().describe(

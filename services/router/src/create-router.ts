@@ -11,6 +11,7 @@ import { addConsoleApi } from './console/http-api.ts';
 import { addConsolePages } from './console/pages.ts';
 import { adminActions } from './flight/admin-actions.ts';
 import { createPublicFlight } from './flight/public-flight.ts';
+import { parameterBytesMax } from './http/forms.ts';
 import { createHttpServer } from './http/http-server.ts';
 import { addLokiApi } from './loki/http-api.ts';
 import { addPipelineApi } from './pipelines/http-api.ts';
@@ -35,9 +36,6 @@ export interface Router {
   close(): Promise<void>;
 }
 
-/** The size limit of a request to Tempo's gRPC service, which contains little more than TraceQL. */
-const searchBytesMax = 2 ** 20;
-
 /** Opens the Tempo API and the Flight endpoint for clients. Rejects with a StartupError if a port can't be opened. */
 export async function createRouter(deps: RouterDeps): Promise<Router> {
   const { config, logger, metrics, readiness, controlPlane, inproc, tls, access } = deps;
@@ -56,7 +54,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   const removeCheck = readiness.add('router.queries', () => queries.check());
 
   const requests = createRequestMetrics('router', metrics, logger);
-  const onError = (err: unknown, url: string) => logger.error({ err, url }, 'request failed');
+  const onError = (err: unknown, url: string) => logger.error({ err, url: url.slice(0, 2000) }, 'request failed');
   const notReady = async () => {
     const { checks } = await readiness.report();
     return Object.entries(checks).flatMap(([name, outcome]) => (outcome === 'ok' ? [] : [`${name}: ${outcome}`]));
@@ -89,7 +87,11 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   };
   const httpServer = createGrpcServer({
     ...common,
-    limits: { receiveMessageBytesMax: searchBytesMax, requestBytesMax: 64 * searchBytesMax },
+    limits: {
+      http1HeaderBytesMax: parameterBytesMax,
+      receiveMessageBytesMax: parameterBytesMax,
+      requestBytesMax: 64 * parameterBytesMax,
+    },
     browserGuard: access.browserGuard,
     webSockets: true,
     http1: (request, response) => api.routing(request, response),

@@ -14,6 +14,30 @@ const waitingMax = 1000;
  */
 const keepAliveMs = 620_000;
 
+/** How long a client may continue to send a URL that is too long. */
+const lingerMs = 2000;
+
+/** Responds to a request that can't be parsed or doesn't arrive in time. Node's own responses have no reason. */
+function rejectUnparsed({ code }: NodeJS.ErrnoException, socket: Socket, headerBytesMax: number): void {
+  const isTooLong = code === 'HPE_HEADER_OVERFLOW';
+  // Each further piece of the request is reported again.
+  if (isTooLong && socket.writableEnded) return;
+  const { _httpMessage: current } = socket as { _httpMessage?: http.ServerResponse };
+  if (!socket.writable || current?.headersSent) return void socket.destroy();
+  let [status, reason] = [400, 'The request is not valid HTTP/1.1; percent-encode the parameters in its URL'];
+  if (code === 'ERR_HTTP_REQUEST_TIMEOUT') [status, reason] = [408, 'The request did not arrive in time'];
+  if (isTooLong)
+    [status, reason] = [
+      431,
+      `The URL and the headers are larger than the limit of ${headerBytesMax} bytes; shorten them`,
+    ];
+  const headers = `Connection: close\r\nContent-Type: text/plain\r\nContent-Length: ${reason.length + 1}`;
+  socket.end(`HTTP/1.1 ${status} ${http.STATUS_CODES[status]}\r\n${headers}\r\n\r\n${reason}\n`);
+  // Closing at once would reset the connection, and a client that is still sending would lose the response.
+  if (isTooLong) setTimeout(() => socket.destroy(), lingerMs).unref();
+  else socket.destroy();
+}
+
 /** An HTTP/1.1 server that doesn't listen. It serves connections that were accepted elsewhere. */
 export class Http1Server {
   readonly #server: http.Server;
@@ -21,9 +45,10 @@ export class Http1Server {
   readonly #requests = new Map<Socket, number>();
 
   constructor(handler: HttpHandler, limits: GrpcLimits, webSockets = false) {
+    const maxHeaderSize = limits.http1HeaderBytesMax ?? limits.headerBytesMax;
     this.#server = http.createServer(
       {
-        maxHeaderSize: limits.headerBytesMax,
+        maxHeaderSize,
         headersTimeout: limits.handshakeTimeoutMs,
         requestTimeout: 300_000,
         keepAliveTimeout: keepAliveMs,
@@ -45,6 +70,7 @@ export class Http1Server {
       },
     );
     if (webSockets) this.#server.on('upgrade', (request, _, head) => this.#upgrade(handler, request, head));
+    this.#server.on('clientError', (error, socket) => rejectUnparsed(error, socket as Socket, maxHeaderSize));
     this.#server.maxHeadersCount = limits.headersMax;
     // Node starts to check for slow connections when a server emits this event.
     this.#server.emit('listening');

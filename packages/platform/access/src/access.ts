@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { ClusterKey } from '@signaldb/cluster';
@@ -187,30 +188,37 @@ function unauthenticated(problem: string): GrpcError {
   );
 }
 
-/** Authenticates an HTTP request. @throws GrpcError as `Access.admit` does */
-export async function admitRequest(access: Access, request: IncomingMessage): Promise<Account> {
+/** Authenticates the request of an HTTP response. @throws GrpcError as `Access.admit` does */
+export async function admitRequest(access: Access, response: ServerResponse): Promise<Account> {
+  const { req: request } = response;
   const account = await access.admit(
     credentialHeaders(request.headers),
     certificateOf(request.socket),
-    openRequest(request),
+    openRequest(response),
   );
   trustClient(request);
   return account;
 }
 
-/** An HTTP request as a call for `admit`. It is ended by closing its connection, so the client's retry gets the reason. */
-export function openRequest(request: IncomingMessage): OpenCall {
+/**
+ * An HTTP request as a call for `admit`. It is open until its response is sent; the request object closes as soon as its
+ * body is read. It is ended by closing its connection, so the client's retry gets the reason.
+ */
+export function openRequest(response: ServerResponse): OpenCall {
+  const { socket, stream } = response.req as Pick<IncomingMessage, 'socket'> & { stream?: ServerHttp2Stream };
   return {
     recheck(check) {
       const timer = setInterval(() => {
-        if (request.destroyed || request.socket.destroyed) return clearInterval(timer);
+        if (socket.destroyed) return clearInterval(timer);
         try {
           check();
-        } catch {
-          request.socket.destroy();
+        } catch (error) {
+          // Without an error, HTTP/2 would tell the client that the stream has ended well.
+          if (stream) stream.destroy(error as Error);
+          else socket.destroy();
         }
       }, 1000).unref();
-      request.once('close', () => clearInterval(timer));
+      response.once('close', () => clearInterval(timer));
     },
   };
 }

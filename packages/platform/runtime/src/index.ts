@@ -29,6 +29,7 @@ export { hideFolders } from './logging/hide-folders.ts';
 export { createLogger, type Logger, type LoggerOptions } from './logging/logger.ts';
 export { MemoryBudget, type MemoryConsumer } from './memory/budget.ts';
 export type { MemoryGuard } from './memory/guard.ts';
+export { acceptsGzip, compressResponse } from './monitoring/compress-response.ts';
 export { createMetrics, type Metrics, type MetricsOptions } from './monitoring/metrics.ts';
 export { createOpsServer, type OpsServer, type OpsServerOptions } from './monitoring/ops-server.ts';
 export { createProbe, type Probe, type ProbeCheck, type ProbeOptions } from './monitoring/probe.ts';

@@ -68,7 +68,7 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
     try {
       const signal = signalOf(request, paths);
       if (encoding === undefined) throw unsupportedType(request.headers['content-type']);
-      const tenant = await tenantOfRequest(access, request);
+      const tenant = await tenantOfRequest(access, response);
       const answer = await bodies.read(request, { tenant, encoding: bodyEncodingOf(request.headers) }, async (body) => {
         const { rejected } = await intake.otlp({ tenant, protocol: 'http', signal, encoding, body });
         return encodeExportResponse(signals[signal].service, encoding, rejected);
@@ -90,7 +90,7 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
   ): Promise<void> {
     try {
       requirePost(request);
-      const tenant = await tenantOfRequest(access, request);
+      const tenant = await tenantOfRequest(access, response);
       const { encoding, write } = route.open(request.headers);
       const headers = await bodies.read(request, { tenant, encoding }, (body) => write(tenant, body));
       send(response, 204, { ...cors, ...headers }, undefined);
@@ -193,7 +193,8 @@ function requirePost(request: IncomingMessage): void {
     throw new HttpError(405, Status.UNIMPLEMENTED, `${pathOf(request)} takes POST requests`, { allow: 'POST' });
 }
 
-async function tenantOfRequest(access: Access, request: IncomingMessage): Promise<string> {
+async function tenantOfRequest(access: Access, response: ServerResponse): Promise<string> {
+  const { req: request } = response;
   const header = request.headers[tenantHeader];
   const text = Array.isArray(header) ? header.join(',') : header;
   const tenant = await senderTenant(
@@ -201,7 +202,7 @@ async function tenantOfRequest(access: Access, request: IncomingMessage): Promis
     credentialHeaders(request.headers),
     text,
     certificateOf(request.socket),
-    openRequest(request),
+    openRequest(response),
   );
   trustClient(request);
   return tenant;

@@ -5,7 +5,7 @@ import { createGrpcServer, GrpcError, RequestMemory, readBody, Status, youngGarb
 import { type Catalog, createScanPlanner } from '@signaldb/iceberg';
 import { createRestCatalogRoutes, guardFiles, type PointerStore } from '@signaldb/iceberg-catalog';
 import { localFolders, type ObjectStore } from '@signaldb/object-store';
-import { hideFolders, type Logger, type TlsMaterial } from '@signaldb/runtime';
+import { compressResponse, hideFolders, type Logger, type TlsMaterial } from '@signaldb/runtime';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { catalogOf } from './account-catalog.ts';
 import { guardSignals } from './guard-signals.ts';
@@ -60,7 +60,7 @@ export async function createCatalogServer(options: CatalogServerOptions): Promis
   const accounts = new WeakMap<FastifyRequest, Account>();
   server.addHook('onRequest', async (request, reply) => {
     if (request.routeOptions.url === tokenPath) return;
-    const account = await admitted(access, request, reply);
+    const account = await admitted(access, reply);
     if (!account) return reply;
     accounts.set(request, account);
   });
@@ -84,6 +84,7 @@ export async function createCatalogServer(options: CatalogServerOptions): Promis
       seconds: reply.elapsedTime / 1000,
     }),
   );
+  server.addHook('onSend', compressResponse);
   addTokenEndpoint(server, access);
   server.all('/*', async (request, reply) => {
     const account = accounts.get(request)!;
@@ -151,9 +152,9 @@ function refuseBody(error: unknown): never {
 }
 
 /** Returns the account of a request. Undefined if the request was refused, which is then already answered. */
-async function admitted(access: Access, request: FastifyRequest, reply: FastifyReply): Promise<Account | undefined> {
+async function admitted(access: Access, reply: FastifyReply): Promise<Account | undefined> {
   try {
-    return await admitRequest(access, request.raw);
+    return await admitRequest(access, reply.raw);
   } catch (error) {
     if (!(error instanceof GrpcError)) throw error;
     const code = error.code === Status.UNAUTHENTICATED ? 401 : 503;

@@ -29,16 +29,16 @@ export function addConsoleApi(app: FastifyInstance, options: ConsoleApiOptions):
 
 function addSession(api: FastifyInstance, { access, version }: ConsoleApiOptions): void {
   // Having no account isn't an error here: it is how a page learns that it has to ask for credentials.
-  api.get('/api/session', async (request) => {
-    const account = await admitRequest(access, request.raw).catch((error) => {
+  api.get('/api/session', async (_, reply) => {
+    const account = await admitRequest(access, reply.raw).catch((error) => {
       if (error instanceof GrpcError && error.code === Status.UNAUTHENTICATED) return undefined;
       throw error;
     });
     return { version, authentication: access.required, account: account ? accountJson(account) : null };
   });
 
-  api.post('/api/session', async (request) => {
-    const account = await admitRequest(access, request.raw);
+  api.post('/api/session', async (request, reply) => {
+    const account = await admitRequest(access, reply.raw);
     const given = credentialsOf(credentialHeaders(request.headers), 'x-api-key');
     if (!access.required || (given?.kind !== 'basic' && given?.kind !== 'bearer'))
       throw new GrpcError(

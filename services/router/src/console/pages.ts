@@ -2,6 +2,7 @@
 
 import { gunzipSync } from 'node:zlib';
 import { consoleFile, consolePage } from '@signaldb/console';
+import { acceptsGzip } from '@signaldb/runtime';
 import type { FastifyInstance } from 'fastify';
 import { sendText } from '../http/responses.ts';
 
@@ -26,7 +27,7 @@ export function addConsolePages(app: FastifyInstance): void {
     reply.headers({ ...commonHeaders, etag: file.etag, 'cache-control': caching, vary: 'accept-encoding' });
     if (headers['if-none-match'] === file.etag) return reply.code(304).send();
     reply.type(file.mediaType);
-    if (!headers['accept-encoding']?.includes('gzip')) return reply.send(gunzipSync(file.gzipped));
+    if (!acceptsGzip(headers['accept-encoding'])) return reply.send(gunzipSync(file.gzipped));
     return reply.header('content-encoding', 'gzip').send(file.gzipped);
   });
 }

@@ -1,16 +1,32 @@
 // Parameters in the body of a POST request, which the APIs of Loki and Prometheus accept beside those in the URL.
-import type { FastifyInstance, FastifyRequest } from 'fastify';
 
-/** The size limit of a form. A query with a variable of some thousand values fits. */
-export const formBytesMax = 1 << 20;
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { refuse } from './params.ts';
+
+/** The size limit of a URL, of a form and of a search by gRPC. A variable with 20,000 names of pods fits. */
+export const parameterBytesMax = 1 << 20;
+
+/** Makes a plugin read what `curl -F` sends. The body becomes `URLSearchParams`. */
+export function readMultipart(api: FastifyInstance): void {
+  const options = { parseAs: 'buffer', bodyLimit: parameterBytesMax } as const;
+  api.addContentTypeParser('multipart/form-data', options, async ({ headers }: FastifyRequest, body: Buffer) => {
+    const form = await new Response(body, { headers: { 'content-type': headers['content-type']! } })
+      .formData()
+      .catch(() => refuse('invalid multipart form; check the boundary in the header Content-Type'));
+    const params = new URLSearchParams();
+    for (const [name, value] of form) params.append(name, typeof value === 'string' ? value : await value.text());
+    return params;
+  });
+}
 
 /** Makes the routes of a plugin read forms. */
 export function readForms(api: FastifyInstance): void {
-  const asText = { parseAs: 'string', bodyLimit: formBytesMax } as const;
+  const asText = { parseAs: 'string', bodyLimit: parameterBytesMax } as const;
   api.removeAllContentTypeParsers();
   api.addContentTypeParser('application/x-www-form-urlencoded', asText, (_, body, done) =>
     done(null, new URLSearchParams(String(body))),
   );
+  readMultipart(api);
   // Like Loki and Prometheus, ignore other bodies: the parameters may be in the URL.
   api.addContentTypeParser('*', asText, (_, __, done) => done(null, undefined));
 }

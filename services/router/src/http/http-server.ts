@@ -4,6 +4,7 @@
 import { type Access, challenge } from '@signaldb/access';
 import type { RequestMetrics } from '@signaldb/cluster';
 import { GrpcError } from '@signaldb/grpc';
+import { compressResponse } from '@signaldb/runtime';
 import fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
 import { acceptBrowserCredentials } from './browser-credentials.ts';
 import { httpError } from './http-status.ts';
@@ -46,6 +47,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
       seconds: reply.elapsedTime / 1000,
     }),
   );
+  app.addHook('onSend', compressResponse);
   acceptBrowserCredentials(app);
   admitAccounts(app, options.access);
   return app;

@@ -1,6 +1,7 @@
 // Parses the parameters of HTTP requests. Errors name the parameter and the values that it accepts.
+
 import { GrpcError, Status } from '@signaldb/grpc';
-import { latest, nsPerMs, parseDurationNs, parseSeconds, parseTime } from '@signaldb/query-kit/time';
+import { latest, nsPerMs, nsPerSecond, parseDurationNs, parseSeconds, parseTime } from '@signaldb/query-kit/time';
 
 export type QueryString = Readonly<Record<string, string | readonly string[] | undefined>>;
 
@@ -51,9 +52,19 @@ export const flag = (query: QueryString, name: string): boolean => boolean(query
 
 export const nowNs = (): bigint => BigInt(Date.now()) * nsPerMs;
 
-/** A time in nanoseconds, within those that tables hold. As in Loki and Tempo, 11 or more digits are nanoseconds. */
+/** As in Loki and Tempo, 11 or more digits are nanoseconds. Programs also write these as floats, such as `1.7e+18`. */
+function parseSecondsOrNs(text: string): bigint | undefined {
+  if (/^-?\d{11,19}$/.test(text)) return BigInt(text);
+  const ns = parseSeconds(text);
+  if (ns === undefined) return parseTime(text);
+  const number = ns / nsPerSecond;
+  if (number < 10n ** 11n) return ns;
+  return number >= 10n ** 17n && number < 10n ** 19n ? number : undefined;
+}
+
+/** A time in nanoseconds, within those that tables hold. */
 export const time = reader((text) => {
-  const ns = /^-?\d{11,19}$/.test(text) ? BigInt(text) : /^\d{20,}$/.test(text) ? undefined : parseTime(text);
+  const ns = parseSecondsOrNs(text);
   if (ns === undefined) return undefined;
   return ns > latest ? latest : ns < -latest ? -latest : ns;
 }, 'Unix time in seconds or nanoseconds, or an existing date such as 2026-01-31T12:00:00Z');

@@ -24,9 +24,9 @@ const openAddresses: readonly (string | undefined)[] = [
  * credentials.
  */
 export function admitAccounts(app: FastifyInstance, access: Access): void {
-  app.addHook('onRequest', async (request) => {
+  app.addHook('onRequest', async (request, reply) => {
     if (openAddresses.includes(request.routeOptions.url)) return;
-    accounts.set(request, await admitRequest(access, request.raw));
+    accounts.set(request, await admitRequest(access, reply.raw));
   });
 }
 

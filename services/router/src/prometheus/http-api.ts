@@ -4,7 +4,7 @@ import { challenge } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { FastifyInstance } from 'fastify';
-import { formBytesMax, readForms } from '../http/forms.ts';
+import { parameterBytesMax, readForms } from '../http/forms.ts';
 import { type HttpServerOptions, reportError } from '../http/http-server.ts';
 import { httpError } from '../http/http-status.ts';
 import { buildInfo, noEndpoint, sendText } from '../http/responses.ts';
@@ -84,7 +84,7 @@ function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
 }
 
 const formTooLarge = () =>
-  new GrpcError(Status.INVALID_ARGUMENT, `the form is larger than ${formBytesMax} bytes; send a shorter query`);
+  new GrpcError(Status.INVALID_ARGUMENT, `the form is larger than ${parameterBytesMax} bytes; send a shorter query`);
 
 /** Grafana shows the text of an error only with the statuses 400, 422 and 503. */
 function kindOf(error: unknown): { status: number; errorType: string } {

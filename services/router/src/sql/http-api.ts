@@ -1,4 +1,5 @@
 // SQL over HTTP, with the rights and limits of Flight SQL. docs/sql.md describes it.
+
 import { Readable } from 'node:stream';
 import { checkWrite, tenantHeader, tenantOf } from '@signaldb/access';
 import { recordBatchOf } from '@signaldb/flight';
@@ -9,6 +10,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { describe, query } from '../flight/querier-sql.ts';
 import { updateHandler } from '../flight/updates.ts';
 import type { AcceptorFor } from '../flight/writes.ts';
+import { readMultipart } from '../http/forms.ts';
 import { flag, one, type QueryString, refuse, shown } from '../http/params.ts';
 import { accountOf, clientGone, queryOf } from '../http/request.ts';
 import { allowsPartial } from '../partial-answers.ts';
@@ -36,6 +38,7 @@ const statuses: Readonly<Record<number, number>> = {
 export function addSqlApi(app: FastifyInstance, options: SqlApiOptions): void {
   void app.register(async (api) => {
     api.removeAllContentTypeParsers();
+    readMultipart(api);
     api.addContentTypeParser('*', { parseAs: 'string', bodyLimit: bodyBytesMax }, (_, body, done) => done(null, body));
     api.post('/api/sql', (request, reply) => answer(options, request, reply).catch(blameClient));
     api.post('/api/sql/describe', async (request, reply) => {
@@ -95,7 +98,8 @@ function formatOf(request: FastifyRequest, known: typeof formats): (typeof forma
 function statementOf({ body }: FastifyRequest): string {
   const text = typeof body === 'string' ? body.trim() : '';
   let fields: { readonly sql?: unknown; readonly query?: unknown } = { sql: text };
-  if (/^(sql|query)=/.test(text)) fields = Object.fromEntries(new URLSearchParams(text));
+  if (body instanceof URLSearchParams) fields = Object.fromEntries(body);
+  else if (/^(sql|query)=/.test(text)) fields = Object.fromEntries(new URLSearchParams(text));
   else if (text.startsWith('{')) {
     try {
       fields = JSON.parse(text);

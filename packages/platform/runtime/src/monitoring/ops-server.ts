@@ -1,6 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
 import { type BrowserGuard, createGrpcServer, youngGarbageCollector } from '@signaldb/grpc';
 import type { Logger } from '../logging/logger.ts';
+import { acceptsGzip } from './compress-response.ts';
 import type { Metrics } from './metrics.ts';
 import type { Readiness, ReadinessReport } from './readiness.ts';
 
@@ -63,8 +66,13 @@ async function respond(
   };
   if (request.method !== 'GET' && request.method !== 'HEAD')
     send(405, 'text/plain', 'This server answers only GET requests.\n');
-  else if (path === '/metrics') send(200, metrics.registry.contentType, await metrics.text());
-  else if (path === '/healthz') send(200, 'text/plain', 'ok\n');
+  else if (path === '/metrics') {
+    const text = await metrics.text();
+    const isCompressed = acceptsGzip(request.headers['accept-encoding']);
+    const body = isCompressed ? await promisify(gzip)(text, { level: 1 }) : text;
+    if (isCompressed) response.setHeader('content-encoding', 'gzip');
+    send(200, metrics.registry.contentType, body);
+  } else if (path === '/healthz') send(200, 'text/plain', 'ok\n');
   else if (path === '/readyz') {
     const excluded = new URLSearchParams(query).getAll('exclude');
     const report = await readiness.report(excluded);

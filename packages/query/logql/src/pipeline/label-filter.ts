@@ -22,7 +22,11 @@ function remembering<T>(compute: (text: string) => T): (text: string) => T {
 export const converter = (unit: Unit): ((text: string) => number | string) => remembering(unitReaders[unit]);
 
 /** A label filter. A value that can't be converted is an error, and its line is kept. */
-export function labelFilterStep(line: Line, filter: LabelFilter): Step {
+export function labelFilterStep(
+  line: Line,
+  filter: LabelFilter,
+  converters = new Map<string, ReturnType<typeof converter>>(),
+): Step {
   switch (filter.type) {
     case 'matcher': {
       const { name, operator, matches } = filter.matcher;
@@ -32,7 +36,11 @@ export function labelFilterStep(line: Line, filter: LabelFilter): Step {
       return label === line.errorDetails ? () => test('') : () => test(label.value ?? '');
     }
     case 'comparison': {
-      const [label, convert, compare] = [line.pin(filter.name), converter(filter.unit), comparisons[filter.operator]];
+      // The comparisons of one label share what they remember, because a list may have thousands of them.
+      const key = `${filter.unit} ${filter.name}`;
+      const convert = converters.get(key) ?? converter(filter.unit);
+      converters.set(key, convert);
+      const [label, compare] = [line.pin(filter.name), comparisons[filter.operator]];
       return () => {
         if (label.value === undefined || line.isOfError(label)) return false;
         const value = convert(label.value);
@@ -48,7 +56,10 @@ export function labelFilterStep(line: Line, filter: LabelFilter): Step {
         (label.value !== undefined && test(label.value) === (filter.operator === '='));
     }
     default: {
-      const [left, right] = [labelFilterStep(line, filter.left), labelFilterStep(line, filter.right)];
+      const [left, right] = [
+        labelFilterStep(line, filter.left, converters),
+        labelFilterStep(line, filter.right, converters),
+      ];
       if (filter.type === 'or') return () => left() || right();
       // The right side runs in any case. It may set an error, which stays if an enclosing `or` keeps the line.
       return () => {

@@ -55,3 +55,14 @@ test('groups in a row add to the cost, and nested ones multiply it', () => {
   spend(49_000);
   expect(() => compilePattern('a{999}', spend)).toThrow('the regular expressions are too large');
 });
+
+test.each(['(?i)(LIST)', '(?i)(LIST).*', '(?i)(LIST)x?'])(
+  '%s ignores case as RE2 does, without normalising',
+  (form) => {
+    const words = ['fi', 'a', 'é', 'k', 'ka', 'ss', 'σ', 'i', 'µ', 'ǆ'];
+    const source = form.replace('LIST', [...words, ...Array.from({ length: 60 }, (_, i) => `v${i}`)].join('|'));
+    const values = ['ﬁ', 'ａ', 'e\u0301', 'É', '\u212a', '\u212aA', 'ß', 'ſS', 'ς', 'İ', 'ı', 'I', 'Μ', 'ǅ', 'V7'];
+    const re2 = RE2JS.compile(source);
+    expect(values.filter(compilePattern(source).matches)).toEqual(values.filter((value) => re2.matches(value)));
+  },
+);
