@@ -47,6 +47,7 @@ export interface FoundTrace {
   readonly rootName: string | undefined;
   readonly startTime: bigint;
   readonly durationNs: bigint;
+  /** In the order of their earliest spans. */
   readonly spansets: readonly FoundSpanset[];
   /** By the name of the service, which is empty if it has none. */
   readonly services: Readonly<Record<string, { spanCount: number; errorCount: number }>>;
@@ -114,12 +115,19 @@ function spansetsByTrace(spans: Spans, { query, spansMax }: DescribeOptions): Ma
   const { mask, setOf, facts } = evaluatePipeline(spans, query.pipeline);
   const describe = spanDescriber(spans, query);
   const byTrace = new Map<number, FoundSpanset[]>();
-  for (const [set, rows] of Map.groupBy(rowsIn(mask), (row) => setOf[row]!)) {
-    const trace = spans.traces.ofRow[rows[0]!]!;
-    const first = rows.map(describe.keyOf).sort(describe.compareKeys).slice(0, spansMax);
+  const sets = Array.from(
+    Map.groupBy(rowsIn(mask), (row) => setOf[row]!),
+    ([set, rows]) => ({
+      set,
+      keys: rows.map(describe.keyOf).sort(describe.compareKeys),
+    }),
+  );
+  // Spansets are ordered by their earliest spans, because the order of rows changes when they are committed.
+  for (const { set, keys } of sets.sort((a, b) => describe.compareKeys(a.keys[0]!, b.keys[0]!))) {
+    const trace = spans.traces.ofRow[keys[0]!.row]!;
     const spanset = {
-      spans: first.map(({ row }) => describe.span(row)),
-      matched: rows.length,
+      spans: keys.slice(0, spansMax).map(({ row }) => describe.span(row)),
+      matched: keys.length,
       attributes: (facts?.(set) ?? []).flatMap(({ name, value }) => keyValue(name, value)),
     };
     const others = byTrace.get(trace);

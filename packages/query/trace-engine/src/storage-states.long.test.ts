@@ -1,0 +1,84 @@
+// No result may depend on whether spans are in memory, committed, compacted or summarized.
+import { expect, it } from '@jest/globals';
+import { parseMetricsQuery, parseSearch } from '@signaldb/traceql';
+import { type PlainTrace, pickOne, RandomQueries, randomTrace, seededRandom } from '@signaldb/traceql/reference';
+import type { SpanGroup } from './run/span-group.ts';
+import { TracePlaces } from './run/trace-places.ts';
+import { searchTraces } from './search/search-traces.ts';
+import { evaluateDense } from './testing/dense-metrics.ts';
+import { storeFiles, storeTraces } from './testing/store-traces.ts';
+
+const seed = Number(process.env.SEED ?? 1);
+const rounds = Number(process.env.ROUNDS ?? 1);
+const second = 1_000_000_000n;
+const startNs = 1_700_000_040n * second;
+const random = seededRandom(seed);
+const pick = <T>(...values: T[]): T => pickOne(random, values);
+
+/** Side files need many spans that are alike. The attribute `d` has fractions, whose sum depends on rounding. */
+function similarTrace(): PlainTrace {
+  const { traceId, spans } = randomTrace(random, { startNs, spreadNs: 115n * second });
+  return {
+    traceId,
+    spans: spans.map((span) => ({
+      ...span,
+      kind: pick(2, 3),
+      name: pick('GET /', 'query'),
+      status: pick(0, 0, 2),
+      durationNs: BigInt(300_000_000 + random(700_000_000)),
+      attributes: { ...span.attributes, ratio: random(10) / 10 },
+    })),
+  };
+}
+
+/** A query that side files can serve, or one whose result is sensitive to the order of spans. */
+function sensitiveQuery(): string {
+  const filter = pick('', 'nestedSetParent < 0', 'status = error', 'name = "query"', 'resource.service.name != "db"');
+  const by = pick('', ' by(name)', ' by(resource.service.name, status)', ' by(kind)');
+  const values = pick('duration', 'span.ratio');
+  const counts = pick('rate()', 'count_over_time()', `histogram_over_time(${values})`);
+  const others = pick(`quantile_over_time(${values}, .5, .99)`, `sum_over_time(${values})`, `avg_over_time(${values})`);
+  return `{ ${filter} } | ${pick(counts + by, others + by, 'compare({ status = error }, 3)')}`;
+}
+
+it('gives the same results for spans in memory, committed, compacted and summarized', async () => {
+  const queries = new RandomQueries(random);
+  for (let round = 0; round < rounds; round++) {
+    const traces = Array.from({ length: 1500 }, similarTrace);
+    const summarized = await storeFiles(traces, { groups: 2, random, withSideFiles: true });
+    for (const { summaries, valueCounts } of summarized)
+      expect([Object.keys((await summaries!())!), await valueCounts!()]).toEqual([
+        ['name', 'duration'],
+        expect.any(Uint8Array),
+      ]);
+    const states = Object.entries({
+      memory: storeTraces(traces, { groups: 3, random }),
+      committed: await storeFiles(traces, { groups: 5, random }),
+      compacted: await storeFiles(traces.toReversed(), { groups: 1, random, rowGroupRowsMax: 4000 }),
+      summarized,
+    }).map(([state, groups]) => ({ state, groups, places: new TracePlaces() }));
+    const expectSame = async (
+      text: string,
+      evaluate: (groups: SpanGroup[], places: TracePlaces) => Promise<unknown>,
+    ) => {
+      // The first state is evaluated again at the end, from its cached partial results.
+      const expected = await evaluate(states[0]!.groups, states[0]!.places);
+      for (const { state, groups, places } of states.toReversed())
+        expect([seed, text, state, await evaluate(groups, places)]).toEqual([seed, text, state, expected]);
+    };
+    for (let i = 0; i < 60; i++) {
+      const metrics = i % 2 === 0 ? queries.metrics() : sensitiveQuery();
+      const stepNs = pick(undefined, 7n * second, 60n * second, 60n * second);
+      const range = { startNs, endNs: startNs + pick(45n, 120n) * second, ...(stepNs && { stepNs }) };
+      const options = { query: parseMetricsQuery(metrics), range, seriesMax: pick(3, 1000), exemplarsMax: 0 };
+      await expectSame(metrics, (groups, places) => evaluateDense({ ...options, tenants: [{ groups, places }] }));
+      const search = i % 10 === 0 ? `{} | ${pick('sum', 'avg')}(span.ratio) > 0.3` : queries.search();
+      const query = { ...parseSearch(search), wantsTotal: pick(true, false) };
+      const times = pick({}, { min: startNs + 30n * second, max: startNs + 50n * second });
+      await expectSame(search, async (groups, places) => {
+        const { traces: found, total } = await searchTraces({ query, groups, places, times, limit: 10, spansMax: 3 });
+        return { found, total };
+      });
+    }
+  }
+}, 600_000);
