@@ -25,7 +25,7 @@ export function remoteWriteRoute(intake: Intake, requestBytesMax: number): PushR
         encoding: isSnappy ? 'identity' : compression,
         async write(tenant, body) {
           if (isSnappy) checkSnappySize(body, requestBytesMax);
-          return answerOf(await intake.remoteWrite({ tenant, encoding, body, isSnappy }));
+          return responseOf(await intake.remoteWrite({ tenant, encoding, body, isSnappy }));
         },
       };
     },
@@ -44,8 +44,8 @@ function versionOf(contentType = 'application/x-protobuf'): RemoteWriteEncoding 
   );
 }
 
-/** Returns the headers of the answer. A partial write gets 400, which senders don't repeat. */
-function answerOf({ written, rejected }: AppendResult): Record<string, string> {
+/** Returns the headers of the response. A partial write gets 400, which senders don't repeat. */
+function responseOf({ written, rejected }: AppendResult): Record<string, string> {
   const { samples, histograms, exemplars } = written!;
   const headers = {
     'x-prometheus-remote-write-samples-written': String(samples),

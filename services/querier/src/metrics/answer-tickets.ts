@@ -23,8 +23,7 @@ import {
 import { nsPerMs } from '@signaldb/query-kit/time';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
-import type { MetricContext } from './context.ts';
-import { queryError, useMetrics } from './use-metrics.ts';
+import { type MetricContext, queryError, useMetrics } from './use-metrics.ts';
 
 export type MetricKind =
   | 'promql'

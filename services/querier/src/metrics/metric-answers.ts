@@ -1,7 +1,7 @@
 import type { TicketOf } from '@signaldb/protocol';
 import type { Answers, QueryRun } from '../query/answers.ts';
 import type { MetricKind } from './answer-tickets.ts';
-import type { MetricContext } from './context.ts';
+import type { MetricContext } from './use-metrics.ts';
 
 /** Answers the tickets of Prometheus' API. The engine is loaded by the first of them. */
 export function metricAnswers(context: MetricContext): Answers<MetricKind> {

@@ -2,12 +2,17 @@ import { labelNameOf, type MetricStore, metricTables, type Times } from '@signal
 import { TimeSlice } from '@signaldb/query-kit';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import { nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
+import type { QuerierConfig } from '../config.ts';
 import type { QueryRun } from '../query/answers.ts';
-import { scanTables, type TenantTables } from '../row-groups/scan-tables.ts';
-import type { MetricContext } from './context.ts';
+import { type ScanContext, scanTables, type TenantTables } from '../row-groups/scan-tables.ts';
 import { pointGroups } from './point-files.ts';
 
-/** Stored times are 64-bit nanoseconds, so none is further from 1970 than this. */
+/** The parts of the querier that serve queries of metrics. */
+export interface MetricContext extends ScanContext {
+  readonly config: QuerierConfig;
+}
+
+/** Stored times are 64-bit nanoseconds, so none is further from 0 than this. */
 const storedMsMax = 9_223_372_036_853;
 
 function rangeOf({ startMs, endMs }: Times): TimeRange {

@@ -1,10 +1,8 @@
 import type { WireReader } from '@signaldb/otlp';
 import type { Envelope } from './envelope.ts';
-import { exponentialHistogramPoints, histogramPoints } from './histogram-points.ts';
-import { numberPoints } from './number-points.ts';
 import { MetricHeader, type PointDecoder } from './point-decoder.ts';
+import { exponentialHistogramPoints, histogramPoints, numberPoints, summaryPoints } from './point-types.ts';
 import { SignalDecoder } from './signal-decoder.ts';
-import { summaryPoints } from './summary-points.ts';
 import type { TableBuilder } from './table-builder.ts';
 
 const METRIC_FIELDS = 0b1_1110_1010_1110; // 1, 2, 3, 5, 7, 9 to 12

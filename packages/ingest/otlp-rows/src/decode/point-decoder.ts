@@ -59,10 +59,21 @@ export class PointDecoder {
     this.table = table;
     this.#columns = pointColumnsOf(table);
     this.#begin = begin;
-    this.#addField(0x11, (wire, row, end) => this.#setStartTime(wire, row, end));
-    this.#addField(0x19, (wire, _row, end) => this.#setTime(wire, end));
+    this.#addField(0x11, (wire, row, end) => {
+      wire.fixed64(end);
+      this.#columns.startTime.truncate(row);
+      if ((wire.lo | wire.hi) !== 0) this.#columns.startTime.append(row, wire.lo, wire.hi);
+    });
+    this.#addField(0x19, (wire, _row, end) => {
+      wire.fixed64(end);
+      this.#timeLo = wire.lo;
+      this.#timeHi = wire.hi;
+    });
     this.#addField(attributes, (wire, row, end) => this.#addAttribute(wire, row, end));
-    this.#addField(flags, (wire, _row, end) => this.#setFlags(wire, end));
+    this.#addField(flags, (wire, _row, end) => {
+      wire.varint(end);
+      this.#flagBits = wire.lo;
+    });
     if (exemplars !== undefined) {
       const column = new ExemplarsColumn(table.column('exemplars'));
       this.#addField(exemplars, (wire, row, end) => column.add(row, wire, end));
@@ -132,23 +143,6 @@ export class PointDecoder {
     const next = (wire.length(end) + wire.pos) | 0;
     this.table.attributes.add(wire, row, wire.pos, next);
     wire.pos = next;
-  }
-
-  #setStartTime(wire: WireReader, row: number, end: number): void {
-    wire.fixed64(end);
-    this.#columns.startTime.truncate(row);
-    if ((wire.lo | wire.hi) !== 0) this.#columns.startTime.append(row, wire.lo, wire.hi);
-  }
-
-  #setTime(wire: WireReader, end: number): void {
-    wire.fixed64(end);
-    this.#timeLo = wire.lo;
-    this.#timeHi = wire.hi;
-  }
-
-  #setFlags(wire: WireReader, end: number): void {
-    wire.varint(end);
-    this.#flagBits = wire.lo;
   }
 }
 

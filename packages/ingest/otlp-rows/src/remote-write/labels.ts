@@ -1,3 +1,4 @@
+import { withCapacity } from '@signaldb/hash';
 import { validUtf8, type WireReader } from '@signaldb/otlp';
 
 /** The labels of one series or exemplar are read without a pause. */
@@ -19,7 +20,7 @@ export class Symbols {
   /** Reads a symbol. `wire` is at its length. */
   read(wire: WireReader, end: number): void {
     const length = wire.length(end);
-    if (2 * this.count === this.places.length) this.places = doubled(this.places);
+    this.places = withCapacity(this.places, 2 * this.count + 2);
     this.places[2 * this.count] = wire.pos;
     this.places[2 * this.count++ + 1] = length;
     this.areUtf8 &&= isUtf8(wire, wire.pos, length);
@@ -54,7 +55,7 @@ export class Labels {
   #add(pos: number, length: number): void {
     this.#isTooLarge ||= this.end === 4 * labelsMax || this.bytes + length > labelBytesMax;
     if (this.#isTooLarge) return;
-    if (this.end === this.places.length) this.places = doubled(this.places);
+    if (this.end === this.places.length) this.places = withCapacity(this.places, this.end + 2);
     this.places[this.end++] = pos;
     this.places[this.end++] = length;
     this.bytes += length;
@@ -197,12 +198,6 @@ export class Labels {
     }
     return `{${shown.join(', ')}${this.end > 4 * shown.length ? ', …' : ''}}`;
   }
-}
-
-function doubled(values: Int32Array): Int32Array<ArrayBuffer> {
-  const next = new Int32Array(2 * values.length);
-  next.set(values);
-  return next;
 }
 
 function isAscii({ view, bytes }: WireReader, pos: number, length: number): boolean {

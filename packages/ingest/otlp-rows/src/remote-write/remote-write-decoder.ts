@@ -210,21 +210,11 @@ class RequestWalk {
       else if (tag === 0x18 || tag === 0x20) {
         const at = symbols.readReference(wire, end);
         if (at < 0) fault = 'its metadata refers to a symbol that the request lacks';
-        else if (tag === 0x18) this.#setHelp(symbols.places[at]!, symbols.places[at + 1]!);
-        else this.#setUnit(symbols.places[at]!, symbols.places[at + 1]!);
+        else if (tag === 0x18) [series.helpPos, series.helpLength] = [symbols.places[at]!, symbols.places[at + 1]!];
+        else [series.unitPos, series.unitLength] = [symbols.places[at]!, symbols.places[at + 1]!];
       } else wire.skip(tag, end, METADATA_FIELDS);
     }
     return fault;
-  }
-
-  #setHelp(pos: number, length: number): void {
-    this.#series.helpPos = pos;
-    this.#series.helpLength = length;
-  }
-
-  #setUnit(pos: number, length: number): void {
-    this.#series.unitPos = pos;
-    this.#series.unitLength = length;
   }
 
   /** Adds `MetricMetadata` of version 1.0. */
@@ -237,8 +227,8 @@ class RequestWalk {
       if (tag === 0x08) family.type = readInteger(wire, end);
       else if (tag === 0x12 || tag === 0x22 || tag === 0x2a) {
         const length = wire.length(end);
-        if (tag === 0x22) this.#setHelp(wire.pos, length);
-        else if (tag === 0x2a) this.#setUnit(wire.pos, length);
+        if (tag === 0x22) [family.helpPos, family.helpLength] = [wire.pos, length];
+        else if (tag === 0x2a) [family.unitPos, family.unitLength] = [wire.pos, length];
         else [family.namePos, family.nameLength] = [wire.pos, length];
         wire.pos += length;
       } else wire.skip(tag, end, METADATA_FIELDS);
@@ -315,7 +305,7 @@ class RequestWalk {
     if (this.#rejected++ > 0) return true;
     const series = `the series ${this.#series.labels.describe(this.#wire)}`;
     const timeFault = isAhead
-      ? `its time ${timeMs} is more than 10 minutes ahead; send milliseconds since 1970, and check the sender's clock`
+      ? `its time ${timeMs} is more than 10 minutes ahead; send Unix time in milliseconds, and check the sender's clock`
       : `its time ${timeMs} is before the year 1678`;
     this.#firstReason = this.#seriesFault
       ? `${series} is invalid: ${this.#seriesFault}`

@@ -3,6 +3,7 @@ import { type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
 import { pushToOtlp } from '@signaldb/loki-streams';
 import { jsonPush } from '@signaldb/loki-streams/testing/push-request';
 import { createSignalAppender } from '@signaldb/otlp-rows';
+import { textOfValue } from '@signaldb/query-kit/label-values';
 import {
   distinctLabel,
   readLabel,
@@ -13,7 +14,6 @@ import {
   readStreamLabel,
   readStreams,
 } from './index.ts';
-import { textOfValue } from './value-text.ts';
 
 const time = 1767225600000000000n;
 const traceId = '0af7651916cd43dd8448eb211c80319c';

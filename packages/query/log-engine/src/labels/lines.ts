@@ -1,7 +1,7 @@
 import type { Codes, Column, RowGroup } from '@signaldb/columns';
 import type { TextValues } from '@signaldb/query-kit';
+import { textOfJson, textOfValue } from '@signaldb/query-kit/label-values';
 import { cached } from './cached.ts';
-import { textOfJson, textOfValue } from './value-text.ts';
 
 /** The line of row r is the value `codes[r]`. Code 0 is an empty line, and other codes may be empty too. */
 export interface Lines {

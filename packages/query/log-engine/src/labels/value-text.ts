@@ -2,47 +2,8 @@
 
 import type { Column, Values } from '@signaldb/columns';
 import { labelName } from '@signaldb/loki-streams';
+import { type AnyValue, parseValue, textOfAny, textOfList, textOfValue } from '@signaldb/query-kit/label-values';
 import { type LabelColumn, newCodes } from './label-column.ts';
-
-/** A value in OTLP's JSON. */
-interface AnyValue {
-  readonly stringValue?: string;
-  readonly boolValue?: boolean;
-  readonly intValue?: string | number;
-  readonly doubleValue?: string | number;
-  readonly bytesValue?: string;
-  readonly arrayValue?: { readonly values?: readonly AnyValue[] };
-  readonly kvlistValue?: { readonly values?: readonly { readonly key?: string; readonly value?: AnyValue }[] };
-}
-
-/** Other engines can write anything into a column of OTLP's JSON. Such a text stands for itself. */
-function parseValue(json: string): AnyValue {
-  try {
-    const value: unknown = JSON.parse(json);
-    if (typeof value === 'object' && value !== null) return value;
-  } catch {}
-  return { stringValue: json };
-}
-
-/** Arrays and maps become JSON, with the keys in order. Bytes stay in base64. */
-function textOfAny(value: AnyValue): string {
-  if (value.arrayValue || value.kvlistValue) return jsonOfAny(value);
-  return String(value.stringValue ?? value.bytesValue ?? value.intValue ?? value.doubleValue ?? value.boolValue ?? '');
-}
-
-function jsonOfAny(value: AnyValue): string {
-  if (value.arrayValue) return `[${(value.arrayValue.values ?? []).map(jsonOfAny).join(',')}]`;
-  if (value.kvlistValue) {
-    const members = new Map((value.kvlistValue.values ?? []).map(({ key = '', value = {} }) => [key, value]));
-    const sorted = [...members.keys()].sort().map((key) => `${JSON.stringify(key)}:${jsonOfAny(members.get(key)!)}`);
-    return `{${sorted.join(',')}}`;
-  }
-  if (value.intValue !== undefined) return String(value.intValue);
-  return JSON.stringify(value.stringValue ?? value.bytesValue ?? value.doubleValue ?? value.boolValue ?? null);
-}
-
-/** The text of a value in OTLP's JSON. */
-export const textOfJson = (json: string): string => textOfAny(parseValue(json));
 
 /** The labels of an attribute whose value is in OTLP's JSON, as pairs of name and value. Maps are flattened with `_`. */
 export function labelsOfAttribute(key: string, json: string): (readonly [string, string])[] {
@@ -51,21 +12,6 @@ export function labelsOfAttribute(key: string, json: string): (readonly [string,
       ? (value.kvlistValue.values ?? []).flatMap(({ key = '', value = {} }) => flatten(`${path}_${key}`, value))
       : [[labelName(path), textOfAny(value)]];
   return flatten(key, parseValue(json));
-}
-
-/** The text of a stored value, which is empty for the code 0. */
-export function textOfValue(values: Values, code: number): string {
-  if (code === 0) return '';
-  switch (values.kind) {
-    case 'text':
-      return values.bytes.toString('utf8', values.starts[code], values.ends[code]);
-    case 'long':
-      return String(values.longs[code]);
-    case 'double':
-      return String(values.doubles[code]);
-    default:
-      return String(code === 2);
-  }
 }
 
 /**
@@ -102,16 +48,11 @@ function emptyValues(values: Values, omitsZero: boolean): Uint8Array | undefined
   return marks;
 }
 
-function labelOfLists({ values, lists, codes: elements }: Column): LabelColumn {
-  const offsets = lists[0]!;
+function labelOfLists(column: Column): LabelColumn {
+  const offsets = column.lists[0]!;
   const rows = offsets.length - 1;
   const codes = newCodes(rows, rows);
   for (let row = 0; row < rows; row++) if (offsets[row + 1]! > offsets[row]!) codes[row] = row + 1;
-  const jsonOf = (code: number) => {
-    if (code === 0) return 'null';
-    return values.kind === 'text' ? JSON.stringify(textOfValue(values, code)) : textOfValue(values, code);
-  };
-  const text = (code: number) =>
-    code === 0 ? '' : `[${Array.from(elements.subarray(offsets[code - 1], offsets[code]), jsonOf).join(',')}]`;
+  const text = (code: number) => (code === 0 ? '' : textOfList(column, code - 1));
   return { codes, count: rows, text };
 }

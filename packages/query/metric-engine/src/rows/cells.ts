@@ -1,7 +1,7 @@
 // Single values of columns. A column that is absent, or has another type, reads as null.
-import type { Column, Columns, Values } from '@signaldb/columns';
-import { pathOf } from '@signaldb/columns';
+import { type Column, type Columns, pathOf } from '@signaldb/columns';
 import { textOf } from '@signaldb/query-kit';
+import { textOfJson } from '@signaldb/query-kit/label-values';
 
 /** The milliseconds of a time in nanoseconds, rounded down. A double can't hold the nanoseconds, so 2^32 is split. */
 export const millisecondsOf = (words: Int32Array, code: number): number =>
@@ -48,66 +48,6 @@ export function mapList<T>(column: Column | undefined, at: number, convert: (ele
 export const numbersAt = (column: Column | undefined, row: number): number[] =>
   mapList(column, row, (element) => numberAt(column, element) ?? 0);
 
-/** A value as the text of a label. */
-export function labelTextOf(values: Values, code: number): string {
-  switch (values.kind) {
-    case 'text':
-      return textOf(values, code);
-    case 'long':
-      return String(values.longs[code]);
-    case 'double':
-      return String(values.doubles[code]);
-    default:
-      return String(code === 2);
-  }
-}
-
-/** An array attribute as the text of a label, in JSON. An empty list is null, which is "". */
-export function listTextAt(column: Column, row: number): string {
-  const { values, codes } = column;
-  const elements = mapList(column, row, (element) => {
-    const text = codes[element] ? labelTextOf(values, codes[element]!) : 'null';
-    return values.kind === 'text' && codes[element] ? JSON.stringify(text) : text;
-  });
-  return elements.length > 0 ? `[${elements.join(',')}]` : '';
-}
-
-/** OTLP's `AnyValue` in JSON. */
-interface AnyValue {
-  readonly stringValue?: string;
-  readonly bytesValue?: string;
-  readonly boolValue?: boolean;
-  readonly intValue?: string | number;
-  readonly doubleValue?: string | number;
-  readonly arrayValue?: { readonly values?: readonly AnyValue[] };
-  readonly kvlistValue?: { readonly values?: readonly { readonly key?: string; readonly value?: AnyValue }[] };
-}
-
-function jsonOf(value: AnyValue | undefined): string {
-  if (value?.arrayValue) return `[${(value.arrayValue.values ?? []).map(jsonOf).join(',')}]`;
-  if (value?.kvlistValue) {
-    const entries = (value.kvlistValue.values ?? []).map(
-      ({ key, value }) => `${JSON.stringify(key ?? '')}:${jsonOf(value)}`,
-    );
-    return `{${entries.sort().join(',')}}`;
-  }
-  const text = value?.stringValue ?? value?.bytesValue;
-  return text === undefined
-    ? String(value?.intValue ?? value?.doubleValue ?? value?.boolValue ?? null)
-    : JSON.stringify(text);
-}
-
-/** A value in OTLP's JSON as the text of a label. Other engines may have stored any text, which is then used as it is. */
-function textOfAnyValue(json: string): string {
-  try {
-    const value = JSON.parse(json) as AnyValue;
-    const text = value.stringValue ?? value.bytesValue;
-    return typeof text === 'string' ? text : jsonOf(value).replace(/^null$/, '');
-  } catch {
-    return json;
-  }
-}
-
 /** The paths of the two columns of a list of keys and values. */
 export const entryPaths = (...names: string[]): [string, string] => [
   pathOf(...names, 'key'),
@@ -123,5 +63,5 @@ export function entriesAt(
 ): [string, string][] {
   const keys = columns.get(paths[0]);
   const values = columns.get(paths[1]);
-  return mapList(keys, at, (element) => [textAt(keys, element), textOfAnyValue(textAt(values, element))], level);
+  return mapList(keys, at, (element) => [textAt(keys, element), textOfJson(textAt(values, element))], level);
 }

@@ -37,6 +37,7 @@ class Streams {
   readonly rowCounts: Uint32Array;
   readonly firstTimesMs: Float64Array;
   readonly lastTimesMs: Float64Array;
+  readonly times = { minTimeMs: Infinity, maxTimeMs: -Infinity };
 
   constructor(count: number) {
     this.metrics = new Uint32Array(count);
@@ -51,6 +52,8 @@ class Streams {
   cover(stream: number, firstMs: number, lastMs: number): void {
     if (firstMs < this.firstTimesMs[stream]!) this.firstTimesMs[stream] = firstMs;
     if (lastMs > this.lastTimesMs[stream]!) this.lastTimesMs[stream] = lastMs;
+    if (firstMs < this.times.minTimeMs) this.times.minTimeMs = firstMs;
+    if (lastMs > this.times.maxTimeMs) this.times.maxTimeMs = lastMs;
   }
 }
 
@@ -160,16 +163,6 @@ function addTargets(
   return timesMs;
 }
 
-function summaryOf(metrics: readonly Metric[], { firstTimesMs, lastTimesMs }: Streams): GroupSummary {
-  let minTimeMs = Infinity;
-  let maxTimeMs = -Infinity;
-  for (let i = 0; i < firstTimesMs.length; i++) {
-    minTimeMs = Math.min(minTimeMs, firstTimesMs[i]!);
-    maxTimeMs = Math.max(maxTimeMs, lastTimesMs[i]!);
-  }
-  return { metrics, minTimeMs, maxTimeMs };
-}
-
 function inOrder(numbers: Uint32Array, order: Uint32Array): Codes {
   const sorted = new Uint32Array(order.length);
   for (let i = 0; i < order.length; i++) sorted[i] = numbers[order[i]!]!;
@@ -203,7 +196,7 @@ export function buildIndex(table: string, columns: Columns, rows: number): Group
   const byStream = runs > count ? sortByKey(streamOfRow, count) : undefined;
   if (byStream) streams.rowStarts.set(byStream.starts.subarray(0, count));
   const targetTimesMs = addTargets(streams, count, metrics.length, targets, spans);
-  const summary = summaryOf(targetTimesMs.length > 0 ? [...metrics, targetInfo] : metrics, streams);
+  const summary = { metrics: targetTimesMs.length > 0 ? [...metrics, targetInfo] : metrics, ...streams.times };
   const { order, starts } = sortByKey(
     streams.metrics.subarray(0, count + targetTimesMs.length / 2),
     summary.metrics.length,

@@ -1,6 +1,7 @@
 // Converts the attributes of rows to sets of labels.
 import type { Codes, Column, Columns } from '@signaldb/columns';
-import { entriesAt, entryPaths, labelTextOf, listTextAt, textAt } from '../rows/cells.ts';
+import { textOfList, textOfValue } from '@signaldb/query-kit/label-values';
+import { entriesAt, entryPaths, textAt } from '../rows/cells.ts';
 import { labelNameOf } from '../rows/otlp-names.ts';
 import { type IndexData, narrow } from './group-index.ts';
 
@@ -52,10 +53,8 @@ const reservedNames = ['job', 'instance', 'le', 'quantile'];
 const identifyingKeys = ['service.name', 'service.namespace', 'service.instance.id'];
 const identifyingNames = identifyingKeys.map(labelNameOf);
 
-function textIn(column: Column, row: number): string {
-  if (column.lists.length > 0) return listTextAt(column, row);
-  return column.codes[row] === 0 ? '' : labelTextOf(column.values, column.codes[row]!);
-}
+const textIn = (column: Column, row: number): string =>
+  column.lists.length > 0 ? textOfList(column, row) : textOfValue(column.values, column.codes[row]!);
 
 /** Collects the label sets of a row group. */
 export class LabelSets {
@@ -174,11 +173,11 @@ export class LabelSets {
     let previous = -1;
     for (const { column, codes, isList, name, labels } of columns) {
       let label: number;
-      if (isList) label = this.#label(name, listTextAt(column, row));
+      if (isList) label = this.#label(name, textOfList(column, row));
       else {
         const code = codes[row]!;
         if (code === 0) continue;
-        labels[code] ||= this.#label(name, labelTextOf(column.values, code)) + 1;
+        labels[code] ||= this.#label(name, textOfValue(column.values, code)) + 1;
         label = labels[code]! - 1;
       }
       if (label < 0) continue;

@@ -1,13 +1,30 @@
+// The decoders of the four types of data points. Fields are named by their protobuf tags.
 import type { WireReader } from '@signaldb/otlp';
 import type { Int32Column } from '../columns/int32.ts';
 import type { ListColumn } from '../columns/list.ts';
+import type { StructColumn } from '../columns/struct.ts';
 import type { WordsColumn } from '../columns/words.ts';
+import { NumberColumns } from './number-columns.ts';
 import { fixed64Into, PointDecoder, type ReadField } from './point-decoder.ts';
 import type { TableBuilder } from './table-builder.ts';
 
 const BUCKETS_FIELDS = 0b110;
 
 const words = (table: TableBuilder, name: string): WordsColumn => table.column(name) as WordsColumn;
+
+/** Decodes NumberDataPoints: the points of gauges and sums. */
+export function numberPoints(table: TableBuilder): PointDecoder {
+  const number = new NumberColumns(words(table, 'value'), words(table, 'value_int'));
+  return new PointDecoder(table, {
+    exemplars: 0x2a,
+    attributes: 0x3a,
+    flags: 0x40,
+    others: {
+      33: (wire, row, end) => number.setDouble(row, wire, end), // as_double
+      49: (wire, row, end) => number.setInteger(row, wire, end), // as_int
+    },
+  });
+}
 
 /** Decodes HistogramDataPoints. */
 export function histogramPoints(table: TableBuilder): PointDecoder {
@@ -49,9 +66,8 @@ function addPackedFixed64s(list: ListColumn<WordsColumn>): ReadField {
 
 /** Decodes ExponentialHistogramDataPoints. */
 export function exponentialHistogramPoints(table: TableBuilder): PointDecoder {
-  const [count, zeroCount, zeroThreshold] = ['count', 'zero_count', 'zero_threshold'].map((name) =>
-    words(table, name),
-  ) as [WordsColumn, WordsColumn, WordsColumn];
+  const [count, zeroCount] = [words(table, 'count'), words(table, 'zero_count')];
+  const zeroThreshold = words(table, 'zero_threshold');
   const scale = table.column('scale') as Int32Column;
   const [positive, negative] = [new Buckets(table, 'positive'), new Buckets(table, 'negative')];
   return new PointDecoder(table, {
@@ -108,5 +124,45 @@ class Buckets {
   #addCount(wire: WireReader, row: number, end: number): void {
     wire.varint(end);
     this.#counts.child.append(this.#counts.add(row), wire.lo, wire.hi);
+  }
+}
+
+type QuantilesColumn = ListColumn<StructColumn<{ quantile: WordsColumn; value: WordsColumn }>>;
+
+const VALUE_AT_QUANTILE_FIELDS = 0b110;
+
+/** Decodes SummaryDataPoints. */
+export function summaryPoints(table: TableBuilder): PointDecoder {
+  const [count, sum] = [words(table, 'count'), words(table, 'sum')];
+  const quantiles = table.column('quantiles') as QuantilesColumn;
+  return new PointDecoder(table, {
+    attributes: 0x3a,
+    flags: 0x40,
+    begin(row) {
+      count.append(row, 0, 0);
+      sum.append(row, 0, 0);
+    },
+    others: {
+      33: fixed64Into(count),
+      41: fixed64Into(sum),
+      50: (wire, row, end) => addQuantile(quantiles, wire, row, end), // quantile_values
+    },
+  });
+}
+
+function addQuantile(quantiles: QuantilesColumn, wire: WireReader, row: number, outerEnd: number): void {
+  const end = wire.length(outerEnd) + wire.pos;
+  const element = quantiles.add(row);
+  const { quantile, value } = quantiles.child.fields;
+  quantile.append(element, 0, 0);
+  value.append(element, 0, 0);
+  while (wire.pos < end) {
+    const tag = wire.tag(end);
+    if (tag !== 0x09 && tag !== 0x11) {
+      wire.skip(tag, end, VALUE_AT_QUANTILE_FIELDS);
+      continue;
+    }
+    wire.fixed64(end);
+    (tag === 0x09 ? quantile : value).append(element, wire.lo, wire.hi);
   }
 }
