@@ -1,5 +1,6 @@
 // What the lexer, the parser and the checks need to know about operators. Their meaning is described in ast.ts.
-import type { ComparisonOperator, Relation, SpansetOperator } from './ast.ts';
+
+import type { ArithmeticOperator, ComparisonOperator, Relation, SpansetOperator } from './ast.ts';
 
 interface ComparisonRules {
   /**
@@ -22,6 +23,9 @@ export const comparisons: Readonly<Record<ComparisonOperator, ComparisonRules>> 
   '!~': { isForTexts: true },
 };
 export const comparisonOperators = Object.keys(comparisons) as readonly ComparisonOperator[];
+
+/** From the lowest precedence to the highest. */
+export const arithmeticLevels: readonly (readonly ArithmeticOperator[])[] = [['+', '-'], ['*', '/', '%'], ['^']];
 
 /** They have the same precedence and apply from left to right, also between spansets. */
 export const logicalOperators = ['&&', '||'] as const;

@@ -1,6 +1,7 @@
 import { accountOf, checkTenant, isTenant, tenantInHeader, tenantOf } from '@signaldb/access';
 import type { CallContext, FlightDescriptor } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
+import { refuse } from '../http/params.ts';
 import type { SessionCookies } from './session-cookies.ts';
 
 /** The only catalog. Its schemas are the tenants. */
@@ -14,14 +15,8 @@ export const catalogName = 'signaldb';
 export function callTenant(context: CallContext, cookies: SessionCookies, descriptor?: FlightDescriptor): string {
   const account = accountOf(context);
   const named = descriptor?.path && tenantInPath(descriptor.path);
-  const tenant = named ?? namedTenant(context) ?? cookies.read(context)?.schema;
-  if (tenant === undefined) return tenantOf(account, undefined);
+  const tenant = named ?? tenantInHeader(context.metadata) ?? cookies.read(context)?.schema;
   return tenantOf(account, tenant);
-}
-
-/** The tenant in the header. A ticket must not contradict it. */
-export function namedTenant(context: CallContext): string | undefined {
-  return tenantInHeader(context.metadata);
 }
 
 /**
@@ -29,7 +24,7 @@ export function namedTenant(context: CallContext): string | undefined {
  * @throws GrpcError PERMISSION_DENIED if the call names another tenant, or if the account may not use this one
  */
 export function checkTicketTenant(context: CallContext, tenant: string): void {
-  const named = namedTenant(context);
+  const named = tenantInHeader(context.metadata);
   if (named !== undefined && named !== tenant)
     throw new GrpcError(
       Status.PERMISSION_DENIED,
@@ -42,10 +37,7 @@ export function checkTicketTenant(context: CallContext, tenant: string): void {
 export function tableInPath(path: readonly string[]): string {
   const table = path.at(-1);
   if (!table || path.length > 3)
-    throw new GrpcError(
-      Status.INVALID_ARGUMENT,
-      'a path is the name of a table, or [tenant, table], or [catalog, tenant, table]',
-    );
+    refuse('a path is the name of a table, or [tenant, table], or [catalog, tenant, table]');
   return table;
 }
 
@@ -58,9 +50,6 @@ function tenantInPath(path: readonly string[]): string | undefined {
       `there is no catalog ${JSON.stringify(path[0]!.slice(0, 80))}; the only one is "${catalogName}"`,
     );
   if (!isTenant(tenant))
-    throw new GrpcError(
-      Status.INVALID_ARGUMENT,
-      `the path names ${JSON.stringify(tenant.slice(0, 80))}, which isn’t a valid tenant name`,
-    );
+    refuse(`the path names ${JSON.stringify(tenant.slice(0, 80))}, which isn’t a valid tenant name`);
   return tenant;
 }

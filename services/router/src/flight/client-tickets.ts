@@ -2,6 +2,16 @@ import type { CallContext, FlightEndpoint } from '@signaldb/flight';
 import type { TicketSeal } from '@signaldb/flight-sql';
 import { type Ticket, ticketMessage } from '@signaldb/protocol';
 import { allowsPartial } from '../partial-answers.ts';
+import { checkTicketTenant } from './call-tenant.ts';
+import type { TenantBackend } from './writes.ts';
+
+/** What the Flight service of one tenant works with. */
+export interface TenantFlights extends TenantBackend {
+  /** Seals tickets for queriers, with their lifetime. */
+  readonly seal: () => TicketSeal;
+  /** Whether clients may connect to queriers directly. */
+  readonly directEndpoints: boolean;
+}
 
 /** Options for fetching the rows of a call. */
 export const fetchOptions = (context: CallContext) => ({
@@ -9,9 +19,11 @@ export const fetchOptions = (context: CallContext) => ({
   allowPartial: allowsPartial((name) => context.metadata.get(name)),
 });
 
-/** Reads a ticket that a client has sent. Throws the errors of the seal. */
-export function openTicket(bytes: Uint8Array, seal: TicketSeal): Ticket {
-  return ticketMessage.parse(seal.open(bytes));
+/** Reads a ticket that a client has sent. Throws the errors of the seal and of `checkTicketTenant`. */
+export function openTicket(bytes: Uint8Array, seal: TicketSeal, context: CallContext): Ticket {
+  const ticket = ticketMessage.parse(seal.open(bytes));
+  checkTicketTenant(context, ticket.tenant);
+  return ticket;
 }
 
 /** Creates an endpoint with an expiry time. Routers and queriers both accept its ticket. */

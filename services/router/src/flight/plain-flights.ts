@@ -1,6 +1,7 @@
 // Arrow Flight without Flight SQL: a path names a table, a text command is a query, and a ticket is one of a querier.
 
 import { isUtf8 } from 'node:buffer';
+import { randomBytes } from 'node:crypto';
 import {
   type CallContext,
   type FlightDescriptor,
@@ -10,36 +11,22 @@ import {
   fittingBatches,
   recordBatchOf,
 } from '@signaldb/flight';
-import type { QueryPlan, TicketSeal } from '@signaldb/flight-sql';
-import { GrpcError, Status } from '@signaldb/grpc';
+import type { QueryPlan } from '@signaldb/flight-sql';
 import { Field, Schema } from 'apache-arrow';
-import type { QuerierSource } from '../querier-pool.ts';
+import { refuse } from '../http/params.ts';
 import { announcedSchema } from './announced-schema.ts';
-import { checkTicketTenant, tableInPath } from './call-tenant.ts';
-import { fetchOptions, openTicket, sealedEndpoint } from './client-tickets.ts';
+import { tableInPath } from './call-tenant.ts';
+import { fetchOptions, openTicket, sealedEndpoint, type TenantFlights } from './client-tickets.ts';
 import { describe, rowsOf, sqlTicket, tables } from './querier-sql.ts';
-import type { PlanQuery } from './split-query.ts';
+import { splitQuery } from './split-query.ts';
 import { tableFilter } from './table-filter.ts';
 import { wholeTableOf } from './whole-table.ts';
 
-export interface PlainFlightsOptions {
-  readonly tenant: string;
-  readonly source: QuerierSource;
-  /** The lifetime of tickets for queriers. */
-  readonly seal: () => TicketSeal;
-  readonly plan: PlanQuery;
-  /** Creates a new id for a query. */
-  readonly queryId: () => string;
-}
-
-type PlainFlights = Required<
-  Pick<FlightService, 'getFlightInfo' | 'pollFlightInfo' | 'getSchema' | 'listFlights' | 'doGet'>
->;
+const queryId = () => randomBytes(12).toString('hex');
 
 /** The flights of one tenant. */
-export function plainFlights(options: PlainFlightsOptions): PlainFlights {
-  const { tenant, source, seal, plan, queryId } = options;
-
+export function plainFlights(flights: TenantFlights): Partial<FlightService> {
+  const { tenant, source, seal } = flights;
   const wholeTable = (name: string, announcement: string | undefined): FlightEndpoint => {
     const ticket = sqlTicket(tenant, { sql: tableQuery(name), id: queryId(), ...(announcement && { announcement }) });
     return sealedEndpoint(ticket, seal());
@@ -59,18 +46,14 @@ export function plainFlights(options: PlainFlightsOptions): PlainFlights {
     };
     const [table, found] = await Promise.all([
       name === undefined ? undefined : tableOf(name, context),
-      plan({ sql, id }, context).then((split) => split ?? whole()),
+      splitQuery(flights, { sql, id }, context).then((split) => split ?? whole()),
     ]);
     const totals = table && { totalRecords: table.rows, totalBytes: table.bytes };
     return { ...totals, ...found, ...(found.schema && { schema: announcedSchema(name, found.schema) }) };
   };
   const queryOf = async (sql: string, context: CallContext) => {
     const { schema, announcement } = await describe(source, tenant, sql, context.signal);
-    if (!schema)
-      throw new GrpcError(
-        Status.INVALID_ARGUMENT,
-        'the statement returns no rows; to change data, send it with Flight SQL',
-      );
+    if (!schema) refuse('the statement returns no rows; to change data, send it with Flight SQL');
     return { schema, ...(announcement && { announcement }) };
   };
   const getFlightInfo = async (descriptor: FlightDescriptor, context: CallContext): Promise<FlightInfo> => ({
@@ -102,8 +85,7 @@ export function plainFlights(options: PlainFlightsOptions): PlainFlights {
       }
     },
     async *doGet(bytes, context) {
-      const ticket = openTicket(bytes, seal());
-      checkTicketTenant(context, ticket.tenant);
+      const ticket = openTicket(bytes, seal(), context);
       const rows = await rowsOf(source, ticket, fetchOptions(context));
       const schema = announcedSchema('sql' in ticket ? wholeTableOf(ticket.sql) : undefined, rows.schema);
       yield { schema };
@@ -117,8 +99,7 @@ export function plainFlights(options: PlainFlightsOptions): PlainFlights {
 
 function statementOf({ path, command }: FlightDescriptor): string {
   if (path) return tableQuery(tableInPath(path));
-  if (!isUtf8(command))
-    throw new GrpcError(Status.INVALID_ARGUMENT, 'the command isn’t valid UTF-8: send an SQL statement');
+  if (!isUtf8(command)) refuse('the command isn’t valid UTF-8: send an SQL statement');
   return Buffer.from(command).toString('utf8');
 }
 

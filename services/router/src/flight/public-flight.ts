@@ -1,19 +1,16 @@
 // The Flight endpoint for clients. Queries and table metadata come from the queriers, and writes go to the acceptors.
 
-import { randomBytes } from 'node:crypto';
-import { type Access, accountOf } from '@signaldb/access';
+import { type Access, accountOf, tenantInHeader } from '@signaldb/access';
 import type { CallContext, FlightDescriptor, FlightService } from '@signaldb/flight';
 import { createFlightSqlService, createHmacSeal } from '@signaldb/flight-sql';
-import { GrpcError, Status } from '@signaldb/grpc';
-import { type ActionHandler, tableActions } from '@signaldb/protocol';
+import type { ActionHandler } from '@signaldb/protocol';
 import { LRUCache } from 'lru-cache';
 import type { RouterConfig } from '../config.ts';
 import type { QuerierSource } from '../querier-pool.ts';
 import { querierSeal } from '../sealed-querier.ts';
-import { callTenant, namedTenant } from './call-tenant.ts';
+import { callTenant } from './call-tenant.ts';
 import { plainFlights } from './plain-flights.ts';
 import { SessionCookies } from './session-cookies.ts';
-import { splitQuery } from './split-query.ts';
 import { sqlHandlers } from './sql-handlers.ts';
 import { tenantSeal } from './tenant-seal.ts';
 import { type AcceptorFor, forwardWrites } from './writes.ts';
@@ -74,7 +71,7 @@ function anyTenant(context: CallContext, cookies: SessionCookies): string {
     return callTenant(context, cookies);
   } catch (error) {
     const { tenants } = accountOf(context);
-    const named = namedTenant(context) !== undefined;
+    const named = tenantInHeader(context.metadata) !== undefined;
     if (named || tenants === '*' || tenants[0] === undefined) throw error;
     return tenants[0];
   }
@@ -85,35 +82,12 @@ function tenantService(tenant: string, cookies: SessionCookies, options: PublicF
   const { clusterKey } = access;
   const sealOf = (purpose: string, lifetimeMs: number) =>
     tenantSeal(tenant, () => createHmacSeal({ key: clusterKey.derive(purpose), lifetimeMs, nowMs: clusterKey.now }));
-  const ticketSeal = () => querierSeal(clusterKey, config.ticketLifetimeMs);
-  const plan = splitQuery({ tenant, source, seal: ticketSeal, direct: config.directEndpoints });
-  const handlers = sqlHandlers({ tenant, source, acceptorFor, cookies, seal: ticketSeal, plan });
-  return createFlightSqlService(handlers, {
+  const seal = () => querierSeal(clusterKey, config.ticketLifetimeMs);
+  const flights = { tenant, source, acceptorFor, seal, directEndpoints: config.directEndpoints };
+  return createFlightSqlService(sqlHandlers(flights, cookies), {
     server: { name: 'SignalDB', version },
     seal: sealOf('statements', config.ticketLifetimeMs),
     handleSeal: sealOf('prepared statements', config.preparedLifetimeMs),
-    fallback: {
-      ...plainFlights({ tenant, source, seal: ticketSeal, plan, queryId: () => randomBytes(12).toString('hex') }),
-      ...writesOf(tenant, acceptorFor, options.ownActions?.(tenant) ?? []),
-    },
+    fallback: { ...plainFlights(flights), ...forwardWrites(flights, options.ownActions?.(tenant) ?? []) },
   });
-}
-
-function writesOf(tenant: string, acceptorFor: AcceptorFor, own: readonly ActionHandler[]): Partial<FlightService> {
-  const writes = forwardWrites(tenant, acceptorFor);
-  return {
-    ...writes,
-    doAction(action, context) {
-      const handler = own.find(({ type }) => type.toLowerCase() === action.type.toLowerCase());
-      if (handler) return handler.run(action.body, context);
-      if (tableActions.some(({ type }) => type === action.type)) return writes.doAction(action, context);
-      throw new GrpcError(
-        Status.UNIMPLEMENTED,
-        `there is no action ${JSON.stringify(action.type.slice(0, 80))}; ListActions returns the existing ones`,
-      );
-    },
-    async *listActions() {
-      yield* [...tableActions, ...own].map(({ type, description }) => ({ type, description }));
-    },
-  };
 }

@@ -1,5 +1,5 @@
 // Calls to queriers about SQL: descriptions, tables and rows.
-import type { FlightMessage } from '@signaldb/flight';
+
 import type { QueryResult, SqlStatement, StatementDescription } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
@@ -7,17 +7,16 @@ import {
   cancelQuery,
   describeStatement,
   listTenantTables,
-  planStatement,
   queryOutcome,
   requireComplete,
   rowsText,
   schemaOfText,
   type TableDescription,
   type Ticket,
-  type TicketOf,
 } from '@signaldb/protocol';
-import type { RecordBatch, Schema } from 'apache-arrow';
+import type { Schema } from 'apache-arrow';
 import { type QuerierSource, runAction, runTicket } from '../querier-pool.ts';
+import { readSchema } from './row-batches.ts';
 
 export interface QuerierTable
   extends Pick<TableDescription, 'name' | 'type' | 'rows' | 'bytes' | 'primaryKey' | 'announcement'> {
@@ -41,32 +40,6 @@ export async function describe(
   };
 }
 
-/** How a query is divided among queriers. */
-export interface SplitQuery {
-  readonly schema: Schema;
-  readonly shares: readonly TicketOf<'share'>[];
-  readonly totalRecords: number;
-  readonly totalBytes: number;
-}
-
-const unplanned: ReadonlySet<number> = new Set([Status.INVALID_ARGUMENT, Status.NOT_FOUND, Status.UNIMPLEMENTED]);
-
-/** Asks how to divide a query into at most `sharesMax` parts. Undefined if its result is small or can't be divided. */
-export async function split(
-  source: QuerierSource,
-  query: { readonly tenant: string; readonly sql: string; readonly sharesMax: number },
-  signal: AbortSignal,
-): Promise<SplitQuery | undefined> {
-  const [found] = await runAction(source, planStatement, query, { signal }).catch((error) => {
-    // If planning fails, the statement is described next, which reports the error. During an upgrade, a querier of the
-    // previous version doesn't know this action.
-    if (error instanceof GrpcError && unplanned.has(error.code)) return [];
-    throw error;
-  });
-  if (!found?.schema || found.shares.length === 0) return undefined;
-  return { ...found, schema: schemaOfText(found.schema) };
-}
-
 /** Cancels a query on every querier. Returns whether all of them have confirmed that they won't run it any more. */
 export async function cancelEverywhere(
   source: QuerierSource,
@@ -85,16 +58,6 @@ export async function tables(source: QuerierSource, tenant: string, signal: Abor
   return found.map(({ schema, ...table }) => ({ ...table, columns: schemaOfText(schema) }));
 }
 
-/** Runs a query. An answer that may lack rows is refused, unless the caller accepts it. */
-export async function query(
-  source: QuerierSource,
-  tenant: string,
-  statement: SqlStatement,
-  options: { readonly signal: AbortSignal; readonly allowPartial: boolean },
-): Promise<QueryResult> {
-  return rowsOf(source, sqlTicket(tenant, statement), options);
-}
-
 /** The ticket for a statement. */
 export function sqlTicket(tenant: string, statement: SqlStatement): Ticket {
   return {
@@ -107,40 +70,20 @@ export function sqlTicket(tenant: string, statement: SqlStatement): Ticket {
   };
 }
 
-/** The rows of a ticket. Throws the errors of `query`. */
+/** The rows of a ticket. A result that may lack rows is rejected, unless the caller accepts it. */
 export async function rowsOf(
   source: QuerierSource,
   ticket: Ticket,
   options: { readonly signal: AbortSignal; readonly allowPartial: boolean },
 ): Promise<QueryResult> {
-  const messages = runTicket(source, ticket, { signal: options.signal })[Symbol.asyncIterator]();
-  const waiting: RecordBatch[] = [];
-  for (;;) {
-    const next = await messages.next();
-    if (next.done) throw new GrpcError(Status.INTERNAL, 'the querier sent no schema');
-    checkWhole(next.value, options.allowPartial);
-    const schema = next.value.schema ?? next.value.batch?.schema;
-    if (next.value.batch) waiting.push(next.value.batch);
-    if (schema) return { schema, batches: rest(waiting, messages, options.allowPartial) };
-  }
-}
-
-function checkWhole(message: FlightMessage, allowPartial: boolean): void {
-  if (!allowPartial && message.appMetadata?.length) requireComplete(queryOutcome.parse(message.appMetadata));
-}
-
-async function* rest(
-  first: readonly RecordBatch[],
-  messages: AsyncIterator<FlightMessage>,
-  allowPartial: boolean,
-): AsyncGenerator<RecordBatch> {
-  try {
-    yield* first;
-    for (let next = await messages.next(); !next.done; next = await messages.next()) {
-      checkWhole(next.value, allowPartial);
-      if (next.value.batch) yield next.value.batch;
+  async function* checked() {
+    for await (const message of runTicket(source, ticket, { signal: options.signal })) {
+      if (!options.allowPartial && message.appMetadata?.length)
+        requireComplete(queryOutcome.parse(message.appMetadata));
+      yield message;
     }
-  } finally {
-    await messages.return?.();
   }
+  const { schema, batches } = await readSchema(checked());
+  if (!schema) throw new GrpcError(Status.INTERNAL, 'the querier sent no schema');
+  return { schema, batches };
 }

@@ -1,4 +1,4 @@
-import { concatBatches, splitBatch } from '@signaldb/flight';
+import { concatBatches, type FlightMessage, splitBatch } from '@signaldb/flight';
 import type { RecordBatch } from 'apache-arrow';
 
 /** Up to this size, rows are written in one step: after a failure, either all of them exist or none. */
@@ -27,4 +27,26 @@ export async function* inSteps(batches: AsyncIterable<RecordBatch>): AsyncGenera
 /** Forwards batches as they arrive, and divides very large ones. */
 export async function* inPieces(batches: AsyncIterable<RecordBatch>): AsyncGenerator<RecordBatch> {
   for await (const batch of batches) yield* splitBatch(batch, pieceBytesMax);
+}
+
+/** The batches of the remaining messages. It ends the iterator. */
+export async function* batchesOf(
+  messages: AsyncIterator<FlightMessage>,
+  first?: RecordBatch,
+): AsyncGenerator<RecordBatch> {
+  try {
+    if (first) yield first;
+    for (let next = await messages.next(); !next.done; next = await messages.next())
+      if (next.value.batch) yield next.value.batch;
+  } finally {
+    await messages.return?.();
+  }
+}
+
+/** Reads up to the schema, which comes before the rows. It is undefined if the messages have none. */
+export async function readSchema(messages: AsyncIterator<FlightMessage>) {
+  let next = await messages.next();
+  while (!next.done && !next.value.schema && !next.value.batch) next = await messages.next();
+  const { batch, schema = batch?.schema }: FlightMessage = next.value ?? {};
+  return { schema, batches: batchesOf(messages, batch) };
 }

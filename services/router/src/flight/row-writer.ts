@@ -37,7 +37,8 @@ interface Sent {
 /** Fewer than `unreadAcksMax`, so the acceptor leaves out no acknowledgement. */
 const sentMax = 64;
 const sentBytesMax = 64 << 20;
-const pauseMs = 200;
+export const pauseMs = 200;
+export const retryMsDefault = 20_000;
 
 /**
  * Writes rows, and returns their number when all of them have reached the requested level. If the acceptor goes away,
@@ -45,17 +46,7 @@ const pauseMs = 200;
  * @throws GrpcError with the number of written rows: the refusal of the acceptor, or UNAVAILABLE if it doesn't come
  * back
  */
-export async function writeRows(write: RowWrite): Promise<number> {
-  const state = new WriteState(write);
-  try {
-    await state.run();
-    return state.rows;
-  } catch (error) {
-    throw state.told(error);
-  } finally {
-    await state.close();
-  }
-}
+export const writeRows = (write: RowWrite): Promise<number> => new WriteState(write).run();
 
 class WriteState {
   readonly #write: RowWrite;
@@ -63,6 +54,7 @@ class WriteState {
   /** A batch that is being read from the source. If the stream breaks, the next one sends it. */
   #pending: Promise<IteratorResult<RecordBatch>> | undefined;
   #isSourceOver = false;
+  #sourceFailed = false;
   #number = 0;
   #sent: Sent[] = [];
   /** LSNs that are on disk but haven't reached the requested level. */
@@ -75,12 +67,19 @@ class WriteState {
     this.#source = write.batches[Symbol.asyncIterator]();
   }
 
-  get rows(): number {
-    return this.#acknowledged;
+  async run(): Promise<number> {
+    try {
+      await this.#streamUntilDone();
+      return this.#acknowledged;
+    } catch (error) {
+      throw this.#withProgress(error);
+    } finally {
+      await this.#source.return?.();
+    }
   }
 
-  async run(): Promise<void> {
-    const { signal, retryMsMax = 20_000 } = this.#write;
+  async #streamUntilDone(): Promise<void> {
+    const { signal, retryMsMax = retryMsDefault } = this.#write;
     let until = Number.POSITIVE_INFINITY;
     for (;;) {
       const before = this.#acknowledged;
@@ -98,8 +97,6 @@ class WriteState {
       }
     }
   }
-
-  #sourceFailed = false;
 
   /** Runs one stream to the acceptor. It begins with the first batch that isn't known to be on disk. */
   async #stream(): Promise<void> {
@@ -205,7 +202,7 @@ class WriteState {
   }
 
   /** The error, with what was written nevertheless. */
-  told(error: unknown): unknown {
+  #withProgress(error: unknown): unknown {
     if (!(error instanceof GrpcError)) return error;
     const { isNewTable, table } = this.#write;
     const known = this.#acknowledged + this.#waiting.reduce((sum, { rows }) => sum + rows, 0);
@@ -218,9 +215,5 @@ class WriteState {
     ];
     if (parts.length === 0) return error;
     return new GrpcError(error.code, `${error.details} (${parts.join('; ')})`, error.metadata, { cause: error });
-  }
-
-  async close(): Promise<void> {
-    await this.#source.return?.();
   }
 }

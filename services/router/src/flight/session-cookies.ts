@@ -76,6 +76,10 @@ export function cookieSessions(options: {
     cookies.write(context, { schema: wanted });
     return undefined;
   };
+  const setOther = (name: string, value: SessionValue): SessionError | undefined => {
+    if (name !== 'catalog') return 'INVALID_NAME';
+    return value === catalog ? undefined : 'INVALID_VALUE';
+  };
   const current = (context: CallContext): string | undefined => {
     try {
       return tenantOf(context);
@@ -88,14 +92,7 @@ export function cookieSessions(options: {
     async set(wanted, context) {
       const errors: Record<string, SessionError> = {};
       for (const [name, value] of Object.entries(wanted)) {
-        const error: SessionError | undefined =
-          name === 'schema'
-            ? setSchema(value, context)
-            : name !== 'catalog'
-              ? 'INVALID_NAME'
-              : value === catalog
-                ? undefined
-                : 'INVALID_VALUE';
+        const error = name === 'schema' ? setSchema(value, context) : setOther(name, value);
         if (error) errors[name] = error;
       }
       return errors;
@@ -108,15 +105,7 @@ export function cookieSessions(options: {
 }
 
 function cookieOf({ metadata }: CallContext): string | undefined {
-  for (const header of metadata.getAll('cookie')) {
-    for (const pair of header.split(';')) {
-      const equals = pair.indexOf('=');
-      if (pair.slice(0, equals).trim() === cookieName)
-        return pair
-          .slice(equals + 1)
-          .trim()
-          .replace(/^"(.*)"$/, '$1');
-    }
-  }
-  return undefined;
+  const pairs = metadata.getAll('cookie').flatMap((header) => header.split(';'));
+  const [, value] = pairs.map((pair) => pair.split('=', 2)).find(([name]) => name!.trim() === cookieName) ?? [];
+  return value?.trim().replace(/^"(.*)"$/, '$1');
 }

@@ -1,38 +1,39 @@
 import { type CallContext, REUSE_CONNECTION_LOCATION } from '@signaldb/flight';
-import type { QueryPlan, SqlStatement, TicketSeal } from '@signaldb/flight-sql';
-import type { QuerierSource } from '../querier-pool.ts';
-import { sealedEndpoint } from './client-tickets.ts';
-import { split } from './querier-sql.ts';
+import type { QueryPlan, SqlStatement } from '@signaldb/flight-sql';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { planStatement, schemaOfText } from '@signaldb/protocol';
+import { runAction } from '../querier-pool.ts';
+import { sealedEndpoint, type TenantFlights } from './client-tickets.ts';
 
-/** The endpoints for the rows of a query. Undefined if a single endpoint at this router is enough. */
-export type PlanQuery = (statement: SqlStatement, context: CallContext) => Promise<QueryPlan | undefined>;
-
-export interface SplitQueryOptions {
-  readonly tenant: string;
-  readonly source: QuerierSource;
-  readonly seal: () => TicketSeal;
-  /** Whether clients may connect to queriers directly. */
-  readonly direct: boolean;
-}
+const unplanned: ReadonlySet<number> = new Set([Status.INVALID_ARGUMENT, Status.NOT_FOUND, Status.UNIMPLEMENTED]);
 
 /**
  * Divides a large result among the queriers. Each part is an endpoint with two locations: a querier, and the connection
- * that the client already has, for clients that can't reach the querier. Any other querier can answer the part too.
+ * that the client already has, for clients that can't reach the querier. Any other querier can serve the part too.
+ * Undefined if the result is small or can't be divided.
  */
-export function splitQuery({ tenant, source, seal, direct }: SplitQueryOptions): PlanQuery {
-  return async ({ sql, parameters, id }, context) => {
-    const queriers = source.queriers();
-    if (queriers.length < 2 || parameters) return undefined;
-    const found = await split(source, { tenant, sql, sharesMax: queriers.length }, context.signal);
-    if (!found) return undefined;
-    const { shares, ...plan } = found;
-    const endpoints = shares.map((share, i) => {
-      const location = clientLocation(queriers[i % queriers.length]!.location);
-      const locations = direct && location ? [location, REUSE_CONNECTION_LOCATION] : [];
-      return sealedEndpoint({ ...share, queryId: id }, seal(), locations);
-    });
-    return { ...plan, endpoints, ordered: false };
-  };
+export async function splitQuery(
+  { tenant, source, seal, directEndpoints }: TenantFlights,
+  { sql, parameters, id }: SqlStatement,
+  { signal }: CallContext,
+): Promise<QueryPlan | undefined> {
+  const queriers = source.queriers();
+  if (queriers.length < 2 || parameters) return undefined;
+  const request = { tenant, sql, sharesMax: queriers.length };
+  const [found] = await runAction(source, planStatement, request, { signal }).catch((error) => {
+    // If planning fails, the statement is described next, which reports the error. During an upgrade, a querier of the
+    // previous version doesn't know this action.
+    if (error instanceof GrpcError && unplanned.has(error.code)) return [];
+    throw error;
+  });
+  if (!found?.schema || found.shares.length === 0) return undefined;
+  const { shares, schema, ...totals } = found;
+  const endpoints = shares.map((share, i) => {
+    const location = clientLocation(queriers[i % queriers.length]!.location);
+    const locations = directEndpoints && location ? [location, REUSE_CONNECTION_LOCATION] : [];
+    return sealedEndpoint({ ...share, queryId: id }, seal(), locations);
+  });
+  return { ...totals, schema: schemaOfText(schema), endpoints, ordered: false };
 }
 
 /** The location as all clients understand it. Undefined for a querier in this process. */

@@ -1,22 +1,13 @@
 // Runs statements that write. A querier runs them on temporary tables and returns what has to be done. The router does
 // this through an acceptor.
-import type { CallContext, FlightMessage } from '@signaldb/flight';
+import type { CallContext } from '@signaldb/flight';
 import type { SqlStatement } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { rowsText, type Ticket, type WritePlan, writePlan } from '@signaldb/protocol';
-import type { RecordBatch } from 'apache-arrow';
-import { type QuerierSource, runTicket } from '../querier-pool.ts';
-import { inSteps } from './row-batches.ts';
-import { writeRows } from './row-writer.ts';
-import { tableActions } from './table-actions.ts';
-import { acceptorOf, writeOptions } from './write-options.ts';
-import type { AcceptorFor } from './writes.ts';
-
-export interface UpdateDeps {
-  readonly tenant: string;
-  readonly source: QuerierSource;
-  readonly acceptorFor: AcceptorFor;
-}
+import { createTable, createView, dropTable, dropView, rowsText, type WritePlan, writePlan } from '@signaldb/protocol';
+import { runTicket } from '../querier-pool.ts';
+import { batchesOf, inSteps } from './row-batches.ts';
+import { TableWrites } from './table-writes.ts';
+import type { TenantBackend } from './writes.ts';
 
 /**
  * Runs statements that write, once for each row of parameters. Nothing is sent to the acceptor before the statement has
@@ -24,74 +15,50 @@ export interface UpdateDeps {
  * More rows are written in several steps, each exactly once. Returns the number of written rows, which is 0 for
  * statements that create, change or drop a table or view.
  */
-export function updateHandler({ tenant, source, acceptorFor }: UpdateDeps) {
-  return async (statement: SqlStatement, context: Pick<CallContext, 'metadata' | 'signal'>): Promise<number> => {
-    const { signal } = context;
-    const { durability, idempotencyKey } = writeOptions(context);
-    const acceptor = acceptorOf(acceptorFor, tenant);
-    const messages = runTicket(source, ticketOf(tenant, statement), { signal })[Symbol.asyncIterator]();
-    try {
-      const first = await messages.next();
-      const plan = planOf(first.done ? undefined : first.value);
-      const tables = tableActions(acceptor, tenant, { signal, key: idempotencyKey });
-      const { action, table } = plan;
-      if (action === 'none') return 0;
-      if (action === 'drop_table') {
-        if (!(await tables.drop(table))) throw new GrpcError(Status.NOT_FOUND, `there is no table ${table} any more`);
-        return 0;
-      }
-      if (action === 'create_view') {
-        const { sql = '', schemaIpc, orReplace } = plan;
-        if (!(await tables.createView({ name: table, sql, schemaIpc, orReplace })))
-          throw new GrpcError(Status.ALREADY_EXISTS, `there is a table or view ${table} already`);
-        return 0;
-      }
-      if (action === 'drop_view') {
-        if (!(await tables.dropView(table)))
-          throw new GrpcError(Status.NOT_FOUND, `there is no view ${table} any more`);
-        return 0;
-      }
-      if (action === 'alter_table') {
-        await tables.alter(table, plan.changes ?? {});
-        return 0;
-      }
-      if (action !== 'insert') {
-        const { schemaIpc, primaryKey, orReplace } = plan;
-        const tableType = primaryKey.length > 0 ? 'primary_key' : 'append_only';
-        if (!(await tables.create({ name: table, schemaIpc, primaryKey, tableType, orReplace })))
-          throw new GrpcError(Status.ALREADY_EXISTS, `there is a table ${table} already`);
-        if (action === 'create_table') return 0;
-      }
-      const batches = inSteps(batchesOf(messages));
-      return await writeRows({
-        acceptor,
-        tenant,
-        table,
-        // It stays if its rows can't be stored, because others may have written to it since.
-        isNewTable: action === 'create_table_as',
-        durability,
-        idempotencyKey,
-        schemaId: plan.schemaId,
-        batches,
-        signal,
-      });
-    } finally {
-      await messages.return?.(undefined);
-    }
-  };
+export async function update(
+  backend: TenantBackend,
+  { sql, parameters }: SqlStatement,
+  context: Pick<CallContext, 'metadata' | 'signal'>,
+): Promise<number> {
+  const writes = new TableWrites(backend, context);
+  const ticket = {
+    kind: 'write',
+    tenant: backend.tenant,
+    sql,
+    parameters: parameters && rowsText(parameters),
+  } as const;
+  const messages = runTicket(backend.source, ticket, { signal: context.signal });
+  try {
+    const encodedPlan = (await messages.next()).value?.appMetadata;
+    if (!encodedPlan?.length) throw new GrpcError(Status.INTERNAL, 'the querier did not say what is to be written');
+    const plan = writePlan.parse(encodedPlan);
+    await define(plan, writes);
+    const { action, table, schemaId } = plan;
+    if (action !== 'insert' && action !== 'create_table_as') return 0;
+    // A new table stays if its rows can't be stored, because others may have written to it since.
+    return await writes.rows({
+      table,
+      isNewTable: action !== 'insert',
+      schemaId,
+      batches: inSteps(batchesOf(messages)),
+    });
+  } finally {
+    await messages.return(undefined);
+  }
 }
 
-function ticketOf(tenant: string, { sql, parameters }: SqlStatement): Ticket {
-  return { kind: 'write', tenant, sql, parameters: parameters && rowsText(parameters) };
-}
-
-function planOf(message: FlightMessage | undefined): WritePlan {
-  if (!message?.appMetadata?.length)
-    throw new GrpcError(Status.INTERNAL, 'the querier did not say what is to be written');
-  return writePlan.parse(message.appMetadata);
-}
-
-async function* batchesOf(messages: AsyncIterator<FlightMessage>): AsyncGenerator<RecordBatch> {
-  for (let next = await messages.next(); !next.done; next = await messages.next())
-    if (next.value.batch) yield next.value.batch;
+/** Creates, changes or drops the table or view. */
+async function define(plan: WritePlan, writes: TableWrites): Promise<void> {
+  const { action, table: name, sql = '', schemaIpc, primaryKey, orReplace } = plan;
+  if (action === 'alter_table') await writes.alter(name, plan.changes ?? {});
+  if (action === 'drop_table' && !(await writes.drop(dropTable, name)))
+    throw new GrpcError(Status.NOT_FOUND, `there is no table ${name} any more`);
+  if (action === 'drop_view' && !(await writes.drop(dropView, name)))
+    throw new GrpcError(Status.NOT_FOUND, `there is no view ${name} any more`);
+  if (action === 'create_view' && !(await writes.create(createView, { name, sql, schemaIpc, orReplace })))
+    throw new GrpcError(Status.ALREADY_EXISTS, `there is a table or view ${name} already`);
+  if (action !== 'create_table' && action !== 'create_table_as') return;
+  const tableType = primaryKey.length > 0 ? 'primary_key' : 'append_only';
+  if (!(await writes.create(createTable, { name, schemaIpc, primaryKey, tableType, orReplace })))
+    throw new GrpcError(Status.ALREADY_EXISTS, `there is a table ${name} already`);
 }

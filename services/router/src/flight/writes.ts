@@ -3,38 +3,50 @@
 import { accountOf, checkWrite, tenantHeader } from '@signaldb/access';
 import type { CallContext, FlightClient, FlightService } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { tableActions } from '@signaldb/protocol';
+import { type ActionHandler, tableActions } from '@signaldb/protocol';
 import { ackHeadersFor } from '@signaldb/protocol/write-stream';
+import type { QuerierSource } from '../querier-pool.ts';
 
 /** Returns the acceptor for a tenant's writes. Undefined if none is registered. */
 export type AcceptorFor = (tenant: string) => FlightClient | undefined;
 
-/** The writes of one tenant. */
-export function forwardWrites(
-  tenant: string,
-  acceptorFor: AcceptorFor,
-): Pick<FlightService, 'doPut' | 'doExchange' | 'doAction'> {
-  const target = (context: CallContext) => {
-    const acceptor = acceptorFor(tenant);
-    if (!acceptor) throw new GrpcError(Status.UNAVAILABLE, 'no acceptor is registered yet; try again in a moment');
-    const metadata = { [tenantHeader]: tenant, ...ackHeadersFor(context.metadata) };
-    return { acceptor, options: { metadata, signal: context.signal } };
+/** Where the queries and writes of one tenant go. */
+export interface TenantBackend {
+  readonly tenant: string;
+  readonly source: QuerierSource;
+  readonly acceptorFor: AcceptorFor;
+}
+
+/** @throws GrpcError UNAVAILABLE */
+export function acceptorOf({ acceptorFor, tenant }: TenantBackend): FlightClient {
+  const acceptor = acceptorFor(tenant);
+  if (!acceptor) throw new GrpcError(Status.UNAVAILABLE, 'no acceptor is registered yet; try again in a moment');
+  return acceptor;
+}
+
+/** The writes and actions of one tenant. `own` are the actions that the router runs itself. */
+export function forwardWrites(backend: TenantBackend, own: readonly ActionHandler[]): Partial<FlightService> {
+  const acceptor = (context: CallContext, writes = true) => {
+    if (writes) checkWrite(accountOf(context));
+    return acceptorOf(backend);
   };
+  const options = ({ metadata, signal }: CallContext) => ({
+    metadata: { [tenantHeader]: backend.tenant, ...ackHeadersFor(metadata) },
+    signal,
+  });
   return {
-    doPut(messages, context) {
-      checkWrite(accountOf(context));
-      const { acceptor, options } = target(context);
-      return acceptor.doPut(messages, options);
-    },
-    doExchange(messages, context) {
-      checkWrite(accountOf(context));
-      const { acceptor, options } = target(context);
-      return acceptor.doExchange(messages, options);
-    },
+    doPut: (messages, context) => acceptor(context).doPut(messages, options(context)),
+    doExchange: (messages, context) => acceptor(context).doExchange(messages, options(context)),
     doAction(action, context) {
-      if (tableActions.find(({ type }) => type === action.type)?.clients !== 'all') checkWrite(accountOf(context));
-      const { acceptor, options } = target(context);
-      return acceptor.doAction(action, options);
+      const handler = own.find(({ type }) => type.toLowerCase() === action.type.toLowerCase());
+      if (handler) return handler.run(action.body, context);
+      const known = tableActions.find(({ type }) => type === action.type);
+      if (known) return acceptor(context, known.clients !== 'all').doAction(action, options(context));
+      const name = JSON.stringify(action.type.slice(0, 80));
+      throw new GrpcError(Status.UNIMPLEMENTED, `there is no action ${name}; ListActions returns the existing ones`);
+    },
+    async *listActions() {
+      yield* [...tableActions, ...own].map(({ type, description }) => ({ type, description }));
     },
   };
 }

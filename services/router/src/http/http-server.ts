@@ -27,7 +27,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     routerOptions: { maxParamLength: 4096, ignoreDuplicateSlashes: true },
   });
   app.setErrorHandler((error, request, reply) => {
-    const { status, message } = httpError(error, request.routeOptions.url?.startsWith('/loki/') ? 'loki' : 'tempo');
+    const { status, message } = httpError(error, request.routeOptions.url);
     reportError(options, request, error, { status, message });
     if (status === 401) reply.header('www-authenticate', challenge);
     return sendText(reply, status, message);

@@ -1,6 +1,6 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { busyHeader } from '@signaldb/protocol';
-import { type QueryApi, queryHttpStatus, toGrpcError } from '@signaldb/query-kit/statuses';
+import { queryHttpStatus, toGrpcError } from '@signaldb/query-kit/statuses';
 
 const statuses: Readonly<Record<number, number>> = {
   [Status.OUT_OF_RANGE]: 400,
@@ -15,16 +15,29 @@ const statuses: Readonly<Record<number, number>> = {
   [Status.DEADLINE_EXCEEDED]: 504,
 };
 
+/** What the APIs below these paths blame on the client, beside the statuses above. */
+const statusesByPath: Readonly<Record<string, Readonly<Record<number, number>>>> = {
+  '/api/sql': {
+    [Status.NOT_FOUND]: 400,
+    [Status.FAILED_PRECONDITION]: 400,
+    [Status.ALREADY_EXISTS]: 409,
+    [Status.ABORTED]: 409,
+  },
+  '/api/pipeline': { [Status.NOT_FOUND]: 404, [Status.FAILED_PRECONDITION]: 409, [Status.ABORTED]: 409 },
+};
+
 /**
- * Converts an error to an HTTP response. An error that isn't a GrpcError is a fault in the program, and clients don't
- * see its message.
+ * Converts an error of the endpoint at `path` to an HTTP response. An error that isn't a GrpcError or a QueryError is a
+ * fault in the program, and clients don't see its message.
  */
-export function httpError(thrown: unknown, api: QueryApi = 'tempo'): { status: number; message: string } {
+export function httpError(thrown: unknown, path = ''): { status: number; message: string } {
   const error = toGrpcError(thrown);
   if (error instanceof GrpcError) {
+    const own = Object.entries(statusesByPath).find(([prefix]) => path.startsWith(prefix))?.[1][error.code];
+    const api = (['loki', 'prometheus'] as const).find((name) => path.startsWith(`/${name}`)) ?? 'tempo';
     // A busy server is no fault of the query.
     const ofQuery = error.metadata?.has(busyHeader) ? undefined : queryHttpStatus(api, error.code);
-    return { status: ofQuery ?? statuses[error.code] ?? 500, message: error.details };
+    return { status: own ?? ofQuery ?? statuses[error.code] ?? 500, message: error.details };
   }
   const { statusCode, message } = error as { statusCode?: number; message?: string };
   // Errors of the HTTP framework, such as a malformed URL or an unknown content type.

@@ -9,9 +9,9 @@ export type QueryString = Readonly<Record<string, string | readonly string[] | u
 export const shown = (text: string): string => JSON.stringify(text.slice(0, 100));
 
 /** Rejects the request with the status 400. */
-export const refuse = (message: string): never => {
+export function refuse(message: string): never {
   throw new GrpcError(Status.INVALID_ARGUMENT, message);
-};
+}
 
 /** The first value of a parameter. An empty one counts as absent. */
 export function one(query: QueryString, name: string): string | undefined {

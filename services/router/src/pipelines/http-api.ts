@@ -13,7 +13,6 @@ import {
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
 import { one } from '../http/params.ts';
 import { accountOf, clientGone, queryOf, singleTenant } from '../http/request.ts';
-import { sendText } from '../http/responses.ts';
 
 type Verb = PipelineRequest['verb'];
 
@@ -33,11 +32,6 @@ const routes: readonly (readonly [HTTPMethods, string, Verb, 'read' | 'write'])[
 ];
 
 const noRunner = 'no runner is registered: pipelines are turned off (runner.enabled), or the runner is not running';
-const ownStatuses: Readonly<Record<number, number>> = {
-  [Status.NOT_FOUND]: 404,
-  [Status.FAILED_PRECONDITION]: 409,
-  [Status.ABORTED]: 409,
-};
 const timeoutMs = 60_000;
 
 export async function addPipelineApi(api: FastifyInstance, { membership, clients }: JoinedService): Promise<void> {
@@ -67,11 +61,6 @@ export async function addPipelineApi(api: FastifyInstance, { membership, clients
     // The body is the pipeline's file, whatever type the client gives it.
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body));
-    scope.setErrorHandler((error, _request, reply) => {
-      const status = error instanceof GrpcError && ownStatuses[error.code];
-      if (!status) throw error;
-      return sendText(reply, status, error.details);
-    });
     for (const [method, url, verb, right] of routes)
       scope.route({
         method,

@@ -88,7 +88,7 @@ const formTooLarge = () =>
 
 /** Grafana shows the text of an error only with the statuses 400, 422 and 503. */
 function kindOf(error: unknown): { status: number; errorType: string } {
-  const { status } = httpError(error, 'prometheus');
+  const { status } = httpError(error, '/prometheus');
   if (!(error instanceof GrpcError)) return { status, errorType: status < 500 ? 'bad_data' : 'internal' };
   switch (error.code) {
     case Status.INVALID_ARGUMENT:

@@ -1,38 +1,28 @@
 // SQL over HTTP, with the rights and limits of Flight SQL. docs/sql.md describes it.
 
 import { Readable } from 'node:stream';
-import { checkWrite, tenantHeader, tenantOf } from '@signaldb/access';
+import { checkWrite } from '@signaldb/access';
 import { recordBatchOf } from '@signaldb/flight';
 import type { QueryResult } from '@signaldb/flight-sql';
-import { GrpcError, Metadata, Status } from '@signaldb/grpc';
+import { Metadata } from '@signaldb/grpc';
 import { Field, Int64, makeData, Schema } from 'apache-arrow';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { describe, query } from '../flight/querier-sql.ts';
-import { updateHandler } from '../flight/updates.ts';
-import type { AcceptorFor } from '../flight/writes.ts';
+import { describe, rowsOf, sqlTicket } from '../flight/querier-sql.ts';
+import { update } from '../flight/updates.ts';
+import type { TenantBackend } from '../flight/writes.ts';
 import { readMultipart } from '../http/forms.ts';
-import { flag, one, type QueryString, refuse, shown } from '../http/params.ts';
-import { accountOf, clientGone, queryOf } from '../http/request.ts';
+import { flag, one, refuse, shown } from '../http/params.ts';
+import { accountOf, clientGone, queryOf, singleTenant } from '../http/request.ts';
 import { allowsPartial } from '../partial-answers.ts';
 import type { QuerierSource } from '../querier-pool.ts';
 import type { Chunks, formats } from './result-formats.ts';
 
-export interface SqlApiOptions {
-  readonly source: QuerierSource;
-  readonly acceptorFor: AcceptorFor;
-}
+type SqlApiOptions = Omit<TenantBackend, 'tenant'>;
 
 /** The size limit of a request. */
 const bodyBytesMax = 4 << 20;
 /** An answer of up to this size is sent only when it is whole, so that an error gets its own status. */
 const heldBytesMax = 1 << 20;
-/** Errors of a statement that other APIs don't blame on the client. */
-const statuses: Readonly<Record<number, number>> = {
-  [Status.NOT_FOUND]: 400,
-  [Status.FAILED_PRECONDITION]: 400,
-  [Status.ALREADY_EXISTS]: 409,
-  [Status.ABORTED]: 409,
-};
 
 /** Adds `POST /api/sql` and `POST /api/sql/describe`. */
 export function addSqlApi(app: FastifyInstance, options: SqlApiOptions): void {
@@ -40,18 +30,13 @@ export function addSqlApi(app: FastifyInstance, options: SqlApiOptions): void {
     api.removeAllContentTypeParsers();
     readMultipart(api);
     api.addContentTypeParser('*', { parseAs: 'string', bodyLimit: bodyBytesMax }, (_, body, done) => done(null, body));
-    api.post('/api/sql', (request, reply) => answer(options, request, reply).catch(blameClient));
+    api.post('/api/sql', (request, reply) => answer(options, request, reply));
     api.post('/api/sql/describe', async (request, reply) => {
-      const tenant = tenantOf(accountOf(request), one(request.headers as QueryString, tenantHeader));
-      const isQuery = await reads(options.source, tenant, statementOf(request), clientGone(reply)).catch(blameClient);
+      const tenant = singleTenant(request);
+      const isQuery = await reads(options.source, tenant, statementOf(request), clientGone(reply));
       return { writes: !isQuery };
     });
   });
-}
-
-function blameClient(error: unknown): never {
-  const statusCode = error instanceof GrpcError && statuses[error.code];
-  throw statusCode ? Object.assign(new Error(error.details), { statusCode }) : error;
 }
 
 /** Whether a statement is a query. A querier's parser decides, unless the first word leaves no doubt. */
@@ -114,16 +99,15 @@ function statementOf({ body }: FastifyRequest): string {
 
 async function run(options: SqlApiOptions, request: FastifyRequest, signal: AbortSignal): Promise<QueryResult> {
   const { source } = options;
-  const header = (name: string) => one(request.headers as QueryString, name);
-  const account = accountOf(request);
-  const tenant = tenantOf(account, header(tenantHeader));
+  const header = (name: string) => one(request.headers, name);
+  const tenant = singleTenant(request);
   const sql = statementOf(request);
   if (await reads(source, tenant, sql, signal))
-    return query(source, tenant, { sql }, { signal, allowPartial: allowsPartial(header) });
-  checkWrite(account);
+    return rowsOf(source, sqlTicket(tenant, { sql }), { signal, allowPartial: allowsPartial(header) });
+  checkWrite(accountOf(request));
   const metadata = new Metadata();
   for (const name in request.headers) if (name.startsWith('x-signaldb-')) metadata.set(name, header(name) ?? '');
-  return countOf(await updateHandler({ ...options, tenant })({ sql }, { metadata, signal }));
+  return countOf(await update({ ...options, tenant }, { sql }, { metadata, signal }));
 }
 
 /** The answer to a statement that writes. */

@@ -1,10 +1,11 @@
 // The formats in which `POST /api/sql` sends rows.
+
 import { setImmediate } from 'node:timers/promises';
 import { encodeIpcStream } from '@signaldb/flight';
 import type { QueryResult } from '@signaldb/flight-sql';
-import { GrpcError, Status } from '@signaldb/grpc';
 import { type JsonOfRow, jsonOfColumn } from '@signaldb/protocol';
 import { DataType, type RecordBatch, type Schema } from 'apache-arrow';
+import { refuse } from '../http/params.ts';
 
 export type Chunks = AsyncGenerator<string | Uint8Array>;
 
@@ -84,27 +85,23 @@ async function* arrow({ schema, batches }: QueryResult): Chunks {
 
 async function* parquet({ schema, batches }: QueryResult): Chunks {
   const { createEncoder, ParquetError } = await import('@signaldb/parquet');
-  const refuse = (reason: string) =>
-    new GrpcError(
-      Status.INVALID_ARGUMENT,
-      `cannot write Parquet: ${reason}. Change the query, or use the format arrow`,
-    );
-  if (uniqueNames(schema).some((name, i) => name !== schema.fields[i]!.name))
-    throw refuse('two columns have the same name');
+  const reject = (reason: string) =>
+    refuse(`cannot write Parquet: ${reason}. Change the query, or use the format arrow`);
+  if (uniqueNames(schema).some((name, i) => name !== schema.fields[i]!.name)) reject('two columns have the same name');
   const all: RecordBatch[] = [];
   let bytes = 0;
   for await (const batch of batches) {
     bytes += batch.data.byteLength;
-    if (bytes > parquetBytesMax) throw refuse(`the rows have more than ${parquetBytesMax >> 20} MiB`);
+    if (bytes > parquetBytesMax) reject(`the rows have more than ${parquetBytesMax >> 20} MiB`);
     all.push(batch);
   }
   const encoder = createEncoder({ workers: 0 });
   try {
     const [file] = await encoder.encode(all, { schema });
-    if (!file) throw refuse('the result has no rows');
+    if (!file) return reject('the result has no rows');
     yield file.bytes;
   } catch (error) {
-    throw error instanceof ParquetError ? refuse(error.message) : error;
+    throw error instanceof ParquetError ? reject(error.message) : error;
   } finally {
     await encoder.close();
   }

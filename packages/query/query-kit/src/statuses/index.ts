@@ -2,7 +2,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { QueryError, type QueryErrorCode } from '../errors/index.ts';
 
 /** The HTTP APIs of the query languages. */
-export type QueryApi = 'tempo' | 'loki' | 'prometheus';
+type QueryApi = 'tempo' | 'loki' | 'prometheus';
 
 /** A code has one gRPC status in all languages. The HTTP statuses are those that each API's clients expect. */
 const statuses: Record<QueryErrorCode, Record<QueryApi | 'grpc', number>> = {

@@ -1,5 +1,6 @@
 // Parses expressions over one span, which are in braces. Operators by precedence, lowest first: && and ||, comparison,
 // + and -, * / and %, unary, ^. This is Tempo's order.
+
 import type {
   AttributeScope,
   Field,
@@ -11,7 +12,7 @@ import type {
   StatusName,
 } from '../ast.ts';
 import { intrinsicTypes, kindCodes, statusCodes, unscopedIntrinsics } from '../intrinsics.ts';
-import { comparisonOperators, logicalOperators } from '../operators.ts';
+import { arithmeticLevels, comparisonOperators, logicalOperators } from '../operators.ts';
 import type { Token } from './lexer.ts';
 import type { Tokens } from './tokens.ts';
 
@@ -47,23 +48,14 @@ function parseComparison(tokens: Tokens): FieldExpression {
   return left;
 }
 
-function parseSum(tokens: Tokens): FieldExpression {
-  let left = parseProduct(tokens);
-  for (;;) {
+function parseSum(tokens: Tokens, level = 0): FieldExpression {
+  const operators = arithmeticLevels[level]!;
+  const operand = () => (level === 0 ? parseSum(tokens, 1) : parseUnary(tokens));
+  for (let left = operand(); ; ) {
     const { at } = tokens.peek();
-    const operator = tokens.takeJoin(['+', '-']);
+    const operator = tokens.takeJoin(operators);
     if (!operator) return left;
-    left = { node: 'arithmetic', operator, left, right: parseProduct(tokens), at };
-  }
-}
-
-function parseProduct(tokens: Tokens): FieldExpression {
-  let left = parseUnary(tokens);
-  for (;;) {
-    const { at } = tokens.peek();
-    const operator = tokens.takeJoin(['*', '/', '%']);
-    if (!operator) return left;
-    left = { node: 'arithmetic', operator, left, right: parseUnary(tokens), at };
+    left = { node: 'arithmetic', operator, left, right: operand(), at };
   }
 }
 

@@ -16,7 +16,7 @@ import type {
   Stage,
 } from '../ast.ts';
 import type { Position } from '../errors.ts';
-import { comparisonOperators, logicalOperators, structuralOperators } from '../operators.ts';
+import { arithmeticLevels, comparisonOperators, logicalOperators, structuralOperators } from '../operators.ts';
 import { negativeOf, parseField, tryLiteral } from './parse-field.ts';
 import { constantOf } from './scalar-constant.ts';
 import type { Tokens } from './tokens.ts';
@@ -33,115 +33,98 @@ export type Operand =
 export type ParseParenthesized = (tokens: Tokens) => Operand;
 
 const aggregates: readonly string[] = ['count', 'avg', 'min', 'max', 'sum'] satisfies AggregateName[];
-const arithmetic: readonly (readonly ArithmeticOperator[])[] = [['+', '-'], ['*', '/', '%'], ['^']];
 
 /** Parses an operand and all operators after it. */
 export function parseOperand(tokens: Tokens, parenthesized: ParseParenthesized): Operand {
-  return new OperandParser(tokens, parenthesized).logical();
-}
+  return logical();
 
-class OperandParser {
-  readonly #tokens: Tokens;
-  readonly #parenthesized: ParseParenthesized;
-
-  constructor(tokens: Tokens, parenthesized: ParseParenthesized) {
-    this.#tokens = tokens;
-    this.#parenthesized = parenthesized;
-  }
-
-  logical(): Operand {
-    const tokens = this.#tokens;
-    let left = this.#relation();
+  function logical(): Operand {
+    let left = relation();
     for (let { at } = tokens.peek(); ; { at } = tokens.peek()) {
       const operator = tokens.take(...logicalOperators);
       if (!operator) return left;
       const operands = [left];
-      do operands.push(this.#relation());
+      do operands.push(relation());
       while (tokens.take(operator));
       const union = operator === '||' ? unionOfFilters(operands, at) : undefined;
       tokens.countOperators(union ? 1 : operands.length - 1, parserLimits.traceqlOperatorsMax);
-      left = union ?? operands.reduce((a, b) => this.#joined(operator, a, b, at));
+      left = union ?? operands.reduce((a, b) => joined(operator, a, b, at));
     }
   }
 
-  #joined(operator: SpansetOperator, left: Operand, right: Operand, at: Position): Operand {
-    const [a, b] = [this.#spansets(left, at), this.#spansets(right, at)];
+  function joined(operator: SpansetOperator, left: Operand, right: Operand, at: Position): Operand {
+    const [a, b] = [spansetsOf(left, at), spansetsOf(right, at)];
     return { kind: 'spansets', spansets: { node: 'spansets', operator, left: a, right: b, at } };
   }
 
-  #spansets(operand: Operand, at: Position): SpansetExpression {
+  function spansetsOf(operand: Operand, at: Position): SpansetExpression {
     if (operand.kind === 'spansets') return operand.spansets;
     if (operand.kind === 'compared')
-      return this.#tokens.fail(
-        'a comparison that is combined with others needs parentheses: (count() > 2) && …',
-        operand.at,
-      );
-    return this.#tokens.fail('this operator combines spansets such as { … } or ({ … } | count() > 2)', at);
+      return tokens.fail('a comparison that is combined with others needs parentheses: (count() > 2) && …', operand.at);
+    return tokens.fail('this operator combines spansets such as { … } or ({ … } | count() > 2)', at);
   }
 
-  #relation(): Operand {
-    const tokens = this.#tokens;
-    let left = this.#sum(0);
+  function relation(): Operand {
+    let left = sum(0);
     for (;;) {
       const { at } = tokens.peek();
       const operator =
         left.kind === 'spansets' ? tokens.takeJoin(structuralOperators) : tokens.takeJoin(comparisonOperators);
       if (!operator) return left;
-      const right = this.#sum(0);
+      const right = sum(0);
       left =
         left.kind === 'spansets'
-          ? this.#joined(operator as SpansetOperator, left, right, at)
-          : this.#compared(operator as ComparisonOperator, left, right, at);
+          ? joined(operator as SpansetOperator, left, right, at)
+          : compared(operator as ComparisonOperator, left, right, at);
     }
   }
 
-  #compared(operator: ComparisonOperator, left: Operand, right: Operand, at: Position): Operand {
-    if (left.kind === 'compared') return this.#tokens.fail('comparisons can’t be chained: combine them with |', at);
+  function compared(operator: ComparisonOperator, left: Operand, right: Operand, at: Position): Operand {
+    if (left.kind === 'compared') return tokens.fail('comparisons can’t be chained: combine them with |', at);
     if (left.kind === 'scalar' && right.kind === 'scalar')
       return {
         kind: 'compared',
         stage: { node: 'scalarFilter', operator, left: left.scalar, right: right.scalar, at },
         at,
       };
-    const [a, b] = [this.#series(left, at), this.#series(right, at)];
+    const [a, b] = [seriesOf(left, at), seriesOf(right, at)];
     return { kind: 'series', series: { node: 'seriesComparison', operator, left: a, right: b, at } };
   }
 
-  #series(operand: Operand, at: Position): SeriesOperand {
+  function seriesOf(operand: Operand, at: Position): SeriesOperand {
     if (operand.kind === 'series') return operand.series;
-    if (operand.kind !== 'scalar') return this.#tokens.fail('numbers and series don’t go with spansets here', at);
-    return seriesNumber(operand.scalar, this.#tokens);
+    if (operand.kind !== 'scalar') return tokens.fail('numbers and series don’t go with spansets here', at);
+    return seriesNumber(operand.scalar, tokens);
   }
 
-  #sum(level: number): Operand {
-    const operators = arithmetic[level];
-    if (!operators) return this.#unary();
-    let left = this.#sum(level + 1);
+  function sum(level: number): Operand {
+    const operators = arithmeticLevels[level];
+    if (!operators) return unary();
+    let left = sum(level + 1);
     for (;;) {
-      const { at } = this.#tokens.peek();
-      const operator = this.#tokens.takeJoin(operators);
+      const { at } = tokens.peek();
+      const operator = tokens.takeJoin(operators);
       if (!operator) return left;
       // `^` is right-associative: 2 ^ 3 ^ 2 is 2 ^ 9.
-      const right = operator === '^' ? this.#tokens.nested(() => this.#sum(level)) : this.#sum(level + 1);
-      left = this.#calculated(operator, left, right, at);
+      const right = operator === '^' ? tokens.nested(() => sum(level)) : sum(level + 1);
+      left = calculated(operator, left, right, at);
     }
   }
 
-  #calculated(operator: ArithmeticOperator, left: Operand, right: Operand, at: Position): Operand {
+  function calculated(operator: ArithmeticOperator, left: Operand, right: Operand, at: Position): Operand {
     if (left.kind === 'scalar' && right.kind === 'scalar')
       return {
         kind: 'scalar',
         scalar: { node: 'scalarArithmetic', operator, left: left.scalar, right: right.scalar, at },
       };
-    const [a, b] = [this.#series(left, at), this.#series(right, at)];
+    const [a, b] = [seriesOf(left, at), seriesOf(right, at)];
     return { kind: 'series', series: { node: 'seriesArithmetic', operator, left: a, right: b, at } };
   }
 
-  #unary(): Operand {
-    const tokens = this.#tokens;
+  function unary(): Operand {
     const { at } = tokens.peek();
-    if (!tokens.take('-')) return this.#primary();
-    const operand = tokens.nested(() => this.#unary());
+    if (!tokens.take('-')) return primary();
+    const operand = tokens.nested(() => unary());
     if (operand.kind !== 'scalar') return tokens.fail('- takes a number', at);
     const negative = operand.scalar.node === 'scalar' ? negativeOf(operand.scalar.literal) : undefined;
     if (negative) return { kind: 'scalar', scalar: { node: 'scalar', literal: negative, at } };
@@ -152,12 +135,11 @@ class OperandParser {
     };
   }
 
-  #primary(): Operand {
-    const tokens = this.#tokens;
+  function primary(): Operand {
     const { at, text } = tokens.peek();
-    if (tokens.is('(')) return this.#parenthesized(tokens);
-    if (tokens.take('{')) return { kind: 'spansets', spansets: this.#filter(at) };
-    if (tokens.isCall() && aggregates.includes(text)) return { kind: 'scalar', scalar: this.#aggregate() };
+    if (tokens.is('(')) return parenthesized(tokens);
+    if (tokens.take('{')) return { kind: 'spansets', spansets: parseFilter(at) };
+    if (tokens.isCall() && aggregates.includes(text)) return { kind: 'scalar', scalar: aggregate() };
     const literal = tryLiteral(tokens);
     if (literal) return { kind: 'scalar', scalar: { node: 'scalar', literal, at } };
     return tokens.unexpected(
@@ -165,16 +147,14 @@ class OperandParser {
     );
   }
 
-  #filter(at: Position): SpansetExpression {
-    const tokens = this.#tokens;
+  function parseFilter(at: Position): SpansetExpression {
     if (tokens.take('}')) return { node: 'filter', at };
     const filter = parseField(tokens);
     tokens.require('}', ' or an operator');
     return { node: 'filter', filter, at };
   }
 
-  #aggregate(): ScalarExpression {
-    const tokens = this.#tokens;
+  function aggregate(): ScalarExpression {
     const { at, text } = tokens.next();
     tokens.require('(');
     const field = tokens.is(')') ? undefined : parseField(tokens);

@@ -1,0 +1,98 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { tenantHeader } from '@signaldb/access';
+import type { CallContext } from '@signaldb/flight';
+import { GrpcError, Status } from '@signaldb/grpc';
+import {
+  type Action,
+  alterTable,
+  callAction,
+  durabilityLevels,
+  idempotencyKeyBytesMax,
+  listTables,
+  type TableChanges,
+} from '@signaldb/protocol';
+import { refuse } from '../http/params.ts';
+import { pauseMs, type RowWrite, retryMsDefault, writeRows } from './row-writer.ts';
+import { acceptorOf, type TenantBackend } from './writes.ts';
+
+/** The header with the durability level that the rows have to reach before the call returns. */
+const durabilityHeader = 'x-signaldb-durability';
+/** A write that is repeated under the same idempotency key is stored once. docs/durability.md has the limits. */
+const keyHeader = 'x-signaldb-idempotency-key';
+/** Leaves room for the number that is appended for each batch. */
+const keyBytesMax = idempotencyKeyBytesMax - '/4294967295'.length;
+
+/**
+ * The writes of one statement, through one acceptor. Its idempotency key lets a repeated attempt recognise what an
+ * earlier one has created, dropped or written.
+ */
+export class TableWrites {
+  readonly #write: Pick<RowWrite, 'acceptor' | 'tenant' | 'durability' | 'idempotencyKey' | 'signal'>;
+
+  /** @throws GrpcError INVALID_ARGUMENT for invalid headers, UNAVAILABLE without an acceptor */
+  constructor(backend: TenantBackend, { metadata, signal }: Pick<CallContext, 'metadata' | 'signal'>) {
+    const given = metadata.get(durabilityHeader) || 'disk';
+    const durability =
+      durabilityLevels.find((level) => level === given) ??
+      refuse(
+        `invalid value ${JSON.stringify(given)} of the header ${durabilityHeader}: use one of ${durabilityLevels.join(', ')}`,
+      );
+    const idempotencyKey = metadata.get(keyHeader) || randomUUID();
+    if (Buffer.byteLength(idempotencyKey) > keyBytesMax)
+      refuse(`the header ${keyHeader} is longer than ${keyBytesMax} bytes`);
+    this.#write = { acceptor: acceptorOf(backend), tenant: backend.tenant, durability, idempotencyKey, signal };
+  }
+
+  /** Returns the number of rows. See `writeRows`. */
+  rows(rows: Pick<RowWrite, 'table' | 'batches' | 'isNewTable' | 'schemaId'>): Promise<number> {
+    return writeRows({ ...this.#write, ...rows });
+  }
+
+  /** Finds a table whatever the case of its name, and returns the name as it is written. */
+  async find(name: string): Promise<string | undefined> {
+    const { result } = await this.#act(listTables, {});
+    return result!.tables.find((table) => table.toLowerCase() === name.toLowerCase());
+  }
+
+  /** Creates a table or a view. Returns false if the name is already used. */
+  async create<Request>(action: Action<Request, unknown>, request: NoInfer<Request>): Promise<boolean> {
+    const { idempotencyKey } = this.#write;
+    return !(await this.#act(action, { ...request, idempotencyKey }, Status.ALREADY_EXISTS)).error;
+  }
+
+  /** Drops a table or a view. Returns false if nothing has this name. */
+  async drop(action: Action<{ readonly name: string }, unknown>, name: string): Promise<boolean> {
+    const { error, isRepeated } = await this.#act(action, { name }, Status.NOT_FOUND);
+    return !error || isRepeated;
+  }
+
+  /** Changes a table exactly once. */
+  async alter(name: string, changes: TableChanges): Promise<void> {
+    const request = { ...changes, name, idempotencyKey: this.#write.idempotencyKey };
+    const { error, isRepeated } = await this.#act(alterTable, request, Status.NOT_FOUND);
+    if (!error) return;
+    // An earlier attempt may have renamed the table.
+    if (!isRepeated || changes.renameTo === undefined || (await this.find(changes.renameTo)) === undefined) throw error;
+  }
+
+  /**
+   * Repeats the call while the acceptor is unavailable. An error with the code `expected` is returned, not thrown.
+   * `isRepeated` says that an earlier attempt may have taken effect.
+   */
+  async #act<Request, Result>(action: Action<Request, Result>, request: Request, expected?: Status) {
+    const { acceptor, tenant, signal } = this.#write;
+    const until = performance.now() + retryMsDefault;
+    for (let isRepeated = false; ; isRepeated = true) {
+      try {
+        const [result] = await callAction(acceptor, action, request, { metadata: { [tenantHeader]: tenant }, signal });
+        return { result, isRepeated };
+      } catch (error) {
+        if (!(error instanceof GrpcError)) throw error;
+        if (error.code === expected) return { error, isRepeated };
+        if (error.code !== Status.UNAVAILABLE || performance.now() > until) throw error;
+        await sleep(pauseMs, undefined, { signal });
+      }
+    }
+  }
+}
