@@ -103,10 +103,11 @@ export class Aggregation {
     if (size === 0) return;
     const rows = allRows.subarray(0, size);
     const values = this.#buckets ? durationsAt(summary, rows) : new Float64Array(0);
-    const groups = gather(this.#groups.ofRows(summary, used), rows);
+    const groupOfRow = this.#groups.ofRows(summary, used);
+    const groups = gather(groupOfRow, rows);
     this.#accumulators.add({ series: this.#seriesOfAll(groups, values), steps, values, weights });
     // Each row of a summary is one of the spans that it stands for.
-    const observed = this.#exemplars.windows > 0 ? this.#observe(summary, used) : undefined;
+    const observed = this.#exemplars.windows > 0 ? this.#observe(summary, used, groupOfRow) : undefined;
     if (observed) this.#offerExemplars(summary, observed);
   }
 
@@ -155,14 +156,14 @@ export class Aggregation {
   }
 
   /** One observation for each selected span within the steps, or for each value of the function's field. */
-  #observe(spans: Spans, selected: Mask): Candidates | undefined {
+  #observe(spans: Spans, selected: Mask, groupOfRow?: Uint32Array): Candidates | undefined {
     const stepped = stepsOfRows(spans, selected, this.#steps);
     if (stepped === undefined) return undefined;
     const { field } = this.#metrics;
     const { rows, numbers } = field
       ? numbersOfRows(spans, field, stepped.mask)
       : { rows: rowsIn(stepped.mask), numbers: new Float64Array(0) };
-    const groups = gather(this.#groups.ofRows(spans, stepped.mask), rows);
+    const groups = gather(groupOfRow ?? this.#groups.ofRows(spans, stepped.mask), rows);
     return { rows, groups, steps: gather(stepped.steps, rows), values: numbers };
   }
 

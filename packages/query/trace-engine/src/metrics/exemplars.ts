@@ -39,8 +39,12 @@ export class Exemplars {
       const i = best[slot]!;
       if (i < 0 || !this.#isBetter(slot, values[i]!)) continue;
       const row = rows[i]!;
-      const ids = { traceId: traceIdOf(row) ?? '', spanId: spanIdOf(row) ?? '' };
-      this.#best[slot] = { ...ids, startNs: startOf(row), value: values[i]! };
+      this.#best[slot] = {
+        traceId: traceIdOf(row) ?? '',
+        spanId: spanIdOf(row) ?? '',
+        startNs: startOf(row),
+        value: values[i]!,
+      };
     }
   }
 
