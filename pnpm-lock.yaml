@@ -1347,6 +1347,9 @@ importers:
       '@signaldb/cluster':
         specifier: workspace:*
         version: link:../../packages/platform/cluster
+      '@signaldb/duckdb':
+        specifier: workspace:*
+        version: link:../../packages/query/duckdb
       '@signaldb/fit-rows':
         specifier: workspace:*
         version: link:../../packages/ingest/fit-rows
@@ -1455,9 +1458,6 @@ importers:
       '@signaldb/writer':
         specifier: workspace:*
         version: link:../writer
-      yaml:
-        specifier: 2.9.1
-        version: 2.9.1
 
   services/writer:
     dependencies:

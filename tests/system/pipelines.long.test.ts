@@ -109,7 +109,7 @@ it(
     const sink = example.replace('payments_by_hour', 'other').replace('clean_payments', 'Payments_By_Hour');
     expect(await refusalOf(sink)).toContain('spec.sinks[0].config.table');
     const source = example.replace('payments_by_hour', 'other').replace('table: payments', 'table: payments_by_hour');
-    expect(await refusalOf(source)).toContain('would add up');
+    expect(await refusalOf(source)).toContain('would count both');
     const minutes = await client.call('PUT', 'pipelines/payments', example.replace('every: 1h', 'every: 1m'));
     expect(await minutes.text()).toContain('windows of another length');
   },

@@ -1,4 +1,4 @@
-import { type Catalog, isCatalogError } from '@signaldb/iceberg';
+import { type Catalog, loadTable } from '@signaldb/iceberg';
 import { orAfter } from '@signaldb/runtime/async';
 import { acceptedAfterProperty } from '@signaldb/tables';
 import type { KnownWrite } from '@signaldb/wal';
@@ -15,16 +15,11 @@ export function createWasDropped(catalog: Pick<Catalog, 'loadTable'>, progress: 
   const asked = new Map<string, Promise<number | undefined>>();
 
   /** Rows that were accepted until this time were removed with an earlier table. Undefined if there is no table. */
-  async function acceptedAfterMs(tenant: string, table: string): Promise<number | undefined> {
-    try {
-      const { metadata } = await catalog.loadTable(tenant, table);
-      return Number(metadata.properties[acceptedAfterProperty]) || 0;
-    } catch (error) {
-      const isMissing =
-        isCatalogError(error, 'NoSuchTableException') || isCatalogError(error, 'NoSuchNamespaceException');
-      return isMissing ? undefined : 0;
-    }
-  }
+  const acceptedAfterMs = (tenant: string, table: string): Promise<number | undefined> =>
+    loadTable(catalog, tenant, table).then(
+      (metadata) => metadata && (Number(metadata.properties[acceptedAfterProperty]) || 0),
+      () => 0,
+    );
 
   return async (tenant, table, { lsn, timeMs }) => {
     const name = `${tenant}/${table}`;

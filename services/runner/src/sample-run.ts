@@ -1,10 +1,11 @@
 // Runs a pipeline on sample rows, for `signaldb test`.
+
 import { ArrowMeter } from '@signaldb/cluster';
+import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb/syntax';
 import {
   arrowBatchType,
   jsonRows,
   newRunState,
-  type PipelineSpec,
   runPipeline,
   type SinkType,
   type SourceType,
@@ -12,26 +13,20 @@ import {
   type StepSpec,
 } from '@signaldb/pipeline';
 import type { JsonRows } from '@signaldb/protocol';
-import type { Logger } from '@signaldb/runtime';
 import type { RunnerHost } from './host.ts';
 import { stepTypes } from './steps/step-types.ts';
 import { sourceSql, type TableSourceConfig } from './steps/table-source.ts';
-import { Queries, quoteName, quoteText } from './tables/query.ts';
+import { Queries } from './tables/query.ts';
 
-export interface SampleRun {
-  readonly spec: PipelineSpec;
-  readonly tenant: string;
-  readonly baseDir: string;
-  readonly logger: Logger;
-  /** The rows of the sources, by their ids. */
-  readonly input: ReadonlyMap<string, JsonRows>;
-}
+type SampleRun = Pick<Parameters<typeof runPipeline>[0], 'spec' | 'tenant' | 'baseDir' | 'logger'>;
+/** Rows by the ids of steps. */
+type StepRows = ReadonlyMap<string, JsonRows>;
 
 /**
  * Runs one round. Sinks write to the host's tables, but not to files or addresses.
  * @returns the rows that have left each step or entered each sink, by their ids
  */
-export async function runOnSamples(host: RunnerHost, { input, ...run }: SampleRun): Promise<Map<string, JsonRows>> {
+export async function runOnSamples(host: RunnerHost, run: SampleRun, input: StepRows): Promise<StepRows> {
   const types = stepTypes.map((type) => {
     if (type.role === 'source') return sampleSource(type, input);
     if (type.role === 'processor') return type;
@@ -52,10 +47,7 @@ export async function runOnSamples(host: RunnerHost, { input, ...run }: SampleRu
   return seen;
 }
 
-function sampleSource(
-  type: SourceType<unknown, RunnerHost>,
-  input: SampleRun['input'],
-): SourceType<unknown, RunnerHost> {
+function sampleSource(type: SourceType<unknown, RunnerHost>, input: StepRows): SourceType<unknown, RunnerHost> {
   return {
     ...type,
     open: async (step, context, host) => ({
@@ -76,28 +68,21 @@ function sampleSource(
 /** Values get the types of the source's table, if it exists and has their column. */
 async function sampleSql(queries: Queries, step: StepSpec, samples: JsonRows): Promise<string> {
   const config = step.type === 'table' ? (step.config as TableSourceConfig) : undefined;
-  const table = config && quoteName(config.table);
+  const table = config && quoteIdentifier(config.table);
   const types = table ? await queries.columns(table).catch(() => undefined) : undefined;
   const names = [...new Set(samples.flatMap(Object.keys))];
   const values = samples.map((row) => `(${names.map((name) => literal(row[name], types?.get(name))).join(', ')})`);
-  const rows = `FROM (VALUES ${values.join(', ')}) AS sample(${names.map(quoteName).join(', ')})`;
+  const rows = `FROM (VALUES ${values.join(', ')}) AS sample(${names.map(quoteIdentifier).join(', ')})`;
   if (!config) return rows;
   return sourceSql(config, types ? `((FROM ${table} LIMIT 0) UNION ALL BY NAME ${rows})` : `(${rows})`);
 }
 
 function literal(value: unknown, type: string | undefined): string {
   if (value === undefined || value === null) return type ? `NULL::${type}` : 'NULL';
-  if (typeof value === 'object') return `${quoteText(JSON.stringify(value))}::JSON::${type ?? 'VARCHAR'}`;
-  const text = quoteText(String(value));
+  if (typeof value === 'object') return `${quoteLiteral(JSON.stringify(value))}::JSON::${type ?? 'VARCHAR'}`;
+  const text = quoteLiteral(String(value));
   // The signals' tables have their times as nanoseconds, which nobody likes to type.
   if (type === 'BIGINT' && /^\d{4}-\d\d-\d\d/.test(String(value))) return `epoch_ns(${text}::TIMESTAMPTZ)`;
-  const guessed =
-    typeof value === 'boolean'
-      ? 'BOOLEAN'
-      : Number.isInteger(value)
-        ? 'BIGINT'
-        : typeof value === 'number'
-          ? 'DOUBLE'
-          : 'VARCHAR';
-  return `${text}::${type ?? guessed}`;
+  const guesses: Record<string, string> = { boolean: 'BOOLEAN', number: Number.isInteger(value) ? 'BIGINT' : 'DOUBLE' };
+  return `${text}::${type ?? guesses[typeof value] ?? 'VARCHAR'}`;
 }

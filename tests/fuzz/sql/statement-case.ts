@@ -4,9 +4,9 @@ import { type Connection, type Database, DuckDbError, type StatementType } from 
 import { GrpcError } from '@signaldb/grpc';
 import { queryTypes } from '@signaldb/sql-sandbox';
 import type { Random } from '../../../packages/flight/src/testing/mutate.ts';
+import { statementStarts, withoutComments } from '../../../packages/query/duckdb/src/syntax/sql-tokens.ts';
 import { checkStatement } from '../../../services/querier/src/sql/statement/check-statement.ts';
 import type { CheckedStatement } from '../../../services/querier/src/sql/statement/checked-statement.ts';
-import { statementStarts, withoutComments } from '../../../services/querier/src/sql/syntax/sql-tokens.ts';
 import { changeAsInsert } from '../../../services/querier/src/sql/write/change-statement.ts';
 import { onlyPieces, parseWrite } from '../../../services/querier/src/sql/write/write-statement.ts';
 import { runText, targetSql } from '../../../services/querier/src/sql/write/write-text.ts';

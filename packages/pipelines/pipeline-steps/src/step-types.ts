@@ -1,5 +1,4 @@
 // Every process reads these definitions, to check pipelines. The steps themselves are loaded when one is opened.
-import { resolve } from 'node:path';
 import type {
   Permission,
   ProcessorType,
@@ -51,12 +50,8 @@ const parquet: SinkType<{ path: string }, StepHost> = {
   config: z.strictObject({ path: z.string().min(1) }),
   needs: () => ['files'],
   delivery: () => 'at least once',
-  async open({ config, arrow }, { baseDir, meter }, host) {
-    const { parquetSink } = await import('./files/parquet-sink.ts');
-    const bytesMax = host.fileMemory.bytesMax / (arrow.memoryOptimization ? 16 : 4);
-    const folder = resolve(baseDir, config.path);
-    return parquetSink({ folder, compression: arrow.compression, engine: await fileEngine(host), meter, bytesMax });
-  },
+  open: async (step, context, host) =>
+    (await import('./files/parquet-sink.ts')).parquetSink(step, context, await fileEngine(host)),
 };
 
 const otlp: SinkType<OtlpSinkConfig, StepHost> = {

@@ -1,4 +1,4 @@
-export { type GraphOptions, StepError } from './run/graph.ts';
+export { StepError } from './run/graph.ts';
 export { StepMonitor } from './run/monitor.ts';
 export { isSameSchema, jsonRows, noRows, sliceRows, stringRows, withoutBadRows } from './run/rows.ts';
 export { checkPipeline, newRunState, type RunState, runPipeline, type SavedProgress } from './run/run-pipeline.ts';
@@ -6,4 +6,4 @@ export { nameOfFile, readPipeline } from './spec/read-pipeline.ts';
 export type * from './spec/spec.ts';
 export * from './spec/step.ts';
 export { duration, PipelineFileError, problemText, TypedYaml, unknown } from './spec/typed-yaml.ts';
-export { deadLettersType, deliveryOf, pathOf, permissionsOf, stepsBelow, typeOf } from './spec/wiring.ts';
+export { deadLettersType, deliveryOf, permissionsOf, problemAt, stepsBelow, typeOf } from './spec/wiring.ts';

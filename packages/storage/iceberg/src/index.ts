@@ -33,7 +33,7 @@ export type {
   ViewCatalog,
 } from './catalog/catalog.ts';
 export { checkNewTable, emptyMetadata, newTableMetadata } from './catalog/create-table.ts';
-export { type FoundTable, findTable } from './catalog/find-table.ts';
+export { type FoundTable, findTable, loadTable } from './catalog/find-table.ts';
 export { type NewTable, newTableRequest } from './catalog/new-table.ts';
 export { requireSpecs } from './catalog/partition-spec-requirements.ts';
 export { createRestCatalogClient, type RestCatalogClientOptions } from './catalog/rest-client.ts';

@@ -6,55 +6,35 @@ import { type Machine, proposeOrThrow } from '../state/machine.ts';
 import type { RunRecord, RunStatus } from '../state/state.ts';
 import { createPipelineStore } from './pipeline-store.ts';
 
-/** Records the runs of pipelines, as the programs that run them report them. */
-export interface PipelineRuns {
-  create(request: pb.CreatePipelineRunRequest): Promise<pb.PipelineRun>;
-  update(request: pb.UpdatePipelineRunRequest): Promise<pb.PipelineRun>;
-  get(runId: string): pb.PipelineRun;
-  list(request: pb.ListPipelineRunsRequest): pb.ListPipelineRunsResponse;
-  stop(runId: string): Promise<pb.PipelineRun>;
-}
+export type PipelineRuns = ReturnType<typeof createPipelineRuns>;
 
 const statuses: readonly RunStatus[] = ['unknown', 'starting', 'running', 'completed', 'failed', 'stopped'];
 const listedDefault = 10;
 const configCharsMax = 1 << 20;
 
-export function createPipelineRuns(machine: Machine, now: () => number): PipelineRuns {
+/** Records the runs of pipelines, as the programs that run them report them. */
+export function createPipelineRuns(machine: Machine, now: () => number) {
+  const propose = async (command: Parameters<typeof proposeOrThrow>[1]) =>
+    toWire(await proposeOrThrow<RunRecord>(machine, command));
   return {
-    async create({ runId, pipelineName, configYaml, componentIds }) {
+    async create({ runId, pipelineName, configYaml, componentIds }: pb.CreatePipelineRunRequest) {
       if (!pipelineName) throw new GrpcError(Status.INVALID_ARGUMENT, 'pipeline_name is missing.');
       if (configYaml.length > configCharsMax)
         throw new GrpcError(Status.INVALID_ARGUMENT, `config_yaml is longer than ${configCharsMax} characters.`);
       const id = runId || randomUUID();
-      return toWire(
-        await proposeOrThrow<RunRecord>(machine, {
-          type: 'create-run',
-          runId: id,
-          pipelineName,
-          configYaml,
-          componentIds,
-          atMs: now(),
-        }),
-      );
+      return propose({ type: 'create-run', runId: id, pipelineName, configYaml, componentIds, atMs: now() });
     },
-    async update({ runId, status, metrics, error }) {
+    async update({ runId, status: code, metrics, error }: pb.UpdatePipelineRunRequest) {
       const metricsJson = metrics ? JSON.stringify(pb.RunMetrics.toJSON(metrics)) : '';
-      const command = {
-        type: 'update-run',
-        runId,
-        status: statuses[status] ?? 'unknown',
-        error,
-        metricsJson,
-        atMs: now(),
-      } as const;
-      return toWire(await proposeOrThrow<RunRecord>(machine, command));
+      const status = statuses[code] ?? 'unknown';
+      return propose({ type: 'update-run', runId, status, error, metricsJson, atMs: now() });
     },
-    get(runId) {
+    get(runId: string) {
       const run = machine.state.runs.get(runId);
       if (!run) throw new GrpcError(Status.NOT_FOUND, `There is no run "${runId}".`);
       return toWire(run);
     },
-    list({ pipelineName, status, limit }) {
+    list({ pipelineName, status, limit }: pb.ListPipelineRunsRequest) {
       const runs = [...machine.state.runs.values()]
         .filter(
           (run) =>
@@ -63,21 +43,13 @@ export function createPipelineRuns(machine: Machine, now: () => number): Pipelin
         .reverse();
       return { runs: runs.slice(0, limit > 0 ? limit : listedDefault).map(toWire) };
     },
-    async stop(runId) {
+    async stop(runId: string) {
       const pipeline = [...machine.state.pipelines.values()].find((one) => one.runId === runId);
       if (pipeline?.state === 'running') {
         const { tenant, name, epoch } = pipeline;
         await createPipelineStore(machine, now).change({ tenant, name, epoch, change: { state: 'paused' } });
       }
-      const command = {
-        type: 'update-run',
-        runId,
-        status: 'stopped',
-        error: '',
-        metricsJson: '',
-        atMs: now(),
-      } as const;
-      return toWire(await proposeOrThrow<RunRecord>(machine, command));
+      return propose({ type: 'update-run', runId, status: 'stopped', error: '', metricsJson: '', atMs: now() });
     },
   };
 }

@@ -21,12 +21,8 @@ const forms =
 /** Reads the schema of an Arrow, Parquet or JSON file, which is recognised by its content. Errors name the file. */
 export async function readSchemaFile(file: string): Promise<Schema> {
   try {
-    const handle = await open(file);
-    try {
-      return await schemaIn(handle, file);
-    } finally {
-      await handle.close();
-    }
+    await using handle = await open(file);
+    return await schemaIn(handle, file);
   } catch (error) {
     if (error instanceof InputError) throw new Error(`${error.in(file)}. ${forms}.`);
     const { message } = (error instanceof GrpcError ? (error.cause ?? error) : error) as Error;

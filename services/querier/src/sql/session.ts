@@ -1,4 +1,5 @@
 import type { RowRange } from '@signaldb/columns';
+import { nodesOf } from '@signaldb/duckdb/syntax';
 import { allTime, intersection } from '@signaldb/query-kit/time';
 import type { TableColumn } from '../columns/table-columns.ts';
 import { localDeletes } from '../files/local-deletes.ts';
@@ -18,7 +19,6 @@ import { createSchemaView } from './metadata/information-schema.ts';
 import type { ListedTable } from './metadata/table-list.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { createCheckedView } from './statement/checked-view.ts';
-import { nodesOf } from './syntax/syntax-tree.ts';
 import { createDescribedView, createView, shownOf, type TableView } from './table-view.ts';
 
 /** SQL that creates everything that a statement names in its session. */

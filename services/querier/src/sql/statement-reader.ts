@@ -1,4 +1,5 @@
 import { DuckDbError } from '@signaldb/duckdb';
+import { foldedName, withoutComments } from '@signaldb/duckdb/syntax';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { QuerierConfig } from '../config.ts';
 import { timestampAgo } from './builtins/scalar-functions.ts';
@@ -8,8 +9,6 @@ import type { Announcement } from './schemas/announcement.ts';
 import { checkStatement } from './statement/check-statement.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { withoutDefaultSchema } from './statement/default-schema.ts';
-import { foldedName } from './syntax/folded-name.ts';
-import { withoutComments } from './syntax/sql-tokens.ts';
 import { agoEdits } from './times/ago-calls.ts';
 import { offsetEdits } from './times/offset-times.ts';
 import type { StoredViews } from './views/stored-views.ts';

@@ -1,5 +1,5 @@
 import { GrpcError, Status } from '@signaldb/grpc';
-import { isCatalogError, MarkError } from '@signaldb/iceberg';
+import { isCatalogError, loadTable, MarkError } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
 import type { TablePart } from '@signaldb/protocol';
 import { allTime, nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
@@ -15,14 +15,7 @@ import { Outcome } from '../query/outcome.ts';
 import { type IsGone, ListedFiles } from './listed-files.ts';
 import { listedRowsOf } from './listed-rows.ts';
 import { type TableOverview, tableOverview } from './table-overview.ts';
-import {
-  loadTable,
-  type SnapshotOptions,
-  type TableSnapshot,
-  TailMovedError,
-  takePart,
-  takeSnapshot,
-} from './table-snapshot.ts';
+import { type SnapshotOptions, type TableSnapshot, TailMovedError, takePart, takeSnapshot } from './table-snapshot.ts';
 
 /** The tables that a query reads, and the times of the rows that it needs. */
 export interface ReadRequest {

@@ -9,8 +9,8 @@ import {
   type FilePlan,
   FileProjection,
   identifierFields,
-  isCatalogError,
   isDeletionVector,
+  loadTable,
   type ManifestReader,
   markedLogs,
   markOf,
@@ -127,17 +127,6 @@ export async function takePart(options: SnapshotOptions, table: ReadTable, part:
   const files = own.map((file) => ({ ...file, keepsPlace: own.length <= orderedFilesMax }));
   const columns = columnsOf(metadata, signal);
   return { name, columns, keys: undefined, files, uncommitted: [], reasons: [], setAside: [] };
-}
-
-/** The metadata of a table. Undefined if it doesn't exist. @throws CatalogError */
-export async function loadTable(catalog: Catalog, tenant: string, name: string): Promise<TableMetadata | undefined> {
-  try {
-    return (await catalog.loadTable(tenant, name)).metadata;
-  } catch (error) {
-    if (isCatalogError(error, 'NoSuchTableException') || isCatalogError(error, 'NoSuchNamespaceException'))
-      return undefined;
-    throw error;
-  }
 }
 
 const hasKeys = (metadata: TableMetadata | undefined, signal: SignalTable | undefined): boolean =>

@@ -1,6 +1,5 @@
 // Answers the requests of users, which routers pass on. The router has checked the user's rights.
 
-import { ArrowMeter } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
   type Batch,
@@ -8,10 +7,10 @@ import {
   jsonRows,
   PipelineFileError,
   type PipelineSpec,
+  problemAt,
   problemText,
   readPipeline,
   StepError,
-  StepMonitor,
   sliceRows,
   unknown,
 } from '@signaldb/pipeline';
@@ -21,26 +20,18 @@ import type {
   PipelineProblem,
   PipelineRecord,
   PipelineRequest,
-  PipelineStatus,
 } from '@signaldb/protocol';
-import type { Logger } from '@signaldb/runtime';
 import { orAborted, orAfter } from '@signaldb/runtime/async';
-import type { RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
-import { changePipeline, newPipelineId, specOf, withFile } from './changes.ts';
+import { changePipeline, newPipelineId, type Place, recordOf, specOf, withFile } from './changes.ts';
 import { doubleCountProblems, type Start } from './double-counts.ts';
-import { progressOf } from './managed-pipeline.ts';
-import { fieldOf, type OwnPipeline, permissionProblems } from './own-pipelines.ts';
+import { type ManagedOptions, progressOf } from './managed-pipeline.ts';
+import { permissionProblems } from './own-pipelines.ts';
 import { rollupProblems, windowProblems } from './rollup-tables.ts';
 import { statusOf } from './status.ts';
 import type { Supervisor } from './supervisor.ts';
 
-export interface ApiOptions {
-  readonly host: RunnerHost;
-  readonly supervisor: Supervisor;
-  readonly own: readonly OwnPipeline[];
-  readonly logger: Logger;
-}
+type ApiOptions = Pick<ManagedOptions, 'host' | 'own' | 'logger'> & { readonly supervisor: Supervisor };
 
 /** How long `tap` waits for a batch. */
 const tapMsMax = 10_000;
@@ -98,10 +89,7 @@ function refuseIfOwn({ own, host }: ApiOptions, { tenant, name, isFromSettings, 
   );
 }
 
-async function find(
-  { host }: ApiOptions,
-  { tenant, name }: Pick<PipelineRecord, 'tenant' | 'name'>,
-): Promise<PipelineRecord> {
+async function find({ host }: ApiOptions, { tenant, name }: Place): Promise<PipelineRecord> {
   const all = await host.controlPlane.pipelines.list(tenant);
   const found = all.find((record) => record.name === name);
   if (found) return found;
@@ -112,13 +100,7 @@ async function find(
   );
 }
 
-function status({ host, supervisor }: ApiOptions, record: PipelineRecord): Promise<PipelineStatus> {
-  const key = `${record.tenant}/${record.name}`;
-  return statusOf(host, record, {
-    managed: supervisor.pipelines.get(key) ?? supervisor.ended.get(key),
-    isLive: supervisor.isOwn(record),
-  });
-}
+const status = ({ host, supervisor }: ApiOptions, record: PipelineRecord) => statusOf(host, supervisor, record);
 
 async function checkAndApply(
   options: ApiOptions,
@@ -134,21 +116,14 @@ async function checkAndApply(
     throw error;
   }
   const { name } = spec;
+  const message = `this isn't the name in the address. Send the file to /api/pipelines/${name}`;
   if (verb === 'apply' && name !== request.name)
-    return {
-      problems: [
-        {
-          line: undefined,
-          field: 'metadata.name',
-          message: `this isn't the name in the address. Send the file to /api/pipelines/${name}`,
-        },
-      ],
-    };
-  const before = (await options.host.controlPlane.pipelines.list(tenant)).find((record) => record.name === name);
+    return { problems: [{ line: undefined, field: 'metadata.name', message }] };
+  const before = await recordOf(options.host, { tenant, name });
   const refused = [
     ...(verb === 'apply' ? permissionProblems(spec, options.host.config) : []),
     ...(await rollupProblems(options.host, { tenant, id: '' }, spec)),
-    ...(await windowProblems(options.host, tenant, spec)),
+    ...(before ? await windowProblems(options.host, before, spec) : []),
   ];
   if (refused.length === 0) refused.push(...(await doubleCounts(options, { tenant, spec, baseDir, signal }, before)));
   const problems = refused.length > 0 ? refused : await stepProblems(options, spec, request, signal);
@@ -188,32 +163,13 @@ async function stepProblems(
   { tenant, baseDir }: PipelineRequest,
   signal: AbortSignal,
 ): Promise<PipelineProblem[]> {
-  const monitors = new Map(spec.steps.map(({ id }) => [id, new StepMonitor(() => new ArrowMeter())]));
   try {
-    await checkPipeline({
-      spec,
-      types: stepTypes,
-      host,
-      tenant,
-      baseDir,
-      logger,
-      signal,
-      monitors,
-      pipelineId: '',
-      epoch: 0,
-      stepBytesMax: () => 0,
-    });
+    await checkPipeline({ spec, types: stepTypes, host, tenant, baseDir, logger, signal });
     return [];
   } catch (error) {
     if (!(error instanceof StepError)) throw error;
     if (error.cause instanceof GrpcError && error.cause.code === Status.UNAVAILABLE) throw error.cause;
-    return [
-      {
-        line: error.step.line,
-        field: fieldOf(error.step),
-        message: error.reason.replace(/^line \d+, column \d+/, 'in its SQL, $&'),
-      },
-    ];
+    return [problemAt(error.step, error.reason.replace(/^line \d+, column \d+/, 'in its SQL, $&'))];
   }
 }
 

@@ -1,7 +1,7 @@
 import { defaultTenant } from '@signaldb/access';
 import type { RunnerHost } from '../host.ts';
 import { spanMetricsName, spanMetricsPipeline } from '../presets/span-metrics.ts';
-import { changePipeline, withFile } from './changes.ts';
+import { changePipeline, recordOf, withFile } from './changes.ts';
 import type { OwnPipeline } from './own-pipelines.ts';
 
 const removed = 'its file is not in runner.files any more. Add it again, or delete the pipeline';
@@ -46,7 +46,7 @@ export function settingsApplier(host: RunnerHost, own: readonly OwnPipeline[]): 
       if (tenants.has(tenant) || own.some((one) => one.tenant === tenant && one.name === spanMetricsName)) continue;
       // The first spans of a new tenant are stored before its pipeline exists.
       const yaml = spanMetricsPipeline(isFirst ? 'now' : 'beginning');
-      const before = (await controlPlane.pipelines.list(tenant)).find(({ name }) => name === spanMetricsName);
+      const before = await recordOf(host, { tenant, name: spanMetricsName });
       const isKept = before && (!before.isFromSettings || before.yaml === spanMetricsPipeline('beginning'));
       if (!isKept) await apply({ tenant, name: spanMetricsName, yaml, baseDir: '' });
       tenants.add(tenant);

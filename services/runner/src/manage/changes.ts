@@ -1,19 +1,24 @@
 // Changes of the pipelines in the control plane's state.
+
 import { randomUUID } from 'node:crypto';
 import { GrpcError, Status } from '@signaldb/grpc';
+import { loadTable } from '@signaldb/iceberg';
 import { type PipelineSpec, readPipeline } from '@signaldb/pipeline';
 import type { PipelineChange, PipelineRecord } from '@signaldb/protocol';
 import { signalViews } from '@signaldb/tables';
 import type { RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
 import type { TableSourceConfig } from '../steps/table-source.ts';
-import { releaseHold } from '../tables/holds.ts';
+import { holdProperty, setProperty } from '../tables/properties.ts';
 
-type Place = Pick<PipelineRecord, 'tenant' | 'name'>;
+export type Place = Pick<PipelineRecord, 'tenant' | 'name'>;
 
 const attemptsMax = 10;
 
 export const newPipelineId = (): string => randomUUID().replaceAll('-', '').slice(0, 16);
+
+export const recordOf = async ({ controlPlane }: Pick<RunnerHost, 'controlPlane'>, { tenant, name }: Place) =>
+  (await controlPlane.pipelines.list(tenant)).find((record) => record.name === name);
 
 /** Undefined if the file can't be read, for example because a newer version has stored it. */
 export function specOf({ name, yaml }: Pick<PipelineRecord, 'name' | 'yaml'>): PipelineSpec | undefined {
@@ -35,7 +40,7 @@ export async function changePipeline(
   changeOf: (before: PipelineRecord | undefined) => PipelineChange['change'] | undefined,
 ): Promise<void> {
   for (let attempt = 1; ; attempt++) {
-    const before = (await controlPlane.pipelines.list(tenant)).find((record) => record.name === name);
+    const before = await recordOf({ controlPlane }, { tenant, name });
     const change = changeOf(before);
     if (change === undefined) return;
     try {
@@ -45,18 +50,23 @@ export async function changePipeline(
       throw error;
     }
     const kept = change === null ? [] : sourcesOf(name, change.yaml ?? before?.yaml);
-    for (const { table, id } of sourcesOf(name, before?.yaml))
-      if (!kept.some((other) => other.table === table && other.id === id))
-        await releaseHold(catalog, tenant, table, name, id);
+    for (const { table, hold } of sourcesOf(name, before?.yaml)) {
+      if (kept.some((other) => other.table === table && other.hold === hold)) continue;
+      const { properties = {} } = (await loadTable(catalog, tenant, table)) ?? {};
+      if (hold in properties) await setProperty(catalog, { tenant, table }, hold, undefined);
+    }
     return;
   }
 }
 
-function sourcesOf(name: string, yaml = ''): { readonly id: string; readonly table: string }[] {
+function sourcesOf(name: string, yaml = ''): { readonly hold: string; readonly table: string }[] {
   const sources = specOf({ name, yaml })?.steps.filter(({ role, type }) => role === 'source' && type === 'table') ?? [];
   return sources.flatMap(({ id, config }) => {
     const { table } = config as TableSourceConfig;
-    return [...new Set([table, signalViews.get(table) ?? table])].map((one) => ({ id, table: one }));
+    return [...new Set([table, signalViews.get(table) ?? table])].map((one) => ({
+      hold: holdProperty(name, id),
+      table: one,
+    }));
   });
 }
 

@@ -1,9 +1,8 @@
 // Pipelines that feed each other would copy each row without end.
 import { resolve, sep } from 'node:path';
-import { type PipelineSpec, type StepSpec, stepsBelow } from '@signaldb/pipeline';
+import { type PipelineSpec, problemAt, type StepSpec, stepsBelow } from '@signaldb/pipeline';
 import type { PipelineProblem } from '@signaldb/protocol';
 import { tableOfSource } from '../steps/table-source.ts';
-import { fieldOf } from './own-pipelines.ts';
 
 export interface PlacedPipeline {
   readonly spec: PipelineSpec;
@@ -49,7 +48,7 @@ function problemOf(path: readonly Flow[]): PipelineProblem {
   const [{ step, from }] = path as [Flow];
   const circle = [from, ...path.map(({ to, pipeline }) => `${to} (pipeline "${pipeline}")`)].join(' → ');
   const message = `its rows would be read again and again, in a circle: ${circle}. Write them to another place, or delete one of the pipelines`;
-  return { line: step.line, field: `${fieldOf(step)}.config`, message };
+  return problemAt(step, message, '.config');
 }
 
 function flowsOf({ spec, baseDir }: PlacedPipeline, tables: { has(name: string): boolean }): Flow[] {

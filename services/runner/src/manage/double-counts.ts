@@ -1,18 +1,17 @@
 // Finds the ways in which a pipeline would count rows twice. The checkpoints in a table's properties say from which
 // tables and files its rows came, also after their pipeline was deleted or reset.
-import { markedLogs, type TableMetadata } from '@signaldb/iceberg';
-import { type Checkpoint, type PipelineSpec, type StepSpec, stepsBelow } from '@signaldb/pipeline';
+import { quoteIdentifier } from '@signaldb/duckdb/syntax';
+import { loadTable, markedLogs, type TableMetadata } from '@signaldb/iceberg';
+import { type Checkpoint, type PipelineSpec, problemAt, type StepSpec, stepsBelow } from '@signaldb/pipeline';
 import { hasReadFiles } from '@signaldb/pipeline-steps';
 import { type PipelineProblem, producerMarkOf, producerProperty } from '@signaldb/protocol';
 import { isKeyedTable, signalTableOf } from '@signaldb/tables';
 import type { RunnerHost } from '../host.ts';
 import { sourceSql, type TableSourceConfig, tableOfSource } from '../steps/table-source.ts';
-import { loadTable } from '../tables/load-table.ts';
 import { replacedRowsProblem, type TablePosition } from '../tables/positions.ts';
-import { isQueryFault, Queries, quoteName } from '../tables/query.ts';
+import { isQueryFault, Queries } from '../tables/query.ts';
 import { specOf } from './changes.ts';
 import { circleProblems } from './circles.ts';
-import { fieldOf } from './own-pipelines.ts';
 
 /** A pipeline that is about to start. */
 export interface Start {
@@ -33,12 +32,6 @@ interface StoreConfig {
   readonly allow_duplicates: boolean;
 }
 
-const problemAt = (step: StepSpec, message: string): PipelineProblem => ({
-  line: step.line,
-  field: `${fieldOf(step)}.config.table`,
-  message,
-});
-
 export async function doubleCountProblems(host: RunnerHost, start: Start): Promise<PipelineProblem[]> {
   const { tenant, spec, progress } = start;
   const tables = await host.controlPlane.tableLocations(tenant);
@@ -58,11 +51,11 @@ export async function doubleCountProblems(host: RunnerHost, start: Start): Promi
     const below = stepsBelow(spec, source.id);
     const rollup = below.find(({ type }) => type === 'rollup');
     if (config && rollup && (isKeyedTable(metadata?.properties ?? {}) || config.rewrites === 'read'))
-      problems.push(problemAt(source, replacedRowsProblem(config.table, rollup.id)));
+      problems.push(problemAt(source, replacedRowsProblem(config.table, rollup.id), '.config.table'));
     else if (!config || (config.from === 'beginning' && metadata))
       for (const store of below.filter(addsUpRows))
         if (await hasRowsAlready(host, start, { source, uuid: metadata?.['table-uuid'], store }))
-          problems.push(problemAt(store, againProblem(source, store)));
+          problems.push(problemAt(store, againProblem(source, store), '.config.table'));
   }
   return problems;
 }
@@ -104,7 +97,7 @@ async function hasRowsAlready(
       : await hasReadFiles(source, baseDir, positions);
   const hasOtherWriters = !isShared && (checkpoints.length === 0 || markedLogs(metadata).length > 0);
   const queries = new Queries(host, start);
-  if (!(wasRead || hasOtherWriters) || (await queries.isEmpty(`SELECT 1 FROM ${quoteName(table)}`))) return false;
+  if (!(wasRead || hasOtherWriters) || (await queries.isEmpty(`SELECT 1 FROM ${quoteIdentifier(table)}`))) return false;
   const isCopy = store.type === 'table' && store.inputs.includes(source.id);
   if (source.type !== 'table' || (wasRead && !isCopy)) return wasRead;
   if (store.type === 'rollup') return checkpoints.length === 0;
@@ -120,12 +113,12 @@ function checkpointsIn({ properties }: TableMetadata, producerPrefix: string): C
 /** Whether a query and a table have a row that is equal in all columns that both have. Undefined if that can't be said. */
 async function sharesRows(queries: Queries, sql: string, table: string): Promise<boolean | undefined> {
   try {
-    const stored = await queries.columns(quoteName(table));
-    const shared = [...(await queries.columns(sql)).keys()].filter((name) => stored.has(name)).map(quoteName);
+    const stored = await queries.columns(quoteIdentifier(table));
+    const shared = [...(await queries.columns(sql)).keys()].filter((name) => stored.has(name)).map(quoteIdentifier);
     if (shared.length === 0) return undefined;
     const hashes = (from: string) => `SELECT hash(${shared.map((name) => `${name}::VARCHAR`).join(', ')}) FROM ${from}`;
     return !(await queries.isEmpty(
-      `FROM (${hashes(`(${sql}\n)`)}) a(h) SEMI JOIN (${hashes(quoteName(table))}) b(h) USING (h)`,
+      `FROM (${hashes(`(${sql}\n)`)}) a(h) SEMI JOIN (${hashes(quoteIdentifier(table))}) b(h) USING (h)`,
     ));
   } catch (error) {
     if (!isQueryFault(error)) throw error;

@@ -15,6 +15,7 @@ import type { Logger, Metrics } from '@signaldb/runtime';
 import { backoffMs, pause } from '@signaldb/runtime/async';
 import type { RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
+import { type Place, recordOf } from './changes.ts';
 import { doubleCountProblems } from './double-counts.ts';
 import { type OwnPipeline, permissionProblems } from './own-pipelines.ts';
 import { rollupProblems } from './rollup-tables.ts';
@@ -49,7 +50,7 @@ export class ManagedPipeline {
   #failure: { readonly message: string; readonly done: RunState['done'] } | undefined;
   #failures = 0;
   readonly #options: ManagedOptions;
-  readonly #place: Pick<PipelineRecord, 'tenant' | 'name'>;
+  readonly #place: Place;
   readonly #logger: Logger;
   runId = '';
   #newestEpoch = 0;
@@ -109,15 +110,13 @@ export class ManagedPipeline {
 
   /** Each attempt has a new epoch, so that nothing that an earlier one has sent can change the checkpoint any more. */
   async #claim(): Promise<PipelineRecord | undefined> {
-    const { controlPlane, membership } = this.#options.host;
-    const { tenant, name } = this.#place;
-    const read = async () => (await controlPlane.pipelines.list(tenant)).find((record) => record.name === name);
+    const { host } = this.#options;
     this.epoch = 0;
-    const before = await read();
+    const before = await recordOf(host, this.#place);
     if (before?.state !== 'running') return undefined;
-    this.epoch = await this.#change(before.epoch, { runnerId: membership.serviceId });
+    this.epoch = await this.#change(before.epoch, { runnerId: host.membership.serviceId });
     // The former runner may have recorded a round between the first read and the change.
-    const record = await read();
+    const record = await recordOf(host, this.#place);
     this.notice(record?.epoch ?? Number.POSITIVE_INFINITY);
     this.#attempt.signal.throwIfAborted();
     return record;

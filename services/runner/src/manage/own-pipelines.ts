@@ -6,8 +6,8 @@ import {
   nameOfFile,
   PipelineFileError,
   type PipelineSpec,
-  pathOf,
   permissionsOf,
+  problemAt,
   problemText,
   readPipeline,
 } from '@signaldb/pipeline';
@@ -54,12 +54,6 @@ export function permissionProblems(spec: PipelineSpec, { allow }: Pick<RunnerCon
     const missing = permissionsOf(step, stepTypes).filter((permission) => !allow.includes(permission));
     if (missing.length === 0) return [];
     const message = `the step "${step.id}" needs the permission for ${missing.join(' and ')}. An operator can add it to runner.allow, or the file to runner.files. "signaldb run --local" runs it on this machine`;
-    return [{ line: step.line, field: fieldOf(step), message }];
+    return [problemAt(step, message)];
   });
-}
-
-/** The field of a step in the file, such as `spec.sinks[0]`. */
-export function fieldOf(step: PipelineSpec['steps'][number]): string {
-  const [spec, list, index] = pathOf(step);
-  return `${String(spec)}.${String(list)}[${String(index)}]`;
 }

@@ -1,15 +1,14 @@
 // A rollup reads its totals, adds a round's rows and writes them back. So no other step may write to its table.
-import { type PipelineSpec, type StepSpec, stepsBelow } from '@signaldb/pipeline';
+import { loadTable } from '@signaldb/iceberg';
+import { type PipelineSpec, problemAt, type StepSpec } from '@signaldb/pipeline';
 import { type PipelineProblem, type PipelineRecord, producerProperty } from '@signaldb/protocol';
 import type { RunnerHost } from '../host.ts';
-import { loadTable } from '../tables/load-table.ts';
 import { producerOf } from '../tables/table-output.ts';
 import { specOf } from './changes.ts';
-import { fieldOf } from './own-pipelines.ts';
 
 type Pipeline = Pick<PipelineRecord, 'tenant' | 'name' | 'id'>;
 
-/** A step that reads or writes a table. */
+/** A step that writes a table. */
 interface TableUse {
   readonly pipeline: Pipeline;
   readonly step: StepSpec;
@@ -18,14 +17,13 @@ interface TableUse {
 
 const usesOf = (pipeline: Pipeline, spec: PipelineSpec | undefined): TableUse[] =>
   (spec?.steps ?? [])
-    .filter(({ type }) => type === 'table' || type === 'rollup')
+    .filter(({ type, role }) => (type === 'table' && role === 'sink') || type === 'rollup')
     .map((step) => ({ pipeline, step, table: (step.config as { table: string }).table }));
 
 const isRollup = ({ step }: TableUse): boolean => step.type === 'rollup';
-const isSource = ({ step }: TableUse): boolean => step.role === 'source';
 
 /**
- * The steps of a pipeline that share a rollup's table with another step of the tenant, or that would add up its totals.
+ * The steps of a pipeline that share a rollup's table with another step of the tenant.
  * @param id is empty for a file that is only checked. A pipeline that exists keeps the tables that it alone has written to
  */
 export async function rollupProblems(
@@ -37,45 +35,34 @@ export async function rollupProblems(
   const mayShare = ({ name, yaml }: PipelineRecord) =>
     name !== spec.name && own.some(({ table }) => yaml.toLowerCase().includes(table.toLowerCase()));
   const records = own.length > 0 ? (await host.controlPlane.pipelines.list(tenant)).filter(mayShare) : [];
-  const writers = [...own, ...records.flatMap((record) => usesOf(record, specOf(record)))].filter(
-    (use) => !isSource(use),
-  );
+  const writers = [...own, ...records.flatMap((record) => usesOf(record, specOf(record)))];
   const problems: PipelineProblem[] = [];
   for (const use of own)
     for (const other of writers) {
-      if (other === use || other.table.toLowerCase() !== use.table.toLowerCase()) continue;
-      const message = problemOf(use, other, spec);
-      if (!message || (id !== '' && !own.includes(other) && (await keepsTable(host, use, other)))) continue;
-      problems.push({ line: use.step.line, field: `${fieldOf(use.step)}.config.table`, message });
+      if (other === use || other.table.toLowerCase() !== use.table.toLowerCase() || ![use, other].some(isRollup))
+        continue;
+      if (id !== '' && !own.includes(other) && (await keepsTable(host, use, other))) continue;
+      const message = `the step "${other.step.id}" of the pipeline "${other.pipeline.name}" writes to ${use.table} too, and the two would overwrite each other's totals. Name another table, or give one rollup all inputs`;
+      problems.push(problemAt(use.step, message, '.config.table'));
       break;
     }
   return problems;
 }
 
-function problemOf(use: TableUse, writer: TableUse, spec: PipelineSpec): string | undefined {
-  const other = `the step "${writer.step.id}" of the pipeline "${writer.pipeline.name}"`;
-  if (!isSource(use))
-    return isRollup(use) || isRollup(writer)
-      ? `${other} writes to ${use.table} too, and the two would overwrite each other's totals. Name another table, or give one rollup all inputs`
-      : undefined;
-  const rollup = isRollup(writer) && stepsBelow(spec, use.step.id).find(({ type }) => type === 'rollup');
-  return rollup
-    ? `${other} writes totals to ${use.table} again and again, which "${rollup.id}" would add up. Read the input of that rollup instead`
-    : undefined;
-}
-
 /** The rollups of a changed file that would mix windows of two lengths in their table. */
-export async function windowProblems(host: RunnerHost, tenant: string, spec: PipelineSpec): Promise<PipelineProblem[]> {
-  const before = (await host.controlPlane.pipelines.list(tenant)).find(({ name }) => name === spec.name);
-  if (!before) return [];
+export async function windowProblems(
+  host: RunnerHost,
+  before: PipelineRecord,
+  spec: PipelineSpec,
+): Promise<PipelineProblem[]> {
   const everyOf = ({ step }: TableUse) => (step.config as { every: number }).every;
   const former = usesOf(before, specOf(before)).filter(isRollup);
   const problems: PipelineProblem[] = [];
   for (const use of usesOf(before, spec).filter(isRollup)) {
     const hasChanged = former.some((other) => other.table === use.table && everyOf(other) !== everyOf(use));
-    if (!hasChanged || !(await loadTable(host.catalog, tenant, use.table))) continue;
+    if (!hasChanged || !(await loadTable(host.catalog, before.tenant, use.table))) continue;
     const message = `the table ${use.table} has windows of another length. Name a new table, or pause the pipeline and drop this one`;
-    problems.push({ line: use.step.line, field: `${fieldOf(use.step)}.config.every`, message });
+    problems.push(problemAt(use.step, message, '.config.every'));
   }
   return problems;
 }

@@ -1,19 +1,24 @@
+import { loadTable } from '@signaldb/iceberg';
 import { deliveryOf, type PipelineSpec } from '@signaldb/pipeline';
 import type { PipelineRecord, PipelineStatus } from '@signaldb/protocol';
 import type { RunnerHost } from '../host.ts';
 import { deadLetterTableOf } from '../steps/dead-letters.ts';
 import { stepTypes } from '../steps/step-types.ts';
-import { loadTable } from '../tables/load-table.ts';
 import { lagOf, type TablePosition } from '../tables/positions.ts';
 import { specOf } from './changes.ts';
-import { type ManagedPipeline, progressOf } from './managed-pipeline.ts';
+import { progressOf } from './managed-pipeline.ts';
+import type { Supervisor } from './supervisor.ts';
 
-/** The state of a pipeline with its graph. `managed` has the live figures, if this runner runs it. */
+/** The state of a pipeline with its graph, and with live figures if this runner runs it. */
 export async function statusOf(
   host: RunnerHost,
+  supervisor: Supervisor,
   record: PipelineRecord,
-  { managed, isLive }: { readonly managed: ManagedPipeline | undefined; readonly isLive: boolean },
 ): Promise<PipelineStatus> {
+  const key = `${record.tenant}/${record.name}`;
+  const managed = supervisor.pipelines.get(key) ?? supervisor.ended.get(key);
+  const isLive = supervisor.isOwn(record);
+  const monitors = managed?.runId === record.runId ? managed.monitors : undefined;
   const spec = specOf(record);
   const saved = progressOf(record);
   const isCurrent = managed?.runId === record.runId && record.state === 'running';
@@ -35,24 +40,10 @@ export async function statusOf(
     isLive,
     steps: (spec?.steps ?? []).map((step) => {
       const { id, role, type, inputs } = step;
-      const {
-        rowsIn = 0,
-        rowsOut = 0,
-        rowsRejected = 0,
-        meter,
-      } = (managed?.runId === record.runId && managed.monitors.get(id)) || {};
+      const { rowsIn = 0, rowsOut = 0, rowsRejected = 0, meter } = monitors?.get(id) ?? {};
       const rowsPerSecond = (isCurrent && meter?.figures().arrow_rows_per_second) || 0;
-      return {
-        id,
-        role,
-        type,
-        inputs,
-        delivery: deliveryOf(step, spec!, stepTypes),
-        rowsIn,
-        rowsOut,
-        rowsRejected,
-        rowsPerSecond,
-      };
+      const delivery = deliveryOf(step, spec!, stepTypes);
+      return { id, role, type, inputs, delivery, rowsIn, rowsOut, rowsRejected, rowsPerSecond };
     }),
   };
 }

@@ -1,16 +1,43 @@
 import { expect, it } from '@jest/globals';
-import { aggregatesOf } from './aggregates.ts';
+import { jsonRows } from '@signaldb/pipeline';
+import { localQueries } from '../testing/local-queries.ts';
+import { aggregatesOf, isMergeable } from './aggregates.ts';
+
+const queries = localQueries();
+const rows = 'SELECT nullif(range, 3) AS a, range % 3 AS part FROM range(8)';
 
 it.each([
-  ["COUNT(*) filter (where (a > 1) AND b = ')')", ['x']],
-  ['max(coalesce(a, 0))', ['x']],
-  ['avg(a / 1e6)', ['x', 'x_sum', 'x_count']],
-  ['count(DISTINCT a)', undefined],
-  ['median(a)', undefined],
-  ['sum(a) / count(*)', undefined],
-  ['max(a) - min(a)', undefined],
-  ['sum(a) OVER ()', undefined],
-  ['sum(a', undefined],
-])('a rollup takes only what can be merged: %s', (text, columns) => {
-  expect(aggregatesOf('x', text)?.map(({ name }) => name)).toEqual(columns);
+  'count(*)',
+  "COUNT(*) filter (where (a > 1) AND part::VARCHAR <> ')')",
+  'count_if(a > 100)',
+  'sum(a) -- in cents',
+  '/* mean */ avg(a / 4)',
+  'max(coalesce(a, 0))',
+  'min(a) FILTER (part = 1)',
+  'bool_and(a < 7)',
+  'bit_or(a)',
+  'count(*) FILTER (a IN (SELECT 1))',
+])('the parts of %s merge to its value for all rows', async (text) => {
+  expect(await isMergeable(queries, text)).toBe(true);
+  const columns = aggregatesOf('x', text)!;
+  const parts = `SELECT ${columns.map(({ name, ofRows }) => `${ofRows} AS ${name}`)} FROM (${rows}) GROUP BY part`;
+  const sql = `SELECT (SELECT ${columns[0]!.merged} FROM (${parts})) = (SELECT ${text}\nFROM (${rows})) AS same`;
+  expect((await queries.all({ sql })).batches.flatMap(jsonRows)).toEqual([{ same: true }]);
+});
+
+it.each([
+  'count(DISTINCT a)',
+  'count(/**/ distinct(a))',
+  'median(a)',
+  'sum(a) / count(*)',
+  'max(a) - min(a)',
+  'max(a, 3)',
+  'max(a)::VARCHAR',
+  'max(a).abs()',
+  'sum(a) OVER ()',
+  'sum(a) AS b',
+  'sum(a), 1',
+  'sum(a',
+])('a rollup rejects %s', async (text) => {
+  expect(await isMergeable(queries, text)).toBe(false);
 });

@@ -1,5 +1,7 @@
 // The aggregates of a rollup. Each can be computed from its results for parts of the rows, so late rows can be added.
-import { quoteName } from '../tables/query.ts';
+import { quoteIdentifier, type TreeNode, tokensOf } from '@signaldb/duckdb/syntax';
+import type { Queries } from '../tables/query.ts';
+import { plainSelectOf } from './sql-syntax.ts';
 
 /** A column of a rollup's table. */
 export interface Aggregate {
@@ -14,23 +16,38 @@ const functions = ['count', 'count_if', 'sum', 'min', 'max', 'avg', 'bool_and', 
 
 export const aggregateAdvice = `write one call of ${functions.join(', ')}, such as "count(*) FILTER (WHERE status_code = 2)". DISTINCT and quantiles can't take late rows: count by bucket instead`;
 
-/** The columns for `name: text`. Undefined if the text isn't one call of a known function. */
+/** Whether SQL is one call, without anything that keeps its results for parts of the rows from being merged. */
+export async function isMergeable(queries: Pick<Queries, 'all'>, text: string): Promise<boolean> {
+  const [call, second] = ((await plainSelectOf(queries, `SELECT ${text}\nFROM input`))?.select_list ??
+    []) as TreeNode[];
+  if (
+    call?.class !== 'FUNCTION' ||
+    second ||
+    call.alias ||
+    call.distinct ||
+    call.export_state ||
+    (call.children?.length ?? 0) > 1
+  )
+    return false;
+  return [...functions, 'count_star'].includes(call.function_name ?? '');
+}
+
+/** The columns for `name: text`. Undefined if the text doesn't begin with a known function. */
 export function aggregatesOf(name: string, text: string): Aggregate[] | undefined {
-  let outline = text.replace(/'[^']*'|"[^"]*"/g, 'x').trim();
-  if (/^\w+\s*\(\s*DISTINCT\b|--|\/\*/i.test(outline)) return undefined;
-  for (let before = ''; before !== outline; ) [before, outline] = [outline, outline.replace(/\([^()]*\)/g, '·')];
-  const called = /^(\w+)\s*·(\s*FILTER\s*·)?$/i.exec(outline)?.[1]?.toLowerCase();
-  if (called === undefined || !functions.includes(called)) return undefined;
-  const call = text.trim().slice(called.length);
+  const [first] = tokensOf(text);
+  const called = first?.text.toLowerCase() ?? '';
+  if (!functions.includes(called)) return undefined;
+  // The line end closes a comment.
+  const call = `${text.slice(first!.end)}\n`;
   const count = (column: string, fn: string) => ({
     name: column,
     ofRows: `coalesce(${fn}${call}, 0)::BIGINT`,
-    merged: `coalesce(sum(${quoteName(column)}), 0)::BIGINT`,
+    merged: `coalesce(sum(${quoteIdentifier(column)}), 0)::BIGINT`,
   });
   const plain = (column: string, fn: string) => ({
     name: column,
     ofRows: `${fn}${call}`,
-    merged: `${fn}(${quoteName(column)})`,
+    merged: `${fn}(${quoteIdentifier(column)})`,
   });
   if (called !== 'avg') return [called.startsWith('count') ? count(name, called) : plain(name, called)];
   const parts = [plain(`${name}_sum`, 'sum'), count(`${name}_count`, 'count')] as const;

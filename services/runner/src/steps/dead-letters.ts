@@ -1,8 +1,9 @@
+import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb/syntax';
+import { loadTable } from '@signaldb/iceberg';
 import { deadLettersType, type PipelineSpec, type SinkType } from '@signaldb/pipeline';
 import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
-import { loadTable } from '../tables/load-table.ts';
-import { Queries, quoteName, quoteText } from '../tables/query.ts';
+import { Queries } from '../tables/query.ts';
 import { TableOutput } from '../tables/table-output.ts';
 import { retention, userTable } from './output-config.ts';
 
@@ -25,9 +26,9 @@ export const deadLetterSink: SinkType<Config, RunnerHost> = {
       write: ({ rows }) => output.write(rows),
       async *readLetters({ after, through }) {
         if (!(await loadTable(host.catalog, context.tenant, table))) return;
-        const own = `pipeline_id = ${quoteText(context.pipelineId)} AND round > ${after} AND round <= ${through}`;
+        const own = `pipeline_id = ${quoteLiteral(context.pipelineId)} AND round > ${after} AND round <= ${through}`;
         yield* new Queries(host, context).rows({
-          sql: `SELECT step, reason, event_type, payload FROM ${quoteName(table)} WHERE ${own}`,
+          sql: `SELECT step, reason, event_type, payload FROM ${quoteIdentifier(table)} WHERE ${own}`,
         });
       },
     };

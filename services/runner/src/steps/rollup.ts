@@ -1,7 +1,9 @@
 // A rollup keeps no state but its table. Each round aggregates its own rows, adds the table's rows of the same groups,
 // and replaces these. So a row counts in the window of its own time, however late it comes.
+import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb/syntax';
 import { MisfitError } from '@signaldb/fit-rows';
 import { concatBatches } from '@signaldb/flight';
+import { loadTable } from '@signaldb/iceberg';
 import {
   arrowBatchType,
   type Batch,
@@ -18,10 +20,9 @@ import {
 import { DataType, type RecordBatch, type Schema } from 'apache-arrow';
 import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
-import { loadTable } from '../tables/load-table.ts';
-import { Queries, quoteName, quoteText } from '../tables/query.ts';
+import { Queries } from '../tables/query.ts';
 import { keyOf, TableOutput } from '../tables/table-output.ts';
-import { type Aggregate, aggregateAdvice, aggregatesOf } from './aggregates.ts';
+import { type Aggregate, aggregateAdvice, aggregatesOf, isMergeable } from './aggregates.ts';
 import { queryBatch } from './batch-query.ts';
 import { allowDuplicates, retention, userTable } from './output-config.ts';
 
@@ -73,6 +74,9 @@ export const rollupProcessor: ProcessorType<Config, RunnerHost> = {
       throw new PermanentError(
         `it sends totals again and again, which "${next.id}" would add up. Give both rollups the same input`,
       );
+    for (const [name, text] of Object.entries(step.config.aggregates))
+      if (!(await isMergeable(new Queries(host, context), text)))
+        throw new PermanentError(`config.aggregates.${name}: ${aggregateAdvice}`);
     const metadata = await loadTable(host.catalog, context.tenant, step.config.table);
     return new Rollup(step, context, host, metadata && keyOf(metadata));
   },
@@ -175,20 +179,20 @@ class Rollup implements Processor {
 
   #mergeSql(inputs: readonly string[], table?: string): string {
     const key = this.#key();
-    const keys = key.map(quoteName).join(', ');
+    const keys = key.map(quoteIdentifier).join(', ');
     const columns = [
       ...[windowColumn, ...this.#config.by].map((name) => ({
         name,
-        merged: key.includes(name) ? quoteName(name) : `any_value(${quoteName(name)})`,
+        merged: key.includes(name) ? quoteIdentifier(name) : `any_value(${quoteIdentifier(name)})`,
       })),
       ...this.#aggregates,
       ...(this.#hasGroupKey ? [{ name: groupColumn, merged: groupColumn }] : []),
     ];
     const select = (from: string) =>
-      `SELECT ${columns.map(({ name }) => quoteName(name)).join(', ')} FROM ${quoteName(from)}`;
+      `SELECT ${columns.map(({ name }) => quoteIdentifier(name)).join(', ')} FROM ${quoteIdentifier(from)}`;
     const own = inputs.map(select).join(' UNION ALL ');
     const stored = table === undefined ? '' : ` UNION ALL ${select(table)} SEMI JOIN (${own}) USING (${keys})`;
-    const merged = columns.map(({ name, merged }) => `${merged} AS ${quoteName(name)}`);
+    const merged = columns.map(({ name, merged }) => `${merged} AS ${quoteIdentifier(name)}`);
     return `SELECT ${merged.join(', ')} FROM (${own}${stored}) GROUP BY ${keys}`;
   }
 
@@ -197,7 +201,7 @@ class Rollup implements Processor {
     const { time, every, by } = this.#config;
     const typeOf = (name: string) => fields.find((field) => field.name.toLowerCase() === name.toLowerCase())?.type;
     const required = (name: string, advice = '') =>
-      `coalesce(input.${quoteName(name)}, error(${quoteText(`${name} is null${advice}`)}))`;
+      `coalesce(input.${quoteIdentifier(name)}, error(${quoteLiteral(`${name} is null${advice}`)}))`;
     this.#hasGroupKey ??= by.some((name) => !DataType.isUtf8(typeOf(name)));
     const timeType = typeOf(time);
     if (timeType && !DataType.isInt(timeType) && !DataType.isTimestamp(timeType) && !DataType.isDate(timeType))
@@ -206,20 +210,20 @@ class Rollup implements Processor {
       );
     const us = DataType.isInt(timeType)
       ? `(${required(time)}::BIGINT // 1000)`
-      : `coalesce(epoch_us(${required(time)}), error(${quoteText(`${time} is infinite`)}))`;
+      : `coalesce(epoch_us(${required(time)}), error(${quoteLiteral(`${time} is infinite`)}))`;
     const everyUs = every * 1000;
     const window = `make_timestamp(${us} - (${us} % ${everyUs} + ${everyUs}) % ${everyUs})::TIMESTAMPTZ`;
     const keys = by.map((name) => {
-      const column = `input.${quoteName(name)}`;
-      if (DataType.isUtf8(typeOf(name))) return `coalesce(${column}, '') AS ${quoteName(name)}`;
+      const column = `input.${quoteIdentifier(name)}`;
+      if (DataType.isUtf8(typeOf(name))) return `coalesce(${column}, '') AS ${quoteIdentifier(name)}`;
       const advice = ', which the key of this table doesn’t allow. A new table has a group for such rows';
-      return `${this.#hasGroupKey ? column : required(name, advice)} AS ${quoteName(name)}`;
+      return `${this.#hasGroupKey ? column : required(name, advice)} AS ${quoteIdentifier(name)}`;
     });
-    const values = this.#aggregates.map(({ name, ofRows }) => `${ofRows} AS ${quoteName(name)}`);
+    const values = this.#aggregates.map(({ name, ofRows }) => `${ofRows} AS ${quoteIdentifier(name)}`);
     const places = [0, ...by].map((_, i) => i + 1);
     const grouped = `SELECT ${[`${window} AS ${windowColumn}`, ...keys, ...values].join(',\n')}\nFROM input GROUP BY ${places.join(', ')}`;
     if (!this.#hasGroupKey) return grouped;
-    const parts = by.map((name) => keyPartSql(quoteName(name), typeOf(name)));
+    const parts = by.map((name) => keyPartSql(quoteIdentifier(name), typeOf(name)));
     return `SELECT *, to_json([${parts.join(', ')}])::VARCHAR AS ${groupColumn} FROM (${grouped})`;
   }
 }

@@ -1,4 +1,5 @@
-import { noRows, PermanentError, type ProcessorType, type StepSpec } from '@signaldb/pipeline';
+import { tokensOf } from '@signaldb/duckdb/syntax';
+import { noRows, PermanentError, type ProcessorType } from '@signaldb/pipeline';
 import { DataType, type RecordBatch } from 'apache-arrow';
 import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
@@ -29,20 +30,8 @@ export const sqlProcessor: ProcessorType<z.output<typeof config>, RunnerHost> = 
   },
 };
 
-/** Words by which a query may read another table, or treat the rows of a batch as a whole. */
-const beyondRows =
-  /\b(JOIN|TABLE|PIVOT|UNPIVOT|DESCRIBE|SHOW|SUMMARIZE|WITH|GROUP|OVER|ORDER|LIMIT|DISTINCT|SAMPLE|count|sum|min|max|avg)\b|--|\/\*|\$/i;
-
-/** The query of a step with other SQL in the place of `input`, if it plainly works row by row. Undefined in doubt. */
-export function queryOn({ type, config: given }: StepSpec, input: string): string | undefined {
-  const { query } = given as z.output<typeof config>;
-  if (type !== sqlProcessor.name || beyondRows.test(query) || query.match(/\bFROM\b/gi)?.length !== 1) return undefined;
-  const [from] = /\bFROM\s+input\b(?=\s*(WHERE\b|SELECT\b|;?\s*$))/i.exec(query) ?? [];
-  return from && query.replace(from, () => `FROM ${input} AS input`);
-}
-
 /** Writes a column's least and greatest value for `$min` and `$max`. Only constants let a look-up skip files. */
-function withBounds(query: string, { schema, data, numRows }: RecordBatch, name: string): string {
+export function withBounds(query: string, { schema, data, numRows }: RecordBatch, name: string): string {
   const column = data.children[schema.fields.findIndex((field) => field.name === name)];
   if (!column || !DataType.isInt(column.type))
     throw new PermanentError(
@@ -56,7 +45,9 @@ function withBounds(query: string, { schema, data, numRows }: RecordBatch, name:
     if (max === undefined || value > max) max = value;
   }
   const values: Record<string, unknown> = { $min: min ?? 0, $max: max ?? 0 };
-  return query.replace(/'[^']*'|"[^"]*"|--.*|\$m(?:in|ax)\b/g, (found) =>
-    found in values ? `(${values[found]}::BIGINT)` : found,
+  const parameters = [...tokensOf(query)].filter(({ text }) => Object.hasOwn(values, text));
+  return parameters.reduceRight(
+    (sql, { start, end, text }) => `${sql.slice(0, start)}(${values[text]}::BIGINT)${sql.slice(end)}`,
+    query,
   );
 }

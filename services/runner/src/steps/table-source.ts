@@ -1,4 +1,5 @@
-import { currentSchema, type TableMetadata } from '@signaldb/iceberg';
+import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb/syntax';
+import { currentSchema, loadTable, type TableMetadata } from '@signaldb/iceberg';
 import {
   arrowBatchType,
   duration,
@@ -18,8 +19,6 @@ import type { Schema } from 'apache-arrow';
 import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
 import { isAttribute } from '../tables/follow-types.ts';
-import { holdProperty } from '../tables/holds.ts';
-import { loadTable } from '../tables/load-table.ts';
 import {
   firstPosition,
   lagOf,
@@ -28,8 +27,9 @@ import {
   rewriteRules,
   type TablePosition,
 } from '../tables/positions.ts';
-import { isQueryFault, Queries, quoteName, quoteText } from '../tables/query.ts';
-import { queryOn } from './sql.ts';
+import { holdProperty, setProperty } from '../tables/properties.ts';
+import { isQueryFault, Queries } from '../tables/query.ts';
+import { isRowWise, withInput } from './sql-syntax.ts';
 
 const config = z.strictObject({
   table: z.string().min(1),
@@ -59,11 +59,11 @@ export const tableOfSource = (name: string, tables: { has(name: string): boolean
   tables.has(name) ? name : (signalViews.get(name) ?? name);
 
 /** The query for a source's rows. `from` is SQL that stands for the table. */
-export function sourceSql({ table, columns, where }: TableSourceConfig, from = quoteName(table)): string {
-  const matches = columns.map((name) => `name ${name.includes('*') ? 'GLOB' : '='} ${quoteText(name)}`);
+export function sourceSql({ table, columns, where }: TableSourceConfig, from = quoteIdentifier(table)): string {
+  const matches = columns.map((name) => `name ${name.includes('*') ? 'GLOB' : '='} ${quoteLiteral(name)}`);
   const list = columns.some((name) => name.includes('*'))
     ? `COLUMNS(lambda name: ${matches.join(' OR ')})`
-    : columns.map(quoteName).join(', ');
+    : columns.map(quoteIdentifier).join(', ');
   return `SELECT ${list || '*'} FROM ${from}${where ? ` WHERE\n${where}` : ''}`;
 }
 
@@ -83,6 +83,8 @@ class TableSource implements Source {
   #known: { readonly location: string | undefined; readonly metadata: TableMetadata | undefined } | undefined;
   /** Where a new pipeline begins: at the table as it was when this step was opened, however long the others take. */
   #first: TablePosition | undefined;
+  #firstColumn = '';
+  #isNextRowWise: boolean | undefined;
   #heldAt = Number.NEGATIVE_INFINITY;
 
   constructor({ id, config }: StepSpec<TableSourceConfig>, table: string, context: StepContext, host: RunnerHost) {
@@ -101,9 +103,12 @@ class TableSource implements Source {
     if (!metadata && !signalTableOf(table))
       throw new Error(`there is no table "${table}". Create it, or correct the name and its case`);
     // While uncommitted rows are unavailable, the committed ones can be read all the same.
-    if (signalTableOf(table)) this.#shown = await this.#queries.columns(quoteName(table)).catch(() => this.#shown);
+    if (signalTableOf(table))
+      this.#shown = await this.#queries.columns(quoteIdentifier(table)).catch(() => this.#shown);
     const part = metadata && { table, tableUuid: metadata['table-uuid'], snapshots: [] };
-    return (await this.#queries.all({ sql: `FROM (${this.#sql()}\n) LIMIT 0`, ...(part && { part }) })).schema;
+    const { schema } = await this.#queries.all({ sql: `FROM (${this.#sql()}\n) LIMIT 0`, part });
+    this.#firstColumn = schema.fields[0]!.name;
+    return schema;
   }
 
   /** An attribute that only uncommitted rows have is null in the committed ones. */
@@ -112,8 +117,8 @@ class TableSource implements Source {
     const committed = new Set(metadata && currentSchema(metadata).fields.map(({ name }) => name.toLowerCase()));
     const nulls = [...this.#shown]
       .filter(([name]) => metadata && isAttribute(name) && !committed.has(name.toLowerCase()))
-      .map(([name, type]) => `NULL::${type} AS ${quoteName(name)}`);
-    const table = quoteName(this.#config.table);
+      .map(([name, type]) => `NULL::${type} AS ${quoteIdentifier(name)}`);
+    const table = quoteIdentifier(this.#config.table);
     const padded = `(FROM ${table} UNION ALL BY NAME SELECT ${nulls.join(', ')} WHERE false) AS ${table}`;
     return sourceSql(this.#config, nulls.length > 0 ? padded : table);
   }
@@ -146,10 +151,12 @@ class TableSource implements Source {
    * false if that isn't possible. If the query fails, the step has to find the rows that cause it.
    */
   async #readThrough({ step, emit, count }: Shortcut, part: TablePart): Promise<boolean> {
-    const input = `(${this.#sql()}\n)`;
-    const sql = queryOn(step, input);
-    if (sql === undefined) return false;
-    const batches = this.#queries.rowsIfComplete({ sql, part });
+    if (step.type !== 'sql') return false;
+    const [input, { query }] = [this.#sql(), step.config as { query: string }];
+    const empty = { sql: input, part: { ...part, snapshots: [] } };
+    this.#isNextRowWise ??= await isRowWise(this.#queries, query, empty, this.#firstColumn);
+    if (!this.#isNextRowWise) return false;
+    const batches = this.#queries.rowsIfComplete({ sql: withInput(query, input), part });
     try {
       let next = await batches.next().catch((error: unknown) => {
         if (!isQueryFault(error)) throw error;
@@ -159,7 +166,7 @@ class TableSource implements Source {
     } finally {
       await batches.return(undefined);
     }
-    const { batches: counted } = await this.#queries.all({ sql: `SELECT count(*) FROM ${input}`, part });
+    const { batches: counted } = await this.#queries.all({ sql: withInput('SELECT count(*) FROM input', input), part });
     count(Number(counted[0]!.getChildAt(0)!.get(0)));
     return true;
   }
@@ -203,10 +210,12 @@ class TableSource implements Source {
     const behind = first - Number(metadata.properties[this.#hold]);
     const mayWait = behind > 0 && behind < holdLag.snapshots && performance.now() - this.#heldAt < holdLag.ms;
     if (behind === 0 || mayWait || uuid !== metadata['table-uuid']) return;
-    await this.#host.catalog.commitTable(this.#context.tenant, this.#table, {
-      requirements: [{ type: 'assert-table-uuid', uuid }],
-      updates: [{ action: 'set-properties', updates: { [this.#hold]: String(first) } }],
-    });
+    await setProperty(
+      this.#host.catalog,
+      { tenant: this.#context.tenant, table: this.#table, uuid },
+      this.#hold,
+      String(first),
+    );
     this.#heldAt = performance.now();
   }
 }

@@ -1,5 +1,6 @@
 // A derived table follows the types of the rows that it gets. DuckDB says which type holds both the old and the new
 // values. Iceberg widens few types in place, so for the others the column is replaced: see `replacedName`.
+import { quoteIdentifier } from '@signaldb/duckdb/syntax';
 import {
   type CommitRequest,
   changeSchema,
@@ -15,7 +16,7 @@ import {
 import { noRows } from '@signaldb/pipeline';
 import { replacedName, retentionColumnProperty, successorIdOf } from '@signaldb/tables';
 import { DataType, Field, Float64, Precision, Schema } from 'apache-arrow';
-import { isQueryFault, type Queries, quoteName } from './query.ts';
+import { isQueryFault, type Queries } from './query.ts';
 
 /** Marks a table that a pipeline has created. The types of other tables are their owners' choice. */
 export const derivedProperty = 'signaldb.derived';
@@ -44,13 +45,13 @@ export async function commonColumn(
   table: string,
   { stored, given }: Mismatch,
 ): Promise<Field | undefined> {
-  const name = quoteName(stored.name);
+  const name = quoteIdentifier(stored.name);
   const inputs = { 'stored rows': noRows(new Schema([stored])), 'new rows': noRows(new Schema([given])) };
   try {
     // A column of which a source has seen no value yet is created as a string column.
     const isUnused =
       DataType.isUtf8(stored.type) &&
-      (await queries.isEmpty(`SELECT ${name} FROM ${quoteName(table)} WHERE ${name} IS NOT NULL`));
+      (await queries.isEmpty(`SELECT ${name} FROM ${quoteIdentifier(table)} WHERE ${name} IS NOT NULL`));
     const sql = `${isUnused ? '' : 'FROM "stored rows" UNION ALL '}FROM "new rows"`;
     const [{ type, metadata }] = (await queries.all({ sql, inputs })).schema.fields as [Field];
     // For DuckDB, FLOAT holds all integers.

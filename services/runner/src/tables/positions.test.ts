@@ -11,12 +11,13 @@ const summaries = {
   e: { ...rewrite, [noNewRowsSummary]: 'true' },
   m: rewrite,
   u: { operation: 'overwrite' },
+  r: { operation: 'overwrite', 'added-records': '10', 'added-data-files': '1', 'added-delete-files': '1' },
   d: { operation: 'overwrite', 'added-delete-files': '1' },
 };
 
 /**
  * A letter for each commit: append, upsert by key, compaction, erasure, another engine's merge, one with unknown counts,
- * deletion, or `-` for an expired snapshot.
+ * replacement of rows, deletion, or `-` for an expired snapshot.
  */
 function table(history: string, uuid = 'u', properties = {}): TableMetadata {
   const snapshots = [...history].flatMap((letter, i) => {
@@ -44,6 +45,13 @@ const limits = (rowsMax: number, rewrites: RewriteRule = 'fail') => ({
 const start = firstPosition('t', table('a'), 'now');
 
 describe('positions in a table', () => {
+  it.each(['aakdcr', 'aakdcm'])('of a rollup end before rows are replaced in %s', (history) => {
+    const next = (from: typeof start) =>
+      nextPosition(from, table(history), { ...limits(1000, 'read'), rollup: 'sums' });
+    expect(next(start).sequence).toBe(5);
+    expect(() => next(next(start))).toThrow('the rollup "sums" would count both');
+  });
+
   it('leave out the files that compaction and erasure have added', () => {
     const now = table('-akcaeca');
     expect(partBetween(start, nextPosition(start, now, limits(1000)), now, 'fail')?.snapshots).toEqual([

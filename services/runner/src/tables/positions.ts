@@ -16,18 +16,9 @@ export interface TablePosition {
   readonly filesDone?: number;
 }
 
-export function positionAt(
-  table: string,
-  metadata: TableMetadata | undefined,
-  snapshot: Snapshot | undefined,
-): TablePosition {
-  const uuid = metadata?.['table-uuid'] ?? '';
-  return {
-    table,
-    uuid,
-    snapshot: String(snapshot?.['snapshot-id'] ?? ''),
-    sequence: snapshot?.['sequence-number'] ?? 0,
-  };
+function positionAt(table: string, metadata: TableMetadata | undefined, snapshot?: Snapshot): TablePosition {
+  const { 'snapshot-id': id = '', 'sequence-number': sequence = 0 } = snapshot ?? {};
+  return { table, uuid: metadata?.['table-uuid'] ?? '', snapshot: String(id), sequence };
 }
 
 /** The position before all rows that the table has now, or after them. */
@@ -66,7 +57,7 @@ const replacesRows = (snapshot: Snapshot): boolean =>
   addedRowsOf(snapshot) === 'mixed' || Number(snapshot.summary['added-delete-files']) > 0;
 
 export const replacedRowsProblem = (table: string, rollup: string): string =>
-  `rows of the table ${table} replace earlier ones, and the rollup "${rollup}" would count both. Use a view with GROUP BY instead, or read a table that only gets new rows`;
+  `rows of the table ${table} replace earlier ones, and the rollup "${rollup}" would count both. Use a view with GROUP BY instead, or read a table that only gets new rows, such as the input of another rollup`;
 
 function rewritten({ table }: TablePosition, snapshot: Snapshot): PermanentError {
   return new PermanentError(

@@ -13,11 +13,8 @@ export interface Query {
   readonly sql: string;
   /** Tables that only this query has, by their names in lower case. */
   readonly inputs?: Readonly<Record<string, RecordBatch>>;
-  readonly part?: TablePart;
+  readonly part?: TablePart | undefined;
 }
-
-export const quoteName = (name: string): string => `"${name.replaceAll('"', '""')}"`;
-export const quoteText = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
 /** Whether the query itself has failed, because of its text or its rows. Repeating it wouldn't help. */
 export const isQueryFault = (error: unknown): error is GrpcError =>

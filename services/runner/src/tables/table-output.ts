@@ -1,10 +1,12 @@
 import { randomUUID } from 'node:crypto';
+import { quoteIdentifier } from '@signaldb/duckdb/syntax';
 import { changeColumn, fitRows, MisfitError } from '@signaldb/fit-rows';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
   changeTable,
   currentSchema,
   identifierFields,
+  loadTable,
   sqlTypesOf,
   type TableMetadata,
   takesRows,
@@ -31,9 +33,9 @@ import { isKeyedTable, retentionColumnProperty, retentionProperty, signalTableOf
 import { DataType, Field, type RecordBatch, Schema } from 'apache-arrow';
 import type { RunnerHost } from '../host.ts';
 import { commonColumn, derivedProperty, isAttribute, mismatchesOf, replaceColumn } from './follow-types.ts';
-import { loadTable } from './load-table.ts';
 import { fitMetricRows } from './metric-rows.ts';
-import { isQueryFault, Queries, quoteName } from './query.ts';
+import { setProperty } from './properties.ts';
+import { isQueryFault, Queries } from './query.ts';
 import { Transaction } from './transaction.ts';
 
 export interface OutputTable {
@@ -118,7 +120,7 @@ export class TableOutput implements SinkTransaction {
       if (!(error instanceof MisfitError) || !target.metadata || target.hasFollowed) throw error;
       const strings = await this.#followTypes(target.metadata, rows);
       if (this.#context.isCheck && strings) return [];
-      const casts = strings?.map(quoteName).map((name) => `${name}::VARCHAR AS ${name}`) ?? [];
+      const casts = strings?.map(quoteIdentifier).map((name) => `${name}::VARCHAR AS ${name}`) ?? [];
       const castSql = casts.length > 0 ? `SELECT * REPLACE (${casts.join(', ')}) FROM input` : undefined;
       this.#target = { ...(await this.#prepareUserTable(target.schema))!, hasFollowed: true, castSql };
       return this.#fit(rows);
@@ -227,10 +229,8 @@ export class TableOutput implements SinkTransaction {
       ...(time && { partitionSpec: { fields: [{ column: time, transform: 'day' }] } }),
     };
     const failure = await this.#ask(createTable, request).catch((error: unknown) => error);
-    if (failure === undefined) {
-      const updates = [{ action: 'set-properties', updates: { [derivedProperty]: 'true' } }] as const;
-      await this.#host.catalog.commitTable(this.#context.tenant, name, { requirements: [], updates });
-    }
+    if (failure === undefined)
+      await setProperty(this.#host.catalog, { tenant: this.#context.tenant, table: name }, derivedProperty, 'true');
     // Another step may have created it at the same time.
     const metadata = await this.#load();
     if (metadata) return metadata;

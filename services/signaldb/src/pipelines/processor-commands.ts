@@ -1,11 +1,9 @@
 // What a pipeline can be made of: the built-in steps, and the components that are registered at the control plane.
-import { clusterCommandConfig, flag, textTable, withCluster } from '@signaldb/operations';
+import { clusterCommandConfig, flag, outputConfig, printOutput, textTable, withCluster } from '@signaldb/operations';
 import { unknown } from '@signaldb/pipeline';
 import { emptyClusterState } from '@signaldb/protocol';
 import { stepTypes } from '@signaldb/runner';
 import { defineCommand, defineConfig, z } from '@signaldb/runtime';
-import { stringify } from 'yaml';
-import { print } from './api-client.ts';
 
 interface Entry {
   readonly name: string;
@@ -21,10 +19,7 @@ interface Entry {
   readonly config?: unknown;
 }
 
-const shared = {
-  ...clusterCommandConfig,
-  output: z.enum(['table', 'wide', 'json', 'yaml']).default('table').describe('The format; also -o'),
-};
+const shared = { ...clusterCommandConfig, ...outputConfig };
 const sharedConfig = defineConfig(shared);
 const includeUnhealthy = flag('Also list components whose heartbeats are missing');
 const ownRoles = ['acceptor', 'writer', 'querier', 'router', 'runner', 'flowctl'];
@@ -38,18 +33,12 @@ async function entriesOf(config: z.output<typeof sharedConfig>): Promise<Entry[]
   const registered = await withCluster(config, async (plane) => {
     const [state, statuses] = await Promise.all([plane.currentState(emptyClusterState), plane.listServices()]);
     const components = state.services.filter(({ role }) => !ownRoles.includes(role));
-    return components.map(
-      ({ serviceId, type, healthy, inputEventTypes, outputEventTypes, location, metadata }): Entry => ({
-        ...{
-          name: serviceId,
-          type,
-          status: healthy ? 'healthy' : 'unhealthy',
-          description: metadata.description ?? '',
-        },
-        ...{ inputEventTypes, outputEventTypes, endpoint: location, metadata },
-        metrics: statuses.find((status) => status.serviceId === serviceId)?.metrics ?? {},
-      }),
-    );
+    return components.map((service): Entry => {
+      const { serviceId: name, type, inputEventTypes, outputEventTypes, location: endpoint, metadata } = service;
+      const [status, description] = [service.healthy ? 'healthy' : 'unhealthy', metadata.description ?? ''] as const;
+      const metrics = statuses.find(({ serviceId }) => serviceId === name)?.metrics ?? {};
+      return { name, type, status, description, inputEventTypes, outputEventTypes, endpoint, metadata, metrics };
+    });
   }).catch((error: Error) => {
     if (config.controlPlane.address !== undefined) throw error;
     process.stderr.write(`Only built-in steps are shown. ${error.message}\n`);
@@ -58,28 +47,23 @@ async function entriesOf(config: z.output<typeof sharedConfig>): Promise<Entry[]
   return [...builtIn, ...registered];
 }
 
+const shownEntries = async (config: z.output<typeof sharedConfig> & { readonly includeUnhealthy: boolean }) =>
+  (await entriesOf(config)).filter(({ status }) => config.includeUnhealthy || status !== 'unhealthy');
+
 function printEntries(entries: readonly Entry[], output: z.output<typeof shared.output>): void {
-  if (output === 'json' || output === 'yaml') {
-    print(output === 'json' ? JSON.stringify(entries, undefined, 2) : stringify(entries));
-    return;
-  }
-  const heads = [
-    'NAME',
-    'TYPE',
-    'STATUS',
-    ...(output === 'wide' ? ['INPUTS', 'OUTPUTS', 'ENDPOINT'] : []),
-    'DESCRIPTION',
-  ];
+  printOutput(output, entries, (isWide) => entriesText(entries, isWide));
+}
+
+function entriesText(entries: readonly Entry[], isWide: boolean): string {
+  const heads = ['NAME', 'TYPE', 'STATUS', ...(isWide ? ['INPUTS', 'OUTPUTS', 'ENDPOINT'] : []), 'DESCRIPTION'];
   const rows = entries.map(
     ({ name, type, status, description, inputEventTypes = [], outputEventTypes = [], endpoint }) => {
       const more = [inputEventTypes.join(','), outputEventTypes.join(','), endpoint].map((text) => text || '-');
       // Components choose these texts, which mustn't control the terminal.
-      return [name, type, status, ...(output === 'wide' ? more : []), description].map((text) =>
-        text.replace(/\p{Cc}/gu, ' '),
-      );
+      return [name, type, status, ...(isWide ? more : []), description].map((text) => text.replace(/\p{Cc}/gu, ' '));
     },
   );
-  print(rows.length > 0 ? textTable(heads, rows) : 'Nothing matches.');
+  return rows.length > 0 ? textTable(heads, rows) : 'Nothing matches.\n';
 }
 
 const list = defineCommand({
@@ -87,11 +71,7 @@ const list = defineCommand({
   description: 'lists the built-in steps of pipelines, and the registered components',
   config: defineConfig({ ...shared, includeUnhealthy }),
   async run({ config }) {
-    const entries = await entriesOf(config);
-    printEntries(
-      entries.filter(({ status }) => config.includeUnhealthy || status !== 'unhealthy'),
-      config.output,
-    );
+    printEntries(await shownEntries(config), config.output);
   },
 });
 
@@ -113,9 +93,8 @@ const find = defineCommand({
   async run({ config, parameters: [text = ''] }) {
     const hasAny = (wanted: readonly string[], own: readonly string[] = []) =>
       wanted.length === 0 || wanted.some((one) => own.includes(one));
-    const found = (await entriesOf(config)).filter(
-      ({ name, type, status, description, inputEventTypes, outputEventTypes, metadata = {} }) =>
-        (config.includeUnhealthy || status !== 'unhealthy') &&
+    const found = (await shownEntries(config)).filter(
+      ({ name, type, description, inputEventTypes, outputEventTypes, metadata = {} }) =>
         (config.type ?? type) === type &&
         `${name} ${description}`.toLowerCase().includes(text.toLowerCase()) &&
         hasAny(config.inputType, inputEventTypes) &&

@@ -1,5 +1,5 @@
 // `signaldb test`: sample rows in, expected rows out. It runs the real steps, in a SignalDB with an empty temporary folder.
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { defaultTenant } from '@signaldb/access';
@@ -57,31 +57,19 @@ export const testCommand = defineCommand({
   async run({ parameters: [file = 'pipeline.yaml', samples = `${file.replace(/\.ya?ml$/, '')}.test.yaml`] }) {
     const { path, content: spec } = readPipelineFile(file);
     const { setup, input, expect } = readFileWith(samples, (text) => readTest(text, spec)).content;
-    const dataDir = mkdtempSync(join(tmpdir(), 'signaldb-test-'));
+    await using dataDir = await mkdtempDisposable(join(tmpdir(), 'signaldb-test-'));
     // The user's settings are left out, because they may name a real object store.
-    const argv = [
-      '--data-dir',
-      dataDir,
-      '--log-level',
-      'error',
-      ...portFlags.flatMap((name) => [`--${name}-port`, '0']),
-    ];
+    const argv = [`--data-dir=${dataDir.path}`, '--log-level=error', ...portFlags.map((name) => `--${name}-port=0`)];
     let failed: number | undefined;
     await withLocalServer(loadConfig(signaldbConfig, { env: {}, argv }), async ({ router, runner }, logger) => {
       await runSetup(router.flightPort, setup);
-      const run = {
-        spec,
-        tenant: defaultTenant,
-        baseDir: dirname(path),
-        logger,
-        input: new Map(Object.entries(input)),
-      };
-      const seen = await runOnSamples(runner.host!, run);
+      const run = { spec, tenant: defaultTenant, baseDir: dirname(path), logger };
+      const seen = await runOnSamples(runner.host!, run, new Map(Object.entries(input)));
       // Rejected rows fail the test, unless it expects them.
       const letters = spec.steps.find(({ type }) => type === deadLettersType)!.id;
       const checks = Object.entries({ ...(seen.get(letters)!.length > 0 && { [letters]: [] }), ...expect });
       failed = checks.filter(([id, rows]) => !compare(id, rows, seen.get(id)!)).length;
-    }).finally(() => rmSync(dataDir, { recursive: true, force: true }));
+    });
     if (failed !== 0)
       throw new Error(
         failed

@@ -99,21 +99,18 @@ export class EventCodec {
   async #decode(events: readonly Event[], emit: Emit): Promise<void> {
     const { outputFormat } = this.#arrow;
     const isOpaque = (event: Event) => outputFormat === 'protobuf' || outputFormat === 'json' || !arrowFormatOf(event);
-    const opaque = new Map<string, Event[]>();
+    const opaque: Event[] = [];
     for (const given of events) {
       const isDeclared = outputFormat === 'arrow_ipc' || outputFormat === 'parquet';
       const event = isDeclared ? Event.fromPartial({ ...given, arrowMetadata: {} }) : given;
       const eventType = event.eventType || arrowBatchType;
-      if (isOpaque(event))
-        opaque
-          .set(eventType, opaque.get(eventType) ?? [])
-          .get(eventType)
-          ?.push(event);
+      if (isOpaque(event)) opaque.push(event);
       else if (arrowFormatOf(event) === 'parquet')
         await this.#engine.decodeParquet(event.payload, (rows) => emit({ eventType, rows }));
       else for (const { batch } of messagesOf(event)) if (batch) await emit({ eventType, rows: batch });
     }
-    for (const [eventType, group] of opaque) await emit({ eventType, rows: rowsOfEvents(group) });
+    for (const [eventType, group] of Map.groupBy(opaque, (event) => event.eventType || arrowBatchType))
+      await emit({ eventType, rows: rowsOfEvents(group) });
   }
 }
 

@@ -6,16 +6,12 @@ import { launchProcesses } from '../launch/processes.ts';
 import type { ComponentConfig } from './component-config.ts';
 import { openGateway } from './gateway.ts';
 
-interface LaunchOptions {
-  readonly context: StepContext;
-  readonly host: StepHost;
-  readonly token: string;
-}
-
 /** Starts a component as processes or pods, with a gateway at which they register. One with an `endpoint` runs already. */
 export async function launch(
   step: StepSpec<ComponentConfig>,
-  { context, host, token }: LaunchOptions,
+  context: StepContext,
+  { controlPlane }: StepHost,
+  token: string,
 ): Promise<Launched> {
   const { endpoint } = step.config;
   if (endpoint) {
@@ -30,12 +26,7 @@ export async function launch(
     throw new PermanentError(
       'an image runs only on Kubernetes, with the Helm value pipelines.workloads. Elsewhere, use a command with driver: process, or "signaldb translate -o docker-compose"',
     );
-  const contact = await openGateway(step, {
-    context,
-    controlPlane: host.controlPlane,
-    host: own?.ip ?? '127.0.0.1',
-    token,
-  });
+  const contact = await openGateway(step, { context, controlPlane, host: own?.ip ?? '127.0.0.1', token });
   try {
     const launched = own
       ? await (await import('../launch/workloads.ts')).launchWorkload(step, { context, contact, own })

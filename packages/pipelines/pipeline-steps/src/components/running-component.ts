@@ -29,7 +29,7 @@ export class RunningComponent {
   /** The first connection. Its event types and schemas are checked before the start. */
   readonly described: Link;
   readonly #step: StepSpec<ComponentConfig>;
-  readonly #release: () => Promise<void>;
+  readonly close: () => Promise<void>;
   #next: RunningComponent | undefined;
   #inbox: Event[] = [];
   #inboxBytes = 0;
@@ -41,34 +41,32 @@ export class RunningComponent {
     const run = runs.get(context.pipeline) ?? { token: randomBytes(24).toString('base64url'), components: new Map() };
     runs.set(context.pipeline, run);
     const { endpoint, endpoint_token } = step.config;
-    const launched = await launch(step, { context, host, token: run.token });
+    const launched = await launch(step, context, host, run.token);
     const replicas = new Replicas(step, context, launched, endpoint ? endpoint_token : run.token);
     const engine = new FileEngine(host.fileMemory);
-    const release = async () => {
+    const close = async () => {
       run.components.delete(step.id);
       await replicas.close();
     };
     try {
       const codec = new EventCodec(step.arrow, engine, context.meter);
-      const component = new RunningComponent(step, { replicas, codec, described: await replicas.healthy() }, release);
+      const component = new RunningComponent(step, { replicas, codec, described: await replicas.healthy(), close });
       const readers = context.pipeline.steps.filter(({ inputs }) => inputs.includes(step.id));
       for (const { id } of readers) component.#connectTo(run.components.get(id), readers.length === 1);
       run.components.set(step.id, component);
       return component;
     } catch (error) {
-      await release();
+      await close();
       throw error;
     }
   }
 
   private constructor(
     step: StepSpec<ComponentConfig>,
-    parts: Pick<RunningComponent, 'replicas' | 'codec' | 'described'>,
-    release: () => Promise<void>,
+    parts: Pick<RunningComponent, 'replicas' | 'codec' | 'described' | 'close'>,
   ) {
     this.#step = step;
-    this.#release = release;
-    ({ replicas: this.replicas, codec: this.codec, described: this.described } = parts);
+    ({ replicas: this.replicas, codec: this.codec, described: this.described, close: this.close } = parts);
   }
 
   /** The addresses of the components that get this one's output directly. */
@@ -99,10 +97,6 @@ export class RunningComponent {
 
   endRound(): void {
     this.#isRelayed = false;
-  }
-
-  close(): Promise<void> {
-    return this.#release();
   }
 
   async #emit(events: readonly Event[], emit: Emit): Promise<void> {

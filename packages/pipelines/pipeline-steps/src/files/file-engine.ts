@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -42,18 +42,16 @@ export class FileEngine {
     await connection.run(`COPY batches TO ${quoteLiteral(path)} (FORMAT parquet, COMPRESSION ${compression})`);
   }
 
-  encodeParquet(batch: RecordBatch, codec: ArrowSettings['compression']): Promise<Buffer> {
-    return withTemporaryFile(async (path) => {
-      await this.writeParquet(path, [batch], codec);
-      return readFile(path);
-    });
+  async encodeParquet(batch: RecordBatch, codec: ArrowSettings['compression']): Promise<Buffer> {
+    await using directory = await temporaryDirectory();
+    await this.writeParquet(join(directory.path, eventFile), [batch], codec);
+    return await readFile(join(directory.path, eventFile));
   }
 
   async decodeParquet(bytes: Uint8Array, use: (batch: RecordBatch) => Promise<void>): Promise<void> {
-    await withTemporaryFile(async (path) => {
-      await writeFile(path, bytes);
-      for await (const batch of this.scan(parquetScan(path))) await use(batch);
-    });
+    await using directory = await temporaryDirectory();
+    await writeFile(join(directory.path, eventFile), bytes);
+    for await (const batch of this.scan(parquetScan(join(directory.path, eventFile)))) await use(batch);
   }
 
   /** Each row as a JSON object. */
@@ -67,11 +65,5 @@ const pathLiteral = (path: string): string => quoteLiteral(path.replace(/[*?[]/g
 
 export const parquetScan = (path: string): string => `read_parquet(${pathLiteral(path)}, hive_partitioning = false)`;
 
-async function withTemporaryFile<T>(use: (path: string) => Promise<T>): Promise<T> {
-  const folder = await mkdtemp(join(tmpdir(), 'signaldb-event-'));
-  try {
-    return await use(join(folder, 'event.parquet'));
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
-}
+const eventFile = 'event.parquet';
+const temporaryDirectory = () => mkdtempDisposable(join(tmpdir(), 'signaldb-event-'));

@@ -1,22 +1,21 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir, open, rename, rm, stat } from 'node:fs/promises';
-import { join } from 'node:path';
-import { type ArrowSettings, arrowBatchType, type Batch, type Sink, type StepContext } from '@signaldb/pipeline';
+import { join, resolve } from 'node:path';
+import { arrowBatchType, type Batch, type Sink, type StepContext, type StepSpec } from '@signaldb/pipeline';
 import { fingerprint } from '@signaldb/schema';
 import type { RecordBatch } from 'apache-arrow';
 import type { FileEngine } from './file-engine.ts';
 
-interface ParquetSinkOptions {
-  readonly folder: string;
-  readonly compression: ArrowSettings['compression'];
-  readonly engine: FileEngine;
-  readonly meter: StepContext['meter'];
-  /** Its rows are written early when those of all such sinks reach this size. */
-  readonly bytesMax: number;
-}
-
 /** The sink `parquet`. Each round writes one file for each event type and schema. A file appears only when it is whole. */
-export function parquetSink({ folder, compression, engine, meter, bytesMax }: ParquetSinkOptions): Sink {
+export function parquetSink(
+  { config, arrow }: StepSpec<{ path: string }>,
+  context: StepContext,
+  engine: FileEngine,
+): Sink {
+  const { baseDir, meter } = context;
+  const folder = resolve(baseDir, config.path);
+  /** Its rows are written early when those of all such sinks reach this size. */
+  const bytesMax = engine.memory.bytesMax / (arrow.memoryOptimization ? 16 : 4);
   const waiting = new Map<string, { readonly eventType: string; readonly batches: RecordBatch[] }>();
   let bytes = 0;
   let lastMs = 0;
@@ -31,7 +30,7 @@ export function parquetSink({ folder, compression, engine, meter, bytesMax }: Pa
     await mkdir(target, { recursive: true });
     try {
       const startMs = performance.now();
-      await engine.writeParquet(temporary, batches, compression);
+      await engine.writeParquet(temporary, batches, arrow.compression);
       meter.serialized(performance.now() - startMs);
       const plainBytes = batches.reduce((sum, { data }) => sum + data.byteLength, 0);
       meter.compressed({ encodedBytes: (await stat(temporary)).size, plainBytes });

@@ -54,7 +54,7 @@ export function configJson({ config, arrow, schemaMapping, performance }: StepSp
     schema_mapping: Object.fromEntries(schemaMapping),
     performance: {
       parallel_conversion: performance.parallelConversion,
-      batch_accumulation_timeout: `${performance.batchAccumulationTimeoutMs}ms`,
+      batch_accumulation_timeout: `${performance.batchAccumulationTimeout}ms`,
     },
   });
 }

@@ -1,5 +1,6 @@
 // The open steps of a pipeline, and the way of batches between them.
 
+import { ArrowMeter } from '@signaldb/cluster';
 import type { Logger } from '@signaldb/runtime';
 import { orAborted, orAfter } from '@signaldb/runtime/async';
 import type { Schema } from 'apache-arrow';
@@ -27,7 +28,7 @@ import {
 } from '../spec/wiring.ts';
 import { Inbox } from './inbox.ts';
 import { lettersOf, type Rejection } from './letters.ts';
-import type { StepMonitor } from './monitor.ts';
+import { StepMonitor } from './monitor.ts';
 import { sliceRows } from './rows.ts';
 import { type SavedSchemas, SchemaGuard } from './schema-guard.ts';
 
@@ -38,7 +39,7 @@ export interface GraphOptions<Host>
   readonly host: Host;
   readonly logger: Logger;
   readonly signal: AbortSignal;
-  /** By the ids of the steps. */
+  /** By the ids of the steps. A step that isn't listed gets one that nobody reads. */
   readonly monitors: ReadonlyMap<string, StepMonitor>;
   /** How many bytes may wait for one step. */
   readonly stepBytesMax: () => number;
@@ -217,10 +218,10 @@ export class Graph<Host> {
 
   #createNode(step: StepSpec, saved: SavedSchemas | undefined): Node {
     const { monitors, stepBytesMax } = this.#options;
-    const monitor = monitors.get(step.id)!;
+    const monitor = monitors.get(step.id) ?? new StepMonitor(() => new ArrowMeter());
     const inbox = new Inbox({
       batchSize: step.arrow.batchSize || Number.POSITIVE_INFINITY,
-      waitMs: step.performance.batchAccumulationTimeoutMs,
+      waitMs: step.performance.batchAccumulationTimeout,
       atOnce: step.role === 'processor' && step.performance.parallelConversion ? parallelBatches : 1,
       bytesMax: () => stepBytesMax() / (step.arrow.memoryOptimization ? 4 : 1),
       handle: (batch, earlier) => this.#handle(node, batch, earlier),

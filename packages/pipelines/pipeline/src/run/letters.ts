@@ -35,29 +35,15 @@ export function* lettersOf(
   { batch, step, reason }: Rejection,
   { pipeline, pipelineId, round }: { readonly pipeline: string; readonly pipelineId: string; readonly round: number },
 ): Generator<RecordBatch> {
+  const shared = { pipeline, step, event_type: batch.eventType, pipeline_id: pipelineId, round: BigInt(round) };
   for (let first = 0; first < batch.rows.numRows; first += lettersAtOnce) {
     const rows = sliceRows(batch.rows, first, lettersAtOnce);
-    const letters = jsonTexts(rows, { hasNulls: false }).map((json, i) => {
+    const letters = jsonTexts(rows, { hasNulls: false }).map((row, i): Record<string, unknown> => {
       const payload = Buffer.concat(encodeIpcStream({ schema: rows.schema, batches: [sliceRows(rows, i, 1)] }));
-      return [
-        Date.now(),
-        pipeline,
-        step,
-        reason.slice(0, 2000),
-        json,
-        batch.eventType,
-        pipelineId,
-        BigInt(round),
-        payload,
-      ];
+      return { ...shared, row, payload, failed_at: Date.now(), reason: reason.slice(0, 2000) };
     });
-    const columns = letterSchema.fields.map(
-      ({ type }, i) =>
-        vectorFromArray(
-          letters.map((letter) => letter[i]),
-          type,
-        ).data[0]!,
-    );
+    const valuesOf = (name: string) => letters.map((letter) => letter[name]);
+    const columns = letterSchema.fields.map(({ name, type }) => vectorFromArray(valuesOf(name), type).data[0]!);
     yield recordBatchOf(letterSchema, columns, letters.length);
   }
 }

@@ -63,8 +63,17 @@ export async function runPipeline<Host>(options: RunOptions<Host>): Promise<void
 }
 
 /** Checks the queries and schemas of a pipeline against the tables as they are, and changes nothing. @throws StepError */
-export async function checkPipeline<Host>(options: GraphOptions<Host>): Promise<void> {
-  const graph = new Graph({ ...options, isCheck: true });
+export async function checkPipeline<Host>(
+  options: Omit<GraphOptions<Host>, 'monitors' | 'pipelineId' | 'epoch' | 'stepBytesMax'>,
+): Promise<void> {
+  const graph = new Graph({
+    ...options,
+    monitors: new Map(),
+    pipelineId: '',
+    epoch: 0,
+    stepBytesMax: () => 0,
+    isCheck: true,
+  });
   try {
     await graph.open();
   } finally {

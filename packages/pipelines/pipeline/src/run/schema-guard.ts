@@ -35,9 +35,8 @@ export class SchemaGuard {
         if (text.startsWith('ARROW1')) this.#declared.set(eventType, RecordBatchReader.from(bytes).open().schema);
         else this.#declared.set(eventType, text.startsWith('{') ? schemaFromJson(text) : decodeSchemaBytes(bytes));
       } catch (error) {
-        const reason = (error as NodeJS.ErrnoException).syscall
-          ? (error as NodeJS.ErrnoException).code
-          : (error as Error).message;
+        const { syscall, code, message } = error as NodeJS.ErrnoException;
+        const reason = syscall ? code : message;
         throw new PermanentError(
           `the schema_file ${schemaFile} can't be read (${reason}). Name an Arrow file, or a schema in JSON`,
         );

@@ -43,7 +43,7 @@ describe('readPipeline', () => {
   it('orders the steps, gives values the types that they need, and passes the batch size on', () => {
     expect(readPipeline(file, types).steps).toMatchObject([
       { id: 'in', line: 11, config: { table: 'events' }, arrow: { batchSize: 10_000, memoryOptimization: true } },
-      { id: 'filter', performance: { batchAccumulationTimeoutMs: 2000 }, arrow: { batchSize: 10_000 } },
+      { id: 'filter', performance: { batchAccumulationTimeout: 2000 }, arrow: { batchSize: 10_000 } },
       { id: 'out', inputs: ['filter'], config: { table: '2024' } },
     ]);
   });

@@ -1,5 +1,5 @@
 import { basename, dirname, parse } from 'node:path';
-import { pipelineFile, sharedConfig, stepEntry, validName } from './file-schema.ts';
+import { pipelineFile, sharedConfig, snakeCase, stepEntry, validName } from './file-schema.ts';
 import type { PipelineSpec, StepRole, StepSpec } from './spec.ts';
 import type { StepType } from './step.ts';
 import { TypedYaml, unknown } from './typed-yaml.ts';
@@ -55,58 +55,9 @@ function readStep<Host>(
     yaml.report([...path, 'type'], typeProblem(typeName, place.role, types));
     return undefined;
   }
-  const config = yaml.read([...path, 'config'], type.config, Object.keys(sharedConfig.shape));
+  const config = yaml.read([...path, 'config'], type.config, Object.keys(sharedConfig).map(snakeCase));
   if (config === undefined) return undefined;
-  const { arrow, performance, output_schemas: schemas, schema_mapping: mapping } = entry.config;
-  return {
-    ...place,
-    id: entry.id,
-    type: type.name,
-    line: yaml.lineOf(path),
-    image: entry.image,
-    command: entry.command,
-    args: entry.args,
-    inputs: entry.inputs,
-    inputEventTypes: entry.input_event_types,
-    outputEventTypes: entry.output_event_types,
-    config,
-    arrow: {
-      format: arrow.format,
-      compression: arrow.compression,
-      batchSize: arrow.batch_size ?? 0,
-      schemaEvolution: arrow.schema_evolution,
-      inputFormat: arrow.input_format,
-      outputFormat: arrow.output_format,
-      conversionMode: arrow.conversion_mode,
-      memoryOptimization: arrow.memory_optimization,
-    },
-    outputSchemas: schemas.map((one) => ({ eventType: one.event_type, schemaFile: one.schema_file })),
-    schemaMapping: new Map(Object.entries(mapping)),
-    performance: {
-      parallelConversion: performance.parallel_conversion,
-      batchAccumulationTimeoutMs: performance.batch_accumulation_timeout,
-    },
-    env: entry.env,
-    volumes: entry.volumes.map((volume) => ({
-      name: volume.name,
-      hostPath: volume.host_path,
-      mountPath: (volume.mount_path ?? volume.container_path)!,
-      readOnly: volume.read_only ?? volume.readonly ?? false,
-    })),
-    secrets: entry.secrets.map(({ name, key, env, mount_path: mountPath }) => ({ name, key, env, mountPath })),
-    ports: entry.ports.map(({ name, container_port: containerPort, host_port: hostPort, protocol }) => ({
-      name,
-      containerPort,
-      hostPort,
-      protocol,
-    })),
-    healthCheck: entry.health_check,
-    healthPort: entry.health_port,
-    replicas: entry.replicas,
-    resources: entry.resources,
-    dependsOn: entry.depends_on,
-    restartPolicy: entry.restart_policy,
-  };
+  return { ...entry, ...entry.config, ...place, type: type.name, line: yaml.lineOf(path), config };
 }
 
 function typeProblem<Host>(name: string | undefined, role: StepRole, types: readonly StepType<Host>[]): string {

@@ -1,4 +1,5 @@
 // The graph of a pipeline: its checks, its order, and what follows from it.
+import type { PipelineProblem } from '@signaldb/protocol';
 import type { PipelineSpec, StepSpec } from './spec.ts';
 import type { Delivery, Permission, StepType } from './step.ts';
 import { type Path, type TypedYaml, unknown } from './typed-yaml.ts';
@@ -10,6 +11,13 @@ export const defaultBatchSize = 100_000;
 
 /** Where a step is in the file. */
 export const pathOf = ({ role, index = 0 }: Pick<StepSpec, 'role' | 'index'>): Path => ['spec', `${role}s`, index];
+
+/** A problem with a step, or with a key of it such as `.config.table`. */
+export const problemAt = ({ line, role, index = 0 }: StepSpec, message: string, key = ''): PipelineProblem => ({
+  line,
+  field: `spec.${role}s[${index}]${key}`,
+  message,
+});
 
 /** The type of a step that `readPipeline` has read with the same types. */
 export const typeOf = <Host>(step: StepSpec, types: readonly StepType<Host>[]): StepType<Host> =>

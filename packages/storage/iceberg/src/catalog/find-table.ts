@@ -6,6 +6,17 @@ export interface FoundTable {
   readonly table: LoadTableResult;
 }
 
+/** Whether an error of the catalog says that a table or its namespace doesn't exist. */
+const isMissingTable = (error: unknown): boolean =>
+  isCatalogError(error, 'NoSuchTableException') || isCatalogError(error, 'NoSuchNamespaceException');
+
+/** The metadata of a table. Undefined if it doesn't exist. @throws CatalogError */
+export const loadTable = (catalog: Pick<Catalog, 'loadTable'>, namespace: string, name: string) =>
+  catalog.loadTable(namespace, name).then(
+    ({ metadata }) => metadata,
+    (error: unknown) => (isMissingTable(error) ? undefined : Promise.reject(error)),
+  );
+
 const roundsMax = 5;
 const loadsAtOnce = 8;
 

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { openDatabase } from '@signaldb/duckdb';
-import { nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
+import { nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
 import { hasExactNumbers } from './constants.ts';
 
 it.each([

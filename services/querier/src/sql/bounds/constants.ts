@@ -1,5 +1,5 @@
+import { isNode, nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
 import { scalarFunctionOf } from '../builtins/builtins.ts';
-import { isNode, nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
 
 /** What is known about DuckDB’s functions. */
 export interface FunctionFacts {

@@ -1,11 +1,11 @@
 import { type Parameter, quoteLiteral } from '@signaldb/duckdb';
+import { nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
 import { allTime, hull, intersection, type TimeRange, widen } from '@signaldb/query-kit/time';
 import type { Needs } from '@signaldb/side-files/word-index';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { RecordBatch } from 'apache-arrow';
 import { rowsOf } from '../../duckdb/rows.ts';
 import { createFunctions, scalarFunctionOf } from '../builtins/builtins.ts';
-import { nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
 import { type FunctionFacts, hasExactNumbers, integerOf, selectOf, stabilityOf, textOf } from './constants.ts';
 import type { RowCondition, RowConditions } from './row-conditions.ts';
 

@@ -1,7 +1,7 @@
+import { isNode, nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
 import { signalTableOf } from '@signaldb/tables';
 import { tableFunctionOf } from '../builtins/builtins.ts';
 import type { CheckedStatement, TableMeaning } from '../statement/checked-statement.ts';
-import { isNode, nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
 
 /**
  * What a constant expression is compared with: the table's time in nanoseconds, the same as a TIMESTAMP, or a trace id.

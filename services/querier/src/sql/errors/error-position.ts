@@ -1,5 +1,4 @@
-import { tokensOf } from '../syntax/sql-tokens.ts';
-import { nodesOf, offsetOf, type TreeNode } from '../syntax/syntax-tree.ts';
+import { nodesOf, offsetOf, type TreeNode, tokensOf } from '@signaldb/duckdb/syntax';
 
 /** Offsets are in bytes of UTF-8. */
 type Place = number;

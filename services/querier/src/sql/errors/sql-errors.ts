@@ -1,8 +1,7 @@
 import { DuckDbError, positionAt } from '@signaldb/duckdb';
+import { statementStarts, type TreeNode } from '@signaldb/duckdb/syntax';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { QuerierConfig } from '../../config.ts';
-import { statementStarts } from '../syntax/sql-tokens.ts';
-import type { TreeNode } from '../syntax/syntax-tree.ts';
 import { plainMessage } from './error-message.ts';
 import { guessPlace } from './error-position.ts';
 

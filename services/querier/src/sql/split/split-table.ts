@@ -1,7 +1,7 @@
+import { isNode, isPlainSelect, nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
 import type { FunctionFacts } from '../bounds/constants.ts';
 import { scalarFunctionOf } from '../builtins/builtins.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
-import { isNode, nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
 
 /** The classes of expressions whose value depends only on their own row, apart from the functions in them. */
 const classes = new Set([
@@ -25,13 +25,9 @@ const classes = new Set([
  */
 export function splitTableOf(statement: CheckedStatement, facts: FunctionFacts): string | undefined {
   const { tree, isExplain, references, meanings } = statement;
-  const from = tree.from_table;
-  if (isExplain || tree.type !== 'SELECT_NODE' || !isNode(from) || from.type !== 'BASE_TABLE') return undefined;
-  if (references.tables.length !== 1 || references.withNames.size > 0 || references.tableFunctions.length > 0)
-    return undefined;
-  const meaning = meanings.get(from);
+  if (isExplain || !isPlainSelect(tree) || references.tables.length !== 1) return undefined;
+  const meaning = meanings.get(tree.from_table as TreeNode);
   if (meaning?.kind !== 'table') return undefined;
-  if (!isPlainSelect(tree) || isNode(from.sample) || isNode(from.at_clause)) return undefined;
   const expressions = [tree.select_list, tree.where_clause];
   for (const node of nodesOf(expressions)) if (!isOfOneRow(node, facts)) return undefined;
   return meaning.name;
@@ -39,19 +35,6 @@ export function splitTableOf(statement: CheckedStatement, facts: FunctionFacts):
 
 /** Whether the statement returns all rows, so that their number is known. */
 export const isUnfiltered = ({ tree }: CheckedStatement): boolean => !isNode(tree.where_clause);
-
-function isPlainSelect(tree: TreeNode): boolean {
-  const isEmpty = (value: unknown): boolean => !Array.isArray(value) || value.length === 0;
-  return (
-    isEmpty(tree.modifiers) &&
-    isEmpty(tree.group_expressions) &&
-    isEmpty(tree.group_sets) &&
-    tree.aggregate_handling === 'STANDARD_HANDLING' &&
-    !isNode(tree.having) &&
-    !isNode(tree.sample) &&
-    !isNode(tree.qualify)
-  );
-}
 
 function isOfOneRow(node: TreeNode, facts: FunctionFacts): boolean {
   if (node.class === undefined) return true;

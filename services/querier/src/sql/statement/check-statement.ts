@@ -1,4 +1,23 @@
 import { DuckDbError, type SyntaxTree } from '@signaldb/duckdb';
+import {
+  ByteText,
+  blankText,
+  findName,
+  foldedName,
+  isNode,
+  isWord,
+  type NamedTable,
+  namesOfWith,
+  nodesOf,
+  type References,
+  referencesOf,
+  statementStarts,
+  type TextEdit,
+  type Token,
+  type TreeNode,
+  tokensOf,
+  withoutComments,
+} from '@signaldb/duckdb/syntax';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { builtinViewOf, scalarFunctionOf, tableFunctionOf } from '../builtins/builtins.ts';
 import { catalogName } from '../builtins/catalog-name.ts';
@@ -6,12 +25,6 @@ import { builtinViews } from '../builtins/views.ts';
 import { nearestName } from '../errors/nearest-name.ts';
 import { invalidAt } from '../errors/sql-errors.ts';
 import { schemaViewNames, schemaViewOf, sessionNameOf } from '../metadata/information-schema.ts';
-import { findName, foldedName } from '../syntax/folded-name.ts';
-import { type NamedTable, type References, referencesOf } from '../syntax/references.ts';
-import { blankText, isWord, statementStarts, type Token, tokensOf, withoutComments } from '../syntax/sql-tokens.ts';
-import { isNode, nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
-import { ByteText, type TextEdit } from '../syntax/text-edits.ts';
-import { namesOfWith } from '../syntax/with-scopes.ts';
 import type { CheckedStatement, CheckedView, StatementRules, TableMeaning } from './checked-statement.ts';
 import { checkView } from './checked-view.ts';
 import { bareText, type CopiedText } from './copied-text.ts';

@@ -1,8 +1,6 @@
 import type { SyntaxTree } from '@signaldb/duckdb';
+import type { References, TextEdit, TreeNode } from '@signaldb/duckdb/syntax';
 import type { BuiltinView } from '../builtins/views.ts';
-import type { References } from '../syntax/references.ts';
-import type { TreeNode } from '../syntax/syntax-tree.ts';
-import type { TextEdit } from '../syntax/text-edits.ts';
 
 /** A user's statement that was checked: it only reads tables of the tenant. */
 export interface CheckedStatement {

@@ -1,7 +1,7 @@
 import { DuckDbError, quoteIdentifier } from '@signaldb/duckdb';
+import { nodesOf } from '@signaldb/duckdb/syntax';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { textError } from '../errors/sql-errors.ts';
-import { nodesOf } from '../syntax/syntax-tree.ts';
 import type { CheckedStatement, CheckedView, StatementRules } from './checked-statement.ts';
 
 /** Views may read other views, up to this depth. */

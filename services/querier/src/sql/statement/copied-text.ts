@@ -1,5 +1,5 @@
+import { blankText, type Token } from '@signaldb/duckdb/syntax';
 import { invalidAt } from '../errors/sql-errors.ts';
-import { blankText, type Token } from '../syntax/sql-tokens.ts';
 
 /** A part of the user's text that is run, and its position in the text. */
 export interface CopiedText {

@@ -1,6 +1,6 @@
+import { isWord, type Token, tokensOf } from '@signaldb/duckdb/syntax';
 import { Status } from '@signaldb/grpc';
 import { invalidAt } from '../errors/sql-errors.ts';
-import { isWord, type Token, tokensOf } from '../syntax/sql-tokens.ts';
 
 const word = /\bdefault\s*\./i;
 

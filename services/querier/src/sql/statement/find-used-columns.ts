@@ -1,5 +1,5 @@
+import { nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
 import { allUsed, type UsedColumns } from '../schemas/used-columns.ts';
-import { nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
 import type { CheckedStatement } from './checked-statement.ts';
 
 /** Examines a statement and the views of the catalog that it reads. */

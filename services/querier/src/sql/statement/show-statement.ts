@@ -1,5 +1,5 @@
+import { isNode, type TreeNode } from '@signaldb/duckdb/syntax';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { isNode, type TreeNode } from '../syntax/syntax-tree.ts';
 
 const listings: Readonly<Record<string, string>> = {
   tables: 'SELECT table_name AS name FROM information_schema.tables ORDER BY name',

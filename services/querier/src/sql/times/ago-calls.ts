@@ -1,11 +1,10 @@
 // DuckDB's `ago` returns a TIMESTAMPTZ, and SignalDB's returns nanoseconds. They take the same argument, so only the
 // place of a call tells which one is meant. A call that needs DuckDB's gets another name of the same length.
+
+import { ByteText, isNode, type Named, nodesOf, type TextEdit, type TreeNode } from '@signaldb/duckdb/syntax';
 import { rowConditionsOf } from '../bounds/row-conditions.ts';
 import { timestampAgo } from '../builtins/scalar-functions.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
-import type { Named } from '../syntax/references.ts';
-import { isNode, nodesOf, type TreeNode } from '../syntax/syntax-tree.ts';
-import { ByteText, type TextEdit } from '../syntax/text-edits.ts';
 
 /** Finds the first of several texts for a statement whose types fit together. Undefined if there is none. */
 export type FirstValid = (texts: readonly string[]) => Promise<number | undefined>;

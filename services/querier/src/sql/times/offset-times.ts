@@ -1,11 +1,10 @@
 // DuckDB ignores the offset of a text that is compared with a TIMESTAMP, because it doesn't know the zone of the
 // TIMESTAMP. The built-in views and `from_ns` are in UTC, so texts that are compared with them are converted to UTC.
 import type { Parameter } from '@signaldb/duckdb';
+import { nodesOf, offsetOf, type TextEdit, type TreeNode } from '@signaldb/duckdb/syntax';
 import { textOf } from '../bounds/constants.ts';
 import { namesIn } from '../bounds/row-conditions.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
-import { nodesOf, offsetOf, type TreeNode } from '../syntax/syntax-tree.ts';
-import type { TextEdit } from '../syntax/text-edits.ts';
 
 /** The edits that convert the texts in a statement. */
 export function offsetEdits(statement: CheckedStatement): TextEdit[] {

@@ -1,8 +1,9 @@
 // ALTER TABLE and COMMENT ON. They are converted to the changes of the AlterTable action. DuckDB reads the types of
 // columns.
+
+import { isWord, type Token } from '@signaldb/duckdb/syntax';
 import type { PartitionFieldRequest, TableChanges } from '@signaldb/protocol';
 import { bareText, type CopiedText } from '../statement/copied-text.ts';
-import { isWord, type Token } from '../syntax/sql-tokens.ts';
 import { StatementCursor, type WrittenTable } from './statement-cursor.ts';
 
 export interface AlterStatement {

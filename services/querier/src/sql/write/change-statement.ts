@@ -1,6 +1,6 @@
 // UPDATE, DELETE, TRUNCATE and MERGE are run as an INSERT with the same effect on a primary-key table: it inserts the new versions of the
 // rows, or the rows to delete. DuckDB checks and runs it like any other INSERT.
-import { isWord } from '../syntax/sql-tokens.ts';
+import { isWord } from '@signaldb/duckdb/syntax';
 import { type ChangeAsInsert, type ChangedTable, ChangeWriter, type TypedParameters } from './change-writer.ts';
 import { MergeWriter } from './merge-writer.ts';
 import type { ChangeStatement } from './write-statement.ts';

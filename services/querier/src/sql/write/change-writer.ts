@@ -1,4 +1,4 @@
-import { isWord, type Token } from '../syntax/sql-tokens.ts';
+import { isWord, type Token } from '@signaldb/duckdb/syntax';
 import { RewrittenText, type TokenRange } from './rewritten-text.ts';
 import { StatementCursor } from './statement-cursor.ts';
 import type { ChangeStatement, InsertStatement } from './write-statement.ts';

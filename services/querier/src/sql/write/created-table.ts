@@ -1,9 +1,9 @@
 import { quoteLiteral } from '@signaldb/duckdb';
+import { isWord, tokensOf } from '@signaldb/duckdb/syntax';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { SchemaError, storeColumns } from '@signaldb/iceberg';
 import type { Sandbox, SandboxResult } from '@signaldb/sql-sandbox';
 import { DataType, Field, FixedSizeBinary, Schema } from 'apache-arrow';
-import { isWord, tokensOf } from '../syntax/sql-tokens.ts';
 import type { AlterStatement } from './alter-statement.ts';
 import type { CreateStatement, CreateViewStatement } from './write-statement.ts';
 import { runText, targetName, targetSql } from './write-text.ts';

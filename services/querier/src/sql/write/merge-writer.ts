@@ -1,5 +1,5 @@
 import { quoteIdentifier } from '@signaldb/duckdb';
-import { isWord } from '../syntax/sql-tokens.ts';
+import { isWord } from '@signaldb/duckdb/syntax';
 import { ChangeWriter, mergeChange } from './change-writer.ts';
 import type { TokenRange } from './rewritten-text.ts';
 

@@ -1,9 +1,9 @@
+import { findName } from '@signaldb/duckdb/syntax';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { signalTableOf } from '@signaldb/tables';
 import { catalogName } from '../builtins/catalog-name.ts';
 import { nearestName } from '../errors/nearest-name.ts';
 import { invalidAt } from '../errors/sql-errors.ts';
-import { findName } from '../syntax/folded-name.ts';
 import type { WriteStatement } from './write-statement.ts';
 import { existingView } from './written-view.ts';
 

@@ -1,7 +1,7 @@
 import { DuckDbError, positionAt } from '@signaldb/duckdb';
+import type { Token } from '@signaldb/duckdb/syntax';
 import { GrpcError } from '@signaldb/grpc';
 import { invalidAt } from '../errors/sql-errors.ts';
-import type { Token } from '../syntax/sql-tokens.ts';
 
 /** A range of tokens, without the one at `to`. */
 export type TokenRange = readonly [from: number, to: number];

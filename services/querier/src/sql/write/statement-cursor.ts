@@ -1,6 +1,6 @@
+import { isWord, type Token } from '@signaldb/duckdb/syntax';
 import { invalidAt } from '../errors/sql-errors.ts';
 import { bareText, type CopiedText } from '../statement/copied-text.ts';
-import { isWord, type Token } from '../syntax/sql-tokens.ts';
 
 /** Offsets in UTF-16 units. */
 export interface TextRange {

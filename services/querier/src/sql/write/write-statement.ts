@@ -1,8 +1,8 @@
 // Reads what is needed of a statement that writes: what it does, to which table, and where its query is. DuckDB reads
 // everything else.
 
+import { blankText, isWord, type Token, tokensOf } from '@signaldb/duckdb/syntax';
 import type { CopiedText } from '../statement/copied-text.ts';
-import { blankText, isWord, type Token, tokensOf } from '../syntax/sql-tokens.ts';
 import { AlterReader, type AlterStatement } from './alter-statement.ts';
 import { StatementCursor, type TextRange, type WrittenTable } from './statement-cursor.ts';
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type Connection, type Database, openDatabase } from '@signaldb/duckdb';
+import { type Connection, type Database, openDatabase } from '../index.ts';
 import { statementStarts, tokensOf, withoutComments } from './sql-tokens.ts';
 
 let database: Database;

@@ -53,3 +53,16 @@ export function* nodesOf(tree: unknown, isEntered?: (node: TreeNode) => boolean)
 export function offsetOf({ query_location: offset }: TreeNode): number | undefined {
   return offset !== undefined && offset < Number.MAX_SAFE_INTEGER ? offset : undefined;
 }
+
+/** Whether a query is one SELECT that only computes columns and filters, apart from what its expressions do. */
+export function isPlainSelect(query: TreeNode): boolean {
+  const { modifiers, group_expressions: groups, group_sets: sets, cte_map: ctes, from_table: from } = query;
+  return (
+    query.type === 'SELECT_NODE' &&
+    query.aggregate_handling === 'STANDARD_HANDLING' &&
+    [modifiers, groups, sets, ctes?.map].every((list) => !Array.isArray(list) || list.length === 0) &&
+    isNode(from) &&
+    from.type === 'BASE_TABLE' &&
+    ![query.having, query.sample, query.qualify, from.sample, from.at_clause].some(isNode)
+  );
+}

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { openDatabase } from '@signaldb/duckdb';
+import { openDatabase } from '../index.ts';
 import { nodesOf } from './syntax-tree.ts';
 
 it('a constant counts as one node, and what has parts is searched', async () => {
