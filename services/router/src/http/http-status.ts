@@ -1,6 +1,7 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { busyHeader } from '@signaldb/protocol';
 import { queryHttpStatus, toGrpcError } from '@signaldb/query-kit/statuses';
+import { parameterBytesMax } from './forms.ts';
 
 const statuses: Readonly<Record<number, number>> = {
   [Status.OUT_OF_RANGE]: 400,
@@ -40,6 +41,8 @@ export function httpError(thrown: unknown, path = ''): { status: number; message
     return { status: own ?? ofQuery ?? statuses[error.code] ?? 500, message: error.details };
   }
   const { statusCode, message } = error as { statusCode?: number; message?: string };
+  if (statusCode === 413 && /^\/(loki|prometheus)\/api\/v1(?!\/rules)/.test(path))
+    return { status: 413, message: `the form is larger than ${parameterBytesMax} bytes; send a shorter query` };
   // Errors of the HTTP framework, such as a malformed URL or an unknown content type.
   if (statusCode && statusCode < 500) return { status: statusCode, message: message ?? 'bad request' };
   return { status: 500, message: 'internal error; the log has more' };

@@ -82,14 +82,14 @@ async function evaluate(call: Call, times: Pick<TicketOf<'promql'>, 'startMs' | 
 const missing = (name: string): never => invalid(name, 'it is missing; a range query needs start, end and step');
 const texts = (rows: readonly { text: string }[]) => listParts(rows, ({ text }) => JSON.stringify(text));
 
-/** Each returns `data` of its answer, as parts of JSON. */
+/** By path. Each returns `data` of its response, as parts of JSON. */
 const endpoints = {
-  instant(call) {
+  query(call) {
     const ms = timeMs(call.params, 'time') ?? Date.now();
     return evaluate(call, { startMs: ms, endMs: ms });
   },
 
-  range(call) {
+  query_range(call) {
     const startMs = timeMs(call.params, 'start') ?? missing('start');
     const endMs = timeMs(call.params, 'end') ?? missing('end');
     const stepMs = durationMs(call.params, 'step') ?? missing('step');
@@ -107,7 +107,7 @@ const endpoints = {
 
   labels: async (call) => texts(await call.rows({ kind: 'metric_labels', ...call.listing }, metricLabelRows)),
 
-  async labelValues(call) {
+  async 'label/:name/values'(call) {
     const label = unescapeName((call.request.params as { name: string }).name) || refuse('the label name is empty');
     return texts(await call.rows({ kind: 'metric_label_values', ...call.listing, label }, metricLabelRows));
   },
@@ -126,7 +126,7 @@ const endpoints = {
     return [JSON.stringify(Object.fromEntries(families))];
   },
 
-  async exemplars(call) {
+  async query_exemplars(call) {
     const range = listedRange(call.params);
     if (range.endMs! < range.startMs!) invalid('end', 'end timestamp must not be before start timestamp');
     const match = selectorsIn(call.query);
@@ -140,8 +140,8 @@ const endpoints = {
     });
   },
 
-  format: async (call) => [JSON.stringify(formatQuery(call.query))],
-  parse: async (call) => [JSON.stringify(syntaxTreeOf(call.query))],
+  format_query: async (call) => [JSON.stringify(formatQuery(call.query))],
+  parse_query: async (call) => [JSON.stringify(syntaxTreeOf(call.query))],
 } satisfies Record<string, (call: Call) => Promise<Iterable<string>>>;
 
 export type EndpointName = keyof typeof endpoints;

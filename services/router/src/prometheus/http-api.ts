@@ -1,10 +1,8 @@
 // Prometheus' HTTP API: https://prometheus.io/docs/prometheus/latest/querying/api/
 
 import { challenge } from '@signaldb/access';
-import { GrpcError, Status } from '@signaldb/grpc';
-import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { FastifyInstance } from 'fastify';
-import { parameterBytesMax, readForms } from '../http/forms.ts';
+import { readForms } from '../http/forms.ts';
 import { type HttpServerOptions, reportError } from '../http/http-server.ts';
 import { httpError } from '../http/http-status.ts';
 import { buildInfo, noEndpoint, sendText } from '../http/responses.ts';
@@ -23,16 +21,21 @@ export interface PrometheusApiOptions extends QueryRouteOptions, Pick<HttpServer
 /** Clients enable features by Prometheus' version. This is the one whose language and API the router supports. */
 const prometheusVersion = '3.14.0';
 
-const paths: Readonly<Record<EndpointName, string>> = {
-  instant: 'query',
-  range: 'query_range',
-  series: 'series',
-  labels: 'labels',
-  labelValues: 'label/:name/values',
-  metadata: 'metadata',
-  exemplars: 'query_exemplars',
-  format: 'format_query',
-  parse: 'parse_query',
+const paths: readonly EndpointName[] = [
+  ...(['query', 'query_range', 'series', 'labels', 'label/:name/values', 'metadata'] as const),
+  ...(['query_exemplars', 'format_query', 'parse_query'] as const),
+];
+
+/** Prometheus' status and `errorType` for a status. Grafana shows an error's message only with 400, 422 and 503. */
+const errorKinds: Readonly<Record<number, readonly [number, string]>> = {
+  401: [401, 'unauthorized'],
+  403: [403, 'unauthorized'],
+  413: [400, 'bad_data'],
+  422: [422, 'execution'],
+  429: [503, 'unavailable'],
+  499: [499, 'canceled'],
+  503: [503, 'unavailable'],
+  504: [503, 'timeout'],
 };
 
 /** Adds the API under `/prometheus`, and the health checks there and at the root. */
@@ -50,10 +53,9 @@ export function addPrometheusApi(app: FastifyInstance, options: PrometheusApiOpt
 
 function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
   readForms(api);
-  api.setErrorHandler((thrown, request, reply) => {
-    const error = httpError(thrown).status === 413 ? formTooLarge() : toGrpcError(thrown);
-    const { status, errorType } = kindOf(error);
-    const { message } = httpError(error);
+  api.setErrorHandler((error, request, reply) => {
+    const { status: usual, message } = httpError(error, '/prometheus/api/v1');
+    const [status, errorType] = errorKinds[usual] ?? [usual, usual < 500 ? 'bad_data' : 'internal'];
     reportError(options, request, error, { status, message });
     if (status === 401) reply.header('www-authenticate', challenge);
     return reply.code(status).send({ status: 'error', errorType, error: message });
@@ -66,13 +68,13 @@ function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
   const method = ['GET', 'POST'];
   // The parser is loaded with the first request, because many installations have no metrics.
   let endpoints: typeof import('./endpoints.ts') | undefined;
-  for (const [name, path] of Object.entries(paths) as [EndpointName, string][]) {
+  for (const path of paths) {
     api.route({
       method,
       url: `/${path}`,
       async handler(request, reply) {
         endpoints ??= await import('./endpoints.ts');
-        return endpoints.answer(name, request, reply, options);
+        return endpoints.answer(path, request, reply, options);
       },
     });
   }
@@ -81,29 +83,4 @@ function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
   // Grafana edits the rules of a server that has this feature, through Mimir's API.
   const data = { ...buildInfo(prometheusVersion, options.version), features: { ruler_config_api: 'true' } };
   api.route({ method, url: '/status/buildinfo', handler: async () => ({ status: 'success', data }) });
-}
-
-const formTooLarge = () =>
-  new GrpcError(Status.INVALID_ARGUMENT, `the form is larger than ${parameterBytesMax} bytes; send a shorter query`);
-
-/** Grafana shows the text of an error only with the statuses 400, 422 and 503. */
-function kindOf(error: unknown): { status: number; errorType: string } {
-  const { status } = httpError(error, '/prometheus');
-  if (!(error instanceof GrpcError)) return { status, errorType: status < 500 ? 'bad_data' : 'internal' };
-  switch (error.code) {
-    case Status.INVALID_ARGUMENT:
-      return { status, errorType: 'bad_data' };
-    case Status.UNAUTHENTICATED:
-    case Status.PERMISSION_DENIED:
-      return { status, errorType: 'unauthorized' };
-    case Status.CANCELLED:
-      return { status, errorType: 'canceled' };
-    case Status.DEADLINE_EXCEEDED:
-      return { status: 503, errorType: 'timeout' };
-    default:
-      if (status === 422 || error.code === Status.OUT_OF_RANGE) return { status: 422, errorType: 'execution' };
-      return status === 429 || status === 503
-        ? { status: 503, errorType: 'unavailable' }
-        : { status, errorType: 'internal' };
-  }
 }
