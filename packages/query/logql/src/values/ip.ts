@@ -1,6 +1,5 @@
 // The argument of `ip("…")`: one address, a range or a network.
 
-import { isIP } from 'node:net';
 import { ArgumentError } from '@signaldb/query-kit/errors';
 import { quote } from './quote.ts';
 
@@ -9,20 +8,28 @@ const firstIpv6 = 1n << 128n;
 
 const ipv4Number = (text: string): number => text.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
 
+// `node:net` could check addresses, but browsers have to run the parser too.
+const ipv4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
+
+/** The hexadecimal digits of the groups on one side of `::`. An invalid group gives "?". */
+function digitsOf(groups: string, isLast: boolean): string {
+  const digits = (group: string, i: number, all: string[]) => {
+    if (isLast && i === all.length - 1 && ipv4.test(group)) return ipv4Number(group).toString(16).padStart(8, '0');
+    return /^[\da-f]{1,4}$/i.test(group) ? group.padStart(4, '0') : '?';
+  };
+  return groups === '' ? '' : groups.split(':').map(digits).join('');
+}
+
 function addressOf(text: string): bigint | undefined {
-  const version = text.length <= 45 && !text.includes('%') ? isIP(text) : 0;
-  if (version !== 6) return version === 4 ? BigInt(ipv4Number(text)) : undefined;
-  const digitsOf = (groups: string) =>
-    groups === ''
-      ? ''
-      : groups
-          .split(':')
-          .map((group) =>
-            group.includes('.') ? ipv4Number(group).toString(16).padStart(8, '0') : group.padStart(4, '0'),
-          )
-          .join('');
-  const [head, tail = ''] = text.split('::').map(digitsOf);
-  return firstIpv6 + BigInt(`0x${head!.padEnd(32 - tail.length, '0')}${tail}`);
+  if (ipv4.test(text)) return BigInt(ipv4Number(text));
+  if (text.length > 45 || !text.includes(':')) return undefined;
+  const sides = text.split('::').map((side, i, all) => digitsOf(side, i === all.length - 1));
+  const [head = '', tail = ''] = sides;
+  const given = head + tail;
+  const isComplete = sides.length === 1 ? given.length === 32 : sides.length === 2 && given.length < 32;
+  return isComplete && !given.includes('?')
+    ? firstIpv6 + BigInt(`0x${head.padEnd(32 - tail.length, '0')}${tail}`)
+    : undefined;
 }
 
 function rangeOf(text: string): readonly [bigint, bigint] | undefined {

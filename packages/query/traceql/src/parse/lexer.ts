@@ -1,5 +1,5 @@
 import { ParseError, type Position } from '@signaldb/query-kit/errors';
-import { positionIn, Scanner, type Syntax } from '@signaldb/query-kit/syntax';
+import { Scanner, type Syntax } from '@signaldb/query-kit/syntax';
 import { latest, parseDurationNs } from '@signaldb/query-kit/time';
 import { comparisonOperators, logicalOperators, structuralOperators } from '../operators.ts';
 
@@ -46,7 +46,7 @@ export function readQuoted(text: string): string | undefined {
 }
 
 export class Lexer extends Scanner {
-  /** The position of the last token. */
+  /** The last token. */
   #last = { start: 0, text: '', at: { line: 1, column: 1 } };
 
   constructor(query: string) {
@@ -56,11 +56,11 @@ export class Lexer extends Scanner {
   /** @throws ParseError */
   all(): Iterable<Token> {
     const token = (start: number, meaning: Meaning): Token => {
-      const { line, column } = this.#last.at;
-      const passed = positionIn(this.query.slice(this.#last.start, start), Infinity);
-      const at = { line: line + passed.line - 1, column: passed.line > 1 ? passed.column : column + passed.column - 1 };
-      this.#last = { start, at, text: this.query.slice(start, this.offset) };
-      return { ...meaning, ...this.#last };
+      let { line, column } = this.#last.at;
+      for (let offset = this.#last.start; offset < start; offset++, column++)
+        if (this.query[offset] === '\n') [line, column] = [line + 1, 0];
+      this.#last = { start, at: { line, column }, text: this.query.slice(start, this.offset) };
+      return Object.assign(meaning, this.#last);
     };
     return this.tokens(
       ignored,
@@ -89,7 +89,7 @@ export class Lexer extends Scanner {
     if (character === '.') return this.#attribute('');
     const name = this.match(word);
     if (name) return this.#afterWord(name);
-    const symbol = symbols.find((text) => query.startsWith(text, start));
+    const symbol = symbols.find((text) => text[0] === character && query.startsWith(text, start));
     this.offset += (symbol ?? this.fail(`unexpected ${JSON.stringify(character)}`)).length;
     return { kind: 'symbol' };
   }

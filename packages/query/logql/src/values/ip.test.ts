@@ -1,0 +1,12 @@
+import { isIP } from 'node:net';
+import { expect, test } from '@jest/globals';
+import { compileIpRange } from './ip.ts';
+
+test.each([
+  ...['1.2.3.4', '255.255.255.255', '256.1.1.1', '01.1.1.1', '1.2.3', '1.2.3.4.', '1.2.3.4.5', '', ':', '::', ':::'],
+  ...['::1', '1::', '1::2::3', '1:2:3:4:5:6:7:8', '1:2:3:4:5:6:7', '1:2:3:4:5:6:7::', '1:2:3:4::5:6:7:8', '12345::'],
+  ...['::FFFF:1.2.3.4', '1:2:3:4:5:6:1.2.3.4', '1.2.3.4::', '::1.2.3.4:1', ':1::2', '1::2:', 'g::1'],
+])('%j is an address if Node says so', (text) => {
+  if (isIP(text)) expect(compileIpRange(text)(`from ${text} ok`)).toBe(true);
+  else expect(() => compileIpRange(text)).toThrow('invalid pattern');
+});
