@@ -175,7 +175,13 @@ export function describePrometheusApi(running: () => Cluster): void {
       ['query_range', { query: '1', ...times, start: 50 }, 400, 'bad_data', /"end"/],
       ['series', {}, 400, 'bad_data', /no match\[\]/],
       ['labels', { 'match[]': '{a=""}' }, 400, 'bad_data', /"match\[\]": 1:1: parse error/],
-      ['format_query', { query: 'info(a)' }, 400, 'bad_data', /"info" is an experimental feature/],
+      [
+        'format_query',
+        { query: 'start_timestamp(a)' },
+        400,
+        'bad_data',
+        /"start_timestamp" is an experimental feature/,
+      ],
       ['targets', {}, 404, 'not_found', /docs\/promql.md/],
     ])('refuses %s with %j', async (path, parameters, code, errorType, error) => {
       const expected = { code, status: 'error', errorType, error: expect.stringMatching(error) };
