@@ -1,9 +1,10 @@
 // The lists of Prometheus' API. They come from the indexes, and the names of metrics mostly from their summaries.
 import { compareLabels, type Labels, type Matcher } from '@signaldb/promql';
 import { QueryError } from '@signaldb/query-kit/errors';
+import { timeMsAt } from './rows/cells.ts';
 import type { Metric } from './rows/metric.ts';
 import { FoundSeries } from './select/found-series.ts';
-import { type MetricStore, type Times, visitIndexes } from './select/point-groups.ts';
+import { fetchAhead, indexOf, type MetricStore, type PointGroup, type Times, visitIndexes } from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
 import { Selector } from './select/selector.ts';
 import { LabelLookup, labelsOf, withRequiredReplicas } from './select/stream-labels.ts';
@@ -24,6 +25,36 @@ const selectorsOf = (store: MetricStore, { selectors }: Listing): Selector[] =>
 
 const rulesOf = (store: MetricStore, { selectors }: Listing) => withRequiredReplicas(store, selectors.flat());
 
+/**
+ * Visits the indexes of a list. An index has only the first and last time of a stream, so if the list's times lie within
+ * those of a row group, `hasPoints` looks at the rows. Otherwise the list would depend on how rows are divided into files.
+ */
+async function visitListed(
+  store: MetricStore,
+  { startMs, endMs }: Times,
+  needsIndex: (summary: GroupSummary) => boolean,
+  visit: (index: GroupIndex, hasPoints?: (stream: number) => boolean) => void,
+): Promise<void> {
+  const enclosing: PointGroup[] = [];
+  await visitIndexes(store, { startMs, endMs }, needsIndex, (index, group) => {
+    if (index.summary.minTimeMs < startMs && index.summary.maxTimeMs > endMs) enclosing.push(group);
+    else visit(index);
+  });
+  const fetch = (group: PointGroup) => Promise.all([indexOf(group, store.signal), group.rows.read(['time'], store.signal)]);
+  await fetchAhead(store, enclosing, fetch, (_, [index, columns]) => {
+    const { rowStarts, rowCounts, order } = index.data;
+    const column = columns.get('time');
+    visit(index, (stream) => {
+      for (let at = rowStarts[stream]!, end = at + rowCounts[stream]!; at < end; at++) {
+        const timeMs = timeMsAt(column, order.length > 0 ? order[at]! : at) ?? 0;
+        if (timeMs >= startMs && timeMs <= endMs) return true;
+      }
+      // `target_info` has no rows, and a stream for each span of time.
+      return rowCounts[stream] === 0;
+    });
+  });
+}
+
 function checkSize(size: number, { seriesMax }: Listing, what: string): void {
   if (size > seriesMax)
     throw new QueryError('LIMIT', `the list has more than ${seriesMax} ${what}; add label matchers`, 'seriesMax');
@@ -36,14 +67,14 @@ function checkSize(size: number, { seriesMax }: Listing, what: string): void {
 export async function listSeries(store: MetricStore, listing: Listing, limit = Infinity): Promise<Labels[]> {
   const found = new FoundSeries(rulesOf(store, listing));
   const selectors = selectorsOf(store, listing);
-  await visitIndexes(
+  await visitListed(
     store,
     listing,
     (summary) => found.labels.length <= limit && selectors.some((selector) => selector.mayMatch(summary)),
-    (index) => {
+    (index, hasPoints) => {
       for (const selector of selectors)
         selector.visitStreams(index, listing, (stream, selected) => {
-          if (found.labels.length > limit) return;
+          if (found.labels.length > limit || hasPoints?.(stream) === false) return;
           found.add(index, stream, selected);
           checkSize(found.labels.length, listing, 'series');
         });
@@ -83,11 +114,12 @@ async function collect(
       }
     return isUndecided;
   };
-  await visitIndexes(store, listing, needsIndex, (index) => {
+  await visitListed(store, listing, needsIndex, (index, hasPoints) => {
     const takeStream = collector.ofStreams?.(index);
     let last: SelectedMetric | undefined;
     for (const selector of selectors)
       selector.visitStreams(index, listing, (stream, selected) => {
+        if (hasPoints?.(stream) === false) return;
         if (selected !== last) takeMetric(selected);
         last = selected;
         takeStream?.(stream, selected);

@@ -136,7 +136,7 @@ describe('a file that is sorted by series', () => {
     const listing = { selectors: [], startMs: 0, endMs: Infinity, seriesMax: 100 };
     expect(await listLabelValues(store, listing, '__name__')).toEqual(['m', 'n', 'o']);
     expect(await listLabelNames(store, listing)).toEqual(['__name__', 'a']);
-    expect(reads).toEqual(['3: time,value,start_time from 4 to 8']);
+    expect(reads).toEqual(['3: time,value from 4 to 8']);
   });
 
   it.each([

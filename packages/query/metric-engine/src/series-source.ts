@@ -12,7 +12,9 @@ import { fetchRows, type Plan, planReads } from './select/plan.ts';
 import { fetchAhead, type MetricStore, type Times, visitIndexes } from './select/point-groups.ts';
 import { Selector } from './select/selector.ts';
 import { withRequiredReplicas } from './select/stream-labels.ts';
-import type { GroupSummary } from './series-index/group-index.ts';
+import type { FoundStream } from './select/found-series.ts';
+import type { SelectedMetric } from './select/selected-metric.ts';
+import { type GroupSummary, severalStarts } from './series-index/group-index.ts';
 import { mergeSpans } from './series-index/spans.ts';
 
 /** `target_info` has a sample at each multiple of this, while its resource has points. */
@@ -59,11 +61,15 @@ function writeTarget({ numbers, times }: Scan, stream: StreamSamples, spans: rea
   stream.isOrdered = false;
 }
 
-function readBatch({ store, streams, numbers, times }: Scan, batch: Batch): Promise<void> {
-  const pathsIn = samplePaths(
-    [...new Set(batch.streams.map((stream) => streams[stream]!.selected))],
-    store.usesStartTimes,
-  );
+/** Cumulative points of OTLP with several start times may have several senders. */
+const needsStarts = ({ selected: { metric }, startKey }: FoundStream): boolean =>
+  metric.isDelta || (!metric.isVerbatim && startKey === severalStarts);
+
+function readBatch({ store, found, streams, numbers, times }: Scan, batch: Batch): Promise<void> {
+  const metrics = new Set<SelectedMetric>();
+  for (const stream of batch.streams) metrics.add(streams[stream]!.selected);
+  const hasStarts = store.usesStartTimes || batch.streams.some((stream) => needsStarts(found.streams[stream]!));
+  const pathsIn = samplePaths([...metrics], hasStarts);
   return fetchAhead(
     store,
     batch.reads,

@@ -23,9 +23,9 @@ function pathsOf({ metric: { kind }, outputs }: SelectedMetric): string[] {
 }
 
 /** Returns the columns of a row group that have the samples of these metrics. */
-export function samplePaths(metrics: readonly SelectedMetric[], usesStartTimes = false): (rows: RowGroup) => string[] {
+export function samplePaths(metrics: readonly SelectedMetric[], hasStarts: boolean): (rows: RowGroup) => string[] {
   const paths = [...new Set(['time', ...metrics.flatMap(pathsOf)])];
-  if (usesStartTimes || metrics.some(({ metric }) => !metric.isVerbatim)) paths.push('start_time');
+  if (hasStarts) paths.push('start_time');
   return (rows) => {
     const flags = rows.range('flags');
     return flags?.min === 0n && flags.max === 0n ? paths : [...paths, 'flags'];
@@ -145,7 +145,7 @@ export class RunCopier {
     for (; from < to; from += selectedRows.length) {
       const count = this.#copyTimes(stream, from, Math.min(from + selectedRows.length, to));
       if (this.#flags) this.#copyFlags(this.#flags, stream, count);
-      if (count > 0) this.#copyStarts(stream, count);
+      if (count > 0 && (this.#starts || stream.startsMs || stream.firstStartMs !== 0)) this.#copyStarts(stream, count);
       if (metric.kind === 'float') this.#copyNumbers(this.#value, stream, firstOutputSection, count);
       else if (isNative(metric)) this.#copyHistograms(stream, count);
       else this.#copyOutputs(stream, count);

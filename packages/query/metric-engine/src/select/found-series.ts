@@ -3,7 +3,7 @@
 import { PairIndex } from '@signaldb/hash';
 import type { Labels } from '@signaldb/promql';
 import { isSpread } from '../rows/metric.ts';
-import type { GroupIndex } from '../series-index/group-index.ts';
+import { type GroupIndex, severalStarts } from '../series-index/group-index.ts';
 import { hashLabels } from '../series-index/hashes.ts';
 import type { SelectedMetric } from './selected-metric.ts';
 import { type LabelRules, labelsOf, processKeyOf } from './stream-labels.ts';
@@ -17,6 +17,8 @@ export interface FoundStream {
   parent: number;
   /** Whether its samples have to be merged with others. */
   isShared: boolean;
+  /** The key of the start time that all its rows have, or `severalStarts`. */
+  startKey: number;
   /** The values of its replica labels, or "". */
   replica: string;
   /** Equal for OTLP's gauges that differ only in what a restart changes. Other streams have no such number. */
@@ -53,6 +55,9 @@ export class FoundSeries {
   readonly #processHashes: Int32Array[] = [];
   readonly #siblingNumbers = new PairIndex();
   readonly #firstSiblings: number[] = [];
+  #lastIndex: GroupIndex | undefined;
+  /** Whether that index has a replica label. */
+  #hasReplicas = false;
 
   constructor(rules: LabelRules) {
     this.#rules = rules;
@@ -67,6 +72,8 @@ export class FoundSeries {
     const high = Math.imul(setHashes[resource + 1]!, resourceFactor) + setHashes[point + 1]! + selected.hash[1]!;
     const number = this.#streamNumbers.numberOf(low | 0, high | 0);
     if (number === this.streams.length) this.#addStream(index, stream, selected);
+    const found = this.streams[number]!;
+    if (found.startKey !== index.data.startKeys[stream]) found.startKey = severalStarts;
     return number;
   }
 
@@ -109,16 +116,20 @@ export class FoundSeries {
     const { outputs, boundLabel } = selected;
     const number = this.streams.length;
     const series: number[] = new Array(outputs.length);
-    const found: FoundStream = { selected, series, parent: number, isShared: false, replica: '', siblings: undefined };
+    const found: FoundStream = { selected, series, parent: number, isShared: false, startKey: index.data.startKeys[stream] ?? severalStarts, replica: '', siblings: undefined };
     this.streams.push(found);
     this.#addToSiblings(index, stream, number);
     this.needsContext ||= isSpread(selected.metric);
+    if (index !== this.#lastIndex) {
+      this.#lastIndex = index;
+      this.#hasReplicas = index.data.names.some((name) => this.#rules.replicaLabels?.includes(name));
+    }
     const common: string[] = [];
     let low = 0;
     let high = 0;
     for (const label of labelsOf(this.#rules, index, stream, boundLabel)) {
       const name = index.nameOf(label);
-      if (this.#rules.replicaLabels?.includes(name)) {
+      if (this.#hasReplicas && this.#rules.replicaLabels!.includes(name)) {
         found.replica += `${index.data.values[label]}\0`;
         this.needsContext = true;
         continue;

@@ -1,7 +1,7 @@
 // The row groups that a query reads, and their indexes.
 import type { RowGroup } from '@signaldb/columns';
 import type { TimeSlice } from '@signaldb/query-kit';
-import { buildIndex, indexedPaths } from '../series-index/build-index.ts';
+import { buildIndex, sourcePaths } from '../series-index/build-index.ts';
 import { bytesOfSummary, type GroupIndex, type GroupSummary } from '../series-index/group-index.ts';
 import type { StoredIndex } from '../series-index/index-file.ts';
 
@@ -52,7 +52,7 @@ async function fetchIndex({ table, rows, stored }: PointGroup, signal?: AbortSig
   const known = rows.known<GroupIndex>(indexKey);
   if (known) return () => known.value;
   const loaded = await stored?.load();
-  const columns = loaded ? undefined : await rows.read(indexedPaths(table, rows), signal);
+  const columns = loaded ? undefined : await rows.read(sourcePaths(table, rows), signal);
   return () =>
     rows.derived(indexKey, () => {
       const value = loaded ?? buildIndex(table, columns!, rows.rows);

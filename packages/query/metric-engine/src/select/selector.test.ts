@@ -73,6 +73,18 @@ describe('lists', () => {
     expect(await listLabelNames(storeOf(groups), listing(selector))).toEqual(expected);
   });
 
+  it.each([
+    [100, 200, []],
+    [900, 1100, ['g']],
+    [100, 5000, ['g']],
+  ])('lists from %d to %d s only the series that have a point then', async (from, to, expected) => {
+    const points = [0, 1000, 2000].map((seconds) => ({ timeMs: t0 + 1000 * seconds, asInt: 1 }));
+    const store = storeOf(inBatches(otlpRequest({}, otlpMetric('gauge', 'g', points))));
+    const wanted = { ...listing(), startMs: t0 + 1000 * from, endMs: t0 + 1000 * to };
+    expect(await listLabelValues(store, wanted, '__name__')).toEqual(expected);
+    expect(await listSeries(store, wanted)).toHaveLength(expected.length);
+  });
+
   it('joins selectors that match different buckets of one histogram', async () => {
     const series = await listSeries(storeOf(groups), listing('h_bucket{le="1"}', 'h_bucket{le=~"1|2"}'));
     expect(series.map(textOf)).toEqual(['h_bucket{le=1,zone=a}', 'h_bucket{le=2,zone=a}']);

@@ -2,14 +2,17 @@
 
 import type { Codes, Column, Columns, RowGroup } from '@signaldb/columns';
 import { PairIndex } from '@signaldb/hash';
-import { millisecondsOf } from '../rows/cells.ts';
+import { millisecondsOf, timeMsAt } from '../rows/cells.ts';
 import { boundLabels, type Metric, metricAt, metricColumns, metricPaths, targetInfo } from '../rows/metric.ts';
 import { type DistinctRows, distinctRows } from './distinct-rows.ts';
-import { GroupIndex, type GroupSummary, narrow, tickOf } from './group-index.ts';
+import { GroupIndex, type GroupSummary, narrow, severalStarts, tickOf } from './group-index.ts';
 import { isAttributePath, LabelSets } from './label-sets.ts';
 import { addSpan, mergeSpans, type Span } from './spans.ts';
 
 /** The columns of a group from which its index is built. */
+export const sourcePaths = (table: string, group: RowGroup): string[] => [...indexedPaths(table, group), 'start_time'];
+
+/** Those of them that decide which streams and rows a selector finds. */
 export function indexedPaths(table: string, { leaves }: Pick<RowGroup, 'leaves'>): string[] {
   const own = new Set(['time', ...metricPaths(table)]);
   return [...leaves.keys()].filter(
@@ -129,6 +132,18 @@ function addRows(streams: Streams, streamOfRow: Uint32Array, time: Column | unde
   return isAscending;
 }
 
+/** For each stream, a hash of its start time, or `severalStarts`. */
+function startKeysOf(streams: Streams, streamOfRow: Uint32Array, firstRows: Uint32Array, column: Column | undefined) {
+  const keys = new Uint32Array(streams.metrics.length);
+  const keyAt = (row: number) => ((timeMsAt(column, row) ?? 0) % 0xffff_fffb) >>> 0 || 1;
+  for (let stream = 0; stream < firstRows.length; stream++) keys[stream] = keyAt(firstRows[stream]!);
+  for (let row = 0; column && row < streamOfRow.length; row++) {
+    const stream = streamOfRow[row]!;
+    if (column.codes[row] !== column.codes[firstRows[stream]!] && keyAt(row) !== keys[stream]) keys[stream] = severalStarts;
+  }
+  return keys;
+}
+
 /** For each resource, the spans of time in which it has points. */
 function spansOf({ numbers, firstRows }: DistinctRows, time: Column | undefined): Span[][] {
   const spans = firstRows.map((): Span[] => []);
@@ -175,7 +190,7 @@ function ticksOf(summary: GroupSummary, timesMs: Float64Array, order: Uint32Arra
   return ticks;
 }
 
-/** Builds the index of a row group that has rows, from the columns that `indexedPaths` names. */
+/** Builds the index of a row group that has rows, from the columns that `sourcePaths` names. */
 export function buildIndex(table: string, columns: Columns, rows: number): GroupIndex {
   const attributesOf = (scope: 'metric' | 'resource') =>
     [...columns].flatMap(([path, column]) => (isAttributePath(scope, path) ? [column] : []));
@@ -213,5 +228,6 @@ export function buildIndex(table: string, columns: Columns, rows: number): Group
     firstTicks: ticksOf(summary, streams.firstTimesMs, order),
     lastTicks: ticksOf(summary, streams.lastTimesMs, order),
     order: narrow(byStream?.order ?? new Uint32Array(0)),
+    startKeys: inOrder(startKeysOf(streams, streamOfRow, firstRows, columns.get('start_time')), order),
   });
 }

@@ -26,7 +26,11 @@ export const arrayNames = [
   'firstTicks',
   'lastTicks',
   'order',
+  'startKeys',
 ] as const;
+
+/** In `startKeys`: the rows of the stream have several start times. Equal start times have equal keys. */
+export const severalStarts = 0;
 
 /** An index as plain data. */
 export interface IndexData extends Readonly<Record<(typeof arrayNames)[number], Codes>> {

@@ -3,7 +3,7 @@
 import { constants, crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
 import type { Metric } from '../rows/metric.ts';
-import { buildIndex, indexedPaths } from './build-index.ts';
+import { buildIndex, indexedPaths, sourcePaths } from './build-index.ts';
 import { arrayNames, bytesOfSummary, GroupIndex, type GroupSummary, type IndexData } from './group-index.ts';
 import { buildLabelFilter } from './label-filter.ts';
 
@@ -66,7 +66,8 @@ function decodeSection(compressed: Uint8Array): IndexData {
   let at = 4 + bytes.readUInt32LE(0);
   const { shapes, ...data } = JSON.parse(bytes.toString('utf8', 4, at));
   for (const [i, name] of arrayNames.entries()) {
-    const [width, length] = shapes[i] as [number, number];
+    // Version 1 lacks the last array.
+    const [width, length] = (shapes[i] ?? [1, 0]) as [number, number];
     if (!(at + width * length <= bytes.length)) throw new RangeError('a section of a series index is too short');
     const array = new (width === 4 ? Uint32Array : width === 2 ? Uint16Array : Uint8Array)(length);
     at += bytes.copy(new Uint8Array(array.buffer), 0, at, at + array.byteLength);
@@ -84,7 +85,7 @@ export async function buildSeriesIndex(file: Parameters<typeof openRowGroups>[0]
       sections.push({ summary: { metrics: [], minTimeMs: 0, maxTimeMs: 0 }, signature, bytes: new Uint8Array(0) });
       continue;
     }
-    const { summary, data } = buildIndex(table, await group.read(indexedPaths(table, group)), group.rows);
+    const { summary, data } = buildIndex(table, await group.read(sourcePaths(table, group)), group.rows);
     sections.push({
       summary: { ...summary, labelFilter: buildLabelFilter(data) },
       signature,
