@@ -4,7 +4,14 @@ import { QueryError } from '@signaldb/query-kit/errors';
 import { timeMsAt } from './rows/cells.ts';
 import type { Metric } from './rows/metric.ts';
 import { FoundSeries } from './select/found-series.ts';
-import { fetchAhead, indexOf, type MetricStore, type PointGroup, type Times, visitIndexes } from './select/point-groups.ts';
+import {
+  fetchAhead,
+  indexOf,
+  type MetricStore,
+  type PointGroup,
+  type Times,
+  visitIndexes,
+} from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
 import { Selector } from './select/selector.ts';
 import { LabelLookup, labelsOf, withRequiredReplicas } from './select/stream-labels.ts';
@@ -40,7 +47,8 @@ async function visitListed(
     if (index.summary.minTimeMs < startMs && index.summary.maxTimeMs > endMs) enclosing.push(group);
     else visit(index);
   });
-  const fetch = (group: PointGroup) => Promise.all([indexOf(group, store.signal), group.rows.read(['time'], store.signal)]);
+  const fetch = (group: PointGroup) =>
+    Promise.all([indexOf(group, store.signal), group.rows.read(['time'], store.signal)]);
   await fetchAhead(store, enclosing, fetch, (_, [index, columns]) => {
     const { rowStarts, rowCounts, order } = index.data;
     const column = columns.get('time');

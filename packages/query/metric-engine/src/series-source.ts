@@ -10,10 +10,9 @@ import { type Batch, divide } from './select/batches.ts';
 import { firstOutputSection, RunCopier, StreamSamples, samplePaths, timesSection } from './select/copy-samples.ts';
 import { fetchRows, type Plan, planReads } from './select/plan.ts';
 import { fetchAhead, type MetricStore, type Times, visitIndexes } from './select/point-groups.ts';
+import type { SelectedMetric } from './select/selected-metric.ts';
 import { Selector } from './select/selector.ts';
 import { withRequiredReplicas } from './select/stream-labels.ts';
-import type { FoundStream } from './select/found-series.ts';
-import type { SelectedMetric } from './select/selected-metric.ts';
 import { type GroupSummary, severalStarts } from './series-index/group-index.ts';
 import { mergeSpans } from './series-index/spans.ts';
 
@@ -62,13 +61,15 @@ function writeTarget({ numbers, times }: Scan, stream: StreamSamples, spans: rea
 }
 
 /** Cumulative points of OTLP with several start times may have several senders. */
-const needsStarts = ({ selected: { metric }, startKey }: FoundStream): boolean =>
-  metric.isDelta || (!metric.isVerbatim && startKey === severalStarts);
+function needsStarts({ streams, startKeys }: Plan['found'], stream: number): boolean {
+  const { metric } = streams[stream]!.selected;
+  return metric.isDelta || (!metric.isVerbatim && startKeys[stream] === severalStarts);
+}
 
 function readBatch({ store, found, streams, numbers, times }: Scan, batch: Batch): Promise<void> {
   const metrics = new Set<SelectedMetric>();
   for (const stream of batch.streams) metrics.add(streams[stream]!.selected);
-  const hasStarts = store.usesStartTimes || batch.streams.some((stream) => needsStarts(found.streams[stream]!));
+  const hasStarts = store.usesStartTimes || batch.streams.some((stream) => needsStarts(found, stream));
   const pathsIn = samplePaths([...metrics], hasStarts);
   return fetchAhead(
     store,

@@ -88,9 +88,12 @@ const convertedTimes = new WeakMap<Values, Float64Array>();
 /** The milliseconds of each code. They live as long as their dictionary. */
 function convertTimes(values: Values): Float64Array | undefined {
   if (values.kind !== 'long' || values.count > convertedTimesMax) return undefined;
-  const convert = (_: number, code: number) => (code === nullCode ? 0 : millisecondsOf(values.words, code));
-  if (!convertedTimes.has(values)) convertedTimes.set(values, new Float64Array(values.count + 1).map(convert));
-  return convertedTimes.get(values);
+  let timesMs = convertedTimes.get(values);
+  if (timesMs) return timesMs;
+  timesMs = new Float64Array(values.count + 1);
+  for (let code = 1; code < timesMs.length; code++) timesMs[code] = millisecondsOf(values.words, code);
+  convertedTimes.set(values, timesMs);
+  return timesMs;
 }
 
 /** Whether the first `count` selected rows have the same code. */

@@ -17,8 +17,6 @@ export interface FoundStream {
   parent: number;
   /** Whether its samples have to be merged with others. */
   isShared: boolean;
-  /** The key of the start time that all its rows have, or `severalStarts`. */
-  startKey: number;
   /** The values of its replica labels, or "". */
   replica: string;
   /** Equal for OTLP's gauges that differ only in what a restart changes. Other streams have no such number. */
@@ -28,20 +26,23 @@ export interface FoundStream {
 /** Any odd number. Multiplying by it makes a resource's label hash differently from the same label of a point. */
 const resourceFactor = 0x2c1b3c6d;
 
-/** Inserts a label without a value into sorted labels. Returns the position of the value. */
-function insertName(labels: string[], name: string): number {
-  let at = labels.push('', '') - 2;
+/** Inserts a label without a value into the first `length` elements of sorted labels. Returns the position of the value. */
+function insertName(labels: string[], length: number, name: string): number {
+  let at = length;
   for (; at > 0 && labels[at - 2]! > name; at -= 2) {
     labels[at] = labels[at - 2]!;
     labels[at + 1] = labels[at - 1]!;
   }
   labels[at] = name;
+  labels[at + 1] = '';
   return at + 1;
 }
 
 /** The distinct streams and series that selectors have found. */
 export class FoundSeries {
   readonly streams: FoundStream[] = [];
+  /** For each stream, the key of the start time that all its rows have, or `severalStarts`. */
+  readonly startKeys: number[] = [];
   /** By the number of the series. */
   readonly labels: Labels[] = [];
   /** Whether samples around a query's times affect its result, as those of replicas, siblings and deltas do. */
@@ -55,6 +56,8 @@ export class FoundSeries {
   readonly #processHashes: Int32Array[] = [];
   readonly #siblingNumbers = new PairIndex();
   readonly #firstSiblings: number[] = [];
+  /** Reused for the labels that all series of a stream have. */
+  readonly #common: string[] = [];
   #lastIndex: GroupIndex | undefined;
   /** Whether that index has a replica label. */
   #hasReplicas = false;
@@ -71,9 +74,11 @@ export class FoundSeries {
     const low = Math.imul(setHashes[resource]!, resourceFactor) + setHashes[point]! + selected.hash[0]!;
     const high = Math.imul(setHashes[resource + 1]!, resourceFactor) + setHashes[point + 1]! + selected.hash[1]!;
     const number = this.#streamNumbers.numberOf(low | 0, high | 0);
-    if (number === this.streams.length) this.#addStream(index, stream, selected);
-    const found = this.streams[number]!;
-    if (found.startKey !== index.data.startKeys[stream]) found.startKey = severalStarts;
+    const startKey = index.data.startKeys[stream] ?? severalStarts;
+    if (number === this.streams.length) {
+      this.#addStream(index, stream, selected);
+      this.startKeys.push(startKey);
+    } else if (this.startKeys[number] !== startKey) this.startKeys[number] = severalStarts;
     return number;
   }
 
@@ -116,7 +121,7 @@ export class FoundSeries {
     const { outputs, boundLabel } = selected;
     const number = this.streams.length;
     const series: number[] = new Array(outputs.length);
-    const found: FoundStream = { selected, series, parent: number, isShared: false, startKey: index.data.startKeys[stream] ?? severalStarts, replica: '', siblings: undefined };
+    const found: FoundStream = { selected, series, parent: number, isShared: false, replica: '', siblings: undefined };
     this.streams.push(found);
     this.#addToSiblings(index, stream, number);
     this.needsContext ||= isSpread(selected.metric);
@@ -124,7 +129,8 @@ export class FoundSeries {
       this.#lastIndex = index;
       this.#hasReplicas = index.data.names.some((name) => this.#rules.replicaLabels?.includes(name));
     }
-    const common: string[] = [];
+    const common = this.#common;
+    let length = 0;
     let low = 0;
     let high = 0;
     for (const label of labelsOf(this.#rules, index, stream, boundLabel)) {
@@ -134,14 +140,15 @@ export class FoundSeries {
         this.needsContext = true;
         continue;
       }
-      common.push(name, index.data.values[label]!);
+      common[length++] = name;
+      common[length++] = index.data.values[label]!;
       low = (low + index.labelHashes[2 * label]!) | 0;
       high = (high + index.labelHashes[2 * label + 1]!) | 0;
     }
-    const nameAt = insertName(common, '__name__');
+    const nameAt = insertName(common, length, '__name__');
     // `le` and `quantile` sort after `__name__`, so they don't move it.
-    const withBound = boundLabel ? common.slice() : common;
-    const boundAt = boundLabel ? insertName(withBound, boundLabel) : 0;
+    const withBound = boundLabel ? common.slice(0, length + 2) : common;
+    const boundAt = boundLabel ? insertName(withBound, length + 2, boundLabel) : 0;
     for (let i = 0; i < outputs.length; i++) {
       const { name, bound, hash } = outputs[i]!;
       series[i] = this.#seriesNumbers.numberOf((low + hash[0]!) | 0, (high + hash[1]!) | 0);
@@ -149,7 +156,7 @@ export class FoundSeries {
         this.#join(number, this.#firstStreamOfSeries[series[i]!]!);
         continue;
       }
-      const labels = (bound === '' ? common : withBound).slice();
+      const labels = bound === '' ? common.slice(0, length + 2) : withBound.slice();
       labels[nameAt] = name;
       if (bound !== '') labels[boundAt] = bound;
       this.labels.push(labels);

@@ -24,18 +24,29 @@ function withCache(matcher: Matcher): Matcher {
 
 const [untested, accepted, rejected] = [0, 1, 2];
 
-/** Returns the test of a matcher for the streams of one index. */
-function streamTest(rules: LabelRules, index: GroupIndex, { name, matches }: Matcher): (stream: number) => boolean {
-  const { values } = index.data;
-  const lookup = new LabelLookup(rules, index, name);
-  const results = new Uint8Array(values.length);
-  const matchesEmpty = matches('');
-  return (stream) => {
-    const label = lookup.labelOf(stream);
-    if (label === noLabel) return matchesEmpty;
-    if (results[label] === untested) results[label] = matches(values[label]!) ? accepted : rejected;
-    return results[label] === accepted;
-  };
+/** The test of a matcher for the streams of one index. */
+class StreamTest {
+  readonly matcher: Matcher;
+  readonly #values: readonly string[];
+  readonly #lookup: LabelLookup;
+  /** By the number of the label, plus 1. The first is for streams without the label. */
+  readonly #results: Uint8Array;
+
+  constructor(rules: LabelRules, index: GroupIndex, matcher: Matcher) {
+    this.matcher = matcher;
+    this.#values = index.data.values;
+    this.#lookup = new LabelLookup(rules, index, matcher.name);
+    this.#results = new Uint8Array(this.#values.length + 1);
+  }
+
+  accepts(stream: number): boolean {
+    const label = this.#lookup.labelOf(stream);
+    if (this.#results[label + 1] === untested)
+      this.#results[label + 1] = this.matcher.matches(label === noLabel ? '' : this.#values[label]!)
+        ? accepted
+        : rejected;
+    return this.#results[label + 1] === accepted;
+  }
 }
 
 const hasSamples = ({ kind }: Metric): boolean => kind !== 'exemplars' && kind !== 'metadata';
@@ -91,14 +102,14 @@ export class Selector {
   }
 
   #select(metric: Metric): SelectedMetric | undefined {
+    const isNamed = (name: string) => this.#nameMatchers.every(({ matches }) => matches(name));
+    if (!boundLabels[metric.kind] && !isNamed(metric.name)) return undefined;
     const key = metricKey(metric);
     if (this.#byKey.has(key)) return this.#byKey.get(key);
     const boundMatchers = this.#labelMatchers.filter(({ name }) => name === boundLabels[metric.kind]);
     const selected = selectOutputs(
       metric,
-      (name, bound) =>
-        this.#nameMatchers.every(({ matches }) => matches(name)) &&
-        boundMatchers.every(({ matches }) => matches(bound)),
+      (name, bound) => isNamed(name) && boundMatchers.every(({ matches }) => matches(bound)),
     );
     this.#byKey.set(key, selected);
     return selected;
@@ -108,17 +119,18 @@ export class Selector {
   visitStreams(index: GroupIndex, times: Times, visit: (stream: number, selected: SelectedMetric) => void): void {
     const { summary } = index;
     const { metricStarts, firstTicks, lastTicks } = index.data;
-    const allTests = this.#labelMatchers.map((matcher) => streamTest(this.#rules, index, matcher));
+    const allTests = this.#labelMatchers.map((matcher) => new StreamTest(this.#rules, index, matcher));
     const firstTick = tickOf(summary, Math.max(times.startMs, summary.minTimeMs));
     const lastTick = tickOf(summary, Math.min(times.endMs, summary.maxTimeMs));
     for (let metric = 0; metric < summary.metrics.length; metric++) {
       const selected = this.selected(summary.metrics[metric]!);
       if (!selected) continue;
-      const tests = allTests.filter((_, i) => this.#labelMatchers[i]!.name !== selected.boundLabel);
+      const tests = allTests.filter(({ matcher }) => matcher.name !== selected.boundLabel);
       for (let stream = metricStarts[metric]!, end = metricStarts[metric + 1]!; stream < end; stream++) {
-        let matches = firstTicks[stream]! <= lastTick && lastTicks[stream]! >= firstTick;
-        for (let i = 0; matches && i < tests.length; i++) matches = tests[i]!(stream);
-        if (matches) visit(stream, selected);
+        let passed = 0;
+        while (passed < tests.length && tests[passed]!.accepts(stream)) passed++;
+        if (passed === tests.length && firstTicks[stream]! <= lastTick && lastTicks[stream]! >= firstTick)
+          visit(stream, selected);
       }
     }
   }

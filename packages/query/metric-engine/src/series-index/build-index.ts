@@ -139,7 +139,8 @@ function startKeysOf(streams: Streams, streamOfRow: Uint32Array, firstRows: Uint
   for (let stream = 0; stream < firstRows.length; stream++) keys[stream] = keyAt(firstRows[stream]!);
   for (let row = 0; column && row < streamOfRow.length; row++) {
     const stream = streamOfRow[row]!;
-    if (column.codes[row] !== column.codes[firstRows[stream]!] && keyAt(row) !== keys[stream]) keys[stream] = severalStarts;
+    if (column.codes[row] !== column.codes[firstRows[stream]!] && keyAt(row) !== keys[stream])
+      keys[stream] = severalStarts;
   }
   return keys;
 }
