@@ -1,65 +1,111 @@
-// Buckets of a service and about a second. Equal lines are in the same bucket, wherever they are stored.
-import { readServices } from './line-order.ts';
-import type { Part } from './rows.ts';
+// Buckets of a service and a period of 2^30 nanoseconds, about a second. Equal lines are in the same bucket, wherever they
+// are stored. Different buckets may get the same number, which only makes more rows candidates.
+import { readServices, type Services } from './line-order.ts';
+import type { Part, Rows } from './rows.ts';
 import type { Run } from './run.ts';
+import type { Times } from './times.ts';
 
 /** The buckets that some rows are in. */
 export interface Buckets {
-  /** The times of the rows, in units of a bucket's length. */
-  readonly periods: Float64Array;
+  /** For each period that has rows, their least and their greatest time, rounded. */
+  readonly mins: Float64Array;
+  readonly maxes: Float64Array;
   readonly all: Int32Array;
   /** Those with a row that isn't later than all rows of its service before it. */
   readonly unordered: Int32Array;
 }
 
-/** A bucket has 2^30 nanoseconds. Different buckets may get the same number, which only makes more candidates. */
-const bucketOf = (service: number, high: number, low: number): number => (service + (high << 2) + (low >>> 30)) | 0;
+/** A bucket's number has the last bits of its period, which are distinct for over an hour, and above them its service. */
+const periodBits = 12;
+const periodMask = (1 << periodBits) - 1;
+const lastBitsOfPeriod = (high: number, low: number): number => ((high << 2) | (low >>> 30)) & periodMask;
 
-const readTimesAndServices = ({ slice }: Part, run: Run) => Promise.all([run.timesOf(slice), readServices(slice, run)]);
+const readColumns = ({ slice }: Part, run: Run) => Promise.all([run.timesOf(slice), readServices(slice, run)]);
+
+interface Found {
+  readonly periods: Map<number, { min: number; max: number }>;
+  readonly all: Set<number>;
+  readonly unordered: Set<number>;
+}
 
 export async function bucketsOf(parts: readonly Part[], run: Run): Promise<Buckets> {
-  const [periods, all, unordered] = [new Set<number>(), new Set<number>(), new Set<number>()];
+  const found: Found = { periods: new Map(), all: new Set(), unordered: new Set() };
   const latestOfService = new Map<number, number>();
   for (const part of parts) {
-    const [{ codes, words }, services] = await readTimesAndServices(part, run);
-    const { rows } = part;
-    for (let i = 0; i < rows.length; ) {
-      const service = services.hashes[services.codes[rows[i]!]!]!;
-      let latest = latestOfService.get(service) ?? Number.NEGATIVE_INFINITY;
-      let previous = Number.NaN;
-      for (; i < rows.length && services.hashes[services.codes[rows[i]!]!] === service; i++) {
-        const at = 2 * codes[rows[i]!]!;
-        const bucket = bucketOf(service, words[at + 1]!, words[at]!);
-        if (bucket !== previous) {
-          all.add(bucket);
-          periods.add(4 * words[at + 1]! + (words[at]! >>> 30));
-        }
-        previous = bucket;
-        // Rounding may make two times equal, but never reverses them.
-        const time = words[at + 1]! * 2 ** 32 + (words[at]! >>> 0);
-        if (time > latest) latest = time;
-        else unordered.add(bucket);
-      }
-      latestOfService.set(service, latest);
-    }
+    const [times, services] = await readColumns(part, run);
+    for (let i = 0; i < part.rows.length; ) i = addRun(found, latestOfService, part.rows, i, times, services);
     await run.pause();
   }
-  return { periods: Float64Array.from(periods), all: Int32Array.from(all), unordered: Int32Array.from(unordered) };
+  const { periods, all, unordered } = found;
+  const bounds = (side: 'min' | 'max') => Float64Array.from(periods.values(), (period) => period[side]);
+  return {
+    mins: bounds('min'),
+    maxes: bounds('max'),
+    all: Int32Array.from(all),
+    unordered: Int32Array.from(unordered),
+  };
+}
+
+/** Adds the rows from a position on that have one service. Returns the position after them. */
+function addRun(
+  found: Found,
+  latestOfService: Map<number, number>,
+  rows: Rows,
+  from: number,
+  times: Times,
+  services: Services,
+): number {
+  const { codes, words } = times;
+  const serviceCodes = services.codes;
+  const code = serviceCodes[rows[from]!]!;
+  const service = services.hashes[code]!;
+  let latest = latestOfService.get(service) ?? Number.NEGATIVE_INFINITY;
+  let [previousPeriod, isMarked, bucket, i] = [Number.NaN, false, 0, from];
+  let bounds = { min: Number.NaN, max: Number.NaN };
+  for (; i < rows.length && serviceCodes[rows[i]!] === code; i++) {
+    const high = words[2 * codes[rows[i]!]! + 1]!;
+    const low = words[2 * codes[rows[i]!]!]!;
+    const period = 4 * high + (low >>> 30);
+    // Rounding may make two times equal, but never reverses them.
+    const time = high * 2 ** 32 + (low >>> 0);
+    if (period !== previousPeriod) {
+      previousPeriod = period;
+      isMarked = false;
+      bucket = (service << periodBits) | lastBitsOfPeriod(high, low);
+      found.all.add(bucket);
+      bounds = found.periods.get(period) ?? { min: time, max: time };
+      found.periods.set(period, bounds);
+    }
+    if (time < bounds.min) bounds.min = time;
+    if (time > bounds.max) bounds.max = time;
+    if (time > latest) latest = time;
+    else if (!isMarked) {
+      found.unordered.add(bucket);
+      isMarked = true;
+    }
+  }
+  latestOfService.set(service, latest);
+  return i;
 }
 
 /** The rows of a part that are in some buckets, with the bucket of each. */
 export async function rowsInBuckets(part: Part, wanted: ReadonlySet<number>, run: Run) {
-  const [{ codes, words }, services] = await readTimesAndServices(part, run);
-  const [rows, buckets] = [new Uint32Array(part.rows.length), new Int32Array(part.rows.length)];
-  let [count, previous, isWanted] = [0, Number.NaN, false];
-  for (const row of part.rows) {
-    const time = 2 * codes[row]!;
-    const bucket = bucketOf(services.hashes[services.codes[row]!]!, words[time + 1]!, words[time]!);
-    if (bucket !== previous) isWanted = wanted.has(bucket);
-    previous = bucket;
-    if (!isWanted) continue;
-    rows[count] = row;
-    buckets[count++] = bucket;
+  const [times, services] = await readColumns(part, run);
+  return filterRows(part.rows, wanted, times, services);
+}
+
+function filterRows(all: Rows, wanted: ReadonlySet<number>, { codes, words }: Times, services: Services) {
+  const hasPeriod = new Uint8Array(periodMask + 1);
+  for (const bucket of wanted) hasPeriod[bucket & periodMask] = 1;
+  const [rows, buckets]: [number[], number[]] = [[], []];
+  for (let i = 0; i < all.length; i++) {
+    const row = all[i]!;
+    const period = lastBitsOfPeriod(words[2 * codes[row]! + 1]!, words[2 * codes[row]!]!);
+    if (hasPeriod[period] === 0) continue;
+    const bucket = (services.hashes[services.codes[row]!]! << periodBits) | period;
+    if (!wanted.has(bucket)) continue;
+    rows.push(row);
+    buckets.push(bucket);
   }
-  return { rows: rows.slice(0, count), buckets: buckets.slice(0, count) };
+  return { rows: new Uint32Array(rows), buckets: new Int32Array(buckets) };
 }

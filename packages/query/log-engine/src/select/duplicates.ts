@@ -64,12 +64,10 @@ export class Duplicates {
   }
 
   /** Whether a group may have selected rows in a range. One late line makes its bounds far wider than its rows. */
-  async mayHaveRowsIn(group: LogGroup, { min, max }: TimeRange): Promise<boolean> {
-    const [first, last] = [
-      min === undefined ? -Infinity : Number(min >> 30n),
-      max === undefined ? Infinity : Number(max >> 30n),
-    ];
-    return (await this.#bucketsOf(group)).periods.some((period) => period >= first && period <= last);
+  async mayHaveRowsIn(group: LogGroup, range: TimeRange): Promise<boolean> {
+    const [min, max] = [Number(range.min ?? -Infinity), Number(range.max ?? Infinity)];
+    const { mins, maxes } = await this.#bucketsOf(group);
+    return mins.some((own, period) => own <= max && maxes[period]! >= min);
   }
 
   async #cachedOf(group: LogGroup): Promise<Rows> {
@@ -108,7 +106,7 @@ export class Duplicates {
       const value = await bucketsOf((await matchingParts(group, this.#plan, this.#run)) ?? [], this.#run);
       return {
         value,
-        bytes: entryBytes + value.periods.byteLength + value.all.byteLength + value.unordered.byteLength,
+        bytes: entryBytes + 2 * value.mins.byteLength + value.all.byteLength + value.unordered.byteLength,
       };
     });
   }

@@ -28,7 +28,12 @@ export function hashOfString(text: string): number {
 }
 
 /** The hash of row r's service is `hashes[codes[r]]`. */
-export const readServices = (rows: RowGroup, run: Run): Promise<{ codes: Codes; hashes: Int32Array }> =>
+export interface Services {
+  readonly codes: Codes;
+  readonly hashes: Int32Array;
+}
+
+export const readServices = (rows: RowGroup, run: Run): Promise<Services> =>
   cached(rows, 'hashes of services', async () => {
     const { codes, count, text } = (await readStreamLabel(rows, 'service_name', run.signal))!;
     const hashes = new Int32Array(count + 1).map((_, code) => hashOfString(text(code)));
