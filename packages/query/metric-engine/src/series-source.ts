@@ -5,15 +5,14 @@ import { mergeFamilies, mixedSenders, type Part } from './merge/merge-family.ts'
 import { mergeParts, orderOf, sortSamples } from './merge/merge-samples.ts';
 import { alternates, zerosAtStarts } from './merge/start-times.ts';
 import { contextMs } from './merge/times.ts';
-import { isSpread } from './rows/metric.ts';
 import { type Batch, divide } from './select/batches.ts';
 import { firstOutputSection, RunCopier, StreamSamples, samplePaths, timesSection } from './select/copy-samples.ts';
 import { fetchRows, type Plan, planReads } from './select/plan.ts';
-import { fetchAhead, type MetricStore, type Times, visitIndexes } from './select/point-groups.ts';
+import { fetchAhead, type MetricStore, type Times } from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
 import { Selector } from './select/selector.ts';
 import { withRequiredReplicas } from './select/stream-labels.ts';
-import { type GroupSummary, severalStarts } from './series-index/group-index.ts';
+import { severalStarts } from './series-index/group-index.ts';
 import { mergeSpans } from './series-index/spans.ts';
 
 /** `target_info` has a sample at each multiple of this, while its resource has points. */
@@ -94,26 +93,35 @@ function startsOf({ startsMs, firstStartMs, selected }: StreamSamples, timesMs: 
   return selected.metric.isDelta ? timesMs.map((timeMs, i) => Math.min(starts[i] || timeMs, timeMs)) : starts;
 }
 
-/** The sorted samples of each output of a stream. */
-function outputsOf({ store, found, streams, numbers, warn }: Scan, number: number, timesMs: Float64Array) {
-  const stream = streams[number]!;
+/** Sorts the series of a stream that has late samples or start times, and warns if these show several senders. */
+function refine({ store, warn }: Scan, stream: StreamSamples, outputs: readonly StoredSeries[]): StoredSeries[] {
   const { metric } = stream.selected;
-  const { series } = found.streams[number]!;
-  const stale = stream.stale?.subarray(0, stream.length);
-  const deltaStartsMs = metric.isDelta ? startsOf(stream, timesMs) : undefined;
-  const hasStarts = !metric.isDelta && (stream.startsMs !== undefined || store.usesStartTimes);
-  const startsMs = hasStarts ? startsOf(stream, timesMs) : undefined;
-  const order = startsMs || !stream.isOrdered ? orderOf(timesMs) : undefined;
-  const onConflict = () => warn(mixedSenders(found.labels[series[0]!]!));
-  if (startsMs && !metric.isVerbatim && alternates(startsMs, order!)) onConflict();
-  return series.map((seriesNumber, output): StoredSeries => {
-    const values = stream.section(numbers, firstOutputSection + output);
-    const { histograms } = stream;
-    const copied = { labels: found.labels[seriesNumber]!, timesMs, values, histograms, stale, deltaStartsMs };
-    const sorted = stream.isOrdered ? copied : sortSamples(copied, order!, onConflict);
-    const zeros = startsMs && store.usesStartTimes ? zerosAtStarts(metric, copied, startsMs, order!) : undefined;
+  const { labels, timesMs } = outputs[0]!;
+  const order = orderOf(timesMs);
+  const startsMs = metric.isDelta ? undefined : startsOf(stream, timesMs);
+  const onConflict = () => warn(mixedSenders(labels));
+  if (startsMs && !metric.isVerbatim && alternates(startsMs, order)) onConflict();
+  return outputs.map((copied) => {
+    const sorted = stream.isOrdered ? copied : sortSamples(copied, order, onConflict);
+    const zeros = startsMs && store.usesStartTimes ? zerosAtStarts(metric, copied, startsMs, order) : undefined;
     return zeros?.values.length ? mergeParts([zeros, sorted]) : sorted;
   });
+}
+
+/** Appends the sorted samples of each output of a stream. */
+function addOutputs(scan: Scan, number: number, timesMs: Float64Array, into: StoredSeries[]): void {
+  const { store, found, streams, numbers } = scan;
+  const stream = streams[number]!;
+  const { histograms, selected } = stream;
+  const { series } = found.streams[number]!;
+  const stale = stream.stale?.subarray(0, stream.length);
+  const deltaStartsMs = selected.metric.isDelta ? startsOf(stream, timesMs) : undefined;
+  for (let output = 0; output < series.length; output++) {
+    const values = stream.section(numbers, firstOutputSection + output);
+    into.push({ labels: found.labels[series[output]!]!, timesMs, values, histograms, stale, deltaStartsMs });
+  }
+  const hasStarts = !deltaStartsMs && (stream.startsMs || store.usesStartTimes);
+  if (hasStarts || !stream.isOrdered) into.push(...refine(scan, stream, into.splice(-series.length)));
 }
 
 /** The series of a batch whose rows have been copied. */
@@ -132,24 +140,11 @@ async function seriesOf(scan: Scan, batch: Batch): Promise<StoredSeries[]> {
     // The series of one target usually have the same times. With the same array, the evaluator finds their windows once.
     const ownTimesMs = samples.section(numbers, timesSection);
     if (!areEqual(ownTimesMs, timesMs)) timesMs = ownTimesMs;
-    for (const series of outputsOf(scan, number, timesMs)) {
-      if (stream.isShared) shared.push({ stream, series });
-      else complete.push(series);
-    }
+    addOutputs(scan, number, timesMs, complete);
+    if (stream.isShared) for (const series of complete.splice(-stream.series.length)) shared.push({ stream, series });
     samples.histograms = samples.stale = samples.startsMs = undefined;
   }
   return complete.concat(await mergeFamilies(shared, scan.warn, () => store.slice.pause()));
-}
-
-/** Whether a selector matches a metric that `isSpread` in any row group of these times. */
-async function hasSpreadMetric(store: MetricStore, selector: Selector, times: Times): Promise<boolean> {
-  let isFound = false;
-  const check = ({ metrics }: GroupSummary) => {
-    isFound ||= metrics.some((metric) => isSpread(metric) && selector.selected(metric));
-    return false;
-  };
-  await visitIndexes(store, times, check, () => {});
-  return isFound;
 }
 
 /** Plans the reads for the selection's own times, or also for the context around them if its series need that. */
@@ -160,8 +155,8 @@ async function planSelection(tenant: MetricStore, { matchers, startMs, endMs, se
   const selector = new Selector(store, matchers);
   if (!store.usesStartTimes) {
     const times = { startMs, endMs };
-    const plan = await planReads(store, selector, times, seriesMax, (found) => found.needsContext);
-    if (!plan.found.needsContext && !(await hasSpreadMetric(store, selector, withContext))) return { ...plan, times };
+    const plan = await planReads(store, selector, times, seriesMax, withContext);
+    if (!plan.found.needsContext) return { ...plan, times };
   }
   return { ...(await planReads(store, selector, withContext, seriesMax)), times: withContext };
 }

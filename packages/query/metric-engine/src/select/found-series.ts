@@ -2,7 +2,6 @@
 // assembled once. Streams whose samples are merged or compared form a family (union-find), which is read together.
 import { PairIndex } from '@signaldb/hash';
 import type { Labels } from '@signaldb/promql';
-import { isSpread } from '../rows/metric.ts';
 import { type GroupIndex, severalStarts } from '../series-index/group-index.ts';
 import { hashLabels } from '../series-index/hashes.ts';
 import type { SelectedMetric } from './selected-metric.ts';
@@ -124,7 +123,6 @@ export class FoundSeries {
     const found: FoundStream = { selected, series, parent: number, isShared: false, replica: '', siblings: undefined };
     this.streams.push(found);
     this.#addToSiblings(index, stream, number);
-    this.needsContext ||= isSpread(selected.metric);
     if (index !== this.#lastIndex) {
       this.#lastIndex = index;
       this.#hasReplicas = index.data.names.some((name) => this.#rules.replicaLabels?.includes(name));

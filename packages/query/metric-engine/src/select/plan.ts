@@ -1,8 +1,10 @@
 // Plans the reads of a selector from indexes alone: which streams match, and which rows of which row groups they have.
 import type { Codes, Columns } from '@signaldb/columns';
 import { QueryError } from '@signaldb/query-kit/errors';
+import { isSpread } from '../rows/metric.ts';
+import type { GroupSummary } from '../series-index/group-index.ts';
 import { FoundSeries } from './found-series.ts';
-import { indexOf, type MetricStore, type PointGroup, type Times, visitIndexes } from './point-groups.ts';
+import { indexOf, type MetricStore, overlaps, type PointGroup, type Times, visitIndexes } from './point-groups.ts';
 import type { Selector } from './selector.ts';
 
 /** A run is the rows of one stream in one row group. Each array has an element for each run. */
@@ -80,7 +82,8 @@ function narrowRead(whole: PlannedRead, selectedRows: number): PlannedRead[] {
 }
 
 /**
- * @param isAbandoned whether the caller will discard the plan, which then stays incomplete
+ * @param context wider times. If the selector turns out to need them, the plan stays incomplete, and says so in
+ * `found.needsContext`
  * @throws QueryError if the selector exceeds a limit
  */
 export async function planReads(
@@ -88,16 +91,18 @@ export async function planReads(
   selector: Selector,
   times: Times,
   seriesMax: number,
-  isAbandoned?: (found: FoundSeries) => boolean,
+  context?: Times,
 ): Promise<Plan> {
   const found = new FoundSeries(store);
   const reads: PlannedRead[] = [];
   const targets = new Map<number, Times[]>();
   let runCount = 0;
   let scratch: Runs = { streams: new Uint32Array(), starts: new Uint32Array(), lengths: new Uint32Array() };
-  const mayMatch = selector.mayMatch.bind(selector);
-  await visitIndexes(store, times, mayMatch, (index, group) => {
-    if (isAbandoned?.(found)) return;
+  const needsIndex = (summary: GroupSummary): boolean => {
+    if (context) found.needsContext ||= summary.metrics.some((metric) => isSpread(metric) && selector.selected(metric));
+    return !(context && found.needsContext) && overlaps(summary, times) && selector.mayMatch(summary);
+  };
+  await visitIndexes(store, context ?? times, needsIndex, (index, group) => {
     const { rowStarts, rowCounts, order, isAscending } = index.data;
     if (scratch.streams.length < rowStarts.length) scratch = mapRuns(scratch, () => new Uint32Array(rowStarts.length));
     const { streams, starts, lengths } = scratch;
