@@ -114,6 +114,9 @@ function floatChanges(call: RangeCall, isCounter: boolean, resets: readonly numb
   const { steps, from: froms, to: tos } = call.windows;
   const extensions = extensionsOf(call, seconds);
   const { sampled, before, factors } = extensions;
+  const { builder } = call.frame.budget;
+  const { steps: resultSteps, values: results } = builder.room(call.end - call.first);
+  let { length } = builder;
   let firstReset = 0;
   for (let window = call.first; window < call.end; window++) {
     const from = froms[window]!;
@@ -129,8 +132,10 @@ function floatChanges(call: RangeCall, isCounter: boolean, resets: readonly numb
     const isNearZero =
       isCounter && sampled[window]! * first <= 2 * before[window]! * change && change > 0 && first >= 0;
     const factor = isNearZero ? extrapolation(extensions, window, first / change) / seconds : factors[window]!;
-    call.frame.add(steps[window]!, change * factor);
+    resultSteps[length] = steps[window]!;
+    results[length++] = change * factor;
   }
+  builder.length = length;
 }
 
 function checkHints({ frame, input }: RangeCall, histograms: readonly Histogram[], isCounter: boolean): void {

@@ -19,30 +19,63 @@ type FoldedOperator = keyof typeof widths;
 
 export const canFold = (operator: Aggregation): operator is FoldedOperator => operator in widths;
 
-/** @param sign 1 for `max`, and -1 for `min` */
-function addFloats(cells: StepCells, group: number, { steps, values }: StepSamples, width: number, sign: number): void {
-  const { length } = steps;
-  for (let i = 0; i < length; ) {
-    const cellOfStepZero = cells.cellOf(group, steps[i]!) - steps[i]!;
-    const { numbers } = cells;
-    for (const end = StepCells.endOfPage(steps[i]!); i < length && steps[i]! < end; i++) {
-      const at = (cellOfStepZero + steps[i]!) * width;
+/** Adds the samples from `from` to `to - 1`. The numbers of a step's cell begin at `(first + step) * width`. */
+type AddRun = (numbers: Float64Array, first: number, samples: StepSamples, from: number, to: number) => void;
+
+const addCounts: AddRun = (numbers, first, { steps }, from, to) => {
+  for (let i = from; i < to; i++) numbers[first + steps[i]!]!++;
+};
+
+const addSums =
+  (width: number): AddRun =>
+  (numbers, first, { steps, values }, from, to) => {
+    for (let i = from; i < to; i++) {
+      const at = (first + steps[i]!) * width;
       const value = values[i]!;
-      const count = ++numbers[at]!;
-      if (width > errorAt) {
-        // Knuth's two-sum needs no branch. It gives NaN only if the sum isn't finite.
-        const before = numbers[at + valueAt]!;
-        const sum = before + value;
-        const added = sum - before;
-        numbers[at + valueAt] = sum;
-        numbers[at + errorAt]! += before - (sum - added) + (value - added);
-        if (width > scaledSumAt) numbers[at + scaledSumAt]! += value / scale;
-      } else if (width > valueAt) {
-        // An extreme is NaN only if all values are.
-        const best = numbers[at + valueAt]!;
-        if (sign * value > sign * best || count === 1 || Number.isNaN(best)) numbers[at + valueAt] = value;
-      }
+      // Knuth's two-sum needs no branch. It gives NaN only if the sum isn't finite.
+      const before = numbers[at + valueAt]!;
+      const sum = before + value;
+      const added = sum - before;
+      numbers[at]!++;
+      numbers[at + valueAt] = sum;
+      numbers[at + errorAt]! += before - (sum - added) + (value - added);
+      if (width > scaledSumAt) numbers[at + scaledSumAt]! += value / scale;
     }
+  };
+
+/** The result is NaN only if all values are. */
+const addExtremes =
+  (sign: 1 | -1): AddRun =>
+  (numbers, first, { steps, values }, from, to) => {
+    for (let i = from; i < to; i++) {
+      const at = (first + steps[i]!) * widths.max;
+      const best = numbers[at + valueAt]!;
+      if (numbers[at]!++ === 0 || sign * values[i]! > sign * best || Number.isNaN(best))
+        numbers[at + valueAt] = values[i]!;
+    }
+  };
+
+const adders = {
+  count: addCounts,
+  group: addCounts,
+  min: addExtremes(-1),
+  max: addExtremes(1),
+  sum: addSums(widths.sum),
+  avg: addSums(widths.avg),
+};
+
+/** Adds a series in runs of samples whose cells are consecutive. In a dense series, the pages of a group usually are. */
+function addFloats(cells: StepCells, group: number, samples: StepSamples, add: AddRun): void {
+  const { steps } = samples;
+  for (let from = 0, to = 0; from < steps.length; from = to) {
+    const first = cells.cellOf(group, steps[from]!) - steps[from]!;
+    do {
+      const end = StepCells.endOfPage(steps[to]!);
+      const lastOfPage = to + end - steps[to]! - 1;
+      if (lastOfPage < steps.length && steps[lastOfPage]! < end) to = lastOfPage + 1;
+      else while (to < steps.length && steps[to]! < end) to++;
+    } while (to < steps.length && cells.cellOf(group, steps[to]!) === first + steps[to]!);
+    add(cells.numbers, first, samples, from, to);
   }
 }
 
@@ -79,7 +112,7 @@ export class Fold {
     const width = widths[this.#operator];
     const cellsBefore = this.#cells.count;
     const floats = series.histograms && width > valueAt ? this.#setHistogramsAside(series) : series;
-    addFloats(this.#cells, this.#groupOf(series.labels), floats, width, this.#operator === 'min' ? -1 : 1);
+    addFloats(this.#cells, this.#groupOf(series.labels), floats, adders[this.#operator]);
     frame.budget.reserve((this.#cells.count - cellsBefore) * width);
   }
 

@@ -28,6 +28,12 @@ export class SamplesBuilder {
     this.#values[this.length++] = value;
   }
 
+  /** Makes room for more samples, for a hot loop that writes them from `length` on, and then sets `length`. */
+  room(samples: number): StepSamples {
+    while (this.length + samples > this.#steps.length) this.#grow();
+    return { steps: this.#steps, values: this.#values };
+  }
+
   /** Ends the series, without copying it. The result is valid until the next `add`. */
   borrow(): StepSamples {
     const { length } = this;
@@ -77,7 +83,7 @@ export class SamplesBuilder {
   }
 
   #grow(): void {
-    const [steps, values] = [new Int32Array(2 * this.length), new Float64Array(2 * this.length)];
+    const [steps, values] = [new Int32Array(2 * this.#steps.length), new Float64Array(2 * this.#steps.length)];
     steps.set(this.#steps);
     values.set(this.#values);
     this.#steps = steps;
