@@ -52,6 +52,9 @@ test('groups in a row add to the cost, and nested ones multiply it', () => {
   const uuid = '([0-9a-f]){8}-([0-9a-f]){4}-([0-9a-f]){4}-([0-9a-f]){4}-([0-9a-f]){12}';
   expect(compilePattern(uuid, spend).matches('0a1b2c3d-0000-4000-8000-0123456789ab')).toBe(true);
   expect(() => compilePattern('((abcd){99}){99}')).toThrow('too large');
+  expect(() => compilePattern('('.repeat(100_000))).toThrow('too large');
+  const small = patternBudget();
+  expect(() => Array.from({ length: 3000 }, () => small(2))).toThrow('too large');
   spend(49_000);
   expect(() => compilePattern('a{999}', spend)).toThrow('the regular expressions are too large');
 });

@@ -7,6 +7,8 @@ const queryCostMax = 50_000;
 /** From this many values on, a list is looked up and not compiled. */
 export const listLengthMin = 50;
 const listCost = 100;
+/** What even the shortest expression takes of a query's limit. */
+const expressionCost = 20;
 
 /** Is told the cost of an expression before it is compiled. @throws if the cost is too high */
 export type Spend = (cost: number) => void;
@@ -15,7 +17,7 @@ export type Spend = (cost: number) => void;
 export function patternBudget(): Spend {
   let total = 0;
   return (cost) => {
-    total += cost;
+    total += expressionCost + cost;
     if (total > queryCostMax)
       throw new ArgumentError('the regular expressions are too large; shorten them, or use fewer counted repetitions');
   };
@@ -100,6 +102,7 @@ export function scan(source: string, dotAll: boolean, spend: Spend | undefined, 
   for (const { 0: element, index, groups: parts } of source.matchAll(elements)) {
     const { plain, min, max, flags } = parts!;
     const group = groups.at(-1)!;
+    if (groups.length > costMax) break;
     if (element === '|') endAlternative(group, index);
     else if (element === ')' && groups.length > 1) {
       endAlternative(groups.pop()!, index);
