@@ -1,13 +1,4 @@
-export {
-  countLogs,
-  detectFields,
-  detectFieldValues,
-  detectPatterns,
-  listLabels,
-  listLabelValues,
-  listStreams,
-  measureVolume,
-} from './explore/index.ts';
+export * from './explore/index.ts';
 export { withTenantLabel } from './labels/index.ts';
 export { evaluateMetric } from './metric/evaluate-metric.ts';
 export { type ScanOptions, searchLogs } from './search/search-logs.ts';

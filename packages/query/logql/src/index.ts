@@ -17,7 +17,7 @@ export {
   timesRead,
 } from './metric/evaluate.ts';
 export { compileSampler, pipelineError, type Sampling, samplingOf, seriesLabels } from './metric/sampler.ts';
-export { counterRate, quantileOf } from './metric/window-functions.ts';
+export { counterRate } from './metric/window-functions.ts';
 export { formatQuery } from './parse/format.ts';
 export { parseLogQuery, parseQuery, parseSelector } from './parse/parse.ts';
 export { compileEntries, type LogEntry, loadLabels, type StoredEntry } from './pipeline/entries.ts';

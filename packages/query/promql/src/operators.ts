@@ -1,18 +1,16 @@
 // The operators of the language. The parser and the operations on vectors share these definitions.
 
-const comparisons = ['==', '!=', '<', '<=', '>', '>='] as const;
 const setOperators = ['and', 'or', 'unless'] as const;
 
 export type ArithmeticOperator = '+' | '-' | '*' | '/' | '%' | '^' | 'atan2';
-export type ComparisonOperator = (typeof comparisons)[number];
+export type ComparisonOperator = '==' | '!=' | '<' | '<=' | '>' | '>=';
 export type SetOperator = (typeof setOperators)[number];
 /** An operator between two samples. `</` and `>/` keep the observations of a histogram below or above a value. */
 export type SampleOperator = ArithmeticOperator | ComparisonOperator | '</' | '>/';
 export type BinaryOperator = SampleOperator | SetOperator;
 
 /** Whether the operator filters its left side, or gives 0 and 1 with `bool`. */
-export const isComparison = (operator: string): operator is ComparisonOperator =>
-  (comparisons as readonly string[]).includes(operator);
+export const isComparison = (operator: string): operator is ComparisonOperator => Object.hasOwn(comparisons, operator);
 
 /** Whether the operator selects samples by their labels alone. */
 export const isSetOperator = (operator: string): operator is SetOperator =>
@@ -49,4 +47,14 @@ export const arithmetic: Readonly<Record<ArithmeticOperator, (left: number, righ
   '%': (left, right) => left % right,
   '^': power,
   atan2: Math.atan2,
+};
+
+/** The result of each comparison for two floats. */
+export const comparisons: Record<ComparisonOperator, (left: number, right: number) => boolean> = {
+  '==': (left, right) => left === right,
+  '!=': (left, right) => left !== right,
+  '<': (left, right) => left < right,
+  '<=': (left, right) => left <= right,
+  '>': (left, right) => left > right,
+  '>=': (left, right) => left >= right,
 };

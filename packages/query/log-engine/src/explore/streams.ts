@@ -55,7 +55,8 @@ export async function listLabelValues(query: LogQuery, name: string, options: Sc
   return [...found].sort();
 }
 
-function addNew(values: Set<string>, value: string, run: Run): void {
+/** Adds a value to a list, and counts its memory if it is new. */
+export function addNew(values: Set<string>, value: string, run: Run): void {
   if (!values.has(value)) run.addListItem(value.length);
   values.add(value);
 }

@@ -16,6 +16,7 @@ import { type ScanOptions, scanLogs } from '../search/search-logs.ts';
 import { readLinePages } from '../select/line-pages.ts';
 import { codesIn } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
+import { addNew } from './streams.ts';
 import { stepsOf, Totals } from './totals.ts';
 
 /** The lengths stay in the cache long after the lines, which take fifty times as much. */
@@ -44,11 +45,7 @@ export async function countLogs(query: LogQuery, options: ScanOptions) {
   let [entries, bytes] = [0, 0];
   for await (const { group, rows } of scanLogs(query, options, run)) {
     const { codes, labels } = await readStreams(group.rows, run.signal);
-    for (const code of codesIn(codes, labels.length, rows)) {
-      const key = streamKey(labels[code]!);
-      if (!streams.has(key)) run.addListItem(key.length);
-      streams.add(key);
-    }
+    for (const code of codesIn(codes, labels.length, rows)) addNew(streams, streamKey(labels[code]!), run);
     const lengths = await readLengths(group.rows, run);
     for (const row of rows) bytes += lengths[row]!;
     entries += rows.length;

@@ -1,5 +1,6 @@
 // Range functions that need every sample of a window: `quantile_over_time` and `rate_counter`.
-import { counterRate, quantileOf } from '@signaldb/logql';
+import { counterRate } from '@signaldb/logql';
+import { quantileOf } from '@signaldb/promql/vector';
 import { compareOrders, type LineOrder, orderWidth } from '../select/line-order.ts';
 import { highOf, lowOf } from '../select/times.ts';
 import type { Collector, CollectorOptions, SeriesWindows } from './collector.ts';
@@ -58,8 +59,7 @@ export const quantiles = (quantile: number, options: CollectorOptions): Collecto
   new SampleLists(false, options, (values) => {
     let last = { from: 0, to: 0, value: Number.NaN };
     return (from, to) => {
-      if (from !== last.from || to !== last.to)
-        last = { from, to, value: quantileOf(quantile, values.slice(from, to)) };
+      if (from !== last.from || to !== last.to) last = { from, to, value: quantileOf(quantile, values, from, to) };
       return last.value;
     };
   });

@@ -1,16 +1,5 @@
 // The functions over a window that need each of its samples.
 
-/** The φ-quantile, interpolated between the two nearest values. NaN counts as the least value. It sorts the array. */
-export function quantileOf(quantile: number, values: Float64Array): number {
-  if (quantile > 1) return Infinity;
-  // `sort` puts NaN last.
-  const nans = values.length - 1 - values.sort().findLastIndex((value) => !Number.isNaN(value));
-  const at = (rank: number) => values[Math.min(rank, values.length - 1) - nans] ?? NaN;
-  const rank = quantile * (values.length - 1);
-  const weight = rank % 1;
-  return at(Math.floor(rank)) * (1 - weight) + at(Math.floor(rank) + 1) * weight;
-}
-
 /** The samples of a counter in a window. */
 export interface CounterWindow {
   /** Oldest first. */

@@ -89,43 +89,26 @@ function parseNamedLabel(tokens: Tokens): NamedLabel {
   return isOneOf(matchOperators, tokens.symbol()) ? { name, matcher: parseMatcher(tokens, name) } : { name };
 }
 
+/** Each parses what follows its keyword. */
+const stageParsers: Readonly<Record<string, (tokens: Tokens) => Stage>> = {
+  json: (tokens) => ({ type: 'json', extractions: parseExtractions(tokens, parseJsonPath) }),
+  logfmt: parseLogfmt,
+  regexp: (tokens) => tokens.compiled((text) => regexpStage(new Regexp(text, tokens))),
+  pattern: (tokens) => tokens.compiled(patternStage),
+  unpack: () => ({ type: 'unpack' }),
+  decolorize: () => ({ type: 'decolorize' }),
+  line_format: (tokens) => ({ type: 'line_format', template: tokens.compiled((text) => parseTemplate('line', text)) }),
+  label_format: (tokens) => ({ type: 'label_format', formats: parseFormats(tokens) }),
+  drop: (tokens) => ({ type: 'drop', labels: tokens.list(() => parseNamedLabel(tokens)) }),
+  keep: (tokens) => ({ type: 'keep', labels: tokens.list(() => parseNamedLabel(tokens)) }),
+};
+
 function parseStage(tokens: Tokens): Stage {
-  const type = tokens.take(
-    'json',
-    'logfmt',
-    'regexp',
-    'pattern',
-    'unpack',
-    'decolorize',
-    'line_format',
-    'label_format',
-    'drop',
-    'keep',
-  );
-  switch (type) {
-    case 'json':
-      return { type, extractions: parseExtractions(tokens, parseJsonPath) };
-    case 'logfmt':
-      return parseLogfmt(tokens);
-    case 'regexp':
-      return tokens.compiled((text) => regexpStage(new Regexp(text, tokens)));
-    case 'pattern':
-      return tokens.compiled(patternStage);
-    case 'unpack':
-    case 'decolorize':
-      return { type };
-    case 'line_format':
-      return { type, template: tokens.compiled((text) => parseTemplate('line', text)) };
-    case 'label_format':
-      return { type, formats: parseFormats(tokens) };
-    case 'drop':
-    case 'keep':
-      return { type, labels: tokens.list(() => parseNamedLabel(tokens)) };
-    default:
-      if (tokens.peek().kind !== 'word' && tokens.symbol() !== '(')
-        tokens.unexpected('a stage, such as json or a label filter');
-      return { type: 'label-filter', filter: parseLabelFilter(tokens) };
-  }
+  const keyword = tokens.take(...Object.keys(stageParsers));
+  if (keyword) return stageParsers[keyword]!(tokens);
+  if (tokens.peek().kind !== 'word' && tokens.symbol() !== '(')
+    tokens.unexpected('a stage, such as json or a label filter');
+  return { type: 'label-filter', filter: parseLabelFilter(tokens) };
 }
 
 /** Parses the stages of a pipeline. It stops before `| unwrap`. */

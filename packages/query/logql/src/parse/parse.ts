@@ -1,4 +1,4 @@
-import { type Grouping, isSetOperator, type Matching } from '@signaldb/promql/vector';
+import { isSetOperator, parseGrouping, parseMatching } from '@signaldb/promql/vector';
 import { type Matcher, Regexp } from '@signaldb/query-kit/patterns';
 import { joinBalanced } from '@signaldb/query-kit/syntax';
 import {
@@ -24,18 +24,6 @@ function parseNumberToken(tokens: Tokens): number {
   if (value === undefined) tokens.unexpected('a number');
   tokens.next();
   return value;
-}
-
-function parseNames(tokens: Tokens): string[] {
-  tokens.expect('(');
-  const names = tokens.symbol() === ')' ? [] : tokens.list(() => tokens.name());
-  tokens.expect(')');
-  return names;
-}
-
-function parseGrouping(tokens: Tokens): Grouping | undefined {
-  const keyword = tokens.take('by', 'without');
-  return keyword && { without: keyword === 'without', names: parseNames(tokens) };
 }
 
 /** Parses the number before the first comma, which `operator` has to have or must not have. */
@@ -82,11 +70,8 @@ function parseVectorAggregation(tokens: Tokens, operator: VectorAggregation['ope
 function parseLabelReplace(tokens: Tokens): MetricQuery {
   tokens.expect('(');
   const operand = parseMetric(tokens);
-  const [name, replacement, from] = [0, 1, 2].map(() => tokens.expect(',') && tokens.string()) as [
-    string,
-    string,
-    string,
-  ];
+  const argument = () => tokens.expect(',') && tokens.string();
+  const [name, replacement, from] = [argument(), argument(), argument()];
   tokens.expect(',');
   const pattern = tokens.compiled((text) => ({ text, regexp: new Regexp(`^(?:${text})$`, tokens) }));
   tokens.expect(')');
@@ -109,19 +94,6 @@ function parseOperand(tokens: Tokens): Expression {
   const inner: Expression = isVector ? { type: 'vector', value: parseNumberToken(tokens) } : parseExpression(tokens);
   tokens.expect(')');
   return inner;
-}
-
-function parseMatching(tokens: Tokens): Matching | undefined {
-  const keyword = tokens.take('on', 'ignoring');
-  if (!keyword) return undefined;
-  const matching = { without: keyword === 'ignoring', names: parseNames(tokens), include: [] };
-  const side = tokens.take('group_left', 'group_right');
-  if (!side) return matching;
-  return {
-    ...matching,
-    many: side === 'group_left' ? 'left' : 'right',
-    include: tokens.symbol() === '(' ? parseNames(tokens) : [],
-  };
 }
 
 function parseBinary(tokens: Tokens, left: Expression, level: number): MetricQuery {

@@ -59,6 +59,14 @@ export class Tokens extends TokenStream<Token> {
     return this.peek().kind === 'word' ? this.next().text : this.unexpected('the name of a label');
   }
 
+  /** Reads label names in parentheses. */
+  names(): string[] {
+    this.expect('(');
+    const names = this.symbol() === ')' ? [] : this.list(() => this.name());
+    this.expect(')');
+    return names;
+  }
+
   string(): string {
     return this.peek().kind === 'string' ? this.next().text : this.unexpected('a string in double quotes or backticks');
   }

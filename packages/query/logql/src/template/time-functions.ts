@@ -1,5 +1,6 @@
+import { nsPerSecond } from '@signaldb/query-kit/time';
 import { secondsOf } from '../values/units.ts';
-import { dayMs, floorDivide, formatTime, nsPerSecond, parseTime, Time, zeroTime } from './time.ts';
+import { dayMs, floorDivide, formatTime, parseTime, Time, zeroTime } from './time.ts';
 import { define, Integer, show, TemplateFailure, type TemplateFunction, type Value } from './value.ts';
 
 /** The unit of a time since 1970 in nanoseconds, by its number of digits. */

@@ -1,11 +1,12 @@
 // Times, and Go's layouts for writing and reading them (https://pkg.go.dev/time#pkg-constants). Local time is UTC.
+
+import { nsPerSecond } from '@signaldb/query-kit/time';
 import { LRUCache } from 'lru-cache';
 
 export const months = 'January February March April May June July August September October November December'.split(
   ' ',
 );
 export const weekdays = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ');
-export const nsPerSecond = 1_000_000_000n;
 
 /** Divides, and rounds down. */
 export const floorDivide = (a: bigint, b: bigint): bigint => a / b - (a % b < 0n ? 1n : 0n);
@@ -57,33 +58,24 @@ function formatOffset(seconds: number, element: string): string {
   return (seconds < 0 ? '-' : '+') + element.slice(1).replace(/\d\d/g, () => pad(parts.shift()!, 2));
 }
 
+const writers: Readonly<Record<string, (clock: Date, time: Time) => string>> = {
+  January: (clock) => months[clock.getUTCMonth()]!,
+  Jan: (clock) => months[clock.getUTCMonth()]!.slice(0, 3),
+  Monday: (clock) => weekdays[clock.getUTCDay()]!,
+  Mon: (clock) => weekdays[clock.getUTCDay()]!.slice(0, 3),
+  MST: (_, time) => time.zone || formatOffset(time.offsetSeconds, '-0700'),
+  2006: (clock) => pad(clock.getUTCFullYear(), 4),
+  '06': (clock) => pad(clock.getUTCFullYear() % 100, 2),
+  '002': (_, time) => pad(time.yearDay, 3),
+  __2: (_, time) => pad(time.yearDay, 3, ' '),
+  _2: (clock) => pad(clock.getUTCDate(), 2, ' '),
+  15: (clock) => pad(clock.getUTCHours(), 2),
+  PM: (clock) => (clock.getUTCHours() < 12 ? 'AM' : 'PM'),
+  pm: (clock) => (clock.getUTCHours() < 12 ? 'am' : 'pm'),
+};
+
 function formatElement(time: Time, clock: Date, element: string): string {
-  const hour = clock.getUTCHours();
-  switch (element) {
-    case 'January':
-    case 'Jan':
-      return months[clock.getUTCMonth()]!.slice(0, element === 'Jan' ? 3 : undefined);
-    case 'Monday':
-    case 'Mon':
-      return weekdays[clock.getUTCDay()]!.slice(0, element === 'Mon' ? 3 : undefined);
-    case 'MST':
-      return time.zone || formatOffset(time.offsetSeconds, '-0700');
-    case '2006':
-      return pad(clock.getUTCFullYear(), 4);
-    case '06':
-      return pad(clock.getUTCFullYear() % 100, 2);
-    case '002':
-    case '__2':
-      return pad(time.yearDay, 3, element === '002' ? '0' : ' ');
-    case '_2':
-      return pad(clock.getUTCDate(), 2, ' ');
-    case '15':
-      return pad(hour, 2);
-    case 'PM':
-      return hour < 12 ? 'AM' : 'PM';
-    case 'pm':
-      return hour < 12 ? 'am' : 'pm';
-  }
+  if (Object.hasOwn(writers, element)) return writers[element]!(clock, time);
   if (element[0] === '-' || element[0] === 'Z') return formatOffset(time.offsetSeconds, element);
   if (element[0] === '.' || element[0] === ',') {
     const fraction = element[0] + pad(time.nanosecond, 9).slice(0, element.length - 1);
@@ -92,7 +84,7 @@ function formatElement(time: Time, clock: Date, element: string): string {
   const fields = [
     clock.getUTCMonth() + 1,
     clock.getUTCDate(),
-    hour % 12 || 12,
+    clock.getUTCHours() % 12 || 12,
     clock.getUTCMinutes(),
     clock.getUTCSeconds(),
   ];

@@ -1,10 +1,10 @@
 // The reference interpreter. It defines what queries mean: every stage runs on every line, in the order of the query
 // and with all labels, and every window is computed from its samples.
-import { type Labels, labelsKey } from '@signaldb/promql/vector';
+import { type Labels, labelsKey, quantileOf } from '@signaldb/promql/vector';
 import type { LogQuery, MetricQuery, RangeAggregation } from '../ast.ts';
 import { type EvaluateOptions, evaluateQuery, type MetricResult, type RangeSource } from '../metric/evaluate.ts';
 import { compileSampler, pipelineError, samplingOf, seriesLabels } from '../metric/sampler.ts';
-import { counterRate, quantileOf } from '../metric/window-functions.ts';
+import { counterRate } from '../metric/window-functions.ts';
 import { compileEntries, type LogEntry, loadLabels, type StoredEntry } from '../pipeline/entries.ts';
 import { Line } from '../pipeline/line.ts';
 
@@ -67,7 +67,7 @@ function valueOfWindow({ operator, parameter, rangeNs }: RangeAggregation, sampl
     last_over_time: values.at(-1)!,
     stdvar_over_time: variance,
     stddev_over_time: Math.sqrt(variance),
-    quantile_over_time: quantileOf(parameter ?? 0, Float64Array.from(values)),
+    quantile_over_time: quantileOf(parameter ?? 0, Float64Array.from(values), 0, values.length),
   }[operator];
 }
 

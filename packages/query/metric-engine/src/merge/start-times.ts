@@ -1,5 +1,5 @@
 // What the start times of cumulative points tell: where a counter was zero, and whether several processes send it.
-import { labelValue, type StoredSeries } from '@signaldb/promql';
+import { labelValue, noBuckets, type StoredSeries } from '@signaldb/promql';
 import type { Metric } from '../rows/metric.ts';
 import { contextMs } from './times.ts';
 
@@ -40,7 +40,7 @@ export function zerosAtStarts(
     const earliestMs = Math.max(timesMs[order[at - 1]!] ?? -Infinity, timesMs[i]! - contextMs);
     return !stale?.[i] && startsMs[i] !== 0 && startsMs[i]! > earliestMs && startsMs[i]! < timesMs[i]!;
   });
-  const noBuckets = { indexes: [], counts: [] };
+
   const empty = { count: 0, sum: 0, zeroCount: 0, positive: noBuckets, negative: noBuckets };
   return {
     labels,

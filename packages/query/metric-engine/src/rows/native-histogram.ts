@@ -1,6 +1,7 @@
 // Rows of the two tables of histograms as native histograms.
 import type { Column, Columns } from '@signaldb/columns';
 import type { Buckets, Histogram } from '@signaldb/promql';
+import { noBuckets, regroup } from '@signaldb/promql';
 import { parseExactCounts, remoteWriteKeys } from '@signaldb/tables';
 import { entriesAt, integerAt, numberAt, numbersAt } from './cells.ts';
 import { type Metric, metadataPaths } from './metric.ts';
@@ -17,7 +18,6 @@ export const histogramPaths = {
 const [schemaMin, schemaMax] = [-4, 8];
 /** What Prometheus gives a histogram from OTLP. A wider zero bucket is kept, because its observations lie in it. */
 const otlpZeroThreshold = 1e-128;
-const noBuckets: Buckets = { indexes: [], counts: [] };
 
 /** The buckets of a list of counts that aren't empty. */
 function bucketsAt(column: Column | undefined, row: number, firstIndex: number): Buckets {
@@ -36,17 +36,7 @@ function bucketsAt(column: Column | undefined, row: number, firstIndex: number):
 
 /** Merges buckets, so that `2 ** steps` of them become one. */
 function coarser(buckets: Buckets, steps: number): Buckets {
-  if (steps <= 0) return buckets;
-  const merged = { indexes: [] as number[], counts: [] as number[] };
-  for (const [i, fine] of buckets.indexes.entries()) {
-    const index = Math.floor((fine - 1) / 2 ** steps) + 1;
-    if (index === merged.indexes.at(-1)) merged.counts[merged.counts.length - 1]! += buckets.counts[i]!;
-    else {
-      merged.indexes.push(index);
-      merged.counts.push(buckets.counts[i]!);
-    }
-  }
-  return merged;
+  return steps <= 0 ? buckets : regroup(buckets, (fine) => Math.floor((fine - 1) / 2 ** steps) + 1);
 }
 
 /** The histogram of a row. Returns nothing if its buckets are coarser than Prometheus allows. */

@@ -11,7 +11,7 @@ export const haveDifferentBounds = (histograms: readonly Histogram[]): boolean =
   histograms.some(({ bounds }) => !sameNumbers(bounds, histograms[0]!.bounds));
 
 /** Moves each bucket to another index, and adds up those that meet. `target` must keep the order. */
-function regroup({ indexes, counts }: Buckets, target: (index: number) => number): Buckets {
+export function regroup({ indexes, counts }: Buckets, target: (index: number) => number): Buckets {
   const merged = { indexes: [] as number[], counts: [] as number[] };
   for (const [i, index] of indexes.map(target).entries()) {
     if (index === merged.indexes.at(-1)) merged.counts[merged.counts.length - 1]! += counts[i]!;

@@ -3,9 +3,10 @@
 import { checkCost, type Matcher } from '@signaldb/query-kit/patterns';
 import { joinBalanced } from '@signaldb/query-kit/syntax';
 import { quote } from '../errors.ts';
-import type { Aggregation, BinaryOperator, Grouping, Matching } from '../operators.ts';
+import type { Aggregation, BinaryOperator } from '../operators.ts';
 import type { Aggregate, Binary, Call, Expression } from './ast.ts';
 import { binaryFault, checkArguments, operandType } from './check.ts';
+import { parseGrouping, parseMatching } from './parse-grouping.ts';
 import { parseInstantSelector, parseLabelSelector, parseModifiers } from './parse-selector.ts';
 import { aggregationSignatures, type FunctionName, functionSignatures, type Signature } from './signatures.ts';
 import { type QueryDurations, Tokens } from './tokens.ts';
@@ -71,7 +72,7 @@ function parseBinary(tokens: Tokens, left: Expression, level: number): Binary {
   const operator = tokens.symbol() as BinaryOperator;
   const position = tokens.next().start;
   const bool = tokens.take('bool') !== undefined;
-  const matching = parseMatching(tokens);
+  const matching = parseMatching(tokens) ?? { without: true, names: [], include: [] };
   if (/^fill(_left|_right)?$/.test(tokens.symbol()) && tokens.symbol(1) === '(') tokens.experimental();
   // Only `^` groups from the right.
   const right = tokens.nested(() => parseExpression(tokens, Math.min(level + 1, powerLevel)));
@@ -81,26 +82,6 @@ function parseBinary(tokens: Tokens, left: Expression, level: number): Binary {
   const fault = binaryFault(node);
   if (fault) tokens.fail(fault, position);
   return node;
-}
-
-function parseMatching(tokens: Tokens): Matching {
-  const keyword = tokens.take('on', 'ignoring');
-  if (!keyword) return { without: true, names: [], include: [] };
-  const grouping = { without: keyword === 'ignoring', names: parseLabelNames(tokens) };
-  const group = tokens.take('group_left', 'group_right');
-  if (!group) return { ...grouping, include: [] };
-  const include = tokens.symbol() === '(' ? parseLabelNames(tokens) : [];
-  return { ...grouping, many: group === 'group_left' ? 'left' : 'right', include };
-}
-
-function parseLabelNames(tokens: Tokens): string[] {
-  tokens.expect('(');
-  return tokens.listUntil(')', () => {
-    const { kind, text } = tokens.peek();
-    if ((kind !== 'word' && kind !== 'string') || text === '' || !text.isWellFormed())
-      tokens.unexpected('a label name');
-    return tokens.next().text;
-  });
 }
 
 function parseUnary(tokens: Tokens): Expression {
@@ -156,11 +137,6 @@ function parseCall(tokens: Tokens): Call {
   const pattern = name === 'label_replace' ? args.at(-1) : undefined;
   if (pattern?.kind === 'string') tokens.compiledAt(pattern, () => checkCost(pattern.value, tokens.spend));
   return { kind: 'call', type: signature.result ?? 'vector', start, name, args };
-}
-
-function parseGrouping(tokens: Tokens): Grouping | undefined {
-  const keyword = tokens.take('by', 'without');
-  return keyword && { without: keyword === 'without', names: parseLabelNames(tokens) };
 }
 
 function parseAggregate(tokens: Tokens, operator: Aggregation): Aggregate {

@@ -28,6 +28,17 @@ export class Tokens extends TokenStream<Token> {
     return items;
   }
 
+  /** Reads label names in parentheses. */
+  names(): string[] {
+    this.expect('(');
+    return this.listUntil(')', () => {
+      const { kind, text } = this.peek();
+      if ((kind !== 'word' && kind !== 'string') || text === '' || !text.isWellFormed())
+        this.unexpected('a label name');
+      return this.next().text;
+    });
+  }
+
   /** Reads a duration. Returns it with its text if it is more than a number with a sign. */
   duration(read: (tokens: Tokens) => number): [ms: number, formula: string | undefined] {
     const first = this.index;

@@ -1,6 +1,8 @@
 // What another language needs to evaluate operators on vectors, without the parser and the functions of PromQL.
 export { formatGeneral } from '../format-number.ts';
-export { arithmetic, type Grouping, isComparison, isSetOperator, type Matching } from '../operators.ts';
+export { arithmetic, comparisons, type Grouping, isComparison, isSetOperator, type Matching } from '../operators.ts';
+export { parseGrouping, parseMatching } from '../parse/parse-grouping.ts';
+export { quantileOf } from '../statistics.ts';
 export { aggregate, aggregateTop, compareFloats } from './aggregate.ts';
 export { setOperation, vectorWithScalar, vectorWithVector } from './binary.ts';
 export { Budget } from './budget.ts';
@@ -16,5 +18,5 @@ export {
   withLabel,
 } from './labels.ts';
 export { mergeEqual } from './relabel.ts';
-export { comparisons } from './sample-operation.ts';
+
 export { hasSamples, type Series, sizeOf, type Vector } from './series.ts';

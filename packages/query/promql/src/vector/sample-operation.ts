@@ -3,22 +3,13 @@ import { add, divide, haveConflictingHints, multiply, subtract } from '../histog
 import { trim } from '../histogram/estimates.ts';
 import { equalHistograms, type Histogram } from '../histogram/histogram.ts';
 import { areCompatible, haveDifferentBounds } from '../histogram/layout.ts';
-import { arithmetic, type ComparisonOperator, isComparison, type SampleOperator } from '../operators.ts';
+import { arithmetic, comparisons, isComparison, type SampleOperator } from '../operators.ts';
 import { annotations } from './annotations.ts';
 import type { Frame } from './frame.ts';
 import type { Sample } from './series.ts';
 
 /** Gives a sample, the outcome of a comparison, or nothing if the operator isn't defined for these samples. */
 export type SampleOperation = (left: Sample, right: Sample) => Sample | boolean | undefined;
-
-export const comparisons: Record<ComparisonOperator, (left: number, right: number) => boolean> = {
-  '==': (left, right) => left === right,
-  '!=': (left, right) => left !== right,
-  '<': (left, right) => left < right,
-  '<=': (left, right) => left <= right,
-  '>': (left, right) => left > right,
-  '>=': (left, right) => left >= right,
-};
 
 const typeOf = (sample: Sample): string => (typeof sample === 'number' ? 'float' : 'histogram');
 
