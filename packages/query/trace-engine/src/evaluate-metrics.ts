@@ -14,23 +14,13 @@ import {
 import { evaluateCompare } from './compare/evaluate-compare.ts';
 import { evaluateFunction, type FunctionOptions } from './metrics/evaluate-function.ts';
 import { spanNodes } from './run/paths.ts';
+import type { SpansOfTenant } from './run/pipeline-run.ts';
 import type { SpanGroup } from './run/span-group.ts';
-import type { TraceLimit } from './run/trace-limit.ts';
-import type { TracePlaces } from './run/trace-places.ts';
 
 /** Operators such as `topk()` may work on this many times as many series as the result can have. */
 const operandFactor = 10;
 /** Operators take time for each series and step. This limits their product. */
 const operandStepsMax = 2 ** 25;
-
-/** The spans of a tenant. */
-export interface SpansOfTenant {
-  /** All groups that may contain a part of a trace, including those outside the time range. */
-  readonly groups: readonly SpanGroup[];
-  readonly places: TracePlaces;
-  /** Limits the spans of a trace that is in several groups. Default: there is no limit. */
-  readonly traceLimit?: TraceLimit | undefined;
-}
 
 export interface MetricsOptions {
   readonly query: MetricsQuery;

@@ -3,10 +3,10 @@ export {
   evaluateMetrics,
   type MetricsOptions,
   type MetricsResult,
-  type SpansOfTenant,
 } from './evaluate-metrics.ts';
 export { type ReadTraceOptions, readTrace, type TraceRows } from './read-trace.ts';
 export { columnsOfMetrics, columnsOfSearch, spanNodes } from './run/paths.ts';
+export type { SpansOfTenant } from './run/pipeline-run.ts';
 export { PlacesOfTenants } from './run/places-of-tenants.ts';
 export { type SpanGroup, spanGroup } from './run/span-group.ts';
 export { TraceLimit } from './run/trace-limit.ts';

@@ -24,11 +24,9 @@ import {
 import { FirstValues } from './first-values.ts';
 import { codesOfRows } from './pipeline/group-rows.ts';
 import { pathsOfExpression, pathsOfField } from './run/paths.ts';
-import { type Found, PipelineRun, type PipelineRunOptions } from './run/pipeline-run.ts';
+import { type Found, PipelineRun, type PipelineRunOptions, type SpansOfTenant } from './run/pipeline-run.ts';
 import { readSpans, type SpanGroup } from './run/span-group.ts';
 import { groupsRunningIn, keepRunningIn } from './run/times.ts';
-import type { TraceLimit } from './run/trace-limit.ts';
-import type { TracePlaces } from './run/trace-places.ts';
 import { isUnsent } from './spans/sources.ts';
 import type { Spans } from './spans/spans.ts';
 
@@ -43,14 +41,10 @@ const places: Readonly<Record<AttributePlace, { readonly prefix?: string; readon
   link: { keys: pathOf('links', 'attributes', 'key') },
 };
 
-interface TaggedSpans {
+interface TaggedSpans extends SpansOfTenant {
   /** If set, only spans that meet this resolved condition are considered. */
   readonly condition: FieldExpression | undefined;
-  readonly groups: readonly SpanGroup[];
   readonly times: TimeRange;
-  readonly places: TracePlaces;
-  /** Limits the spans of a trace that is in several groups. Default: there is no limit. */
-  readonly traceLimit?: TraceLimit | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -223,17 +217,14 @@ function valuesIn(spans: Spans, field: Field, mask: Mask): readonly Value[] {
   return Array.from(rowsIn(isUsed), valueAt);
 }
 
+const typeNames: Record<string, FieldValue['type']> = {
+  string: 'string',
+  bigint: 'int',
+  number: 'float',
+  boolean: 'bool',
+};
+
 function shown(value: Scalar): FieldValue {
-  switch (typeof value) {
-    case 'string':
-      return { type: 'string', text: value };
-    case 'bigint':
-      return { type: 'int', text: String(value) };
-    case 'number':
-      return { type: 'float', text: String(value) };
-    case 'boolean':
-      return { type: 'bool', text: String(value) };
-    default:
-      return { type: 'keyword', text: String(value.code) };
-  }
+  if (typeof value === 'object') return { type: 'keyword', text: String(value.code) };
+  return { type: typeNames[typeof value]!, text: String(value) };
 }

@@ -1,6 +1,9 @@
 // The syntax tree: small immutable nodes, each with its position in the text. They are plain data, so they can be sent
 // to worker threads. The type of each node describes its meaning; values.ts defines how values compare.
 import type { Position } from './errors.ts';
+import type { Intrinsic, KindName, StatusName } from './intrinsics.ts';
+
+export type { Intrinsic, KindName, StatusName };
 
 /**
  * The scope of an attribute. `any` is the unscoped `.name`: the span's attribute or, if the span has none, the
@@ -8,32 +11,7 @@ import type { Position } from './errors.ts';
  */
 export type AttributeScope = 'any' | 'resource' | 'span' | 'event' | 'link' | 'instrumentation';
 
-/** The built-in fields, by their scoped names (older names such as `duration` mean `span:duration`). */
-export type Intrinsic =
-  | 'span:duration'
-  | 'span:name'
-  | 'span:kind'
-  | 'span:status'
-  | 'span:statusMessage'
-  | 'span:id'
-  | 'span:parentID'
-  | 'span:childCount'
-  | 'trace:duration'
-  | 'trace:rootName'
-  | 'trace:rootService'
-  | 'trace:id'
-  | 'event:name'
-  | 'event:timeSinceStart'
-  | 'link:traceID'
-  | 'link:spanID'
-  | 'instrumentation:name'
-  | 'instrumentation:version'
-  | 'nestedSetLeft'
-  | 'nestedSetRight'
-  | 'nestedSetParent';
 
-export type StatusName = 'unset' | 'ok' | 'error';
-export type KindName = 'unspecified' | 'internal' | 'server' | 'client' | 'producer' | 'consumer';
 
 export type Literal =
   | { readonly type: 'string'; readonly value: string }
@@ -49,6 +27,15 @@ export type Literal =
 export type ComparisonOperator = '=' | '!=' | '<' | '<=' | '>' | '>=' | '=~' | '!~';
 export type ArithmeticOperator = '+' | '-' | '*' | '/' | '%' | '^';
 export type LogicalOperator = '&&' | '||';
+
+/** An operator with its two sides. */
+interface Binary<Node, Operator, Side> {
+  readonly node: Node;
+  readonly operator: Operator;
+  readonly left: Side;
+  readonly right: Side;
+  readonly at: Position;
+}
 
 /** A field of the span itself. */
 export type OwnField =
@@ -66,20 +53,8 @@ export type FieldExpression =
   | { readonly node: 'not' | 'negate'; readonly operand: FieldExpression; readonly at: Position }
   /** Whether the operand has a value. Replaces comparisons with `nil` in checked queries. */
   | { readonly node: 'exists'; readonly operand: FieldExpression; readonly at: Position }
-  | {
-      readonly node: 'comparison';
-      readonly operator: ComparisonOperator;
-      readonly left: FieldExpression;
-      readonly right: FieldExpression;
-      readonly at: Position;
-    }
-  | {
-      readonly node: 'arithmetic';
-      readonly operator: ArithmeticOperator;
-      readonly left: FieldExpression;
-      readonly right: FieldExpression;
-      readonly at: Position;
-    }
+  | Binary<'comparison', ComparisonOperator, FieldExpression>
+  | Binary<'arithmetic', ArithmeticOperator, FieldExpression>
   /** Two or more operands: chains such as `a && b && c` are one node, however long. */
   | {
       readonly node: 'logical';
@@ -110,13 +85,7 @@ export type SpansetOperator = LogicalOperator | `${'' | '!' | '&'}${Relation}`;
 export type SpansetExpression =
   /** `filter` is absent for empty braces `{}`, which select every span. */
   | { readonly node: 'filter'; readonly filter?: FieldExpression; readonly at: Position }
-  | {
-      readonly node: 'spansets';
-      readonly operator: SpansetOperator;
-      readonly left: SpansetExpression;
-      readonly right: SpansetExpression;
-      readonly at: Position;
-    }
+  | Binary<'spansets', SpansetOperator, SpansetExpression>
   /** `(… | …)` as an operand: the spans of all spansets in the pipeline's result. */
   | { readonly node: 'pipeline'; readonly pipeline: Pipeline; readonly at: Position };
 
@@ -137,26 +106,14 @@ export interface Aggregate {
 export type ScalarExpression =
   | Aggregate
   | { readonly node: 'scalar'; readonly literal: Literal; readonly at: Position }
-  | {
-      readonly node: 'scalarArithmetic';
-      readonly operator: ArithmeticOperator;
-      readonly left: ScalarExpression;
-      readonly right: ScalarExpression;
-      readonly at: Position;
-    }
+  | Binary<'scalarArithmetic', ArithmeticOperator, ScalarExpression>
   /** `({ … } | count())`: the value over all spans of the spanset that are in the pipeline's result. */
   | { readonly node: 'piped'; readonly pipeline: Pipeline; readonly value: ScalarExpression; readonly at: Position };
 
 /** A stage after a `|`. It is applied to each spanset separately. */
 export type Stage =
   /** Keeps the spansets for which the comparison is true. */
-  | {
-      readonly node: 'scalarFilter';
-      readonly operator: ComparisonOperator;
-      readonly left: ScalarExpression;
-      readonly right: ScalarExpression;
-      readonly at: Position;
-    }
+  | Binary<'scalarFilter', ComparisonOperator, ScalarExpression>
   /**
    * `by` divides a spanset by the values of the expressions; spans without a value form a group too. `select` names
    * additional fields for the answer and has no other effect.
@@ -176,15 +133,7 @@ export interface Pipeline {
   readonly stages: readonly Stage[];
 }
 
-export type MetricsFunction =
-  | 'rate'
-  | 'count_over_time'
-  | 'min_over_time'
-  | 'max_over_time'
-  | 'avg_over_time'
-  | 'sum_over_time'
-  | 'quantile_over_time'
-  | 'histogram_over_time';
+export type MetricsFunction = 'rate' | `${AggregateName | 'quantile' | 'histogram'}_over_time`;
 
 /**
  * Converts spans to series: a series for each combination of the values of `by`, with a value for each step. Durations
@@ -233,24 +182,12 @@ export type SeriesExpression =
    * is combined with each series of the other side. Samples without a counterpart, and results that aren't finite
    * numbers, are left out.
    */
-  | {
-      readonly node: 'seriesArithmetic';
-      readonly operator: ArithmeticOperator;
-      readonly left: SeriesOperand;
-      readonly right: SeriesOperand;
-      readonly at: Position;
-    }
+  | Binary<'seriesArithmetic', ArithmeticOperator, SeriesOperand>
   /**
    * Keeps the samples of the left side (or of the right side if the left one is a number) for which the comparison is
    * true.
    */
-  | {
-      readonly node: 'seriesComparison';
-      readonly operator: ComparisonOperator;
-      readonly left: SeriesOperand;
-      readonly right: SeriesOperand;
-      readonly at: Position;
-    };
+  | Binary<'seriesComparison', ComparisonOperator, SeriesOperand>;
 
 /** A number. Durations are in seconds, like samples. */
 export type SeriesOperand =

@@ -18,7 +18,7 @@ import { typeError } from './errors.ts';
 import { labelOf } from './format.ts';
 import { comparisons } from './operators.ts';
 import { parse } from './parse/parse.ts';
-import { fieldsOfPipeline, type PipelinePlan, planOf } from './plan.ts';
+import { fieldsOfPipeline, isField, type PipelinePlan, planOf } from './plan.ts';
 import { ExpressionResolver } from './resolve.ts';
 import { checkFilter, checkNamesField, checkNumber, typeOf } from './types.ts';
 
@@ -65,11 +65,7 @@ export function parseMetricsQuery(text: string): MetricsQuery {
       query.pipeline.spansets.at,
       'this is a query for traces: a metrics query ends in a metrics function, as in {} | rate()',
     );
-  const { exemplars } = query.hints;
-  return {
-    series: new QueryChecker().series(query.series),
-    exemplarsMax: exemplarsOf(exemplars),
-  };
+  return { series: new QueryChecker().series(query.series), exemplarsMax: exemplarsOf(query.hints.exemplars) };
 }
 
 function exemplarsOf(hint: Literal | undefined): number | undefined {
@@ -83,7 +79,7 @@ function searchHints({ order, ascending, total }: Hints, text: string): Pick<Sea
   const by = order === undefined ? 'time' : order.type === 'string' ? order.value : '';
   if (by !== 'time' && by !== 'duration')
     throw typeError(positionIn(text, text.lastIndexOf('order')), 'order is "time" or "duration"');
-  return { order: { by, ascending: isTrue(ascending) ?? false }, wantsTotal: isTrue(total) ?? false };
+  return { order: { by, ascending: isTrue(ascending) }, wantsTotal: isTrue(total) };
 }
 
 class QueryChecker {
@@ -113,8 +109,7 @@ class QueryChecker {
         return stage;
       case 'select':
         for (const field of stage.fields)
-          if (!['attribute', 'intrinsic', 'parent'].includes(field.node))
-            throw typeError(field.at, 'select() takes attributes and fields');
+          if (!isField(field)) throw typeError(field.at, 'select() takes attributes and fields');
         return stage;
       case 'by':
         for (const field of stage.fields) checkNamesField(field, 'by()');

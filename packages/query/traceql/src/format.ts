@@ -1,5 +1,5 @@
 // Formats expressions as text, for the names of fields in answers and for the labels of series.
-import type { AttributeScope, Field, FieldExpression, Intrinsic, Literal, OwnField } from './ast.ts';
+import type { Aggregate, AttributeScope, Field, FieldExpression, Intrinsic, Literal } from './ast.ts';
 import { unscopedIntrinsics } from './intrinsics.ts';
 
 const olderNames = new Map<Intrinsic, string>([...unscopedIntrinsics].map(([name, intrinsic]) => [intrinsic, name]));
@@ -9,11 +9,7 @@ const olderNames = new Map<Intrinsic, string>([...unscopedIntrinsics].map(([name
  * `rootServiceName`), and attributes include their scope (`resource.service.name`).
  */
 export function labelOf(field: Field): string {
-  if (field.node === 'parent') return `parent.${ownLabel(field.field)}`.replace('parent..', 'parent.');
-  return ownLabel(field);
-}
-
-function ownLabel(field: OwnField): string {
+  if (field.node === 'parent') return `parent.${labelOf(field.field)}`.replace('parent..', 'parent.');
   if (field.node === 'intrinsic') return olderNames.get(field.intrinsic) ?? field.intrinsic;
   return labelOfAttribute(field.scope, field.name);
 }
@@ -61,3 +57,7 @@ export function formatLiteral(literal: Literal): string {
   if (literal.type === 'float' && Number.isInteger(literal.value)) return `${literal.value}.0`;
   return `${literal.value}${literal.type === 'duration' ? 'ns' : ''}`;
 }
+
+/** Formats an aggregate, such as `avg(duration)`. */
+export const formatAggregate = ({ name, field }: Aggregate): string =>
+  `${name}(${field ? formatExpression(field) : ''})`;

@@ -1,8 +1,8 @@
 export * from './ast.ts';
 export { type MetricsQuery, parseMetricsQuery, parseSearch, type SearchQuery } from './check.ts';
 export type { Position } from './errors.ts';
-export { formatExpression, labelOf, labelOfAttribute } from './format.ts';
-export { formatScalar } from './format-pipeline.ts';
+export { formatAggregate, formatExpression, labelOf, labelOfAttribute } from './format.ts';
+
 export {
   idDigits,
   intrinsicTypes,
@@ -14,7 +14,7 @@ export {
 export { oppositeRelations } from './operators.ts';
 export { readQuoted } from './parse/lexer.ts';
 export { parse } from './parse/parse.ts';
-export { fieldsOf, fieldsOfPipeline, isOfSpanAlone, planOf } from './plan.ts';
+export { fieldsOf, fieldsOfPipeline, isField, isOfSpanAlone, planOf } from './plan.ts';
 export { parseUnfinished } from './tolerant.ts';
 export { checkFilter } from './types.ts';
 export { aggregate, bucketBound, bucketNumberOf, compensated, numbersOf, roundingErrorOf } from './values/aggregate.ts';

@@ -1,10 +1,10 @@
-import type { Intrinsic, KindName, StatusName } from './ast.ts';
+
 
 /** The type of a field or literal. `duration` is an integer of nanoseconds, which compares like any number. */
 export type FieldType = 'string' | 'int' | 'float' | 'bool' | 'duration' | 'status' | 'kind';
 
 /** The type of each built-in field. */
-export const intrinsicTypes: Readonly<Record<Intrinsic, FieldType>> = {
+export const intrinsicTypes = {
   'span:duration': 'duration',
   'span:name': 'string',
   'span:kind': 'kind',
@@ -26,7 +26,10 @@ export const intrinsicTypes: Readonly<Record<Intrinsic, FieldType>> = {
   nestedSetLeft: 'int',
   nestedSetRight: 'int',
   nestedSetParent: 'int',
-};
+} as const satisfies Record<string, FieldType>;
+
+/** The built-in fields, by their scoped names (older names such as `duration` mean `span:duration`). */
+export type Intrinsic = keyof typeof intrinsicTypes;
 
 /**
  * The built-in fields that a span may lack: a root has no parent, a trace may have no root, and a span may have no
@@ -69,14 +72,16 @@ export const unscopedIntrinsics: ReadonlyMap<string, Intrinsic> = new Map<string
 ]);
 
 /** OTLP's numbers of the span statuses. */
-export const statusCodes: Readonly<Record<StatusName, number>> = { unset: 0, ok: 1, error: 2 };
+export const statusCodes = { unset: 0, ok: 1, error: 2 } as const;
+export type StatusName = keyof typeof statusCodes;
 
 /** OTLP's numbers of the span kinds. */
-export const kindCodes: Readonly<Record<KindName, number>> = {
+export const kindCodes = {
   unspecified: 0,
   internal: 1,
   server: 2,
   client: 3,
   producer: 4,
   consumer: 5,
-};
+} as const;
+export type KindName = keyof typeof kindCodes;

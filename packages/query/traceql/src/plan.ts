@@ -46,7 +46,8 @@ function conditionOf(spansets: SpansetExpression): FieldExpression | undefined {
   return left && right && joined('||', [left, right]);
 }
 
-function joined(operator: '&&' | '||', operands: readonly FieldExpression[]): FieldExpression | undefined {
+/** Joins conditions. Undefined if there are none. */
+export function joined(operator: '&&' | '||', operands: readonly FieldExpression[]): FieldExpression | undefined {
   return operands.length > 1 ? { node: 'logical', operator, operands, at: operands[0]!.at } : operands[0];
 }
 
@@ -72,6 +73,9 @@ function fieldsOfScalar(scalar: ScalarExpression): Field[] {
   if (scalar.node === 'scalarArithmetic') return [scalar.left, scalar.right].flatMap(fieldsOfScalar);
   return scalar.node === 'piped' ? [...fieldsOfPipeline(scalar.pipeline), ...fieldsOfScalar(scalar.value)] : [];
 }
+
+export const isField = (expression: FieldExpression): expression is Field =>
+  expression.node === 'attribute' || expression.node === 'intrinsic' || expression.node === 'parent';
 
 /** The fields in an expression, from left to right. */
 export function fieldsOf(expression: FieldExpression | undefined): Field[] {

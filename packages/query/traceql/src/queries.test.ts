@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { formatPipeline } from './format-pipeline.ts';
 import { parse, parseMetricsQuery, parseSearch, type SpansetExpression } from './index.ts';
+import { formatPipeline } from './testing/format-pipeline.ts';
 import { formatQuery } from './testing/format-query.ts';
 
 /** The resolved condition of a search of one pair of braces. */

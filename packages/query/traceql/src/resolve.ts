@@ -68,28 +68,16 @@ export class ExpressionResolver {
     const [side, other] = mirrored ? [right, left] : [left, right];
     if (other.node !== 'literal') return { ...comparison, left, right };
     const { literal } = other;
-    if (literal.type === 'nil') return this.#nil(side, operator, comparison);
+    if (literal.type === 'nil')
+      return side.node === 'literal' ? truth(operator === '=', at) : existence(side, operator === '!=', at);
     if (operator === '=~' || operator === '!~') this.#checkPattern(literal, other);
     else if (side.node === 'literal')
       return truth(compareValues(operator, valueOfLiteral(side.literal), valueOfLiteral(literal)), at);
     if (tellsRoots(side, operator, literal)) {
       const parentId: FieldExpression = { node: 'intrinsic', intrinsic: 'span:parentID', at };
-      const exists: FieldExpression = { node: 'exists', operand: parentId, at };
-      return operator.startsWith('>') || operator === '!=' ? exists : { node: 'not', operand: exists, at };
+      return existence(parentId, operator.startsWith('>') || operator === '!=', at);
     }
-    return {
-      node: 'comparison',
-      operator,
-      left: side,
-      right: { ...other, literal: wholeId(side, operator, literal) },
-      at,
-    };
-  }
-
-  #nil(side: FieldExpression, operator: ComparisonOperator, { at }: Comparison): FieldExpression {
-    if (side.node === 'literal') return truth(operator === '=', at);
-    const exists: FieldExpression = { node: 'exists', operand: side, at };
-    return operator === '!=' ? exists : { node: 'not', operand: exists, at };
+    return { ...comparison, operator, left: side, right: { ...other, literal: wholeId(side, operator, literal) } };
   }
 
   #checkPattern(literal: Literal, { at }: FieldExpression): void {
@@ -134,6 +122,11 @@ const truth = (value: boolean, at: FieldExpression['at']): FieldExpression => ({
   literal: { type: 'bool', value },
   at,
 });
+
+function existence(operand: FieldExpression, isWanted: boolean, at: FieldExpression['at']): FieldExpression {
+  const exists: FieldExpression = { node: 'exists', operand, at };
+  return isWanted ? exists : { node: 'not', operand: exists, at };
+}
 
 function numberLiteral(value: Value, isDurationValue: boolean): Literal | undefined {
   if (typeof value === 'bigint') return { type: isDurationValue ? 'duration' : 'int', value };

@@ -4,6 +4,7 @@ import type { FieldExpression } from './ast.ts';
 import { Lexer, type Token } from './parse/lexer.ts';
 import { parseField } from './parse/parse-field.ts';
 import { Tokens } from './parse/tokens.ts';
+import { isField, joined } from './plan.ts';
 import { ExpressionResolver } from './resolve.ts';
 import { checkFilter } from './types.ts';
 
@@ -17,23 +18,16 @@ const partsMax = 100;
  * Inside open braces, as in `{ .a = 1 } >> { .b = 2 && span.`, these are the finished conditions that are joined by
  * `&&`. If all braces are closed, as in `{ .a = 1 } | by(span.`, the spans match one of them. Never throws, whatever
  * was typed.
- * @param isTaken can exclude conditions that the caller can't evaluate
  */
-export function parseUnfinished(
-  text: string,
-  isTaken: (condition: FieldExpression) => boolean = () => true,
-): FieldExpression | undefined {
+export function parseUnfinished(text: string): FieldExpression | undefined {
   const resolver = new ExpressionResolver();
-  const read = (part: readonly Token[], isLast: boolean) => {
-    const condition = wholeCondition(part, resolver, isLast);
-    return condition && isTaken(condition) ? condition : undefined;
-  };
+
   const conditionOf = (inside: readonly Token[], isClosed: boolean) => {
     // Next to an unfinished `||`, no condition is certain.
-    if (split(inside, '||').length > 1) return isClosed ? read(inside, true) : undefined;
+    if (split(inside, '||').length > 1) return isClosed ? wholeCondition(inside, resolver, true) : undefined;
     const parts = split(inside, '&&')
       .slice(0, partsMax)
-      .map((part, index, all) => read(part, index === all.length - 1));
+      .map((part, index, all) => wholeCondition(part, resolver, index === all.length - 1));
     return joined(
       '&&',
       parts.filter((part) => part !== undefined),
@@ -48,10 +42,6 @@ export function parseUnfinished(
     alternatives.push(condition);
   }
   return closed.length > partsMax ? undefined : joined('||', alternatives);
-}
-
-function joined(operator: '&&' | '||', operands: readonly FieldExpression[]): FieldExpression | undefined {
-  return operands.length > 1 ? { node: 'logical', operator, operands, at: operands[0]!.at } : operands[0];
 }
 
 const isSymbol = (token: Token, symbol: string) => token.kind === 'symbol' && token.text === symbol;
@@ -95,8 +85,8 @@ function wholeCondition(
     const condition = parseField(tokens);
     checkFilter(condition);
     // A bare `span.http` at the end may be an unfinished name. Before `&&`, it is a condition.
-    const isName = condition.node === 'attribute' || condition.node === 'intrinsic' || condition.node === 'parent';
-    return tokens.peek().kind === 'end' && !(isLast && isName) ? resolver.condition(condition) : undefined;
+
+    return tokens.peek().kind === 'end' && !(isLast && isField(condition)) ? resolver.condition(condition) : undefined;
   } catch (error) {
     if (error instanceof ParseError) return undefined;
     throw error;

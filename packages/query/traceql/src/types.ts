@@ -4,6 +4,7 @@ import type { FieldExpression } from './ast.ts';
 import { typeError } from './errors.ts';
 import { intrinsicTypes, optionalIntrinsics } from './intrinsics.ts';
 import { comparisons } from './operators.ts';
+import { fieldsOf } from './plan.ts';
 
 /** The type of an expression, as far as the text determines it. An attribute can have any type (`any`). */
 export type StaticType = 'string' | 'number' | 'bool' | 'status' | 'kind' | 'nil' | 'any';
@@ -22,15 +23,8 @@ export function checkNumber(expression: FieldExpression, taker: string): void {
 /** Refuses expressions that have the same value for every span. */
 export function checkNamesField(expression: FieldExpression, taker: string): void {
   typeOf(expression);
-  if (!namesField(expression))
+  if (fieldsOf(expression).length === 0)
     throw typeError(expression.at, `${taker} takes a field of the spans, as in ${taker.replace('()', '')}(duration)`);
-}
-
-function namesField(expression: FieldExpression): boolean {
-  if (expression.node === 'logical') return expression.operands.some(namesField);
-  if ('operand' in expression) return namesField(expression.operand);
-  if ('left' in expression) return namesField(expression.left) || namesField(expression.right);
-  return expression.node !== 'literal';
 }
 
 function expectType(wanted: 'bool' | 'number', expression: FieldExpression, rule: string): void {
@@ -80,39 +74,36 @@ function numeric(type: string): StaticType {
 
 function checkComparison(comparison: FieldExpression & { node: 'comparison' }): void {
   const { operator, left, right, at } = comparison;
-  const fail = (reason: string): never => {
-    throw typeError(at, reason);
-  };
+
   const [a, b] = [typeOf(left), typeOf(right)];
   if ((operator === '=~' || operator === '!~') && (right.node !== 'literal' || b !== 'string'))
-    fail(`${operator} takes a regular expression in quotes on its right`);
+    throw typeError(at, `${operator} takes a regular expression in quotes on its right`);
   if (comparisons[operator].isForTexts) {
     const other = [a, b].find((type) => type !== 'string' && type !== 'any');
-    if (other) fail(`${operator} is for strings, this is ${withArticle(other)}`);
+    if (other) throw typeError(at, `${operator} is for strings, this is ${withArticle(other)}`);
     return;
   }
   const isEquality = operator === '=' || operator === '!=';
   if (a === 'nil' || b === 'nil') {
-    if (!isEquality) fail(`nil is compared with = or !=, not with ${operator}`);
+    if (!isEquality) throw typeError(at, `nil is compared with = or !=, not with ${operator}`);
     if (a !== b) checkNil(comparison, a === 'nil' ? right : left);
     return;
   }
-  if (a !== b && a !== 'any' && b !== 'any') fail(`${withArticle(a)} can't be compared with ${withArticle(b)}`);
+  if (a !== b && a !== 'any' && b !== 'any')
+    throw typeError(at, `${withArticle(a)} can't be compared with ${withArticle(b)}`);
   const type = a === 'any' ? b : a;
   if (!isEquality && (type === 'bool' || type === 'status' || type === 'kind'))
-    fail(`a ${type} is compared with = or !=, not with ${operator}`);
+    throw typeError(at, `a ${type} is compared with = or !=, not with ${operator}`);
 }
 
 function checkNil({ operator, at }: FieldExpression & { node: 'comparison' }, side: FieldExpression): void {
-  const fail = (reason: string): never => {
-    throw typeError(at, reason);
-  };
-  if (side.node === 'literal') fail('a value is never nil');
+  if (side.node === 'literal') throw typeError(at, 'a value is never nil');
   if (operator !== '=') return;
   if (side.node === 'intrinsic' && !optionalIntrinsics.has(side.intrinsic))
-    fail(`every span has a ${side.intrinsic}: it is never nil`);
+    throw typeError(at, `every span has a ${side.intrinsic}: it is never nil`);
   if (side.node === 'attribute' && side.scope === 'resource' && side.name === 'service.name')
-    fail(
+    throw typeError(
+      at,
       'every service has a name: it is never nil. Spans that were sent without one are found by !(resource.service.name != nil)',
     );
 }

@@ -34,9 +34,4 @@ describe('what is known of the spans that an unfinished query is about', () => {
     const condition = parseUnfinished(text);
     expect(condition && formatExpression(condition)).toBe(expected);
   });
-
-  it('leaves out what the caller does not take', () => {
-    const condition = parseUnfinished('{ .a = 1 && .b = 2 && ', (part) => formatExpression(part) !== '.a = 1');
-    expect(condition && formatExpression(condition)).toBe('.b = 2');
-  });
 });

@@ -18,6 +18,7 @@ import {
   metricLabelRows,
   metricMetadataRows,
   metricSeriesRows,
+  type Ticket,
   type TicketOf,
 } from '@signaldb/protocol';
 import { nsPerMs } from '@signaldb/query-kit/time';
@@ -25,13 +26,7 @@ import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
 import { type MetricContext, queryError, useMetrics } from './use-metrics.ts';
 
-export type MetricKind =
-  | 'promql'
-  | 'metric_series'
-  | 'metric_labels'
-  | 'metric_label_values'
-  | 'metric_metadata'
-  | 'metric_exemplars';
+export type MetricKind = Extract<Ticket['kind'], 'promql' | `metric_${string}`>;
 
 const rowsPerBatch = 2048;
 /** Metadata is that of the metrics with points in this time before the newest point. */

@@ -34,11 +34,7 @@ export function noteRowsRead(rows: RowsRead): void {
 
 /** The stages of a query, and what each of them cost. */
 export class QueryStages {
-  readonly #done: QueryStage[] = [];
-
-  get done(): readonly QueryStage[] {
-    return this.#done;
-  }
+  readonly done: QueryStage[] = [];
 
   /** Runs a stage and measures it. */
   async run<T>(stage: string, work: () => Promise<T>): Promise<T> {
@@ -61,6 +57,6 @@ export class QueryStages {
   }
 
   add(stage: QueryStage): void {
-    this.#done.push({ ...stage, ms: Math.round(stage.ms * 1000) / 1000 });
+    this.done.push({ ...stage, ms: Math.round(stage.ms * 1000) / 1000 });
   }
 }

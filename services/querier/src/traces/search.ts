@@ -16,24 +16,20 @@ export async function searchTraces(
   const query = searchOf(ticket);
   const times = { min: ticket.start, max: ticket.end };
   const part = ticket.part && { min: ticket.part.start, max: ticket.part.end };
-  return useSpans(
-    context,
-    { ticket, times, columns: columnsOfSearch(query), withLongSpans: true },
-    run,
-    async (inUse) => {
-      const [limit, spansMax] = [Math.min(ticket.limit, context.config.searchLimitMax), ticket.spss];
-      const { signal, outcome } = run;
-      const inStage = <T>(stage: string, work: () => Promise<T>) => outcome.stages.run(stage, work);
-      const options = { ...inUse, query, times, part, limit, spansMax, signal, inStage };
-      const { traces, ranks, inspected, total } = await search(options);
-      if (part) run.outcome.ranks = Object.fromEntries([...ranks].map(([id, rank]) => [id, String(rank)]));
-      run.outcome.inspectedTraces += traces.length;
-      run.outcome.matchedTraces = total;
-      run.outcome.addGroups(inspected);
-      // The result of a search by tags has no spansets.
-      return toBatch(traces, { withSpansets: ticket.q !== undefined });
-    },
-  );
+  const wanted = { ticket, times, columns: columnsOfSearch(query), withLongSpans: true };
+  return useSpans(context, wanted, run, async (inUse) => {
+    const [limit, spansMax] = [Math.min(ticket.limit, context.config.searchLimitMax), ticket.spss];
+    const { signal, outcome } = run;
+    const inStage = <T>(stage: string, work: () => Promise<T>) => outcome.stages.run(stage, work);
+    const options = { ...inUse, query, times, part, limit, spansMax, signal, inStage };
+    const { traces, ranks, inspected, total } = await search(options);
+    if (part) run.outcome.ranks = Object.fromEntries([...ranks].map(([id, rank]) => [id, String(rank)]));
+    run.outcome.inspectedTraces += traces.length;
+    run.outcome.matchedTraces = total;
+    run.outcome.addGroups(inspected);
+    // The result of a search by tags has no spansets.
+    return toBatch(traces, { withSpansets: ticket.q !== undefined });
+  });
 }
 
 function toBatch(traces: readonly FoundTrace[], { withSpansets }: { readonly withSpansets: boolean }): RecordBatch {

@@ -1,7 +1,7 @@
 import type { QueryStage } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import { allTime, nsPerMs, type TimeRange, widen } from '@signaldb/query-kit/time';
-import { type SpanGroup, TooManyTracesError, TraceLimit, type TracePlaces } from '@signaldb/trace-engine';
+import { type SpansOfTenant, TooManyTracesError, TraceLimit } from '@signaldb/trace-engine';
 import type { QuerierConfig } from '../config.ts';
 import type { TableFile } from '../files/table-file.ts';
 import type { QueryRun } from '../query/answers.ts';
@@ -10,10 +10,7 @@ import type { QueryContext } from './context.ts';
 import { longSpanTimes, withoutEndedFiles } from './long-spans.ts';
 
 /** The spans that a query can use. */
-export interface SpansInUse {
-  /** All row groups and batches that may have spans of the requested times, or other spans of the same traces. */
-  readonly groups: readonly SpanGroup[];
-  readonly places: TracePlaces;
+export interface SpansInUse extends SpansOfTenant {
   /** For the spans of a trace that are examined together. If a trace exceeds it, the outcome says so. */
   readonly traceLimit: TraceLimit;
 }

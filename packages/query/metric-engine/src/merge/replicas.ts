@@ -4,8 +4,8 @@
 // Each decision looks only at samples within `gapMsMax`. So it is the same for every query that reads this far around
 // its own times, and it needs no state.
 import { type Sample, type StoredSeries, sampleOf } from '@signaldb/promql';
+import { countUpTo } from '@signaldb/query-kit';
 import { orderOf, SampleList } from './merge-samples.ts';
-import { countUpTo } from './times.ts';
 
 /** Longer scrape intervals count as this one. */
 const intervalMsMax = 120_000;

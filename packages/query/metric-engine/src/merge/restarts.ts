@@ -1,8 +1,9 @@
 // Ends the gauges of a process when its successor reports. A restart changes resource attributes such as `process.pid`,
 // and OTLP has no stale marker for it, so both series would count until the lookback has passed.
 import type { StoredSeries } from '@signaldb/promql';
+import { countUpTo } from '@signaldb/query-kit';
 import { mergeParts } from './merge-samples.ts';
-import { contextMs, countUpTo } from './times.ts';
+import { contextMs } from './times.ts';
 
 /** The export interval of OpenTelemetry's SDKs, for a series with only one sample. */
 const intervalMsDefault = 60_000;

@@ -28,47 +28,6 @@ export function hashLabel(name: string, value: string, into: Int32Array, at: num
   into[2 * at + 1] = mix(high ^ low);
 }
 
-/** Numbers distinct pairs of 32-bit integers, from 0, in the order in which they first appear. */
-export class Numbering {
-  size = 0;
-  /** For each slot: the two integers, and the number plus 1. */
-  #slots = new Int32Array(3 * 4);
-  #mask = 3;
-
-  /** The number of a pair. A new pair gets the `size` before the call. */
-  numberOf(low: number, high: number): number {
-    const at = this.#find(low, high);
-    const slots = this.#slots;
-    if (slots[at + 2] !== 0) return slots[at + 2]! - 1;
-    slots[at] = low;
-    slots[at + 1] = high;
-    slots[at + 2] = ++this.size;
-    if (2 * this.size > this.#mask) this.#grow();
-    return this.size - 1;
-  }
-
-  #find(low: number, high: number): number {
-    const slots = this.#slots;
-    const mask = this.#mask;
-    let slot = mix(low ^ Math.imul(high, 0x9e3779b1)) & mask;
-    while (slots[3 * slot + 2] !== 0 && (slots[3 * slot] !== low || slots[3 * slot + 1] !== high))
-      slot = (slot + 1) & mask;
-    return 3 * slot;
-  }
-
-  #grow(): void {
-    const old = this.#slots;
-    const factor = this.#mask < 1 << 16 ? 4 : 2;
-    this.#mask = factor * (this.#mask + 1) - 1;
-    this.#slots = new Int32Array(factor * old.length);
-    for (let from = 0; from < old.length; from += 3) {
-      if (old[from + 2] === 0) continue;
-      const to = this.#find(old[from]!, old[from + 1]!);
-      for (let i = 0; i < 3; i++) this.#slots[to + i] = old[from + i]!;
-    }
-  }
-}
-
 /** The hash of a set of labels. */
 export function hashLabels(labels: Readonly<Record<string, string>>): Int32Array {
   const [sum, one] = [new Int32Array(2), new Int32Array(2)];

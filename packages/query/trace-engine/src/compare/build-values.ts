@@ -63,14 +63,8 @@ async function countRowGroup(rows: RowGroup): Promise<Uint8Array | undefined> {
   if (bins === undefined || intervals === undefined) return undefined;
   const mask = allRows(spans.rows);
   const binCount = categoryCount * intervals.length;
-  const attributes = await countAttributes(group, spans, {
-    mask,
-    rows: rowsIn(mask),
-    bins,
-    firstBin: 0,
-    binCount,
-    weight: 1,
-  });
+  const binned = { mask, rows: rowsIn(mask), bins, firstBin: 0, binCount, weight: 1 } as const;
+  const attributes = await countAttributes(group, spans, binned);
   return packCounts({ columns: countedColumns(rows), slices: intervals, attributes });
 }
 

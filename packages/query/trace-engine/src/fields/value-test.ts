@@ -76,7 +76,9 @@ export function testAgainst(operator: PositiveOperator, literal: Literal): Value
         case 'double':
           return markDoubles(values, operator, number, hits);
         case 'bool':
-          return markTruth(passes, hits);
+          hits[1] = Number(passes(false));
+          hits[2] = Number(passes(true));
+          return hits[1] + hits[2] > 0;
       }
     },
   };
@@ -93,10 +95,4 @@ function patternTest({ matches, contains }: Pattern): ValueTest {
       return markTexts(values, matches, hits);
     },
   };
-}
-
-function markTruth(passes: (value: boolean) => boolean, hits: Uint8Array): boolean {
-  hits[1] = passes(false) ? 1 : 0;
-  hits[2] = passes(true) ? 1 : 0;
-  return hits[1] + hits[2] > 0;
 }

@@ -4,6 +4,7 @@ import {
   type Field,
   type FieldExpression,
   fieldsOf,
+  isField,
   typeOfScalar,
   valueOfLiteral,
 } from '@signaldb/traceql';
@@ -73,9 +74,6 @@ function selectByComparison(spans: Spans, comparison: Comparison): Mask {
   const equal = testAgainst(operator === '!=' ? '=' : '=~', literal);
   return andNot(matchField(spans, left, comparable), matchField(spans, left, equal));
 }
-
-const isField = (expression: FieldExpression): expression is Field =>
-  expression.node === 'attribute' || expression.node === 'intrinsic' || expression.node === 'parent';
 
 /**
  * Evaluates conditions that can't be decided by distinct values: comparisons of fields with each other, and arithmetic.

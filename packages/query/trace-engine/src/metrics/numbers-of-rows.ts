@@ -1,11 +1,8 @@
-import type { Values } from '@signaldb/columns';
 import type { Mask } from '@signaldb/query-kit';
 import { type FieldExpression, formatExpression, numbersOf } from '@signaldb/traceql';
 import { soleColumn } from '../fields/read-field.ts';
 import { expressionReader } from '../filter/select-spans.ts';
-import { numbersByValue, type Spans } from '../spans/spans.ts';
-
-type LongValues = Extract<Values, { kind: 'long' }>;
+import { numbersByValue, type Spans, sized } from '../spans/spans.ts';
 
 /** Numbers of some rows. A row may occur several times, or not at all. */
 export interface RowNumbers {
@@ -18,7 +15,11 @@ export function numbersOfRows(spans: Spans, expression: FieldExpression, mask: M
   const column = soleColumn(spans, expression);
   if (column?.values.kind !== 'long' && column?.values.kind !== 'double') return readNumbers(spans, expression, mask);
   const { codes, values } = column;
-  const byValue = values.kind === 'double' ? values.doubles : cachedNumbers(spans, expression, values);
+  // 64-bit integers are converted once, because that takes as long as everything else.
+  const byValue =
+    values.kind === 'double'
+      ? values.doubles
+      : spans.derived(`numbers of ${formatExpression(expression)}`, () => sized(numbersByValue(values)));
   const [rows, numbers] = [new Uint32Array(mask.length), new Float64Array(mask.length)];
   let count = 0;
   for (let row = 0; row < mask.length; row++) {
@@ -29,14 +30,6 @@ export function numbersOfRows(spans: Spans, expression: FieldExpression, mask: M
     numbers[count++] = number;
   }
   return { rows: rows.subarray(0, count), numbers: numbers.subarray(0, count) };
-}
-
-/** Converts 64-bit integers once, because that takes as long as everything else. */
-function cachedNumbers(spans: Spans, expression: FieldExpression, values: LongValues): Float64Array {
-  return spans.derived(`numbers of ${formatExpression(expression)}`, () => {
-    const value = numbersByValue(values);
-    return { value, bytes: value.byteLength };
-  });
 }
 
 function readNumbers(spans: Spans, expression: FieldExpression, mask: Mask): RowNumbers {

@@ -2,7 +2,7 @@
 // in HdrHistogram, with 128 buckets between two powers of two. The twist: a bucket is represented by its smallest value,
 // not by its bound, so a quantile is always a value that occurred. Neither form depends on how the values were divided.
 import { HashIndex } from '@signaldb/hash';
-import { rowsByGroup } from '../spans/group-traces.ts';
+import { countUpTo, rowsByKey } from '@signaldb/query-kit';
 
 /** The quantiles of up to this many values are exact. Those of more are too small by at most 0.8 %. */
 export const exactMax = 1000;
@@ -28,7 +28,7 @@ export class Distributions {
 
   /** Adds `values[i]` to the distribution `numbers[i]`, which is less than `count`. */
   add(numbers: Uint32Array, values: Float64Array, count: number): void {
-    const { starts, rows } = rowsByGroup(numbers, count);
+    const { starts, rows } = rowsByKey(numbers, count);
     const grouped = new Float64Array(rows.length);
     for (let i = 0; i < rows.length; i++) grouped[i] = values[rows[i]!]!;
     for (let number = 0; number < count; number++) {
@@ -140,16 +140,16 @@ function valueOfRank(parts: readonly Part[], rank: number): number {
       const value = values[middle]!;
       if (value <= tooSmall) low = middle + 1;
       else if (value >= found) high = middle;
-      else if (countUpTo(parts, value) < rank) tooSmall = value;
+      else if (rankOf(parts, value) < rank) tooSmall = value;
       else found = value;
     }
   }
   return found;
 }
 
-function countUpTo(parts: readonly Part[], value: number): number {
+function rankOf(parts: readonly Part[], value: number): number {
   let count = 0;
-  for (const part of parts) count += countIn(part, lengthUpTo(part.values, value));
+  for (const part of parts) count += countIn(part, countUpTo(part.values, value));
   return count;
 }
 
@@ -157,19 +157,7 @@ function smallestInBucketOf(parts: readonly Part[], value: number): number {
   const bucket = bucketOf(value);
   let smallest = value;
   for (const { values } of parts)
-    for (let i = lengthUpTo(values, value) - 1; i >= 0 && bucketOf(values[i]!) === bucket; i--)
+    for (let i = countUpTo(values, value) - 1; i >= 0 && bucketOf(values[i]!) === bucket; i--)
       smallest = Math.min(smallest, values[i]!);
   return smallest;
-}
-
-/** How many of the sorted values are at most `value`, by a binary search. */
-function lengthUpTo(values: Float64Array, value: number): number {
-  let low = 0;
-  let high = values.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (values[middle]! <= value) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -48,12 +48,10 @@ export function evaluateScalar(
   }
 }
 
-/** Calls `visit` for each aggregate that has to be part of the result, because a comparison uses it. */
-export function visitAggregates(scalar: ScalarExpression, visit: (aggregate: Aggregate) => void): void {
-  if (scalar.node === 'aggregate') visit(scalar);
-  if (scalar.node !== 'scalarArithmetic') return;
-  visitAggregates(scalar.left, visit);
-  visitAggregates(scalar.right, visit);
+/** The aggregates that have to be part of the result, because a comparison uses them. */
+export function aggregatesIn(scalar: ScalarExpression): Aggregate[] {
+  if (scalar.node === 'aggregate') return [scalar];
+  return scalar.node === 'scalarArithmetic' ? [scalar.left, scalar.right].flatMap(aggregatesIn) : [];
 }
 
 /** An aggregate over the numbers of each spanset. */

@@ -3,8 +3,8 @@
 import { allRows, and, isEmpty, type Mask, maskOf, noRows, or } from '@signaldb/query-kit';
 import {
   compareValues,
+  formatAggregate,
   formatExpression,
-  formatScalar,
   type OrderOperator,
   type Pipeline,
   type ScalarExpression,
@@ -14,7 +14,7 @@ import {
 } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
 import type { Spans } from '../spans/spans.ts';
-import { aggregateSets, evaluateScalar, type ScalarOfSet, visitAggregates } from './aggregate.ts';
+import { aggregateSets, aggregatesIn, evaluateScalar, type ScalarOfSet } from './aggregate.ts';
 import { type RowValues, valuesOfRows } from './group-rows.ts';
 import { relate } from './relate.ts';
 import { relateInSets } from './relate-sets.ts';
@@ -146,20 +146,12 @@ function filterSets(spans: Spans, stage: Stage & { node: 'scalarFilter' }, sets:
 }
 
 /** The facts of spansets, and the aggregates in some expressions. Only the description of a trace needs them. */
-function withAggregates(
-  spans: Spans,
-  scalars: readonly ScalarExpression[],
-  sets: Spansets,
-): (set: number) => readonly SpansetFact[] {
-  const named = () => {
-    const found: { readonly name: string; readonly of: ScalarOfSet }[] = [];
-    for (const scalar of scalars)
-      visitAggregates(scalar, (one) => found.push({ name: formatScalar(one), of: aggregateSets(spans, one, sets) }));
-    return found;
-  };
-  let aggregates: ReturnType<typeof named> | undefined;
-  return (set) => {
-    aggregates ??= named();
+function withAggregates(spans: Spans, scalars: readonly ScalarExpression[], sets: Spansets) {
+  let aggregates: { readonly name: string; readonly of: ScalarOfSet }[] | undefined;
+  return (set: number): readonly SpansetFact[] => {
+    aggregates ??= scalars
+      .flatMap(aggregatesIn)
+      .map((one) => ({ name: formatAggregate(one), of: aggregateSets(spans, one, sets) }));
     return aggregates.reduce(
       (known, { name, of }) => withFact(known, { name, value: of(set) }),
       sets.facts?.(set) ?? [],

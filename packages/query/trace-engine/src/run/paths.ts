@@ -92,16 +92,7 @@ export function columnsOfMetrics({ series }: MetricsQuery): readonly string[] | 
 
 /** The parts of an expression whose series are calculated from spans. */
 export function spanNodes(series: SeriesOperand): readonly (Metrics | Compare)[] {
-  switch (series.node) {
-    case 'number':
-      return [];
-    case 'metrics':
-    case 'compare':
-      return [series];
-    case 'topk':
-    case 'bottomk':
-      return spanNodes(series.series);
-    default:
-      return [...spanNodes(series.left), ...spanNodes(series.right)];
-  }
+  if (series.node === 'number') return [];
+  if (series.node === 'metrics' || series.node === 'compare') return [series];
+  return 'series' in series ? spanNodes(series.series) : [series.left, series.right].flatMap(spanNodes);
 }

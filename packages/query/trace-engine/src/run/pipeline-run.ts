@@ -10,7 +10,16 @@ import { pathsOfExpression } from './paths.ts';
 import { keptSelection, keyOfQuery, selectsNothing } from './selections.ts';
 import { readSpans, type SpanGroup } from './span-group.ts';
 import { TraceLimit } from './trace-limit.ts';
-import type { PlacesInUse } from './trace-places.ts';
+import type { PlacesInUse, TracePlaces } from './trace-places.ts';
+
+/** The spans of a tenant. */
+export interface SpansOfTenant {
+  /** All groups that may contain a part of a trace, including those outside the time range. */
+  readonly groups: readonly SpanGroup[];
+  readonly places: TracePlaces;
+  /** Limits the spans of a trace that is in several groups. Default: there is no limit. */
+  readonly traceLimit?: TraceLimit | undefined;
+}
 
 /** Spans, and those of them that a pipeline has selected. */
 export interface Found {

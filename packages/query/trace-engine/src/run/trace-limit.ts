@@ -1,21 +1,16 @@
-export interface TraceLimitOptions {
-  /** The greatest number of spans of a trace. Default: there is no limit. */
-  readonly spansMax?: number | undefined;
-  /** The memory for collected spans, in bytes. Default: there is no limit. */
-  readonly bytesMax?: number | undefined;
-}
-
 /**
  * Limits how many spans a query examines together, because they have to fit into memory. Traces that fit only one by one
  * are examined one after the other.
  */
 export class TraceLimit {
+  /** The greatest number of spans of a trace. */
   readonly spansMax: number;
+  /** The memory for collected spans, in bytes. */
   readonly bytesMax: number;
   /** By their ids, the traces that exceed a limit on their own. Of these, the query has examined only the first spans. */
   readonly exceeded = new Map<string, 'spans' | 'bytes'>();
 
-  constructor({ spansMax = Number.POSITIVE_INFINITY, bytesMax = Number.POSITIVE_INFINITY }: TraceLimitOptions = {}) {
+  constructor({ spansMax = Number.POSITIVE_INFINITY, bytesMax = Number.POSITIVE_INFINITY } = {}) {
     this.spansMax = spansMax;
     this.bytesMax = bytesMax;
   }

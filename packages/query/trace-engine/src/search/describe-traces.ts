@@ -114,27 +114,20 @@ function summaryOf(spans: Spans, trace: number): Omit<FoundTrace, 'isCut' | 'spa
 function spansetsByTrace(spans: Spans, { query, spansMax }: DescribeOptions): Map<number, FoundSpanset[]> {
   const { mask, setOf, facts } = evaluatePipeline(spans, query.pipeline);
   const describe = spanDescriber(spans, query);
-  const byTrace = new Map<number, FoundSpanset[]>();
-  const sets = Array.from(
-    Map.groupBy(rowsIn(mask), (row) => setOf[row]!),
-    ([set, rows]) => ({
-      set,
-      keys: rows.map(describe.keyOf).sort(describe.compareKeys),
-    }),
-  );
+
+  const rowsOfSets = Map.groupBy(rowsIn(mask), (row) => setOf[row]!);
+  const sets = [...rowsOfSets].map(([set, rows]) => ({
+    set,
+    keys: rows.map(describe.keyOf).sort(describe.compareKeys),
+  }));
   // Spansets are ordered by their earliest spans, because the order of rows changes when they are committed.
-  for (const { set, keys } of sets.sort((a, b) => describe.compareKeys(a.keys[0]!, b.keys[0]!))) {
-    const trace = spans.traces.ofRow[keys[0]!.row]!;
-    const spanset = {
-      spans: keys.slice(0, spansMax).map(({ row }) => describe.span(row)),
-      matched: keys.length,
-      attributes: (facts?.(set) ?? []).flatMap(({ name, value }) => keyValue(name, value)),
-    };
-    const others = byTrace.get(trace);
-    if (others === undefined) byTrace.set(trace, [spanset]);
-    else others.push(spanset);
-  }
-  return byTrace;
+  sets.sort((a, b) => describe.compareKeys(a.keys[0]!, b.keys[0]!));
+  const spansets = sets.map(({ set, keys }) => ({
+    spans: keys.slice(0, spansMax).map(({ row }) => describe.span(row)),
+    matched: keys.length,
+    attributes: (facts?.(set) ?? []).flatMap(({ name, value }) => keyValue(name, value)),
+  }));
+  return Map.groupBy(spansets, (_, i) => spans.traces.ofRow[sets[i]!.keys[0]!.row]!);
 }
 
 interface SpanKey {

@@ -2,11 +2,11 @@ import { andNot, type Mask, rowsIn } from '@signaldb/query-kit';
 import { isWithin, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { SearchQuery } from '@signaldb/traceql';
 import { pathsOfSearch } from '../run/paths.ts';
-import { type Found, type Next, PipelineRun } from '../run/pipeline-run.ts';
+import { type Found, type Next, PipelineRun, type SpansOfTenant } from '../run/pipeline-run.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import { keepStartsIn } from '../run/times.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
-import type { PlacesInUse, TracePlaces } from '../run/trace-places.ts';
+import type { PlacesInUse } from '../run/trace-places.ts';
 import { startReader } from '../spans/column-readers.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';
@@ -15,10 +15,9 @@ import { borderGroups } from './border-groups.ts';
 import { describeTraces, type FoundTrace } from './describe-traces.ts';
 import { TopTraces } from './top-traces.ts';
 
-export interface SearchOptions {
+export interface SearchOptions extends SpansOfTenant {
   readonly query: SearchQuery;
-  /** All groups that may contain a part of a trace, including those outside of `times`. */
-  readonly groups: readonly SpanGroup[];
+
   /** Only traces that overlap this range are found. Their matching spans may be outside of it. */
   readonly times: TimeRange;
   /**
@@ -30,9 +29,7 @@ export interface SearchOptions {
   readonly limit: number;
   /** The greatest number of spans to return for each spanset. */
   readonly spansMax: number;
-  readonly places: TracePlaces;
-  /** Limits the spans of a trace that is in several groups. Default: there is no limit. */
-  readonly traceLimit?: TraceLimit | undefined;
+
   readonly signal?: AbortSignal | undefined;
   /** Runs a stage of the search. Callers can measure it. */
   readonly inStage?: <T>(stage: 'find' | 'describe', work: () => Promise<T>) => Promise<T>;
@@ -80,10 +77,10 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
       for (const group of border) inspected.add(group);
       for await (const found of wholeTracesRun(options, placesOfAll).findIn(border)) ranking.addOutside(found);
     });
-    const traces = await inStage('describe', () => describeTraces({ ...options, ids: ranking.ids, placesOfAll }));
+    const traces = await inStage('describe', () => describeTraces({ ...options, ids: ranking.top.ids, placesOfAll }));
     return {
       traces,
-      ranks: ranking.ranks,
+      ranks: ranking.top.ranks,
       inspected: [...inspected],
       ...(query.wantsTotal && { total: ranking.total }),
     };
@@ -107,7 +104,7 @@ const afterRangePenalty = 2n ** 65n;
 /** Determines which traces come first, by the time of their newest (or oldest) matching span, or by their duration. */
 class Ranking {
   readonly #options: SearchOptions;
-  readonly #top: TopTraces;
+  readonly top: TopTraces;
   /** The number of matching traces that have all spans in one group. */
   #undivided = 0;
   /** The ids of the other matching traces, because several groups may have spans that match. */
@@ -117,18 +114,10 @@ class Ranking {
 
   constructor(options: SearchOptions) {
     this.#options = options;
-    this.#top = new TopTraces(options.limit);
+    this.top = new TopTraces(options.limit);
     this.#isAscending = options.query.order.ascending;
     const { times, part } = options;
     this.#searched = { min: part?.min ?? times.min, max: part?.max ?? times.max };
-  }
-
-  get ranks(): ReadonlyMap<string, bigint> {
-    return this.#top.ranks;
-  }
-
-  get ids(): readonly string[] {
-    return this.#top.ids;
   }
 
   get total(): number {
@@ -144,14 +133,14 @@ class Ranking {
   /** Whether neither this group nor the following ones can change the result. */
   isComplete(group: SpanGroup): boolean {
     const { order, wantsTotal } = this.#options.query;
-    const { least } = this.#top;
+    const { least } = this.top;
     return order.by === 'time' && !wantsTotal && least !== undefined && this.#bestRank(group) < least;
   }
 
   /** Whether spans that start outside of the range can't change the result. */
   get isFull(): boolean {
     const { order, wantsTotal } = this.#options.query;
-    return order.by === 'time' && !order.ascending && !wantsTotal && this.#top.least !== undefined;
+    return order.by === 'time' && !order.ascending && !wantsTotal && this.top.least !== undefined;
   }
 
   /** Adds the matching spans that start outside of the range, if their trace overlaps it. The traces have to be whole. */
@@ -167,8 +156,8 @@ class Ranking {
       if (!overlaps({ min: start, max: endOf(trace) }, times)) continue;
       const id = traces.id(trace);
       if (query.wantsTotal && !counted.has(trace)) this.#divided.add(id);
-      if (query.order.by === 'duration') this.#top.offer(id, this.#isAscending ? -duration : duration);
-      else for (const row of rows) this.#top.offer(id, this.#rankOfStart(startOf(row)));
+      if (query.order.by === 'duration') this.top.offer(id, this.#isAscending ? -duration : duration);
+      else for (const row of rows) this.top.offer(id, this.#rankOfStart(startOf(row)));
     }
   }
 
@@ -188,8 +177,7 @@ class Ranking {
     const mask = group && isWithin(group.times, times) ? found : keepStartsIn(spans, times, found);
     const { traces } = spans;
     const ranks = query.order.by === 'time' ? this.#ranksByTime(spans, mask) : this.#ranksByDuration(spans, mask);
-    const leastRounded = () =>
-      this.#top.least === undefined ? Number.NEGATIVE_INFINITY : ranks.round(this.#top.least);
+    const leastRounded = () => (this.top.least === undefined ? Number.NEGATIVE_INFINITY : ranks.round(this.top.least));
     let limit = leastRounded();
     for (let trace = traces.count - 1; trace >= 0; trace--) {
       const rounded = ranks.rounded[trace]!;
@@ -198,8 +186,8 @@ class Ranking {
       else if (query.wantsTotal) this.#divided.add(traces.id(trace));
       if (rounded < limit) continue;
       const rank = ranks.exact(trace);
-      if (this.#top.least !== undefined && rank < this.#top.least) continue;
-      this.#top.offer(traces.id(trace), rank);
+      if (this.top.least !== undefined && rank < this.top.least) continue;
+      this.top.offer(traces.id(trace), rank);
       limit = leastRounded();
     }
   }

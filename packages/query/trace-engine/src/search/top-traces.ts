@@ -12,7 +12,8 @@ export class TopTraces {
   readonly #limit: number;
   /** Best first. */
   readonly #ranked: Ranked[] = [];
-  readonly #ranks = new Map<string, bigint>();
+  /** The rank of each trace that is kept, by its id. */
+  readonly ranks = new Map<string, bigint>();
 
   constructor(limit: number) {
     this.#limit = limit;
@@ -27,20 +28,16 @@ export class TopTraces {
     return this.#ranked.map(({ id }) => id);
   }
 
-  get ranks(): ReadonlyMap<string, bigint> {
-    return this.#ranks;
-  }
-
   /** Adds a trace if its rank is high enough. If it is already there, the higher rank counts. */
   offer(id: string, rank: bigint): void {
-    const known = this.#ranks.get(id);
+    const known = this.ranks.get(id);
     if (known !== undefined) {
       if (known >= rank) return;
       this.#ranked.splice(this.#placeOf({ id, rank: known }), 1);
     }
     this.#ranked.splice(this.#placeOf({ id, rank }), 0, { id, rank });
-    this.#ranks.set(id, rank);
-    if (this.#ranked.length > this.#limit) this.#ranks.delete(this.#ranked.pop()!.id);
+    this.ranks.set(id, rank);
+    if (this.#ranked.length > this.#limit) this.ranks.delete(this.#ranked.pop()!.id);
   }
 
   /** The index at which a trace is, or has to be inserted. */

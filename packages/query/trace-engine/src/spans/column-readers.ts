@@ -1,3 +1,4 @@
+import { textOf } from '@signaldb/query-kit';
 import type { Spans } from './spans.ts';
 
 /** Reads a text column; undefined stands for null. */
@@ -5,8 +6,8 @@ export function textReader(spans: Spans, path: string): (row: number) => string 
   const [column] = spans.columns(path);
   if (column?.values.kind !== 'text') return () => undefined;
   const { codes, values } = column;
-  const { bytes, starts, ends } = values;
-  return (row) => (codes[row] === 0 ? undefined : bytes.toString('utf8', starts[codes[row]!], ends[codes[row]!]));
+
+  return (row) => (codes[row] === 0 ? undefined : textOf(values, codes[row]!));
 }
 
 /** Reads a column of integers; undefined stands for null. */

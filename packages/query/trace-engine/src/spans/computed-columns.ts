@@ -22,10 +22,7 @@ const makers: Readonly<Record<ComputedName, (spans: Spans) => Column>> = {
     const durationOf = traceDurations(spans);
     const longs = new BigInt64Array(count + 1);
     for (let trace = 0; trace < count; trace++) longs[trace + 1] = durationOf(trace);
-    return columnOf(
-      longValues(longs),
-      codesOfTraces(spans, (trace) => trace + 1),
-    );
+    return columnOfTraces(spans, longValues(longs), (trace) => trace + 1);
   },
   rootName: (spans) => ofRoots(spans, 'name'),
   rootService: (spans) => ofRoots(spans, 'service_name'),
@@ -51,11 +48,12 @@ const longValues = (longs: BigInt64Array): Values => ({
   words: new Int32Array(longs.buffer),
 });
 
-function codesOfTraces({ rows, traces }: Spans, codeOf: (trace: number) => number): Uint32Array {
+/** A column in which all rows of a trace have the same code. */
+function columnOfTraces({ rows, traces }: Spans, values: Values, codeOf: (trace: number) => number): Column {
   const byTrace = Uint32Array.from({ length: traces.count }, (_, trace) => codeOf(trace));
   const codes = new Uint32Array(rows);
   for (let row = 0; row < rows; row++) codes[row] = byTrace[traces.ofRow[row]!]!;
-  return codes;
+  return columnOf(values, codes);
 }
 
 /** The value that each trace's root has in a column. */
@@ -64,10 +62,7 @@ function ofRoots(spans: Spans, path: string): Column {
   const [column] = spans.columns(path);
   if (column === undefined) return columnOf(longValues(new BigInt64Array(1)), new Uint32Array(spans.rows));
   const { codes } = column;
-  return columnOf(
-    column.values,
-    codesOfTraces(spans, (trace) => (roots[trace] === none ? 0 : codes[roots[trace]!]!)),
-  );
+  return columnOfTraces(spans, column.values, (trace) => (roots[trace] === none ? 0 : codes[roots[trace]!]!));
 }
 
 /** A column of integers from -1 on that aren't much greater than the number of rows. */

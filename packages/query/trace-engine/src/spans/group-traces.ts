@@ -1,18 +1,16 @@
 import type { Column } from '@signaldb/columns';
 import { HashIndex } from '@signaldb/hash';
-import { isSameText, type TextValues, textOf } from '@signaldb/query-kit';
+import { isSameText, type RowLists, rowsByKey, type TextValues, textOf } from '@signaldb/query-kit';
 import { traceFingerprint } from '@signaldb/side-files/trace-index';
 
-/** The traces with spans in a row group, numbered from 0 in the order of their first rows. */
-export interface GroupTraces {
+/** The traces with spans in a row group, numbered from 0 in the order of their first rows, and the rows of each. */
+export interface GroupTraces extends RowLists {
   readonly count: number;
   /** The trace of each row. */
   readonly ofRow: Uint32Array;
   /** The fingerprints of the trace ids, as in trace-id filters. */
   readonly fingerprints: Uint32Array;
-  /** The rows of trace t are `rows[starts[t]]` to `rows[starts[t + 1] - 1]`, in ascending order. */
-  readonly starts: Uint32Array;
-  readonly rows: Uint32Array;
+
   /** In lower-case hexadecimal. */
   id(trace: number): string;
   /** Finds a trace of another group by its id; -1 if it has no row here. */
@@ -36,7 +34,7 @@ export function groupTraces(ids: Column, rowCount: number): GroupTraces {
     for (let row = 0; row < rowCount; row++) ofRow[row] = numbers[codes[row]!]!;
   }
   const count = firstValues.length;
-  const { starts, rows } = rowsByGroup(ofRow, count);
+  const { starts, rows } = rowsByKey(ofRow, count);
   return {
     count,
     ofRow,
@@ -81,17 +79,6 @@ export function tracesOfIds(ids: readonly string[]): GroupTraces {
 
 /** The size of a group's traces in a cache, in bytes. */
 export const bytesOfTraces = ({ ofRow, count }: GroupTraces): number => 8 * ofRow.length + 32 * count;
-
-/** Rows ordered by group. Rows of the same group keep their order. */
-export function rowsByGroup(groupOf: Uint32Array, count: number): { starts: Uint32Array; rows: Uint32Array } {
-  const starts = new Uint32Array(count + 1);
-  for (let row = 0; row < groupOf.length; row++) starts[groupOf[row]! + 1]!++;
-  for (let group = 0; group < count; group++) starts[group + 1]! += starts[group]!;
-  const next = starts.slice();
-  const rows = new Uint32Array(groupOf.length);
-  for (let row = 0; row < groupOf.length; row++) rows[next[groupOf[row]!]!++] = row;
-  return { starts, rows };
-}
 
 interface Interned {
   /** For each value, the number of its text, from 0. */

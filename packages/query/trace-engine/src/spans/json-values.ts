@@ -1,13 +1,6 @@
 import { type TextValues, textOf } from '@signaldb/query-kit';
+import type { AnyValue } from '@signaldb/query-kit/label-values';
 import type { Scalar, Value } from '@signaldb/traceql';
-
-interface AnyValue {
-  readonly stringValue?: string;
-  readonly boolValue?: boolean;
-  readonly intValue?: string | number;
-  readonly doubleValue?: number | string;
-  readonly arrayValue?: { readonly values?: readonly AnyValue[] };
-}
 
 /**
  * Converts OTLP's JSON to a value of TraceQL. Values that can't be compared, such as maps, become an empty array: they

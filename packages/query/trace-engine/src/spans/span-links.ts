@@ -1,8 +1,8 @@
 import type { Column } from '@signaldb/columns';
 import { HashIndex } from '@signaldb/hash';
-import { hashOfEnd, isSameText, type TextValues } from '@signaldb/query-kit';
+import { hashOfEnd, isSameText, type RowLists, rowsByKey, type TextValues } from '@signaldb/query-kit';
 import { kindCodes } from '@signaldb/traceql';
-import { type GroupTraces, rowsByGroup } from './group-traces.ts';
+import type { GroupTraces } from './group-traces.ts';
 
 /** Stands for a missing parent. */
 export const none = -1;
@@ -17,15 +17,10 @@ export interface SpanLinks {
   readonly nodeOf: Uint32Array;
   /** The node of each row's parent; `none` if the span names no parent. */
   readonly parentNodeOf: Int32Array;
-  /** The rows of node n are `rows[starts[n]]` to `rows[starts[n + 1] - 1]`. */
+  /** The rows of each node. */
   readonly spansOf: RowLists;
   /** The rows that name a node as their parent. */
   readonly childrenOf: RowLists;
-}
-
-export interface RowLists {
-  readonly starts: Uint32Array;
-  readonly rows: Uint32Array;
 }
 
 export const bytesOfLinks = ({ nodeOf, nodes }: SpanLinks): number => 16 * nodeOf.length + 8 * nodes;
@@ -54,8 +49,8 @@ export function linkSpans(
     nodes: count,
     nodeOf,
     parentNodeOf,
-    spansOf: rowsByGroup(nodeOf, count),
-    childrenOf: rowsByGroup(parentOrLast, count + 1),
+    spansOf: rowsByKey(nodeOf, count),
+    childrenOf: rowsByKey(parentOrLast, count + 1),
   };
 }
 

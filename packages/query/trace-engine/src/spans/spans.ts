@@ -8,6 +8,8 @@ export interface Derived<T> {
   readonly bytes: number;
 }
 
+export const sized = <T extends ArrayBufferView>(value: T): Derived<T> => ({ value, bytes: value.byteLength });
+
 export interface SpansOptions {
   readonly rows: number;
   /** A time close to those of the spans. `starts` are relative to it. */
@@ -61,10 +63,7 @@ export class Spans {
 
   /** Start times in nanoseconds after `epoch`. They are exact within 104 days. */
   get starts(): Float64Array {
-    return this.derived('starts', () => {
-      const value = nanosecondsAfter(this.epoch, this.required('start_time'));
-      return { value, bytes: value.byteLength };
-    });
+    return this.derived('starts', () => sized(nanosecondsAfter(this.epoch, this.required('start_time'))));
   }
 
   /** A column that every table of spans has. */

@@ -1,6 +1,7 @@
 // Parses metrics functions and the stages after them.
 import type { Compare, Field, Literal, Metrics, MetricsFunction, Pipeline, SeriesExpression } from '../ast.ts';
 import { comparisonOperators } from '../operators.ts';
+import { isField } from '../plan.ts';
 import { parseField, tryLiteral, trySignedLiteral } from './parse-field.ts';
 import type { Tokens } from './tokens.ts';
 
@@ -27,7 +28,9 @@ export function parseMetrics(tokens: Tokens, pipeline: Pipeline): SeriesExpressi
   if (text === 'compare') return { node: 'compare', pipeline, ...parseCompareArguments(tokens), at };
   const name = text as MetricsFunction;
   tokens.require('(');
-  const field = name === 'rate' || name === 'count_over_time' ? undefined : parseMeasured(tokens, name);
+  const isCount = name === 'rate' || name === 'count_over_time';
+  if (!isCount && tokens.is(')')) tokens.fail(`${name}() takes a field, as in ${name}(duration)`, tokens.peek().at);
+  const field = isCount ? undefined : parseField(tokens);
   const quantiles: number[] = [];
   while (name === 'quantile_over_time' && tokens.take(',')) quantiles.push(parseQuantile(tokens));
   if (name === 'quantile_over_time' && quantiles.length === 0)
@@ -37,11 +40,6 @@ export function parseMetrics(tokens: Tokens, pipeline: Pipeline): SeriesExpressi
   const excess = by[labelsMax];
   if (excess) tokens.fail(`series can be grouped by up to ${labelsMax} fields`, excess.at);
   return { node: 'metrics', pipeline, function: name, ...(field && { field }), quantiles, by, at } satisfies Metrics;
-}
-
-function parseMeasured(tokens: Tokens, name: string) {
-  if (tokens.is(')')) tokens.fail(`${name}() takes a field, as in ${name}(duration)`, tokens.peek().at);
-  return parseField(tokens);
 }
 
 function parseQuantile(tokens: Tokens): number {
@@ -54,7 +52,7 @@ function parseQuantile(tokens: Tokens): number {
 
 function parseLabel(tokens: Tokens): Field {
   const field = parseField(tokens);
-  if (field.node === 'attribute' || field.node === 'intrinsic' || field.node === 'parent') return field;
+  if (isField(field)) return field;
   return tokens.fail('series are grouped by attributes and fields', field.at);
 }
 

@@ -17,8 +17,9 @@ import type {
 } from '../ast.ts';
 import type { Position } from '../errors.ts';
 import { arithmeticLevels, comparisonOperators, logicalOperators, structuralOperators } from '../operators.ts';
+import { calculateScalars, isDurationScalar } from '../values/units.ts';
+import { type Value, valueOfLiteral } from '../values/values.ts';
 import { negativeOf, parseField, tryLiteral } from './parse-field.ts';
-import { constantOf } from './scalar-constant.ts';
 import type { Tokens } from './tokens.ts';
 
 /** An operand, as far as its kind is known. */
@@ -33,6 +34,8 @@ export type Operand =
 export type ParseParenthesized = (tokens: Tokens) => Operand;
 
 const aggregates: readonly string[] = ['count', 'avg', 'min', 'max', 'sum'] satisfies AggregateName[];
+
+const scalarOperand = (scalar: ScalarExpression): Operand => ({ kind: 'scalar', scalar });
 
 /** Parses an operand and all operators after it. */
 export function parseOperand(tokens: Tokens, parenthesized: ParseParenthesized): Operand {
@@ -113,10 +116,7 @@ export function parseOperand(tokens: Tokens, parenthesized: ParseParenthesized):
 
   function calculated(operator: ArithmeticOperator, left: Operand, right: Operand, at: Position): Operand {
     if (left.kind === 'scalar' && right.kind === 'scalar')
-      return {
-        kind: 'scalar',
-        scalar: { node: 'scalarArithmetic', operator, left: left.scalar, right: right.scalar, at },
-      };
+      return scalarOperand({ node: 'scalarArithmetic', operator, left: left.scalar, right: right.scalar, at });
     const [a, b] = [seriesOf(left, at), seriesOf(right, at)];
     return { kind: 'series', series: { node: 'seriesArithmetic', operator, left: a, right: b, at } };
   }
@@ -127,21 +127,18 @@ export function parseOperand(tokens: Tokens, parenthesized: ParseParenthesized):
     const operand = tokens.nested(() => unary());
     if (operand.kind !== 'scalar') return tokens.fail('- takes a number', at);
     const negative = operand.scalar.node === 'scalar' ? negativeOf(operand.scalar.literal) : undefined;
-    if (negative) return { kind: 'scalar', scalar: { node: 'scalar', literal: negative, at } };
+    if (negative) return scalarOperand({ node: 'scalar', literal: negative, at });
     const zero: ScalarExpression = { node: 'scalar', literal: { type: 'int', value: 0n }, at };
-    return {
-      kind: 'scalar',
-      scalar: { node: 'scalarArithmetic', operator: '-', left: zero, right: operand.scalar, at },
-    };
+    return scalarOperand({ node: 'scalarArithmetic', operator: '-', left: zero, right: operand.scalar, at });
   }
 
   function primary(): Operand {
     const { at, text } = tokens.peek();
     if (tokens.is('(')) return parenthesized(tokens);
     if (tokens.take('{')) return { kind: 'spansets', spansets: parseFilter(at) };
-    if (tokens.isCall() && aggregates.includes(text)) return { kind: 'scalar', scalar: aggregate() };
+    if (tokens.isCall() && aggregates.includes(text)) return scalarOperand(aggregate());
     const literal = tryLiteral(tokens);
-    if (literal) return { kind: 'scalar', scalar: { node: 'scalar', literal, at } };
+    if (literal) return scalarOperand({ node: 'scalar', literal, at });
     return tokens.unexpected(
       'expected a spanset such as { … }, or a stage: count(), avg(), min(), max(), sum(), by(), …',
     );
@@ -180,4 +177,20 @@ function unionOfFilters(operands: readonly Operand[], at: Position): Operand | u
   if (operands.length < listLengthMin || others.length + 1 < operands.length) return undefined;
   const filter: FieldExpression = { node: 'logical', operator: '||', operands: [first!, ...others], at };
   return { kind: 'spansets', spansets: { node: 'filter', filter, at } };
+}
+
+/**
+ * The value of a constant expression that is combined with series, with durations in seconds. Undefined if it has
+ * aggregates or isn't a number.
+ */
+function constantOf(scalar: ScalarExpression): number | undefined {
+  const value = valueOfConstant(scalar);
+  if (typeof value !== 'number' && typeof value !== 'bigint') return undefined;
+  return isDurationScalar(scalar) ? Number(value) / 1e9 : Number(value);
+}
+
+function valueOfConstant(scalar: ScalarExpression): Value {
+  if (scalar.node === 'scalar') return valueOfLiteral(scalar.literal);
+  if (scalar.node !== 'scalarArithmetic') return undefined;
+  return calculateScalars(scalar, valueOfConstant(scalar.left), valueOfConstant(scalar.right));
 }

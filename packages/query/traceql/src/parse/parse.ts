@@ -92,10 +92,9 @@ function parseStage(tokens: Tokens, pipeline: Pipeline): Whole {
     kind: 'pipeline',
     pipeline: { ...pipeline, stages: [...pipeline.stages, ...stages] },
   });
-  if (tokens.isCall('by')) return followedBy(parseBy(tokens));
-  if (tokens.isCall('select')) {
+  if (tokens.isCall() && (text === 'by' || text === 'select')) {
     tokens.next();
-    return followedBy({ node: 'select', fields: tokens.arguments(() => parseField(tokens)), at });
+    return followedBy({ node: text, fields: tokens.arguments(() => parseField(tokens)), at });
   }
   if (tokens.isCall('coalesce')) {
     tokens.next();
@@ -120,11 +119,6 @@ function parseStage(tokens: Tokens, pipeline: Pipeline): Whole {
     case 'series':
       return tokens.fail('series can’t follow a |; a metrics function such as rate() can', at);
   }
-}
-
-function parseBy(tokens: Tokens): Stage {
-  const { at } = tokens.next();
-  return { node: 'by', fields: tokens.arguments(() => parseField(tokens)), at };
 }
 
 function parseHints(tokens: Tokens): Hints {

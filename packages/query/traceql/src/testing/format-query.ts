@@ -1,6 +1,6 @@
 import type { Query, SeriesOperand } from '../ast.ts';
 import { formatExpression, formatLiteral, labelOf } from '../format.ts';
-import { formatPipeline } from '../format-pipeline.ts';
+import { formatPipeline } from './format-pipeline.ts';
 
 /**
  * Formats a query so that parsing it gives the same query. All operands are in parentheses, which shows how the query

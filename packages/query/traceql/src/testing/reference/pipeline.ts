@@ -1,6 +1,5 @@
 import type { FieldExpression, Pipeline, Relation, ScalarExpression, SpansetExpression, Stage } from '../../ast.ts';
-import { formatExpression } from '../../format.ts';
-import { formatScalar } from '../../format-pipeline.ts';
+import { formatAggregate, formatExpression } from '../../format.ts';
 import { aggregate } from '../../values/aggregate.ts';
 import { calculateScalars } from '../../values/units.ts';
 import { compareValues, keyOf, type OrderOperator, type Value, valueOfLiteral } from '../../values/values.ts';
@@ -98,7 +97,7 @@ function scalarOf(
         name,
         spans.map((span) => field && valueFor(facts, span, field)),
       );
-      seen.set(formatScalar(scalar), value);
+      seen.set(formatAggregate(scalar), value);
       return value;
     }
     case 'scalarArithmetic':

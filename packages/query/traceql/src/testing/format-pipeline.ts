@@ -1,5 +1,5 @@
-import type { Pipeline, ScalarExpression, SpansetExpression, Stage } from './ast.ts';
-import { formatExpression, formatLiteral } from './format.ts';
+import type { Pipeline, ScalarExpression, SpansetExpression, Stage } from '../ast.ts';
+import { formatAggregate, formatExpression, formatLiteral } from '../format.ts';
 
 /** Formats a pipeline so that parsing it gives the same pipeline. All operands are in parentheses, which shows how it was understood. */
 export function formatPipeline({ spansets, stages }: Pipeline): string {
@@ -28,12 +28,12 @@ function formatStage(stage: Stage): string {
 }
 
 /** Formats an expression over a spanset, such as `avg(duration)`. */
-export function formatScalar(scalar: ScalarExpression): string {
+function formatScalar(scalar: ScalarExpression): string {
   switch (scalar.node) {
     case 'scalar':
       return formatLiteral(scalar.literal);
     case 'aggregate':
-      return `${scalar.name}(${scalar.field ? formatExpression(scalar.field) : ''})`;
+      return formatAggregate(scalar);
     case 'scalarArithmetic':
       return `(${formatScalar(scalar.left)} ${scalar.operator} ${formatScalar(scalar.right)})`;
     case 'piped':

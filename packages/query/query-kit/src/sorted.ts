@@ -1,0 +1,27 @@
+/** Rows ordered by a key. Those with the key `k` are `rows[starts[k]]` to `rows[starts[k + 1] - 1]`, in ascending order. */
+export interface RowLists {
+  readonly starts: Uint32Array;
+  readonly rows: Uint32Array;
+}
+
+/** A counting sort of the rows by their keys, which are less than `keyCount`. */
+export function rowsByKey(keys: Uint32Array, keyCount: number): RowLists {
+  const starts = new Uint32Array(keyCount + 1);
+  for (let row = 0; row < keys.length; row++) starts[keys[row]! + 1]!++;
+  for (let key = 0; key < keyCount; key++) starts[key + 1]! += starts[key]!;
+  const next = starts.slice();
+  const rows = new Uint32Array(keys.length);
+  for (let row = 0; row < keys.length; row++) rows[next[keys[row]!]!++] = row;
+  return { starts, rows };
+}
+
+/** How many of the ascending numbers are at most `limit`, by binary search. */
+export function countUpTo(numbers: Float64Array, limit: number): number {
+  let from = 0;
+  for (let to = numbers.length; from < to; ) {
+    const middle = (from + to) >>> 1;
+    if (numbers[middle]! <= limit) from = middle + 1;
+    else to = middle;
+  }
+  return from;
+}
