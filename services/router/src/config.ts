@@ -1,6 +1,7 @@
 import { connectionAge, defineConfig, host, port, stopDelay, z } from '@signaldb/runtime';
 
-const milliseconds = () => z.number().int().positive();
+const positive = (value: number) => z.number().int().positive().default(value);
+const nonNegative = (value: number) => z.number().int().min(0).default(value);
 
 /** The router's own settings. */
 export const routerConfig = defineConfig({
@@ -9,107 +10,44 @@ export const routerConfig = defineConfig({
   flightPort: port().default(8082).describe('Arrow Flight and Flight SQL'),
   stopDelayMs: stopDelay(3000),
   connectionAgeMsMax: connectionAge(),
-  queryTimeoutMs: milliseconds()
-    .default(60_000)
-    .describe('How long a query of the Tempo, Loki or Prometheus API may take, in milliseconds'),
-  splitAfterMs: z
-    .number()
-    .int()
-    .min(0)
-    .default(100)
-    .describe(
-      'With several queriers, a search or range query that takes longer than this is divided among them, in milliseconds',
-    ),
-  searchLimitDefault: z
-    .number()
-    .int()
-    .positive()
-    .default(20)
-    .describe('Number of traces that a search returns if it has no limit of its own'),
-  searchLimitMax: z
-    .number()
-    .int()
-    .positive()
-    .default(10_000)
-    .describe('Largest number of traces that a search may ask for'),
-  spansPerSpanSetDefault: z
-    .number()
-    .int()
-    .positive()
-    .default(3)
-    .describe('Number of spans per trace that a search returns if it has no `spss` of its own'),
-  spansPerSpanSetMax: z
-    .number()
-    .int()
-    .positive()
-    .default(100)
-    .describe('Largest number of spans per trace that a search may ask for'),
-  tagsMax: z
-    .number()
-    .int()
-    .positive()
-    .default(10_000)
-    .describe('Largest number of tag names of each scope, or of tag values, in a response'),
-  seriesMax: z
-    .number()
-    .int()
-    .positive()
-    .default(1_000)
-    .describe(
-      'Most series in the answer to a TraceQL metrics query; of more, the answer has the first ones and the status PARTIAL. topk() and comparisons can select them from ten times as many',
-    ),
-  exemplarsMax: z
-    .number()
-    .int()
-    .min(0)
-    .default(100)
-    .describe('Most exemplars of a series that a metrics query may ask for'),
-  logLinesMax: z
-    .number()
-    .int()
-    .positive()
-    .default(5000)
-    .describe('Largest number of lines that a LogQL query may ask for'),
-  logSeriesMax: z
-    .number()
-    .int()
-    .positive()
-    .default(500)
-    .describe(
-      'Most series in the answer to a LogQL metric query. A query with more is refused; Logs Drilldown gets some of them and a warning',
-    ),
-  tailsMax: z
-    .number()
-    .int()
-    .positive()
-    .default(20)
-    .describe('Most live tails of logs that a tenant may have on one router'),
-  flightMessageBytesMax: z
-    .number()
-    .int()
-    .positive()
-    .default(64 * 2 ** 20)
-    .describe('Largest message of a Flight stream, in bytes. Each record batch is one message'),
-  ticketLifetimeMs: milliseconds()
-    .default(3_600_000)
-    .describe('How long the tickets of GetFlightInfo are valid, in milliseconds. RenewFlightEndpoint extends this'),
-  preparedLifetimeMs: milliseconds()
-    .default(7 * 24 * 3_600_000)
-    .describe('How long a prepared statement is valid, in milliseconds'),
+  queryTimeoutMs: positive(60_000).describe(
+    'How long a query of the Tempo, Loki or Prometheus API may take, in milliseconds',
+  ),
+  splitAfterMs: nonNegative(100).describe(
+    'With several queriers, a search or range query that takes longer than this is divided among them, in milliseconds',
+  ),
+  searchLimitDefault: positive(20).describe('Number of traces that a search returns if it has no limit of its own'),
+  searchLimitMax: positive(10_000).describe('Largest number of traces that a search may ask for'),
+  spansPerSpanSetDefault: positive(3).describe(
+    'Number of spans per trace that a search returns if it has no `spss` of its own',
+  ),
+  spansPerSpanSetMax: positive(100).describe('Largest number of spans per trace that a search may ask for'),
+  tagsMax: positive(10_000).describe('Largest number of tag names of each scope, or of tag values, in a response'),
+  seriesMax: positive(1_000).describe(
+    'Most series in the answer to a TraceQL metrics query; of more, the answer has the first ones and the status PARTIAL. topk() and comparisons can select them from ten times as many',
+  ),
+  exemplarsMax: nonNegative(100).describe('Most exemplars of a series that a metrics query may ask for'),
+  logLinesMax: positive(5000).describe('Largest number of lines that a LogQL query may ask for'),
+  logSeriesMax: positive(500).describe(
+    'Most series in the answer to a LogQL metric query. A query with more is refused; Logs Drilldown gets some of them and a warning',
+  ),
+  tailsMax: positive(20).describe('Most live tails of logs that a tenant may have on one router'),
+  flightMessageBytesMax: positive(64 * 2 ** 20).describe(
+    'Largest message of a Flight stream, in bytes. Each record batch is one message',
+  ),
+  ticketLifetimeMs: positive(3_600_000).describe(
+    'How long the tickets of GetFlightInfo are valid, in milliseconds. RenewFlightEndpoint extends this',
+  ),
+  preparedLifetimeMs: positive(7 * 24 * 3_600_000).describe('How long a prepared statement is valid, in milliseconds'),
   directEndpoints: z
     .boolean()
     .default(true)
     .describe(
       'Whether clients may fetch parts of a large result directly from the queriers. Otherwise everything goes through the router',
     ),
-  traceBytesMax: z
-    .number()
-    .int()
-    .positive()
-    .default(50_000_000)
-    .describe(
-      'Largest trace that is returned completely, in bytes of its rows in memory. Of a larger one, `/api/v2/traces/{id}` returns the first spans, with `"status": "PARTIAL"`',
-    ),
+  traceBytesMax: positive(50_000_000).describe(
+    'Largest trace that is returned completely, in bytes of its rows in memory. Of a larger one, `/api/v2/traces/{id}` returns the first spans, with `"status": "PARTIAL"`',
+  ),
 });
 
 export type RouterConfig = z.output<typeof routerConfig>;

@@ -1,7 +1,7 @@
 import type { Access } from '@signaldb/access';
 import { createRequestMetrics, joinAsService, type ServiceDeps } from '@signaldb/cluster';
 import { addFlightService } from '@signaldb/flight';
-import { createGrpcServer, GrpcError, type GrpcServer, youngGarbageCollector } from '@signaldb/grpc';
+import { createGrpcServer, GrpcError, youngGarbageCollector } from '@signaldb/grpc';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { checkReady } from '@signaldb/protocol';
 import { createProbe, keepAliveOf, MemoryBudget, programVersion, toStartupError } from '@signaldb/runtime';
@@ -65,14 +65,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   const acceptorFor = acceptorsOf(cluster);
   addSqlApi(api, { source, acceptorFor });
   const loki = addLokiApi(api, { config, source, metrics, onError, version: programVersion });
-  addTempoApi(api, {
-    config,
-    source,
-    access,
-    version: programVersion,
-    notReady,
-    metricsText: () => metrics.text(),
-  });
+  addTempoApi(api, { config, source, access, version: programVersion, notReady, metricsText: () => metrics.text() });
   await addPipelineApi(api, cluster);
   await addRulesApi(api, rules);
   addConsolePages(api);
@@ -125,8 +118,8 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     await api.close();
   };
   try {
-    const httpPort = await listen(httpServer, config.host, config.httpPort);
-    const flightPort = await listen(flightServer, config.host, config.flightPort);
+    const { port: httpPort } = await httpServer.listen({ host: config.host, port: config.httpPort });
+    const { port: flightPort } = await flightServer.listen({ host: config.host, port: config.flightPort });
     logger.info({ httpPort, flightPort }, 'the router is listening');
     return { httpPort, flightPort, close };
   } catch (error) {
@@ -143,8 +136,4 @@ async function queryProblem(source: QuerierSource): Promise<string | undefined> 
   } catch (error) {
     return error instanceof GrpcError ? error.details : String(error);
   }
-}
-
-async function listen(server: GrpcServer, host: string, port: number): Promise<number> {
-  return (await server.listen({ host, port })).port;
 }

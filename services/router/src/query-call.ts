@@ -1,7 +1,7 @@
 import { type Account, tenantHeader, tenantsOf } from '@signaldb/access';
 import { type QueryOutcome, requireComplete, type Ticket } from '@signaldb/protocol';
 import type { RouterConfig } from './config.ts';
-import { allowsPartial, partialHeader, partialHeaderText } from './partial-answers.ts';
+import { allowsPartial } from './partial-answers.ts';
 import { type Answer, joinOutcomes, type QuerierSource } from './querier-pool.ts';
 import { askQueriers } from './split/ask-queriers.ts';
 
@@ -59,6 +59,6 @@ export class QueryCall {
   checkComplete(outcome: QueryOutcome): void {
     if (outcome.status === 'COMPLETE') return;
     if (!allowsPartial(this.#caller.header)) requireComplete(outcome);
-    this.#caller.setHeader(partialHeader, partialHeaderText(outcome));
+    this.#caller.setHeader('x-signaldb-partial', outcome.reasons.join('; ').replace(/[^\x20-\x7e]/g, '?'));
   }
 }

@@ -11,8 +11,6 @@ export type { Intrinsic, KindName, StatusName };
  */
 export type AttributeScope = 'any' | 'resource' | 'span' | 'event' | 'link' | 'instrumentation';
 
-
-
 export type Literal =
   | { readonly type: 'string'; readonly value: string }
   | { readonly type: 'int'; readonly value: bigint }

@@ -1,5 +1,3 @@
-
-
 /** The type of a field or literal. `duration` is an integer of nanoseconds, which compares like any number. */
 export type FieldType = 'string' | 'int' | 'float' | 'bool' | 'duration' | 'status' | 'kind';
 

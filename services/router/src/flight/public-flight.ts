@@ -35,17 +35,12 @@ const sessionActions: readonly string[] = ['GetSessionOptions', 'SetSessionOptio
 /** One service for all tenants. It forwards each call to the service of the call's tenant. */
 export function createPublicFlight(options: PublicFlightOptions): Partial<FlightService> {
   const cookies = new SessionCookies(options.access.clusterKey);
-  const services = new LRUCache<string, Required<FlightService>>({ max: tenantsMax });
-  const serviceOf = (tenant: string): Required<FlightService> => {
-    let service = services.get(tenant);
-    if (!service) {
-      service = tenantService(tenant, cookies, options) as Required<FlightService>;
-      services.set(tenant, service);
-    }
-    return service;
-  };
+  const services = new LRUCache<string, Required<FlightService>>({
+    max: tenantsMax,
+    memoMethod: (tenant) => tenantService(tenant, cookies, options) as Required<FlightService>,
+  });
   const of = (context: CallContext, descriptor?: FlightDescriptor) =>
-    serviceOf(callTenant(context, cookies, descriptor));
+    services.memo(callTenant(context, cookies, descriptor));
   return options.access.flight({
     async getFlightInfo(descriptor, context) {
       cookies.offer(context);
@@ -59,7 +54,8 @@ export function createPublicFlight(options: PublicFlightOptions): Partial<Flight
     doExchange: (messages, context) => of(context).doExchange(messages, context),
     doAction(action, context) {
       cookies.offer(context);
-      if (sessionActions.includes(action.type)) return serviceOf(anyTenant(context, cookies)).doAction(action, context);
+      if (sessionActions.includes(action.type))
+        return services.memo(anyTenant(context, cookies)).doAction(action, context);
       return of(context).doAction(action, context);
     },
     listActions: (context) => of(context).listActions(context),

@@ -1,12 +1,11 @@
-// What the handlers of all rule APIs share.
-import { tenantHeader, tenantOf } from '@signaldb/access';
 import type { ControlPlane, JoinedService } from '@signaldb/cluster';
-import { GrpcError, Status } from '@signaldb/grpc';
+import { type GrpcError, Status } from '@signaldb/grpc';
 import { describeStatement, type RuleGroupRecord, type RuleGroupsChange } from '@signaldb/protocol';
 import { type GroupDefinition, RuleFileError, readRuleGroup } from '@signaldb/rules';
 import { decodeText, InputError } from '@signaldb/runtime';
-import type { FastifyReply, FastifyRequest } from 'fastify';
-import { accountOf } from '../http/request.ts';
+import type { FastifyRequest } from 'fastify';
+import { refuse } from '../http/params.ts';
+import { singleTenant } from '../http/request.ts';
 import { type QuerierSource, runAction } from '../querier-pool.ts';
 
 export interface RulesApiOptions {
@@ -15,23 +14,13 @@ export interface RulesApiOptions {
   readonly source: QuerierSource;
 }
 
-export const invalid = (message: string): never => {
-  throw new GrpcError(Status.INVALID_ARGUMENT, message);
-};
-
-export const notFound = (reply: FastifyReply, text: string) =>
-  reply.code(404).type('text/plain; charset=utf-8').send(text);
-
-export const tenantIn = (request: FastifyRequest): string =>
-  tenantOf(accountOf(request), request.headers[tenantHeader] as string | undefined);
-
 export const namesIn = (request: FastifyRequest) => request.params as { namespace?: string; group?: string };
 
 const compare = (a: string, b: string) => (a < b ? -1 : Number(a > b));
 
 /** The tenant's groups, sorted by namespace and name. */
 export async function groupsOf(request: FastifyRequest, { controlPlane }: RulesApiOptions): Promise<RuleGroupRecord[]> {
-  const groups = await controlPlane.rules.list(tenantIn(request)).catch((error: GrpcError) => {
+  const groups = await controlPlane.rules.list(singleTenant(request)).catch((error: GrpcError) => {
     if (error.code === Status.UNIMPLEMENTED) return []; // The control plane has an earlier version.
     throw error;
   });
@@ -45,15 +34,15 @@ export function readBody<T>(request: FastifyRequest, read: (text: string) => T):
   try {
     return read(decodeText((request.body as Buffer | undefined) ?? Buffer.alloc(0)));
   } catch (error) {
-    if (error instanceof InputError) invalid(`line ${error.line}: ${error.message}`);
-    if (error instanceof RuleFileError) invalid(error.message);
+    if (error instanceof InputError) refuse(`line ${error.line}: ${error.message}`);
+    if (error instanceof RuleFileError) refuse(error.message);
     throw error;
   }
 }
 
 export const groupInBody = (request: FastifyRequest, preferred?: 'promql' | 'logql'): GroupDefinition =>
   readBody(request, (text) => readRuleGroup(text, { preferred })) ??
-  invalid('the body is empty; send a rule group as YAML');
+  refuse('the body is empty; send a rule group as YAML');
 
 const sqlCheckMsMax = 10_000;
 const neverRuns = /syntax error|parser error|only queries|one statement at a time/i;
@@ -67,7 +56,7 @@ export async function checkSql(definitions: readonly GroupDefinition[], tenant: 
         ([found]) => (found?.schema ? undefined : 'it must be a query that changes nothing'),
         ({ details = '' }: GrpcError) => (neverRuns.test(details) ? details : undefined),
       );
-      if (problem) invalid(`invalid SQL in the rule ${JSON.stringify(alert ?? record)}: ${problem}`);
+      if (problem) refuse(`invalid SQL in the rule ${JSON.stringify(alert ?? record)}: ${problem}`);
     }
   }
 }

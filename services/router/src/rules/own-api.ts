@@ -3,19 +3,10 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { callAction, evaluatesRules, previewRule } from '@signaldb/protocol';
 import { type GroupDefinition, parseDefinition, readRules } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { clientGone } from '../http/request.ts';
-import {
-  checkSql,
-  entryOf,
-  groupInBody,
-  groupsOf,
-  invalid,
-  namesIn,
-  notFound,
-  type RulesApiOptions,
-  readBody,
-  tenantIn,
-} from './call.ts';
+import { refuse } from '../http/params.ts';
+import { clientGone, singleTenant } from '../http/request.ts';
+import { sendText } from '../http/responses.ts';
+import { checkSql, entryOf, groupInBody, groupsOf, namesIn, type RulesApiOptions, readBody } from './call.ts';
 
 const editableSources = ['prometheus', 'loki', 'signaldb'];
 const previewMsMax = 120_000;
@@ -42,15 +33,15 @@ export async function list(request: FastifyRequest, _: FastifyReply, options: Ru
 
 /** Replaces the namespaces of a file with its groups. */
 export async function load(request: FastifyRequest, _: FastifyReply, options: RulesApiOptions) {
-  const tenant = tenantIn(request);
+  const tenant = singleTenant(request);
   const put = [];
   const groups = readBody(request, (text) => readRules(text));
   for (const { definition, line, namespace = paramOf(request, 'namespace'), tenant: named = tenant } of groups) {
     if (named !== tenant)
-      invalid(`line ${line}: the group names the tenant ${JSON.stringify(named)}, but the request is for "${tenant}"`);
-    put.push(entryOf(sourceOf(definition), namespace || invalid('the parameter "namespace" is missing'), definition));
+      refuse(`line ${line}: the group names the tenant ${JSON.stringify(named)}, but the request is for "${tenant}"`);
+    put.push(entryOf(sourceOf(definition), namespace || refuse('the parameter "namespace" is missing'), definition));
   }
-  if (put.length === 0) invalid('the file has no groups. To remove rules, delete their namespace');
+  if (put.length === 0) refuse('the file has no groups. To remove rules, delete their namespace');
   await checkSql(
     groups.map(({ definition }) => definition),
     tenant,
@@ -67,7 +58,7 @@ export async function load(request: FastifyRequest, _: FastifyReply, options: Ru
 
 /** Adds or replaces one group. */
 export async function store(request: FastifyRequest, _: FastifyReply, options: RulesApiOptions) {
-  const [tenant, definition] = [tenantIn(request), groupInBody(request)];
+  const [tenant, definition] = [singleTenant(request), groupInBody(request)];
   const entry = entryOf(sourceOf(definition), namesIn(request).namespace!, definition);
   await checkSql([definition], tenant, options);
   await options.controlPlane.rules.change({ tenant, remove: everywhere(entry.namespace, entry.name), put: [entry] });
@@ -76,30 +67,30 @@ export async function store(request: FastifyRequest, _: FastifyReply, options: R
 
 export async function remove(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
   const { namespace = '', group } = namesIn(request);
-  const change = { tenant: tenantIn(request), remove: everywhere(namespace, group), put: [] };
+  const change = { tenant: singleTenant(request), remove: everywhere(namespace, group), put: [] };
   const removed = await options.controlPlane.rules.change(change);
   if (removed > 0) return { removed };
   const other = (await groupsOf(request, options)).find(
     (one) => one.namespace === namespace && one.name === (group ?? one.name),
   );
   if (other)
-    invalid(`these rules come from ${other.source === 'file' ? 'rules.files' : other.source}; remove them there`);
-  return notFound(reply, group === undefined ? 'there is no such namespace' : 'there is no such group');
+    refuse(`these rules come from ${other.source === 'file' ? 'rules.files' : other.source}; remove them there`);
+  return sendText(reply, 404, group === undefined ? 'there is no such namespace' : 'there is no such group');
 }
 
 /** Says when the only rule of a group would have fired between `start` and `end`. */
 export async function preview(request: FastifyRequest, reply: FastifyReply, { cluster }: RulesApiOptions) {
-  const [tenant, definition] = [tenantIn(request), groupInBody(request)];
+  const [tenant, definition] = [singleTenant(request), groupInBody(request)];
   const { rules } = definition.written;
-  if (rules.length !== 1 || !rules[0]!.alert) invalid('a preview needs a group with exactly one rule, an alerting one');
+  if (rules.length !== 1 || !rules[0]!.alert) refuse('a preview needs a group with exactly one rule, an alerting one');
   const timeMs = (name: string, otherwise: number) => {
     const text = paramOf(request, name);
     const ms = !text ? otherwise : /^[\d.]+$/.test(text) ? Math.round(Number(text) * 1000) : Date.parse(text);
-    return ms >= 0 && ms < 4e12 ? ms : invalid(`"${name}" must be a Unix time in seconds, or an RFC 3339 time`);
+    return ms >= 0 && ms < 4e12 ? ms : refuse(`"${name}" must be a Unix time in seconds, or an RFC 3339 time`);
   };
   const endMs = timeMs('end', Date.now());
   const startMs = timeMs('start', Math.max(0, endMs - 3_600_000));
-  if (startMs > endMs) invalid('"start" must not be after "end"');
+  if (startMs > endMs) refuse('"start" must not be after "end"');
   const runner = cluster.membership.services('runner').find(evaluatesRules);
   if (!runner) throw new GrpcError(Status.UNAVAILABLE, 'no runner is available; see the setting runner.enabled');
   const asked = { tenant, definition: JSON.stringify(definition), startMs, endMs };

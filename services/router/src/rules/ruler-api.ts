@@ -3,7 +3,9 @@
 import { parseDefinition } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { stringify } from 'yaml';
-import { checkSql, entryOf, groupInBody, groupsOf, namesIn, notFound, type RulesApiOptions, tenantIn } from './call.ts';
+import { singleTenant } from '../http/request.ts';
+import { sendText } from '../http/responses.ts';
+import { checkSql, entryOf, groupInBody, groupsOf, namesIn, type RulesApiOptions } from './call.ts';
 
 interface RulerOptions extends RulesApiOptions {
   /** Each API shows only the groups that were stored for it. */
@@ -30,15 +32,15 @@ export async function read(request: FastifyRequest, reply: FastifyReply, options
       one.name === (group || one.name),
   );
   const written = ({ definition }: { definition: string }) => parseDefinition(definition).written;
-  if (group) return found[0] ? sendYaml(reply, written(found[0])) : notFound(reply, noGroup);
-  if (found.length === 0 && options.groupSource === 'loki') return notFound(reply, noGroups);
+  if (group) return found[0] ? sendYaml(reply, written(found[0])) : sendText(reply, 404, noGroup);
+  if (found.length === 0 && options.groupSource === 'loki') return sendText(reply, 404, noGroups);
   const byNamespace = Map.groupBy(found, (one) => one.namespace);
   return sendYaml(reply, Object.fromEntries(Array.from(byNamespace, ([name, groups]) => [name, groups.map(written)])));
 }
 
 export async function store(request: FastifyRequest, reply: FastifyReply, options: RulerOptions) {
   const { groupSource, controlPlane } = options;
-  const tenant = tenantIn(request);
+  const tenant = singleTenant(request);
   const definition = groupInBody(request, groupSource === 'loki' ? 'logql' : 'promql');
   await checkSql([definition], tenant, options);
   await controlPlane.rules.change({
@@ -55,7 +57,7 @@ export async function remove(
   { groupSource, controlPlane }: RulerOptions,
 ) {
   const { namespace = '', group: name } = namesIn(request);
-  const change = { tenant: tenantIn(request), remove: [{ source: groupSource, namespace, name }], put: [] };
+  const change = { tenant: singleTenant(request), remove: [{ source: groupSource, namespace, name }], put: [] };
   if ((await controlPlane.rules.change(change)) > 0) return accepted(reply);
-  return notFound(reply, name === undefined ? 'group namespace does not exist' : noGroup);
+  return sendText(reply, 404, name === undefined ? 'group namespace does not exist' : noGroup);
 }

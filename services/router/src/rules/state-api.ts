@@ -4,8 +4,9 @@ import { type Matcher, parseSelector } from '@signaldb/promql';
 import { callAction, evaluatesRules, type LiveRuleGroup, ruleGroupId, ruleStates } from '@signaldb/protocol';
 import { alertsJson, decodeState, groupJson, groupOf, parseDefinition, type Rule, ruleJson } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { clientGone } from '../http/request.ts';
-import { groupsOf, invalid, type RulesApiOptions, tenantIn } from './call.ts';
+import { refuse } from '../http/params.ts';
+import { clientGone, singleTenant } from '../http/request.ts';
+import { groupsOf, type RulesApiOptions } from './call.ts';
 
 /** Grafana asks for the rules of its Prometheus and Loki data sources at the same URL. This header tells them apart. */
 const kindHeader = 'x-signaldb-rules';
@@ -16,12 +17,14 @@ async function statesOf(request: FastifyRequest, reply: FastifyReply, options: R
   const { membership, clients } = options.cluster;
   const kind = request.headers[kindHeader];
   if (kind !== undefined && kind !== 'prometheus' && kind !== 'loki')
-    invalid(`${kindHeader} must be prometheus or loki`);
+    refuse(`${kindHeader} must be prometheus or loki`);
   const records = await groupsOf(request, options);
   const runners = records.length > 0 ? membership.services('runner').filter(evaluatesRules) : [];
   const limits = { signal: clientGone(reply), timeoutMs: runnerMsMax };
   const reports = await Promise.allSettled(
-    runners.map(({ location }) => callAction(clients.get(location), ruleStates, { tenant: tenantIn(request) }, limits)),
+    runners.map(({ location }) =>
+      callAction(clients.get(location), ruleStates, { tenant: singleTenant(request) }, limits),
+    ),
   );
   const reported = reports.flatMap((report) => (report.status === 'fulfilled' ? report.value : []));
   const live = new Map<string, LiveRuleGroup>(reported.sort((a, b) => a.epoch - b.epoch).map((one) => [one.id, one]));
@@ -44,19 +47,18 @@ async function statesOf(request: FastifyRequest, reply: FastifyReply, options: R
 function filtersOf(request: FastifyRequest) {
   const params = new URLSearchParams(`${request.url.replace(/^[^?]*\??/, '')}&${request.body ?? ''}`);
   const type = params.get('type')?.toLowerCase() || undefined;
-  if (type && type !== 'alert' && type !== 'record') invalid('invalid parameter "type": it must be alert or record');
+  if (type && type !== 'alert' && type !== 'record') refuse('invalid parameter "type": it must be alert or record');
   const excludes = params.get('exclude_alerts') || 'false';
   if (!/^(?:[01tf]|true|false)$/i.test(excludes))
-    invalid('invalid parameter "exclude_alerts": it must be true or false');
+    refuse('invalid parameter "exclude_alerts": it must be true or false');
   const [limit, token] = [params.get('group_limit') || undefined, params.get('group_next_token') || undefined];
-  if (limit !== undefined && !/^[1-9]\d*$/.test(limit))
-    invalid('invalid parameter "group_limit": it must be 1 or more');
-  if (token && !limit) invalid('invalid parameter "group_next_token": it needs "group_limit"');
+  if (limit !== undefined && !/^[1-9]\d*$/.test(limit)) refuse('invalid parameter "group_limit": it must be 1 or more');
+  if (token && !limit) refuse('invalid parameter "group_next_token": it needs "group_limit"');
   const selectors = params.getAll('match[]').map((text): readonly Matcher[] => {
     try {
       return parseSelector(text);
     } catch (error) {
-      return invalid(`invalid parameter "match[]": ${(error as Error).message}`);
+      return refuse(`invalid parameter "match[]": ${(error as Error).message}`);
     }
   });
   const allows = (name: string, value: string) => !params.has(name) || params.has(name, value);
@@ -82,7 +84,7 @@ export async function rules(request: FastifyRequest, reply: FastifyReply, option
     }))
     .filter((one) => one.rules.length > 0);
   const from = filters.token ? listed.findIndex(({ token }) => token === filters.token) : 0;
-  if (from < 0) invalid('invalid parameter "group_next_token": its group is gone; start again without it');
+  if (from < 0) refuse('invalid parameter "group_next_token": its group is gone; start again without it');
   const page = listed.slice(from, from + filters.limit).map(({ record, group, state, rules }) => ({
     ...groupJson(group, state),
     file: record.namespace,

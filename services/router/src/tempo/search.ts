@@ -41,10 +41,7 @@ export async function search(
     const rankOf = ({ startTimeUnixNano, durationMs }: TraceSummaryJson) =>
       order?.by === 'duration' ? BigInt(durationMs) : BigInt(startTimeUnixNano);
     const sign = order?.ascending ? 1 : -1;
-    traces.sort((a, b) => {
-      const [x, y] = [rankOf(a), rankOf(b)];
-      return x < y ? -sign : x > y ? sign : 0;
-    });
+    traces.sort((a, b) => sign * Number(rankOf(a) - rankOf(b)));
   }
   return { traces: withUniformTypes(traces.slice(0, query.limit)), outcome };
 }

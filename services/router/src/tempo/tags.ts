@@ -1,4 +1,5 @@
 import { type QueryOutcome, type TicketOf, tagRows, tagValueRows } from '@signaldb/protocol';
+import { intrinsicTypes, unscopedIntrinsics } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import { refuse, shown } from '../http/params.ts';
 import { joinOutcomes } from '../querier-pool.ts';
@@ -8,34 +9,10 @@ import type { TempoResult } from './responses.ts';
 
 const scopes = ['resource', 'span', 'intrinsic', 'event', 'link', 'instrumentation'] as const;
 
-// The built-in fields that a query can use, in the order in which Tempo lists them.
-const intrinsics = [
-  'duration',
-  'event:name',
-  'event:timeSinceStart',
-  'instrumentation:name',
-  'instrumentation:version',
-  'kind',
-  'link:spanID',
-  'link:traceID',
-  'name',
-  'rootName',
-  'rootServiceName',
-  'span:duration',
-  'span:id',
-  'span:kind',
-  'span:name',
-  'span:parentID',
-  'span:status',
-  'span:statusMessage',
-  'status',
-  'statusMessage',
-  'trace:duration',
-  'trace:id',
-  'trace:rootName',
-  'trace:rootService',
-  'traceDuration',
-];
+/** The built-in fields that Tempo lists, in its order. Queries can use a few more. */
+const intrinsics = [...Object.keys(intrinsicTypes), ...unscopedIntrinsics.keys()]
+  .filter((name) => !/^nestedSet|childCount$|^rootService$/.test(name))
+  .sort();
 
 // Fields whose values are keywords of TraceQL. All of them are offered, even if no span has them.
 const keywords: ReadonlyMap<string, readonly string[]> = new Map([

@@ -39,11 +39,12 @@ export function addTraces(app: FastifyInstance, options: QueryRouteOptions): voi
     // An answer with spans is marked PARTIAL below. One without any would be shown as "not found".
     if (found.batches.length === 0) call.checkComplete(found.outcome);
     const { isCut, reasons, status } = found.outcome;
+    const { inspectedBytes } = found.outcome.metrics;
     const message = [...(isCut ? [`${tooLarge}; only its first spans are returned`] : []), ...reasons].join('; ');
     const partial = isCut || status === 'PARTIAL';
     if (wantsProtobuf(request)) {
       const body = traceResponse(found, {
-        metrics: { inspectedBytes: BigInt(found.outcome.metrics.inspectedBytes) },
+        metrics: { inspectedBytes: BigInt(inspectedBytes) },
         status: partial ? 1 : 0,
         message,
       });
@@ -51,10 +52,7 @@ export function addTraces(app: FastifyInstance, options: QueryRouteOptions): voi
     }
     return reply.send({
       trace: found.batches.length > 0 ? traceJson(found) : {},
-      metrics:
-        found.outcome.metrics.inspectedBytes > 0
-          ? { inspectedBytes: String(found.outcome.metrics.inspectedBytes) }
-          : {},
+      metrics: inspectedBytes > 0 ? { inspectedBytes: String(inspectedBytes) } : {},
       ...(partial && { status: 'PARTIAL', message }),
     });
   });
