@@ -141,11 +141,7 @@ function firstLevelWord(bytes: Uint8Array, start: number, end: number): Level | 
     const word = at;
     while (at < end && separators[bytes[at]!] === 0) at++;
     const level = mayBeLevel && at - word >= 3 ? words.find(bytes, word, at) : undefined;
-    if (
-      level !== undefined &&
-      !isUrlParameter(bytes, start, word) &&
-      !isOtherKey(level, bytes[word]!, excerpt(bytes, at, end))
-    )
+    if (level !== undefined && !isUrlParameter(bytes, start, word) && !isOtherKey(level, bytes, word, at, end))
       return level;
     mayBeLevel = at < end && separators[bytes[at]!] === mayPrecedeWord;
     words = bytes[at] === esc ? colouredWords : wordsInText;
@@ -168,10 +164,12 @@ const noValueInText = /^: ?(?:null|nil|<nil>|undefined)\s*(?:[,}]|$)/;
  * Whether a level word is a key that says nothing about the line: `"debug":true`, `"error":null`, `err=<nil>`. An `error`
  * with a value is a level.
  */
-function isOtherKey(level: Level, firstByte: number, following: string): boolean {
+function isOtherKey(level: Level, bytes: Uint8Array, word: number, wordEnd: number, end: number): boolean {
+  if (bytes[wordEnd] !== quote && bytes[wordEnd] !== equals && bytes[wordEnd] !== colon) return false;
+  const following = excerpt(bytes, wordEnd, end);
   const separator = afterKey.exec(following)?.[0];
   if (separator !== undefined) return level !== 'error' || noValue.test(following.slice(separator.length));
   // `ERROR: null` is the level and the message of a line.
-  const isLowerCase = firstByte >= 0x61;
+  const isLowerCase = bytes[word]! >= 0x61;
   return isLowerCase && noValueInText.test(following);
 }
