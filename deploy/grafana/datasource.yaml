@@ -1,4 +1,6 @@
 # Grafana provisioning: SignalDB's data sources, with the links between them. Copy this file into provisioning/datasources.
+# With authentication, add the user `grafana` without `write` to SignalDB's authentication file, and put its password into
+# Grafana's variable SIGNALDB_TOKEN. Grafana's proxy lends this account to every viewer, so it must be read-only.
 apiVersion: 1
 datasources:
   - name: SignalDB
@@ -7,6 +9,9 @@ datasources:
     type: tempo
     access: proxy
     url: http://127.0.0.1:3200
+    basicAuth: true
+    basicAuthUser: grafana
+    secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN }
     jsonData:
       streamingEnabled: { search: true }
       nodeGraph: { enabled: true }
@@ -34,6 +39,9 @@ datasources:
     type: prometheus
     access: proxy
     url: http://127.0.0.1:3200/prometheus
+    basicAuth: true
+    basicAuthUser: grafana
+    secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN }
     jsonData:
       httpMethod: POST
       prometheusType: Prometheus
@@ -50,6 +58,9 @@ datasources:
     type: loki
     access: proxy
     url: http://127.0.0.1:3200
+    basicAuth: true
+    basicAuthUser: grafana
+    secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN }
     jsonData:
       manageAlerts: false
       # Links from a line to its trace, whose id is in the line's metadata or in its text.

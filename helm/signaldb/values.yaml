@@ -56,7 +56,7 @@ minio:
 auth:
   enabled: true
   # Secret with the keys `auth.yaml` (docs/authentication.md), `cluster-key` (32 characters or more) and `token` (for `helm test`).
-  # Without it, the chart generates one with the account `admin`, and keeps it over upgrades.
+  # Without it, the chart generates one with the accounts `admin` and `grafana` (read-only), and keeps it over upgrades.
   existingSecret: ""
 
 # Encrypts every port except metrics. Writer, querier and control plane then accept only clients with a certificate of this authority.
@@ -224,4 +224,5 @@ monitoring:
   serviceMonitor: { enabled: false, interval: 30s, labels: {} }
   prometheusRule: { enabled: false, labels: {} }
   dashboards: { enabled: false, labels: { grafana_dashboard: "1" } }
-  datasource: { enabled: false, labels: { grafana_datasource: "1" } }
+  # `user` must be an account that can only read: Grafana lends it to every viewer.
+  datasource: { enabled: false, user: grafana, labels: { grafana_datasource: "1" } }

@@ -27,9 +27,9 @@ data:
         url: {{ ternary "https" "http" $.Values.tls.enabled }}://{{ include "signaldb.serviceHost" (dict "root" $ "component" "router") }}:3200
         {{- if $.Values.auth.enabled }}
         basicAuth: true
-        basicAuthUser: admin
+        basicAuthUser: {{ .user | default "grafana" | quote }}
         {{- end }}
-        # Grafana puts in variables of its own environment.
+        # Grafana puts in variables of its own environment. Its proxy lends the account to every viewer.
         secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN, tlsCACert: $SIGNALDB_CA }
         jsonData:
           streamingEnabled: { search: true }
@@ -51,7 +51,7 @@ data:
         url: {{ ternary "https" "http" $.Values.tls.enabled }}://{{ include "signaldb.serviceHost" (dict "root" $ "component" "router") }}:3200/prometheus
         {{- if $.Values.auth.enabled }}
         basicAuth: true
-        basicAuthUser: admin
+        basicAuthUser: {{ .user | default "grafana" | quote }}
         {{- end }}
         secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN, tlsCACert: $SIGNALDB_CA }
         jsonData:
@@ -73,7 +73,7 @@ data:
         url: {{ ternary "https" "http" $.Values.tls.enabled }}://{{ include "signaldb.serviceHost" (dict "root" $ "component" "router") }}:3200
         {{- if $.Values.auth.enabled }}
         basicAuth: true
-        basicAuthUser: admin
+        basicAuthUser: {{ .user | default "grafana" | quote }}
         {{- end }}
         secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN, tlsCACert: $SIGNALDB_CA }
         jsonData:

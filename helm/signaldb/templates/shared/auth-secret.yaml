@@ -2,6 +2,7 @@
 {{- $name := include "signaldb.authSecret" . }}
 {{- $old := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict }}
 {{- $token := get $old "token" | b64dec | default (randAlphaNum 40) }}
+{{- $grafanaPassword := get $old "grafana-password" | b64dec | default (randAlphaNum 40) }}
 {{- $clusterKey := get $old "cluster-key" | b64dec | default (randAlphaNum 48) }}
 apiVersion: v1
 kind: Secret
@@ -10,10 +11,12 @@ metadata:
   labels: {{- include "signaldb.releaseLabels" . | nindent 4 }}
 stringData:
   token: {{ $token | quote }}
+  grafana-password: {{ $grafanaPassword | quote }}
   cluster-key: {{ $clusterKey | quote }}
   auth.yaml: |
     users:
       - { name: admin, password: {{ $token | quote }}, tenants: "*", write: true }
+      - { name: grafana, password: {{ $grafanaPassword | quote }}, tenants: "*", write: false }
     tokens:
       - { name: admin, token: {{ $token | quote }}, tenants: "*", write: true }
 {{- end }}
