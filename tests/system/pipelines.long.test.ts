@@ -199,6 +199,22 @@ it(
 );
 
 it(
+  'stores numbers as strings in a column that has strings, also within lists',
+  async () => {
+    await client.sql(`CREATE TABLE words AS SELECT 'a' AS x, ['a'] AS l`);
+    await client.sql('CREATE TABLE numbers AS SELECT 1 AS x, [1] AS l');
+    await client.start('words', copy('words', 'words', 'both_kinds'));
+    await rowsAre('SELECT x FROM both_kinds', [{ x: 'a' }]);
+    await client.start('numbers', copy('numbers', 'numbers', 'both_kinds'));
+    await rowsAre(
+      'FROM both_kinds ORDER BY x',
+      ['1', 'a'].map((x) => ({ x, l: [x] })),
+    );
+  },
+  timeoutMs,
+);
+
+it(
   'follows an attribute from integers to doubles, through a view, a copy and a rollup by it',
   async () => {
     const send = async (...values: (object | undefined)[]) => {

@@ -51,7 +51,8 @@ const config = z
   .superRefine(({ by, aggregates }, context) => {
     const own = Object.entries(aggregates).flatMap(([name, text]) => aggregatesOf(name, text) ?? []);
     const names = [windowColumn, ...by, ...own.map(({ name }) => name)].map((name) => name.toLowerCase());
-    const twice = names.find((name, i) => names.indexOf(name) < i);
+    const seen = new Set<string>();
+    const twice = names.find((name) => seen.has(name) || !seen.add(name));
     if (twice)
       context.addIssue({
         code: 'custom',

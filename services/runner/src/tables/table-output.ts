@@ -30,7 +30,7 @@ import {
   tenantHeader,
 } from '@signaldb/protocol';
 import { isKeyedTable, retentionColumnProperty, retentionProperty, signalTableOf } from '@signaldb/tables';
-import { DataType, Field, type RecordBatch, Schema } from 'apache-arrow';
+import { Field, type RecordBatch, Schema } from 'apache-arrow';
 import type { RunnerHost } from '../host.ts';
 import { commonColumn, derivedProperty, isAttribute, mismatchesOf, replaceColumn } from './follow-types.ts';
 import { fitMetricRows } from './metric-rows.ts';
@@ -120,7 +120,10 @@ export class TableOutput implements SinkTransaction {
       if (!(error instanceof MisfitError) || !target.metadata || target.hasFollowed) throw error;
       const strings = await this.#followTypes(target.metadata, rows);
       if (this.#context.isCheck && strings) return [];
-      const casts = strings?.map(quoteIdentifier).map((name) => `${name}::VARCHAR AS ${name}`) ?? [];
+      const types = strings?.length ? await this.#queries.columns(quoteIdentifier(this.#output.table)) : undefined;
+      const casts = (strings ?? []).map(
+        (name) => `${quoteIdentifier(name)}::${types!.get(name)} AS ${quoteIdentifier(name)}`,
+      );
       const castSql = casts.length > 0 ? `SELECT * REPLACE (${casts.join(', ')}) FROM input` : undefined;
       this.#target = { ...(await this.#prepareUserTable(target.schema))!, hasFollowed: true, castSql };
       return this.#fit(rows);
@@ -129,7 +132,7 @@ export class TableOutput implements SinkTransaction {
 
   /**
    * Widens the columns that follow their source.
-   * @returns the columns of the rows that the table has as strings. Undefined if no column follows
+   * @returns the columns of the rows that the table has as strings, also nested ones. Undefined if no column follows
    */
   async #followTypes(metadata: TableMetadata, { schema, numRows }: RecordBatch): Promise<string[] | undefined> {
     const { table: name, isDerived } = this.#output;
@@ -144,7 +147,8 @@ export class TableOutput implements SinkTransaction {
     for (const mismatch of isCheck ? [] : mismatches) {
       const column = await commonColumn(this.#queries, name, mismatch);
       if (!column) continue;
-      if (DataType.isUtf8(column.type) && !DataType.isUtf8(mismatch.given.type)) strings.push(mismatch.given.name);
+      const type = String(column.type);
+      if (type.includes('Utf8') && type !== String(mismatch.given.type)) strings.push(column.name);
       const differs = (base: TableMetadata) => mismatchesOf(base, new Schema([column])).length > 0;
       if (!differs(metadata)) continue;
       await this.#ask(alterTable, { name, schemaIpc: nullableSchema([column]) }).catch(async (error: unknown) => {

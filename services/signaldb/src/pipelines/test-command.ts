@@ -24,7 +24,7 @@ const testFile = z.strictObject({
 });
 
 function readTest(text: string, { steps }: PipelineSpec): z.output<typeof testFile> {
-  const yaml = new TypedYaml(text, { keepsNulls: true });
+  const yaml = new TypedYaml(text, { hasRows: true });
   const test = yaml.read([], testFile);
   const ids = {
     input: steps.filter(({ role }) => role === 'source').map(({ id }) => id),

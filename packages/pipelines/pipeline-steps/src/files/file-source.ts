@@ -22,7 +22,6 @@ import type { TextPlace } from './text/records.ts';
 import { headBytesMax } from './text/text-reader.ts';
 import { compacted, continues, findMoved, type Tracking, trackFiles } from './track-files.ts';
 
-const listingIntervalMs = 1000;
 /** How long a watched file has to be unchanged to count as complete. */
 const quietMs = {
   /** A file that can't be read in parts. */
@@ -48,7 +47,7 @@ export class FileSource implements Source {
   #seen:
     | {
         readonly from: Position | undefined;
-        readonly atMs: number;
+        readonly files: readonly ListedFile[];
         readonly position: FilePosition;
         readonly tracking: Tracking;
       }
@@ -154,12 +153,12 @@ export class FileSource implements Source {
   }
 
   async #look(from: Position | undefined) {
-    const seen = this.#seen;
-    if (seen && seen.from === from && performance.now() - seen.atMs < listingIntervalMs) return seen;
+    const [seen, files] = [this.#seen, await this.#listing.files()];
+    if (seen && seen.from === from && seen.files === files) return seen;
     const parsed = parsePosition(from);
     const position = 'files' in parsed ? parsed : await this.#upgraded(parsed);
     const tracking = await trackFiles(this.#listing, position, this.#config.path);
-    this.#seen = { from, atMs: performance.now(), position, tracking };
+    this.#seen = { from, files, position, tracking };
     return this.#seen;
   }
 

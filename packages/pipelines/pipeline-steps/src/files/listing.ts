@@ -27,12 +27,14 @@ export const shortHash = (...parts: (string | Buffer)[]): string =>
     .digest('base64url')
     .slice(0, 12);
 
+const listingIntervalMs = 1000;
 const hashedBytes = 16_384;
 
 /** Finds files. Empty files count as absent. */
 export class Listing {
   readonly #config: Pick<FileSourceConfig, 'path' | 'format'>;
   readonly #baseDir: string;
+  #last: { readonly files: readonly ListedFile[]; readonly untilMs: number } | undefined;
 
   constructor(config: Pick<FileSourceConfig, 'path' | 'format'>, baseDir: string) {
     this.#config = config;
@@ -43,8 +45,16 @@ export class Listing {
     return resolve(this.#baseDir, name);
   }
 
-  /** The files that `config.path` means, in the order of their names. */
-  async files(): Promise<ListedFile[]> {
+  /** The files that `config.path` means, in the order of their names. A large directory is listed less often. */
+  async files(): Promise<readonly ListedFile[]> {
+    const startMs = performance.now();
+    if (this.#last && startMs < this.#last.untilMs) return this.#last.files;
+    const files = await this.#list();
+    this.#last = { files, untilMs: startMs + Math.max(listingIntervalMs, 4 * (performance.now() - startMs)) };
+    return files;
+  }
+
+  async #list(): Promise<ListedFile[]> {
     const path = this.pathOf(this.#config.path);
     const found = await stat(path).catch(unlessAbsent);
     const paths = found?.isDirectory()

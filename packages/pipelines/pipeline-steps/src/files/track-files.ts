@@ -42,7 +42,7 @@ export async function trackFiles(listing: Listing, position: FilePosition, path:
       listed.set(moved.name, moved);
       tracked.set(moved.name, { ...known, name: moved.name });
     } else if (listed.has(known.name) && !tracked.has(known.name))
-      throw new PermanentError(
+      throw new (isBeingWritten(listed.get(known.name)!) ? Error : PermanentError)(
         `${known.name} has changed since it was read, so its new rows can't be told from the old ones. Restore it, or rename it to have all of it read`,
       );
     else if (known.state === 'more')
@@ -60,6 +60,9 @@ export async function trackFiles(listing: Listing, position: FilePosition, path:
   const isOlder = new Set(olderFiles);
   return { tracked, older, olderFiles, present: all.filter((file) => !isOlder.has(file)) };
 }
+
+/** A file that is written anew may still get the content that it had. */
+const isBeingWritten = ({ modifiedMs }: ListedFile): boolean => Math.abs(Date.now() - modifiedMs) < 5000;
 
 /** Whether a file begins with the bytes that were read. */
 export async function continues(listing: Listing, file: ListedFile, known: TrackedFile): Promise<boolean> {

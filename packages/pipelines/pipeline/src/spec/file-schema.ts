@@ -5,6 +5,7 @@ import { duration } from './typed-yaml.ts';
 
 const text = z.string().min(1);
 const texts = z.array(text).default([]);
+const ids = z.array(text).max(150, 'a pipeline has no more than 150 steps').default([]);
 const textMap = z.record(z.string(), z.string()).default({});
 const port = z.number().int().min(1).max(65_535);
 /** Names become parts of file names, table properties and Kubernetes objects. */
@@ -88,7 +89,7 @@ export const stepEntry = keys({
   command: texts,
   args: z.array(z.string()).default([]),
   /** The ids of the steps whose output it gets. */
-  inputs: texts,
+  inputs: ids,
   /** Empty: any. Otherwise, the step gets only batches of these types. */
   inputEventTypes: texts,
   /** Empty: any. Otherwise, a batch of another type is an error. */
@@ -104,7 +105,7 @@ export const stepEntry = keys({
   replicas: z.number().int().min(1).max(100).default(1),
   resources: z.strictObject({ requests: textMap, limits: textMap }).prefault({}),
   /** Steps that start before this one, besides those that get its output. */
-  dependsOn: texts,
+  dependsOn: ids,
   /** With `never`, a failure of this step ends the run. Otherwise, the pipeline starts again from its checkpoint. */
   restartPolicy: z.enum(['always', 'on-failure', 'never']).default('on-failure'),
 });

@@ -105,3 +105,9 @@ describe('readPipeline', () => {
     expect(() => readPipeline(file.replace(from, to), types)).toThrow(message);
   });
 });
+
+it('names a limited number of problems, and rejects a file with too many values', () => {
+  const keys = (count: number) => Array.from({ length: count }, (_, i) => `key${i}: 1`).join('\n');
+  expect(() => readPipeline(keys(500), [], 'p')).toThrow(/^(line .*\n){24}line .*$/);
+  expect(() => readPipeline(keys(10_000), [], 'p')).toThrow('more than 30000 tokens');
+});

@@ -1,9 +1,14 @@
 // Reads YAML into the types that a schema asks for, with errors that name the line, the field and the remedy.
 import type { PipelineProblem } from '@signaldb/protocol';
-import { InputError, nearest, parseAmount, parseYaml, type YamlNode } from '@signaldb/runtime';
+import { InputError, nearest, operatorYamlLimits, parseAmount, parseYaml, type YamlNode } from '@signaldb/runtime';
 import { z } from 'zod';
 
 type YamlEntry = Extract<YamlNode, { kind: 'map' }>['entries'][number];
+
+/** Any account can have a file checked, in the thread that serves all others. 150 steps take about 10,000 tokens. */
+const pipelineLimits = { tokens: 30_000, values: 30_000 };
+
+const entriesByKey = new WeakMap<YamlNode, Map<PropertyKey, YamlEntry>>();
 
 export type Path = readonly PropertyKey[];
 
@@ -43,6 +48,9 @@ const kinds: Readonly<Record<string, string>> = {
   record: '"key: value" lines, indented below it',
 };
 
+/** Reading ends after these, because the advice for each one takes a search among the known names. */
+const problemsMax = 25;
+
 /** A YAML file, and the problems that were found in it so far. */
 export class TypedYaml {
   readonly problems: PipelineProblem[] = [];
@@ -51,11 +59,14 @@ export class TypedYaml {
 
   readonly #empty: null | undefined;
 
-  /** Empty values count as absent, unless `keepsNulls` is set. @throws PipelineFileError if the text isn't YAML */
-  constructor(text: string, { keepsNulls = false } = {}) {
-    this.#empty = keepsNulls ? null : undefined;
+  /**
+   * @param hasRows whether it is a local file with sample rows. It may be large then, and empty values are null instead of absent
+   * @throws PipelineFileError if the text isn't YAML
+   */
+  constructor(text: string, { hasRows = false } = {}) {
+    this.#empty = hasRows ? null : undefined;
     try {
-      const root = parseYaml(text);
+      const root = parseYaml(text, { limits: hasRows ? operatorYamlLimits : pipelineLimits });
       if (!root) throw new InputError('the file is empty. "signaldb init" writes an example');
       this.#root = root;
     } catch (error) {
@@ -93,6 +104,7 @@ export class TypedYaml {
     return this.#find(path).line;
   }
 
+  /** @throws PipelineFileError if there are many problems by now */
   report(path: Path, message: string, { isWarning = false } = {}): void {
     const field = path.map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`)).join('');
     (isWarning ? this.warnings : this.problems).push({
@@ -100,6 +112,7 @@ export class TypedYaml {
       field: field.replace(/^\./, ''),
       message,
     });
+    if (this.problems.length >= problemsMax) this.throwProblems();
   }
 
   /** @throws PipelineFileError */
@@ -112,8 +125,9 @@ export class TypedYaml {
     let { line } = node;
     for (const part of path) {
       const parent: YamlNode | undefined = node;
-      const entry: YamlEntry | undefined =
-        parent?.kind === 'map' ? parent.entries.find(({ key }) => key === part) : undefined;
+      if (parent?.kind === 'map' && !entriesByKey.has(parent))
+        entriesByKey.set(parent, new Map(parent.entries.map((one) => [one.key, one])));
+      const entry: YamlEntry | undefined = parent && entriesByKey.get(parent)?.get(part);
       node =
         parent?.kind === 'list'
           ? parent.items[part as number]

@@ -66,6 +66,7 @@ const significant = (number: string): string => number.replace(/e.*|\D/gi, '').r
 /** Undefined if the string is no number, or if no type of numbers holds it exactly. */
 function numberKind(text: string): number | undefined {
   if (/^(?:0|-?[1-9]\d{0,14})$/.test(text)) return Kind.integer;
+  if (text.length <= 16 && /^-?(?:0|[1-9]\d*)\.\d+$/.test(text)) return Kind.double;
   if (/^-?[1-9]\d{15,18}$/.test(text))
     return BigInt.asIntN(64, BigInt(text)) === BigInt(text) ? Kind.longInteger : undefined;
   if (/^(?:nan|-?inf(?:inity)?|-0)$/i.test(text)) return Kind.maybeDouble;
@@ -84,8 +85,13 @@ function numberKind(text: string): number | undefined {
 const isoTime =
   /^(\d{4})-(\d\d)-(\d\d)([T ](?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d{1,6}0*)?( ?(?:Z|UTC|[-+][01]\d(?::?[0-5]\d)?))?)?)?$/;
 
+/** Most times, which need no calendar. */
+const plainTime =
+  /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])(?:[T ](?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,6})?)?$/;
+
 /** Only ISO 8601 is recognized, since 01/02/2024 has two meanings. */
 function timeKind(text: string): number | undefined {
+  if (plainTime.test(text)) return text.length === 10 ? Kind.date : Kind.timestamp;
   const [, year, month, day, time, zone] = isoTime.exec(text) ?? [];
   if (!year || new Date(Date.UTC(Number(year), Number(month) - 1, Number(day))).getUTCMonth() !== Number(month) - 1)
     return undefined;
@@ -97,7 +103,11 @@ export function fieldKind(field: string, decimalSeparator: string): number {
   const text = field.trim();
   if (text === '') return 0;
   const number = decimalSeparator === '.' ? text : text.includes('.') ? '' : text.replace(',', '.');
-  return numberKind(number) ?? timeKind(text) ?? (/^(?:true|false)$/i.test(text) ? Kind.boolean : Kind.string);
+  return (
+    (text[4] === '-' ? timeKind(text) : undefined) ??
+    numberKind(number) ??
+    (/^(?:true|false)$/i.test(text) ? Kind.boolean : Kind.string)
+  );
 }
 
 /** Deeper or wider objects, such as maps with ids as keys, are kept as strings of JSON. */

@@ -2,7 +2,8 @@ import { createReadStream } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 
-const chunkBytes = 1 << 20;
+/** The records of one chunk are in memory together. */
+const chunkBytes = 256 << 10;
 
 export const isCompressed = (path: string): boolean => /\.(gz|zst)$/i.test(path);
 
