@@ -1,6 +1,6 @@
 // Divides the streams of a plan into batches, which are read one after the other into the same array. A batch has whole
 // families of streams, so each series is complete within its batch.
-import { sortByKey } from '../series-index/build-index.ts';
+import { rowsByKey } from '@signaldb/query-kit';
 import { isNative, type StreamSamples } from './copy-samples.ts';
 import { type Plan, type PlannedRead, tooManySamples } from './plan.ts';
 
@@ -34,7 +34,7 @@ export function divide({ found, reads }: Plan, streams: readonly StreamSamples[]
   const batches: Batch[] = [];
   const batchOf = new Uint32Array(streams.length);
   let weight = Infinity;
-  for (const stream of sortByKey(families, streams.length).order) {
+  for (const stream of rowsByKey(families, streams.length).rows) {
     // Only the first stream of a family has a weight.
     const added = familyWeights[stream]!;
     if (added > 2 * samplesMax) throw tooManySamples(samplesMax);
@@ -52,9 +52,9 @@ export function divide({ found, reads }: Plan, streams: readonly StreamSamples[]
   for (const read of reads) {
     const batchOfRun = new Uint32Array(read.streams.length);
     for (let run = 0; run < batchOfRun.length; run++) batchOfRun[run] = batchOf[read.streams[run]!]!;
-    const { order, starts } = sortByKey(batchOfRun, batches.length);
+    const { rows, starts } = rowsByKey(batchOfRun, batches.length);
     for (const [i, batch] of batches.entries())
-      if (starts[i]! < starts[i + 1]!) batch.reads.push({ read, runs: order.subarray(starts[i], starts[i + 1]) });
+      if (starts[i]! < starts[i + 1]!) batch.reads.push({ read, runs: rows.subarray(starts[i], starts[i + 1]) });
   }
   return batches;
 }

@@ -2,6 +2,7 @@
 
 import type { Codes, Column, Columns, RowGroup } from '@signaldb/columns';
 import { PairIndex } from '@signaldb/hash';
+import { rowsByKey } from '@signaldb/query-kit';
 import { millisecondsOf, timeMsAt } from '../rows/cells.ts';
 import { boundLabels, type Metric, metricAt, metricColumns, metricPaths, targetInfo } from '../rows/metric.ts';
 import { type DistinctRows, distinctRows } from './distinct-rows.ts';
@@ -18,17 +19,6 @@ export function indexedPaths(table: string, { leaves }: Pick<RowGroup, 'leaves'>
   return [...leaves.keys()].filter(
     (path) => own.has(path) || isAttributePath('metric', path) || isAttributePath('resource', path),
   );
-}
-
-/** Sorts the numbers from 0 by their keys, and keeps the order of those with the same key. Key `k` begins at `starts[k]`. */
-export function sortByKey(keys: Uint32Array, keyCount: number): { order: Uint32Array; starts: Uint32Array } {
-  const starts = new Uint32Array(keyCount + 1);
-  for (let i = 0; i < keys.length; i++) starts[keys[i]! + 1]!++;
-  for (let key = 0; key < keyCount; key++) starts[key + 1]! += starts[key]!;
-  const next = starts.slice();
-  const order = new Uint32Array(keys.length);
-  for (let i = 0; i < keys.length; i++) order[next[keys[i]!]!++] = i;
-  return { order, starts };
 }
 
 /** The streams of a group, before they are sorted by metric. Those of `target_info` come last. */
@@ -209,11 +199,11 @@ export function buildIndex(table: string, columns: Columns, rows: number): Group
   const targets = addLabels(streams, firstRows, parts, metrics, sets);
   const labels = sets.finish();
   const isAscending = addRows(streams, streamOfRow, columns.get('time'));
-  const byStream = runs > count ? sortByKey(streamOfRow, count) : undefined;
+  const byStream = runs > count ? rowsByKey(streamOfRow, count) : undefined;
   if (byStream) streams.rowStarts.set(byStream.starts.subarray(0, count));
   const targetTimesMs = addTargets(streams, count, metrics.length, targets, spans);
   const summary = { metrics: targetTimesMs.length > 0 ? [...metrics, targetInfo] : metrics, ...streams.times };
-  const { order, starts } = sortByKey(
+  const { rows: order, starts } = rowsByKey(
     streams.metrics.subarray(0, count + targetTimesMs.length / 2),
     summary.metrics.length,
   );
@@ -228,7 +218,7 @@ export function buildIndex(table: string, columns: Columns, rows: number): Group
     rowCounts: inOrder(streams.rowCounts, order),
     firstTicks: ticksOf(summary, streams.firstTimesMs, order),
     lastTicks: ticksOf(summary, streams.lastTimesMs, order),
-    order: narrow(byStream?.order ?? new Uint32Array(0)),
+    order: narrow(byStream?.rows ?? new Uint32Array(0)),
     startKeys: inOrder(startKeysOf(streams, streamOfRow, firstRows, columns.get('start_time')), order),
   });
 }
