@@ -1618,6 +1618,9 @@ importers:
       '@signaldb/query-kit':
         specifier: workspace:*
         version: link:../../packages/query/query-kit
+      '@signaldb/rules':
+        specifier: workspace:*
+        version: link:../../packages/pipelines/rules
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../packages/platform/runtime

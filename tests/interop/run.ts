@@ -27,6 +27,7 @@ const slowSuites = [
   'promql-random',
   'promql-scripts',
   'pipeline-examples',
+  'rules',
   'signaldb-sql',
   'spark',
   'trino',

@@ -295,6 +295,24 @@ it(
 );
 
 it(
+  'ends the alerts of a group that is deleted and created again at once, also before its first evaluation',
+  async () => {
+    await store('again', { alert: 'Again', expr: 'vector(1)' });
+    await hooked('Again', 1);
+    for (const interval of ['1h', '1s']) {
+      await client.json('DELETE', '/api/rules/tests/again');
+      await client.json('POST', '/api/rules/tests', {
+        ...groupOf('again', { alert: 'Again', expr: 'vector(0) > 1' }),
+        interval,
+      });
+    }
+    expect((await hooked('Again', 2))[1]).toMatchObject({ status: 'resolved' });
+    await inState('Again', 'inactive');
+  },
+  timeoutMs,
+);
+
+it(
   'keeps tenants apart',
   async () => {
     const other = ruleClient(url, bearer('other'));

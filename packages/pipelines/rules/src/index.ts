@@ -1,7 +1,7 @@
 export { type Alert, stateOf } from './evaluate/alerts.ts';
 export { aliveEveryMs, GroupEvaluator } from './evaluate/group-evaluator.ts';
 export { previewAlerts } from './evaluate/preview.ts';
-export { decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';
+export { copyOfState, decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';
 export { sampleAt, samplesOf } from './evaluate/samples.ts';
 export type { RuleQuery, RuleStorage, WrittenSample } from './evaluate/storage.ts';
 export { languageNames, sqlAt } from './files/languages.ts';

@@ -2,7 +2,17 @@
 import { defaultTenant } from '@signaldb/access';
 import { labelsFrom } from '@signaldb/promql';
 import type { RuleGroupRecord } from '@signaldb/protocol';
-import { decodeState, GroupEvaluator, groupOf, parseDefinition, type RuleGroup, traceLink } from '@signaldb/rules';
+import {
+  copyOfState,
+  decodeState,
+  encodeState,
+  GroupEvaluator,
+  type GroupState,
+  groupOf,
+  parseDefinition,
+  type RuleGroup,
+  traceLink,
+} from '@signaldb/rules';
 import { type Logger, WakeUp } from '@signaldb/runtime';
 import { orAfter, pause, type Turns } from '@signaldb/runtime/async';
 import type { RunnerHost } from '../host.ts';
@@ -39,6 +49,8 @@ export function siteOf({ externalUrl, externalLabels }: RulesHost['config'], ten
 
 /** How often notifications are tried again, and are sent during a long evaluation. */
 const notifyEveryMs = 10_000;
+/** The state of a group has to fit into one message to the router. */
+const stateCharsMax = 3 << 20;
 const retryMsMax = 30_000;
 /** Notifications wait this long for the checkpoint, which fails if another runner has the group. */
 const checkpointMsMax = 3000;
@@ -57,7 +69,8 @@ export class GroupRun {
   readonly #closing: AbortSignal;
   readonly #changed = new WakeUp();
   #next: RuleGroup | undefined;
-  #isEvaluating = false;
+  /** A copy of the state from before the evaluation that is running. */
+  #before: GroupState | undefined;
 
   /** Starts a group that this runner has claimed. `closing` aborts when the runner stops. */
   constructor(
@@ -90,6 +103,11 @@ export class GroupRun {
     this.ended = this.#run().catch((err: unknown) =>
       logger.error({ err }, 'a rule group has failed, and starts again'),
     );
+  }
+
+  /** The state after the last whole evaluation, in which all rules and their series agree. */
+  get encodedState(): string {
+    return encodeState(this.#before ?? this.evaluator.state, stateCharsMax).text;
   }
 
   /** The new definition applies from the next evaluation. */
@@ -133,7 +151,7 @@ export class GroupRun {
     const { evaluator } = this;
     const { signal } = this.#stopping;
     const timer = setInterval(() => {
-      if (this.#isEvaluating || this.#notifier.isBehind) void this.#notifier.notify(Date.now());
+      if (this.#before || this.#notifier.isBehind) void this.#notifier.notify(Date.now());
     }, notifyEveryMs);
     void this.#notifier.notify(Date.now());
     try {
@@ -172,9 +190,9 @@ export class GroupRun {
     const errorsBefore = evaluator.rules.map(({ error }) => error);
     const storage = this.#storage(timeMs + Math.min(evaluator.group.intervalMs, retryMsMax), signal);
     const seriesRoom = config.seriesMax - this.#share.seriesCount() + evaluator.seriesCount;
-    this.#isEvaluating = true;
+    this.#before = copyOfState(evaluator.state);
     await evaluator.evaluate(timeMs, storage, { seriesRoom, signal });
-    this.#isEvaluating = false;
+    this.#before = undefined;
     if (signal.aborted) return;
     metrics.evaluated(this.record.tenant, evaluator);
     const failed = evaluator.rules.filter(({ error }, i) => error && !errorsBefore[i]);
@@ -184,6 +202,7 @@ export class GroupRun {
         'rules have failed',
       );
     await orAfter(this.#checkpoints.save(), checkpointMsMax);
-    if (!signal.aborted) void this.#notifier.notify(timeMs);
+    // An alert expires some minutes after the time of its message, so a slow evaluation can't use its own time.
+    if (!signal.aborted) void this.#notifier.notify(Date.now() - timeMs > notifyEveryMs ? Date.now() : timeMs);
   }
 }

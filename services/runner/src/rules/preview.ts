@@ -39,26 +39,22 @@ async function* resultsOf(rule: Rule, { tenant, timesMs, stepMs, offsetMs }: Ste
   }
 }
 
-/** Returns the function that serves previews. Two run at a time, apart from the tenants' rules. */
-export function createPreviewer({ host, config }: RulesHost) {
-  const busy = () => new GrpcError(Status.RESOURCE_EXHAUSTED, 'too many previews are running; try again in a moment');
-  const previews = new Turns({ atOnce: 2, queue: { max: 8, error: busy } });
-  return ({ tenant, definition, startMs, endMs }: RulePreviewRequest, signal: AbortSignal) =>
-    previews.run(async () => {
-      const { rules, intervalMs, queryOffsetMs: offsetMs } = groupOf(parseDefinition(definition), config);
-      const rule = rules[0]!;
-      const stepMs = intervalMs * Math.max(1, Math.ceil((endMs - startMs) / intervalMs / stepsMax[rule.language]));
-      // LogQL's steps are multiples of their length.
-      const firstMs = Math.floor(Math.max(0, startMs - offsetMs) / stepMs) * stepMs;
-      const length = Math.max(1, Math.floor((endMs - offsetMs - firstMs) / stepMs) + 1);
-      const timesMs = Array.from({ length }, (_, i) => firstMs + i * stepMs);
-      const limits = { ...config, seriesMax };
-      const storage = new ClusterStorage({ host, config: limits, tenant, turns: new Turns(), retryUntilMs: 0, signal });
-      const results = resultsOf(rule, { tenant, timesMs, stepMs, offsetMs }, storage);
-      const alerts = await previewAlerts(rule, results, siteOf(config, tenant)).catch(({ message, cause }: Error) => {
-        const isUnavailable = (cause as GrpcError | undefined)?.code === Status.UNAVAILABLE;
-        throw new GrpcError(isUnavailable ? Status.UNAVAILABLE : Status.INVALID_ARGUMENT, message);
-      });
-      return { language: rule.language, stepMs, alerts };
-    });
+/** Its queries run one at a time, apart from those of the tenant's rules. */
+export async function preview(request: RulePreviewRequest, { host, config }: RulesHost, signal: AbortSignal) {
+  const { tenant, definition, startMs, endMs } = request;
+  const { rules, intervalMs, queryOffsetMs: offsetMs } = groupOf(parseDefinition(definition), config);
+  const rule = rules[0]!;
+  const stepMs = intervalMs * Math.max(1, Math.ceil((endMs - startMs) / intervalMs / stepsMax[rule.language]));
+  // LogQL's steps are multiples of their length.
+  const firstMs = Math.floor(Math.max(0, startMs - offsetMs) / stepMs) * stepMs;
+  const length = Math.max(1, Math.floor((endMs - offsetMs - firstMs) / stepMs) + 1);
+  const timesMs = Array.from({ length }, (_, i) => firstMs + i * stepMs);
+  const limits = { ...config, seriesMax };
+  const storage = new ClusterStorage({ host, config: limits, tenant, turns: new Turns(), retryUntilMs: 0, signal });
+  const results = resultsOf(rule, { tenant, timesMs, stepMs, offsetMs }, storage);
+  const alerts = await previewAlerts(rule, results, siteOf(config, tenant)).catch(({ message, cause }: Error) => {
+    const isUnavailable = (cause as GrpcError | undefined)?.code === Status.UNAVAILABLE;
+    throw new GrpcError(isUnavailable ? Status.UNAVAILABLE : Status.INVALID_ARGUMENT, message);
+  });
+  return { language: rule.language, stepMs, alerts };
 }

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { unescape as decodePercents } from 'node:querystring';
 import { tenantHeader } from '@signaldb/protocol';
-import { type ReceiverKind, withClassicNames } from '@signaldb/rules';
+import type { ReceiverKind } from '@signaldb/rules';
 import type { RulesConfig } from './config.ts';
 
 export interface Receiver {
@@ -53,7 +53,8 @@ function createReceiver(kind: ReceiverKind, address: string): Receiver {
     async send(body, tenant, signal) {
       let status = await post(body, tenant, signal);
       // Before 0.27, Alertmanager rejects the alerts with names such as `service.name`, and stores the others.
-      const renamed = status === 400 && kind === 'alertmanager' ? withClassicNames(body) : [];
+      const renamed =
+        status === 400 && kind === 'alertmanager' ? (await import('@signaldb/rules')).withClassicNames(body) : [];
       if (renamed.length > 0) status = await post(renamed, tenant, signal);
       if (status >= 300) throw new (rejections.includes(status) ? RejectedError : Error)(`HTTP status ${status}`);
     },

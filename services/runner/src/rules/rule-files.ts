@@ -5,13 +5,14 @@ import { resolve, sep } from 'node:path';
 import { defaultTenant, isTenant } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { RuleGroupRecord, RuleGroupsChange, RuleStore } from '@signaldb/protocol';
-import { expandPaths, type FileGroup, RuleFileError, readRuleFile } from '@signaldb/rules';
+import type { FileGroup } from '@signaldb/rules';
 import { callerDir, InputError } from '@signaldb/runtime';
 import { aborted, orAborted, pause } from '@signaldb/runtime/async';
 import type { RulesHost } from './group-run.ts';
 
 const source = 'file';
 const lookEveryMs = 500;
+const loadRules = () => import('@signaldb/rules');
 
 /** Changes when a file is written or replaced, also through the symbolic links of a Kubernetes volume. */
 function stampOf(file: string): string {
@@ -35,6 +36,7 @@ function entriesOf(file: string, groups: readonly FileGroup[]): RuleGroupsChange
 }
 
 async function storeFile(store: RuleStore, file: string, stored: readonly RuleGroupRecord[]): Promise<void> {
+  const { readRuleFile, RuleFileError } = await loadRules();
   const groups = readRuleFile(file);
   const invalid = groups.find(({ tenant = defaultTenant }) => !isTenant(tenant));
   if (invalid) throw new RuleFileError([new InputError('the tenant of this group is not a valid name', invalid.line)]);
@@ -68,7 +70,7 @@ async function storeFiles(store: RuleStore, files: readonly string[]): Promise<s
         Status.INVALID_ARGUMENT,
         Status.RESOURCE_EXHAUSTED,
       ];
-      if (error instanceof RuleFileError) problems.push(error.in(file));
+      if (error instanceof (await loadRules()).RuleFileError) problems.push(error.in(file));
       else if (error instanceof GrpcError && tooLarge.includes(error.code)) problems.push(`${file}: ${error.details}`);
       else throw error;
     }
@@ -86,7 +88,7 @@ export async function watchRuleFiles(
   await Promise.race([host.membership.ready, aborted(closing)]);
   for (; !closing.aborted; await pause(lookEveryMs, closing)) {
     try {
-      const files = expandPaths(paths);
+      const files = paths.length > 0 ? (await loadRules()).expandPaths(paths) : [];
       // A control plane that was restored from a backup has older rules. Its services register again.
       const stamp = [host.membership.epoch, ...files.map(stampOf)].join('\n');
       // A file that is being written is read when it has stopped changing.

@@ -1,11 +1,11 @@
+// Many installations have no rules, so the files here load @signaldb/rules, with its parsers, only when they need it.
 import { setMaxListeners } from 'node:events';
+import { GrpcError, Status } from '@signaldb/grpc';
 import { type ActionHandler, actionHandler, previewRule, ruleStates } from '@signaldb/protocol';
-import { encodeState } from '@signaldb/rules';
 import type { Metrics } from '@signaldb/runtime';
-import { orAfter } from '@signaldb/runtime/async';
+import { orAfter, Turns } from '@signaldb/runtime/async';
 import type { RulesHost } from './group-run.ts';
 import { createRuleMetrics } from './metrics.ts';
-import { createPreviewer } from './preview.ts';
 import { type Receiver, receiversOf } from './receivers.ts';
 import { watchRuleFiles } from './rule-files.ts';
 import { RuleSupervisor } from './supervisor.ts';
@@ -18,8 +18,6 @@ export interface Rules {
   close(): Promise<void>;
 }
 
-/** The state of a group has to fit into one message to the router. */
-const stateCharsMax = 3 << 20;
 /** How long notifications that are on their way may delay the stop. */
 const closeMsMax = 3000;
 
@@ -40,14 +38,18 @@ export function startRules(deps: Pick<RulesHost, 'host' | 'config' | 'logger'> &
   const rules: RulesHost = { ...deps, metrics, receivers: receiversOf(deps.config), onSent };
   const supervisor = new RuleSupervisor(rules, closing.signal);
   const watching = watchRuleFiles(rules, closing.signal);
-  const preview = createPreviewer(rules);
+  const busy = () => new GrpcError(Status.RESOURCE_EXHAUSTED, 'too many previews are running; try again in a moment');
+  const previews = new Turns({ atOnce: 2, queue: { max: 8, error: busy } });
   return {
     handlers: [
-      actionHandler(previewRule, (request, { signal }) => preview(request, signal)),
+      actionHandler(previewRule, (request, { signal }) =>
+        previews.run(async () => (await import('./preview.ts')).preview(request, rules, signal)),
+      ),
       actionHandler(ruleStates, async function* ({ tenant }) {
-        for (const [id, { record, evaluator }] of supervisor.runs) {
+        for (const [id, run] of supervisor.runs) {
+          const { record, evaluator } = run;
           if (record.tenant !== tenant) continue;
-          const state = encodeState(evaluator.state, stateCharsMax).text;
+          const state = run.encodedState;
           yield { id, epoch: record.epoch, intervalMs: evaluator.group.intervalMs, state };
         }
       }),

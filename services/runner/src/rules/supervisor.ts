@@ -3,7 +3,7 @@ import { rendezvous } from '@signaldb/cluster';
 import { evaluatesRules, type RuleGroupRecord, ruleGroupId } from '@signaldb/protocol';
 import { WakeUp } from '@signaldb/runtime';
 import { aborted, orAborted, orAfter, Turns } from '@signaldb/runtime/async';
-import { GroupRun, type RulesHost, type TenantShare } from './group-run.ts';
+import type { GroupRun, RulesHost, TenantShare } from './group-run.ts';
 
 /** Changes wake the supervisor. This is for what has failed. */
 const intervalMs = 5000;
@@ -56,7 +56,8 @@ export class RuleSupervisor {
     // A late heartbeat stops nothing if no other runner could take over.
     const isOwn = (id: string) =>
       (rendezvous(id, runners, ({ serviceId }) => serviceId) ?? membership).serviceId === membership.serviceId;
-    for (const [id, run] of this.#stopped) if (this.#stopped.delete(id) && !all.has(id)) void run.retire();
+    // A group without an epoch was deleted and created again.
+    for (const [id, run] of this.#stopped) if (this.#stopped.delete(id) && !all.get(id)?.epoch) void run.retire();
     for (const [id, run] of this.runs) if (all.get(id)?.epoch !== run.record.epoch || !isOwn(id)) run.stop();
     const definitions = new Map<string, readonly RuleGroupRecord[]>();
     for (const [id, { tenant, version }] of all) {
@@ -70,7 +71,7 @@ export class RuleSupervisor {
       if (!record || this.#isStopping) continue;
       try {
         if (run) run.update(record);
-        else this.#start(id, { record, isNew: all.get(id)!.epoch === 0 });
+        else await this.#start(id, { record, isNew: all.get(id)!.epoch === 0 });
       } catch (err) {
         this.#unreadable.set(id, version);
         this.#rules.logger.error({ err, tenant, group: record.name }, 'cannot evaluate a rule group');
@@ -83,7 +84,9 @@ export class RuleSupervisor {
     return [...this.runs.values()].filter(({ record }) => record.tenant === tenant);
   }
 
-  #start(id: string, claim: { record: RuleGroupRecord; isNew: boolean }): void {
+  async #start(id: string, claim: { record: RuleGroupRecord; isNew: boolean }): Promise<void> {
+    const { GroupRun } = await import('./group-run.ts');
+    if (this.#isStopping) return;
     const { tenant } = claim.record;
     const share = this.#shares.get(tenant) ?? {
       turns: new Turns({ atOnce: this.#rules.config.queriesAtOnce }),

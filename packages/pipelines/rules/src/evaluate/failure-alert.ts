@@ -5,18 +5,25 @@ import { keyOf, type Match } from './alerts.ts';
 
 const name = 'SignalDBRuleFailing';
 
-/** A failure that ends within a minute, or within three short intervals, notifies nobody. */
-export const failureRuleOf = ({ intervalMs }: RuleGroup): Rule => ({
-  id: 'failure',
+/** Stands for a rule that has alerts but no query. Their links show their history. */
+export const ruleOfHistory = (alertName: string): Rule => ({
+  id: '',
   type: 'alerting',
-  name,
+  name: alertName,
   language: 'promql',
-  expr: `ALERTS{alertname="${name}"}`,
+  expr: `ALERTS{alertname=${JSON.stringify(alertName.toWellFormed())}}`,
   rangeMs: 0,
-  forMs: Math.min(3 * intervalMs, 60_000),
+  forMs: 0,
   keepFiringForMs: 0,
   labels: {},
   annotations: {},
+});
+
+/** A failure that ends within a minute, or within three short intervals, notifies nobody. */
+export const failureRuleOf = ({ intervalMs }: RuleGroup): Rule => ({
+  ...ruleOfHistory(name),
+  id: 'failure',
+  forMs: Math.min(3 * intervalMs, 60_000),
 });
 
 /** One match if any rule of the group has failed. */

@@ -1,8 +1,9 @@
 import { deflateRawSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
 import { groupWith, minute, simulate } from '../testing/simulated-group.ts';
+import { GroupEvaluator } from './group-evaluator.ts';
 import { previewAlerts } from './preview.ts';
-import { decodeState, encodeState } from './rule-state.ts';
+import { copyOfState, decodeState, encodeState } from './rule-state.ts';
 
 const high = { alert: 'High', expr: 'load > 0' };
 
@@ -197,6 +198,20 @@ describe('another evaluator', () => {
     expect(await world.run(states.length)).toBe(states);
   });
 
+  test('ends the alerts of a rule that was removed meanwhile', async () => {
+    const world = simulate([high], ['load 1 1']);
+    await world.run(1);
+    for (const alert of world.evaluator.rules[0]!.alerts.values()) alert.receipts.x = { atMs: 0, isResolved: false };
+    const { state } = world.evaluator;
+    world.evaluator = new GroupEvaluator(groupWith([]), world.options);
+    world.evaluator.restore(state, { aliveAtMs: world.nowMs, nowMs: world.nowMs });
+    expect(world.evaluator.abandoned).toMatchObject([
+      { rule: { name: 'High' }, alerts: [{ resolvedAtMs: world.nowMs }] },
+    ]);
+    await world.run(1);
+    expect(await world.read('ALERTS')).toEqual([]);
+  });
+
   test("ends the series of the one before, and nobody else's", async () => {
     const world = simulate([{ record: 'a', expr: 'load > 0' }, high], ['load{host="x"} 1 0']);
     await world.run(1);
@@ -205,6 +220,14 @@ describe('another evaluator', () => {
     await world.run(1);
     expect(await world.read('a or ALERTS')).toEqual(['a foreign 2']);
   });
+});
+
+test('a copy of the state stays as it was', async () => {
+  const world = simulate([high], ['load 1 0']);
+  await world.run(1);
+  const [copy, before] = [copyOfState(world.evaluator.state), encodeState(world.evaluator.state)];
+  await world.run(1);
+  expect(encodeState(copy)).toEqual(before);
 });
 
 describe('a checkpoint', () => {

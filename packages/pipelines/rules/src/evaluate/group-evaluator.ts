@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { type Labels, labelValue, withLabel } from '@signaldb/promql';
 import type { Rule, RuleGroup } from '../files/rule-group.ts';
 import { type Alert, advance, keyOf, stateOf } from './alerts.ts';
-import { failureMatches, failureRuleOf } from './failure-alert.ts';
+import { failureMatches, failureRuleOf, ruleOfHistory } from './failure-alert.ts';
 import { RuleEvaluator, type Site, seriesOfAlerts } from './rule-evaluator.ts';
 import type { GroupState, RuleState } from './rule-state.ts';
 import type { RuleStorage } from './storage.ts';
@@ -100,6 +100,14 @@ export class GroupEvaluator {
   restore(state: GroupState, { aliveAtMs, nowMs }: { readonly aliveAtMs: number; readonly nowMs: number }): void {
     const gapMs = nowMs - aliveAtMs;
     const downMs = gapMs - aliveEveryMs - this.group.intervalMs;
+    for (const [id, { alerts }] of state.rules) {
+      const [first] = alerts.values();
+      if (!first || this.rules.some(({ evaluator }) => evaluator.rule.id === id)) continue;
+      // The rule was removed while nobody evaluated the group. Only its alerts are known.
+      const evaluator = new RuleEvaluator(ruleOfHistory(labelValue(first.labels, 'alertname')));
+      this.#removed.push({ evaluator, alerts, written: labelsOf(seriesOfAlerts(alerts)) });
+      this.#abandon(this.#removed.at(-1)!, nowMs);
+    }
     for (const active of this.rules) {
       const { id, type } = active.evaluator.rule;
       active.hasUnknownSeries = type === 'recording';

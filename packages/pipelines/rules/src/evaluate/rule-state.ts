@@ -18,6 +18,13 @@ export interface GroupState {
   readonly durationMs?: number | undefined;
 }
 
+/** A copy that later evaluations don't change. */
+export function copyOfState(state: GroupState): GroupState {
+  const copy = (alerts: Alerts): Alerts => new Map(Array.from(alerts, ([key, alert]) => [key, { ...alert }]));
+  const rules = Array.from(state.rules, ([id, rule]) => [id, { ...rule, alerts: copy(rule.alerts) }] as const);
+  return { ...state, rules: new Map(rules) };
+}
+
 /** JSON has no NaN and no infinity, so the value is a string. */
 type AlertJson = Omit<Alert, 'value'> & { readonly value: string };
 

@@ -29,6 +29,7 @@ export function simulate(rules: readonly object[], input: readonly string[], mor
   const world = {
     evaluator: create(),
     create,
+    options,
     storage,
     startMs,
     /** The time of the last evaluation. */
