@@ -76,6 +76,16 @@ it(
     await Promise.all([cluster.process('runner-2').kill(), cluster.process('flowctl').restart()]);
     expect(await evaluated('firing')).toEqual(activeAts);
 
+    // Without a querier, nothing resolves, and SignalDB says why.
+    await cluster.process('querier').kill();
+    await until(
+      async () => receiver.alertsAt('/hook', 'SignalDBRuleFailing'),
+      ({ length }) => length > 0,
+    );
+    expect(await client.rule('A')).toMatchObject({ state: 'firing' });
+    await cluster.process('querier').restart();
+    expect(await evaluated('firing')).toEqual(activeAts);
+
     // The alerts end while no runner runs, so the next one has to end the series of the last.
     await cluster.process('runner').kill();
     const endedAt = new Date().toISOString();

@@ -12,7 +12,16 @@ export const languageNames: Readonly<Record<Language, string>> = {
 };
 
 const sqlComments = /--.*|\/\*[\s\S]*?(?:\*\/|$)/g;
-const looksLikeSql = (expr: string) => /^[\s(]*(?:select|with|from)[\s(*]/i.test(expr.replace(sqlComments, ' '));
+const sqlLiterals = new RegExp(String.raw`'[^']*'|"[^"]*"|\$\$[\s\S]*?\$\$|${sqlComments.source}`, 'g');
+
+/** Only a querier has a parser of SQL, and it runs nothing but queries for a rule. This finds the plain mistakes. */
+function sqlProblem(expr: string): string | undefined {
+  const code = expr.replace(sqlLiterals, ' x ');
+  if (!/^[\s(]*(?:select|with|from)[\s(*]/i.test(expr.replace(sqlComments, ' ')))
+    return 'a rule needs a query that begins with SELECT, WITH or FROM';
+  const isChange = /\)\s*(?:(?:insert|merge)\s+into|delete\s+from|update\s+\S+\s+set)\b/i.test(code);
+  return isChange ? 'a rule cannot change tables' : undefined;
+}
 
 const checks: Readonly<Record<Language, (expr: string) => string | undefined>> = {
   promql(expr) {
@@ -25,8 +34,7 @@ const checks: Readonly<Record<Language, (expr: string) => string | undefined>> =
       ? 'a rule needs a metric query, such as count_over_time({app="shop"} |= "error" [5m]) > 0'
       : undefined,
   traceql: (expr) => void parseMetricsQuery(expr),
-  // Only a querier has a parser of SQL.
-  sql: (expr) => (looksLikeSql(expr) ? undefined : 'a rule needs a query that begins with SELECT, WITH or FROM'),
+  sql: sqlProblem,
 };
 
 /** Why a query is invalid in a language. Undefined if it is valid. */
@@ -56,16 +64,14 @@ export function languagesOf(expr: string): Language[] {
 
 /** The language that an invalid query was most likely meant to be in, so that its author gets a useful message. */
 export function likelyLanguage(expr: string): Language {
+  if (/^\s*with\s+\S+\s+as\b/i.test(expr)) return 'sql';
   const code = expr.replace(/"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`/g, '""');
   if (/^[\s(]*\{/.test(code) && /\|\s*(?:rate|\w+_over_time)\s*\(|&&|\{\s*(?:\.|span[.:]|resource\.)/.test(code))
     return 'traceql';
   return /\||\}\s*!~/.test(code) ? 'logql' : 'promql';
 }
 
-const sqlTokens = new RegExp(
-  String.raw`'[^']*'|"[^"]*"|\$\$[\s\S]*?\$\$|${sqlComments.source}|(?<![\w.])(now\s*\(\s*\)|current_timestamp\b)`,
-  'gi',
-);
+const sqlTokens = new RegExp(String.raw`${sqlLiterals.source}|(?<![\w.])(now\s*\(\s*\)|current_timestamp\b)`, 'gi');
 
 /** Replaces `now()` and `current_timestamp` in SQL with the time of an evaluation. */
 export const sqlAt = (sql: string, timeMs: number): string =>

@@ -102,6 +102,7 @@ test.each([
     /^line 7: .*undefined variable "\$lables"/,
   ],
   [fileWith('- {alert: A, expr: up, labels: {a: "{{ upper 1 }}"}}'), /function "upper" not defined/],
+  [withQueries('WITH a AS (SELECT 1) DELETE FROM b'), /invalid SQL.*cannot change tables/],
   [withQueries('up[5m]'), /not a range vector/],
   [
     withQueries('rate(up)', '{app="x"} |= "a"'),
