@@ -9,7 +9,7 @@ import {
 } from '@signaldb/cluster';
 import type { Catalog } from '@signaldb/iceberg';
 import { createShutdown, MemoryBudget, StartupError } from '@signaldb/runtime';
-import { orAfter } from '@signaldb/runtime/async';
+import { orAfter, succeeds } from '@signaldb/runtime/async';
 import { createAdmission } from './admission.ts';
 import { logEnds } from './barrier.ts';
 import { type AcceptorConfig, type AcceptorSettings, withMemory } from './config.ts';
@@ -224,10 +224,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       // No stream is open while the WAL moves from one writer to another.
       const hasWriter = sender.connected || membership.services('writer').length > 0;
       if (!hasWriter) return progress.reached('iceberg_committed') >= last;
-      return progress.committed(last, AbortSignal.timeout(config.drainMsMax)).then(
-        () => true,
-        () => false,
-      );
+      return succeeds(progress.committed(last, AbortSignal.timeout(config.drainMsMax)));
     };
     const close = async () => {
       await listeners.close();
@@ -243,10 +240,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     return {
       ...ports,
       logId: log.id,
-      close: () => {
-        closing ??= close();
-        return closing;
-      },
+      close: () => (closing ??= close()),
     };
   } catch (error) {
     await opened.run();

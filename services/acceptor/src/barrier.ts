@@ -19,14 +19,8 @@ export interface BarrierParts {
 const barrierWaitMs = 1000;
 
 /** Answers a query's read barrier: how far each WAL of this acceptor has been acknowledged, and who has its rows. */
-export async function* logEnds({
-  log,
-  live,
-  intake,
-  sender,
-  membership,
-  copies,
-}: BarrierParts): AsyncGenerator<LogEnd> {
+export async function* logEnds(parts: BarrierParts): AsyncGenerator<LogEnd> {
+  const { log, live, intake, sender, membership, copies } = parts;
   yield* copies?.recoveredEnds ?? [];
   // Another acceptor recovers this WAL, because this acceptor was away for a while. Readers ask the other one.
   const own = membership.state.logs.find(({ logId }) => logId === log.id);

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import {
   type ChannelCredentials,
   Client,
@@ -170,15 +171,10 @@ export function openChannel({ address, tls, timeoutMs, clusterKey }: ChannelOpti
 }
 
 async function* readUntil<Res>(call: ClientReadableStream<Res>, signal: AbortSignal): AsyncIterable<Res> {
-  const cancel = () => call.cancel();
-  signal.addEventListener('abort', cancel);
+  using _ = addAbortListener(signal, () => call.cancel());
   // A cancelled call may still emit an error after its reader has left.
   call.on('error', () => {});
-  try {
-    yield* call;
-  } finally {
-    signal.removeEventListener('abort', cancel);
-  }
+  yield* call;
 }
 
 function openClient(location: string, tls: ChannelOptions['tls']): Client {

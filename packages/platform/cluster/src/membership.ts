@@ -39,51 +39,14 @@ export interface MembershipOptions {
 }
 
 /** A service's registration in the cluster, and its view of the other services. */
-export interface Membership {
-  readonly serviceId: string;
-  /** The epoch of the registration; 0 before the first one. */
-  readonly epoch: number;
-  /** Whether the control plane answered the last heartbeat or registration. */
-  readonly registered: boolean;
-  /**
-   * Why the control plane has refused to register this service so far, for example because of its version. After the
-   * first registration, only a refusal because of its schemas counts.
-   */
-  readonly refusal: string | undefined;
-  /**
-   * How far this machine's clock is ahead of the control plane's, according to the last heartbeat. Undefined before the
-   * first.
-   */
-  readonly clockOffsetMs: number | undefined;
-  /** The time by the control plane's clock. */
-  readonly clock: Pick<ClusterClock, 'now' | 'known'>;
-  /** The latest known state. It is kept while the control plane can't be reached. */
-  readonly state: ClusterState;
-  /** Resolves with the first registration and the first state. */
-  readonly ready: Promise<void>;
-  /**
-   * Calls the listener after each change of the state and after each registration. Returns a function that removes the
-   * listener.
-   */
-  onChange(listener: (state: ClusterState) => void): () => void;
-  /** The healthy services of a role. */
-  services(role: string): ServiceEntry[];
-  /** The healthy service of a role to which a key belongs (rendezvous hashing), or any healthy one without a key. */
-  pick(role: string, key?: string): ServiceEntry | undefined;
-  /** Unregisters and stops. May be called twice. */
-  leave(): Promise<void>;
-}
+export type Membership = Omit<ReturnType<typeof createMembership>, 'join'>;
 
 /**
  * Keeps a service registered from `join` until it leaves. Heartbeats and the watch run in the background. They
  * survive outages of the control plane, and the service registers again if the control plane no longer knows it.
  * Before `join`, the service sees an empty cluster.
  */
-export function createMembership({
-  controlPlane,
-  logger,
-  heartbeatIntervalMs,
-}: MembershipOptions): Membership & { join(member: Member): void } {
+export function createMembership({ controlPlane, logger, heartbeatIntervalMs }: MembershipOptions) {
   const stop = new AbortController();
   const listeners = new Set<(state: ClusterState) => void>();
   const firstRegistration = Promise.withResolvers<void>();
@@ -198,7 +161,7 @@ export function createMembership({
   const services = (role: string) => state.services.filter((service) => service.role === role && service.healthy);
 
   return {
-    join(member) {
+    join(member: Member): void {
       own = member.info;
       metrics = member.metrics;
       onSchemaRefusal = member.onSchemaRefusal;
@@ -207,38 +170,49 @@ export function createMembership({
     get serviceId() {
       return own.serviceId;
     },
+    /** The epoch of the registration; 0 before the first one. */
     get epoch() {
       return registration?.epoch ?? 0;
     },
+    /** Whether the control plane answered the last heartbeat or registration. */
     get registered() {
       return registered;
     },
+    /**
+     * Why the control plane has refused to register this service so far, for example because of its version. After the
+     * first registration, only a refusal because of its schemas counts.
+     */
     get refusal() {
       return refusal;
     },
+    /** How far this machine's clock was ahead of the control plane's at the last heartbeat, if there was one. */
     get clockOffsetMs() {
       return clockOffsetMs;
     },
-    clock,
+    /** The time by the control plane's clock. */
+    clock: clock as Pick<ClusterClock, 'now' | 'known'>,
+    /** The latest known state. It is kept while the control plane can't be reached. */
     get state() {
       return state;
     },
+    /** Resolves with the first registration and the first state. */
     ready: Promise.all([firstRegistration.promise, firstState.promise]).then(() => {}),
-    onChange(listener) {
+    /** Calls the listener after each change of the state and each registration, until the result is called. */
+    onChange(listener: (state: ClusterState) => void): () => void {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
+    /** The healthy services of a role. */
     services,
-    pick(role, key) {
+    /** The healthy service of a role to which a key belongs (rendezvous hashing), or any healthy one without a key. */
+    pick(role: string, key?: string): ServiceEntry | undefined {
       const candidates = services(role);
       return key === undefined
         ? candidates[Math.floor(Math.random() * candidates.length)]
         : rendezvous(key, candidates, (s) => s.serviceId);
     },
-    leave() {
-      leaving ??= leave();
-      return leaving;
-    },
+    /** Unregisters and stops. May be called twice. */
+    leave: () => (leaving ??= leave()),
   };
 
   async function leave(): Promise<void> {

@@ -43,25 +43,18 @@ export async function withCluster<T>(
     if (credentials.source && !credentials.key.known) await plane.listServices();
     return await use(plane, catalog);
   } catch (error) {
+    const grpc = error instanceof GrpcError ? error : undefined;
     const reason =
-      connectionFailure(error) ??
-      (error instanceof GrpcError && error.code === Status.DEADLINE_EXCEEDED ? 'no answer in time' : undefined);
+      connectionFailure(error) ?? (grpc?.code === Status.DEADLINE_EXCEEDED ? 'no answer in time' : undefined);
     if (reason !== undefined)
       throw await unreachable(`The control plane at ${address} can't be reached`, address, 'address', reason);
     if (isUnanswered(error)) {
       const cause = error.message.replace(/^No answer from the catalog at \S+ /, '');
       throw await unreachable(`No answer from the catalog at ${catalogUri}`, catalogUri, 'catalogUri', cause);
     }
-    if (
-      (error instanceof GrpcError && error.code === Status.UNAUTHENTICATED) ||
-      isCatalogError(error, 'NotAuthorizedException')
-    )
+    if (grpc?.code === Status.UNAUTHENTICATED || isCatalogError(error, 'NotAuthorizedException'))
       throw notAuthenticated(credentials);
-    if (
-      error instanceof GrpcError &&
-      error.code === Status.UNIMPLEMENTED &&
-      /Service \S+ isn't served/.test(error.details)
-    )
+    if (grpc?.code === Status.UNIMPLEMENTED && /Service \S+ isn't served/.test(grpc.details))
       throw new Error(
         `The server at ${address} is not a control plane. Set --control-plane-address; its usual port is 8080.`,
       );

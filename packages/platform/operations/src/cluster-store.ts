@@ -1,5 +1,6 @@
 import { type Catalog, readStoreRecord } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { keyInStore } from '@signaldb/object-store';
 
 const advice = 'Give the command the same --config, --store-url or --data-dir as the server.';
 const placeOf = (store: ObjectStore): string => store.uri('x').slice(0, -2);
@@ -13,7 +14,7 @@ export async function checkClusterStore(store: ObjectStore, catalog?: Catalog): 
   const table = catalog && (await someTable(catalog));
   if (table) {
     const { namespace, location } = table;
-    if (isIn(store, location)) return;
+    if (keyInStore(store, location) !== undefined) return;
     const root = location.slice(0, location.lastIndexOf(`/${namespace}/`));
     throw new Error(
       `Wrong object store: the server keeps its tables in ${root}, but this command opened ${placeOf(store)}. ${advice}`,
@@ -21,15 +22,6 @@ export async function checkClusterStore(store: ObjectStore, catalog?: Catalog): 
   }
   if ((await readStoreRecord(store)) === undefined)
     throw new Error(`Wrong object store: no SignalDB has used ${placeOf(store)}. ${advice}`);
-}
-
-function isIn(store: ObjectStore, uri: string): boolean {
-  try {
-    store.keyOf(uri);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /** The metadata file of the first table that can be read. */

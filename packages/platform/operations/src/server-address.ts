@@ -44,12 +44,8 @@ export interface Unreachable {
  * Finds out why a server can't be reached, by a TLS handshake with it. Clients report most causes as a closed connection.
  * @returns the cause and the remedy, and whether waiting may help
  */
-export async function diagnose({
-  url,
-  setting,
-  tls,
-  reason,
-}: Unreachable): Promise<{ text: string; mayPass: boolean }> {
+export async function diagnose(server: Unreachable): Promise<{ text: string; mayPass: boolean }> {
+  const { url, setting, tls, reason } = server;
   const flag = `--${setting.replace(/\.|(?=[A-Z])/g, '-').toLowerCase()}`;
   const lasting = (text: string) => ({ text, mayPass: false });
   const first = URL.parse(url.split(',', 1)[0]!);

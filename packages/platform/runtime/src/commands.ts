@@ -17,13 +17,9 @@ import { StartupError, toStartupError } from './startup-error.ts';
 import { programVersion } from './version.ts';
 
 /** A task of an operator that ends by itself, such as `signaldb restore`. */
-export interface CommandDefinition<S extends ConfigSchema> {
-  /** One or several words: `logs list`. */
-  readonly name: string;
+export interface CommandDefinition<S extends ConfigSchema> extends Pick<CommandHelp, 'name' | 'description'> {
   /** The parameters after the name, as `--help` shows them: `<log id>`, `[file]` for an optional one, `<file>...` for several. */
   readonly parameters?: readonly string[];
-  /** One line for the help. */
-  readonly description: string;
   /** The settings that it uses. It accepts those of its program too, so that it can be given the server's flags. */
   readonly config: S;
   /** The keys of the shared settings that its help lists. Default: those of `usualKeys` that it has. */

@@ -2,7 +2,7 @@ import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rm
 import { join } from 'node:path';
 import { type FileLock, lockFile } from './file-lock.ts';
 import type { Shutdown } from './shutdown.ts';
-import { StartupError } from './startup-error.ts';
+import { StartupError, type StartupErrorCode } from './startup-error.ts';
 
 export interface OpenDataFolderOptions {
   readonly dir: string;
@@ -113,24 +113,15 @@ function withAdvice<T>(dir: string, action: () => T): T {
   } catch (error) {
     if (error instanceof StartupError) throw error;
     const { code = '', message } = error as NodeJS.ErrnoException;
-    if (['EACCES', 'EPERM', 'EROFS'].includes(code) || /unable to open|readonly/.test(message)) {
-      throw new StartupError(
+    const failure = (kind: StartupErrorCode, text: string) => new StartupError(kind, text, { cause: error });
+    if (['EACCES', 'EPERM', 'EROFS'].includes(code) || /unable to open|readonly/.test(message))
+      throw failure(
         'FOLDER_FORBIDDEN',
         `No permission to write in the data folder ${dir}. Give this user access to it, or choose another folder.`,
-        { cause: error },
       );
-    }
-    if (['EEXIST', 'ENOTDIR'].includes(code)) {
-      throw new StartupError(
-        'FOLDER_INVALID',
-        `The data folder ${dir} can't be created, because there is a file of that name. Choose another folder.`,
-        { cause: error },
-      );
-    }
-    throw new StartupError(
-      'FOLDER_INVALID',
-      `The data folder ${dir} can't be used (${message}). Choose another folder.`,
-      { cause: error },
-    );
+    const reason = ['EEXIST', 'ENOTDIR'].includes(code)
+      ? 'created, because there is a file of that name'
+      : `used (${message})`;
+    throw failure('FOLDER_INVALID', `The data folder ${dir} can't be ${reason}. Choose another folder.`);
   }
 }

@@ -28,13 +28,7 @@ export type StartupErrorCode =
   | 'TLS_INVALID'
   | 'START_FAILED';
 
-interface SystemError extends Error {
-  readonly code?: string;
-  readonly port?: number;
-  readonly address?: string;
-  readonly path?: string;
-  readonly syscall?: string;
-}
+type SystemError = NodeJS.ErrnoException & { readonly port?: number; readonly address?: string };
 
 /**
  * Converts any error that occurred during the start.
@@ -47,38 +41,26 @@ export function toStartupError(
   if (error instanceof StartupError) return wasPort(error) ? toStartupError(error.cause, settingOf) : error;
   if (!(error instanceof Error)) return new StartupError('START_FAILED', String(error));
   const { code, port, address, path, syscall, message } = error as SystemError;
+  const failure = (kind: StartupErrorCode, text: string) => new StartupError(kind, text, { cause: error });
   if (port !== undefined && (syscall === 'listen' || syscall === 'bind' || code === 'EADDRINUSE')) {
     const where = address && address !== '::' && address !== '0.0.0.0' ? `Port ${port} on ${address}` : `Port ${port}`;
     const setting = settingOf(port);
     const change = setting ? `choose another with ${setting}` : 'choose another port';
-    if (code === 'EADDRINUSE') {
-      return new StartupError(
-        'PORT_IN_USE',
-        `${where} is already in use. Stop the program that listens there, or ${change}.`,
-        { cause: error },
-      );
-    }
-    if (code === 'EACCES') {
-      return new StartupError(
+    if (code === 'EADDRINUSE')
+      return failure('PORT_IN_USE', `${where} is already in use. Stop the program that listens there, or ${change}.`);
+    if (code === 'EACCES')
+      return failure(
         'PORT_FORBIDDEN',
         `${where} can't be opened by this user. Ports below 1024 need a privilege: ${change}.`,
-        { cause: error },
       );
-    }
-    return new StartupError(
-      'ADDRESS_UNAVAILABLE',
-      `${where} can't be opened (${code}). Check the host setting: it must be an address of this machine.`,
-      { cause: error },
-    );
+    const advice = 'Check the host setting: it must be an address of this machine.';
+    return failure('ADDRESS_UNAVAILABLE', `${where} can't be opened (${code}). ${advice}`);
   }
   if (path && (code === 'EACCES' || code === 'EPERM' || code === 'EROFS')) {
-    return new StartupError(
-      'FOLDER_FORBIDDEN',
-      `No permission for ${path} (${code}). Give this user access to it, or choose another folder.`,
-      { cause: error },
-    );
+    const advice = 'Give this user access to it, or choose another folder.';
+    return failure('FOLDER_FORBIDDEN', `No permission for ${path} (${code}). ${advice}`);
   }
-  return new StartupError('START_FAILED', oneLine(message), { cause: error });
+  return failure('START_FAILED', oneLine(message));
 }
 
 /**

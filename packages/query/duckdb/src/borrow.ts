@@ -1,6 +1,6 @@
 import { Connection } from './connection.ts';
 import { type DatabaseOptions, sqlBytesMaxDefault } from './database.ts';
-import { DirectCalls } from './ffi/calls.ts';
+import { directCalls } from './ffi/calls.ts';
 
 /** Options of `borrowConnection`. */
 export interface BorrowOptions extends Pick<DatabaseOptions, 'sqlBytesMax'> {
@@ -16,5 +16,5 @@ export interface BorrowOptions extends Pick<DatabaseOptions, 'sqlBytesMax'> {
  */
 export function borrowConnection(address: bigint, options: BorrowOptions = {}): Connection {
   const { beforeCall = () => {}, sqlBytesMax = sqlBytesMaxDefault } = options;
-  return new Connection(address, new DirectCalls(beforeCall), sqlBytesMax, () => {});
+  return new Connection(address, directCalls(beforeCall), sqlBytesMax, () => {});
 }

@@ -1,9 +1,10 @@
 import { Connection } from './connection.ts';
 import { takeText } from './describe.ts';
 import { DuckDbError, parseError } from './error.ts';
-import { CallSlots } from './ffi/calls.ts';
-import { library, resultBytes } from './ffi/library.ts';
+import { type Calls, callSlots } from './ffi/calls.ts';
+import { library } from './ffi/library.ts';
 import { cell, cString, pointerIn } from './ffi/memory.ts';
+import { runNow } from './prepared.ts';
 import { type DatabaseSettings, settingStatements } from './settings.ts';
 
 /** Options of `openDatabase`. */
@@ -28,7 +29,7 @@ export const sqlBytesMaxDefault = 256 << 10;
 /** A DuckDB instance. `close` also closes its connections. */
 export class Database implements AsyncDisposable {
   readonly #pointer: Buffer;
-  readonly #calls: CallSlots;
+  readonly #calls: Calls;
   readonly #sqlBytesMax: number;
   readonly #connections = new Set<Connection>();
   #closing: Promise<void> | undefined;
@@ -36,7 +37,7 @@ export class Database implements AsyncDisposable {
   /** Created by `openDatabase`. Owns the database whose pointer is in the cell. */
   constructor(pointer: Buffer, options: DatabaseOptions) {
     this.#pointer = pointer;
-    this.#calls = new CallSlots(options.concurrentCallsMax ?? 3);
+    this.#calls = callSlots(options.concurrentCallsMax ?? 3);
     this.#sqlBytesMax = options.sqlBytesMax ?? sqlBytesMaxDefault;
   }
 
@@ -98,13 +99,4 @@ function connectTo(database: Buffer): bigint {
   if (library().connect(pointerIn(database), connection) !== 0)
     throw new DuckDbError('INTERNAL', 'DuckDB refused a connection');
   return pointerIn(connection);
-}
-
-function runNow(connection: bigint, sql: string): void {
-  const lib = library();
-  const result = Buffer.alloc(resultBytes);
-  const state = lib.query(connection, cString(sql), result);
-  const error = state === 0 ? undefined : parseError(lib.result_error(result), sql);
-  lib.destroy_result(result);
-  if (error !== undefined) throw error;
 }

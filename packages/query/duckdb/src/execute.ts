@@ -1,27 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { DuckDbError, parseError } from './error.ts';
-import type { Calls } from './ffi/calls.ts';
 import { library, type Pointer, resultBytes } from './ffi/library.ts';
 import { cell, pointerIn } from './ffi/memory.ts';
-import type { Lease } from './lease.ts';
 import { bindParameters, type Parameters } from './parameters.ts';
-import { type BatchLimits, StreamedResult } from './query-result.ts';
+import { QueryResult, type ResultOwner } from './query-result.ts';
 import { type StatementType, statementTypeOf } from './statement-type.ts';
 
 /** The options of `execute`. */
-export interface Execution {
-  readonly calls: Calls;
-  readonly lease: Lease;
-  /** Called once, when the C side of the result is freed. Not called if `execute` throws. */
-  readonly onFree: () => void;
-  readonly sql: string;
+export interface Execution extends Omit<ResultOwner, 'streaming' | 'statementType'> {
   readonly params: Parameters | undefined;
   /** Statements of other types are refused. Default: all types are allowed. */
   readonly statementTypes?: readonly StatementType[] | undefined;
   readonly stream: boolean;
-  readonly limits: BatchLimits;
-  /** Used for streamed results, see `ResultOwner`. */
-  readonly findReason?: (() => Promise<unknown>) | undefined;
 }
 
 const pendingState = { ready: 0, notReady: 1, error: 2, noTasks: 3 } as const;
@@ -29,8 +19,9 @@ const pendingState = { ready: 0, notReady: 1, error: 2, noTasks: 3 } as const;
 /**
  * Starts a prepared statement. Resolves when its first rows are available (streaming) or when all of them are. The work
  * is done in tasks that each occupy a thread for some milliseconds only, so that long and short queries take turns.
+ * If it throws, `onFree` isn't called.
  */
-export async function execute(statement: Pointer, execution: Execution): Promise<StreamedResult> {
+export async function execute(statement: Pointer, execution: Execution): Promise<QueryResult> {
   const lib = library();
   const { calls, sql } = execution;
   const statementType = statementTypeOf(lib.prepared_statement_type(statement));
@@ -50,7 +41,7 @@ export async function execute(statement: Pointer, execution: Execution): Promise
       lib.destroy_result(result);
       throw error;
     }
-    return new StreamedResult({ ...execution, streaming, statementType }, result);
+    return new QueryResult({ ...execution, streaming, statementType }, result);
   } finally {
     lib.destroy_pending(pending);
   }

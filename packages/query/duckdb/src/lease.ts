@@ -9,18 +9,15 @@ export class Lease {
   readonly #interrupt = (): void => library().interrupt(this.#connection);
   #state: 'held' | 'closing' | 'released' = 'held';
   #interrupted = false;
+  readonly #over = Promise.withResolvers<void>();
   /** Resolves when the use has ended. */
-  readonly over: Promise<void>;
-  #resolveOver: () => void = () => {};
+  readonly over = this.#over.promise;
 
   constructor(connection: Pointer, signal: AbortSignal | undefined, onRelease: () => void) {
     signal?.throwIfAborted();
     this.#connection = connection;
     this.#signal = signal;
     this.#onRelease = onRelease;
-    this.over = new Promise((resolve) => {
-      this.#resolveOver = resolve;
-    });
     signal?.addEventListener('abort', this.#interrupt, { once: true });
   }
 
@@ -66,6 +63,6 @@ export class Lease {
     this.#state = 'released';
     this.#signal?.removeEventListener('abort', this.#interrupt);
     this.#onRelease();
-    this.#resolveOver();
+    this.#over.resolve();
   }
 }

@@ -1,6 +1,6 @@
 import { DuckDbError } from './error.ts';
 import { library, type Pointer } from './ffi/library.ts';
-import { addressOf, cell, cString } from './ffi/memory.ts';
+import { addressOf, cell, cString, pointerList } from './ffi/memory.ts';
 
 /**
  * A value for a `?`, `$1` or `$name` of a statement. A whole number becomes BIGINT, any other number DOUBLE. A bigint
@@ -177,9 +177,6 @@ function withValues<T>(items: readonly Parameter[], name: string, use: (values: 
   }
 }
 
-/** Pointers as a C array. An empty list gets one element, because the array must not be empty. */
-const pointersOf = (values: readonly Pointer[]) => BigUint64Array.from(values.length > 0 ? values : [0n]);
-
 /** The type of the first item that isn't null. That value owns the type. */
 function commonType(items: readonly Parameter[], values: readonly Pointer[]): Pointer | undefined {
   const first = items.findIndex((item) => item !== null);
@@ -191,15 +188,11 @@ function createStruct(fields: readonly (readonly [string, Parameter])[], name: s
   const items = fields.map(([, value]) => value);
   return withValues(items, name, (values) => {
     const names = fields.map(([field]) => cString(field));
-    const addresses = BigUint64Array.from(names.map((field) => BigInt(addressOf(field))));
-    const type = lib.create_struct_type(
-      pointersOf(values.map((value) => lib.get_value_type(value))),
-      addresses,
-      fields.length,
-    );
+    const types = pointerList(values.map((value) => lib.get_value_type(value)));
+    const type = lib.create_struct_type(types, pointerList(names.map(addressOf)), fields.length);
     if (type === null) throw new DuckDbError('Parameter', `parameter ${name} is a struct that can't be bound`);
     try {
-      return made(lib.create_struct_value(type, pointersOf(values)), name);
+      return made(lib.create_struct_value(type, pointerList(values)), name);
     } finally {
       lib.destroy_logical_type(cell(type));
       names.length = 0;
@@ -216,20 +209,13 @@ function createMap(entries: readonly (readonly [Parameter, Parameter])[], name: 
       const text = lib.create_logical_type(listTypes.string);
       const type = lib.create_map_type(commonType(keys, keyValues) ?? text, commonType(items, values) ?? text);
       try {
-        return made(lib.create_map_value(type, pointersOf(keyValues), pointersOf(values), entries.length), name);
+        return made(lib.create_map_value(type, pointerList(keyValues), pointerList(values), entries.length), name);
       } finally {
         lib.destroy_logical_type(cell(type));
         lib.destroy_logical_type(cell(text));
       }
     }),
   );
-}
-
-/** Creates a list of values with explicit types. All must have the type of the first one. */
-function createTypedList(items: readonly Parameter[], name: string): Pointer {
-  return withValues(items, name, (values) => {
-    return made(library().create_list_value(commonType(items, values)!, pointersOf(values), values.length), name);
-  });
 }
 
 function made(value: Pointer | null, name: string): Pointer {
@@ -264,20 +250,19 @@ function createTime(parameter: TimeParameter, name: string): Pointer {
 /** DuckDB's ids (`duckdb_type`) of the types that a list may contain. */
 const listTypes = { boolean: 1, integer: 5, hugeint: 16, double: 11, string: 17, blob: 18 } as const;
 
+/** If the values have explicit types, all must have the type of the first one. */
 function createList(items: readonly Parameter[], name: string): Pointer {
   if (items.some((item) => typeof item === 'object' && item !== null && !(item instanceof Uint8Array)))
-    return createTypedList(items, name);
+    return withValues(items, name, (values) =>
+      made(library().create_list_value(commonType(items, values)!, pointerList(values), values.length), name),
+    );
   const lib = library();
   const type = lib.create_logical_type(listTypes[listKind(items, name)]);
-  const values: Pointer[] = [];
   try {
-    for (const item of items) values.push(createValue(item, name));
-    const pointers = BigUint64Array.from(values.length > 0 ? values : [0n]);
-    const list = lib.create_list_value(type, pointers, values.length);
+    const list = withValues(items, name, (values) => lib.create_list_value(type, pointerList(values), values.length));
     if (list === null) throw new DuckDbError('Parameter', `parameter ${name} is a list of mixed types`);
     return list;
   } finally {
-    values.forEach(destroyValue);
     lib.destroy_logical_type(cell(type));
   }
 }

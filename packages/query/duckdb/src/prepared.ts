@@ -1,6 +1,6 @@
 import { DuckDbError, parseError } from './error.ts';
 import type { Calls } from './ffi/calls.ts';
-import { library, type Pointer } from './ffi/library.ts';
+import { library, type Pointer, resultBytes } from './ffi/library.ts';
 import { cell, cString, pointerIn } from './ffi/memory.ts';
 
 /** The parsed statements of one SQL text. Close it when they are prepared. */
@@ -60,4 +60,14 @@ export async function extractStatements(
 /** Frees a prepared statement. */
 export function destroyPrepared(statement: Pointer): void {
   library().destroy_prepare(cell(statement));
+}
+
+/** Runs a short statement on this thread and discards its result. @throws DuckDbError */
+export function runNow(connection: Pointer, sql: string): void {
+  const lib = library();
+  const result = Buffer.alloc(resultBytes);
+  const state = lib.query(connection, cString(sql), result);
+  const error = state === 0 ? undefined : parseError(lib.result_error(result), sql);
+  lib.destroy_result(result);
+  if (error !== undefined) throw error;
 }

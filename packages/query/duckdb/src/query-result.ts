@@ -23,24 +23,6 @@ export interface BatchLimits {
   readonly reuseMemory?: boolean;
 }
 
-/**
- * The result of a query, which can be read once. Batches are returned while the query runs. The result occupies the
- * connection until its last batch was read or it was closed. Batches are in JavaScript's memory and stay valid
- * afterwards, unless `reuseMemory` is set.
- */
-export interface QueryResult extends AsyncIterable<RecordBatch>, AsyncDisposable {
-  readonly schema: Schema;
-  readonly statementType: StatementType;
-  /** The number of rows that an INSERT, UPDATE or DELETE changed. */
-  readonly rowsChanged: number;
-  /** Reads all remaining batches. */
-  batches(): Promise<RecordBatch[]>;
-  /** Reads all remaining rows as one table. It has the schema even if there are no rows. */
-  table(): Promise<Table>;
-  /** Stops the query if it is running, and frees its resources. May be called twice. */
-  close(): Promise<void>;
-}
-
 /** What a result needs from its query. */
 export interface ResultOwner {
   readonly calls: Calls;
@@ -62,9 +44,15 @@ const firstBatchRows = 4096;
 /** If a chunk has at least this many cells (rows × columns), it is converted on another thread. */
 const cellsForThread = 8192;
 
-export class StreamedResult implements QueryResult {
+/**
+ * The result of a query, which can be read once. Batches are returned while the query runs. The result occupies the
+ * connection until its last batch was read or it was closed. Batches are in JavaScript's memory and stay valid
+ * afterwards, unless `reuseMemory` is set.
+ */
+export class QueryResult implements AsyncIterable<RecordBatch>, AsyncDisposable {
   readonly schema: Schema;
   readonly statementType: StatementType;
+  /** The number of rows that an INSERT, UPDATE or DELETE changed. */
   readonly rowsChanged: number;
   readonly #owner: ResultOwner;
   readonly #result: Buffer;
@@ -210,16 +198,19 @@ export class StreamedResult implements QueryResult {
     return batch;
   }
 
+  /** Reads all remaining batches. */
   async batches(): Promise<RecordBatch[]> {
     const all: RecordBatch[] = [];
     for await (const batch of this) all.push(batch);
     return all;
   }
 
+  /** Reads all remaining rows as one table. It has the schema even if there are no rows. */
   async table(): Promise<Table> {
     return new Table(this.schema, await this.batches());
   }
 
+  /** Stops the query if it is running, and frees its resources. May be called twice. */
   async close(): Promise<void> {
     if (this.#state !== 'open') {
       await this.#reading;

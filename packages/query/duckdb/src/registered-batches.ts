@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import type { RecordBatch } from 'apache-arrow';
 import { CExport } from './arrow/c-export.ts';
-import { DuckDbError, parseError } from './error.ts';
-import { library, type Pointer, resultBytes } from './ffi/library.ts';
+import { DuckDbError } from './error.ts';
+import { library, type Pointer } from './ffi/library.ts';
 import { cell, cString } from './ffi/memory.ts';
+import { runNow } from './prepared.ts';
 import { quoteIdentifier } from './quote.ts';
 
 /** Batches that a connection can read as a table. `release` drops the table and frees their memory. */
@@ -60,7 +61,7 @@ export class RegisteredBatches {
     const table: Table = { name, exported, scans, streams: [] };
     this.#makeScans(table);
     try {
-      this.#run(viewOf(table));
+      runNow(this.#connection, viewOf(table));
     } catch (error) {
       dropStreams(table);
       throw error;
@@ -102,17 +103,9 @@ export class RegisteredBatches {
     if (this.#table !== table) return;
     this.#table = undefined;
     for (const view of [table.name, ...table.scans.map((scan) => scan.name)]) {
-      this.#run(`DROP VIEW IF EXISTS ${quoteIdentifier(view)}`);
+      runNow(this.#connection, `DROP VIEW IF EXISTS ${quoteIdentifier(view)}`);
     }
     dropStreams(table);
-  }
-
-  #run(sql: string): void {
-    const result = Buffer.alloc(resultBytes);
-    const state = library().query(this.#connection, cString(sql), result);
-    const error = state === 0 ? undefined : parseError(library().result_error(result), sql);
-    library().destroy_result(result);
-    if (error !== undefined) throw error;
   }
 }
 

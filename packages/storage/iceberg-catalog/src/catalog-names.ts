@@ -4,6 +4,7 @@ import type { ObjectStore } from '@signaldb/object-store';
 import { isClaimed } from './claimed-folders.ts';
 import { folderNotes } from './folder-notes.ts';
 import { findFolderOwners } from './folder-owners.ts';
+import type { MetadataFiles } from './metadata-files.ts';
 import type { PointerChange, PointerStore } from './pointers.ts';
 import { messageOf } from './store-failure.ts';
 
@@ -23,16 +24,14 @@ export interface TableFolder {
 /** The names of a catalog's tables and views, which share one name space. */
 export class CatalogNames {
   readonly #deps: { readonly store: ObjectStore; readonly pointers: PointerStore };
-  readonly #pointers: PointerStore;
 
   constructor(deps: { readonly store: ObjectStore; readonly pointers: PointerStore }) {
     this.#deps = deps;
-    this.#pointers = deps.pointers;
   }
 
   /** The location of the metadata of a table or view; null if there is none of this kind. */
   async find(kind: NamedKind, namespace: string, name: string): Promise<string | null> {
-    const location = await this.#pointers.get(namespace, name);
+    const location = await this.#deps.pointers.get(namespace, name);
     return location !== null && kindOf(location) === kind ? location : null;
   }
 
@@ -45,7 +44,7 @@ export class CatalogNames {
 
   /** Throws AlreadyExistsException if there is a table or view of this name. */
   async expectFree(kind: NamedKind, namespace: string, name: string): Promise<void> {
-    const location = await this.#pointers.get(namespace, name);
+    const location = await this.#deps.pointers.get(namespace, name);
     if (location === null) return;
     const found = kindOf(location);
     const what = found === kind ? title(kind) : `${title(found)} with same name`;
@@ -53,8 +52,7 @@ export class CatalogNames {
   }
 
   async expectNamespace(namespace: string): Promise<void> {
-    if ((await this.#pointers.namespaceProperties(namespace)) === undefined)
-      throw new CatalogError('NoSuchNamespaceException', `Namespace does not exist: ${namespace}`);
+    if ((await this.#deps.pointers.namespaceProperties(namespace)) === undefined) throw noSuchNamespace(namespace);
   }
 
   /**
@@ -95,17 +93,28 @@ export class CatalogNames {
     try {
       const [only, ...others] = changes;
       if (!only) return true;
-      if (others.length > 0) return await this.#pointers.compareAndSwapAll(changes);
-      return await this.#pointers.compareAndSwap(only.namespace, only.table, only.expected, only.next);
+      if (others.length > 0) return await this.#deps.pointers.compareAndSwapAll(changes);
+      return await this.#deps.pointers.compareAndSwap(only.namespace, only.table, only.expected, only.next);
     } catch (cause) {
-      throw new CatalogError(
-        'CommitStateUnknownException',
-        `Whether the pointer moved isn't known: ${messageOf(cause)}`,
-        {
-          cause,
-        },
-      );
+      const message = `Whether the pointer moved isn't known: ${messageOf(cause)}`;
+      throw new CatalogError('CommitStateUnknownException', message, { cause });
     }
+  }
+
+  /** Adds a new table or view, and returns the location of its metadata. Throws AlreadyExistsException. */
+  async publish<T>(kind: NamedKind, id: TableIdentifier, files: MetadataFiles<T>, metadata: T): Promise<string> {
+    const next = await files.write(metadata, undefined);
+    if (await this.swap([{ namespace: id.namespace, table: id.name, expected: null, next }])) return next;
+    await files.discard([next]);
+    await this.expectAvailable(kind, id.namespace, id.name);
+    throw keepsChanging(kind, id);
+  }
+
+  /** Throws unless a table or view of this name can be created. */
+  async expectAvailable(kind: NamedKind, namespace: string, name: string): Promise<void> {
+    checkName(name, 'table');
+    await this.expectNamespace(namespace);
+    await this.expectFree(kind, namespace, name);
   }
 
   async rename(kind: NamedKind, from: TableIdentifier, to: TableIdentifier): Promise<void> {
@@ -116,7 +125,7 @@ export class CatalogNames {
     }
     for (let attempt = 1; attempt <= swapAttemptsMax; attempt++) {
       const location = await this.expect(kind, from.namespace, from.name);
-      const taken = await this.#pointers.get(to.namespace, to.name);
+      const taken = await this.#deps.pointers.get(to.namespace, to.name);
       if (taken !== null)
         throw new CatalogError(
           'AlreadyExistsException',
@@ -131,14 +140,14 @@ export class CatalogNames {
 }
 
 const kindOf = (location: string): NamedKind => (isViewFile(location) ? 'view' : 'table');
-const title = (kind: NamedKind): string => (kind === 'view' ? 'View' : 'Table');
+const title = (kind: NamedKind) => (kind === 'view' ? 'View' : 'Table');
 const nameOf = ({ namespace, name }: TableIdentifier): string => `${namespace}.${name}`;
 
-const noSuch = (kind: NamedKind, id: TableIdentifier): CatalogError =>
-  new CatalogError(
-    kind === 'view' ? 'NoSuchViewException' : 'NoSuchTableException',
-    `${title(kind)} does not exist: ${nameOf(id)}`,
-  );
+export const noSuch = (kind: NamedKind, id: TableIdentifier): CatalogError =>
+  new CatalogError(`NoSuch${title(kind)}Exception`, `${title(kind)} does not exist: ${nameOf(id)}`);
+
+export const noSuchNamespace = (namespace: string): CatalogError =>
+  new CatalogError('NoSuchNamespaceException', `Namespace does not exist: ${namespace}`);
 
 export const keepsChanging = (kind: NamedKind, id: TableIdentifier): CatalogError =>
   new CatalogError('CommitFailedException', `${title(kind)} ${nameOf(id)} keeps changing, try again`);

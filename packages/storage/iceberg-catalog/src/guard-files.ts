@@ -2,7 +2,8 @@ import { posix } from 'node:path';
 import type { Catalog, Snapshot, TableIdentifier, TableMetadata, TableUpdate } from '@signaldb/iceberg';
 import { AvroError, CatalogError, isKeyOf, readAvroFile, requireSpecs } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { isNotFound } from '@signaldb/object-store';
+import { isNotFound, keyInStore } from '@signaldb/object-store';
+import { LRUCache } from 'lru-cache';
 import { isClaimed } from './claimed-folders.ts';
 import { folderNotes } from './folder-notes.ts';
 import { findFolderOwners } from './folder-owners.ts';
@@ -69,11 +70,7 @@ export async function registeredMetadata(
 
 /** Whether a URI belongs to a file in the namespace's folder. */
 function isIn(store: ObjectStore, namespace: string, uri: unknown): uri is string {
-  try {
-    return typeof uri === 'string' && isKeyOf(namespace, store.keyOf(uri));
-  } catch {
-    return false;
-  }
+  return typeof uri === 'string' && isKeyOf(namespace, keyInStore(store, uri) ?? '');
 }
 
 function addedSnapshots(updates: readonly TableUpdate[] | undefined): Snapshot[] {
@@ -85,7 +82,7 @@ class FileGuard {
   readonly #deps: GuardDeps;
   readonly #store: ObjectStore;
   /** The manifests of accepted lists, by the URI of the list. */
-  readonly #accepted = new Map<string, ReadonlySet<string>>();
+  readonly #accepted = new LRUCache<string, ReadonlySet<string>>({ max: listsMax });
 
   constructor(catalog: Catalog, deps: GuardDeps) {
     this.#catalog = catalog;
@@ -107,7 +104,7 @@ class FileGuard {
     const specIds = new Set<number>();
     const lists = snapshots
       .map((snapshot) => snapshot?.['manifest-list'])
-      .filter((list) => this.#isIn(namespace, list));
+      .filter((list) => isIn(this.#store, namespace, list));
     if (lists.length === 0) return specIds;
     const current = await this.#metadataOf(namespace, table);
     const known = new Set(current && (await this.#manifestsOf(namespace, current)));
@@ -127,7 +124,7 @@ class FileGuard {
         known.add(manifest);
         specIds.add(Number((record as { partition_spec_id?: unknown }).partition_spec_id));
       }
-      this.#remember(list, new Set(records.flatMap(manifestPath)));
+      this.#accepted.set(list, new Set(records.flatMap(manifestPath)));
     }
     await this.#refuseFilesOfOthers({ namespace, name: table }, added, registered ?? current);
     return specIds;
@@ -145,10 +142,10 @@ class FileGuard {
       if (owner !== undefined) throw foreignFile(file, namespace, owner);
     }
     // The pointers don't tell where a table was before it was moved, nor which files are being deleted.
-    const isIn = (file: string, folder: string) => this.#store.keyOf(file).startsWith(`${folder}/`);
-    const outside = own ? files.filter((file) => !isIn(file, this.#store.keyOf(own.location))) : files;
+    const isBelow = (file: string, folder: string) => this.#store.keyOf(file).startsWith(`${folder}/`);
+    const outside = own ? files.filter((file) => !isBelow(file, this.#store.keyOf(own.location))) : files;
     for (const note of outside.length > 0 ? await folderNotes(this.#store, namespace) : []) {
-      const file = note.uuid === own?.['table-uuid'] ? undefined : outside.find((one) => isIn(one, note.folder));
+      const file = note.uuid === own?.['table-uuid'] ? undefined : outside.find((one) => isBelow(one, note.folder));
       if (file !== undefined && (await isClaimed(this.#deps, note))) throw foreignFile(file, namespace, note.table);
     }
   }
@@ -165,24 +162,11 @@ class FileGuard {
   async #manifestsOf(namespace: string, metadata: TableMetadata): Promise<Iterable<string>> {
     const current = metadata.snapshots.find((snapshot) => snapshot['snapshot-id'] === metadata['current-snapshot-id']);
     const list = current?.['manifest-list'];
-    if (!this.#isIn(namespace, list)) return [];
+    if (!isIn(this.#store, namespace, list)) return [];
     const read = async () => ((await this.#records(list).catch(() => undefined)) ?? []).flatMap(manifestPath);
     const known = this.#accepted.get(list) ?? new Set(await read());
-    this.#remember(list, known);
+    this.#accepted.set(list, known);
     return known;
-  }
-
-  #remember(list: string, manifests: ReadonlySet<string>): void {
-    this.#accepted.delete(list);
-    this.#accepted.set(list, manifests);
-    for (const oldest of this.#accepted.keys()) {
-      if (this.#accepted.size <= listsMax) return;
-      this.#accepted.delete(oldest);
-    }
-  }
-
-  #isIn(namespace: string, uri: unknown): uri is string {
-    return isIn(this.#store, namespace, uri);
   }
 
   /**
@@ -204,7 +188,7 @@ class FileGuard {
   }
 
   #refuseForeign(namespace: string, owner: string, uri: string): void {
-    if (this.#isIn(namespace, uri)) return;
+    if (isIn(this.#store, namespace, uri)) return;
     throw new CatalogError(
       'ForbiddenException',
       `${owner} names the file ${uri}, but SignalDB reads only files in the folder of the namespace, ${this.#store.uri(namespace)}: copy the file there and add the copy`,

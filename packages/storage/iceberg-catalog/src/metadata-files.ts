@@ -1,7 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { getHeapStatistics } from 'node:v8';
 import type { TableMetadata } from '@signaldb/iceberg';
-import { CatalogError, createTurns, metadataText, parseTableMetadata, serializeTableMetadata } from '@signaldb/iceberg';
+import {
+  badRequest,
+  CatalogError,
+  createTurns,
+  metadataText,
+  parseTableMetadata,
+  serializeTableMetadata,
+} from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { isNotFound } from '@signaldb/object-store';
 import { LRUCache } from 'lru-cache';
@@ -26,12 +33,12 @@ const fileBytesMax = Math.min(64 << 20, Math.floor(getHeapStatistics().heap_size
 /** Larger files are read one by one. */
 const smallBytesMax = 1 << 20;
 const [cacheEntriesMax, cacheBytesMax] = [64, 64 << 20];
-const readInTurn = createTurns({ atOnce: 1, waitingMax: 64, what: 'large metadata files are read' });
+const readInTurn = createTurns('large metadata files are read', { atOnce: 1, waitingMax: 64 });
 
 export interface MetadataFilesOptions {
   /** The size limit of a file. Default: a sixth of the heap, and 64 MiB at most. */
   readonly metadataBytesMax?: number;
-  /** Called with the location of a file before it is written. */
+  /** Called with the location of a file before it is written. If nothing refers to it later, the commit has failed. */
   readonly beforeWrite?: ((location: string) => Promise<void>) | undefined;
 }
 
@@ -122,8 +129,7 @@ async function sizeOf(store: ObjectStore, location: string, bytesMax: number): P
 
 function checkSize(location: string, bytes: number, bytesMax: number): void {
   if (bytes <= bytesMax) return;
-  throw new CatalogError(
-    'BadRequestException',
+  throw badRequest(
     `The metadata file ${location} is too large, with ${bytes} bytes of at most ${bytesMax}. Expire snapshots: with "signaldb maintain", or with the engine that wrote the file if the table isn't in this catalog yet. Old schemas, properties and comments count too`,
   );
 }

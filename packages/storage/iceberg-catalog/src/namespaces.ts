@@ -1,5 +1,6 @@
 import type { Catalog, Properties } from '@signaldb/iceberg';
-import { CatalogError, checkName, isViewFile, type TableFolders } from '@signaldb/iceberg';
+import { badRequest, CatalogError, checkName, isViewFile, type TableFolders } from '@signaldb/iceberg';
+import { noSuchNamespace } from './catalog-names.ts';
 import type { PointerStore } from './pointers.ts';
 
 type NamespaceCalls = Pick<
@@ -19,8 +20,7 @@ const charactersMax = 65_536;
 function checkSize(namespace: string, properties: Properties): void {
   const characters = Object.entries(properties).reduce((sum, [key, value]) => sum + key.length + value.length, 0);
   if (characters <= charactersMax) return;
-  throw new CatalogError(
-    'BadRequestException',
+  throw badRequest(
     `The properties of the namespace ${namespace} would have ${characters} characters, of at most ${charactersMax}`,
   );
 }
@@ -52,7 +52,7 @@ export function namespaceCalls(
     },
     namespaceExists: async (namespace) => (await pointers.namespaceProperties(namespace)) !== undefined,
     async dropNamespace(namespace) {
-      if ((await pointers.namespaceProperties(namespace)) === undefined) throw noSuchNamespace(namespace);
+      await load(namespace);
       if ((await pointers.entries(namespace)).size === 0) await beforeDrop(namespace);
       const outcome = await pointers.dropNamespace(namespace);
       if (outcome === 'missing') throw noSuchNamespace(namespace);
@@ -84,6 +84,3 @@ export function namespaceCalls(
     },
   };
 }
-
-const noSuchNamespace = (namespace: string) =>
-  new CatalogError('NoSuchNamespaceException', `Namespace does not exist: ${namespace}`);

@@ -9,6 +9,7 @@ import type {
 } from '@signaldb/iceberg';
 import {
   applyUpdates,
+  badRequest,
   CatalogError,
   checkName,
   checkReferences,
@@ -27,7 +28,7 @@ import {
 import { CatalogNames, keepsChanging, swapAttemptsMax } from './catalog-names.ts';
 import { writeFolderNote } from './folder-notes.ts';
 import { withImportedNames } from './imported-names.ts';
-import { createMetadataFiles, type MetadataFiles } from './metadata-files.ts';
+import { createMetadataFiles, type MetadataFiles, type MetadataFilesOptions } from './metadata-files.ts';
 import { namespaceCalls } from './namespaces.ts';
 import type { PointerChange } from './pointers.ts';
 import { type PurgeOptions, Purges } from './purges.ts';
@@ -35,16 +36,9 @@ import { viewCalls } from './server-views.ts';
 import { messageOf } from './store-failure.ts';
 import { TableUuids } from './table-uuids.ts';
 
-export interface CatalogOptions extends PurgeOptions {
+export interface CatalogOptions extends PurgeOptions, MetadataFilesOptions {
   /** Sent to clients with each table. It tells them how to reach the store (`s3.endpoint`, …). */
   readonly clientConfig?: Properties;
-  /** The size limit of a metadata file. Default: a sixth of the heap, and 64 MiB at most. */
-  readonly metadataBytesMax?: number;
-  /**
-   * Called with the location of each metadata file before it is written. If nothing refers to the file later, the
-   * commit has failed.
-   */
-  readonly beforeWrite?: (location: string) => Promise<void>;
   /** Called before a table or namespace is dropped. If it fails, nothing is dropped. */
   readonly beforeDrop?: (drop: Drop) => Promise<void>;
   /** A sentence for errors about a damaged table, which says what an operator can do. */
@@ -77,10 +71,7 @@ interface PreparedCommit extends PointerChange {
  * The server's side of an Iceberg catalog. It checks requirements, applies updates, writes metadata files and moves
  * pointers.
  */
-export function createCatalog(options: CatalogOptions): Catalog {
-  const folders = createTableFolders(options.store);
-  return new ServerCatalog(options, folders, createMetadataFiles(options.store, options)).asCatalog();
-}
+export const createCatalog = (options: CatalogOptions): Catalog => new ServerCatalog(options).asCatalog();
 
 const folderOf = ({ 'table-uuid': uuid, location }: TableMetadata) => ({ uuid, location });
 
@@ -93,13 +84,13 @@ class ServerCatalog {
   private readonly uuids: TableUuids;
   private readonly now: () => number;
 
-  constructor(options: CatalogOptions, folders: TableFolders, files: MetadataFiles) {
+  constructor(options: CatalogOptions) {
     this.options = options;
     this.names = new CatalogNames(options);
-    this.folders = folders;
-    this.files = files;
+    this.folders = createTableFolders(options.store);
+    this.files = createMetadataFiles(options.store, options);
     this.purges = new Purges(options);
-    this.uuids = new TableUuids(options, files);
+    this.uuids = new TableUuids(options, this.files);
     this.now = options.now ?? Date.now;
   }
 
@@ -140,35 +131,22 @@ class ServerCatalog {
   /** The table is in the catalog, so it wasn't dropped. Reporting it as missing would hide its rows. */
   private damaged(namespace: string, table: string, cause: unknown): CatalogError {
     const { repairAdvice = 'Restore the file from a backup' } = this.options;
-    return new CatalogError(
-      'TableDamagedException',
-      `Table ${namespace}.${table} is damaged. ${messageOf(cause)}. ${repairAdvice}`,
-      {
-        cause,
-      },
-    );
+    const message = `Table ${namespace}.${table} is damaged. ${messageOf(cause)}. ${repairAdvice}`;
+    return new CatalogError('TableDamagedException', message, { cause });
   }
 
   private async createTable(namespace: string, request: CreateTableRequest): Promise<LoadTableResult> {
-    checkName(request.name, 'table');
-    await this.names.expectNamespace(namespace);
-    await this.names.expectFree('table', namespace, request.name);
+    await this.names.expectAvailable('table', namespace, request.name);
     const uuid = request['stage-create'] ? this.uuids.stage() : randomUUID();
     const location = this.folders.locationOf(namespace, request.name, uuid, request.location);
     if (request.location) await this.names.expectOwnFolder(namespace, request.name, { uuid, location });
     const metadata = newTableMetadata(request, { uuid, location, nowMs: this.now() });
     this.checkUris(namespace, metadata);
     if (request['stage-create']) return { metadata, ...this.clientConfig() };
-    return this.publishNew(namespace, request.name, metadata);
-  }
-
-  private async publishNew(namespace: string, name: string, metadata: TableMetadata): Promise<LoadTableResult> {
-    const next = await this.files.write(metadata, undefined);
-    if (await this.names.swap([{ namespace, table: name, expected: null, next }])) return this.result(next, metadata);
-    await this.files.discard([next]);
-    await this.names.expectNamespace(namespace);
-    await this.names.expectFree('table', namespace, name);
-    throw keepsChanging('table', { namespace, name });
+    return this.result(
+      await this.names.publish('table', { namespace, name: request.name }, this.files, metadata),
+      metadata,
+    );
   }
 
   private async commitTable(id: TableIdentifier, request: CommitRequest): Promise<LoadTableResult> {
@@ -186,8 +164,7 @@ class ServerCatalog {
 
   private async commitTransaction(commits: readonly TableCommit[]): Promise<void> {
     const names = new Set(commits.map(({ identifier: { namespace, name } }) => JSON.stringify([namespace, name])));
-    if (names.size < commits.length)
-      throw new CatalogError('BadRequestException', 'The transaction names a table twice: put its changes together');
+    if (names.size < commits.length) throw badRequest('The transaction names a table twice: put its changes together');
     for (let attempt = 1; !(await this.tryTransaction(commits)); attempt++)
       if (attempt === swapAttemptsMax)
         throw new CatalogError('CommitFailedException', 'A table of the transaction keeps changing, try again');
@@ -226,10 +203,7 @@ class ServerCatalog {
     const changed = await withImportedNames(this.options.store, base, applyUpdates(base, request.updates, this.now()));
     if (changed === base) return { ...pointer, expected: expected!, next: expected!, metadata: base, outdated: [] };
     if (changed['table-uuid'] !== base['table-uuid'])
-      throw new CatalogError(
-        'BadRequestException',
-        `The UUID of ${namespace}.${name} can't be changed: only a new table can be assigned one`,
-      );
+      throw badRequest(`The UUID of ${namespace}.${name} can't be changed: only a new table can be assigned one`);
     this.checkUris(namespace, changed, urisOf(base));
     if (changed.location !== base.location) {
       await this.names.expectOwnFolder(namespace, name, folderOf(changed));
@@ -248,9 +222,7 @@ class ServerCatalog {
 
   /** Creates a staged table. */
   private async applyCreation({ namespace, name }: TableIdentifier, request: CommitRequest): Promise<TableMetadata> {
-    checkName(name, 'table');
-    await this.names.expectNamespace(namespace);
-    await this.names.expectFree('table', namespace, name);
+    await this.names.expectAvailable('table', namespace, name);
     checkRequirements(undefined, request.requirements);
     const uuid = randomUUID();
     const location = this.folders.locationOf(namespace, name, uuid);
@@ -258,7 +230,7 @@ class ServerCatalog {
     this.checkUris(namespace, metadata);
     if (metadata.location !== location) await this.names.expectOwnFolder(namespace, name, folderOf(metadata));
     if (metadata.schemas.length === 0 || metadata['default-spec-id'] < 0 || metadata['default-sort-order-id'] < 0) {
-      throw new CatalogError('BadRequestException', 'A new table needs a schema, a partition spec and a sort order');
+      throw badRequest('A new table needs a schema, a partition spec and a sort order');
     }
     if (metadata['table-uuid'] !== uuid) await this.uuids.expectUnused(namespace, metadata['table-uuid']);
     return metadata;

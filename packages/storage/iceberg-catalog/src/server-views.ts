@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { CommitViewRequest, CreateViewRequest, LoadViewResult, ViewCatalog } from '@signaldb/iceberg';
 import {
+  badRequest,
   CatalogError,
-  checkName,
   checkSchema,
   commitToView,
   isCatalogError,
@@ -15,7 +15,7 @@ import {
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { type CatalogNames, keepsChanging, swapAttemptsMax } from './catalog-names.ts';
-import { createFilesOf, type MetadataFiles, type MetadataFilesOptions } from './metadata-files.ts';
+import { createFilesOf, type MetadataFilesOptions } from './metadata-files.ts';
 import type { PointerStore } from './pointers.ts';
 import { expectViewVersion } from './rest/rest-requests.ts';
 
@@ -39,11 +39,17 @@ export function viewCalls(options: ViewCallsOptions): ViewCatalog {
     metadata,
   });
 
+  async function readOwn(namespace: string, location: string): Promise<ViewMetadata> {
+    const metadata = await files.read(location);
+    folders.checkLocation(namespace, metadata.location);
+    return metadata;
+  }
+
   async function load(namespace: string, view: string): Promise<LoadViewResult> {
     for (let before: string | undefined; ; ) {
       const location = await names.expect('view', namespace, view);
       try {
-        return result(location, await readOwn(files, folders, namespace, location));
+        return result(location, await readOwn(namespace, location));
       } catch (error) {
         // A commit may have moved the pointer and deleted the old file in the meantime.
         if (isCatalogError(error, 'ServiceUnavailableException') || location === before) throw damaged(error);
@@ -52,14 +58,8 @@ export function viewCalls(options: ViewCallsOptions): ViewCatalog {
     }
   }
 
-  async function publish(namespace: string, name: string, metadata: ViewMetadata): Promise<LoadViewResult> {
-    const next = await files.write(metadata, undefined);
-    if (await names.swap([{ namespace, table: name, expected: null, next }])) return result(next, metadata);
-    await files.discard([next]);
-    await names.expectNamespace(namespace);
-    await names.expectFree('view', namespace, name);
-    throw keepsChanging('view', { namespace, name });
-  }
+  const publish = async (namespace: string, name: string, metadata: ViewMetadata): Promise<LoadViewResult> =>
+    result(await names.publish('view', { namespace, name }, files, metadata), metadata);
 
   return {
     async listViews(namespace) {
@@ -71,9 +71,7 @@ export function viewCalls(options: ViewCallsOptions): ViewCatalog {
     viewExists: async (namespace, view) => (await names.find('view', namespace, view)) !== null,
     async createView(namespace: string, request: CreateViewRequest) {
       const { name, location: wanted } = request;
-      checkName(name, 'table');
-      await names.expectNamespace(namespace);
-      await names.expectFree('view', namespace, name);
+      await names.expectAvailable('view', namespace, name);
       const uuid = randomUUID();
       const location = folders.locationOf(namespace, name, uuid, wanted);
       if (wanted) await names.expectOwnFolder(namespace, name, { uuid, location });
@@ -108,11 +106,9 @@ export function viewCalls(options: ViewCallsOptions): ViewCatalog {
     },
     renameView: (from, to) => names.rename('view', from, to),
     async registerView(namespace, name, location) {
-      checkName(name, 'table');
-      await names.expectNamespace(namespace);
-      await names.expectFree('view', namespace, name);
+      await names.expectAvailable('view', namespace, name);
       folders.checkLocation(namespace, location);
-      const found = await readOwn(files, folders, namespace, location);
+      const found = await readOwn(namespace, location);
       expectComplete(found);
       // The file stays the client's: this view gets one of its own, which is deleted with it.
       return publish(namespace, name, found);
@@ -126,19 +122,8 @@ function expectComplete({ schemas, versions }: ViewMetadata): void {
   for (const version of versions) {
     expectViewVersion(version);
     if (schemas.every((schema) => schema['schema-id'] !== version['schema-id']))
-      throw new CatalogError('BadRequestException', `Version ${version['version-id']} of the view has no schema`);
+      throw badRequest(`Version ${version['version-id']} of the view has no schema`);
   }
-}
-
-async function readOwn(
-  files: MetadataFiles<ViewMetadata>,
-  folders: TableFolders,
-  namespace: string,
-  location: string,
-): Promise<ViewMetadata> {
-  const metadata = await files.read(location);
-  folders.checkLocation(namespace, metadata.location);
-  return metadata;
 }
 
 /** The view is in the catalog, so it wasn't dropped. */

@@ -9,6 +9,7 @@ import {
 } from '@signaldb/iceberg';
 import type { ObjectStat, ObjectStore } from '@signaldb/object-store';
 import type { NamedKind } from './catalog-names.ts';
+import { noSuch, noSuchNamespace } from './catalog-names.ts';
 import { createFilesOf, createMetadataFiles } from './metadata-files.ts';
 import { messageOf } from './store-failure.ts';
 
@@ -45,13 +46,12 @@ export function createStoredCatalog(store: ObjectStore): StoredCatalog {
     // The record is written a moment after a table was created, perhaps in place of one that was dropped.
     if (locations.length === 0 && (await hasFiles(store, folderPrefix(namespace, name))))
       throw unclear(`${namespace}.${name} may have been created just before the control plane stopped`);
-    if (kind === 'view') throw new CatalogError('NoSuchViewException', `View does not exist: ${namespace}.${name}`);
-    throw new CatalogError('NoSuchTableException', `Table does not exist: ${namespace}.${name}`);
+    throw noSuch(kind, { namespace, name });
   }
 
   async function list(kind: NamedKind, namespace: string): Promise<string[]> {
     const recorded = await namespaceOf(namespace);
-    if (!recorded) throw new CatalogError('NoSuchNamespaceException', `Namespace does not exist: ${namespace}`);
+    if (!recorded) throw noSuchNamespace(namespace);
     const names: string[] = [];
     for (let i = 0; i < recorded.tables.length; i += listedAtOnce) {
       const some = recorded.tables.slice(i, i + listedAtOnce);

@@ -2,7 +2,7 @@
 // for a new table would get these rows.
 
 import { createHash, randomUUID } from 'node:crypto';
-import { CatalogError, isCatalogError, isViewFile } from '@signaldb/iceberg';
+import { badRequest, isCatalogError, isViewFile } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import type { MetadataFiles } from './metadata-files.ts';
 import type { PointerStore } from './pointers.ts';
@@ -50,11 +50,7 @@ export class TableUuids {
     // A drop writes its note first, so this order finds a table that is being dropped.
     const owner =
       (await this.#tableWith(namespace, uuid)) ?? ((await this.#isRetired(namespace, uuid)) && 'a dropped table');
-    if (owner)
-      throw new CatalogError(
-        'BadRequestException',
-        `The UUID ${uuid} belongs to ${owner}: give the new table another one`,
-      );
+    if (owner) throw badRequest(`The UUID ${uuid} belongs to ${owner}: give the new table another one`);
   }
 
   async #tableWith(namespace: string, uuid: string): Promise<string | undefined> {

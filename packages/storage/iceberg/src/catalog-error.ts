@@ -48,3 +48,6 @@ export class CatalogError extends Error {
 export function isCatalogError(error: unknown, code?: CatalogErrorCode): error is CatalogError {
   return error instanceof CatalogError && (code === undefined || error.code === code);
 }
+
+export const badRequest = (message: string): CatalogError => new CatalogError('BadRequestException', message);
+export const invalid = (message: string): CatalogError => new CatalogError('ValidationException', message);

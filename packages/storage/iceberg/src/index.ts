@@ -39,7 +39,13 @@ export { requireSpecs } from './catalog/partition-spec-requirements.ts';
 export { createRestCatalogClient, type RestCatalogClientOptions } from './catalog/rest-client.ts';
 export { errorBody, parseBody } from './catalog/rest-json.ts';
 export { summarizeTables, type TableSummary } from './catalog/table-summaries.ts';
-export { CatalogError, type CatalogErrorCode, catalogErrorStatus, isCatalogError } from './catalog-error.ts';
+export {
+  badRequest,
+  CatalogError,
+  type CatalogErrorCode,
+  catalogErrorStatus,
+  isCatalogError,
+} from './catalog-error.ts';
 export { type AppendFilesOptions, type AppendFilesResult, appendFiles } from './commit/append-files.ts';
 export { changeKeyProperty, changeTable } from './commit/change-table.ts';
 export { commitWithRetry, type RetryOptions } from './commit/commit-loop.ts';

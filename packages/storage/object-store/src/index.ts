@@ -8,6 +8,7 @@ export {
   type GetOptions,
   ifPresent,
   isNotFound,
+  keyInStore,
   type ListOptions,
   type ObjectBody,
   type ObjectStat,

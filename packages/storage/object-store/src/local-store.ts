@@ -15,6 +15,7 @@ import {
   unlink,
 } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { succeeds } from '@signaldb/runtime/async';
 import { checkKey, checkPrefix } from './keys.ts';
 import { localError } from './local-errors.ts';
 import {
@@ -64,11 +65,8 @@ export function createLocalStore(options: LocalStoreOptions): ObjectStore {
   async function openFolder(): Promise<void> {
     if (!isOpen) await makeFolder(dir);
     isOpen = true;
-    const isThere = await stat(dir).then(
-      (found) => found.isDirectory(),
-      () => false,
-    );
-    if (!isThere)
+    const found = await stat(dir).catch(() => undefined);
+    if (!found?.isDirectory())
       throw new ObjectStoreError(
         'UNAVAILABLE',
         `the folder of the object store has disappeared: ${dir}; mount or restore it`,
@@ -127,11 +125,7 @@ export function createLocalStore(options: LocalStoreOptions): ObjectStore {
   async function deleteEmptyFolders(paths: readonly string[]): Promise<void> {
     for (let folder of new Set(paths.map(dirname))) {
       for (; folder.length > dir.length; folder = dirname(folder)) {
-        const isDeleted = await rmdir(folder).then(
-          () => true,
-          () => false,
-        );
-        if (!isDeleted) break;
+        if (!(await succeeds(rmdir(folder)))) break;
       }
     }
   }
@@ -269,12 +263,7 @@ export function createLocalStore(options: LocalStoreOptions): ObjectStore {
   };
 }
 
-async function exists(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
-  );
-}
+const exists = (path: string): Promise<boolean> => succeeds(stat(path));
 
 async function writeWhole(path: string, bytes: Uint8Array, fsync: boolean): Promise<void> {
   await using file = await open(path, 'wx');

@@ -134,3 +134,12 @@ export async function readString(store: ObjectStore, key: string): Promise<strin
   const bytes = await ifPresent(store.get(key));
   return bytes && Buffer.from(bytes).toString();
 }
+
+/** The key of a URI, or undefined if it isn't in the store. */
+export function keyInStore(store: Pick<ObjectStore, 'keyOf'>, uri: string): string | undefined {
+  try {
+    return store.keyOf(uri);
+  } catch {
+    return undefined;
+  }
+}

@@ -25,7 +25,7 @@ export interface S3Client {
 
 /** @throws ObjectStoreError INVALID_CONFIGURATION */
 export function parseEndpoint(text: string): URL {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const url = URL.parse(text);
   if (!url || !/^https?:$/.test(url.protocol) || url.pathname !== '/') {
     throw new ObjectStoreError(
       'INVALID_CONFIGURATION',

@@ -31,15 +31,13 @@ export async function uploadInParts(upload: MultipartUpload): Promise<void> {
   const uploadId = await call(() => client.initiateNewMultipartUpload(bucket, name, headers));
   try {
     const etags: { part: number; etag: string }[] = [];
-    const file = await open(path);
-    try {
+    {
+      await using file = await open(path);
       for (let offset = 0; offset < size; offset += partBytes) {
         const bytes = await readExactly(file, offset, Math.min(partBytes, size - offset));
         const part = etags.length + 1;
         etags.push({ part, etag: await call(() => putPart(upload, uploadId, part, bytes)) });
       }
-    } finally {
-      await file.close();
     }
     let isRepeated = false;
     await call(async () => {

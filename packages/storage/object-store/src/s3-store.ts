@@ -1,13 +1,12 @@
 import { createWriteStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
-import { pipeline } from 'node:stream/promises';
+import { finished, pipeline } from 'node:stream/promises';
 import { checkKey, checkPrefix, isValidKey, staysInStore } from './keys.ts';
 import {
   type CallOptions,
   type GetOptions,
   type ObjectBody,
-  type ObjectStat,
   type ObjectStore,
   ObjectStoreError,
 } from './object-store.ts';
@@ -58,6 +57,8 @@ export interface S3StoreOptions {
   readonly partBytesMax?: number | undefined;
 }
 
+type ListedObject = { name?: string; size: number; lastModified: Date };
+
 const listPageMax = 1000;
 const cleanUpMsMax = 5000;
 
@@ -77,7 +78,7 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
     ...options.retry,
   };
   const partBytesMax = options.partBytesMax ?? 64 * 2 ** 20;
-  const region = options.region ?? 'us-east-1';
+  const { region = 'us-east-1', pathStyle = true } = options;
   const transport = createS3Transport({
     secure: endpoint.protocol === 'https:',
     connectionsMax: options.connectionsMax ?? 32,
@@ -86,7 +87,7 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
   const { client, renewCredentials } = createS3Client({
     endpoint,
     region,
-    pathStyle: options.pathStyle ?? true,
+    pathStyle,
     partBytesMax,
     credentials: options.credentials ?? { accessKey, secretKey, sessionToken },
     transport,
@@ -140,10 +141,12 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
       [200],
       region,
     );
-    await drain(response);
+    await finished(response.resume()); // The body isn't needed, but its socket has to be released.
   }
 
-  async function put(name: string, body: ObjectBody, o: CallOptions | undefined): Promise<void> {
+  async function put(key: string, body: ObjectBody, o?: CallOptions): Promise<void> {
+    o?.signal?.throwIfAborted();
+    const name = nameOf(key);
     if (body instanceof Uint8Array) return call('put', name, o, () => putOnce(name, asBuffer(body), {}));
     const { path } = body;
     const { size } = await stat(path).catch((error) => {
@@ -173,10 +176,7 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
   }
 
   return {
-    put: async (key, body, o) => {
-      o?.signal?.throwIfAborted();
-      await put(nameOf(key), body, o);
-    },
+    put,
 
     putIfAbsent: (key, body, o) => {
       const name = nameOf(key);
@@ -239,8 +239,9 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
         const page = await call('list', listed, o, () =>
           client.listObjectsV2Query(bucket, listed, token, '', listPageMax, ''),
         );
-        for (const item of page.objects as { name?: string; size: number; lastModified: Date }[]) {
-          if (item.name !== undefined && isListed(item.name.slice(prefix.length))) yield toStat(item.name, item);
+        for (const { name, size, lastModified: modified } of page.objects as ListedObject[]) {
+          const key = name?.slice(prefix.length);
+          if (key !== undefined && isListed(key)) yield { key, size, modified };
         }
         token = page.isTruncated ? page.nextContinuationToken : '';
       } while (token !== '');
@@ -295,17 +296,7 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
       transport.agent.destroy();
     },
 
-    signer:
-      credentials &&
-      createS3Signer({
-        ...options,
-        endpoint,
-        region,
-        pathStyle: options.pathStyle ?? true,
-        bucket,
-        prefix,
-        credentials,
-      }),
+    signer: credentials && createS3Signer({ ...options, endpoint, region, pathStyle, bucket, prefix, credentials }),
   };
 
   async function open(attempt: Attempt): Promise<void> {
@@ -320,10 +311,6 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
     await client.makeBucket(bucket, region).catch((error) => {
       if (!/^BucketAlready/.test(error?.code)) throw error;
     });
-  }
-
-  function toStat(name: string, item: { size: number; lastModified: Date }): ObjectStat {
-    return { key: name.slice(prefix.length), size: item.size, modified: item.lastModified };
   }
 }
 
@@ -344,11 +331,5 @@ function checkLength(response: IncomingMessage, received: number): void {
   const announced = response.headers['content-length'];
   if (announced !== undefined && Number(announced) !== received) {
     throw new ObjectStoreError('UNAVAILABLE', `the answer ended after ${received} of ${announced} bytes`);
-  }
-}
-
-async function drain(response: IncomingMessage): Promise<void> {
-  for await (const _ of response) {
-    // The answer isn't needed, but its socket has to be released.
   }
 }

@@ -3,7 +3,7 @@ import type { ControlPlane } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { type CopyOffer, isRecovered, type LogEnd, type LogEntry } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
-import { pause } from '@signaldb/runtime/async';
+import { pause, succeeds } from '@signaldb/runtime/async';
 import type { KeptCopies } from './kept-copies.ts';
 import type { KeptCopy } from './kept-copy.ts';
 import { createLostRecords, type LostRecordsOptions } from './lost-records.ts';
@@ -131,10 +131,8 @@ export function watchLostOwners(o: LostOwnersOptions): LostOwners {
   async function passOn(log: Pick<CopyOffer, 'logId' | 'copiesEpoch'>): Promise<void> {
     let isPassedOn = false;
     for (const untilMs = performance.now() + retryMs; performance.now() < untilMs && !stop.signal.aborted; ) {
-      isPassedOn ||= await controlPlane.offerCopy({ ...log, holderId: membership.serviceId, lastLsn: 0 }).then(
-        () => true,
-        () => false, // the others may not have offered their copies yet
-      );
+      // This fails if the others haven't offered their copies yet.
+      isPassedOn ||= await succeeds(controlPlane.offerCopy({ ...log, holderId: membership.serviceId, lastLsn: 0 }));
       await pause(checkMs, stop.signal);
     }
     if (isPassedOn) logger.warn({ logId: log.logId }, 'another holder of a copy recovers the log');

@@ -1,14 +1,10 @@
-/** Numbers the batches of a stream under each idempotency key, starting with 0. */
-export interface BatchNumbers {
-  next(key: string): number;
-}
-
 /**
+ * Numbers the batches of a stream under each idempotency key, starting with 0.
  * Remembers the keys that were used last: `keysMax` at most, and nine tenths of that at least. If a key returns after so
  * many others, its numbers start with 0 again. Its batches are then compared with the first ones, and refused if they
  * differ.
  */
-export function createBatchNumbers(keysMax = 10_000): BatchNumbers {
+export function createBatchNumbers(keysMax = 10_000): { next(key: string): number } {
   const numbers = new Map<string, number>();
   return {
     next: (key) => {

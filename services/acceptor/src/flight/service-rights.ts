@@ -8,12 +8,8 @@ export function withRights(service: Partial<FlightService>): Partial<FlightServi
   const { doPut, doExchange } = service;
   return {
     ...service,
-    ...(doPut && {
-      doPut: (messages, context) => doPut.call(service, messages, writing(context)),
-    }),
-    ...(doExchange && {
-      doExchange: (messages, context) => doExchange.call(service, messages, writing(context)),
-    }),
+    ...(doPut && { doPut: (messages, context) => doPut.call(service, messages, writing(context)) }),
+    ...(doExchange && { doExchange: (messages, context) => doExchange.call(service, messages, writing(context)) }),
   };
 }
 

@@ -1,8 +1,9 @@
+import { addAbortListener } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ControlPlane, type FlightClients, type Membership, rendezvous } from '@signaldb/cluster';
 import type { LogBehind, LogStreamAck, LsnRange, ServiceEntry } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
-import { aborted, createBackoff } from '@signaldb/runtime/async';
+import { aborted, createBackoff, orAfter } from '@signaldb/runtime/async';
 import type { Log } from '@signaldb/wal';
 import type { Coverage } from './coverage.ts';
 import type { Cut } from './live-buffer.ts';
@@ -242,13 +243,9 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
 
 /** Waits for the next change of the cluster, the signal, or a time limit, whichever comes first. */
 async function changeOf(membership: Membership, signal: AbortSignal, ms: number): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const wake = () => resolve();
-  const stop = membership.onChange(wake);
-  const timer = setTimeout(wake, ms);
-  signal.addEventListener('abort', wake, { once: true });
-  await promise;
+  const { promise, resolve } = Promise.withResolvers<unknown>();
+  const stop = membership.onChange(resolve);
+  using _ = addAbortListener(signal, resolve);
+  await orAfter(promise, ms);
   stop();
-  clearTimeout(timer);
-  signal.removeEventListener('abort', wake);
 }

@@ -1,7 +1,6 @@
+import { addAbortListener } from 'node:events';
 import type { ArrowMeter } from '@signaldb/cluster';
-import type { RequestEncoding } from '@signaldb/otlp-rows';
 import { WakeUp } from '@signaldb/runtime';
-import type { SignalName } from '@signaldb/tables';
 import type { Log } from '@signaldb/wal';
 import { createGatherer, type Gatherer, type StagedRows, type TableBatch } from './gatherer.ts';
 
@@ -29,17 +28,12 @@ export interface BatchLimits {
  */
 export interface LiveBuffer {
   /** Decodes a request. The caller must append it to the WAL at once, and then commit it or roll it back. */
-  stage(tenant: string, signal: SignalName, body: Uint8Array, encoding: RequestEncoding): StagedRows;
+  stage: Gatherer['stage'];
   /**
    * Does the same in short parts. Only one request at a time can be decoded like this. Everything else may be called
    * between the parts. If that needs the rows, decoding starts again from the beginning.
    */
-  stageInParts(
-    tenant: string,
-    signal: SignalName,
-    body: Uint8Array,
-    encoding: RequestEncoding,
-  ): Generator<void, StagedRows>;
+  stageInParts: Gatherer['stageInParts'];
   /** Adds a batch that was just appended to the WAL. */
   add: Gatherer['add'];
   /** Starts to keep rows. Returns the first LSN that is kept. */
@@ -201,22 +195,17 @@ export function createLiveBuffer(limits: BatchLimits, log: Pick<Log, 'nextLsn'>,
       due();
     },
     next: async (signal) => {
-      const stop = () => changed.wake();
-      signal.addEventListener('abort', stop, { once: true });
-      try {
-        for (;;) {
-          signal.throwIfAborted();
-          if (gatherer === undefined) return undefined;
-          if (queue.length === 0 && isDue) cut();
-          const first = queue.shift();
-          if (first) {
-            queueBytes -= bytesOf.get(first)!;
-            return first;
-          }
-          await changed.next;
+      using _ = addAbortListener(signal, () => changed.wake());
+      for (;;) {
+        signal.throwIfAborted();
+        if (gatherer === undefined) return undefined;
+        if (queue.length === 0 && isDue) cut();
+        const first = queue.shift();
+        if (first) {
+          queueBytes -= bytesOf.get(first)!;
+          return first;
         }
-      } finally {
-        signal.removeEventListener('abort', stop);
+        await changed.next;
       }
     },
     isValid: (made) => valid.has(made),

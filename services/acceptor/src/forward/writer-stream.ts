@@ -115,17 +115,8 @@ function* messagesOf(
   areAwaited: WriterStreamOptions['isAwaited'],
   bytesOf: (message: LogStreamMessage) => Uint8Array,
 ): Generator<FlightMessage> {
-  for (const {
-    tenant,
-    table: tableName,
-    tableUuid,
-    batch,
-    firstLsn,
-    lastLsn,
-    runs,
-    acceptedMs,
-    ...rows
-  } of cut.batches) {
+  for (const rows of cut.batches) {
+    const { tenant, table: tableName, tableUuid, batch, firstLsn, lastLsn, runs, acceptedMs } = rows;
     const repeatKeys = runs.flatMap(([lsn]) =>
       (rows.repeatKeys.get(lsn) ?? []).map((key): [number, string] => [lsn, key]),
     );

@@ -1,8 +1,9 @@
-import { openConfiguredStore, type StoreConfig } from '@signaldb/object-store';
+import { openConfiguredStore } from '@signaldb/object-store';
 import { openDataFolder, programCall, z } from '@signaldb/runtime';
 import type { FlowctlConfig } from '../config.ts';
 import { hasOwnState, isOfNode, restoredFileIn } from '../journal/state-files.ts';
 import { restoreState } from './restore-state.ts';
+import type { BackupCommandOptions } from './run-backup.ts';
 import { salvageState } from './salvage-state.ts';
 
 export const restoreDescription = "rebuilds the control plane's state from its readable parts and the object store";
@@ -18,13 +19,7 @@ export const restoreSettings = {
     ),
 };
 
-export interface RestoreCommandOptions {
-  readonly dataDir: string;
-  /** The folder of the state within the data folder. Default: the data folder itself. */
-  readonly stateFolder?: string;
-  readonly store: StoreConfig;
-  /** The object store, unless another one is configured. */
-  readonly defaultStoreDir: string;
+export interface RestoreCommandOptions extends Omit<BackupCommandOptions, 'flowctl'> {
   readonly apply: boolean;
   readonly ifEmpty: boolean;
   readonly flowctl: Pick<FlowctlConfig, 'nodes'>;

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type Logger, programVersion } from '@signaldb/runtime';
+import { programVersion } from '@signaldb/runtime';
 import { createSteadyClock, type Log, openLog, WalError } from '@signaldb/wal';
 import type { Command, Outcome } from '../state/command.ts';
 import type { DurableMachine } from '../state/machine.ts';
@@ -13,11 +13,7 @@ import { noteAnnounced, recordKind } from './journal-record.ts';
 import { damagedState, type RecoverOptions, recoverState } from './recover-state.ts';
 import { writeSnapshot } from './snapshot-file.ts';
 
-export interface EmbeddedMachineOptions {
-  readonly dir: string;
-  readonly logger: Logger;
-  /** The command that repairs the folder, for error messages. */
-  readonly restoreCommand: string;
+export interface EmbeddedMachineOptions extends RecoverOptions {
   /** After this many commands, a snapshot is written and the journal is trimmed. */
   readonly snapshotEveryCommands: number;
   /** The setting `flowctl.confirmedDate`. */
@@ -35,26 +31,19 @@ const journalSegmentBytesMax = 4 * 2 ** 20;
  * @throws StartupError if something that was acknowledged is missing or unreadable, because an incomplete state would
  * lose tables silently; or if the clock seems to be wrong
  */
-export async function openEmbeddedMachine({
-  dir,
-  logger,
-  restoreCommand,
-  snapshotEveryCommands,
-  confirmedDate,
-  onFatal,
-}: EmbeddedMachineOptions): Promise<DurableMachine> {
+export async function openEmbeddedMachine(options: EmbeddedMachineOptions): Promise<DurableMachine> {
+  const { dir, logger, restoreCommand, snapshotEveryCommands, confirmedDate, onFatal } = options;
   await mkdir(dir, { recursive: true });
   const mark = await openAcknowledgedMark(join(dir, 'acknowledged'));
-  const recovery = { dir, logger, restoreCommand };
   const steadyMs = createSteadyClock();
   let aheadMs = 0;
   const now = () => steadyMs() + aheadMs;
-  const log = await openJournal(recovery, mark.lsn, now).catch(async (error) => {
+  const log = await openJournal(options, mark.lsn, now).catch(async (error) => {
     await mark.close();
     throw error;
   });
   const recover = async () => {
-    const found = await orDamagedState(recoverState(log, recovery), restoreCommand);
+    const found = await orDamagedState(recoverState(log, options), restoreCommand);
     checkClock({ ...found, confirmedDate });
     return found;
   };

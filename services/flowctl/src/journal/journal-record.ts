@@ -1,3 +1,4 @@
+import type { LogRecord } from '@signaldb/wal';
 import type { Command } from '../state/command.ts';
 import { unknownPart } from '../state/known-command.ts';
 
@@ -28,13 +29,7 @@ export type JournalRecord =
   | { readonly kind: 'metadata-file'; readonly name: string };
 
 /** @throws UnknownRecordError for a record that only a newer version can have written */
-export function parseJournalRecord({
-  kind,
-  payload,
-}: {
-  readonly kind: number;
-  readonly payload: Uint8Array;
-}): JournalRecord {
+export function parseJournalRecord({ kind, payload }: Pick<LogRecord, 'kind' | 'payload'>): JournalRecord {
   return recordOf(kind, () => JSON.parse(Buffer.from(payload).toString('utf8')));
 }
 

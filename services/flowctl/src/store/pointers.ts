@@ -1,4 +1,5 @@
 import type { ObjectStore } from '@signaldb/object-store';
+import { keyInStore } from '@signaldb/object-store';
 import type { FlowState } from '../state/state.ts';
 
 /** A table and the URI of its current metadata file. */
@@ -15,11 +16,4 @@ export function pointersOf(namespaces: FlowState['namespaces']): TablePointer[] 
 }
 
 /** Whether a URI is within the configured object store. */
-export function isIn(store: ObjectStore, uri: string): boolean {
-  try {
-    store.keyOf(uri);
-    return true;
-  } catch {
-    return false;
-  }
-}
+export const isIn = (store: ObjectStore, uri: string): boolean => keyInStore(store, uri) !== undefined;

@@ -1,22 +1,16 @@
 import { folderOfFile, type RecordedNamespace } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { keyInStore } from '@signaldb/object-store';
 import type { FlowState } from '../state/state.ts';
 
 /** The contents of the catalog as the record has them. Locations outside of the store are left out. */
 export function recordedNamespaces(namespaces: FlowState['namespaces'], store: ObjectStore): RecordedNamespace[] {
-  const folderOf = (location: string): string | undefined => {
-    try {
-      return folderOfFile(store.keyOf(location));
-    } catch {
-      return undefined;
-    }
-  };
   return [...namespaces].map(([name, { properties, tables }]) => ({
     name,
     properties: [...properties],
     tables: [...tables].flatMap(([table, location]) => {
-      const folder = folderOf(location);
-      return folder === undefined ? [] : [[table, folder] as const];
+      const key = keyInStore(store, location);
+      return key === undefined ? [] : [[table, folderOfFile(key)] as const];
     }),
   }));
 }

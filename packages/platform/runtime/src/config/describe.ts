@@ -3,23 +3,19 @@ import type { ConfigSchema } from './define.ts';
 import { type ConfigLeaf, configLeaves, configSections, sectionDescription } from './leaves.ts';
 
 export interface DescribeConfigOptions {
-  /** Level of the section headings; default 3. */
-  readonly headingLevel?: number;
-  readonly prefix?: string;
   /** Sections (dotted) to leave out, because they are described elsewhere. */
   readonly except?: readonly string[];
 }
 
 /** The documentation of a configuration in Markdown, with one table per section. */
-export function describeConfig(schema: ConfigSchema, options: DescribeConfigOptions = {}): string {
-  const { headingLevel = 3, prefix = 'SIGNALDB_', except = [] } = options;
-  const leaves = configLeaves(schema, prefix);
+export function describeConfig(schema: ConfigSchema, { except = [] }: DescribeConfigOptions = {}): string {
+  const leaves = configLeaves(schema);
   const parts: string[] = [];
   for (const section of [[], ...configSections(schema)]) {
     const key = section.join('.');
     const own = leaves.filter(({ path }) => path.length === section.length + 1 && path.slice(0, -1).join('.') === key);
     if (own.length === 0 || except.some((name) => key === name || key.startsWith(`${name}.`))) continue;
-    if (section.length > 0) parts.push(`${'#'.repeat(headingLevel)} \`${key}\``);
+    if (section.length > 0) parts.push(`### \`${key}\``);
     const description = section.length > 0 ? sectionDescription(schema, section) : '';
     if (description) parts.push(description);
     parts.push(table(own));
@@ -38,8 +34,8 @@ function table(leaves: readonly ConfigLeaf[]): string {
  * The flags as `--help-all` prints them, each with its default and description. Those that belong to no section come first,
  * because a command's own flags are among them.
  */
-export function describeFlags(schema: ConfigSchema, prefix = 'SIGNALDB_'): string {
-  const all = configLeaves(schema, prefix);
+export function describeFlags(schema: ConfigSchema): string {
+  const all = configLeaves(schema);
   const isInSection = ({ path }: ConfigLeaf) => path.length > 1;
   const leaves = [...all.filter((leaf) => !isInSection(leaf)), ...all.filter(isInSection)];
   return flagLines(leaves);

@@ -1,5 +1,6 @@
 import { StartupError } from '../startup-error.ts';
 import type { ConfigLeaf } from './leaves.ts';
+import { variablePrefix } from './leaves.ts';
 import type { OtherServices } from './other-services.ts';
 import { readSecretFile, type Setting, unknownSetting } from './source.ts';
 
@@ -7,7 +8,7 @@ import { readSecretFile, type Setting, unknownSetting } from './source.ts';
  * Variables with SignalDB's prefix that aren't settings: the path of the configuration file, and the folder in which
  * `npm start` was called.
  */
-const reserved = ['CONFIG', 'CALLER_DIR'];
+const reserved = ['SIGNALDB_CONFIG', 'SIGNALDB_CALLER_DIR'];
 
 /** Variables that Kubernetes and Docker add to a container if there is a Service or link with SignalDB's name. */
 const serviceLink = /_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?)$/;
@@ -19,14 +20,14 @@ const serviceLinkValue = /^(tcp|udp|sctp):\/\//;
  */
 export function readEnvironment(
   environment: NodeJS.ProcessEnv,
-  prefix: string,
   leaves: readonly ConfigLeaf[],
   others: OtherServices,
   cwd: string,
 ): Setting[] {
   const settings: Setting[] = [];
+  const known = leaves.map((leaf) => leaf.environment);
   for (const [name, text] of Object.entries(environment)) {
-    if (!name.startsWith(prefix) || text === undefined || reserved.includes(name.slice(prefix.length))) continue;
+    if (!name.startsWith(variablePrefix) || text === undefined || reserved.includes(name)) continue;
     if (serviceLinkValue.test(text)) continue;
     const leaf = leaves.find((candidate) => candidate.environment === name);
     const fromFile = leaves.find((candidate) => candidate.secret && `${candidate.environment}_FILE` === name);
@@ -36,11 +37,7 @@ export function readEnvironment(
     else if (fromFile)
       settings.push({ path: fromFile.path, value: readSecretFile(text, fromFile, name, cwd), from: name });
     else if (!serviceLink.test(name) && !others.hasVariable(name))
-      throw unknownSetting(
-        name,
-        'environment variable',
-        leaves.map((candidate) => candidate.environment),
-      );
+      throw unknownSetting(name, 'environment variable', known);
   }
   return settings;
 }

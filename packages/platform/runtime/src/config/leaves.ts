@@ -2,6 +2,9 @@ import type { z } from 'zod';
 import type { Unit } from '../input/units.ts';
 import type { ConfigSchema } from './define.ts';
 
+/** The prefix of SignalDB's environment variables. */
+export const variablePrefix = 'SIGNALDB_';
+
 export type LeafType = 'string' | 'number' | 'boolean' | 'enum' | 'list' | 'map' | 'yaml';
 
 /** One setting, with all its names. */
@@ -32,22 +35,13 @@ export interface ConfigLeaf {
 }
 
 /** All settings of a schema, in the order of their definition. */
-export function configLeaves(schema: ConfigSchema, prefix = 'SIGNALDB_'): ConfigLeaf[] {
-  const leaves: ConfigLeaf[] = [];
-  visit(schema, [], (path, type) => leaves.push(toLeaf(path, type, prefix)));
-  return leaves;
+export function configLeaves(schema: ConfigSchema): ConfigLeaf[] {
+  return fieldsOf(schema).flatMap(({ path, type }) => (shapeOf(type) ? [] : [toLeaf(path, type)]));
 }
 
 /** The paths of a schema's sections, outer before inner. */
 export function configSections(schema: ConfigSchema): string[][] {
-  const sections: string[][] = [];
-  visit(
-    schema,
-    [],
-    () => {},
-    (path) => sections.push(path),
-  );
-  return sections;
+  return fieldsOf(schema).flatMap(({ path, type }) => (shapeOf(type) ? [path] : []));
 }
 
 /** A section's own description, if it has one. */
@@ -57,19 +51,12 @@ export function sectionDescription(schema: ConfigSchema, path: readonly string[]
   return metaOf(chainOf(type)).description ?? '';
 }
 
-function visit(
-  type: z.core.$ZodType,
-  path: string[],
-  onLeaf: (path: string[], type: z.core.$ZodType) => void,
-  onSection: (path: string[]) => void = () => {},
-): void {
-  for (const [name, field] of Object.entries(shapeOf(type) ?? {})) {
-    const at = [...path, name];
-    if (shapeOf(field)) {
-      onSection(at);
-      visit(field, at, onLeaf, onSection);
-    } else onLeaf(at, field);
-  }
+/** All sections and settings within a type, each section before its content. */
+function fieldsOf(section: z.core.$ZodType, above: string[] = []): { path: string[]; type: z.core.$ZodType }[] {
+  return Object.entries(shapeOf(section) ?? {}).flatMap(([name, type]) => {
+    const path = [...above, name];
+    return [{ path, type }, ...fieldsOf(type, path)];
+  });
 }
 
 function shapeOf(type: z.core.$ZodType): Record<string, z.core.$ZodType> | undefined {
@@ -102,7 +89,7 @@ function metaOf(chain: z.core.$ZodType[]): LeafMeta {
   return Object.assign({}, ...chain.map((type) => (type as z.ZodType).meta?.() ?? {}).reverse());
 }
 
-function toLeaf(path: string[], type: z.core.$ZodType, prefix: string): ConfigLeaf {
+function toLeaf(path: string[], type: z.core.$ZodType): ConfigLeaf {
   const chain = chainOf(type);
   const meta = metaOf(chain);
   const withDefault = chain.find((t) => t._zod.def.type === 'default' || t._zod.def.type === 'prefault');
@@ -113,7 +100,7 @@ function toLeaf(path: string[], type: z.core.$ZodType, prefix: string): ConfigLe
   return {
     path,
     key: path.join('.'),
-    environment: environmentName(path, prefix),
+    environment: environmentName(path),
     flag: `--${words.join('-')}`,
     ...leafType(chain.at(-1)!),
     unit: chain.at(-1)!._zod.def.type === 'number' ? (meta.unit ?? unitOf(path.at(-1)!)) : undefined,
@@ -154,8 +141,8 @@ function leafType(type: z.core.$ZodType): { type: LeafType; choices: readonly st
 }
 
 /** `['acceptor', 'otlpGrpcPort']` → `SIGNALDB_ACCEPTOR_OTLP_GRPC_PORT` */
-export function environmentName(path: readonly string[], prefix: string): string {
-  return prefix + path.flatMap(wordsOf).join('_').toUpperCase();
+export function environmentName(path: readonly string[]): string {
+  return variablePrefix + path.flatMap(wordsOf).join('_').toUpperCase();
 }
 
 /** `otlpGrpcPort` → otlp, grpc, port; `s3` and `http2` stay one word. */

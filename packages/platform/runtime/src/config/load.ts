@@ -19,8 +19,6 @@ export interface LoadConfigOptions {
   readonly env?: NodeJS.ProcessEnv;
   /** The command line's arguments without the program's name. */
   readonly argv?: readonly string[];
-  /** The prefix of environment variables. */
-  readonly prefix?: string;
   /** The folder for relative paths. Default: the folder in which the program was called. */
   readonly cwd?: string;
 }
@@ -32,16 +30,16 @@ export interface LoadConfigOptions {
  * invalid values and their sources
  */
 export function loadConfig<S extends ConfigSchema>(schema: S, options: LoadConfigOptions = {}): z.output<S> {
-  const { env = {}, argv = [], prefix = 'SIGNALDB_' } = options;
+  const { env = {}, argv = [] } = options;
   const cwd = options.cwd ?? callerDir(env);
-  const leaves = configLeaves(schema, prefix);
-  const others = otherServices(leaves, prefix);
+  const leaves = configLeaves(schema);
+  const others = otherServices(leaves);
   const flags = readFlags(argv, leaves, cwd);
-  const files = flags.configFiles.length > 0 ? flags.configFiles : [env[`${prefix}CONFIG`] ?? options.file ?? ''];
+  const files = flags.configFiles.length > 0 ? flags.configFiles : [env.SIGNALDB_CONFIG ?? options.file ?? ''];
   const pathOf = (file: string) => explained('The configuration file', file, () => resolve(cwd, typedPath(file, cwd)));
   const settings = [
     ...files.flatMap((file) => (file === '' ? [] : readConfigFile(pathOf(file), leaves, others))),
-    ...readEnvironment(env, prefix, leaves, others, cwd),
+    ...readEnvironment(env, leaves, others, cwd),
     ...flags.settings,
   ];
   return validate(schema, settings, leaves, cwd);

@@ -34,9 +34,9 @@ export interface OtherServices {
   hasVariable(name: string): boolean;
 }
 
-export function otherServices(leaves: readonly ConfigLeaf[], prefix: string): OtherServices {
+export function otherServices(leaves: readonly ConfigLeaf[]): OtherServices {
   const others = topLevelNames.filter((name) => !leaves.some(({ path }) => path[0] === name));
-  const variables = [...others, ...credentialNames].map((name) => environmentName([name], prefix));
+  const variables = [...others, ...credentialNames].map((name) => environmentName([name]));
   return {
     hasKey: (key) => others.includes(key.split('.', 1)[0]!),
     hasVariable: (name) => variables.some((variable) => name === variable || name.startsWith(`${variable}_`)),

@@ -1,5 +1,6 @@
 // Keeps the measured memory of a process and its children within the budget. The parts of the budget limit what is
 // known in advance. The guard covers the rest: garbage, threads, and what queries build while they run.
+import { addAbortListener } from 'node:events';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { ProcessMemory } from './process-memory.ts';
 
@@ -214,17 +215,12 @@ export class MemoryGuard {
     signal.throwIfAborted();
     const { promise, resolve, reject } = Promise.withResolvers<() => void>();
     const waiting: Waiting = { isQuery, sinceMs: this.#options.now(), resolve, reject };
-    const onAbort = () => {
+    this.#waiting.add(waiting);
+    using _ = addAbortListener(signal, () => {
       this.#waiting.delete(waiting);
       reject(signal.reason);
-    };
-    signal.addEventListener('abort', onAbort, { once: true });
-    this.#waiting.add(waiting);
-    try {
-      return await promise;
-    } finally {
-      signal.removeEventListener('abort', onAbort);
-    }
+    });
+    return await promise;
   }
 
   #resumeWaiting(): void {

@@ -30,17 +30,11 @@ export interface OpsServer {
  * `/readyz?exclude=NAME` leaves a check out, as in Kubernetes' own components. @throws the error of listening, such as
  * EADDRINUSE
  */
-export async function createOpsServer({
-  host = '127.0.0.1',
-  port,
-  browserGuard,
-  metrics,
-  readiness,
-  logger,
-}: OpsServerOptions): Promise<OpsServer> {
+export async function createOpsServer(options: OpsServerOptions): Promise<OpsServer> {
+  const { host = '127.0.0.1', port, browserGuard, logger } = options;
   const noteReadiness = logChanges(logger);
   const handle = (request: IncomingMessage, response: ServerResponse) => {
-    respond(request, response, metrics, readiness, noteReadiness).catch((error: unknown) => {
+    respond(request, response, options, noteReadiness).catch((error: unknown) => {
       if (!response.headersSent) response.writeHead(500, { 'content-type': 'text/plain' });
       response.end(`${error instanceof Error ? error.message : String(error)}\n`);
     });
@@ -55,8 +49,7 @@ export async function createOpsServer({
 async function respond(
   request: IncomingMessage,
   response: ServerResponse,
-  metrics: Metrics,
-  readiness: Readiness,
+  { metrics, readiness }: OpsServerOptions,
   noteReadiness: (report: ReadinessReport) => void,
 ): Promise<void> {
   const [path, query] = (request.url ?? '').split('?', 2);

@@ -64,7 +64,8 @@ export function createProbe(check: ProbeCheck, options: ProbeOptions = {}): Prob
   };
 }
 
-async function reasonOf(check: ProbeCheck, timeoutMs: number, lateReason: string): Promise<string | undefined> {
+/** Runs a check. An exception or a late result counts as a failure. */
+export async function reasonOf(check: ProbeCheck, timeoutMs: number, lateReason: string): Promise<string | undefined> {
   try {
     return await orAfter(check(), timeoutMs, lateReason);
   } catch (error) {

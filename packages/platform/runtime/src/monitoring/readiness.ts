@@ -1,4 +1,4 @@
-import { orAfter } from '@signaldb/runtime/async';
+import { reasonOf } from './probe.ts';
 
 /** Returns why the service isn't ready, or undefined if it is. An exception also means that it isn't ready. */
 export type ReadinessCheck = () => string | undefined | Promise<string | undefined>;
@@ -39,10 +39,5 @@ export function createReadiness({ timeoutMs = 2000 } = {}): Readiness {
   };
 }
 
-async function outcome(check: ReadinessCheck, timeoutMs: number): Promise<string> {
-  try {
-    return (await orAfter(check(), timeoutMs, `no answer within ${timeoutMs} ms`)) ?? 'ok';
-  } catch (error) {
-    return error instanceof Error ? error.message : String(error);
-  }
-}
+const outcome = async (check: ReadinessCheck, timeoutMs: number): Promise<string> =>
+  (await reasonOf(check, timeoutMs, `no answer within ${timeoutMs} ms`)) ?? 'ok';

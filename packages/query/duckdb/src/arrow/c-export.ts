@@ -1,7 +1,7 @@
 import { type Data, DataType, Field, Null, type RecordBatch, type Schema } from 'apache-arrow';
 import { DuckDbError } from '../error.ts';
 import { library } from '../ffi/library.ts';
-import { addressOf, cString } from '../ffi/memory.ts';
+import { addressOf, cString, pointerList } from '../ffi/memory.ts';
 import { formatOf } from './arrow-formats.ts';
 import { arrayLayout, nullableFlag, schemaLayout } from './c-schema.ts';
 
@@ -51,7 +51,7 @@ export class CExport {
       [schemaLayout.name]: this.#keep(cString(name)),
       [schemaLayout.flags]: nullable ? nullableFlag : 0,
       [schemaLayout.childCount]: children.length,
-      [schemaLayout.children]: this.#pointers(children),
+      [schemaLayout.children]: this.#keep(pointerList(children)),
       [schemaLayout.dictionary]: dictionary,
       [schemaLayout.release]: Number(library().noOperation),
     });
@@ -74,9 +74,9 @@ export class CExport {
       [arrayLayout.length]: length,
       [arrayLayout.nullCount]: nullCount,
       [arrayLayout.bufferCount]: buffers.length,
-      [arrayLayout.buffers]: this.#pointers(buffers),
+      [arrayLayout.buffers]: this.#keep(pointerList(buffers)),
       [arrayLayout.childCount]: children.length,
-      [arrayLayout.children]: this.#pointers(children),
+      [arrayLayout.children]: this.#keep(pointerList(children)),
       [arrayLayout.dictionary]: dictionary,
       [arrayLayout.release]: Number(library().noOperation),
     });
@@ -107,14 +107,6 @@ export class CExport {
     return [validity, this.#keep(data.values)];
   }
 
-  #pointers(list: readonly number[]): number {
-    const buffer = Buffer.allocUnsafeSlow(8 * Math.max(1, list.length));
-    list.forEach((pointer, i) => {
-      buffer.writeBigUInt64LE(BigInt(pointer), 8 * i);
-    });
-    return this.#keep(buffer);
-  }
-
   /**
    * Keeps the memory alive and returns its address. Small typed arrays may be on V8's heap, where they can move, so
    * they are copied.
@@ -124,11 +116,6 @@ export class CExport {
     const stable = bytes.length < 128 ? copyOf(bytes) : bytes;
     this.#kept.push(stable);
     return addressOf(stable);
-  }
-
-  /** The number of buffers and structs that are kept, for tests. */
-  get held(): number {
-    return this.#kept.length;
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Schema } from 'apache-arrow';
 import { parseError } from '../error.ts';
 import { library, type Pointer } from '../ffi/library.ts';
-import { addressOf, cell, cString } from '../ffi/memory.ts';
+import { addressOf, cell, cString, pointerList } from '../ffi/memory.ts';
 import { toSchema } from './arrow-types.ts';
 import { readSchema, releaseStruct, schemaLayout } from './c-schema.ts';
 import { refuseUnfaithful } from './refused-types.ts';
@@ -20,15 +20,7 @@ export function arrowSchemaOf(arrowOptions: Pointer, columns: readonly LogicalCo
   const out = Buffer.alloc(schemaLayout.bytes + 8);
   try {
     for (const column of columns) refuseUnfaithful(column.type, column.name);
-    throwIfError(
-      lib.to_arrow_schema(
-        arrowOptions,
-        types,
-        pointerList(names.map((name) => BigInt(addressOf(name)))),
-        columns.length,
-        out,
-      ),
-    );
+    throwIfError(lib.to_arrow_schema(arrowOptions, types, pointerList(names.map(addressOf)), columns.length, out));
     return toSchema(readSchema(addressOf(out)));
   } finally {
     releaseStruct(addressOf(out), schemaLayout.release);
@@ -55,12 +47,4 @@ export function throwIfError(error: Pointer | null): void {
   const reason = lib.error_data_has_error(error) ? (lib.error_data_message(error) as string) : undefined;
   lib.destroy_error_data(cell(error));
   if (reason !== undefined) throw parseError(reason);
-}
-
-function pointerList(pointers: readonly Pointer[]): Buffer {
-  const list = Buffer.allocUnsafeSlow(8 * Math.max(1, pointers.length));
-  pointers.forEach((pointer, i) => {
-    list.writeBigUInt64LE(pointer, 8 * i);
-  });
-  return list;
 }

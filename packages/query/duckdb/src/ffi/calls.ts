@@ -7,41 +7,27 @@ export interface Calls {
   call<T>(native: NativeFunction, ...args: readonly unknown[]): Promise<T>;
 }
 
+const onThread = <T>(native: NativeFunction, args: readonly unknown[]) =>
+  new Promise<T>((resolve, reject) => {
+    native.async(...args, (error: Error | null, value: T) => (error ? reject(error) : resolve(value)));
+  });
+
 /**
  * Runs C calls on libuv's threads, at most `slots` at a time. The pool has 4 threads by default and also serves files
  * and DNS, so long calls of queries must not fill it. Callers are served in order of arrival.
  */
-export class CallSlots implements Calls {
-  readonly #turns: Turns;
-
-  constructor(slots: number) {
-    this.#turns = new Turns({ atOnce: slots });
-  }
-
-  call<T>(native: NativeFunction, ...args: readonly unknown[]): Promise<T> {
-    return this.#turns.run(
-      () =>
-        new Promise<T>((resolve, reject) => {
-          native.async(...args, (error: Error | null, value: T) => (error ? reject(error) : resolve(value)));
-        }),
-    );
-  }
+export function callSlots(slots: number): Calls {
+  const turns = new Turns({ atOnce: slots });
+  return { call: (native, ...args) => turns.run(() => onThread(native, args)) };
 }
 
 /**
  * Runs C calls synchronously on the calling thread, for threads that have nothing else to do. This saves two thread
  * switches per call, and DuckDB needs thousands of calls to return a large result.
  */
-export class DirectCalls implements Calls {
-  readonly #before: () => void;
-
-  /** `before` is called before each call. */
-  constructor(before: () => void) {
-    this.#before = before;
-  }
-
-  async call<T>(native: NativeFunction, ...args: readonly unknown[]): Promise<T> {
-    this.#before();
-    return native(...args) as T;
-  }
-}
+export const directCalls = (beforeCall: () => void): Calls => ({
+  async call(native, ...args) {
+    beforeCall();
+    return native(...args);
+  },
+});

@@ -28,6 +28,13 @@ export function cell(value: Pointer = 0n): Buffer {
   return buffer;
 }
 
+/** Pointers as a C array outside V8's heap. It has at least one element, because C needs a valid address. */
+export function pointerList(pointers: readonly (Pointer | number)[]): Buffer {
+  const list = Buffer.allocUnsafeSlow(8 * Math.max(1, pointers.length)).fill(0);
+  for (const [i, pointer] of pointers.entries()) list.writeBigUInt64LE(BigInt(pointer), 8 * i);
+  return list;
+}
+
 /** The pointer that a C function wrote into a cell. */
 export function pointerIn(buffer: Buffer): Pointer {
   return buffer.readBigUInt64LE();

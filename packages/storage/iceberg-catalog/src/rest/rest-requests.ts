@@ -7,7 +7,7 @@ import type {
   TableRequirement,
   TableUpdate,
 } from '@signaldb/iceberg';
-import { CatalogError, checkSingleSource, type Long, stringifyJson } from '@signaldb/iceberg';
+import { badRequest, CatalogError, checkSingleSource, type Long, stringifyJson } from '@signaldb/iceberg';
 
 /** Checks for request bodies. Each returns its argument or throws BadRequestException. */
 export function expectObject(value: unknown): Record<string, unknown> {
@@ -65,14 +65,9 @@ export function expectCreateTable(body: Record<string, unknown>): CreateTableReq
 /** Checks the request to create a view. */
 export function expectCreateView(body: Record<string, unknown>): CreateViewRequest {
   const present = withoutNulls(body);
-  checkShape(present, { name: expectText, schema: expectObject, 'view-version': viewVersion });
+  checkShape(present, { name: expectText, schema: expectObject, 'view-version': expectViewVersion });
   if ('location' in present) expectText(present.location);
   return { ...present, properties: expectTextMap(present.properties ?? {}) } as unknown as CreateViewRequest;
-}
-
-/** Checks a version of a view. */
-export function expectViewVersion(value: unknown): void {
-  viewVersion(value);
 }
 
 /** Checks the request to change a view. */
@@ -95,8 +90,7 @@ function expectChanges(body: Record<string, unknown>): Record<'requirements' | '
   const updates = expectArray(body.updates ?? []).map(expectObject);
   const others = updates.filter(({ action }) => !removals.has(action));
   if (others.length > updatesMax || Math.max(updates.length, requirements.length) > removalsMax)
-    throw new CatalogError(
-      'BadRequestException',
+    throw badRequest(
       `The commit has ${updates.length} updates and ${requirements.length} requirements. Up to ${updatesMax} updates are possible, or ${removalsMax} that remove snapshots: put all properties into one update, or send several commits`,
     );
   return { requirements, updates };
@@ -117,7 +111,7 @@ const fieldsMax = 1000;
 const shortListOf = (expect: (value: unknown) => unknown) => (value: unknown) => {
   const { length } = expectArray(value);
   if (length <= fieldsMax) return listOf(expect)(value);
-  throw new CatalogError('BadRequestException', `A list of ${length} fields is too long, ${fieldsMax} are possible`);
+  throw badRequest(`A list of ${length} fields is too long, ${fieldsMax} are possible`);
 };
 /** Engines can't open a table with other words. */
 const matching = (pattern: RegExp, words: string) => (value: unknown) => {
@@ -151,7 +145,7 @@ const createShape: Shape = {
 };
 const statistics = shaped({ 'snapshot-id': expectLong, 'statistics-path': expectText });
 
-const viewVersion = shaped({
+export const expectViewVersion = shaped({
   'version-id': expectInteger,
   'timestamp-ms': expectInteger,
   'schema-id': expectInteger,
@@ -183,7 +177,7 @@ const updateShapes: Readonly<Record<string, Shape>> = {
   'remove-statistics': { 'snapshot-id': expectLong },
   'set-partition-statistics': { 'partition-statistics': statistics },
   'remove-partition-statistics': { 'snapshot-id': expectLong },
-  'add-view-version': { 'view-version': viewVersion },
+  'add-view-version': { 'view-version': expectViewVersion },
   'set-current-view-version': { 'view-version-id': expectInteger },
 };
 

@@ -1,6 +1,7 @@
 // What the routes of the REST protocol have in common.
+
 import type { Catalog, TableIdentifier } from '@signaldb/iceberg';
-import { CatalogError } from '@signaldb/iceberg';
+import { badRequest, CatalogError } from '@signaldb/iceberg';
 import { expectArray, expectIdentifier, expectText } from './rest-requests.ts';
 
 /** The request of a route. */
@@ -45,7 +46,7 @@ export function singleLevel(namespace: string, inside?: 'Table' | 'View'): strin
 export function namespaceOf(levels: unknown): string {
   const [name, ...more] = expectArray(levels).map(expectText);
   if (name !== undefined && more.length === 0) return name;
-  throw new CatalogError('BadRequestException', 'A namespace has exactly one level');
+  throw badRequest('A namespace has exactly one level');
 }
 
 export function identifierOf(value: unknown): TableIdentifier {

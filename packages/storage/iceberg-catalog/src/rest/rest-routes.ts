@@ -1,5 +1,5 @@
 import type { Catalog, CommitRequest, LoadTableResult, ScanPlanner } from '@signaldb/iceberg';
-import { CatalogError, errorBody, parseBody, stringifyJson } from '@signaldb/iceberg';
+import { badRequest, CatalogError, errorBody, parseBody, stringifyJson } from '@signaldb/iceberg';
 import type { RequestSigner } from '@signaldb/object-store';
 import { credentialRoutes, type TableKeys, withKeys } from './rest-credential-routes.ts';
 import { planRoutes } from './rest-plan-routes.ts';
@@ -209,11 +209,7 @@ function compileRoute(endpoint: string, route: Route) {
   return { endpoint, method, pattern: new RegExp(`^${pattern}/?$`), route };
 }
 
-function callOf(
-  catalog: Catalog,
-  request: RestRequest,
-  names: Readonly<Record<string, string>>,
-): Omit<Call, 'endpoints'> {
+function callOf(catalog: Catalog, request: RestRequest, names: Record<string, string>): Omit<Call, 'endpoints'> {
   const inside = names.table !== undefined ? 'Table' : names.view !== undefined ? 'View' : undefined;
   return {
     catalog,
@@ -245,6 +241,6 @@ function decode(part: string): string {
   try {
     return decodeURIComponent(part.replaceAll('+', ' '));
   } catch {
-    throw new CatalogError('BadRequestException', `Not percent-encoded UTF-8: ${part}`);
+    throw badRequest(`Not percent-encoded UTF-8: ${part}`);
   }
 }

@@ -1,4 +1,4 @@
-import { CatalogError } from '../catalog-error.ts';
+import { badRequest } from '../catalog-error.ts';
 import { MetadataBuilder } from '../metadata/metadata-builder.ts';
 import { checkSchema } from '../metadata/metadata-validation.ts';
 import { lastUnassignedPartitionId, type PartitionSpec, unpartitioned } from '../metadata/partition-spec.ts';
@@ -63,8 +63,7 @@ export const checkNewTable = (request: CreateTableRequest): TableMetadata =>
   newTableMetadata(request, { uuid: '', location: '', nowMs: 0 });
 
 function withFreshIds(schema: IcebergSchema): { schema: IcebergSchema; newId: (id: number) => number } {
-  if (!schema || !Array.isArray(schema.fields))
-    throw new CatalogError('BadRequestException', 'Invalid schema: no fields');
+  if (!schema || !Array.isArray(schema.fields)) throw badRequest('Invalid schema: no fields');
   const ids = new Map<number, number>();
   const assign = (id: number) => {
     ids.set(id, ids.size + 1);
@@ -107,5 +106,5 @@ function renumberOrder(order: SortOrder, newId: (id: number) => number): SortOrd
 }
 
 function missing(id: number): never {
-  throw new CatalogError('BadRequestException', `The schema has no field with id ${id}`);
+  throw badRequest(`The schema has no field with id ${id}`);
 }

@@ -2,21 +2,16 @@ import { LRUCache } from 'lru-cache';
 import { CatalogError, isCatalogError } from '../catalog-error.ts';
 import { stringifyJson } from '../json.ts';
 import type { Properties } from '../metadata/table-metadata.ts';
-import type { Catalog, CommitRequest, LoadTableResult } from './catalog.ts';
+import type { Catalog, CommitRequest, LoadTableResult, LoadViewResult } from './catalog.ts';
 import { isSpecRequirementUnknown, withoutSpecRequirement } from './partition-spec-requirements.ts';
 import { errorOfAnswer, parseBody, parseLoadTableResult } from './rest-json.ts';
 
 export interface RestCatalogClientOptions {
   /** The address before `/v1`: `http://flowctl:8181`. Several addresses of one catalog, separated by commas, are tried in turn. */
   readonly uri: string;
-  /** A prefix for the paths after `/v1`, if the catalog requires one. */
-  readonly prefix?: string;
-  readonly headers?: Readonly<Record<string, string>>;
   readonly fetch?: typeof fetch;
   /** The time limit of one call. Default 20 s. */
   readonly timeoutMs?: number;
-  /** The number of tables whose last metadata are kept, so that only changed tables are sent again. Default 64. */
-  readonly tablesKeptMax?: number;
 }
 
 /**
@@ -39,7 +34,7 @@ export function createRestCatalogClient(options: RestCatalogClientOptions): Cata
   const table = async (...args: Parameters<typeof call>): Promise<LoadTableResult> =>
     parseLoadTableResult((await call(...args)).text);
   // Metadata never change, so the same object can be returned again.
-  const kept = new LRUCache<string, KeptTable>({ max: options.tablesKeptMax ?? 64 });
+  const kept = new LRUCache<string, KeptTable>({ max: 64 });
 
   return {
     config: async () => json('GET', 'config'),
@@ -62,13 +57,8 @@ export function createRestCatalogClient(options: RestCatalogClientOptions): Cata
     loadView: (namespace, view) => json('GET', viewPath(namespace, view)),
     viewExists: (namespace, view) => exists(call('HEAD', viewPath(namespace, view))),
     createView: (namespace, request) => json('POST', `${namespacePath(namespace)}/views`, request),
-    async commitView(namespace, view, request) {
-      try {
-        return await json('POST', viewPath(namespace, view), request);
-      } catch (error) {
-        throw asCommitError(error);
-      }
-    },
+    commitView: (namespace, view, request) =>
+      json<LoadViewResult>('POST', viewPath(namespace, view), request).catch(failCommit),
     dropView: async (namespace, view) => void (await call('DELETE', viewPath(namespace, view))),
     renameView: async (from, to) =>
       void (await call('POST', 'views/rename', { source: identifier(from), destination: identifier(to) })),
@@ -87,14 +77,11 @@ export function createRestCatalogClient(options: RestCatalogClientOptions): Cata
     async commitTable(namespace, name, request) {
       const id = identifier({ namespace, name });
       const commit = (body: CommitRequest) => table('POST', tablePath(namespace, name), { identifier: id, ...body });
-      try {
-        return await commit(request).catch((error) => {
-          if (!isSpecRequirementUnknown(error)) throw error;
-          return commit(withoutSpecRequirement(request));
-        });
-      } catch (error) {
-        throw asCommitError(error);
-      }
+      return commit(request)
+        .catch((error) =>
+          isSpecRequirementUnknown(error) ? commit(withoutSpecRequirement(request)) : Promise.reject(error),
+        )
+        .catch(failCommit);
     },
     dropTable: async (namespace, name, drop) =>
       void (await call('DELETE', `${tablePath(namespace, name)}?purgeRequested=${drop?.purge ?? false}`)),
@@ -105,11 +92,7 @@ export function createRestCatalogClient(options: RestCatalogClientOptions): Cata
       table('POST', `${namespacePath(namespace)}/register`, { name, 'metadata-location': location, ...register }),
     async commitTransaction(commits) {
       const changes = commits.map(({ identifier: id, ...commit }) => ({ identifier: identifier(id), ...commit }));
-      try {
-        await call('POST', 'transactions/commit', { 'table-changes': changes });
-      } catch (error) {
-        throw asCommitError(error);
-      }
+      await call('POST', 'transactions/commit', { 'table-changes': changes }).catch(failCommit);
     },
   };
 }
@@ -128,7 +111,7 @@ interface ClientAnswer {
 type ClientCall = (method: string, path: string, body?: unknown, knownEtag?: string) => Promise<ClientAnswer>;
 
 function caller(options: RestCatalogClientOptions): ClientCall {
-  const { fetch: send = fetch, timeoutMs = 20_000, headers = {} } = options;
+  const { fetch: send = fetch, timeoutMs = 20_000 } = options;
   const roots = options.uri.split(',').map((uri) => `${uri.trim().replace(/\/+$/, '')}/v1`);
   let current = 0;
 
@@ -149,11 +132,9 @@ function caller(options: RestCatalogClientOptions): ClientCall {
   }
 
   return async (method, path, body, knownEtag) => {
-    const prefix = options.prefix && path !== 'config' ? `/${options.prefix}` : '';
-    const result = await answerOfAny(`${prefix}/${path}`, {
+    const result = await answerOfAny(`/${path}`, {
       method,
       headers: {
-        ...headers,
         accept: 'application/json',
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
         ...(knownEtag === undefined ? {} : { 'if-none-match': knownEtag }),
@@ -179,9 +160,9 @@ async function answer(send: typeof fetch, url: string, init: RequestInit): Promi
 }
 
 /** Unless a commit was clearly refused, it may have taken effect. */
-function asCommitError(error: unknown): unknown {
-  if (!(error instanceof CatalogError) || error.status < 500) return error;
-  return new CatalogError('CommitStateUnknownException', error.message, { cause: error });
+function failCommit(error: unknown): never {
+  if (!(error instanceof CatalogError) || error.status < 500) throw error;
+  throw new CatalogError('CommitStateUnknownException', error.message, { cause: error });
 }
 
 async function exists(head: Promise<unknown>): Promise<boolean> {

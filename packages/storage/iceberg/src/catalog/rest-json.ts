@@ -1,4 +1,4 @@
-import { CatalogError, type CatalogErrorCode, catalogErrorStatus } from '../catalog-error.ts';
+import { badRequest, CatalogError, type CatalogErrorCode, catalogErrorStatus } from '../catalog-error.ts';
 import { parseJson } from '../json.ts';
 import { asTableMetadata } from '../metadata/table-metadata-json.ts';
 import type { LoadTableResult } from './catalog.ts';
@@ -47,10 +47,10 @@ export function parseBody(body: string): Record<string, unknown> {
   try {
     value = parseJson(body);
   } catch {
-    throw new CatalogError('BadRequestException', 'The request body is not valid JSON');
+    throw badRequest('The request body is not valid JSON');
   }
   if (value === null || typeof value !== 'object' || Array.isArray(value)) {
-    throw new CatalogError('BadRequestException', 'The request body is not a JSON object');
+    throw badRequest('The request body is not a JSON object');
   }
   return value as Record<string, unknown>;
 }

@@ -26,11 +26,7 @@ export async function changeTable(
       const request = isCommitted(base) ? undefined : await change(base);
       if (!request) return undefined;
       const note = { action: 'set-properties' as const, updates: { [changeKeyProperty]: key } };
-      return {
-        request: { ...request, updates: [...request.updates, note] },
-        isCommitted,
-        discard: async () => undefined,
-      };
+      return { request: { ...request, updates: [...request.updates, note] }, isCommitted };
     },
   });
   return result;

@@ -20,10 +20,10 @@ export interface RetryOptions {
 /** A commit that was prepared for one version of the table. */
 export interface CommitAttempt {
   readonly request: CommitRequest;
-  /** Whether this attempt or an earlier one of the same commit is part of the table. */
-  isCommitted(metadata: TableMetadata): boolean;
+  /** Whether this attempt or an earlier one of the same commit is part of the table. Default: false. */
+  isCommitted?(metadata: TableMetadata): boolean;
   /** Deletes the files that only this attempt needs. */
-  discard(): Promise<void>;
+  discard?(): Promise<void>;
 }
 
 export interface CommitLoopOptions {
@@ -56,7 +56,7 @@ export async function commitWithRetry(options: CommitLoopOptions): Promise<Commi
   const unknown: CommitAttempt[] = [];
   for (let count = 1; ; count++) {
     options.signal?.throwIfAborted();
-    if (unknown.some((attempt) => attempt.isCommitted(base.metadata))) return { ...base, committed: true };
+    if (unknown.some((attempt) => attempt.isCommitted?.(base.metadata))) return { ...base, committed: true };
     let attempt: CommitAttempt | undefined;
     try {
       attempt = await options.prepare(base.metadata);
@@ -73,7 +73,7 @@ export async function commitWithRetry(options: CommitLoopOptions): Promise<Commi
       return { ...(await catalog.commitTable(namespace, table, attempt.request)), committed: true };
     } catch (error) {
       if (isUnknown(error)) unknown.push(attempt);
-      else await attempt.discard();
+      else await attempt.discard?.();
       if (!isUnknown(error) && !isCatalogError(error, 'CommitFailedException')) throw error;
       if (count >= attemptsMax) throw error;
     }

@@ -2,6 +2,7 @@ import { deletedEntry, existingEntry } from '../manifests/copied-entries.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
 import type { DataFile, ManifestEntry, NewDeleteFile } from '../metadata/data-file.ts';
 import { type CommitFiles, mergeManifests } from './merge-manifests.ts';
+import { addedEntry } from './new-snapshot.ts';
 
 /** Rows that a commit deletes by their positions. */
 export interface RowDeletes {
@@ -53,16 +54,8 @@ export async function writeDeleteManifests(
       );
   }
   for (const [specId, files] of Map.groupBy(add, (file) => file['spec-id'] ?? base['default-spec-id'])) {
-    await write(
-      specId,
-      files.map((file) => ({
-        status: 'added',
-        'snapshot-id': writer.snapshotId,
-        'sequence-number': null,
-        'file-sequence-number': null,
-        file: { 'file-format': 'PARQUET', ...file, content: 'position-deletes', 'spec-id': specId },
-      })),
-    );
+    const entries = files.map((file) => addedEntry(file, specId, writer.snapshotId, null, 'position-deletes'));
+    await write(specId, entries);
   }
   return { manifests: [...(await mergeManifests(commit, untouched)), ...manifests], removed };
 }

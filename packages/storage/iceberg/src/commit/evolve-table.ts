@@ -6,13 +6,9 @@ import { changedNameMapping, nameMappingProperty } from '../metadata/name-mappin
 import type { TableRequirement } from '../metadata/requirements.ts';
 import { currentSchema, type TableMetadata } from '../metadata/table-metadata.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
-import { commitWithRetry, type RetryOptions } from './commit-loop.ts';
+import { type CommitLoopOptions, commitWithRetry } from './commit-loop.ts';
 
-export interface EvolveTableOptions {
-  readonly base?: LoadTableResult | undefined;
-  readonly retry?: RetryOptions;
-  readonly signal?: AbortSignal;
-}
+export type EvolveTableOptions = Pick<CommitLoopOptions, 'base' | 'retry' | 'signal'>;
 
 /**
  * Changes a table so that it can also store the rows of an Arrow schema: columns are added and types widened, see
@@ -41,12 +37,8 @@ export async function evolveTable(
 function evolution(base: TableMetadata, wanted: Schema) {
   const { schema, changed, lastColumnId } = evolveSchema(currentSchema(base), wanted, base['last-column-id']);
   if (!changed) return undefined;
-  return {
-    request: { requirements: sameColumns(base), updates: changeSchema(base, schema, lastColumnId) },
-    // The next attempt shows whether the commit took effect, because there will be nothing left to change.
-    isCommitted: () => false,
-    discard: async () => undefined,
-  };
+  // The next attempt shows whether the commit took effect, because there will be nothing left to change.
+  return { request: { requirements: sameColumns(base), updates: changeSchema(base, schema, lastColumnId) } };
 }
 
 /** Requires that nobody has changed the table's columns. */

@@ -86,7 +86,6 @@ export async function expireSnapshots(options: ExpireSnapshotsOptions): Promise<
         ],
       },
       isCommitted: (metadata) => ids.length > 0 && ids.every((id) => !snapshotById(metadata, id)),
-      discard: async () => undefined,
     };
   };
   const { committed: _, ...result } = await commitWithRetry({ ...options, namespace: ns, table, prepare });

@@ -1,10 +1,11 @@
 // What all commits that add a snapshot to the main branch share.
+
 import type { ObjectStore } from '@signaldb/object-store';
 import type { Catalog, CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
 import { specRequirements } from '../catalog/partition-spec-requirements.ts';
 import type { ManifestReader } from '../manifests/manifest-cache.ts';
 import type { ManifestFile } from '../manifests/manifest-list.ts';
-import type { ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
+import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
 import { mainBranch, type Snapshot } from '../metadata/snapshot.ts';
 import { currentSnapshot, type TableMetadata } from '../metadata/table-metadata.ts';
 import type { RetryOptions } from './commit-loop.ts';
@@ -31,12 +32,13 @@ export const addedEntry = (
   specId: number,
   snapshotId: number,
   sequenceNumber: number | null = null,
+  content: DataFile['content'] = 'data',
 ): ManifestEntry => ({
   status: 'added',
   'snapshot-id': snapshotId,
   'sequence-number': sequenceNumber,
   'file-sequence-number': null,
-  file: { 'file-format': 'PARQUET', ...file, content: 'data', 'spec-id': specId },
+  file: { 'file-format': 'PARQUET', ...file, content, 'spec-id': specId },
 });
 
 interface SnapshotContent {

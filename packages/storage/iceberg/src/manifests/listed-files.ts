@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { LRUCache } from 'lru-cache';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
 import type { ManifestReader } from './manifest-cache.ts';
 import type { ManifestFile } from './manifest-list.ts';
@@ -6,13 +7,8 @@ import type { ManifestFile } from './manifest-list.ts';
 /** The number of files that are remembered for each reader. Each takes 8 bytes. */
 const rememberedMax = 4_000_000;
 
-interface Remembered {
-  /** The hashes of the files of each manifest, the one that was used last at the end. */
-  readonly manifests: Map<string, Float64Array>;
-  files: number;
-}
-
-const remembered = new WeakMap<ManifestReader, Remembered>();
+/** For each reader, the hashes of the files of each manifest. */
+const remembered = new WeakMap<ManifestReader, LRUCache<string, Float64Array>>();
 
 /** A hash of 48 bits. Two paths rarely have the same one. Code that chooses files to delete by their hashes has to keep both then. */
 export const pathHash = (path: string): number => hash('sha1', path, 'buffer').readUIntBE(0, 6);
@@ -27,17 +23,10 @@ export async function listedFiles(
   metadata: TableMetadata,
 ): Promise<Float64Array> {
   const path = manifest['manifest-path'];
-  const known = remembered.get(reader) ?? { manifests: new Map(), files: 0 };
+  const known = remembered.get(reader) ?? new LRUCache<string, Float64Array>({ maxSize: rememberedMax });
   remembered.set(reader, known);
-  const { manifests } = known;
-  const files = manifests.get(path) ?? (await readHashes(reader, manifest, metadata));
-  if (!manifests.delete(path)) known.files += files.length;
-  manifests.set(path, files);
-  for (const [oldest, { length }] of manifests) {
-    if (known.files <= rememberedMax) break;
-    manifests.delete(oldest);
-    known.files -= length;
-  }
+  const files = known.get(path) ?? (await readHashes(reader, manifest, metadata));
+  known.set(path, files, { size: Math.max(1, files.length) });
   return files;
 }
 

@@ -2,7 +2,7 @@ import type { ObjectStore } from '@signaldb/object-store';
 import { Lru } from '@signaldb/runtime/lru';
 import { AvroError } from '../avro/avro-error.ts';
 import type { AvroLimits } from '../avro/avro-file.ts';
-import { CatalogError } from '../catalog-error.ts';
+import { badRequest, type CatalogError } from '../catalog-error.ts';
 import type { Long } from '../json.ts';
 import type { DataFile, EntryStatus, ManifestEntry } from '../metadata/data-file.ts';
 import type { Snapshot } from '../metadata/snapshot.ts';
@@ -98,8 +98,7 @@ export function createManifestReader(options: ManifestReaderOptions): ManifestRe
 }
 
 const unreadable = (path: string, reason: string): CatalogError =>
-  new CatalogError(
-    'BadRequestException',
+  badRequest(
     `The catalog can't read the manifest ${path}: ${reason}. Rewrite the table's manifests, or plan this scan in the client`,
   );
 

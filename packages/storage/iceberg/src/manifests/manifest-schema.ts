@@ -1,5 +1,6 @@
 import type { AvroSchema } from '../avro/avro-file.ts';
 import type { PartitionColumn } from '../metadata/partition-spec.ts';
+import { signedBytes } from '../schema/single-value.ts';
 
 interface AvroField {
   readonly name: string;
@@ -123,12 +124,7 @@ function avroPartitionType({ id, type }: PartitionColumn): AvroSchema {
 }
 
 /** The number of bytes that can hold every unscaled value of a precision. */
-export function decimalBytes(precision: number): number {
-  const largest = 10n ** BigInt(precision) - 1n;
-  let bytes = 1;
-  while (BigInt.asIntN(bytes * 8, largest) !== largest) bytes++;
-  return bytes;
-}
+export const decimalBytes = (precision: number): number => signedBytes(10n ** BigInt(precision) - 1n);
 
 const fieldSummary: AvroSchema = {
   type: 'record',

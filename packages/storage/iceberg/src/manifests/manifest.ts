@@ -1,6 +1,14 @@
 import { Buffer } from 'node:buffer';
+import { LRUCache } from 'lru-cache';
 import { AvroError } from '../avro/avro-error.ts';
-import { type AvroCodec, type AvroLimits, avroType, readAvroFile, writeAvroFile } from '../avro/avro-file.ts';
+import {
+  type AvroCodec,
+  type AvroLimits,
+  type AvroSchema,
+  avroType,
+  readAvroFile,
+  writeAvroFile,
+} from '../avro/avro-file.ts';
 import { type Long, stringifyJson } from '../json.ts';
 import type {
   Bounds,
@@ -13,7 +21,7 @@ import type {
 } from '../metadata/data-file.ts';
 import { type PartitionColumn, type PartitionSpec, partitionColumns } from '../metadata/partition-spec.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
-import { deserializeDecimal, deserializeValue, type Value } from '../schema/single-value.ts';
+import { deserializeDecimal, deserializeValue, serializeDecimal, type Value } from '../schema/single-value.ts';
 import { avroName, decimalBytes, manifestEntrySchema } from './manifest-schema.ts';
 
 const statuses: readonly EntryStatus[] = ['existing', 'added', 'deleted'];
@@ -71,22 +79,15 @@ export async function readManifest(
 }
 
 /** Avro types by partition. They are cached because creating one takes time. */
-const entryTypes = new Map<string, ReturnType<typeof buildEntryType>>();
-const entryTypesMax = 64;
+const entryTypes = new LRUCache<string, { schema: AvroSchema; type: ReturnType<typeof avroType> }>({ max: 64 });
 
-function entryType(partition: readonly PartitionColumn[], version: number): ReturnType<typeof buildEntryType> {
+function entryType(partition: readonly PartitionColumn[], version: number) {
   const key = JSON.stringify([version, partition]);
-  const known = entryTypes.get(key);
-  if (known) return known;
-  if (entryTypes.size >= entryTypesMax) entryTypes.clear();
-  const built = buildEntryType(partition, version);
-  entryTypes.set(key, built);
-  return built;
-}
-
-function buildEntryType(partition: readonly PartitionColumn[], version: number) {
-  const schema = manifestEntrySchema(partition, version);
-  return { schema, type: avroType(schema) };
+  if (!entryTypes.has(key)) {
+    const schema = manifestEntrySchema(partition, version);
+    entryTypes.set(key, { schema, type: avroType(schema) });
+  }
+  return entryTypes.get(key)!;
 }
 
 interface AvroPair<T> {
@@ -236,15 +237,7 @@ function pairs<T, U = T>(map: ReadonlyMap<number, T> | undefined, convert?: (val
 function toAvro({ type }: PartitionColumn, value: Value | null): unknown {
   if (value === null) return null;
   if (type === 'uuid') return Buffer.from((value as string).replaceAll('-', ''), 'hex');
-  if (type.startsWith('decimal')) {
-    const size = decimalBytes(Number(/\d+/.exec(type)![0]));
-    return Buffer.from(
-      BigInt.asUintN(size * 8, value as bigint)
-        .toString(16)
-        .padStart(size * 2, '0'),
-      'hex',
-    );
-  }
+  if (type.startsWith('decimal')) return serializeDecimal(value as bigint, decimalBytes(Number(/\d+/.exec(type)![0])));
   return value instanceof Uint8Array ? asBuffer(value) : value;
 }
 

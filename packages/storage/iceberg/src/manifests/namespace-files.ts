@@ -1,4 +1,5 @@
 import type { ObjectStore } from '@signaldb/object-store';
+import { keyInStore } from '@signaldb/object-store';
 import { CatalogError } from '../catalog-error.ts';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
 
@@ -27,13 +28,9 @@ export function isSameNamespace(store: Uris, owner: string, uri: string): boolea
 
 /** The first part of a URI's key, or undefined if the URI isn't in the store. */
 function namespaceFolder(store: Uris, uri: string): string | undefined {
-  try {
-    const key = store.keyOf(uri);
-    const end = key.indexOf('/');
-    return end < 0 ? undefined : key.slice(0, end);
-  } catch {
-    return undefined;
-  }
+  const key = keyInStore(store, uri) ?? '';
+  const end = key.indexOf('/');
+  return end < 0 ? undefined : key.slice(0, end);
 }
 
 /** Properties that tell other engines where to write a table's files. */

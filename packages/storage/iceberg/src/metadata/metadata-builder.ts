@@ -1,4 +1,4 @@
-import { CatalogError } from '../catalog-error.ts';
+import { CatalogError, invalid } from '../catalog-error.ts';
 import { type Long, toLong } from '../json.ts';
 import { highestFieldId, type IcebergSchema } from '../schema/schema.ts';
 import { markedLogs } from './marks.ts';
@@ -75,10 +75,7 @@ export class MetadataBuilder {
   setCurrentSchema(id: number): void {
     const wanted = id === lastAdded ? added(this.addedSchemaId, 'schema') : id;
     if (wanted === this.draft['current-schema-id']) return;
-    const schema = exists(
-      this.draft.schemas.find((known) => known['schema-id'] === wanted),
-      `schema with ID ${wanted}`,
-    );
+    const schema = withId(this.draft.schemas, 'schema-id', wanted, 'schema');
     for (const spec of this.draft['partition-specs']) {
       if (spec['spec-id'] === this.draft['default-spec-id']) checkSpec(spec, schema);
     }
@@ -105,10 +102,7 @@ export class MetadataBuilder {
   setDefaultSpec(id: number): void {
     const wanted = id === lastAdded ? added(this.addedSpecId, 'partition spec') : id;
     if (wanted === this.draft['default-spec-id']) return;
-    exists(
-      this.draft['partition-specs'].find((spec) => spec['spec-id'] === wanted),
-      `partition spec with ID ${wanted}`,
-    );
+    withId(this.draft['partition-specs'], 'spec-id', wanted, 'partition spec');
     this.set('default-spec-id', wanted);
   }
 
@@ -130,10 +124,7 @@ export class MetadataBuilder {
   setDefaultSortOrder(id: number): void {
     const wanted = id === lastAdded ? added(this.addedOrderId, 'sort order') : id;
     if (wanted === this.draft['default-sort-order-id']) return;
-    exists(
-      this.draft['sort-orders'].find((order) => order['order-id'] === wanted),
-      `sort order with ID ${wanted}`,
-    );
+    withId(this.draft['sort-orders'], 'order-id', wanted, 'sort order');
     this.set('default-sort-order-id', wanted);
   }
 
@@ -177,10 +168,7 @@ export class MetadataBuilder {
 
   setRef(name: string, ref: SnapshotRef): void {
     const id = ref['snapshot-id'];
-    const snapshot = exists(
-      this.draft.snapshots.find((known) => known['snapshot-id'] === id),
-      `snapshot with ID ${id}`,
-    );
+    const snapshot = withId(this.draft.snapshots, 'snapshot-id', id, 'snapshot');
     const known = this.draft.refs[name];
     if (known && JSON.stringify(sorted(known)) === JSON.stringify(sorted(ref))) return;
     if (name === mainBranch) this.setMain(snapshot, ref);
@@ -293,9 +281,8 @@ function added(id: number | undefined, what: string): number {
   return id;
 }
 
-function exists<T>(value: T | undefined, what: string): T {
-  if (value === undefined) throw invalid(`Cannot find ${what}`);
-  return value;
+function withId<T>(list: readonly T[], key: keyof T, id: Long, what: string): T {
+  const found = list.find((item) => item[key] === id);
+  if (found === undefined) throw invalid(`Cannot find ${what} with ID ${id}`);
+  return found;
 }
-
-const invalid = (message: string) => new CatalogError('ValidationException', message);

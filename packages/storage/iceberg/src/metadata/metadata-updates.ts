@@ -1,4 +1,4 @@
-import { CatalogError } from '../catalog-error.ts';
+import { badRequest } from '../catalog-error.ts';
 import type { Long } from '../json.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
 import { MetadataBuilder } from './metadata-builder.ts';
@@ -80,7 +80,7 @@ const handlers: Handlers = {
 function applyUpdate(builder: MetadataBuilder, update: TableUpdate): void {
   if (!Object.hasOwn(handlers, update.action)) {
     const message = `Update ${update.action} isn't supported`;
-    throw new CatalogError('BadRequestException', message);
+    throw badRequest(message);
   }
   const handle = handlers[update.action] as (builder: MetadataBuilder, update: TableUpdate) => void;
   handle(builder, update);

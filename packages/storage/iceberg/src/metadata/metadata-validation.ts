@@ -1,4 +1,4 @@
-import { CatalogError } from '../catalog-error.ts';
+import { badRequest, invalid } from '../catalog-error.ts';
 import {
   childFields,
   columnByName,
@@ -72,22 +72,22 @@ export function checkSchema(schema: IcebergSchema, version: number, known: reado
   checkType({ ...schema, type: 'struct' }, '', version, found);
   const { size } = found.ids;
   if (size > fieldsMax && !known.some((other) => [...walkFields(other)].length >= size))
-    throw bad(`Invalid schema: it has ${size} columns and nested fields, and a table can have ${fieldsMax}`);
+    throw badRequest(`Invalid schema: it has ${size} columns and nested fields, and a table can have ${fieldsMax}`);
   const clash = nameClash(schema, known);
-  if (clash !== undefined) throw bad(`Invalid schema: ${describeClash(clash)}`);
+  if (clash !== undefined) throw badRequest(`Invalid schema: ${describeClash(clash)}`);
   for (const id of schema['identifier-field-ids'] ?? []) {
     const problem = identifierProblem(schema, id);
     const isKnown = (other: IcebergSchema) =>
       other['identifier-field-ids']?.includes(id) && identifierProblem(other, id) !== undefined;
     if (problem && !known.some(isKnown))
-      throw bad(`Invalid schema: field ${id} can't be an identifier field, because it ${problem}`);
+      throw badRequest(`Invalid schema: field ${id} can't be an identifier field, because it ${problem}`);
   }
   const defaults = version < 3 ? fieldsWithDefault({ ...schema, type: 'struct' }) : [];
   if (defaults.length === 0) return;
   // PyIceberg gives columns default values in any version. A table with such a column can still be changed.
   const accepted = new Set(known.flatMap((other) => fieldsWithDefault(other).map(({ id }) => id)));
   const added = defaults.find(({ id }) => !accepted.has(id));
-  if (added) throw bad(`Invalid initial default for ${added.at}: tables of format version ${version} have none`);
+  if (added) throw badRequest(`Invalid initial default for ${added.at}: tables of format version ${version} have none`);
 }
 
 /** The ids and full names of the fields that have an initial default. */
@@ -130,21 +130,23 @@ function checkType(type: unknown, path: string, version: number, found: FoundFie
     (isList(nested) && 'element' in nested) ||
     (isMap(nested) && 'key' in nested && 'value' in nested);
   if (type === null || !isKnown) {
-    throw bad(
+    throw badRequest(
       `Invalid schema: type ${JSON.stringify(type)} of ${path || 'the table'} isn't supported in format version ${version}`,
     );
   }
   for (const field of childFields(nested)) {
-    if (typeof field?.name !== 'string') throw bad(`Invalid schema: a field of ${path || 'the table'} has no name`);
+    if (typeof field?.name !== 'string')
+      throw badRequest(`Invalid schema: a field of ${path || 'the table'} has no name`);
     const at = path === '' ? field.name : `${path}.${field.name}`;
     // No SQL statement can contain it, so nobody could read or change such a column.
-    if (field.name.includes('\0')) throw bad(`Invalid schema: a name of a field has the character NUL`);
-    if (!Number.isSafeInteger(field.id) || field.id < 0) throw bad(`Invalid schema: field ${at} has no valid id`);
-    if (found.ids.has(field.id)) throw bad(`Invalid schema: multiple fields for id ${field.id}`);
+    if (field.name.includes('\0')) throw badRequest(`Invalid schema: a name of a field has the character NUL`);
+    if (!Number.isSafeInteger(field.id) || field.id < 0)
+      throw badRequest(`Invalid schema: field ${at} has no valid id`);
+    if (found.ids.has(field.id)) throw badRequest(`Invalid schema: multiple fields for id ${field.id}`);
     found.ids.add(field.id);
     found.nameCharacters += at.length;
     if (found.nameCharacters > nameCharactersMax)
-      throw bad('Invalid schema: the fields are nested too deeply, or their names are too long');
+      throw badRequest('Invalid schema: the fields are nested too deeply, or their names are too long');
     checkType(field.type, at, version, found);
   }
 }
@@ -177,6 +179,3 @@ export function checkSortOrder(order: SortOrder, schema: IcebergSchema): void {
       throw invalid(`Cannot find source column for sort field ${field['source-id']}`);
   }
 }
-
-const bad = (message: string) => new CatalogError('BadRequestException', message);
-const invalid = (message: string) => new CatalogError('ValidationException', message);

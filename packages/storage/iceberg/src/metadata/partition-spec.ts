@@ -1,4 +1,4 @@
-import { CatalogError } from '../catalog-error.ts';
+import { badRequest } from '../catalog-error.ts';
 import { fieldById, type PrimitiveType, type StructType } from '../schema/schema.ts';
 import { type Transform, transformResultType } from '../schema/transforms.ts';
 
@@ -19,8 +19,7 @@ export function checkSingleSource(field: {
 }): void {
   if (field['source-id'] !== undefined || field['source-ids'] === undefined) return;
   const name = field.name === undefined ? 'A sort field' : `The partition field "${field.name}"`;
-  throw new CatalogError(
-    'BadRequestException',
+  throw badRequest(
     `${name} has the transform ${field.transform} of several columns ("source-ids"), which isn't supported: use a field for each column`,
   );
 }

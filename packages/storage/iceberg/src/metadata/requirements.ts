@@ -1,4 +1,4 @@
-import { CatalogError } from '../catalog-error.ts';
+import { badRequest, CatalogError } from '../catalog-error.ts';
 import type { Long } from '../json.ts';
 import type { TableUpdate } from './metadata-updates.ts';
 import type { TableMetadata } from './table-metadata.ts';
@@ -90,7 +90,7 @@ function checkRequirement(metadata: TableMetadata | undefined, requirement: Tabl
     return;
   }
   if (!Object.hasOwn(checks, requirement.type)) {
-    throw new CatalogError('BadRequestException', `Unknown requirement type: ${requirement.type}`);
+    throw badRequest(`Unknown requirement type: ${requirement.type}`);
   }
   if (!metadata) throw new CatalogError('CommitFailedException', 'Requirement failed: the table does not exist');
   const check = checks[requirement.type] as (metadata: TableMetadata, requirement: TableRequirement) => void;

@@ -1,4 +1,4 @@
-import { CatalogError } from '../catalog-error.ts';
+import { badRequest } from '../catalog-error.ts';
 import { parseJson, stringifyJson } from '../json.ts';
 import { type IcebergSchema, walkFields } from '../schema/schema.ts';
 import { checkSingleSource } from './partition-spec.ts';
@@ -26,8 +26,7 @@ function checkTypeNames(schemas: readonly IcebergSchema[]): void {
   for (const schema of schemas)
     for (const { type, path } of walkFields({ ...schema, type: 'struct' }))
       if (typeof type === 'string' && !typeName.test(type))
-        throw new CatalogError(
-          'BadRequestException',
+        throw badRequest(
           `Invalid schema: ${path.join('.').slice(0, 200)} has the unknown type ${JSON.stringify(type.slice(0, 200))}`,
         );
 }
@@ -41,7 +40,7 @@ export function asTableMetadata(json: unknown): TableMetadata {
     !Array.isArray(read.schemas) ||
     !Array.isArray(read['partition-specs'])
   ) {
-    throw new CatalogError('BadRequestException', 'Not Iceberg table metadata: schemas or partition-specs are missing');
+    throw badRequest('Not Iceberg table metadata: schemas or partition-specs are missing');
   }
   const version = read['format-version'];
   if (version !== 2 && version !== 3) throw unsupportedVersion(version);

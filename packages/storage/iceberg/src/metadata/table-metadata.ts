@@ -1,4 +1,4 @@
-import { CatalogError } from '../catalog-error.ts';
+import { badRequest, type CatalogError } from '../catalog-error.ts';
 import type { Long } from '../json.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
 import { fieldById } from '../schema/schema.ts';
@@ -60,7 +60,7 @@ export interface TableMetadata {
 export const noSnapshot = -1;
 
 export const unsupportedVersion = (version: unknown): CatalogError =>
-  new CatalogError('BadRequestException', `Format version ${version} isn't supported, only 2 and 3`);
+  badRequest(`Format version ${version} isn't supported, only 2 and 3`);
 
 export function snapshotById(metadata: TableMetadata, id: Long): Snapshot | undefined {
   return metadata.snapshots.findLast((snapshot) => snapshot['snapshot-id'] === id);
@@ -80,28 +80,19 @@ export function* ancestors(metadata: TableMetadata, from: Long): Generator<Snaps
   }
 }
 
-export function schemaById(metadata: TableMetadata, id: number): IcebergSchema {
-  return found(
-    metadata.schemas.find((schema) => schema['schema-id'] === id),
-    `schema ${id}`,
-  );
-}
+export const schemaById = ({ schemas }: TableMetadata, id: number): IcebergSchema =>
+  schemas.find((schema) => schema['schema-id'] === id) ?? missing(`schema ${id}`);
 
 export const currentSchema = (metadata: TableMetadata): IcebergSchema =>
   schemaById(metadata, metadata['current-schema-id']);
 
-export function specById(metadata: TableMetadata, id: number): PartitionSpec {
-  return found(
-    metadata['partition-specs'].find((spec) => spec['spec-id'] === id),
-    `partition spec ${id}`,
-  );
-}
+export const specById = (metadata: TableMetadata, id: number): PartitionSpec =>
+  metadata['partition-specs'].find((spec) => spec['spec-id'] === id) ?? missing(`partition spec ${id}`);
 
 export const defaultSpec = (metadata: TableMetadata): PartitionSpec => specById(metadata, metadata['default-spec-id']);
 
-function found<T>(value: T | undefined, what: string): T {
-  if (value === undefined) throw new CatalogError('BadRequestException', `The table has no ${what}`);
-  return value;
+function missing(what: string): never {
+  throw badRequest(`The table has no ${what}`);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { CatalogError } from '../catalog-error.ts';
+import { badRequest } from '../catalog-error.ts';
 import { parseJson, stringifyJson } from '../json.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
 import type { Properties } from './table-metadata.ts';
@@ -60,7 +60,7 @@ export function parseViewMetadata(text: string): ViewMetadata {
     Array.isArray(read.schemas) &&
     Array.isArray(read.versions) &&
     read.versions.some((version) => version?.['version-id'] === read['current-version-id']);
-  if (!isView) throw new CatalogError('BadRequestException', 'Not Iceberg view metadata of format version 1');
+  if (!isView) throw badRequest('Not Iceberg view metadata of format version 1');
   return { ...(read as ViewMetadata), 'version-log': read['version-log'] ?? [], properties: read.properties ?? {} };
 }
 

@@ -1,4 +1,4 @@
-import { CatalogError } from '../catalog-error.ts';
+import { badRequest, CatalogError, invalid } from '../catalog-error.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
 import { checkSchema, sameFields } from './metadata-validation.ts';
 import type { Properties } from './table-metadata.ts';
@@ -66,7 +66,7 @@ export function commitToView(
   nowMs: number,
 ): ViewMetadata {
   for (const { type, uuid } of requirements) {
-    if (type !== 'assert-view-uuid') throw new CatalogError('BadRequestException', `Unknown requirement type: ${type}`);
+    if (type !== 'assert-view-uuid') throw badRequest(`Unknown requirement type: ${type}`);
     if (uuid.toLowerCase() !== metadata['view-uuid'].toLowerCase())
       throw new CatalogError(
         'CommitFailedException',
@@ -113,10 +113,7 @@ function updatedView(base: ViewMetadata, updates: readonly ViewUpdate[], nowMs: 
         setCurrent(update['view-version-id']);
         break;
       default:
-        throw new CatalogError(
-          'BadRequestException',
-          `Update ${(update as { action: string }).action} isn't supported for views`,
-        );
+        throw badRequest(`Update ${(update as { action: string }).action} isn't supported for views`);
     }
   }
   if (sameFields([base], [draft])) return base;
@@ -195,5 +192,3 @@ function withoutOldVersions(metadata: ViewMetadata): ViewMetadata {
     ),
   };
 }
-
-const invalid = (message: string) => new CatalogError('ValidationException', message);

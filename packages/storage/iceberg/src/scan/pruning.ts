@@ -88,12 +88,7 @@ export function mayMatchBounds(file: DataFile, { id, type, min, max }: BoundRang
   return overlaps(lower && deserializeValue(type, lower), high, min, max);
 }
 
-interface PartitionRange {
-  readonly index: number;
-  readonly type: string;
-  readonly min: Value | undefined;
-  readonly max: Value | undefined;
-}
+type PartitionRange = Omit<BoundRange, 'id'> & { readonly index: number };
 
 /** Converts the ranges to ranges over a spec's partition fields. */
 function partitionRanges(metadata: TableMetadata, specId: number, ranges: readonly BoundRange[]): PartitionRange[] {

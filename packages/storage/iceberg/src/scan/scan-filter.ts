@@ -1,5 +1,5 @@
 // Which files may have rows for which a filter is true. https://iceberg.apache.org/rest-catalog-spec (Expression)
-import { CatalogError } from '../catalog-error.ts';
+import { badRequest } from '../catalog-error.ts';
 import type { DataFile } from '../metadata/data-file.ts';
 import type { PartitionSpec } from '../metadata/partition-spec.ts';
 import { columnByName, type IcebergSchema, type NestedField } from '../schema/schema.ts';
@@ -8,21 +8,7 @@ import { valueFromJson } from '../schema/single-value-json.ts';
 import { applyTransform, parseTransform, preservesOrder } from '../schema/transforms.ts';
 import { type ColumnRange, mayMatchBounds } from './pruning.ts';
 
-type Operation =
-  | 'lt'
-  | 'lt-eq'
-  | 'gt'
-  | 'gt-eq'
-  | 'eq'
-  | 'not-eq'
-  | 'in'
-  | 'not-in'
-  | 'is-null'
-  | 'not-null'
-  | 'is-nan'
-  | 'not-nan'
-  | 'starts-with'
-  | 'not-starts-with';
+type Operation = keyof typeof negated;
 
 /** A condition on the values of a column. */
 interface Condition {
@@ -38,7 +24,7 @@ export type ScanFilter =
   | Condition
   | undefined;
 
-const negated: Readonly<Record<Operation, Operation>> = {
+const negated = {
   lt: 'gt-eq',
   'lt-eq': 'gt',
   gt: 'lt-eq',
@@ -53,7 +39,7 @@ const negated: Readonly<Record<Operation, Operation>> = {
   'not-nan': 'is-nan',
   'starts-with': 'not-starts-with',
   'not-starts-with': 'starts-with',
-};
+} as const;
 
 const depthMax = 500;
 
@@ -113,7 +99,7 @@ export function parseFilter(json: unknown, schema: IcebergSchema, isCaseSensitiv
 const insensitive = (schema: IcebergSchema, name: string): NestedField | undefined =>
   schema.fields.find((field) => field.name.toLowerCase() === name.toLowerCase());
 
-const bad = (message: string) => new CatalogError('BadRequestException', `Invalid filter: ${message}`);
+const bad = (message: string) => badRequest(`Invalid filter: ${message}`);
 
 /**
  * Whether a file may have such rows. Engines leave out conditions that the partitions decide alone, so for these the answer

@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ObjectStore } from '@signaldb/object-store';
-import { CatalogError } from '../catalog-error.ts';
+import { badRequest, CatalogError } from '../catalog-error.ts';
 import { type Long, parseJson, stringifyJson } from '../json.ts';
 import { type DeleteFile, deletesFor, indexDeletes } from '../manifests/delete-files.ts';
 import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
@@ -60,7 +60,7 @@ const filterBytesMax = 16_384;
 /** How long files are compared with a filter before others get their turn: the control plane has to answer heartbeats. */
 const workMsMax = 5;
 /** Only a few scans are planned at a time, so that the catalog can serve other requests. */
-const turns = { atOnce: 2, waitingMax: 32, what: 'scans are planned' };
+const turns = { atOnce: 2, waitingMax: 32 };
 const cacheBytesMax = 16 << 20;
 /** Writers start a new manifest at about 8 MiB. */
 const limits = { fileBytesMax: 16 << 20, plainBytesMax: 128 << 20 };
@@ -80,7 +80,7 @@ interface PlanTask {
 
 export function createScanPlanner(store: ObjectStore): ScanPlanner {
   const reader = createManifestReader({ store, cacheBytesMax, limits });
-  const inTurn = createTurns(turns);
+  const inTurn = createTurns('scans are planned', turns);
   return {
     plan: (metadata, request) =>
       inTurn(async () => {
@@ -140,10 +140,7 @@ const taskOf = ({ snapshot, manifests, request, isIncremental }: ScanPart): stri
 function checkRequest(request: ScanRequest): void {
   const bytes = filterBytes(request);
   if (bytes > filterBytesMax)
-    throw new CatalogError(
-      'BadRequestException',
-      `The filter has ${bytes} bytes, more than ${filterBytesMax}: plan this scan in the client`,
-    );
+    throw badRequest(`The filter has ${bytes} bytes, more than ${filterBytesMax}: plan this scan in the client`);
 }
 
 const filterBytes = ({ filter }: ScanRequest): number => Buffer.byteLength(stringifyJson(filter ?? null));
@@ -152,10 +149,7 @@ const filterBytes = ({ filter }: ScanRequest): number => Buffer.byteLength(strin
 function expectSmallAnswer(files: number, request: ScanRequest): void {
   const bytes = files * filterBytes(request);
   if (bytes > filesAtOnce * filterBytesMax)
-    throw new CatalogError(
-      'BadRequestException',
-      `The filter is too long for ${files} files in one manifest: plan this scan in the client`,
-    );
+    throw badRequest(`The filter is too long for ${files} files in one manifest: plan this scan in the client`);
 }
 
 /** What a plan task needs of a request. Each task contains it, so nothing else that a client has sent may be in it. */
@@ -169,7 +163,7 @@ const filterRequest = (request: ScanRequest): ScanRequest => ({
 function snapshotOf(metadata: TableMetadata, id: Long | null | undefined): Snapshot | undefined {
   if (id == null) return currentSnapshot(metadata);
   const found = snapshotById(metadata, id);
-  if (!found) throw new CatalogError('BadRequestException', `Cannot find snapshot with ID ${id}`);
+  if (!found) throw badRequest(`Cannot find snapshot with ID ${id}`);
   return found;
 }
 
@@ -183,25 +177,16 @@ function scannedSnapshots(
     return { snapshots: snapshot ? [snapshot] : [], isIncremental: false };
   }
   if (start == null || end == null || id != null)
-    throw new CatalogError(
-      'BadRequestException',
-      'An incremental scan needs start-snapshot-id and end-snapshot-id, and no snapshot-id',
-    );
+    throw badRequest('An incremental scan needs start-snapshot-id and end-snapshot-id, and no snapshot-id');
   const snapshots: Snapshot[] = [];
   for (const snapshot of ancestors(metadata, snapshotOf(metadata, end)!['snapshot-id'])) {
     if (snapshot['snapshot-id'] === start) return { snapshots, isIncremental: true };
     if (snapshot.summary?.operation === 'append') snapshots.unshift(snapshot);
     if (snapshots.length > snapshotsMax)
-      throw new CatalogError(
-        'BadRequestException',
-        `An incremental scan may have at most ${snapshotsMax} snapshots here: plan it in the client`,
-      );
+      throw badRequest(`An incremental scan may have at most ${snapshotsMax} snapshots here: plan it in the client`);
     if (snapshot['parent-snapshot-id'] === start) return { snapshots, isIncremental: true };
   }
-  throw new CatalogError(
-    'BadRequestException',
-    `Starting snapshot (exclusive) ${start} is not a parent ancestor of end snapshot ${end}`,
-  );
+  throw badRequest(`Starting snapshot (exclusive) ${start} is not a parent ancestor of end snapshot ${end}`);
 }
 
 function filterOf(metadata: TableMetadata, snapshot: Snapshot | undefined, request: ScanRequest): ScanFilter {
@@ -243,8 +228,7 @@ async function filesOf(
     for (const manifest of some) {
       for (const entry of await reader.entries(manifest, metadata)) if (entry.status !== 'deleted') found.push(entry);
       if (found.length > entriesMax)
-        throw new CatalogError(
-          'BadRequestException',
+        throw badRequest(
           `The manifests for this scan list more than ${entriesMax} files: plan it in the client, or compact the table`,
         );
     }

@@ -87,16 +87,17 @@ const unitsPerDay: Readonly<Record<string, bigint>> = {
   timestamp_ns: 86_400_000_000_000n,
 };
 
-/** Encodes an integer in two's complement, big-endian, with as few bytes as possible. */
-export function serializeDecimal(unscaled: bigint): Uint8Array {
+/** Encodes an integer in two's complement, big-endian, by default with as few bytes as possible. */
+export function serializeDecimal(unscaled: bigint, bytes = signedBytes(unscaled)): Uint8Array {
+  const hex = BigInt.asUintN(bytes * 8, unscaled).toString(16);
+  return Buffer.from(hex.padStart(bytes * 2, '0'), 'hex');
+}
+
+/** The number of bytes that an integer needs in two's complement. */
+export function signedBytes(value: bigint): number {
   let bytes = 1;
-  while (BigInt.asIntN(bytes * 8, unscaled) !== unscaled) bytes++;
-  return Buffer.from(
-    BigInt.asUintN(bytes * 8, unscaled)
-      .toString(16)
-      .padStart(bytes * 2, '0'),
-    'hex',
-  );
+  while (BigInt.asIntN(bytes * 8, value) !== value) bytes++;
+  return bytes;
 }
 
 export function deserializeDecimal(bytes: Uint8Array): bigint {

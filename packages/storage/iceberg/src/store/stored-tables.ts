@@ -7,11 +7,7 @@ import { isViewFile } from '../metadata/view-metadata.ts';
 import { createRelocation, findFormerRoot } from './relocation.ts';
 
 /** A table that was found by its files in the store. They don't contain its name, which only a catalog knows. */
-export interface StoredTable {
-  /** The first part of its keys. */
-  readonly namespace: string;
-  /** The key of the folder that holds its metadata files. */
-  readonly metadataFolder: string;
+export interface StoredTable extends StoredView {
   /** The newest readable metadata file whose current snapshot has all of its manifests. */
   readonly metadataKey: string;
   readonly metadata: TableMetadata;
@@ -21,7 +17,9 @@ export interface StoredTable {
 
 /** A view that was found by its file. */
 export interface StoredView {
+  /** The first part of its keys. */
   readonly namespace: string;
+  /** The key of the folder that holds its metadata files. */
   readonly metadataFolder: string;
   readonly metadataKey: string;
 }

@@ -1,5 +1,6 @@
 import type { ObjectStore } from '@signaldb/object-store';
-import { CatalogError } from '../catalog-error.ts';
+import { keyInStore } from '@signaldb/object-store';
+import { badRequest, CatalogError } from '../catalog-error.ts';
 
 /** The folders of tables in the object store: `<namespace>/<table>-<8 hex digits>`. */
 export interface TableFolders {
@@ -34,12 +35,11 @@ export function checkName(name: unknown, what: 'namespace' | 'table'): asserts n
     !hostile.test(name) &&
     !pathNames.includes(name);
   if (!isValid) {
-    throw new CatalogError('BadRequestException', `Invalid ${what} name: ${JSON.stringify(name)}`);
+    throw badRequest(`Invalid ${what} name: ${JSON.stringify(name)}`);
   }
   if (what !== 'namespace') return;
   if (!/^[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63}$/.test(name)) {
-    throw new CatalogError(
-      'BadRequestException',
+    throw badRequest(
       `Invalid namespace name: ${name} (1 to 64 of the characters A-Z a-z 0-9 _ . -, not beginning with a dot, with a single level)`,
     );
   }
@@ -65,15 +65,10 @@ export function folderPrefix(namespace: string, table: string): string {
 }
 
 export function createTableFolders(store: ObjectStore): TableFolders {
-  const folderOf = (namespace: string) => `${namespace}/`;
-  const homeOf = (namespace: string): string => store.uri(folderOf(namespace).slice(0, -1));
+  const homeOf = (namespace: string): string => store.uri(namespace);
   const findKey = (namespace: string, location: string): string | undefined => {
-    try {
-      const key = store.keyOf(location);
-      return isKeyOf(namespace, key) ? key : undefined;
-    } catch {
-      return undefined;
-    }
+    const key = keyInStore(store, location);
+    return key !== undefined && isKeyOf(namespace, key) ? key : undefined;
   };
   const keyIn = (namespace: string, location: string): string => {
     const key = findKey(namespace, location);
