@@ -3,24 +3,7 @@ import { encodeStatus, OtlpDecodeError } from '@signaldb/otlp';
 import { WalError, type WalErrorCode } from '@signaldb/wal';
 
 /** Why a write was refused. Also the label of the metric. */
-export type RefusalReason =
-  | 'invalid'
-  | 'too_large'
-  | 'bad_tenant'
-  | 'key_reused'
-  | 'unauthenticated'
-  | 'forbidden'
-  | 'queue_full'
-  | 'log_full'
-  | 'no_space'
-  | 'no_memory'
-  | 'busy'
-  | 'stalled'
-  | 'log_failed'
-  | 'starting'
-  | 'isolated'
-  | 'not_copied'
-  | 'closing';
+export type RefusalReason = keyof typeof answers;
 
 interface Answer {
   readonly grpc: number;
@@ -32,7 +15,7 @@ interface Answer {
 /**
  * The gRPC and HTTP status of each refusal. OTLP clients repeat a request if `again` is true, and otherwise drop it.
  */
-const answers: Record<RefusalReason, Answer> = {
+const answers = {
   invalid: { grpc: Status.INVALID_ARGUMENT, http: 400, again: false },
   unauthenticated: { grpc: Status.UNAUTHENTICATED, http: 401, again: false },
   forbidden: { grpc: Status.PERMISSION_DENIED, http: 403, again: false },
@@ -51,7 +34,7 @@ const answers: Record<RefusalReason, Answer> = {
   isolated: { grpc: Status.UNAVAILABLE, http: 503, again: true },
   not_copied: { grpc: Status.UNAVAILABLE, http: 503, again: true },
   closing: { grpc: Status.UNAVAILABLE, http: 503, again: true },
-};
+} satisfies Record<string, Answer>;
 
 /** A write that was refused. Nothing of it is in the WAL. Clients see the message. */
 export class Refusal extends Error {

@@ -1,6 +1,7 @@
 // Converts columns from one Arrow type to another, whole buffers at a time. Each value is converted exactly or refused.
+
 import { concatColumns } from '@signaldb/flight';
-import { Data, DataType, type Field, type FixedSizeList, Type } from 'apache-arrow';
+import { type Data, DataType, type Field, type FixedSizeList, Type } from 'apache-arrow';
 import type { ByteBudget } from './byte-budget.ts';
 import type { Convert } from './convert.ts';
 import { decodeDictionary, plainForm } from './dictionary-column.ts';
@@ -8,6 +9,7 @@ import { exactConversion } from './exact-conversions.ts';
 import { MisfitError } from './misfit-error.ts';
 import { plainLayout } from './plain-layout.ts';
 import { storingConversion } from './storing-conversions.ts';
+import { nested } from './with-values.ts';
 
 export interface ConverterOptions {
   /** The column's name, for error messages. */
@@ -121,18 +123,6 @@ function mapConverter(from: DataType, to: DataType, options: ConverterOptions): 
     const parts = [convertKey(given.children[0]!, budget), convertValue(given.children[1]!, budget)];
     return nested(data, to, offsetsOf(data), [nested(given, target.type, undefined, parts)]);
   };
-}
-
-/** A column with the same rows and nulls, made of other parts. */
-function nested(data: Data, type: DataType, offsets: Int32Array | undefined, children: Data[]): Data {
-  return new Data(
-    type,
-    data.offset,
-    data.length,
-    data.nullCount,
-    [offsets, undefined, data.nullBitmap] as never,
-    children,
-  );
 }
 
 function offsetsOf({ valueOffsets, length }: Data): Int32Array {

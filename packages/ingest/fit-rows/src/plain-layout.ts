@@ -1,9 +1,11 @@
 // Converts text and bytes in large or view layouts to the usual layout: the bytes one after another, with 32-bit
 // offsets.
-import { Data, type DataType, Type } from 'apache-arrow';
+
+import { type Data, type DataType, Type } from 'apache-arrow';
 import type { ByteBudget } from './byte-budget.ts';
 import type { Convert } from './convert.ts';
 import { MisfitError } from './misfit-error.ts';
+import { withValues } from './with-values.ts';
 
 const isText = ({ typeId }: DataType) => typeId === Type.Utf8 || typeId === Type.LargeUtf8 || typeId === Type.Utf8View;
 const isBinary = ({ typeId }: DataType) =>
@@ -35,24 +37,20 @@ export function plainLayout(from: DataType, to: DataType): Convert | undefined {
 const isSameWidth = (from: DataType, to: DataType): boolean =>
   from.typeId === Type.FixedSizeBinary && to.typeId === Type.FixedSizeBinary && String(from) === String(to);
 
-function plain(data: Data, type: DataType, offsets: Int32Array, bytes: Uint8Array): Data {
-  return new Data(type, data.offset, data.length, data.nullCount, [offsets, bytes, data.nullBitmap] as never);
-}
-
 function fromLarge(data: Data, to: DataType): Data {
   const from = data.valueOffsets as unknown as BigInt64Array;
-  if (data.length === 0) return plain(data, to, new Int32Array(1), new Uint8Array(0));
+  if (data.length === 0) return withValues(data, to, new Uint8Array(0), new Int32Array(1));
   const base = from[0]!;
   const end = from[data.length]!;
   if (end - base > bytesMax) throw new MisfitError('a column of more than 2 GiB in one batch: send smaller batches');
   const offsets = Int32Array.from({ length: data.length + 1 }, (_, i) => Number(from[i]! - base));
-  return plain(data, to, offsets, (data.values as Uint8Array).subarray(Number(base), Number(end)));
+  return withValues(data, to, (data.values as Uint8Array).subarray(Number(base), Number(end)), offsets);
 }
 
 function fromFixed(data: Data, to: DataType): Data {
   const { stride } = data;
   const offsets = Int32Array.from({ length: data.length + 1 }, (_, i) => i * stride);
-  return plain(data, to, offsets, (data.values as Uint8Array).subarray(0, data.length * stride));
+  return withValues(data, to, (data.values as Uint8Array).subarray(0, data.length * stride), offsets);
 }
 
 function fromViews(data: Data, to: DataType, budget: ByteBudget): Data {
@@ -68,7 +66,7 @@ function fromViews(data: Data, to: DataType, budget: ByteBudget): Data {
   }
   const bytes = new Uint8Array(end);
   for (let row = 0; row < data.length; row++) if (data.getValid(row)) bytes.set(viewedBytes(data, row), offsets[row]);
-  return plain(data, to, offsets, bytes);
+  return withValues(data, to, bytes, offsets);
 }
 
 /**

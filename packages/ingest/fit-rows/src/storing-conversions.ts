@@ -1,9 +1,10 @@
 // Converts SQL types that Iceberg lacks to the form in which a table's files store them. See `storeColumns` of
 // @signaldb/iceberg.
+
 import { Data, type DataType, Type } from 'apache-arrow';
 import type { Convert } from './convert.ts';
 import { MisfitError } from './misfit-error.ts';
-import { withValues } from './with-values.ts';
+import { nested, withValues } from './with-values.ts';
 
 /** Undefined if an ordinary conversion can store the type. */
 export function storingConversion(shown: DataType, stored: DataType, column: string): Convert | undefined {
@@ -40,12 +41,5 @@ function intervalStruct(data: Data, type: DataType, column: string): Data {
   const children = [months, days, micros].map(
     (values, i) => new Data(type.children[i]!.type, 0, length, 0, [undefined, values] as never),
   );
-  return new Data(
-    type,
-    data.offset,
-    length,
-    data.nullCount,
-    [undefined, undefined, data.nullBitmap] as never,
-    children,
-  );
+  return nested(data, type, undefined, children);
 }

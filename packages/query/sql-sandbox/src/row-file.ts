@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, read, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { BytePacer, GrpcError, Status, youngGarbageCollector } from '@signaldb/grpc';
 import type { FirstRuns } from './process-messages.ts';
 import { layout, slotOffset, slotsPerLane, writeSlot } from './row-slots.ts';
@@ -16,6 +17,8 @@ const blockBytes = 512;
 
 /** More than passes through this process at once. Buffers that survive two young collections become old. */
 const collectEveryBytes = 16 << 20;
+
+const readAt = promisify(read);
 
 let filesMade = 0;
 
@@ -104,7 +107,7 @@ export class RowFile {
     this.#reading++;
     try {
       for (let filled = 0; filled < target.length; ) {
-        const got = await readAt(this.fd, target, filled, position + filled);
+        const { bytesRead: got } = await readAt(this.fd, target, filled, target.length - filled, position + filled);
         if (got === 0) throw broken(`${target.length - filled} bytes are missing`);
         filled += got;
       }
@@ -124,14 +127,6 @@ export class RowFile {
   #closeWhenIdle(): void {
     if (this.#isClosed && this.#reading === 0) closeSync(this.fd);
   }
-}
-
-function readAt(fd: number, target: Buffer, offset: number, position: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    read(fd, target, offset, target.length - offset, position, (error, bytes) =>
-      error ? reject(error) : resolve(bytes),
-    );
-  });
 }
 
 function broken(what: string): GrpcError {

@@ -2,6 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import type { DatabaseSettings, Parameter, SyntaxTree } from '@signaldb/duckdb';
 import { decodeSchemaBytes, FlightDataDecoder, IpcError } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
+import { orAborted } from '@signaldb/runtime/async';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import { errorOf, Inbox, unexpected } from './inbox.ts';
 import type { FirstRuns, FromProcess, ToProcess } from './process-messages.ts';
@@ -171,7 +172,9 @@ export class Sandbox {
     signal: AbortSignal,
     first?: FirstRuns,
   ): Promise<SandboxResult> {
-    await this.#started(signal);
+    // A query that is cancelled before the process has started never reaches it. So clients that don't wait for a slow
+    // start can't make the process restart over and over.
+    await orAborted(this.#opened.promise, signal);
     const id = this.#nextId++;
     const inbox = new Inbox();
     if (this.#end !== undefined) throw this.#end;
@@ -322,22 +325,6 @@ export class Sandbox {
       });
       this.#send(request(id));
     });
-  }
-
-  /**
-   * Waits until the process has started. A query that is cancelled before never reaches it. So clients that don't wait
-   * for a slow start can't make the process restart over and over.
-   */
-  async #started(signal: AbortSignal): Promise<void> {
-    signal.throwIfAborted();
-    const aborted = Promise.withResolvers<never>();
-    const onAbort = (): void => aborted.reject(signal.reason);
-    signal.addEventListener('abort', onAbort, { once: true });
-    try {
-      await Promise.race([this.#opened.promise, aborted.promise]);
-    } finally {
-      signal.removeEventListener('abort', onAbort);
-    }
   }
 
   #open(id: number, call: Call): void {

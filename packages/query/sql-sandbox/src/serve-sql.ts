@@ -60,7 +60,7 @@ process.on('message', (message: ToProcess) => {
     case 'describe':
       return answer(message.id, () => describe(message));
     case 'taken':
-      return give(message.id);
+      return running.get(message.id)?.gate.open();
     case 'cancel':
       return cancel(message);
   }
@@ -200,10 +200,6 @@ async function sendRows(
     loan.release();
   }
   if (failure !== undefined) throw new DuckDbError(failure.kind, failure.message, failure.position, failure.details);
-}
-
-function give(id: number): void {
-  running.get(id)?.gate.open();
 }
 
 async function describe({ id, views, statements }: Of<'describe'>): Promise<void> {

@@ -1,4 +1,5 @@
 // New columns of a table, and wider types for existing ones.
+
 import {
   evolveSchema,
   type IcebergSchema,
@@ -12,7 +13,7 @@ import {
 import type { TableChanges } from '@signaldb/protocol';
 import { SchemaError, schemaFromJson } from '@signaldb/schema';
 import { DataType, Field, Schema } from 'apache-arrow';
-import { invalid } from './table-errors.ts';
+import { invalid, orInvalid } from './table-errors.ts';
 import { checkNames } from './user-tables.ts';
 
 /** The columns in the form in which they are stored. */
@@ -29,7 +30,8 @@ export function wantedColumns({
 }: Pick<TableChanges, 'schemaJson' | 'schemaIpc'>): WantedColumns {
   const json = schemaJson ?? (schemaIpc === undefined ? undefined : { schema_ipc: schemaIpc });
   if (json === undefined) return { fields: [], sqlTypes: {} };
-  const { schema, sqlTypes } = storedColumns(parse(json));
+  const added = parse(json);
+  const { schema, sqlTypes } = orInvalid(() => storeColumns(added));
   const byName: Record<string, string> = {};
   for (const [id, type] of Object.entries(sqlTypes)) {
     const field = schema.fields.find((each) => each.id === Number(id));
@@ -49,14 +51,6 @@ function parse(json: unknown): Schema {
   } catch (error) {
     if (error instanceof SchemaError) throw invalid(`schema_json: ${error.message}`);
     throw error;
-  }
-}
-
-function storedColumns(schema: Schema): ReturnType<typeof storeColumns> {
-  try {
-    return storeColumns(schema);
-  } catch (error) {
-    throw invalid((error as Error).message);
   }
 }
 

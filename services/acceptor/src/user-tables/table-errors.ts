@@ -4,6 +4,15 @@ import { type CatalogError, isCatalogError, SchemaError } from '@signaldb/iceber
 /** An error for an invalid request about a table. */
 export const invalid = (message: string): GrpcError => new GrpcError(Status.INVALID_ARGUMENT, message);
 
+/** Runs a conversion of a client's input. Any error of it becomes INVALID_ARGUMENT. */
+export function orInvalid<T>(convert: () => T): T {
+  try {
+    return convert();
+  } catch (error) {
+    throw invalid((error as Error).message);
+  }
+}
+
 const statusOf: Partial<Record<CatalogError['code'], number>> = {
   AlreadyExistsException: Status.ALREADY_EXISTS,
   NoSuchTableException: Status.NOT_FOUND,

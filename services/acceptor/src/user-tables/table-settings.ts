@@ -1,6 +1,6 @@
 import { columnNamed, type IcebergSchema } from '@signaldb/iceberg';
 import { parseLimits, retentionColumnProperty, retentionProperty } from '@signaldb/tables';
-import { invalid } from './table-errors.ts';
+import { invalid, orInvalid } from './table-errors.ts';
 
 /** Checks a value and returns it in the form in which it is stored. */
 type Check = (value: string, schema: IcebergSchema, key: string) => string;
@@ -14,12 +14,8 @@ const count: Check = (value, _, key) => {
 const settings: Readonly<Record<string, Check>> = {
   comment: (value) => value,
   [retentionProperty]: (value) => {
-    try {
-      parseLimits(value);
-      return value;
-    } catch (error) {
-      throw invalid((error as Error).message);
-    }
+    orInvalid(() => parseLimits(value));
+    return value;
   },
   [retentionColumnProperty]: (value, schema) => columnNamed(schema, value).name,
   'history.expire.max-snapshot-age-ms': count,

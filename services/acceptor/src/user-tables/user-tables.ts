@@ -34,7 +34,7 @@ import {
 import { Field, Schema } from 'apache-arrow';
 import { LRUCache } from 'lru-cache';
 import { newPartitionSpec } from './partition-fields.ts';
-import { invalid, orGrpcError } from './table-errors.ts';
+import { invalid, orGrpcError, orInvalid } from './table-errors.ts';
 import { alreadyTaken, findTaken } from './taken-names.ts';
 
 /** The current state of a table. If it is dropped and created again, that is another table with the same name. */
@@ -263,12 +263,7 @@ export function checkNames({ fields }: { readonly fields: readonly { readonly na
 const remarks = 'ARROW:FLIGHT:SQL:REMARKS';
 
 function icebergColumns(arrow: Schema, keys: readonly string[]): { schema: IcebergSchema; sqlTypes: SqlTypes } {
-  let stored: ReturnType<typeof storeColumns>;
-  try {
-    stored = storeColumns(arrow);
-  } catch (error) {
-    throw invalid((error as Error).message);
-  }
+  const stored = orInvalid(() => storeColumns(arrow));
   const clash = nameClash(stored.schema);
   if (clash !== undefined) throw invalid(`the schema has ${describeClash(clash)}: rename one of them`);
   const fields = stored.schema.fields.map((field, i) => {

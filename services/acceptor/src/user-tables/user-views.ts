@@ -1,8 +1,9 @@
 // Views that users create with SQL. Their queries are checked whenever a view is read, because any Iceberg client can
 // create views.
+
 import { type Catalog, currentVersion, sqlTypesProperty, storeColumns } from '@signaldb/iceberg';
 import { type CreateViewRequest, schemaOfText } from '@signaldb/protocol';
-import { invalid, orGrpcError } from './table-errors.ts';
+import { invalid, orGrpcError, orInvalid } from './table-errors.ts';
 import { alreadyTaken, findTaken } from './taken-names.ts';
 import { creationKeyProperty, existingName, makeNamespace, newTableName } from './user-tables.ts';
 
@@ -12,7 +13,8 @@ const dialect = 'duckdb';
 /** @throws GrpcError ALREADY_EXISTS if a table has this name, or if a view has it that isn't to be replaced */
 export async function createView(catalog: Catalog, tenant: string, request: CreateViewRequest): Promise<void> {
   const name = newTableName(tenant, request.name);
-  const { schema, sqlTypes } = columnsOf(request);
+  // The columns for other engines, and the SQL types that Iceberg lacks.
+  const { schema, sqlTypes } = orInvalid(() => storeColumns(schemaOfText(request.schemaIpc)));
   const key = request.idempotencyKey;
   const version = {
     'version-id': 1,
@@ -56,13 +58,4 @@ export async function createView(catalog: Catalog, tenant: string, request: Crea
 /** @throws GrpcError NOT_FOUND */
 export async function dropView(catalog: Catalog, tenant: string, name: string): Promise<void> {
   await orGrpcError(async () => catalog.dropView(tenant, existingName(tenant, name, await catalog.listViews(tenant))));
-}
-
-/** The columns for other engines, and the SQL types that Iceberg lacks. */
-function columnsOf({ schemaIpc }: CreateViewRequest): ReturnType<typeof storeColumns> {
-  try {
-    return storeColumns(schemaOfText(schemaIpc));
-  } catch (error) {
-    throw invalid((error as Error).message);
-  }
 }

@@ -1,7 +1,5 @@
-import { type CommandOf, done, type Outcome } from './command.ts';
+import { type CommandOf, done, type Step } from './command.ts';
 import { type FlowState, type NamespaceRecord, withEntry, withoutEntry } from './state.ts';
-
-type Step<T> = readonly [state: FlowState, outcome: Outcome<T>];
 
 /** Returns whether the namespace is new. */
 export function createNamespace(

@@ -1,5 +1,16 @@
-import type { LogBehind, PipelineChange, RuleGroupsChange, SchemaInfo, ServiceInfo } from '@signaldb/protocol';
-import type { RunStatus } from './state.ts';
+import type { PointerChange } from '@signaldb/iceberg-catalog';
+import type {
+  CopyLogRequest,
+  CopyOffer,
+  LogBehind,
+  LogReport,
+  OpenLogRequest,
+  PipelineChange,
+  RuleGroupsChange,
+  SchemaInfo,
+  ServiceInfo,
+} from '@signaldb/protocol';
+import type { FlowState, RunStatus } from './state.ts';
 
 /**
  * The changes of the state. A command has everything that its effect depends on besides the state, including the time
@@ -23,14 +34,8 @@ export type Command =
       /** Absent in older journals, where it means any table. */
       readonly behind?: LogBehind | null;
     }
-  | { readonly type: 'open-log'; readonly logId: string; readonly acceptorId: string; readonly nextLsn: number }
-  | {
-      readonly type: 'report-log';
-      readonly logId: string;
-      readonly epoch: number;
-      readonly behind: LogBehind | null;
-      readonly writerHasRows: boolean;
-    }
+  | ({ readonly type: 'open-log' } & OpenLogRequest)
+  | ({ readonly type: 'report-log' } & LogReport)
   | {
       readonly type: 'drain-log';
       readonly logId: string;
@@ -38,20 +43,8 @@ export type Command =
       readonly onlyInSync?: boolean;
     }
   | { readonly type: 'give-up-log'; readonly logId: string; readonly epoch: number }
-  | {
-      readonly type: 'copy-log';
-      readonly logId: string;
-      readonly acceptorId: string;
-      readonly copiesEpoch: number;
-      readonly holders: readonly string[];
-    }
-  | {
-      readonly type: 'offer-copy';
-      readonly logId: string;
-      readonly holderId: string;
-      readonly copiesEpoch: number;
-      readonly lastLsn: number;
-    }
+  | ({ readonly type: 'copy-log' } & CopyLogRequest)
+  | ({ readonly type: 'offer-copy' } & CopyOffer)
   | {
       readonly type: 'register-schema';
       readonly schema: SchemaInfo;
@@ -71,7 +64,7 @@ export type Command =
     }
   | { readonly type: 'make-cluster-key'; readonly key: string }
   | { readonly type: 'bind-store'; readonly clusterId: string; readonly generation: number }
-  | { readonly type: 'swap-pointers'; readonly changes: readonly PointerSwap[] }
+  | { readonly type: 'swap-pointers'; readonly changes: readonly PointerChange[] }
   | ({ readonly type: 'change-pipeline'; readonly atMs: number } & PipelineChange)
   | ({ readonly type: 'change-rule-groups' } & RuleGroupsChange)
   | { readonly type: 'claim-rule-group'; readonly id: string }
@@ -100,17 +93,6 @@ export type Command =
       readonly atMs: number;
     };
 
-/**
- * A change of a table's metadata location. `expected` is null if the table must not exist, and `next` is null if it is
- * dropped.
- */
-export interface PointerSwap {
-  readonly namespace: string;
-  readonly table: string;
-  readonly expected: string | null;
-  readonly next: string | null;
-}
-
 export type CommandOf<T extends Command['type']> = Extract<Command, { type: T }>;
 
 /** The result of a command. If it is refused, the state stays as it was. */
@@ -121,6 +103,9 @@ export type Outcome<T = unknown> =
       readonly code: 'NOT_FOUND' | 'ALREADY_EXISTS' | 'FAILED_PRECONDITION' | 'ABORTED';
       readonly message: string;
     };
+
+/** The state after a command, and its result. */
+export type Step<T = unknown> = readonly [state: FlowState, outcome: Outcome<T>];
 
 export function done<T>(value: T): Outcome<T> {
   return { ok: true, value };

@@ -1,8 +1,7 @@
 import { isRecovered } from '@signaldb/protocol';
-import { type CommandOf, done, type Outcome, refused } from './command.ts';
+import { type CommandOf, done, type Outcome, refused, type Step } from './command.ts';
 import { emptyLog, type FlowState, type LogRecord, withLog } from './state.ts';
 
-type Step<T> = readonly [state: FlowState, outcome: Outcome<T>];
 type Offers = LogRecord['offers'];
 
 /**

@@ -1,9 +1,7 @@
 import { behindInAnyTable, isRecovered, type LogBehind, type OpenedLog } from '@signaldb/protocol';
-import { type CommandOf, done, type Outcome, refused } from './command.ts';
+import { type CommandOf, done, type Outcome, refused, type Step } from './command.ts';
 import { ofPresentHolders, recovered, refusalDuringRecovery, returned } from './copies.ts';
 import { emptyLog, type FlowState, type LogRecord, noCopies, withLog } from './state.ts';
-
-type Step<T> = readonly [state: FlowState, outcome: Outcome<T>];
 
 /** How many LSNs a reservation covers. An acceptor reserves more after this many writes, and at each start. */
 const lsnsReserved = 2 ** 32;

@@ -1,5 +1,5 @@
 import type { PipelineRecord } from '@signaldb/protocol';
-import { type CommandOf, done, type Outcome, refused } from './command.ts';
+import { type CommandOf, done, refused, type Step } from './command.ts';
 import { createRun, updateRun } from './runs.ts';
 import { type FlowState, type RunStatus, withEntry, withoutEntry } from './state.ts';
 
@@ -22,7 +22,7 @@ const blank = {
 export function changePipeline(
   state: FlowState,
   { tenant, name, epoch, change, atMs }: CommandOf<'change-pipeline'>,
-): readonly [state: FlowState, outcome: Outcome<number>] {
+): Step<number> {
   const key = `${tenant}/${name}`;
   const before = state.pipelines.get(key);
   if ((before?.epoch ?? 0) !== epoch)

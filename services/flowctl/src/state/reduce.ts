@@ -1,6 +1,6 @@
 import { createNamespace, dropNamespace, setNamespace, swapPointers } from './catalog.ts';
 import { makeClusterKey } from './cluster-key.ts';
-import type { Command, Outcome } from './command.ts';
+import type { Command, CommandOf, Step } from './command.ts';
 import { copyLog, offerCopy } from './copies.ts';
 import { assignLog, drainLog, giveUpLog, openLog, reportLog } from './logs.ts';
 import { changePipeline } from './pipelines.ts';
@@ -11,54 +11,33 @@ import { register, setHealth, unregister } from './services.ts';
 import type { FlowState } from './state.ts';
 import { bindStore } from './store-binding.ts';
 
+const reducers: { readonly [T in Command['type']]: (state: FlowState, command: CommandOf<T>) => Step } = {
+  register,
+  unregister,
+  'set-health': setHealth,
+  'assign-log': assignLog,
+  'open-log': openLog,
+  'report-log': reportLog,
+  'drain-log': drainLog,
+  'give-up-log': giveUpLog,
+  'copy-log': copyLog,
+  'offer-copy': offerCopy,
+  'register-schema': registerSchema,
+  'create-namespace': createNamespace,
+  'drop-namespace': dropNamespace,
+  'set-namespace': setNamespace,
+  'swap-pointers': swapPointers,
+  'make-cluster-key': makeClusterKey,
+  'bind-store': bindStore,
+  'change-pipeline': changePipeline,
+  'change-rule-groups': changeRuleGroups,
+  'claim-rule-group': claimRuleGroup,
+  'save-rule-group': saveRuleGroup,
+  'create-run': createRun,
+  'update-run': updateRun,
+};
+
 /** The state machine. It is a pure function, so all replicas get the same result. */
-export function reduce(state: FlowState, command: Command): readonly [state: FlowState, outcome: Outcome] {
-  switch (command.type) {
-    case 'register':
-      return register(state, command);
-    case 'unregister':
-      return unregister(state, command);
-    case 'set-health':
-      return setHealth(state, command);
-    case 'assign-log':
-      return assignLog(state, command);
-    case 'open-log':
-      return openLog(state, command);
-    case 'report-log':
-      return reportLog(state, command);
-    case 'drain-log':
-      return drainLog(state, command);
-    case 'give-up-log':
-      return giveUpLog(state, command);
-    case 'copy-log':
-      return copyLog(state, command);
-    case 'offer-copy':
-      return offerCopy(state, command);
-    case 'register-schema':
-      return registerSchema(state, command);
-    case 'create-namespace':
-      return createNamespace(state, command);
-    case 'drop-namespace':
-      return dropNamespace(state, command);
-    case 'set-namespace':
-      return setNamespace(state, command);
-    case 'swap-pointers':
-      return swapPointers(state, command);
-    case 'make-cluster-key':
-      return makeClusterKey(state, command);
-    case 'bind-store':
-      return bindStore(state, command);
-    case 'change-pipeline':
-      return changePipeline(state, command);
-    case 'change-rule-groups':
-      return changeRuleGroups(state, command);
-    case 'claim-rule-group':
-      return claimRuleGroup(state, command);
-    case 'save-rule-group':
-      return saveRuleGroup(state, command);
-    case 'create-run':
-      return createRun(state, command);
-    case 'update-run':
-      return updateRun(state, command);
-  }
+export function reduce(state: FlowState, command: Command): Step {
+  return reducers[command.type](state, command as never);
 }

@@ -1,8 +1,6 @@
 import { type RuleGroupRecord, ruleGroupId, ruleLimits } from '@signaldb/protocol';
-import { type CommandOf, done, type Outcome, refused } from './command.ts';
+import { type CommandOf, done, refused, type Step } from './command.ts';
 import { type FlowState, withEntry } from './state.ts';
-
-type Step<T> = readonly [state: FlowState, outcome: Outcome<T>];
 
 const total = (groups: readonly RuleGroupRecord[], size: (group: RuleGroupRecord) => number): number =>
   groups.reduce((sum, group) => sum + size(group), 0);

@@ -1,12 +1,10 @@
-import { type CommandOf, done, type Outcome, refused } from './command.ts';
+import { type CommandOf, done, refused, type Step } from './command.ts';
 import { type FlowState, type RunRecord, withEntry } from './state.ts';
-
-type Step = readonly [state: FlowState, outcome: Outcome<RunRecord>];
 
 /** How many runs are remembered. Those that ended first are removed first. */
 const runsMax = 1000;
 
-export function createRun(state: FlowState, command: CommandOf<'create-run'>, tenant?: string): Step {
+export function createRun(state: FlowState, command: CommandOf<'create-run'>, tenant?: string): Step<RunRecord> {
   const { runId, pipelineName, configYaml, componentIds, atMs } = command;
   if (state.runs.has(runId)) return [state, refused('ALREADY_EXISTS', `The run "${runId}" already exists.`)];
   const run: RunRecord = {
@@ -27,7 +25,7 @@ export function createRun(state: FlowState, command: CommandOf<'create-run'>, te
 export function updateRun(
   state: FlowState,
   { runId, status, error, metricsJson, atMs }: CommandOf<'update-run'>,
-): Step {
+): Step<RunRecord> {
   const run = state.runs.get(runId);
   if (!run) return [state, refused('NOT_FOUND', `There is no run "${runId}".`)];
   const next: RunRecord = {

@@ -1,5 +1,5 @@
 import type { SchemaInfo } from '@signaldb/protocol';
-import { type CommandOf, done, type Outcome, refused } from './command.ts';
+import { type CommandOf, done, refused, type Step } from './command.ts';
 import { type FlowState, withEntry } from './state.ts';
 
 /** A version in the state. */
@@ -23,7 +23,7 @@ export function newestIndex(versions: readonly Pick<RegisteredSchema, 'readersOn
 export function registerSchema(
   state: FlowState,
   { schema, serviceId }: CommandOf<'register-schema'>,
-): readonly [state: FlowState, outcome: Outcome<SchemaInfo>] {
+): Step<SchemaInfo> {
   const versions: readonly RegisteredSchema[] = state.schemas.get(schema.eventType) ?? [];
   const same = versions.find((version) => version.schemaFingerprint === schema.schemaFingerprint);
   if (same?.readersOnly && !(schema as RegisteredSchema).readersOnly) {

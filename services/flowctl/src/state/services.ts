@@ -1,7 +1,5 @@
-import { type CommandOf, done, type Outcome, refused } from './command.ts';
+import { type CommandOf, done, refused, type Step } from './command.ts';
 import { type FlowState, withEntry, withoutEntry } from './state.ts';
-
-type Step<T> = readonly [state: FlowState, outcome: Outcome<T>];
 
 /** Returns the epoch of the registration. */
 export function register(state: FlowState, { info, atMs }: CommandOf<'register'>): Step<number> {

@@ -1,5 +1,11 @@
-import { hull, type TimeRange } from '@signaldb/query-kit/time';
+import { hull } from '@signaldb/query-kit/time';
 import type { Tail, TailRequest } from './ask-logs.ts';
+
+interface Busy {
+  readonly running: Promise<Tail>;
+  /** The next barrier, with all requests that wait for it joined into one. */
+  next?: { request: TailRequest; readonly tail: Promise<Tail> };
+}
 
 /**
  * Lets queries share a read barrier. Queries that arrive while one runs share the next one. It starts after all of them
@@ -9,7 +15,7 @@ import type { Tail, TailRequest } from './ask-logs.ts';
 export class SharedBarrier {
   readonly #ask: (request: TailRequest) => Promise<Tail>;
   /** The keys are those of `keyOf`. */
-  readonly #busy = new Map<string, { running: Promise<Tail>; next?: Waiting }>();
+  readonly #busy = new Map<string, Busy>();
 
   constructor(ask: (request: TailRequest) => Promise<Tail>) {
     this.#ask = ask;
@@ -19,13 +25,15 @@ export class SharedBarrier {
   tail(request: TailRequest): Promise<Tail> {
     const busy = this.#busy.get(keyOf(request));
     if (busy === undefined) return this.#run(request);
-    busy.next ??= new Waiting(busy.running, (joined) => this.#run(joined));
-    return busy.next.join(request);
+    const start = (): Promise<Tail> => this.#run(busy.next!.request);
+    if (busy.next) busy.next.request = joined(busy.next.request, request);
+    else busy.next = { request, tail: busy.running.then(start, start) };
+    return busy.next.tail;
   }
 
   #run(request: TailRequest): Promise<Tail> {
     const running = this.#ask(request);
-    const entry: { running: Promise<Tail>; next?: Waiting } = { running };
+    const entry: Busy = { running };
     const key = keyOf(request);
     this.#busy.set(key, entry);
     const done = (): void => {
@@ -38,33 +46,10 @@ export class SharedBarrier {
 
 const keyOf = ({ tenant, batches = false }: TailRequest): string => `${tenant} ${batches}`;
 
-/** The requests that wait for the next barrier. */
-class Waiting {
-  readonly #tail: Promise<Tail>;
-  #tenant = '';
-  readonly #tables = new Set<string>();
-  #times: TimeRange | undefined;
-  #areMarksStale = false;
-  #batches = false;
-
-  constructor(running: Promise<unknown>, start: (request: TailRequest) => Promise<Tail>) {
-    const joined = (): Promise<Tail> =>
-      start({
-        tenant: this.#tenant,
-        tables: [...this.#tables],
-        times: this.#times ?? {},
-        ...(this.#areMarksStale && { areMarksStale: true }),
-        ...(this.#batches && { batches: true }),
-      });
-    this.#tail = running.then(joined, joined);
-  }
-
-  join({ tenant, tables, times, areMarksStale = false, batches = false }: TailRequest): Promise<Tail> {
-    this.#tenant = tenant;
-    this.#batches = batches;
-    this.#areMarksStale ||= areMarksStale;
-    for (const table of tables) this.#tables.add(table);
-    this.#times = this.#times === undefined ? times : hull(this.#times, times);
-    return this.#tail;
-  }
-}
+/** A request for the rows of two requests with the same key. */
+const joined = (a: TailRequest, b: TailRequest): TailRequest => ({
+  ...b,
+  tables: [...new Set([...a.tables, ...b.tables])],
+  times: hull(a.times, b.times),
+  ...(a.areMarksStale && { areMarksStale: true }),
+});

@@ -9,9 +9,12 @@ import { errorOfAnswer, parseBody, parseLoadTableResult } from './rest-json.ts';
 export interface RestCatalogClientOptions {
   /** The address before `/v1`: `http://flowctl:8181`. Several addresses of one catalog, separated by commas, are tried in turn. */
   readonly uri: string;
+  readonly headers?: Readonly<Record<string, string>>;
   readonly fetch?: typeof fetch;
   /** The time limit of one call. Default 20 s. */
   readonly timeoutMs?: number;
+  /** The number of tables whose last metadata are kept, so that only changed tables are sent again. Default 64. */
+  readonly tablesKeptMax?: number;
 }
 
 /**
@@ -34,7 +37,7 @@ export function createRestCatalogClient(options: RestCatalogClientOptions): Cata
   const table = async (...args: Parameters<typeof call>): Promise<LoadTableResult> =>
     parseLoadTableResult((await call(...args)).text);
   // Metadata never change, so the same object can be returned again.
-  const kept = new LRUCache<string, KeptTable>({ max: 64 });
+  const kept = new LRUCache<string, KeptTable>({ max: options.tablesKeptMax ?? 64 });
 
   return {
     config: async () => json('GET', 'config'),
@@ -111,7 +114,7 @@ interface ClientAnswer {
 type ClientCall = (method: string, path: string, body?: unknown, knownEtag?: string) => Promise<ClientAnswer>;
 
 function caller(options: RestCatalogClientOptions): ClientCall {
-  const { fetch: send = fetch, timeoutMs = 20_000 } = options;
+  const { fetch: send = fetch, timeoutMs = 20_000, headers = {} } = options;
   const roots = options.uri.split(',').map((uri) => `${uri.trim().replace(/\/+$/, '')}/v1`);
   let current = 0;
 
@@ -135,6 +138,7 @@ function caller(options: RestCatalogClientOptions): ClientCall {
     const result = await answerOfAny(`/${path}`, {
       method,
       headers: {
+        ...headers,
         accept: 'application/json',
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
         ...(knownEtag === undefined ? {} : { 'if-none-match': knownEtag }),

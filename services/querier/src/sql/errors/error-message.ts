@@ -45,11 +45,7 @@ function missingColumn(message: string): string | undefined {
     /^column ([^\s"]+) must appear in the GROUP BY clause/,
     /^Could not find key "([^"]*)" in struct/,
   ];
-  for (const pattern of patterns) {
-    const found = pattern.exec(message)?.[1];
-    if (found !== undefined) return found;
-  }
-  return undefined;
+  return patterns.map((pattern) => pattern.exec(message)?.[1]).find((name) => name !== undefined);
 }
 
 function noColumn(name: string, known: readonly string[]): string {

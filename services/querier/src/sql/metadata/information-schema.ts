@@ -12,6 +12,8 @@ interface SchemaView {
 
 const text = 'VARCHAR';
 const integer = 'INTEGER';
+const tableNames = { table_catalog: text, table_schema: text, table_name: text } as const;
+const constraintNames = { constraint_catalog: text, constraint_schema: text, constraint_name: text } as const;
 
 const ofTable = (tenant: string, { name }: ListedTable): Row => ({
   table_catalog: catalogName,
@@ -37,14 +39,7 @@ const views: Readonly<Record<string, SchemaView>> = {
     rows: (tenant) => [{ catalog_name: catalogName, schema_name: tenant, schema_owner: null, sql_path: null }],
   },
   tables: {
-    columns: {
-      table_catalog: text,
-      table_schema: text,
-      table_name: text,
-      table_type: text,
-      is_insertable_into: text,
-      TABLE_COMMENT: text,
-    },
+    columns: { ...tableNames, table_type: text, is_insertable_into: text, TABLE_COMMENT: text },
     rows: (tenant, tables) =>
       tables.map((table) => ({
         ...ofTable(tenant, table),
@@ -55,9 +50,7 @@ const views: Readonly<Record<string, SchemaView>> = {
   },
   columns: {
     columns: {
-      table_catalog: text,
-      table_schema: text,
-      table_name: text,
+      ...tableNames,
       column_name: text,
       ordinal_position: integer,
       column_default: text,
@@ -85,7 +78,7 @@ const views: Readonly<Record<string, SchemaView>> = {
       ),
   },
   views: {
-    columns: { table_catalog: text, table_schema: text, table_name: text, view_definition: text, is_updatable: text },
+    columns: { ...tableNames, view_definition: text, is_updatable: text },
     rows: (tenant, tables) =>
       tables
         .filter(({ type }) => type === 'VIEW')
@@ -93,12 +86,8 @@ const views: Readonly<Record<string, SchemaView>> = {
   },
   table_constraints: {
     columns: {
-      constraint_catalog: text,
-      constraint_schema: text,
-      constraint_name: text,
-      table_catalog: text,
-      table_schema: text,
-      table_name: text,
+      ...constraintNames,
+      ...tableNames,
       constraint_type: text,
       is_deferrable: text,
       initially_deferred: text,
@@ -116,12 +105,8 @@ const views: Readonly<Record<string, SchemaView>> = {
   },
   key_column_usage: {
     columns: {
-      constraint_catalog: text,
-      constraint_schema: text,
-      constraint_name: text,
-      table_catalog: text,
-      table_schema: text,
-      table_name: text,
+      ...constraintNames,
+      ...tableNames,
       column_name: text,
       ordinal_position: integer,
       position_in_unique_constraint: integer,

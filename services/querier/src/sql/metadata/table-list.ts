@@ -110,36 +110,23 @@ export class TableList {
   }
 }
 
+/** What all views have in common. */
+const anyView = { type: 'VIEW', columns: [], primaryKey: [], rows: -1, bytes: -1, isWritable: false } as const;
+
 function listedView(view: BuiltinView, tables: readonly ListedTable[]): ListedTable[] {
   const table = tables.find(({ name }) => name === view.reads);
   if (table === undefined) return [];
   return [
-    {
-      name: view.name,
-      type: 'VIEW',
-      version: table.version,
-      columns: [],
-      shown: view.columns(table.shown),
-      primaryKey: [],
-      comment: view.comment,
-      rows: -1,
-      bytes: -1,
-      isWritable: false,
-    },
+    { ...anyView, name: view.name, version: table.version, shown: view.columns(table.shown), comment: view.comment },
   ];
 }
 
 const listedStoredView = ({ name, version, sql, columns, comment }: StoredView): ListedTable => ({
+  ...anyView,
   name,
-  type: 'VIEW',
   version,
-  columns: [],
   shown: columns,
-  primaryKey: [],
   comment,
-  rows: -1,
-  bytes: -1,
-  isWritable: false,
   definition: sql,
 });
 
