@@ -76,7 +76,7 @@ describe('createFlightClients', () => {
   });
 
   it('accepts a certificate without the server’s name only from a runner that has the client’s own', async () => {
-    const read = (name: string) => readFileSync(new URL(`../../grpc/src/testdata/${name}`, import.meta.url));
+    const read = (name: string) => readFileSync(new URL(`../../../grpc/src/testdata/${name}`, import.meta.url));
     const pair = (name: string) => ({ cert: read(`${name}.crt`), key: read(`${name}.key`) });
     const server = createGrpcServer({ tls: pair('localhost') });
     addFlightService(server, {
