@@ -71,8 +71,8 @@ export async function* tailLogs(
 
   const advance = (logs: TenantTables, files: readonly TableFile[], signal: AbortSignal) =>
     tail.advance(files.map(listedFile), signal, async (listed) => {
-      const wanted = new Set(listed.map(({ file }) => file));
-      const opened = await logs.open({ ...opener, isWanted: (file) => wanted.has(file) });
+      const wanted = listed.map(({ file }) => file);
+      const opened = await logs.open(opener, wanted);
       return new Map(listed.map((each) => [each, opened.get(each.file)!]));
     });
 

@@ -31,8 +31,11 @@ export interface GroupOpener<Group> {
 export interface TenantTables {
   readonly tenant: string;
   readonly tables: ReadonlyMap<string, TableSnapshot>;
-  /** The groups of each wanted batch, and then of each wanted file. */
-  open<Group>(opener: GroupOpener<Group>): Promise<Map<TableFile, readonly Group[]>>;
+  /**
+   * The groups of each wanted batch, and then of each wanted file.
+   * @param files replace the listed ones, for a single table. They may be of an earlier listing
+   */
+  open<Group>(opener: GroupOpener<Group>, files?: readonly TableFile[]): Promise<Map<TableFile, readonly Group[]>>;
 }
 
 /** For each query. An object store has as many connections, so more would only make other queries wait. */
@@ -50,9 +53,9 @@ export function scanTables<T>(
 ): Promise<T> {
   const turns = new Turns({ atOnce: opensAtOnce });
 
-  async function openGroups<Group>(tenant: string, tables: TenantTables['tables'], opener: GroupOpener<Group>) {
+  async function openGroups<Group>(tenant: string, tables: TenantTables['tables'], opener: GroupOpener<Group>, files?: readonly TableFile[]) {
     const wanted = [...tables.values()].flatMap((table) =>
-      table.files.filter((file) => opener.isWanted?.(file) ?? true).map((file) => ({ table, file })),
+      (files ?? table.files).filter((file) => opener.isWanted?.(file) ?? true).map((file) => ({ table, file })),
     );
     const recent = wanted.filter(({ file }) => file.source.kind === 'batch');
     const stored = wanted.filter(({ file }) => file.source.kind !== 'batch');
@@ -78,7 +81,7 @@ export function scanTables<T>(
     work(
       requests.map(({ tenant }, i): TenantTables => {
         const { tables } = listed[i]!;
-        return { tenant, tables, open: (opener) => openGroups(tenant, tables, opener) };
+        return { tenant, tables, open: (opener, files) => openGroups(tenant, tables, opener, files) };
       }),
     ),
   );
