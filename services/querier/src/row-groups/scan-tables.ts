@@ -53,7 +53,12 @@ export function scanTables<T>(
 ): Promise<T> {
   const turns = new Turns({ atOnce: opensAtOnce });
 
-  async function openGroups<Group>(tenant: string, tables: TenantTables['tables'], opener: GroupOpener<Group>, files?: readonly TableFile[]) {
+  async function openGroups<Group>(
+    tenant: string,
+    tables: TenantTables['tables'],
+    opener: GroupOpener<Group>,
+    files?: readonly TableFile[],
+  ) {
     const wanted = [...tables.values()].flatMap((table) =>
       (files ?? table.files).filter((file) => opener.isWanted?.(file) ?? true).map((file) => ({ table, file })),
     );

@@ -31,22 +31,35 @@ function replacedAt({ timesMs }: StoredSeries, last: number, siblings: readonly 
   return hasPeers ? Math.max(successorMs, lastMs + intervalMs + 1) : successorMs;
 }
 
+const periodOf = (timeMs: number): number => Math.floor(timeMs / contextMs);
+
+/** The series that have samples in each period. A job that runs every minute has thousands of siblings, but few at a time. */
+function byPeriod(siblings: readonly StoredSeries[]): Map<number, StoredSeries[]> {
+  const periods = new Map<number, StoredSeries[]>();
+  for (const series of siblings) {
+    let previous: number | undefined;
+    for (const timeMs of series.timesMs) {
+      const period = periodOf(timeMs);
+      if (period !== previous) periods.get(period)?.push(series) ?? periods.set(period, [series]);
+      previous = period;
+    }
+  }
+  return periods;
+}
+
 /** Adds a stale marker wherever a series stops and a sibling begins. Siblings differ only in what a restart changes. */
 export function endReplaced(siblings: readonly StoredSeries[]): StoredSeries[] {
   if (siblings.length === 1) return [...siblings];
+  const periods = byPeriod(siblings);
   return siblings.map((series) => {
     const { labels, timesMs, stale } = series;
     const markers: number[] = [];
     for (let i = 0; i < timesMs.length; i++) {
       const timeMs = timesMs[i]!;
       if (stale?.[i] || (timesMs[i + 1] ?? Infinity) - timeMs < contextMs) continue;
-      const isNear = (other: StoredSeries) =>
-        other.timesMs[0]! < timeMs + contextMs && other.timesMs.at(-1)! > timeMs - contextMs;
-      const markerMs = replacedAt(
-        series,
-        i,
-        siblings.filter((other) => other !== series && isNear(other)),
-      );
+      const near = [-1, 0, 1].flatMap((shift) => periods.get(periodOf(timeMs) + shift) ?? []);
+      const others = near.filter((other) => other !== series);
+      const markerMs = replacedAt(series, i, others);
       if (markerMs < timeMs + contextMs) markers.push(markerMs);
     }
     if (markers.length === 0) return series;

@@ -39,6 +39,13 @@ describe('a restart', () => {
       expect(await ask(store, 'sum(g * on (job, instance) target_info)', at(620))).toEqual({ '{}': [4] });
   });
 
+  it.each([45, 170, 290])('counts one of the runs of a job that starts every %d s', async (seconds) => {
+    const runs = Array.from({ length: 40 }, (_, i) => process({ 'process.pid': `${i}` }, 1, [i * seconds]));
+    const query = `max_over_time(count(g)[${39 * seconds}s:5s])`;
+    const store = storeOf(inBatches(...runs));
+    expect(await ask(store, query, at(39 * seconds))).toEqual({ '{}': [seconds < 60 ? 2 : 1] });
+  });
+
   it.each([
     ['all workers while they run', 600, 111],
     ['each worker until its sample is overdue', 660, 1111],
