@@ -10,6 +10,8 @@ export interface TrackedFile extends Omit<ListedFile, 'changedMs'>, TextPlace {
   readonly format: FileFormat;
   /** `Listing.hashOf` its bytes. */
   readonly hash: string;
+  /** `Listing.startHashOf` it. */
+  readonly startHash?: string | undefined;
   /** The number of bytes from which its layout was found. */
   readonly head: number;
   /** Whether it has been appended to. */

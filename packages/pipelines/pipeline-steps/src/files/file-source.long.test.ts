@@ -105,6 +105,56 @@ describe('the file source', () => {
     expect(await next()).toEqual([]);
   });
 
+  it('follows a file that was compressed a moment ago, and so has to wait', async () => {
+    await using bench = new StepBench();
+    const next = follower(bench, { path: 'in', watch: true });
+    bench.write('in/app.jsonl', lines(1));
+    expect(await next()).toEqual([1]);
+    bench.write('in/app.jsonl.gz', gzipSync(lines(1, 2)));
+    rmSync(join(bench.dir, 'in/app.jsonl'));
+    const early = await next();
+    utimesSync(join(bench.dir, 'in/app.jsonl.gz'), 0, 0);
+    expect([...early, ...(await next())]).toEqual([2]);
+  });
+
+  it('goes on when rotation deletes its oldest file, and gives its name to the next', async () => {
+    await using bench = new StepBench();
+    const [next, path] = [follower(bench, { path: 'app.log*', format: 'jsonl' }), join(bench.dir, 'app.log')];
+    for (const id of [1, 2, 3, 4, 5]) {
+      if (id > 2) renameSync(`${path}.1`, `${path}.2`);
+      if (id > 1) renameSync(path, `${path}.1`);
+      bench.write('app.log', lines(id));
+      expect(await next()).toEqual([id]);
+    }
+  });
+
+  it('reads nothing of the wrong file if rotation follows the listing', async () => {
+    await using bench = new StepBench();
+    bench.write('a.jsonl', lines(1, 2));
+    const from = (await readAll(bench, { path: 'a.jsonl' })).positions.at(-1);
+    bench.write('a.jsonl', lines(1, 2, 3));
+    const source = await bench.one('sources', { type: 'file', config: { path: 'a.jsonl' } });
+    await source.poll(from);
+    renameSync(join(bench.dir, 'a.jsonl'), join(bench.dir, 'a.jsonl.1'));
+    bench.write('a.jsonl', lines(4, 5, 6));
+    const round = await source.read({ from, to: undefined, rowsMax: 9 }, bench.emit).catch(() => from);
+    expect((await readAll(bench, { path: 'a.jsonl' }, round)).ids.sort()).toEqual([3, 4, 5, 6]);
+  });
+
+  it('reads no row twice of an export that empties its file and writes it again', async () => {
+    await using bench = new StepBench();
+    const next = follower(bench, { path: 'a.jsonl', watch: true });
+    const first = (count: number) => lines(...Array(count).keys());
+    bench.write('a.jsonl', first(3000));
+    expect(await next()).toHaveLength(3000);
+    bench.write('a.jsonl', '');
+    expect(await next()).toEqual([]);
+    bench.write('a.jsonl', first(2000));
+    await expect(next()).rejects.toThrow('a.jsonl has changed');
+    bench.write('a.jsonl', first(3001));
+    expect(await next()).toEqual([3000]);
+  });
+
   it('reads the whole lines of a file that is being written, and its last line when it is quiet', async () => {
     await using bench = new StepBench();
     const [next, path] = [follower(bench, { path: 'a.csv', watch: true }), join(bench.dir, 'a.csv')];

@@ -95,6 +95,11 @@ export class FileSource implements Source {
       const start = { offset: known?.offset ?? 0, line: known?.line ?? 0 };
       const part = this.#partOf(file, known);
       const hash = await this.#listing.hashOf(name, bytes);
+      const startHash = await this.#listing.startHashOf(file);
+      // The listing may be older than a rotation.
+      const now = await this.#listing.file(name);
+      if (!now || now.bytes < bytes || (known && !(await continues(this.#listing, now, known))))
+        throw new Error(`${name} was replaced before it was read`);
       const { end, isAtEnd, ...read } = await this.#reader.read(part, start, left, this.#onRows(name, emit));
       if (!isCompressed(name) && (await this.#listing.hashOf(name, bytes)) !== hash)
         throw new Error(`${name} was replaced while it was read`);
@@ -107,6 +112,7 @@ export class FileSource implements Source {
         modifiedMs,
         inode,
         hash,
+        startHash,
         format: part.format,
         head: part.head,
         ...end,

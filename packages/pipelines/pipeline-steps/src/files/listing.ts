@@ -96,6 +96,11 @@ export class Listing {
     return shortHash(await read(0), await read(bytes - length));
   }
 
+  /** A hash of a file's beginning. Undefined if the file is so short that it may have nothing but a header. */
+  async startHashOf({ name, bytes }: ListedFile): Promise<string | undefined> {
+    return bytes < hashedBytes ? undefined : this.hashOf(name, hashedBytes);
+  }
+
   async #describe(paths: readonly string[]): Promise<ListedFile[]> {
     const files: ListedFile[] = [];
     for (const path of paths) {

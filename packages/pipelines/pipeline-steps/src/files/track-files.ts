@@ -27,10 +27,11 @@ export async function trackFiles(listing: Listing, position: FilePosition, path:
     if (isSame) {
       listed.set(file.name, file);
       tracked.set(file.name, known.state === 'gone' ? { ...known, state: 'done' } : known);
-    } else if (known.state !== 'gone') missing.push(known);
+    } else if (known.state !== 'gone' || (await isRewritten(listing, file, known))) missing.push(known);
     else if (!file) tracked.set(known.name, known);
   }
   const besides = new Map<string, ListedFile[]>();
+  const unmoved: TrackedFile[] = [];
   for (const known of missing) {
     const directory = known.name.replace(/[^/]*$/, '');
     if (!besides.has(directory)) besides.set(directory, await listing.beside(known.name));
@@ -41,15 +42,19 @@ export async function trackFiles(listing: Listing, position: FilePosition, path:
     if (moved) {
       listed.set(moved.name, moved);
       tracked.set(moved.name, { ...known, name: moved.name });
-    } else if (listed.has(known.name) && !tracked.has(known.name))
+    } else unmoved.push(known);
+  }
+  // Rotation deletes its oldest file and gives that name to the next one, so all moves have to be known first.
+  for (const known of unmoved) {
+    if (listed.has(known.name) && !tracked.has(known.name))
       throw new (isBeingWritten(listed.get(known.name)!) ? Error : PermanentError)(
         `${known.name} has changed since it was read, so its new rows can't be told from the old ones. Restore it, or rename it to have all of it read`,
       );
-    else if (known.state === 'more')
+    if (known.state === 'more')
       throw new PermanentError(
         `${known.name} is gone before it was read to its end. Restore it, or reset the pipeline`,
       );
-    else if (!tracked.has(known.name) && !listed.has(known.name)) tracked.set(known.name, { ...known, state: 'gone' });
+    if (!tracked.has(known.name)) tracked.set(known.name, { ...known, state: 'gone' });
   }
   const all = [...listed.values()].sort((a, b) => compareNames(a.name, b.name));
   const { older, olderFiles } = checkOlder(
@@ -64,13 +69,17 @@ export async function trackFiles(listing: Listing, position: FilePosition, path:
 /** A file that is written anew may still get the content that it had. */
 const isBeingWritten = ({ modifiedMs }: ListedFile): boolean => Math.abs(Date.now() - modifiedMs) < 5000;
 
+/** An export that replaces its file leaves it empty for a while, which looks like a deletion. Its beginning gives it away. */
+const isRewritten = async (listing: Listing, file: ListedFile | undefined, known: TrackedFile): Promise<boolean> =>
+  file !== undefined && known.startHash !== undefined && (await listing.startHashOf(file)) === known.startHash;
+
 /** Whether a file begins with the bytes that were read. */
 export async function continues(listing: Listing, file: ListedFile, known: TrackedFile): Promise<boolean> {
   if (file.bytes === known.bytes && file.modifiedMs === known.modifiedMs && file.inode === known.inode) return true;
-  const decompress = isCompressed(file.name) && !isCompressed(known.name);
-  if (!decompress) return file.bytes >= known.bytes && (await listing.hashOf(file.name, known.bytes)) === known.hash;
-  // A file that is still being compressed can't be read yet.
-  return (await listing.hashOf(file.name, known.bytes, { decompress }).catch(() => '')) === known.hash;
+  if (file.bytes >= known.bytes && (await listing.hashOf(file.name, known.bytes)) === known.hash) return true;
+  if (!isCompressed(file.name)) return false;
+  // Until a file that rotation has compressed is read again, its hash is that of the plain one. It may be incomplete yet.
+  return (await listing.hashOf(file.name, known.bytes, { decompress: true }).catch(() => '')) === known.hash;
 }
 
 /** Where rotation has moved, copied or compressed a file. Another file that only has the same content is a new one. */

@@ -52,6 +52,8 @@ export function encodingOf(head: Buffer, label: string | undefined): Encoding {
 
   const lines = head
     .toString('latin1')
+    // The head may end within a character.
+    .replace(/[\xc2-\xf4][\x80-\xbf]{0,2}$/, '')
     .split(/[\r\n]/)
     .filter((line) => beyondAscii.test(line));
   const invalid = lines.filter((line) => fromUtf8(line) === undefined);

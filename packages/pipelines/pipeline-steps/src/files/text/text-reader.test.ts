@@ -64,6 +64,7 @@ it.each([
 it.each([
   [['1', '-9223372036854775808'], 'Int64'],
   [['1', '19.90', '1e-07', '0.10000000000000001', 'NaN'], 'Float64'],
+  [['5\u3000', '\u202f6'], 'Int64'],
   [['89490200001234567891'], 'Utf8'],
   [['9007199254740993', '0.5'], 'Utf8'],
   [['0.12345678901234567890'], 'Utf8'],
@@ -80,6 +81,12 @@ it.each([
   const { types, rows } = await read('a.csv', `x\n${values.join('\n')}\n`);
   expect(types).toEqual([type]);
   expect(rows.map(({ x }) => x)).toEqual(type === 'Utf8' ? values : values.map(() => expect.anything()));
+});
+
+it('reads each way to write a time zone', async () => {
+  const times = ['10:00:00Z', '10:00:00 Z', '10:00:00UTC', '10:00:00 UTC', '12:00:00 +0200', '04:30:00 -05:30', '11:00:00+01'];
+  const { rows } = await read('a.csv', `at\n${times.map((time) => `2024-01-01 ${time}\n`).join('')}`);
+  expect(rows.map(({ at }) => Date.parse(String(at)))).toEqual(times.map(() => Date.UTC(2024, 0, 1, 10)));
 });
 
 it('keeps the numbers of JSON, also nested ones', async () => {
@@ -119,6 +126,11 @@ it.each<[string, string | Buffer, string, object?]>([
   const { rows, bad } = await read(path, content, config ?? {});
   expect(rows.map(({ id }) => id)).toEqual([1, 3]);
   expect(bad).toEqual([expect.stringContaining(`${path}, ${reason}`)]);
+});
+
+it.each(['', ' '])('reads a long line of UTF-8, wherever its head ends (%#)', async (padding) => {
+  const text = 'я'.repeat(140_000);
+  expect((await read('a.json', `${padding}[{"text":"${text}"}]`)).rows).toEqual([{ text }]);
 });
 
 it('applies the formats that are set', async () => {

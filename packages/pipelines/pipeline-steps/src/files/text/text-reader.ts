@@ -31,6 +31,8 @@ export interface BadLine {
 /** The encoding and the layout of a file follow from this many of its first bytes. */
 export const headBytesMax = 256 << 10;
 const columnsMax = 2000;
+/** What `fieldKind` ignores around a value. */
+const blanks = String.fromCharCode(...Array(0x3001).keys(), 0xfeff).replace(/\S/g, '');
 
 /** The values of a column. Undefined is null. */
 type Strings = (string | undefined)[];
@@ -170,13 +172,16 @@ export class TextReader {
     if (type === 'VARCHAR') return column;
     if (/^(STRUCT|MAP)|\]$/.test(type) && !isCsv)
       return `TRY(from_json(${column}, ${quoteLiteral(JSON.stringify(type))}))`;
-    const value = `trim(${column}, ' \t\u00a0')`;
+    const value = `trim(${column}, '${blanks}')`;
     const cast = (text: string) => `TRY_CAST(${text} AS ${type})`;
     if (/^(DATE|TIMESTAMP)[^[]*$/.test(type)) {
       const parsed = [date, timestamp].flatMap((format) =>
         format ? cast(`try_strptime(${value}, ${quoteLiteral(format)})`) : [],
       );
-      return `coalesce(${[...parsed, cast(value)].join(', ')})`;
+      // DuckDB reads no space before an offset or Z, and needs one before UTC.
+      const joined = String.raw`regexp_replace(replace(${value}, 'UTC', 'Z'), ' ([-+Z])', '\1')`;
+      const zoned = /TZ|ZONE/.test(type) ? [cast(joined)] : [];
+      return `coalesce(${[...parsed, cast(value), ...zoned].join(', ')})`;
     }
     if (!/^(DECIMAL\(\d+,\d+\)|DOUBLE|FLOAT|\w*INT(EGER)?)$/.test(type)) return cast(value);
     const number = isCsv && separator === ',' ? `replace(replace(${value}, '.', '?'), ',', '.')` : value;
