@@ -2,7 +2,7 @@ export { hourColumn, keyValueListType } from './column-definitions.ts';
 export { type DroppedTable, lastDropMs, noteDrops } from './drop-notes.ts';
 export { nullsOf, zerosFor } from './null-column.ts';
 export { formatExactCounts, parseExactCounts, remoteWriteKeys, remoteWriteScopes } from './remote-write.ts';
-export { replacedName, successorIdOf, withoutReplaced } from './replaced-columns.ts';
+export { replacedName, replacedValuesSql, successorIdOf, withoutReplaced } from './replaced-columns.ts';
 export {
   limitForms,
   parseLimits,

@@ -23,3 +23,9 @@ export const withoutReplaced = <Column extends { readonly name: string; readonly
     const successor = successorIdOf(name);
     return successor === undefined || !columns.some(({ id }) => id === successor);
   });
+
+/** SQL for the values of a replaced column in the SQL type of its successor. As strings, structs and lists are JSON. */
+export const replacedValuesSql = (column: string, type: string, successorType: string): string =>
+  successorType === 'VARCHAR' && /^(STRUCT|MAP)|\]$/.test(type)
+    ? `to_json(${column})::VARCHAR`
+    : `TRY_CAST(${column} AS ${successorType})`;

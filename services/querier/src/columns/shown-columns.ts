@@ -1,5 +1,5 @@
 import { quoteIdentifier } from '@signaldb/duckdb';
-import { hourColumn, signalTableOf, successorIdOf } from '@signaldb/tables';
+import { hourColumn, replacedValuesSql, signalTableOf, successorIdOf } from '@signaldb/tables';
 import type { TableColumn } from './table-columns.ts';
 
 /** SQL for the end of a span. Start and duration are 64-bit integers that wrap around, and so does their sum. */
@@ -42,7 +42,7 @@ function withReplacedValues(columns: ShownColumn[]): ShownColumn[] {
   return columns
     .filter((column) => !hidden.has(column))
     .map((column) => {
-      const older = replaced.get(column.fieldId)?.map((old) => `TRY_CAST(${sqlOf(old)} AS ${column.type})`);
+      const older = replaced.get(column.fieldId)?.map((old) => replacedValuesSql(sqlOf(old), old.type, column.type));
       return older ? { ...column, expression: `coalesce(${sqlOf(column)}, ${older.join(', ')})` } : column;
     });
 }

@@ -17,6 +17,7 @@ import { hasUniqueKeys } from '../keys/key-indexes.ts';
 import { commitTo, type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { expectManifests } from './missing-manifests.ts';
+import { onShownValues } from './shown-values.ts';
 import { rewriteFiles } from './rewrite-files.ts';
 import { rewriteKeyedFiles } from './rewrite-keyed-files.ts';
 import { type StoredData, withTools } from './tools.ts';
@@ -135,7 +136,7 @@ async function eraseAll(context: MaintenanceContext, table: MaintainedTable, era
 async function eraseRows(
   context: MaintenanceContext,
   table: MaintainedTable,
-  { connection, where, onProgress }: Erasure,
+  { connection, where: given, onProgress }: Erasure,
   rowsBefore: number,
 ): Promise<ErasedRows> {
   const { store, reader, stopping } = context;
@@ -149,6 +150,7 @@ async function eraseRows(
   for (const [checked, planned] of plan.files.entries()) {
     stopping.throwIfAborted();
     onProgress?.({ step: 'files', checked, files: plan.files.length, rows: rowsBefore + erased.rows });
+    const where = onShownValues(given, currentSchema(table.state.metadata));
     const rows = await countRowsOf(context, table, connection, { planned, where });
     if (rows === 0) continue;
     try {
