@@ -193,7 +193,43 @@ it(
     expect(await rejectionOf('third', copy('third', 'unrelated', 'Visits'))).toContain(
       'in a circle: unrelated → visits',
     );
+    await rowsAre('SELECT n FROM counts', [{ n: 1 }]);
     for (const name of ['counts', 'again', 'first', 'second']) await client.json('DELETE', `pipelines/${name}`);
+
+    await client.sql('DROP TABLE visits');
+    await client.sql('CREATE TABLE visits AS FROM visits_b');
+    expect(await rejectionOf('counts', counts())).toContain('would count twice');
+  },
+  timeoutMs,
+);
+
+it(
+  'keeps the strings of one source when another has numbers in the same round',
+  async () => {
+    await client.sql(`CREATE TABLE named AS SELECT 'abc' AS id`);
+    await client.sql('CREATE TABLE numbered AS SELECT 5 AS id');
+    const inputs = ['named', 'numbered'];
+    const spec = {
+      sources: inputs.map((table) => ({ id: table, type: 'table', config: { table, from: 'beginning' } })),
+      sinks: [{ id: 'store', type: 'table', inputs, config: { table: 'all_ids' } }],
+    };
+    await client.start('ids', JSON.stringify({ metadata: { name: 'ids' }, spec }));
+    await rowsAre('FROM all_ids ORDER BY id', [{ id: '5' }, { id: 'abc' }]);
+    await client.json('DELETE', 'pipelines/ids');
+  },
+  timeoutMs,
+);
+
+it(
+  'shows structs as JSON once their column gets strings',
+  async () => {
+    await client.sql(`CREATE TABLE structs AS SELECT {'code': 1} AS x`);
+    await client.sql(`CREATE TABLE messages AS SELECT 'timeout' AS x`);
+    await client.start('structs', copy('structs', 'structs', 'failures'));
+    await rowsAre('FROM failures', [{ x: { code: 1 } }]);
+    await client.start('messages', copy('messages', 'messages', 'failures'));
+    await rowsAre('FROM failures ORDER BY x', [{ x: 'timeout' }, { x: '{"code":1}' }]);
+    for (const name of ['structs', 'messages']) await client.json('DELETE', `pipelines/${name}`);
   },
   timeoutMs,
 );

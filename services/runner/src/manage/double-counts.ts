@@ -54,7 +54,7 @@ export async function doubleCountProblems(host: RunnerHost, start: Start): Promi
       problems.push(problemAt(source, replacedRowsProblem(config.table, rollup.id), '.config.table'));
     else if (!config || (config.from === 'beginning' && metadata))
       for (const store of below.filter(addsUpRows))
-        if (await hasRowsAlready(host, start, { source, uuid: metadata?.['table-uuid'], store }))
+        if (await hasRowsAlready(host, start, { source, store, read: { table, uuid: metadata?.['table-uuid'] } }))
           problems.push(problemAt(store, againProblem(source, store), '.config.table'));
   }
   return problems;
@@ -74,11 +74,14 @@ function againProblem(source: StepSpec, store: StepSpec): string {
   return `the table ${table} has rows of "${source.id}" already, which would count twice if it is read from the beginning. To avoid that, ${waysOut.join(', or ')}. If these are other rows, set "allow_duplicates: true" in this step`;
 }
 
-async function hasRowsAlready(
-  host: RunnerHost,
-  start: Start,
-  { source, uuid, store }: { readonly source: StepSpec; readonly uuid: string | undefined; readonly store: StepSpec },
-): Promise<boolean> {
+interface Reading {
+  readonly source: StepSpec;
+  readonly store: StepSpec;
+  /** The source's table, if it has one. */
+  readonly read: { readonly table: string | undefined; readonly uuid: string | undefined };
+}
+
+async function hasRowsAlready(host: RunnerHost, start: Start, { source, store, read }: Reading): Promise<boolean> {
   const { tenant, spec, id, progress, baseDir } = start;
   const { table } = store.config as StoreConfig;
   const metadata = await loadTable(host.catalog, tenant, table);
@@ -91,9 +94,11 @@ async function hasRowsAlready(
   const positions = checkpoints.flatMap(({ to }) =>
     Object.entries(to).flatMap(([key, position]) => (key.endsWith(`/${source.type}`) ? [position] : [])),
   );
+  // A table that was dropped and filled again usually has its former rows.
+  const isOfSource = ({ table, uuid }: TablePosition) => uuid === read.uuid || (uuid !== '' && table === read.table);
   const wasRead =
     source.type === 'table'
-      ? positions.some((position) => (JSON.parse(position) as TablePosition).uuid === uuid)
+      ? positions.some((position) => isOfSource(JSON.parse(position)))
       : await hasReadFiles(source, baseDir, positions);
   const hasOtherWriters = !isShared && (checkpoints.length === 0 || markedLogs(metadata).length > 0);
   const queries = new Queries(host, start);

@@ -16,6 +16,10 @@ it.each([
   ['DATE', 'TIMESTAMP', 'TIMESTAMP'],
   ['BIGINT', 'VARCHAR', 'VARCHAR'],
   ['STRUCT(a BIGINT)', 'STRUCT(a DOUBLE, b DATE)', 'STRUCT(a DOUBLE, b DATE)'],
+  ['STRUCT(a BIGINT)', 'VARCHAR', 'VARCHAR'],
+  ['BIGINT[]', 'VARCHAR', 'VARCHAR'],
+  ['STRUCT(a STRUCT(b DATE), c DATE)[]', 'STRUCT(a VARCHAR)[]', 'STRUCT(a VARCHAR, c DATE)[]'],
+  ['VARCHAR', 'BIGINT[]', 'VARCHAR', "'a'"],
   ['VARCHAR', 'BIGINT', 'VARCHAR', "'a'"],
   ['VARCHAR', 'BIGINT', 'BIGINT', 'NULL'],
 ])('a column of %s that gets %s becomes %s', async (...[stored, given, expected, value = 'NULL']) => {

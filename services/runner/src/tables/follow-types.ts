@@ -15,7 +15,7 @@ import {
 } from '@signaldb/iceberg';
 import { noRows } from '@signaldb/pipeline';
 import { replacedName, retentionColumnProperty, successorIdOf } from '@signaldb/tables';
-import { DataType, Field, Float64, Precision, Schema } from 'apache-arrow';
+import { DataType, Field, Float64, List, Precision, Schema, Struct } from 'apache-arrow';
 import { isQueryFault, type Queries } from './query.ts';
 
 /** Marks a table that a pipeline has created. The types of other tables are their owners' choice. */
@@ -39,11 +39,15 @@ export function mismatchesOf(metadata: TableMetadata, schema: Schema): Mismatch[
   });
 }
 
-/** The column with a type that holds the values of both. Undefined if there is no such type. */
+/**
+ * The column with a type that holds the values of both. Undefined if there is no such type.
+ * @param hasUncommitted whether values for the stored column are on their way, which a query doesn't find
+ */
 export async function commonColumn(
   queries: Queries,
   table: string,
   { stored, given }: Mismatch,
+  { hasUncommitted = false } = {},
 ): Promise<Field | undefined> {
   const name = quoteIdentifier(stored.name);
   const inputs = { 'stored rows': noRows(new Schema([stored])), 'new rows': noRows(new Schema([given])) };
@@ -51,16 +55,30 @@ export async function commonColumn(
     // A column of which a source has seen no value yet is created as a string column.
     const isUnused =
       DataType.isUtf8(stored.type) &&
+      !hasUncommitted &&
       (await queries.isEmpty(`SELECT ${name} FROM ${quoteIdentifier(table)} WHERE ${name} IS NOT NULL`));
     const sql = `${isUnused ? '' : 'FROM "stored rows" UNION ALL '}FROM "new rows"`;
     const [{ type, metadata }] = (await queries.all({ sql, inputs })).schema.fields as [Field];
     // For DuckDB, FLOAT holds all integers.
     const isSingle = DataType.isFloat(type) && type.precision === Precision.SINGLE;
-    return new Field(stored.name, isSingle ? new Float64() : type, true, metadata);
+    const common = DataType.isUtf8(stored.type) && !isUnused ? stored.type : withStrings(type, given.type);
+    return new Field(stored.name, isSingle ? new Float64() : common, true, metadata);
   } catch (error) {
     if (!isQueryFault(error)) throw error;
     return undefined;
   }
+}
+
+/** For DuckDB, a struct or a list holds strings too, since it would parse them. */
+function withStrings(common: DataType, given: DataType | undefined): DataType {
+  if (!given || !common.children?.length) return common;
+  if (DataType.isUtf8(given)) return given;
+  const childOf = (child: Field, other: Field | undefined) =>
+    child.clone({ type: withStrings(child.type, other?.type) });
+  if (DataType.isList(common)) return new List(childOf(common.valueField, given.children?.[0]));
+  if (!DataType.isStruct(common)) return common;
+  const fields = new Map(given.children?.map((field) => [field.name, field]));
+  return new Struct(common.children.map((child) => childOf(child, fields.get(child.name))));
 }
 
 /**

@@ -73,6 +73,8 @@ export class TableOutput implements SinkTransaction {
   readonly #output: OutputTable;
   readonly #producer: string;
   readonly #queries: Queries;
+  /** The columns that have got a value in this round, in lower case. */
+  readonly #filled = new Set<string>();
   #target: Target | undefined;
   #open: { readonly transaction: Transaction; readonly uuid: string | undefined } | undefined;
 
@@ -105,6 +107,8 @@ export class TableOutput implements SinkTransaction {
     const { uuid } = this.#target!;
     this.#open ??= { transaction: this.#begin(uuid), uuid };
     if (this.#open.uuid !== uuid) throw new Error(`the table ${this.#output.table} was replaced`);
+    for (const [i, { nullCount }] of rows.data.children.entries())
+      if (nullCount < rows.numRows) this.#filled.add(rows.schema.fields[i]!.name.toLowerCase());
     for (const batch of fitted) await this.#open.transaction.add(batch);
   }
 
@@ -145,7 +149,8 @@ export class TableOutput implements SinkTransaction {
     if (mismatches.length === 0) return undefined;
     const strings: string[] = [];
     for (const mismatch of isCheck ? [] : mismatches) {
-      const column = await commonColumn(this.#queries, name, mismatch);
+      const hasUncommitted = this.#filled.has(mismatch.stored.name.toLowerCase());
+      const column = await commonColumn(this.#queries, name, mismatch, { hasUncommitted });
       if (!column) continue;
       const type = String(column.type);
       if (type.includes('Utf8') && type !== String(mismatch.given.type)) strings.push(column.name);
@@ -168,6 +173,7 @@ export class TableOutput implements SinkTransaction {
   async commit(checkpoint: Checkpoint): Promise<void> {
     const open = this.#open;
     this.#open = undefined;
+    this.#filled.clear();
     this.#target = undefined; // Users may alter the table between rounds.
     await open?.transaction.commit(checkpoint.round, JSON.stringify(checkpoint));
   }

@@ -7,7 +7,9 @@ import { sqlType } from '../files/foreign-files.ts';
 export function onShownValues(condition: string, { fields }: Pick<IcebergSchema, 'fields'>): string {
   const replaced = Map.groupBy(fields, ({ name }) => successorIdOf(name));
   const shown = fields.flatMap(({ id, name, type }) => {
-    const older = replaced.get(id)?.map((old) => replacedValuesSql(quoteIdentifier(old.name), sqlType(old.type), sqlType(type)));
+    const older = replaced
+      .get(id)
+      ?.map((old) => replacedValuesSql(quoteIdentifier(old.name), sqlType(old.type), sqlType(type)));
     return older ? [{ name: quoteIdentifier(name), older: older.join(', ') }] : [];
   });
   if (shown.length === 0) return condition;

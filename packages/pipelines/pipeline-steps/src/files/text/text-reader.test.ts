@@ -84,7 +84,15 @@ it.each([
 });
 
 it('reads each way to write a time zone', async () => {
-  const times = ['10:00:00Z', '10:00:00 Z', '10:00:00UTC', '10:00:00 UTC', '12:00:00 +0200', '04:30:00 -05:30', '11:00:00+01'];
+  const times = [
+    '10:00:00Z',
+    '10:00:00 Z',
+    '10:00:00UTC',
+    '10:00:00 UTC',
+    '12:00:00 +0200',
+    '04:30:00 -05:30',
+    '11:00:00+01',
+  ];
   const { rows } = await read('a.csv', `at\n${times.map((time) => `2024-01-01 ${time}\n`).join('')}`);
   expect(rows.map(({ at }) => Date.parse(String(at)))).toEqual(times.map(() => Date.UTC(2024, 0, 1, 10)));
 });
