@@ -313,6 +313,46 @@ it(
 );
 
 it(
+  'keeps the alerts of a group that gets a rule in another language',
+  async () => {
+    const kept = { alert: 'Stays', expr: 'vector(1)' };
+    await store('mixed', kept);
+    await hooked('Stays', 1);
+    const [before] = (await inState('Stays', 'firing')).alerts!;
+    await store('mixed', kept, { alert: 'Added', expr: 'SELECT 1', for: '2s' });
+    await hooked('Added', 1);
+    expect((await client.rule('Stays'))!.alerts).toMatchObject([{ activeAt: before!.activeAt }]);
+    expect(receiver.alertsAt('/hook', 'Stays').filter(({ status }) => status === 'resolved')).toEqual([]);
+  },
+  timeoutMs,
+);
+
+it(
+  'keeps an alert while a recording rule in another group fails',
+  async () => {
+    await client.json('POST', '/api/sql', "CREATE TABLE parts AS SELECT 'nut' AS item");
+    await store('parts', { record: 'parts', expr: 'SELECT item FROM parts' });
+    await store('parts-alerts', { alert: 'HasParts', expr: 'last_over_time(parts[20s]) unless on () parts_gone' });
+    await inState('HasParts', 'firing');
+    await client.json('POST', '/api/sql', 'DROP TABLE parts');
+    await until(
+      () => client.rule('parts'),
+      (rule) => rule!.health === 'err',
+    );
+    await set({ __name__: 'parts_gone' }, 1);
+    const goneAt = new Date().toISOString();
+    const held = await until(
+      () => client.rule('HasParts'),
+      (rule) => rule!.lastEvaluation > goneAt,
+    );
+    expect(held).toMatchObject({ state: 'firing' });
+    await client.json('DELETE', '/api/rules/tests/parts');
+    await inState('HasParts', 'inactive');
+  },
+  timeoutMs,
+);
+
+it(
   'keeps tenants apart',
   async () => {
     const other = ruleClient(url, bearer('other'));

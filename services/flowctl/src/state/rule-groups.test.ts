@@ -51,6 +51,16 @@ it('replaces a namespace of one source and tenant, and keeps the alerts of the g
   expect(after(saved, change({ put: [group('x')] }), change({ tenant: 'other', remove }))).toBe(saved);
 });
 
+it.each([
+  ['keeps its alerts if it moves to another source', 'x', 'alerts'],
+  ['has none if it also gets another name', 'z', ''],
+])('a group %s', (_, name, checkpoint) => {
+  const moved = group(name, { source: 'signaldb' });
+  const state = after(saved, change({ remove: [group('x')], put: [moved] }));
+  expect(state.ruleGroups.has(idOf('x'))).toBe(false);
+  expect(state.ruleGroups.get(ruleGroupId({ tenant: 't', ...moved }))).toMatchObject({ ...moved, checkpoint });
+});
+
 it('takes checkpoints only from the last claim', () => {
   const [state, outcome] = reduce(after(saved, claim('x')), save(saved, 'x', 'late'));
   expect(outcome).toMatchObject({ code: 'ABORTED' });

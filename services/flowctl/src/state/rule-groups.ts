@@ -18,31 +18,36 @@ function excessOf(groups: readonly RuleGroupRecord[]): string | undefined {
   return what && `the tenant would have ${amount} ${what}, and the limit is ${limit}. Delete some`;
 }
 
-/** Removes and stores groups of one tenant. The outcome is the number of removed groups. */
+/**
+ * Removes and stores groups of one tenant. The outcome is the number of removed groups. A group that is removed from one
+ * source and stored in another keeps its alerts.
+ */
 export function changeRuleGroups(
   state: FlowState,
   { tenant, remove, put }: CommandOf<'change-rule-groups'>,
 ): Step<number> {
   const ruleGroups = new Map(state.ruleGroups);
   const wanted = new Map(put.map((group) => [ruleGroupId({ ...group, tenant }), group]));
-  let removed = 0;
+  const removed: RuleGroupRecord[] = [];
   for (const group of groupsOf(ruleGroups, tenant)) {
     const isNamed = remove.some(
       ({ source, namespace, name = group.name }) =>
         source === group.source && namespace === group.namespace && name === group.name,
     );
-    if (isNamed && !wanted.has(ruleGroupId(group))) removed += Number(ruleGroups.delete(ruleGroupId(group)));
+    if (isNamed && !wanted.has(ruleGroupId(group))) removed.push(group);
   }
+  for (const group of removed) ruleGroups.delete(ruleGroupId(group));
   const changed = [...wanted].filter(([id, { definition }]) => ruleGroups.get(id)?.definition !== definition);
   for (const [id, group] of changed) {
-    const before = ruleGroups.get(id) ?? { epoch: 0, checkpoint: '', aliveAtMs: 0 };
+    const moved = removed.find(({ namespace, name }) => namespace === group.namespace && name === group.name);
+    const before = ruleGroups.get(id) ?? moved ?? { epoch: 0, checkpoint: '', aliveAtMs: 0 };
     ruleGroups.set(id, { ...before, ...group, tenant, version: state.nextEpoch });
   }
-  if (removed + changed.length === 0) return [state, done(0)];
+  if (removed.length + changed.length === 0) return [state, done(0)];
   const excess = excessOf(groupsOf(ruleGroups, tenant));
   if (excess) return [state, refused('FAILED_PRECONDITION', excess)];
   // Runners watch the revision.
-  return [{ ...state, ruleGroups, nextEpoch: state.nextEpoch + 1, revision: state.revision + 1 }, done(removed)];
+  return [{ ...state, ruleGroups, nextEpoch: state.nextEpoch + 1, revision: state.revision + 1 }, done(removed.length)];
 }
 
 export function claimRuleGroup(state: FlowState, { id }: CommandOf<'claim-rule-group'>): Step<RuleGroupRecord> {

@@ -36,8 +36,7 @@ export interface RulesHost {
 /** What the groups of one tenant share on this runner. */
 export interface TenantShare {
   readonly turns: Turns;
-  /** The series that all of them write. */
-  seriesCount(): number;
+  evaluators(): readonly GroupEvaluator[];
 }
 
 /** What templates, links and notifications know about the installation. */
@@ -189,9 +188,11 @@ export class GroupRun {
     const { signal } = this.#stopping;
     const errorsBefore = evaluator.rules.map(({ error }) => error);
     const storage = this.#storage(timeMs + Math.min(evaluator.group.intervalMs, retryMsMax), signal);
-    const seriesRoom = config.seriesMax - this.#share.seriesCount() + evaluator.seriesCount;
+    const others = this.#share.evaluators().filter((one) => one !== evaluator);
+    const seriesRoom = others.reduce((room, { seriesCount }) => room - seriesCount, config.seriesMax);
+    const tenantRules = () => this.#share.evaluators().flatMap(({ rules }) => rules);
     this.#before = copyOfState(evaluator.state);
-    await evaluator.evaluate(timeMs, storage, { seriesRoom, signal });
+    await evaluator.evaluate(timeMs, storage, { seriesRoom, signal, tenantRules });
     this.#before = undefined;
     if (signal.aborted) return;
     metrics.evaluated(this.record.tenant, evaluator);

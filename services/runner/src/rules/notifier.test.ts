@@ -84,3 +84,20 @@ it('tells webhooks that the alerts of a removed rule have ended, and lets them e
   for (const nowMs of [5, 6]) await notifier.notify(nowMs);
   expect(requests).toMatchObject(Array(2).fill({ path: '/hook', body: { status: 'resolved' } }));
 });
+
+it.each([
+  ['is on its way', []],
+  ['has arrived, but its request has failed', [504]],
+])('tells a webhook that an alert fires again while its end %s', async (_, responses) => {
+  const { evaluator, notifier } = await firing({ webhooks: [url] }, []);
+  const samples = [{ labels: ['a.b', '1'], value: 1 }];
+  const others = [{ labels: ['c', '1'], value: 1 }];
+  const evaluate = (timeMs: number, found: typeof samples) =>
+    evaluator.evaluate(timeMs, { query: async () => [...found, ...others], write: async () => {} });
+  await notifier.notify(0);
+  [statuses, requests] = [[...responses], []];
+  await evaluate(1, []);
+  await Promise.all([notifier.notify(1), evaluate(2, samples)]);
+  for (const nowMs of [2, 3]) await notifier.notify(nowMs);
+  expect(requests).toMatchObject([{ body: { status: 'resolved' } }, { body: { status: 'firing' } }]);
+});

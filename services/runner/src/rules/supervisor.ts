@@ -8,6 +8,15 @@ import type { GroupRun, RulesHost, TenantShare } from './group-run.ts';
 /** Changes wake the supervisor. This is for what has failed. */
 const intervalMs = 5000;
 
+/** Whether a change has moved a group, with its alerts, to another source since it was claimed. */
+const hasMoved = (group: RuleGroupRecord, all: Iterable<RuleGroupRecord>): boolean =>
+  [...all].some(
+    (one) =>
+      one.epoch > 0 &&
+      one.version > group.epoch &&
+      ruleGroupId({ ...one, source: group.source }) === ruleGroupId(group),
+  );
+
 export class RuleSupervisor {
   /** By `ruleGroupId`. */
   readonly runs = new Map<string, GroupRun>();
@@ -57,7 +66,8 @@ export class RuleSupervisor {
     const isOwn = (id: string) =>
       (rendezvous(id, runners, ({ serviceId }) => serviceId) ?? membership).serviceId === membership.serviceId;
     // A group without an epoch was deleted and created again.
-    for (const [id, run] of this.#stopped) if (this.#stopped.delete(id) && !all.get(id)?.epoch) void run.retire();
+    for (const [id, run] of this.#stopped)
+      if (this.#stopped.delete(id) && !all.get(id)?.epoch && !hasMoved(run.record, all.values())) void run.retire();
     for (const [id, run] of this.runs) if (all.get(id)?.epoch !== run.record.epoch || !isOwn(id)) run.stop();
     const definitions = new Map<string, readonly RuleGroupRecord[]>();
     for (const [id, { tenant, version }] of all) {
@@ -90,7 +100,7 @@ export class RuleSupervisor {
     const { tenant } = claim.record;
     const share = this.#shares.get(tenant) ?? {
       turns: new Turns({ atOnce: this.#rules.config.queriesAtOnce }),
-      seriesCount: () => this.#runsOf(tenant).reduce((sum, { evaluator }) => sum + evaluator.seriesCount, 0),
+      evaluators: () => this.#runsOf(tenant).map(({ evaluator }) => evaluator),
     };
     this.#shares.set(tenant, share);
     const run = new GroupRun(claim, share, this.#rules, this.#closing);

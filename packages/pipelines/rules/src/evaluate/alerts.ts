@@ -44,9 +44,13 @@ export function stateOf({ firedAtMs, resolvedAtMs }: Pick<Alert, 'firedAtMs' | '
 /** A resolved alert is kept for this long, so that a receiver that was unavailable still learns of its end. */
 const resolvedKeptMs = 15 * 60_000;
 
-/** A receiver that has missed the end of an alert learns of the end of its successor, even if that never fires. */
-const openReceipts = (alert: Alert | undefined): Alert['receipts'] =>
-  Object.fromEntries(Object.entries(alert?.receipts ?? {}).filter(([, { isResolved }]) => !isResolved));
+/** Whether a receiver has been told that the alert fires, and not yet that it has ended. */
+export const hasOpenReceipts = ({ receipts }: Alert): boolean =>
+  Object.values(receipts).some(({ isResolved }) => !isResolved);
+
+/** A copy that `advance` can change by itself. Receipts are shared. */
+export const copyOfAlerts = (alerts: Alerts): Alerts =>
+  new Map(Array.from(alerts, ([key, alert]) => [key, { ...alert }]));
 
 /** One evaluation of a rule. */
 export interface Step extends Pick<Rule, 'forMs' | 'keepFiringForMs'> {
@@ -62,7 +66,8 @@ export function advance(alerts: Alerts, { timeMs, matches, forMs, keepFiringForM
     const known = alerts.get(key);
     if (known && stateOf(known) !== 'resolved')
       Object.assign(known, { value: match.value, annotations: match.annotations, keepFiringSinceMs: undefined });
-    else alerts.set(key, { ...match, activeAtMs: timeMs, receipts: openReceipts(known) });
+    // A successor shares the receipts, because the end of the previous alert may be undelivered or still on its way.
+    else alerts.set(key, { ...match, activeAtMs: timeMs, receipts: known?.receipts ?? {} });
   }
   for (const [key, alert] of alerts) {
     const state = stateOf(alert);
@@ -72,7 +77,7 @@ export function advance(alerts: Alerts, { timeMs, matches, forMs, keepFiringForM
     } else if (state === 'resolved') {
       if (timeMs - alert.resolvedAtMs! > resolvedKeptMs) alerts.delete(key);
     } else if (isDataInDoubt) continue;
-    else if (state === 'pending' && Object.keys(alert.receipts).length === 0) alerts.delete(key);
+    else if (state === 'pending' && !hasOpenReceipts(alert)) alerts.delete(key);
     else {
       if (keepFiringForMs > 0 && state === 'firing') alert.keepFiringSinceMs ??= timeMs;
       if (timeMs - (alert.keepFiringSinceMs ?? -Infinity) >= keepFiringForMs) alert.resolvedAtMs = timeMs;

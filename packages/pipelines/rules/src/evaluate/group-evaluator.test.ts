@@ -1,6 +1,7 @@
 import { deflateRawSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
 import { groupWith, minute, simulate } from '../testing/simulated-group.ts';
+import { stateOf } from './alerts.ts';
 import { GroupEvaluator } from './group-evaluator.ts';
 import { previewAlerts } from './preview.ts';
 import { copyOfState, decodeState, encodeState } from './rule-state.ts';
@@ -162,6 +163,56 @@ describe('a failure of SignalDB resolves no alert', () => {
     expect(world.evaluator.rules[0]!.error).toBe('cannot write the results: no acceptor');
     world.failing = undefined;
     expect(await world.run(4)).toBe('fffr');
+  });
+
+  test.each([
+    ['a firing alert', {}, 'f', 'r'],
+    ['a pending alert', { for: '9m' }, 'p', '-'],
+  ])('a write that fails just when the data of %s is missing', async (_, fields, held, ended) => {
+    const world = simulate([{ ...high, ...fields }], ['load 1 stale']);
+    await world.run(1);
+    world.failing = /write/;
+    expect(await world.run(1)).toBe(held);
+    world.failing = undefined;
+    expect(await world.run(2)).toBe(held + ended);
+  });
+
+  test.each([
+    ['queries and writes together, until senders have caught up', 'load', /load|write/, 4, 'fffr'],
+    ['queries, until other groups have recorded again', 'job:load', /load/, 4, 'ffrr'],
+    ['but one failed query delays nothing', 'job:load', /load/, 1, 'rrrr'],
+  ])('%s', async (_, metric, failing, failures, after) => {
+    const world = simulate([{ alert: 'A', expr: metric }], [`${metric} 1 stale`]);
+    await world.run(1);
+    world.failing = failing;
+    expect(await world.run(failures)).toBe('f'.repeat(failures));
+    world.failing = undefined;
+    expect(await world.run(4)).toBe(after);
+    expect(world.evaluator.rules.filter(({ error }) => error)).toEqual([]);
+  });
+
+  test.each([
+    ['that it reads', 'first', 'firing'],
+    ['that it reads through another', 'second', 'firing'],
+    ['unless it reads only others', 'cycle', 'resolved'],
+    ['unless it names no metric', '{job="x"}', 'resolved'],
+  ])('a recording rule in another group, %s', async (_, selector, state) => {
+    const recordings = simulate(
+      [
+        { record: 'second', expr: 'first' },
+        { record: 'first', expr: 'broken' },
+        { record: 'cycle', expr: 'cycle' },
+      ],
+      [],
+    );
+    recordings.failing = /broken/;
+    await recordings.run(1);
+    const world = simulate([{ alert: 'A', expr: `load or ${selector}` }], ['load 1 stale']);
+    await world.run(1);
+    await world.read('load', world.nowMs + minute);
+    const tenantRules = () => recordings.evaluator.rules;
+    await world.evaluator.evaluate(world.nowMs + minute, world.storage, { tenantRules });
+    expect([...world.evaluator.rules[0]!.alerts.values()].map(stateOf)).toEqual([state]);
   });
 
   test('and raises an alert that names the cause', async () => {

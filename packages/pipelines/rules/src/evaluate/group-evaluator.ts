@@ -2,7 +2,8 @@
 import { hash } from 'node:crypto';
 import { type Labels, labelValue, withLabel } from '@signaldb/promql';
 import type { Rule, RuleGroup } from '../files/rule-group.ts';
-import { type Alert, advance, keyOf, stateOf } from './alerts.ts';
+import { type Alert, advance, copyOfAlerts, hasOpenReceipts, keyOf, stateOf } from './alerts.ts';
+import { readsFailedRecording } from './failed-inputs.ts';
 import { failureMatches, failureRuleOf, ruleOfHistory } from './failure-alert.ts';
 import { RuleEvaluator, type Site, seriesOfAlerts } from './rule-evaluator.ts';
 import type { GroupState, RuleState } from './rule-state.ts';
@@ -21,6 +22,10 @@ export interface ActiveRule extends RuleState, Producer {
   readonly evaluator: RuleEvaluator;
   /** Whether an earlier evaluator may have written series that `written` lacks. */
   hasUnknownSeries?: boolean;
+  /** The first of the evaluations that have failed in a row. */
+  failsSinceMs?: number | undefined;
+  /** Until this time, the recorded series that it reads may be missing because queries have failed. */
+  doubtUntilMs?: number;
 }
 
 /** The limits of one evaluation. */
@@ -29,6 +34,16 @@ export interface Bounds {
   readonly seriesRoom?: number;
   /** Aborts the storage's calls too. Their failures then aren't those of the rules. */
   readonly signal?: AbortSignal;
+  /** The rules whose results this group may read, its own included. */
+  readonly tenantRules?: () => readonly ActiveRule[];
+}
+
+/** What one rule needs of the evaluation of its group. */
+interface RuleStep extends Required<Omit<Bounds, 'signal'>> {
+  readonly timeMs: number;
+  readonly isDataInDoubt: boolean;
+  /** Collects the changes that end alerts. */
+  readonly endings: (() => void)[];
 }
 
 /** A running evaluator reports at least this often that it is alive, while it has alerts. */
@@ -111,6 +126,7 @@ export class GroupEvaluator {
     for (const active of this.rules) {
       const { id, type } = active.evaluator.rule;
       active.hasUnknownSeries = type === 'recording';
+      if (type === 'recording') active.error = state.rules.get(id)?.error;
       const alerts = state.rules.get(id)?.alerts ?? new Map<string, Alert>();
       active.written = labelsOf(seriesOfAlerts(alerts));
       for (const [key, alert] of alerts) {
@@ -123,7 +139,10 @@ export class GroupEvaluator {
   }
 
   /** Evaluates all rules at one time. It doesn't reject: a rule that fails gets an `error`, and keeps its alerts. */
-  async evaluate(timeMs: number, storage: RuleStorage, { seriesRoom = Infinity, signal }: Bounds = {}): Promise<void> {
+  async evaluate(timeMs: number, storage: RuleStorage, bounds: Bounds = {}): Promise<void> {
+    const { signal, tenantRules = () => this.rules } = bounds;
+    let { seriesRoom = Infinity } = bounds;
+    const endings: RuleStep['endings'] = [];
     const beganMs = performance.now();
     const batch = new WriteBatch(storage, timeMs - this.group.queryOffsetMs);
     const [rules, own] = [this.rules.slice(0, -1), this.rules.at(-1)!];
@@ -136,17 +155,20 @@ export class GroupEvaluator {
       const { evaluator } = active;
       if (evaluator.readsAnyOf(batch.metrics)) await batch.flush();
       if (batch.hasFailed) noteFailures(rules.slice(0, i));
-      const isDataInDoubt = timeMs <= this.#doubtUntilMs || evaluator.readsAnyOf(failedRecords);
+      const isDataInDoubt =
+        timeMs <= Math.max(this.#doubtUntilMs, active.doubtUntilMs ?? -Infinity) || evaluator.readsAnyOf(failedRecords);
       const ruleBeganMs = performance.now();
       try {
-        const series = await this.#evaluateRule(active, { timeMs, isDataInDoubt, seriesRoom }, storage);
+        const step = { timeMs, isDataInDoubt, seriesRoom, tenantRules, endings };
+        const series = await this.#evaluateRule(active, step, storage);
         seriesRoom -= series.size;
-        active.error = undefined;
+        active.error = active.failsSinceMs = undefined;
         await batch.add(active, series, evaluator.outputs);
       } catch (error) {
         if (signal?.aborted) return;
         active.error = (error as Error).message.slice(0, errorCharsMax);
         noteFailures([active]);
+        this.#noteFailure(active, timeMs);
       }
       active.evaluatedAtMs = timeMs;
       active.durationMs = performance.now() - ruleBeganMs;
@@ -154,13 +176,16 @@ export class GroupEvaluator {
     for (const removed of this.#removed.splice(0)) await batch.add(removed, new Map(), []);
     await batch.flush();
     if (signal?.aborted) return;
-    this.#noteWrites(batch.hasFailed, timeMs);
+    if (!batch.hasFailed) for (const end of endings) end();
 
     const failures = rules.flatMap(({ evaluator, error }) => (error ? [{ rule: evaluator.rule.name, error }] : []));
     const matches = failureMatches({ namespace: this.#options.namespace, group: this.group.name }, failures);
     advance(own.alerts, { ...own.evaluator.rule, timeMs, matches });
+    own.error = undefined;
     await batch.add(own, seriesOfAlerts(own.alerts), []);
+    // If all queries fail, only this write shows whether senders can deliver.
     if (!batch.hasFailed) await batch.flush();
+    this.#noteWrites(batch.hasFailed, timeMs);
     this.#last = { evaluatedAtMs: timeMs, durationMs: performance.now() - beganMs };
   }
 
@@ -172,11 +197,17 @@ export class GroupEvaluator {
     this.#doubtUntilMs = Math.max(this.#doubtUntilMs, timeMs + this.group.intervalMs + catchUpMs);
   }
 
-  async #evaluateRule(
-    active: ActiveRule,
-    step: { timeMs: number; isDataInDoubt: boolean; seriesRoom: number },
-    storage: RuleStorage,
-  ) {
+  /**
+   * While a rule's queries fail, those of recording rules on other runners may fail too, and recover a little later.
+   * By Prometheus' convention, only recorded metrics have a colon in their name.
+   */
+  #noteFailure(active: ActiveRule, timeMs: number): void {
+    active.failsSinceMs ??= timeMs;
+    const readsRecordings = active.evaluator.inputs.some((metric) => metric.includes(':'));
+    if (readsRecordings && timeMs - active.failsSinceMs >= failoverMsMax) active.doubtUntilMs = timeMs + catchUpMsMax;
+  }
+
+  async #evaluateRule(active: ActiveRule, step: RuleStep, storage: RuleStorage) {
     const { evaluator, alerts } = active;
     const { rule } = evaluator;
     const { limit, queryOffsetMs } = this.group;
@@ -200,15 +231,26 @@ export class GroupEvaluator {
     const language = rule.language === 'logql' ? 'logql' : 'promql';
     const query = (expr: string) => storage.query({ language, expr, rangeMs: 0, timeMs });
     const matches = await evaluator.match(samples, { ...this.#options, timeMs, query }, storage.pause);
-    advance(alerts, { ...rule, ...step, matches });
-    const count = [...alerts.values()].filter((alert) => stateOf(alert) !== 'resolved').length;
-    if (limit === 0 || count <= limit) return seriesOfAlerts(alerts);
+    // Alerts begin at once, but end only after the write has succeeded: a failed write may be why data is missing.
+    const change = { ...rule, timeMs, matches };
+    advance(alerts, { ...change, isDataInDoubt: true });
+    const mayEnd =
+      !step.isDataInDoubt &&
+      [...alerts].some(([key, alert]) => !matches.has(key) && stateOf(alert) !== 'resolved') &&
+      !readsFailedRecording(evaluator, step.tenantRules());
+    const after = mayEnd ? copyOfAlerts(alerts) : alerts;
+    if (mayEnd) advance(after, change);
+    const count = [...after.values()].filter((alert) => stateOf(alert) !== 'resolved').length;
+    if (limit === 0 || count <= limit) {
+      if (mayEnd) step.endings.push(() => advance(alerts, change));
+      return seriesOfAlerts(after);
+    }
     this.#abandon(active, timeMs);
     throw new Error(`exceeded limit of ${limit} with ${count} alerts`);
   }
 
   #abandon({ evaluator, alerts }: ActiveRule, nowMs: number): void {
-    const notified = [...alerts.values()].filter(({ receipts }) => Object.keys(receipts).length > 0);
+    const notified = [...alerts.values()].filter(hasOpenReceipts);
     for (const alert of notified) alert.resolvedAtMs ??= nowMs;
     if (notified.length > 0) this.abandoned.push({ rule: evaluator.rule, alerts: notified });
     alerts.clear();

@@ -37,6 +37,8 @@ export class RuleEvaluator {
   readonly rule: Rule;
   /** The names of the metrics that it writes. */
   readonly outputs: readonly string[];
+  /** The metrics that its query names. */
+  readonly inputs: readonly string[];
   readonly #labels: readonly (readonly [string, AlertTemplate])[];
   readonly #annotations: readonly (readonly [string, AlertTemplate])[];
   /** Undefined if the rule may read any metric. */
@@ -55,8 +57,9 @@ export class RuleEvaluator {
     const mayQuery = [...this.#labels, ...this.#annotations].some(
       ([, template]) => typeof template !== 'string' && /\bquery\b/.test(template.source),
     );
-    if (rule.language !== 'sql' && !mayQuery)
-      this.#selectors = rule.language === 'promql' ? nameMatchersOf(rule.expr) : [];
+    const selectors = rule.language === 'promql' ? nameMatchersOf(rule.expr) : [];
+    this.inputs = selectors.flat().flatMap(({ operator, value }) => (operator === '=' ? [value] : []));
+    if (rule.language !== 'sql' && !mayQuery) this.#selectors = selectors;
   }
 
   /** Whether the rule's result may depend on one of these metrics. */

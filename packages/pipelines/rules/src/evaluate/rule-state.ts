@@ -1,6 +1,6 @@
 // What is known about a rule after an evaluation, and the JSON in which it is stored and sent. See docs/formats/rules.md.
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { type Alert, type Alerts, keyOf } from './alerts.ts';
+import { type Alert, type Alerts, copyOfAlerts, keyOf } from './alerts.ts';
 
 export interface RuleState {
   readonly alerts: Alerts;
@@ -20,8 +20,7 @@ export interface GroupState {
 
 /** A copy that later evaluations don't change. */
 export function copyOfState(state: GroupState): GroupState {
-  const copy = (alerts: Alerts): Alerts => new Map(Array.from(alerts, ([key, alert]) => [key, { ...alert }]));
-  const rules = Array.from(state.rules, ([id, rule]) => [id, { ...rule, alerts: copy(rule.alerts) }] as const);
+  const rules = Array.from(state.rules, ([id, rule]) => [id, { ...rule, alerts: copyOfAlerts(rule.alerts) }] as const);
   return { ...state, rules: new Map(rules) };
 }
 

@@ -42,7 +42,8 @@ function isDue(alert: Alert, receiver: { kind: ReceiverKind; id: string }, { now
   if (receiver.kind === 'alertmanager')
     return receipt?.isResolved !== (state === 'resolved') || nowMs - receipt.atMs > resendMs;
   if (state === 'resolved') return receipt?.isResolved === false;
-  return !receipt || nowMs - receipt.atMs >= repeatMs;
+  // An earlier receipt is about a previous alert. Its end may have arrived although the request has failed.
+  return !receipt || receipt.isResolved || receipt.atMs < alert.activeAtMs || nowMs - receipt.atMs >= repeatMs;
 }
 
 const iso = (timeMs: number) => new Date(timeMs).toISOString();
