@@ -2,6 +2,7 @@ import { parseArgs } from 'node:util';
 import { DiagLogLevel, diag } from '@opentelemetry/api';
 import { readArguments } from '../../scripts/arguments.ts';
 import { guide } from './guide.ts';
+import { loadRules } from './load-rules.ts';
 import { untilReachable } from './reachable.ts';
 import { createShop, type Visit } from './shop.ts';
 
@@ -82,6 +83,9 @@ if (backfillMs > 0) console.log(`Sending the last ${backfillMs / 60_000} minutes
 await backfill(pastMs);
 visit();
 await flush();
+// With only another endpoint for the data, the default HTTP address may be that of another SignalDB.
+const isHttpKnown = process.env.SIGNALDB_HTTP || !process.env.OTEL_EXPORTER_OTLP_ENDPOINT;
+if (isHttpKnown && !refused) console.log(await loadRules(http));
 if (refused) report();
 else console.log(guide(last!, http, flight));
 

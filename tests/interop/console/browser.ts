@@ -61,6 +61,12 @@ export class Tab {
     return this.page.getByRole(role, { name, exact: true }).filter({ visible: true }).first().click();
   }
 
+  /** Saves a picture, if CONSOLE_SCREENSHOTS names a directory. */
+  async screenshot(name: string): Promise<void> {
+    const folder = process.env.CONSOLE_SCREENSHOTS;
+    if (folder) await this.page.screenshot({ path: join(folder, `${name}.png`) });
+  }
+
   /** Waits until everything is loaded and drawn. */
   async settled(): Promise<void> {
     do {
@@ -71,15 +77,14 @@ export class Tab {
 
   /**
    * Checks the view in both themes with axe-core, and the browser's log since the last check. A browser logs each
-   * refused request, so `refusal` names the status that the view expects. CONSOLE_SCREENSHOTS names a folder for pictures.
+   * refused request, so `refusal` names the status that the view expects.
    */
   async check(name: string, refusal?: number): Promise<void> {
     await this.settled();
     if (!(await this.page.evaluate('"axe" in window'))) await this.page.evaluate(axe.source);
     const findings: string[] = [];
     for (const theme of ['dark', 'light']) {
-      const folder = process.env.CONSOLE_SCREENSHOTS;
-      if (folder) await this.page.screenshot({ path: join(folder, `${name}-${theme}.png`) });
+      await this.screenshot(`${name}-${theme}`);
       const options = JSON.stringify({
         resultTypes: ['violations'],
         preload: false,

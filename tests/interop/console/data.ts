@@ -130,3 +130,18 @@ export async function applyPipeline(origin: string): Promise<void> {
   const response = await fetch(`${origin}/api/pipelines/failed-spans`, { method: 'PUT', body: pipeline });
   assert.equal(response.status, 200, await response.text());
 }
+
+/** A recording rule, and an alerting rule that fails because its label makes two series equal. */
+export async function storeOddRules(origin: string): Promise<void> {
+  const two = 'label_replace(vector(1), "a", "1", "", "") or label_replace(vector(1), "a", "2", "", "")';
+  const rules = [
+    { record: 'odd:one', expr: 'vector(1)' },
+    { alert: 'Twice', expr: two, labels: { a: 'same' } },
+  ];
+  const response = await fetch(`${origin}/api/rules/odd`, {
+    method: 'POST',
+    headers: { 'x-scope-orgid': 'odd' },
+    body: JSON.stringify({ name: 'odd', interval: '5s', rules }),
+  });
+  assert.ok(response.ok, await response.text());
+}

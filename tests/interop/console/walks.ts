@@ -1,6 +1,7 @@
 // What users do in the console, as clicks and keys.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
+import { readOnlyRule } from './alert-walks.ts';
 import type { Tab } from './browser.ts';
 import { brokenTrace, exactNumber, formula, hostile, hostileTrace, type Send, sendLine } from './data.ts';
 
@@ -53,6 +54,7 @@ export async function queries(tab: Tab): Promise<void> {
   await tab.click('option', /payment\/Charge/);
   await tab.sees('connection pool exhausted');
   await page.goBack();
+  await tab.sees('{http_route="/checkout"}');
   await page.getByRole('textbox', { name: 'PromQL' }).fill('');
   await page.keyboard.type('shop_req');
   await page.locator('.cm-completionLabel', { hasText: 'shop_requests_total' }).waitFor();
@@ -223,6 +225,7 @@ export async function signIn(tab: Tab, send: Send): Promise<void> {
     urls.filter((url) => url.includes(token.slice(0, 16))),
     [],
   );
+  await readOnlyRule(tab);
   await tab.click('link', 'System');
   await tab.sees('This page is for operators');
   await tab.visit('traces', { tenant: 'c' });

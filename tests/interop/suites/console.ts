@@ -5,8 +5,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cluster, type StartClusterOptions, startCluster } from '../../system/cluster.ts';
+import { demoAlerts, failingRule, ownRule } from '../console/alert-walks.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
-import { applyPipeline, sender, sendHostileData, sendOddData } from '../console/data.ts';
+import { applyPipeline, sender, sendHostileData, sendOddData, storeOddRules } from '../console/data.ts';
 import { hostileData, oddData, operations, queries, signIn, sql, tour } from '../console/walks.ts';
 import type { SuiteContext } from '../suite.ts';
 
@@ -25,6 +26,7 @@ const originOf = (port: number) => `http://127.0.0.1:${port}`;
 
 export async function run({ log }: SuiteContext): Promise<void> {
   await using browser = await startBrowser();
+  const failures: unknown[] = [];
   await withCluster(
     { processes: 'one', flags: { signaldb: ['--writer-retention', '*/logs=14d'] } },
     async ({ ports }) => {
@@ -38,21 +40,30 @@ export async function run({ log }: SuiteContext): Promise<void> {
       assert.ok(loadedBytes > 0 && loadedBytes < 300_000, `the first page loads ${loadedBytes} bytes`);
       log(`the first page loads ${loadedBytes} bytes`);
       await applyPipeline(originOf(ports.routerHttp));
-      await sendDemo(ports.otlpGrpc);
+      await sendDemo(ports);
       await tab.sees('Service map');
       await sendHostileData(sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'hostile' }));
       await sendOddData(sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'odd' }));
-      for (const walk of [tour, queries, sql, operations, hostileData, oddData]) {
-        await walk(tab);
-        log(`${walk.name} passed`);
+      await storeOddRules(originOf(ports.routerHttp));
+      for (const walk of [demoAlerts, tour, queries, sql, operations, hostileData, oddData, ownRule, failingRule]) {
+        await walk(tab).then(
+          () => log(`${walk.name} passed`),
+          async (error) => {
+            failures.push(error);
+            await tab.screenshot(`failed-${walk.name}`);
+          },
+        );
       }
       await tab.page.close();
     },
   );
   await withCluster({ auth }, async ({ ports }) => {
     const tab = await Tab.open(browser, originOf(ports.routerHttp));
-    await signIn(tab, sender(originOf(ports.otlpHttp), { authorization: 'Bearer collector-token' }));
+    await signIn(tab, sender(originOf(ports.otlpHttp), { authorization: 'Bearer collector-token' })).catch((error) =>
+      failures.push(error),
+    );
   });
+  if (failures.length > 0) throw new AggregateError(failures, `${failures.length} walks have failed`);
 }
 
 async function withCluster(
@@ -71,8 +82,8 @@ async function withCluster(
 }
 
 /** Runs the demo until it has sent the past. */
-async function sendDemo(port: number): Promise<void> {
-  const env = { ...process.env, OTEL_EXPORTER_OTLP_ENDPOINT: originOf(port) };
+async function sendDemo({ otlpGrpc, routerHttp }: Cluster['ports']): Promise<void> {
+  const env = { ...process.env, OTEL_EXPORTER_OTLP_ENDPOINT: originOf(otlpGrpc), SIGNALDB_HTTP: originOf(routerHttp) };
   const demo = spawn(process.execPath, [join(import.meta.dirname, '../../../deploy/demo/main.ts')], {
     env,
     stdio: ['ignore', 'pipe', 'inherit'],

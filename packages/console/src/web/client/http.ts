@@ -24,6 +24,8 @@ export function tenant(): string {
 
 interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
+  /** Default: POST with a body, and GET without. */
+  readonly method?: 'DELETE';
   readonly body?: string | URLSearchParams;
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -38,7 +40,7 @@ export async function request(path: string, params: Params, options: RequestOpti
     ...(token && { authorization: `Bearer ${token}` }),
     ...options.headers,
   };
-  const method = body === null ? 'GET' : 'POST';
+  const method = options.method ?? (body === null ? 'GET' : 'POST');
   const response = await fetch(`${path}?${searchOf(params)}`, { method, headers, body, signal }).catch((error) => {
     throw signal?.aborted ? error : new Error('SignalDB does not answer. Check that it is running, and try again.');
   });

@@ -28,10 +28,9 @@ const get = <T>(path: string, params: Params, signal?: AbortSignal) =>
     signal,
   );
 
-export async function metricSeries(query: string, limit: number, signal: AbortSignal) {
+export async function metricSeries(query: string, limit: number, signal: AbortSignal, step = view.range.stepSeconds) {
   // The last step is the end of the range, so that the newest sample is shown at once.
   const { start, end } = secondsOf(view.range);
-  const step = view.range.stepSeconds;
   const params = { query, limit, start: end - Math.floor((end - start) / step) * step, end, step };
   const { data, warnings = [] } = await get<{ result: Matrix }>('query_range', params, signal);
   return { series: seriesOfMatrix(data.result), warnings };

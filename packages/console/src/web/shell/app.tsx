@@ -4,6 +4,7 @@ import { getTenants } from '../client/cluster.ts';
 import { loadSession, type Session, signOut, tenant } from '../client/http.ts';
 import { useLoad } from '../client/use-load.ts';
 import { change, linkTo, onViewChange, select, view } from '../client/view.ts';
+import { AlertsPage } from '../pages/alerts/alerts-page.tsx';
 import { LogsPage } from '../pages/logs/logs-page.tsx';
 import { MetricsPage } from '../pages/metrics/metrics-page.tsx';
 import { PipelinesPage } from '../pages/pipelines/pipelines-page.tsx';
@@ -33,6 +34,7 @@ const pages: readonly Page[] = [
   { path: 'logs', title: 'Logs', icon: 'logs', Content: LogsPage, hasRange: true },
   { path: 'metrics', title: 'Metrics', icon: 'metrics', Content: MetricsPage, hasRange: true },
   { path: 'sql', title: 'SQL', icon: 'sql', Content: SqlPage, hasRange: true },
+  { path: 'alerts', title: 'Alerts', icon: 'bell', Content: AlertsPage, hasRange: true },
   { path: 'pipelines', title: 'Pipelines', icon: 'pipelines', Content: PipelinesPage },
   { path: 'schemas', title: 'Schemas', icon: 'schemas', Content: SchemasPage },
   { path: 'system', title: 'System', icon: 'system', Content: SystemPage },

@@ -62,10 +62,10 @@ export function LongText({ text }: { text: string }) {
   );
 }
 
-export const Command = ({ text }: { text: string }) => (
+export const Command = ({ text, label = 'Copy the command' }: { text: string; label?: string }) => (
   <div class="command">
     <pre>{text}</pre>
-    <CopyButton text={text} label="Copy the command" />
+    <CopyButton text={text} label={label} />
   </div>
 );
 

@@ -7,6 +7,7 @@ import { formatCount, formatTime, msOfNs } from '../../model/format.ts';
 import { splitAtWords } from '../../model/log-text.ts';
 import { allLogs, logQuery, matcher, withoutStrings, wordsOf } from '../../model/queries.ts';
 import { sumOf, totalOf } from '../../model/series.ts';
+import { AlertLink } from '../../ui/alert-link.tsx';
 import { Chart } from '../../ui/chart.tsx';
 import { Button, FilterChips, Form, filters, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
@@ -25,6 +26,8 @@ const modes = [
   ['form', 'Search'],
   ['query', 'LogQL'],
 ] as const;
+
+const countOf = (lines: string) => `sum(count_over_time(${lines}\n| drop __error__ [1m]))`;
 
 export function LogsPage() {
   const isMetric = /^(\(*\w|\(*[\d-])/.test(withoutStrings(param('q')));
@@ -95,7 +98,11 @@ export function LogsPage() {
           )}
         </Loaded>
       ) : (
-        <Panel title="Results" class="fill">
+        <Panel
+          title="Results"
+          class="fill"
+          actions={<AlertLink language="logql" query={found.data && (isMetric ? query : countOf(query))} />}
+        >
           <Loaded load={found}>
             {({ series }) => (series ? <SeriesChart series={series} /> : <NothingFound what="log lines" />)}
           </Loaded>
@@ -175,7 +182,11 @@ function Volume({ query }: { query: string }) {
     [query],
   );
   return (
-    <Panel title="Volume" note={volume.data && `about ${formatCount(volume.data.total, 'line')} · Drag to zoom`}>
+    <Panel
+      title="Volume"
+      note={volume.data && `about ${formatCount(volume.data.total, 'line')} · Drag to zoom`}
+      actions={<AlertLink language="logql" query={countOf(query)} />}
+    >
       <Loaded load={volume}>
         {({ lines }) => <Chart label="Log lines by level" lines={lines} hasBars height={110} />}
       </Loaded>

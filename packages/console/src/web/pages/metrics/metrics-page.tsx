@@ -12,6 +12,7 @@ import { Editor } from '../../editor/editor.tsx';
 import { formatBytes, formatNumber, formatSeconds } from '../../model/format.ts';
 import { showsCounts } from '../../model/promql-text.ts';
 import { matcher, metricQuery } from '../../model/queries.ts';
+import { AlertLink } from '../../ui/alert-link.tsx';
 import { Button, FilterChips, Form, filters, Select, TextInput, useDraft } from '../../ui/controls.tsx';
 import { ChoiceList } from '../../ui/lists.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';
@@ -105,6 +106,7 @@ export function MetricsPage() {
             <>
               {marks.length > 0 && <Badge>Click a dot for its trace</Badge>}
               {type && <Badge>{type}</Badge>}
+              <AlertLink language="promql" query={found.data && query} />
             </>
           }
           class="fill"

@@ -5,7 +5,9 @@ import { change, param, select, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
 import { formatCount, formatMs, formatNumber } from '../../model/format.ts';
 import { sqlName } from '../../model/queries.ts';
+import { sqlForRule } from '../../model/rule-draft.ts';
 import { withRange } from '../../model/sql-text.ts';
+import { AlertLink } from '../../ui/alert-link.tsx';
 import { Button, Select, Tabs, useDraft } from '../../ui/controls.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice, Progress } from '../../ui/states.tsx';
@@ -74,6 +76,7 @@ export function SqlPage() {
   const actions = data && isRead && (
     <>
       <Tabs value={param('chart')} options={shapes} onChange={(chart) => select({ chart })} />
+      <AlertLink language="sql" query={sqlForRule(sql, data.columns)} />
       <Button icon="download" onClick={() => save('csv')}>
         CSV
       </Button>

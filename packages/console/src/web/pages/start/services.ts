@@ -8,6 +8,15 @@ import type { ChartLine } from '../../ui/chart.tsx';
 
 const service = 'resource.service.name';
 
+const byService = (call: string, condition = '') => `{ ${isRequest}${condition} } | ${call} by(${service})`;
+
+/** The queries of the three charts, for rules. */
+export const alertQueries = {
+  requests: byService('rate()'),
+  errors: `(${byService('rate()', ' && status = error')})\n/ (${byService('rate()')})`,
+  duration: byService('quantile_over_time(duration, .95)'),
+};
+
 export interface ServiceFigures {
   readonly name: string;
   readonly requests: number;

@@ -6,16 +6,18 @@ import { linkTo, param, select } from '../../client/view.ts';
 import { formatNumber, formatRate, formatSeconds, formatShare } from '../../model/format.ts';
 import { matcher } from '../../model/queries.ts';
 import { errorColor } from '../../model/series.ts';
+import { AlertLink } from '../../ui/alert-link.tsx';
 import { Chart, Sparkline } from '../../ui/chart.tsx';
 import { ExactButton } from '../../ui/exact-button.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Meter, Panel, ServiceName } from '../../ui/panel.tsx';
 import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
 import { ServiceMap } from './service-map.tsx';
-import { loadServiceDurations, loadServices, type ServiceFigures } from './services.ts';
+import { alertQueries, loadServiceDurations, loadServices, type ServiceFigures } from './services.ts';
 import { Welcome } from './welcome.tsx';
 
 const chartedMax = 12;
+const alertOn = (query: string) => <AlertLink language="traceql" query={query} isNarrow />;
 
 export function StartPage() {
   const services = useLoad(async (signal) => {
@@ -126,16 +128,21 @@ function Overview({ services, after }: { services: readonly ServiceFigures[]; af
   return (
     <>
       <div class="columns three">
-        <Panel title="Requests" note={note}>
+        <Panel title="Requests" note={note} actions={alertOn(alertQueries.requests)}>
           <Chart label="Requests a second by service" lines={charted.rates} format={formatRate} height={150} />
         </Panel>
-        <Panel title="Error rate" note={note}>
+        <Panel title="Error rate" note={note} actions={alertOn(alertQueries.errors)}>
           <Chart label="Share of failed requests by service" lines={charted.errors} format={formatShare} height={150} />
         </Panel>
         <Panel
           title="Duration"
           note={isEstimated ? 'p95, estimated' : '95th percentile'}
-          actions={isEstimated && <ExactButton />}
+          actions={
+            <>
+              {isEstimated && <ExactButton />}
+              {alertOn(alertQueries.duration)}
+            </>
+          }
         >
           <Loaded load={durations}>
             {({ stepSeconds }) => (

@@ -7,6 +7,7 @@ import { Editor } from '../../editor/editor.tsx';
 import { formatCount, formatMs, formatSeconds, formatTime, msOfNs } from '../../model/format.ts';
 import { hasHints, isTraceMetrics, traceQuery } from '../../model/queries.ts';
 import { colorAt, errorColor, sumOf, totalOf } from '../../model/series.ts';
+import { AlertLink } from '../../ui/alert-link.tsx';
 import { Chart } from '../../ui/chart.tsx';
 import { Button, Form, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
 import { ExactButton } from '../../ui/exact-button.tsx';
@@ -65,7 +66,11 @@ export function SearchPage() {
         note={note}
         class="fill"
         actions={
-          traces && !isHinted && <Tabs value={order} options={orders} onChange={(to) => change({ order: to })} />
+          found.data?.metrics ? (
+            <AlertLink language="traceql" query={query} />
+          ) : (
+            traces && !isHinted && <Tabs value={order} options={orders} onChange={(to) => change({ order: to })} />
+          )
         }
       >
         <Loaded load={found}>
@@ -172,9 +177,10 @@ function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[
     title: `${trace.rootTraceName}: ${formatMs(trace.durationMs ?? 0)}`,
     href: traceLink(trace.traceID),
   }));
+  const alertOn = (call: string) => <AlertLink language="traceql" query={`${query}\n| ${call}`} isNarrow />;
   return (
     <div class="columns two">
-      <Panel title="Matching spans" note="Drag to zoom">
+      <Panel title="Matching spans" note="Drag to zoom" actions={alertOn('count_over_time()')}>
         <Loaded load={counts}>
           {(lines) => <Chart label="Matching spans over time" lines={lines} hasBars height={140} />}
         </Loaded>
@@ -182,7 +188,12 @@ function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[
       <Panel
         title="Duration"
         note={`Lines are ${isEstimated ? 'estimates' : 'matching spans'}, dots are the traces below`}
-        actions={isEstimated && <ExactButton />}
+        actions={
+          <>
+            {isEstimated && <ExactButton />}
+            {alertOn('quantile_over_time(duration, .95)')}
+          </>
+        }
       >
         <Loaded load={durations}>
           {({ lines, stepSeconds }) => (

@@ -1,0 +1,53 @@
+import { expect, it } from '@jest/globals';
+import { historyQuery, periodsOfEpisodes, periodsOfSeries } from './alert-periods.ts';
+import { expressionOf, type RuleDraft, sqlForRule } from './rule-draft.ts';
+
+const draft = { condition: { operator: '>', threshold: 5 }, rangeSeconds: 60 } as RuleDraft;
+
+it.each([
+  ['promql', 'a or b', '(a or b) > 5'],
+  ['logql', 'rate({a="b"}[1m]) # note', '(rate({a="b"}[1m]) # note\n) > 5'],
+  ['traceql', '{} | rate() // note', '{} | rate() // note\n > 5'],
+  ['traceql', '{} | rate() with(exemplars=false)', '{} | rate() > 5 with(exemplars=false)'],
+  ['sql', 'SELECT 1 AS value; -- note', 'SELECT * FROM (\nSELECT 1 AS value\n) WHERE value > 5'],
+] as const)('adds a threshold in %s to %j', (language, query, expected) => {
+  expect(expressionOf({ ...draft, language, query })).toBe(expected);
+});
+
+it('lets the range of SQL move with the evaluation', () => {
+  expect(expressionOf({ ...draft, condition: undefined, language: 'sql', query: "SELECT $from, $to, '$to'" })).toBe(
+    "SELECT to_ns(now() - INTERVAL 60 SECOND), to_ns(now()), '$to'",
+  );
+});
+
+it('keeps the strings of a result as labels, and one number as the value', () => {
+  const columns = Object.entries({ time: 'Timestamp<MICROSECOND>', 'a"b': 'Utf8', n: 'Int64', m: 'Float64' }).map(
+    ([name, type]) => ({ name, type }),
+  );
+  expect(sqlForRule('FROM t;', columns)).toBe('SELECT "a""b", avg("n") AS value FROM (\nFROM t\n) GROUP BY ALL');
+  expect(sqlForRule('FROM t', columns.slice(0, 2))).toBeUndefined();
+});
+
+it("selects a rule's history by its name and its labels without templates", () => {
+  const selector = 'ALERTS{"a.b"="c", alertname="\\"}"}';
+  expect(historyQuery({ name: '"}', labels: { 'a.b': 'c', pod: '{{ $labels.pod }}' } }, 5)).toBe(
+    `${selector} or last_over_time(${selector}[5s])`,
+  );
+});
+
+it('ends a period at a gap in ALERTS', () => {
+  const points = new Map([10, 20, 50].map((time) => [time, 1]));
+  expect(periodsOfSeries([{ labels: { __name__: 'ALERTS', alertstate: 'firing', a: 'b' }, points }], 10)).toEqual([
+    { labels: { a: 'b' }, state: 'firing', fromMs: 0, toMs: 20_000 },
+    { labels: { a: 'b' }, state: 'firing', fromMs: 40_000, toMs: 50_000 },
+  ]);
+});
+
+it.each([
+  [{ activeAtMs: 1, endedAtMs: 3 }, 'pending 1 3'],
+  [{ activeAtMs: 1, firedAtMs: 2 }, 'pending 1 2,firing 2 9'],
+  [{ activeAtMs: 1, firedAtMs: 1, endedAtMs: 4 }, 'firing 1 4'],
+])('divides the episode %j', (times, expected) => {
+  const periods = periodsOfEpisodes([{ labels: {}, ...times }], 9);
+  expect(periods.map(({ state, fromMs, toMs }) => `${state} ${fromMs} ${toMs}`).join()).toBe(expected);
+});

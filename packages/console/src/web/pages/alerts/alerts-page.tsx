@@ -1,0 +1,133 @@
+import { useState } from 'preact/hooks';
+import { type Alert, getFailureAlerts, getRules, type Rule } from '../../client/rules.ts';
+import { useLoad } from '../../client/use-load.ts';
+import { linkTo, view } from '../../client/view.ts';
+import { formatCount, formatSecond } from '../../model/format.ts';
+import { wordsOf } from '../../model/queries.ts';
+import { languageNames } from '../../model/rule-draft.ts';
+import { Command, TextInput } from '../../ui/controls.tsx';
+import { Icon } from '../../ui/icon.tsx';
+import { type Column, DataTable } from '../../ui/lists.tsx';
+import { Badge, Panel } from '../../ui/panel.tsx';
+import { Empty, Loaded, Notice } from '../../ui/states.tsx';
+import { NewRule } from './new-rule.tsx';
+import { RuleDetails } from './rule-details.tsx';
+import { ageText, labelsText, refreshMs, ruleLink, StateBadge, valueText } from './rule-parts.tsx';
+
+type ActiveAlert = Alert & { readonly rule?: Rule | undefined };
+
+const reasonOf = ({ annotations }: Alert) => annotations.summary ?? annotations.description ?? '';
+const clipped = (text: string, style = '') => (
+  <span class={`clip narrow ${style}`} title={text}>
+    {text}
+  </span>
+);
+const linkedName = (name: string, rule: Rule | undefined) =>
+  rule ? (
+    <a class="clip narrow" href={ruleLink(rule)} title={name}>
+      {name}
+    </a>
+  ) : (
+    clipped(name)
+  );
+
+const alertColumns: Column<ActiveAlert>[] = [
+  { title: 'State', cell: ({ state }) => <StateBadge state={state} /> },
+  { title: 'Alert', cell: ({ labels, rule }) => linkedName(labels.alertname ?? '', rule) },
+  {
+    title: 'Since',
+    sortBy: ({ activeAt }) => Date.parse(activeAt),
+    cell: ({ activeAt }) => <time title={formatSecond(Date.parse(activeAt))}>{ageText(activeAt)}</time>,
+  },
+  { title: 'Value', isNumber: true, cell: valueText },
+  { title: 'Summary', cell: (alert) => clipped(reasonOf(alert)) },
+  { title: 'Labels', cell: ({ labels }) => clipped(labelsText(labels), 'mono') },
+];
+
+const ruleColumns: Column<Rule>[] = [
+  { title: 'State', cell: ({ state }) => <StateBadge state={state} /> },
+  { title: 'Rule', cell: (rule) => linkedName(rule.name, rule) },
+  { title: 'Group', cell: ({ group }) => clipped(`${group.name} · ${group.file}`, 'muted') },
+  { title: 'Language', cell: ({ language }) => languageNames[language] },
+  {
+    title: 'Health',
+    cell: ({ health, lastError = 'failing' }) =>
+      health === 'err' ? clipped(lastError, 'bad-text') : <Badge>{health}</Badge>,
+  },
+  { title: 'Evaluated', isNumber: true, cell: ({ lastEvaluation }) => ageText(lastEvaluation) },
+];
+
+/** Rules that need attention come first. */
+const rankOf = ({ health, state, type }: Rule) =>
+  [health === 'err', state === 'firing', state === 'pending', type === 'alerting', true].indexOf(true);
+
+async function loadOverview(signal: AbortSignal) {
+  const [{ rules, warnings }, failures] = await Promise.all([getRules({}, signal), getFailureAlerts(signal)]);
+  const failingRule = ({ labels }: Alert) =>
+    rules.find(
+      ({ group, health }) =>
+        health === 'err' && group.file === labels.rule_namespace && group.name === labels.rule_group,
+    );
+  const alerts: ActiveAlert[] = [
+    ...failures.map((alert) => ({ ...alert, rule: failingRule(alert) })),
+    ...rules.flatMap((rule) => rule.alerts?.map((alert) => ({ ...alert, rule })) ?? []),
+  ];
+  alerts.sort((a, b) => a.state.localeCompare(b.state) || Date.parse(b.activeAt) - Date.parse(a.activeAt));
+  return { alerts, rules: rules.sort((a, b) => rankOf(a) - rankOf(b)), warnings };
+}
+
+export function AlertsPage() {
+  if (view.path === 'alerts/new') return <NewRule />;
+  return view.path === 'alerts/rule' ? <RuleDetails /> : <Overview />;
+}
+
+function Overview() {
+  const load = useLoad(loadOverview, [], { everyMs: refreshMs });
+  const [text, setText] = useState('');
+  const words = wordsOf(text.toLowerCase());
+  const matches = (...parts: string[]) => words.every((word) => parts.join(' ').toLowerCase().includes(word));
+  return (
+    <>
+      <div class="row">
+        <TextInput label="Find alerts and rules" hint="Find by name, label or state" value={text} onInput={setText} />
+        <a class="button" href={linkTo('alerts/new')}>
+          <Icon name="plus" /> New rule
+        </a>
+      </div>
+      <Loaded load={load}>
+        {({ alerts, rules, warnings }) => {
+          if (rules.length === 0) return <NoRules />;
+          const shownAlerts = alerts.filter((one) =>
+            matches(one.labels.alertname ?? '', labelsText(one.labels), one.state, reasonOf(one)),
+          );
+          const shownRules = rules.filter(({ name, group, labels, state, type }) =>
+            matches(name, group.name, group.file, labelsText(labels), state ?? type),
+          );
+          const firing = alerts.filter(({ state }) => state === 'firing').length;
+          const failing = rules.filter(({ health }) => health === 'err').length;
+          return (
+            <>
+              {warnings.map((warning) => (
+                <Notice key={warning}>{warning}</Notice>
+              ))}
+              <Panel title="Alerts" note={`${firing} firing, ${alerts.length - firing} pending`} class="bounded">
+                {alerts.length > 0 && <DataTable label="Alerts" columns={alertColumns} rows={shownAlerts} />}
+                {alerts.length + warnings.length === 0 && <Notice tone="good">No alert is pending or firing.</Notice>}
+              </Panel>
+              <Panel title="Rules" note={`${formatCount(rules.length, 'rule')}, ${failing} failing`} class="fill">
+                <DataTable label="Rules" columns={ruleColumns} rows={shownRules} />
+              </Panel>
+            </>
+          );
+        }}
+      </Loaded>
+    </>
+  );
+}
+
+const NoRules = () => (
+  <Empty icon="bell" title="No rules yet">
+    <p>Choose “Alert on this” above a chart, or load the rule files of Prometheus or Loki.</p>
+    <Command text="signaldb rules load rules.yaml" />
+  </Empty>
+);

@@ -1,0 +1,207 @@
+// "Alert on this": the draft is in the URL, and only the button Save changes anything.
+import { useMemo, useState } from 'preact/hooks';
+import { session } from '../../client/http.ts';
+import { logSeries } from '../../client/loki.ts';
+import { metricSeries } from '../../client/prometheus.ts';
+import { addRule, consoleNamespace, previewRule } from '../../client/rules.ts';
+import { spanMetrics } from '../../client/tempo.ts';
+import { useLoad } from '../../client/use-load.ts';
+import { change, go, linkTo, param, view } from '../../client/view.ts';
+import { Editor } from '../../editor/editor.tsx';
+import { formatCount, formatMs, formatSeconds } from '../../model/format.ts';
+import {
+  defaultSummary,
+  groupOfDraft,
+  languageNames,
+  needsRange,
+  type RuleDraft,
+  type RuleLanguage,
+} from '../../model/rule-draft.ts';
+import { colorAt, errorColor, type Series, seriesName } from '../../model/series.ts';
+import { Chart } from '../../ui/chart.tsx';
+import { Button, CopyButton, Form, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
+import { Panel } from '../../ui/panel.tsx';
+import { Empty, Loaded, NothingFound, Notice } from '../../ui/states.tsx';
+import { Timeline, TimelineLegend } from './rule-parts.tsx';
+
+const operators = [
+  ['>', 'is above'],
+  ['<', 'is below'],
+  ['any', 'exists'],
+] as const;
+const severities = [['', 'No severity'], 'info', 'warning', 'critical'] as const;
+const linesMax = 50;
+
+const secondsIn = (name: string, otherwise: number) =>
+  /^\d{1,7}$/.test(param(name)) ? Number(param(name)) : otherwise;
+
+/** `problem` says what is missing for a preview. */
+function readDraft(): { draft: RuleDraft; problem: string | undefined } {
+  const language = Object.hasOwn(languageNames, param('language')) ? (param('language') as RuleLanguage) : 'promql';
+  const operator = operators.find(([one]) => one === param('op'))?.[0] ?? '>';
+  const threshold = Number(param('threshold').trim() || Number.NaN);
+  const draft: RuleDraft = {
+    language,
+    query: param('q').trim(),
+    condition: operator === 'any' ? undefined : { operator, threshold },
+    rangeSeconds: secondsIn('range', Math.max(60, view.range.stepSeconds)),
+    forSeconds: secondsIn('for', 60),
+    intervalSeconds: secondsIn('interval', 60),
+    name: 'preview',
+    severity: '',
+    summary: '',
+  };
+  if (!draft.query) return { draft, problem: 'Type a query' };
+  return {
+    draft,
+    problem: draft.condition && !Number.isFinite(threshold) ? 'Type a number as the threshold' : undefined,
+  };
+}
+
+export function NewRule() {
+  const { draft, problem } = readDraft();
+  const { language } = draft;
+  const [query, setQuery] = useDraft(draft.query);
+  const [threshold, setThreshold] = useDraft(param('threshold'));
+  const apply = (more = {}) => change({ q: query, threshold, ...more });
+  const preview = useLoad(async (signal) => (problem ? null : previewRule(draft, signal)), [draft]);
+  const duration = (label: string, name: string, value: number, choices: readonly number[]) => (
+    <Select
+      label={label}
+      value={String(value)}
+      options={[...new Set([...choices, value])].map((one) => [String(one), one ? formatSeconds(one) : '0 s'] as const)}
+      onChange={(to) => apply({ [name]: to })}
+    />
+  );
+  const fired = preview.data?.periods.filter(({ state }) => state === 'firing').length ?? 0;
+  const note =
+    preview.data && `would have fired ${formatCount(fired, 'time')}, evaluated every ${formatMs(preview.data.stepMs)}`;
+  const isApplied = query.trim() === draft.query && threshold === param('threshold');
+  return (
+    <>
+      <Panel
+        title="New rule"
+        note={language === 'sql' && 'Each row is an alert. The column value is its value, and the others are labels'}
+        actions={
+          <Tabs value={language} options={Object.entries(languageNames)} onChange={(to) => apply({ language: to })} />
+        }
+      >
+        <div class={language === 'sql' ? 'rule-sql' : 'row padded'}>
+          <Editor
+            key={language}
+            language={language}
+            label="Query"
+            hint="A query whose result is series or rows"
+            value={query}
+            error={undefined}
+            onChange={setQuery}
+            onRun={(q) => apply({ q })}
+          />
+        </div>
+        <Form class="row wrap padded condition" onSubmit={apply}>
+          Fire if a value
+          {needsRange(draft) && <> over {duration('Range', 'range', draft.rangeSeconds, [60, 300, 900, 3600])}</>}
+          <Select
+            label="Condition"
+            value={draft.condition?.operator ?? 'any'}
+            options={operators}
+            onChange={(op) => apply({ op })}
+          />
+          {draft.condition && <TextInput label="Threshold" value={threshold} onInput={setThreshold} />}
+          for {duration('Pending time', 'for', draft.forSeconds, [0, 60, 300, 900, 3600])}
+          checked every {duration('Interval', 'interval', draft.intervalSeconds, [10, 30, 60, 300])}
+          <Button icon="play">Preview</Button>
+        </Form>
+      </Panel>
+      {language !== 'sql' && draft.query && <Values draft={draft} />}
+      <Panel title="Preview" note={note} actions={<TimelineLegend />} class="bounded">
+        <Loaded load={preview}>
+          {(found) =>
+            found?.periods.length ? (
+              <Timeline periods={found.periods} />
+            ) : (
+              <Empty icon="bell" title={problem ?? 'No alert in this time range'} />
+            )
+          }
+        </Loaded>
+      </Panel>
+      <Saving draft={draft} problem={isApplied ? problem : 'Preview your changes first'} />
+    </>
+  );
+}
+
+function seriesOf({ language, query, rangeSeconds }: RuleDraft, signal: AbortSignal): Promise<readonly Series[]> {
+  if (language === 'logql') return logSeries(query, signal);
+  // In TraceQL, counts depend on the step. So the chart's step is the rule's range.
+  const found =
+    language === 'traceql' ? spanMetrics(query, signal, rangeSeconds) : metricSeries(query, linesMax, signal);
+  return found.then(({ series }) => series);
+}
+
+function Values({ draft }: { draft: RuleDraft }) {
+  const { language, query, rangeSeconds } = draft;
+  const stepSeconds = language === 'traceql' ? rangeSeconds : undefined;
+  const load = useLoad((signal) => seriesOf(draft, signal), [language, query, stepSeconds]);
+  const threshold = draft.condition?.threshold;
+  const lines = useMemo(() => {
+    const own = (load.data ?? [])
+      .slice(0, linesMax)
+      .map(({ labels, points }, i) => ({ name: seriesName(labels), color: colorAt(i), points }));
+    const points = new Map(own.flatMap((line) => [...line.points.keys()].map((time) => [time, threshold!])));
+    return own.length > 0 && Number.isFinite(threshold)
+      ? [...own, { name: 'threshold', color: errorColor, points }]
+      : own;
+  }, [load.data, threshold]);
+  return (
+    <Panel title="Values" note={(load.data?.length ?? 0) >= linesMax && `the first ${linesMax} series`}>
+      <Loaded load={load}>
+        {() =>
+          lines.length > 0 ? (
+            <Chart label="The values and the threshold" hasLegend={false} {...{ lines, stepSeconds }} />
+          ) : (
+            <NothingFound what="series" />
+          )
+        }
+      </Loaded>
+    </Panel>
+  );
+}
+
+function Saving({ draft, problem }: { draft: RuleDraft; problem: string | undefined }) {
+  const [name, setName] = useState('');
+  const [summary, setSummary] = useState('');
+  const [severity, setSeverity] = useState('');
+  const [failure, setFailure] = useState('');
+  const named = { ...draft, name: name.trim(), summary: summary.trim(), severity };
+  const mayWrite = session?.account?.write;
+  const save = () => {
+    const missing = problem ?? (named.name ? undefined : 'Give the rule a name');
+    setFailure(missing ? `${missing}.` : '');
+    if (missing || !mayWrite) return;
+    const place = { namespace: consoleNamespace, group: named.name, name: named.name, source: 'signaldb' };
+    addRule(named).then(
+      () => go(linkTo('alerts/rule', place)),
+      (error: Error) => setFailure(error.message),
+    );
+  };
+  const file = JSON.stringify({ groups: [groupOfDraft({ ...named, name: named.name || 'NewAlert' })] }, null, 2);
+  return (
+    <Panel
+      title="Save"
+      note={!mayWrite && 'Saving needs permission to write. You can copy the rule for someone who has it'}
+      actions={!problem && <CopyButton text={file} label="Copy as a rule file" />}
+    >
+      {failure && <Notice tone="bad">{failure}</Notice>}
+      <Form class="row padded" onSubmit={save}>
+        <TextInput label="Name" hint="Name, such as PaymentsFail" value={name} onInput={setName} />
+        <TextInput label="Summary" hint={`Summary: ${defaultSummary}`} value={summary} onInput={setSummary} />
+        <Select label="Severity" value={severity} options={severities} onChange={setSeverity} />
+        {mayWrite && (
+          <Button kind="primary" icon="bell">
+            Save
+          </Button>
+        )}
+      </Form>
+    </Panel>
+  );
+}

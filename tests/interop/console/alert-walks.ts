@@ -1,0 +1,109 @@
+// What users do with rules and alerts in the console.
+import assert from 'node:assert/strict';
+import type { Tab } from './browser.ts';
+import { hostile } from './data.ts';
+
+const alertOn = (tab: Tab, panel: string) =>
+  tab.page
+    .locator('.panel', { has: tab.page.getByRole('heading', { name: panel, exact: true }) })
+    .getByRole('link', { name: 'Alert on this' })
+    .click();
+
+/** Previews the draft with a threshold, and expects an alert whose labels have a string. */
+async function preview(tab: Tab, threshold: string, label: string): Promise<void> {
+  await tab.sees('Type a number as the threshold');
+  await tab.page.getByLabel('Threshold', { exact: true }).fill(threshold);
+  await tab.click('button', 'Preview');
+  await tab.sees(/would have fired [1-9]/);
+  await tab.page.getByRole('group', { name: 'Alerts over time' }).getByText(label).first().waitFor();
+}
+
+/** The demo's rule, and a preview from a chart in each language. */
+export async function demoAlerts(tab: Tab): Promise<void> {
+  await tab.visit('alerts');
+  await tab.sees('1 firing, 0 pending');
+  await tab.sees(/% of the charges in payment fail/);
+  await tab.check('alerts');
+  await tab.click('link', 'PaymentsFail');
+  await tab.page.getByRole('group', { name: 'Alerts over time' }).waitFor();
+  await tab.check('rule');
+  await tab.click('link', 'Example trace');
+  await tab.sees('payment/Charge');
+
+  await tab.visit('');
+  await alertOn(tab, 'Error rate');
+  await preview(tab, '0.2', 'resource_service_name="payment"');
+  await tab.check('new-rule');
+  await tab.visit('traces', { service: 'payment' });
+  await alertOn(tab, 'Duration');
+  await preview(tab, '0.1', 'p="0.95"');
+  await tab.visit('logs', { text: 'exhausted' });
+  await alertOn(tab, 'Volume');
+  await preview(tab, '0', '{}');
+  await tab.visit('sql');
+  await tab.click('button', 'Spans over time');
+  await alertOn(tab, 'Results');
+  await preview(tab, '1', 'service_name="catalog"');
+  await tab.check('new-sql-rule');
+}
+
+/** A rule from a chart is saved, fires and is deleted. Its name and its labels are markup, and stay text. */
+export async function ownRule(tab: Tab): Promise<void> {
+  const { page } = tab;
+  const tenant = 'hostile';
+  const check = async (name: string) => {
+    await tab.check(name);
+    assert.equal(await page.locator('main img').count(), 0);
+  };
+  const save = async () => {
+    await page.getByLabel('Name', { exact: true }).fill(`${hostile}/?#`);
+    await page.getByLabel('Summary').fill('Queue of {{ $labels.label }}');
+    await tab.click('button', 'Save');
+  };
+  await tab.visit('alerts', { tenant });
+  await tab.sees('No rules yet');
+  await tab.visit('metrics', { tenant, q: 'last_over_time(queue[1h])' });
+  await alertOn(tab, 'Results');
+  await page.getByLabel('Pending time').selectOption('0');
+  await page.getByLabel('Interval').selectOption('10');
+  await preview(tab, '10', '<img src=x');
+  const draftUrl = page.url();
+  await save();
+  await tab.sees(`Queue of ${hostile}`);
+  await tab.click('link', 'Alerts');
+  await tab.sees('1 firing');
+  await check('hostile-alerts');
+  await page.goto(draftUrl);
+  await save();
+  await tab.sees('A rule of this name exists');
+  await tab.click('link', 'Alerts');
+  await tab.click('link', /^<img/);
+  await page.locator('.periods .bad').waitFor();
+  await check('hostile-rule');
+  await tab.click('button', 'Delete');
+  await tab.click('button', 'Delete the rule');
+  await tab.sees('No rules yet');
+}
+
+/** The tenant has the groups of `storeOddRules`. */
+export async function failingRule(tab: Tab): Promise<void> {
+  await tab.visit('alerts', { tenant: 'odd' });
+  await tab.sees('2 rules, 1 failing');
+  await tab.sees('SignalDBRuleFailing');
+  await tab.check('failing-rules');
+  await tab.click('link', 'SignalDBRuleFailing');
+  await tab.sees('two results have the same labels');
+  assert.equal(await tab.page.getByRole('button', { name: 'Delete' }).count(), 0, 'the group has another rule');
+  await tab.page.goBack();
+  await tab.click('link', 'odd:one');
+  await tab.page.getByRole('group', { name: 'Series' }).waitFor();
+  await tab.check('recording-rule');
+}
+
+/** Without permission to write, a preview works, and nothing can be saved. */
+export async function readOnlyRule(tab: Tab): Promise<void> {
+  await tab.visit('alerts/new', { tenant: 'b', q: 'vector(2)' });
+  await preview(tab, '1', '{}');
+  await tab.sees('Saving needs permission to write');
+  assert.equal(await tab.page.getByRole('button', { name: 'Save', exact: true }).count(), 0);
+}
