@@ -171,6 +171,9 @@ importers:
       '@signaldb/raft':
         specifier: workspace:*
         version: link:../packages/raft
+      '@signaldb/rules':
+        specifier: workspace:*
+        version: link:../packages/pipelines/rules
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../packages/platform/runtime
@@ -1341,6 +1344,9 @@ importers:
 
   services/runner:
     dependencies:
+      '@kubernetes/client-node':
+        specifier: 2.0.2
+        version: 2.0.2(bare-buffer@3.7.4)
       '@signaldb/access':
         specifier: workspace:*
         version: link:../../packages/platform/access

@@ -39,6 +39,16 @@ export function createRuleMetrics(metrics: Metrics, groups: RunningGroups) {
       labels: ['receiver', 'outcome'],
     }),
     fileErrors: metrics.gauge({ name: 'signaldb_rule_file_errors', help: 'Files of rules.files that are rejected' }),
+    objectErrors: metrics.gauge({
+      name: 'signaldb_rule_object_errors',
+      help: 'PrometheusRule objects that are rejected',
+      labels: ['scope'],
+    }),
+    watchFailures: metrics.counter({
+      name: 'signaldb_rule_watch_failures_total',
+      help: 'Failed attempts to list, watch or store PrometheusRule objects',
+      labels: ['scope'],
+    }),
     evaluated(tenant: string, { group, rules, state }: GroupEvaluator): void {
       evaluations.inc({ tenant }, group.rules.length);
       failures.inc({ tenant }, rules.filter(({ error }) => error).length);

@@ -8,6 +8,7 @@ import type { RulesHost } from './group-run.ts';
 import { createRuleMetrics } from './metrics.ts';
 import { type Receiver, receiversOf } from './receivers.ts';
 import { watchRuleFiles } from './rule-files.ts';
+import { watchRuleObjects } from './rule-objects.ts';
 import { RuleSupervisor } from './supervisor.ts';
 
 /** The runner's part of rules. */
@@ -37,7 +38,7 @@ export function startRules(deps: Pick<RulesHost, 'host' | 'config' | 'logger'> &
   }
   const rules: RulesHost = { ...deps, metrics, receivers: receiversOf(deps.config), onSent };
   const supervisor = new RuleSupervisor(rules, closing.signal);
-  const watching = watchRuleFiles(rules, closing.signal);
+  const watching = Promise.all([watchRuleFiles(rules, closing.signal), watchRuleObjects(rules, closing.signal)]);
   const busy = () => new GrpcError(Status.RESOURCE_EXHAUSTED, 'too many previews are running; try again in a moment');
   const previews = new Turns({ atOnce: 2, queue: { max: 8, error: busy } });
   return {
