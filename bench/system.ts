@@ -15,6 +15,7 @@ export interface System {
   readonly otlpHttpUrl: string;
   readonly tempoUrl: string;
   readonly catalogUrl: string;
+  readonly opsUrl: string;
   readonly flightLocation: string;
   /** Restarts it with the same data. Use the returned object from then on. */
   restart(): Promise<System>;
@@ -91,6 +92,7 @@ async function start(dir: string, options: SystemOptions): Promise<System> {
     otlpHttpUrl: `http://127.0.0.1:${otlpHttp}`,
     tempoUrl,
     catalogUrl: `http://127.0.0.1:${catalog}`,
+    opsUrl: `http://127.0.0.1:${ops}`,
     flightLocation: `grpc://127.0.0.1:${flight}`,
     async restart() {
       await ended(child);
