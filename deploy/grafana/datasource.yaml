@@ -41,15 +41,17 @@ datasources:
     url: http://127.0.0.1:3200/prometheus
     basicAuth: true
     basicAuthUser: grafana
-    secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN }
+    secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN, httpHeaderValue1: prometheus }
     jsonData:
       httpMethod: POST
       prometheusType: Prometheus
       prometheusVersion: 3.14.0
       # OpenTelemetry's SDKs export once a minute. $__rate_interval is at least four times this interval.
       timeInterval: 60s
-      # SignalDB evaluates no rules. Grafana's own alerts work.
-      manageAlerts: false
+      # Grafana shows SignalDB's rules, but can't change them with a read-only account. The header makes each data source
+      # list only the rules in its language.
+      manageAlerts: true
+      httpHeaderName1: X-SignalDB-Rules
       exemplarTraceIdDestinations:
         - { name: trace_id, datasourceUid: PC02973540999B129 }
         - { name: traceID, datasourceUid: PC02973540999B129 }
@@ -60,9 +62,10 @@ datasources:
     url: http://127.0.0.1:3200
     basicAuth: true
     basicAuthUser: grafana
-    secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN }
+    secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN, httpHeaderValue1: loki }
     jsonData:
-      manageAlerts: false
+      manageAlerts: true
+      httpHeaderName1: X-SignalDB-Rules
       # Links from a line to its trace, whose id is in the line's metadata or in its text.
       derivedFields:
         - name: trace_id

@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   podSelector:
     matchLabels:
@@ -39,7 +39,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   maxUnavailable: 1
   # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
@@ -50,7 +50,7 @@ spec:
       app.kubernetes.io/instance: signaldb
       app.kubernetes.io/component: single
 ---
-# It has no rights in Kubernetes, and pods get no token for it, except the single pod with pipelines.workloads.
+# It has no permissions in Kubernetes, and pods get no token for it, except the single pod with pipelines.workloads or rules.prometheusRules.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -59,7 +59,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -70,7 +70,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 data:
   config.yaml: |
     acceptor:
@@ -102,7 +102,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   type: ClusterIP
   selector:
@@ -130,7 +130,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   type: ClusterIP
   selector:
@@ -156,7 +156,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   type: ClusterIP
   selector:
@@ -181,7 +181,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -224,7 +224,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   replicas: 1
   selector:
@@ -240,7 +240,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: single
-        app.kubernetes.io/version: "0.2.0"
+        app.kubernetes.io/version: "0.3.0"
       annotations:
         checksum/config: 0cd076593cfe2d87605685fe3f4bdb61b36224449392008783cc4367b89cf84b
     spec:
@@ -259,7 +259,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: single
-          image: signaldb/signaldb:0.2.0
+          image: signaldb/signaldb:0.3.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

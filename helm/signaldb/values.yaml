@@ -30,7 +30,7 @@ retention: ""
 
 # docs/pipeline-deploy.md describes these.
 pipelines:
-  enabled: true
+  enabled: true # false also turns rules off, because the runner evaluates them
   # Your own pipelines by file name, as text or as YAML, and files that they need, such as a .proto file. They have all permissions.
   files: {}
   binaryFiles: {} # in base64, such as Arrow schemas
@@ -38,6 +38,27 @@ pipelines:
   allow: []
   # Lets the runner create Deployments in this namespace, for steps that have an image.
   workloads: false
+
+# docs/operations/rules.md describes these.
+rules:
+  # Rule files by name, as text or as YAML. Names end with .yaml, .yml, .json or .rules. Running pods read changes.
+  files: {}
+  # URLs of all Alertmanagers, such as http://alertmanager-0.alertmanager.monitoring:9093.
+  alertmanagers: []
+  # Secret with the key `alertmanagers`, instead of the list, for URLs with credentials. It has a URL in each line.
+  alertmanagersSecret: ""
+  # Secret with the key `webhooks`: URLs that are notified without an Alertmanager, such as Slack's. It has a URL in each line.
+  webhooksSecret: ""
+  # The console's URL in the links of alerts. Default: the host `tempo` of the ingress or the gateway.
+  externalUrl: ""
+  # Loads PrometheusRule objects. The runner gets permission to list and watch them.
+  prometheusRules:
+    enabled: false
+    namespaces: [] # empty: this one. ["*"]: all
+    labelSelector: "" # such as role=alert-rules
+    # The tenant of each namespace, with the key "*" for all others. Default: `default`. Whoever can write an object can read that
+    # tenant's data. The value "*" lets the annotation signaldb/tenant choose any tenant.
+    tenants: {}
 
 # An object store inside the cluster, for trials: one pod, one volume, no backups.
 seaweedfs:
@@ -148,7 +169,7 @@ router:
   affinity: {}
   priorityClassName: ""
 
-# Runs pipelines. Each pipeline runs in one of the pods, and moves to another if that is lost.
+# Runs pipelines and rules. Each pipeline or group of rules runs in one of the pods, and moves to another if that is lost.
 runner:
   replicas: 1
   # Temporary files. By default, they have 5Gi on the node's disk.

@@ -94,3 +94,23 @@
   for: 15m
   labels: { severity: warning, check: throughput_degradation }
   annotations: { summary: "Less than half of the usual rows pass through {{ $labels.service }} {{ $labels.pipeline }} {{ $labels.step }}" }
+- alert: SignalDBRulesFail
+  expr: sum by (namespace, tenant) (rate(signaldb_rule_evaluation_failures_total[10m])) > 0
+  for: 15m
+  labels: { severity: warning }
+  annotations: { summary: "Rules of the tenant {{ $labels.tenant }} fail" }
+- alert: SignalDBRuleEvaluationsMissed
+  expr: sum by (namespace, tenant) (rate(signaldb_rule_group_iterations_missed_total[10m])) > 0
+  for: 15m
+  labels: { severity: warning }
+  annotations: { summary: "Rules of the tenant {{ $labels.tenant }} take longer than their interval" }
+- alert: SignalDBNotificationsFail
+  expr: sum by (namespace, receiver) (rate(signaldb_rule_notifications_total{outcome="failed"}[5m])) > 0
+  for: 10m
+  labels: { severity: critical }
+  annotations: { summary: "Notifications don't reach {{ $labels.receiver }}" }
+- alert: SignalDBRulesNotLoaded
+  expr: max by (namespace, pod) (signaldb_rule_file_errors > 0) or max by (namespace, pod) (signaldb_rule_object_errors > 0) or max by (namespace, pod) (rate(signaldb_rule_watch_failures_total[5m]) > 0)
+  for: 10m
+  labels: { severity: warning }
+  annotations: { summary: "{{ $labels.pod }} can't load some rule files or PrometheusRule objects" }

@@ -19,6 +19,9 @@
 {{- range $name, $value := include "signaldb.runnerSettings" . | fromYaml }}
 {{- $_ := set $config "runner" (set (dig "runner" dict $config) $name $value) }}
 {{- end }}
+{{- range $name, $value := include "signaldb.ruleSettings" . | fromYaml }}
+{{- $_ := set $config "rules" (set (dig "rules" dict $config) $name $value) }}
+{{- end }}
 {{- $_ := set $config "controlPlane" (dict
   "address" (printf "%s://%s:8080" (ternary "grpc+tls" "grpc" .Values.tls.enabled) $flowctl)
   "catalogUri" (printf "%s://%s:8181" (ternary "https" "http" .Values.tls.enabled) $flowctl)) }}
@@ -49,6 +52,7 @@
 {{- $own := deepCopy .config }}
 {{- if ne .component "single" }}
 {{- range without (list "acceptor" "writer" "querier" "router" "flowctl" "runner") .component }}{{ $_ := unset $own . }}{{ end }}
+{{- if ne .component "runner" }}{{ $_ := unset $own "rules" }}{{ end }}
 {{- if has .component (list "acceptor" "router" "runner") }}{{ $_ := unset $own "store" }}{{ end }}
 {{- end }}
 {{- toYaml $own }}
@@ -89,6 +93,14 @@
   {{- else }}
   value: $(POD_IP)
   {{- end }}
+{{- end }}
+{{- if has .component (list "runner" "single") }}
+{{- range $key := list "alertmanagers" "webhooks" }}
+{{- with get $.root.Values.rules (printf "%sSecret" $key) }}
+- name: SIGNALDB_RULES_{{ upper $key }}
+  valueFrom: { secretKeyRef: { name: {{ quote . }}, key: {{ $key }} } }
+{{- end }}
+{{- end }}
 {{- end }}
 {{- if include "signaldb.startsWorkloads" . }}
 {{- range $name, $field := dict "NAME" "metadata.name" "NAMESPACE" "metadata.namespace" "UID" "metadata.uid" "IP" "status.podIP" }}

@@ -12,14 +12,19 @@
 {{- if has .component (list "runner" "single") }}{{ include "signaldb.hasPipelineFiles" .root }}{{ end }}
 {{- end }}
 
-{{/* { root, component }: whether its pods call the Kubernetes API, for steps that have an image. */}}
+{{/* { root, component }: whether its pods create Deployments, for steps that have an image. */}}
 {{- define "signaldb.startsWorkloads" -}}
 {{- if and .root.Values.pipelines.enabled .root.Values.pipelines.workloads (has .component (list "runner" "single")) }}true{{ end }}
 {{- end }}
 
-{{/* { root, component }: a runner with rights in Kubernetes has an account of its own. */}}
+{{/* { root, component }: whether its pods need a token for the Kubernetes API. */}}
+{{- define "signaldb.callsKubernetes" -}}
+{{- or (include "signaldb.startsWorkloads" .) (include "signaldb.watchesRules" .) }}
+{{- end }}
+
+{{/* { root, component }: a runner with permissions in Kubernetes has an account of its own. */}}
 {{- define "signaldb.podServiceAccount" -}}
-{{- if and (eq .component "runner") (include "signaldb.startsWorkloads" .) }}{{ include "signaldb.name" . }}
+{{- if and (eq .component "runner") (include "signaldb.callsKubernetes" .) }}{{ include "signaldb.name" . }}
 {{- else }}{{ include "signaldb.serviceAccountName" .root }}{{ end }}
 {{- end }}
 

@@ -45,6 +45,7 @@
 {{- fail "pipelines.allow has images, but the runner has no rights to start them: set pipelines.workloads=true" }}
 {{- end }}
 {{- include "signaldb.validateSettings" . }}
+{{- include "signaldb.validateRules" . }}
 {{- if and .Values.gateway.enabled (not .Values.gateway.parentRefs) }}
 {{- fail "gateway.enabled needs a gateway: set gateway.parentRefs, for example [{ name: my-gateway }]" }}
 {{- end }}

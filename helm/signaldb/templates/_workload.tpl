@@ -27,6 +27,9 @@ capabilities: { drop: [ALL] }
 {{- if include "signaldb.readsPipelineFiles" . }}
 - { name: pipelines, mountPath: /etc/signaldb/pipelines, readOnly: true }
 {{- end }}
+{{- if include "signaldb.readsRuleFiles" . }}
+- { name: rules, mountPath: /etc/signaldb/rules, readOnly: true }
+{{- end }}
 - { name: tmp, mountPath: /tmp }
 {{- if ne .component "router" }}
 - { name: data, mountPath: /data }
@@ -63,7 +66,7 @@ metadata:
     {{- with $values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   serviceAccountName: {{ include "signaldb.podServiceAccount" . }}
-  automountServiceAccountToken: {{ include "signaldb.startsWorkloads" . | default "false" }}
+  automountServiceAccountToken: {{ include "signaldb.callsKubernetes" . | default "false" }}
   # Kubernetes' variables for Services would be taken for settings.
   enableServiceLinks: false
   {{- with $root.Values.image.pullSecrets }}
@@ -131,6 +134,11 @@ spec:
     {{- if include "signaldb.readsPipelineFiles" . }}
     - name: pipelines
       configMap: { name: {{ include "signaldb.fullname" $root }}-pipelines }
+    {{- end }}
+    {{- if include "signaldb.readsRuleFiles" . }}
+    {{- /* These files have no checksum among the annotations, because the runner reads them again when they change. */}}
+    - name: rules
+      configMap: { name: {{ include "signaldb.fullname" $root }}-rules }
     {{- end }}
     - name: tmp
       emptyDir: {}

@@ -75,6 +75,19 @@ export const valueFiles: readonly ChartValues[] = [
     name: `workloads-${i}`,
     set: [mode, 'pipelines.workloads=true', 'pipelines.allow={images}', 'pipelines.files.a\\.yaml.kind=Pipeline'],
   })),
+  ...[
+    ['mode=single', 'rules.prometheusRules.namespaces={*}', 'rules.alertmanagersSecret=alertmanagers'],
+    ['seaweedfs.enabled=true', 'rules.prometheusRules.namespaces={a,b}', 'rules.alertmanagers={http://a:9093}'],
+  ].map((set, i) => ({
+    name: `rules-${i}`,
+    set: [
+      ...set,
+      'rules.files.a\\.yaml.groups[0].name=shop',
+      'rules.webhooksSecret=hooks',
+      'rules.externalUrl=https://example.com/signaldb',
+      ...['enabled=true', 'labelSelector=role', 'tenants.a=*'].map((value) => `rules.prometheusRules.${value}`),
+    ],
+  })),
   {
     name: 'small-volumes',
     set: [
@@ -98,6 +111,12 @@ export const valueFiles: readonly ChartValues[] = [
 export const refused: readonly (readonly [set: readonly string[], sentence: string])[] = [
   [[], 'set store.url to s3://BUCKET/PREFIX, or seaweedfs.enabled=true'],
   [['mode=single', 'pipelines.allow={images}'], 'set pipelines.workloads=true'],
+  [['mode=single', 'pipelines.enabled=false', 'rules.webhooksSecret=hooks'], 'set pipelines.enabled=true'],
+  [['mode=single', 'config.rules.webhooks={https://example.com}'], 'use rules.webhooksSecret'],
+  [['mode=single', 'rules.alertmanagers={http://a:b@example.com}'], 'use rules.alertmanagersSecret'],
+  [['mode=single', 'rules.alertmanagers={http://a}', 'rules.alertmanagersSecret=a'], 'put all URLs into the Secret'],
+  [['mode=single', 'config.rules.kubernetesNamespaces={a}'], 'use rules.prometheusRules'],
+  [['mode=single', 'rules.files.shop=text'], 'does not match pattern'],
   [['store.url=/data'], 'it has to begin with s3://'],
   [['minio.enabled=true', 'acceptor.replicsa=3'], "additional properties 'replicsa' not allowed"],
   [['minio.enabled=true', 'acceptor.replicas=many'], 'got string, want integer'],

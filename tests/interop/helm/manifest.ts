@@ -4,6 +4,7 @@ export interface Manifest {
   readonly metadata: { readonly name: string; readonly labels?: Labels };
   readonly data?: Readonly<Record<string, string>>;
   readonly stringData?: Readonly<Record<string, string>>;
+  readonly subjects?: readonly { readonly name: string }[];
   // biome-ignore lint/suspicious/noExplicitAny: differs by kind
   readonly spec?: any;
 }

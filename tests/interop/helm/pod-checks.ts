@@ -7,8 +7,9 @@ import { type Manifest, type Pod, podsOf, selects } from './manifest.ts';
 export function podFaults(manifests: readonly Manifest[]): string[] {
   const pods = podsOf(manifests);
   const labels = new Set(pods.flatMap((pod) => Object.keys(pod.labels)));
+  const permitted = manifests.flatMap(({ subjects = [] }) => subjects.map(({ name }) => name));
   return pods.flatMap((pod) =>
-    [...securityFaults(pod), ...practiceFaults(pod), ...labelFaults(pod, labels)].map(
+    [...securityFaults(pod), ...practiceFaults(pod, permitted), ...labelFaults(pod, labels)].map(
       (fault) => `${pod.owner}: ${fault}`,
     ),
   );
@@ -34,9 +35,11 @@ function* securityFaults({ spec, containers, initContainers }: Pod): Generator<s
   }
 }
 
-function* practiceFaults({ spec, containers, isTest }: Pod): Generator<string> {
-  const startsWorkloads = JSON.stringify(containers).includes('RUNNER_POD_UID');
-  if (spec.automountServiceAccountToken !== false && !startsWorkloads) yield 'gets a token for the Kubernetes API';
+/** `permitted` are the service accounts that have a role. Only the runner may use one. */
+function* practiceFaults({ spec, containers, isTest, labels }: Pod, permitted: readonly string[]): Generator<string> {
+  const isRunner = ['runner', 'single'].includes(labels['app.kubernetes.io/component']!);
+  const needsToken = isRunner && permitted.includes(spec.serviceAccountName);
+  if (spec.automountServiceAccountToken !== false && !needsToken) yield 'gets a token for the Kubernetes API';
   if (spec.enableServiceLinks !== false) yield 'gets variables of Services, which are taken for settings';
   for (const { name, resources, readinessProbe, livenessProbe } of containers) {
     if (!resources?.requests || !resources.limits?.memory) yield `${name} has no requests or no memory limit`;

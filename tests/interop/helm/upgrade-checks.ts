@@ -80,6 +80,9 @@ const restarts: Readonly<Record<string, readonly string[]>> = {
   'flowctl.replicas=3': ['flowctl'],
   'acceptor.replicas=4': [],
   'config.log.level=debug': ['acceptor', 'flowctl', 'querier', 'router', 'runner', 'writer'],
+  'rules.alertmanagers={http://alertmanager:9093}': ['runner'],
+  'rules.webhooksSecret=hooks': ['runner'],
+  'rules.prometheusRules.enabled=true': ['runner'],
   'pipelines.allow={files}': ['runner'],
   'pipelines.files.a\\.yaml=text': ['runner'],
 };

@@ -12,6 +12,7 @@ import { networkFaults } from '../helm/network-checks.ts';
 import { packagingFaults } from '../helm/packaging-checks.ts';
 import { platformFaults, type Render } from '../helm/platforms.ts';
 import { leakedSecrets, podFaults, referenceFaults, routeFaults } from '../helm/pod-checks.ts';
+import { ruleFaults } from '../helm/rule-checks.ts';
 import { skaffoldFaults } from '../helm/skaffold.ts';
 import { restartFaults, upgradeFaults } from '../helm/upgrade-checks.ts';
 import { volumeFaults } from '../helm/volume-checks.ts';
@@ -69,6 +70,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
       ...(await platformFaults(renderSet)),
       ...(await upgradeFaults(renderSet)),
       ...(await restartFaults(renderSet)),
+      ...(await ruleFaults(renderSet)),
       ...(await packagingFaults(helm, chart, dir)),
       ...(await skaffoldFaults(helm, root)),
     ]);

@@ -53,12 +53,14 @@ data:
         basicAuth: true
         basicAuthUser: {{ .user | default "grafana" | quote }}
         {{- end }}
-        secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN, tlsCACert: $SIGNALDB_CA }
+        secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN, tlsCACert: $SIGNALDB_CA, httpHeaderValue1: prometheus }
         jsonData:
           prometheusType: Prometheus
           prometheusVersion: 3.14.0
           timeInterval: 60s
-          manageAlerts: false
+          # The header makes each data source list only the rules in its language.
+          manageAlerts: true
+          httpHeaderName1: X-SignalDB-Rules
           # Grafana derives this uid from the name of the data source above.
           exemplarTraceIdDestinations:
             - { name: trace_id, datasourceUid: PC02973540999B129 }
@@ -75,9 +77,10 @@ data:
         basicAuth: true
         basicAuthUser: {{ .user | default "grafana" | quote }}
         {{- end }}
-        secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN, tlsCACert: $SIGNALDB_CA }
+        secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN, tlsCACert: $SIGNALDB_CA, httpHeaderValue1: loki }
         jsonData:
-          manageAlerts: false
+          manageAlerts: true
+          httpHeaderName1: X-SignalDB-Rules
           # Links from a line to its trace, whose id is in the line's metadata or in its text.
           derivedFields:
             - name: trace_id

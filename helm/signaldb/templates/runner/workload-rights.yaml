@@ -1,15 +1,6 @@
 {{- $runner := dict "root" . "component" (include "signaldb.runnerComponent" .) }}
 {{- if include "signaldb.startsWorkloads" $runner }}
 {{- $name := printf "%s-runner" (include "signaldb.fullname" .) }}
-{{- if eq $runner.component "runner" }}
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: {{ $name }}
-  labels: {{- include "signaldb.labels" $runner | nindent 4 }}
-automountServiceAccountToken: false
----
-{{- end }}
 # The runner creates a Deployment for each step with an image, finds its pods, and removes it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

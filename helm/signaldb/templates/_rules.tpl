@@ -1,0 +1,68 @@
+{{/* { root, component }: whether its pods mount the files of `rules`. */}}
+{{- define "signaldb.readsRuleFiles" -}}
+{{- if and .root.Values.rules.files (has .component (list "runner" "single")) }}true{{ end }}
+{{- end }}
+
+{{/* { root, component }: whether its pods read PrometheusRule objects from the Kubernetes API. */}}
+{{- define "signaldb.watchesRules" -}}
+{{- if and .root.Values.rules.prometheusRules.enabled (has .component (list "runner" "single")) }}true{{ end }}
+{{- end }}
+
+{{/* The watched namespaces, separated by spaces. `*` stands for all. */}}
+{{- define "signaldb.ruleNamespaces" -}}
+{{- $namespaces := .Values.rules.prometheusRules.namespaces | default (list .Release.Namespace) }}
+{{- has "*" $namespaces | ternary "*" (uniq $namespaces | join " ") }}
+{{- end }}
+
+{{/* The URL of the console, if the values name it or its host. */}}
+{{- define "signaldb.externalUrl" -}}
+{{- if .Values.rules.externalUrl }}{{ .Values.rules.externalUrl }}
+{{- else if ((.Values.config).rules).externalUrl }}
+{{- else if and .Values.ingress.enabled .Values.ingress.hosts.tempo }}{{ empty .Values.ingress.tlsSecret | ternary "http" "https" }}://{{ .Values.ingress.hosts.tempo }}
+{{- else if and .Values.gateway.enabled .Values.gateway.hosts.tempo }}https://{{ .Values.gateway.hosts.tempo }}
+{{- end }}
+{{- end }}
+
+{{/* The settings of the section `rules` that follow from the values, as YAML. */}}
+{{- define "signaldb.ruleSettings" -}}
+{{- if .Values.rules.files }}
+{{- $others := ((.Values.config).rules).files | default list }}
+files: {{ prepend (kindIs "string" $others | ternary (splitList "," (toString $others)) $others) "/etc/signaldb/rules" | toJson }}
+{{- end }}
+{{- with .Values.rules.alertmanagers }}
+alertmanagers: {{ toJson . }}
+{{- end }}
+{{- with include "signaldb.externalUrl" . }}
+externalUrl: {{ quote . }}
+{{- end }}
+{{- if .Values.rules.prometheusRules.enabled }}
+kubernetesNamespaces: {{ include "signaldb.ruleNamespaces" . | splitList " " | toJson }}
+{{- with .Values.rules.prometheusRules.labelSelector }}
+kubernetesSelector: {{ quote . }}
+{{- end }}
+{{- with .Values.rules.prometheusRules.tenants }}
+kubernetesTenants: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "signaldb.validateRules" -}}
+{{- $rules := .Values.rules }}
+{{- $settings := (.Values.config).rules | default dict }}
+{{- if and (not .Values.pipelines.enabled) (or $rules.files $rules.alertmanagers $rules.alertmanagersSecret $rules.webhooksSecret $rules.prometheusRules.enabled) }}
+{{- fail "rules are configured, but pipelines.enabled=false turns off the runner, which evaluates them: set pipelines.enabled=true" }}
+{{- end }}
+{{- if $settings.webhooks }}
+{{- fail "config.rules.webhooks would put a secret into a ConfigMap: use rules.webhooksSecret" }}
+{{- end }}
+{{- $alertmanagers := $rules.alertmanagers | default $settings.alertmanagers }}
+{{- if contains "@" (toJson $alertmanagers) }}
+{{- fail "the URL of an Alertmanager has credentials, which would be put into a ConfigMap: use rules.alertmanagersSecret" }}
+{{- end }}
+{{- if and $alertmanagers $rules.alertmanagersSecret }}
+{{- fail "rules.alertmanagers and rules.alertmanagersSecret exclude each other: put all URLs into the Secret" }}
+{{- end }}
+{{- if and $settings.kubernetesNamespaces (not $settings.kubeconfig) }}
+{{- fail "config.rules.kubernetesNamespaces gives the runner no permissions: use rules.prometheusRules" }}
+{{- end }}
+{{- end }}
