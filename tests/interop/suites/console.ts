@@ -57,7 +57,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
       await tab.page.close();
     },
   );
-  await withCluster({ auth }, async ({ ports }) => {
+  await withCluster({ auth, runners: 1 }, async ({ ports }) => {
     const tab = await Tab.open(browser, originOf(ports.routerHttp));
     await signIn(tab, sender(originOf(ports.otlpHttp), { authorization: 'Bearer collector-token' })).catch((error) =>
       failures.push(error),

@@ -9,7 +9,7 @@ import { Badge } from '../../ui/panel.tsx';
 
 export const refreshMs = 5000;
 
-const tones = { firing: 'bad', pending: 'warn', inactive: 'good', unknown: '', recording: '' } as const;
+const tones = { firing: 'bad', pending: 'warn', inactive: '', unknown: '', recording: '' } as const;
 
 export const StateBadge = ({ state = 'recording' }: { state: keyof typeof tones | undefined }) => (
   <Badge tone={tones[state]}>{state}</Badge>
