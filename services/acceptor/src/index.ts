@@ -1,3 +1,3 @@
-export { type Acceptor, type AcceptorDeps, createAcceptor } from './acceptor.ts';
-export { type AcceptorConfig, acceptorConfig } from './config.ts';
+export { type Acceptor, createAcceptor } from './acceptor.ts';
+export { acceptorConfig } from './config.ts';
 export { walCommands } from './wal/wal-commands.ts';

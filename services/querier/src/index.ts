@@ -1,2 +1,2 @@
-export { type QuerierConfig, querierConfig } from './config.ts';
-export { createQuerier, type Querier, type QuerierDeps } from './create-querier.ts';
+export { querierConfig } from './config.ts';
+export { createQuerier } from './create-querier.ts';

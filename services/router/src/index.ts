@@ -1,2 +1,2 @@
-export { type RouterConfig, routerConfig } from './config.ts';
-export { createRouter, type Router, type RouterDeps } from './create-router.ts';
+export { routerConfig } from './config.ts';
+export { createRouter, type Router } from './create-router.ts';

@@ -4,7 +4,6 @@ export {
   type RequestEncoding,
   type SealedBatch,
   type SignalAppender,
-  type SignalAppenderOptions,
 } from './appender.ts';
 export { ConformError, conformBatch } from './conform/conform-batch.ts';
 export { planColumns } from './conform/plan-columns.ts';

@@ -1,6 +1,6 @@
-export { OtlpDecodeError, type OtlpErrorCode, WireError } from './errors.ts';
+export { OtlpDecodeError, WireError } from './errors.ts';
 export type { ExportService } from './export-service.ts';
-export { anyValue, entityRef, type MessageSpec, requests } from './json/messages.ts';
+export { anyValue, entityRef, requests } from './json/messages.ts';
 export { decimalOf, doubleOf } from './json/numbers.ts';
 export { pathAt } from './json/path.ts';
 export { type JsonObject, type JsonValue, toJson } from './json/to-json.ts';

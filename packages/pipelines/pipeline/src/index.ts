@@ -6,4 +6,4 @@ export { nameOfFile, readPipeline } from './spec/read-pipeline.ts';
 export type * from './spec/spec.ts';
 export * from './spec/step.ts';
 export { duration, PipelineFileError, problemText, TypedYaml, unknown } from './spec/typed-yaml.ts';
-export { deadLettersType, deliveryOf, permissionsOf, problemAt, stepsBelow, typeOf } from './spec/wiring.ts';
+export { deadLettersType, deliveryOf, permissionsOf, problemAt, stepsBelow } from './spec/wiring.ts';

@@ -1,4 +1,4 @@
-export { type Alert, stateOf } from './evaluate/alerts.ts';
+export { stateOf } from './evaluate/alerts.ts';
 export { aliveEveryMs, GroupEvaluator } from './evaluate/group-evaluator.ts';
 export { previewAlerts } from './evaluate/preview.ts';
 export { copyOfState, decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';
@@ -6,21 +6,13 @@ export { sampleAt, samplesOf } from './evaluate/samples.ts';
 export type { RuleQuery, RuleStorage, WrittenSample } from './evaluate/storage.ts';
 export { languageNames, sqlAt } from './files/languages.ts';
 export { type FileGroup, readRuleGroup, readRules } from './files/read-rules.ts';
-export {
-  type GroupDefaults,
-  type GroupDefinition,
-  groupOf,
-  parseDefinition,
-  type Rule,
-  type RuleGroup,
-} from './files/rule-group.ts';
+export { type GroupDefinition, groupOf, parseDefinition, type Rule, type RuleGroup } from './files/rule-group.ts';
 export { expandPaths, readRuleFile, textOfFile } from './files/rule-paths.ts';
 export { RuleFileError } from './files/yaml-fields.ts';
 export { alertsJson, groupJson, ruleJson } from './report/api-json.ts';
 export { traceLink } from './report/links.ts';
 export {
   classicName,
-  type Notification,
   notificationsFor,
   type Occasion,
   type ReceiverKind,

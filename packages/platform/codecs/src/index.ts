@@ -1,4 +1,4 @@
-export { ByteCursor, type Damaged } from './byte-cursor.ts';
+export { ByteCursor } from './byte-cursor.ts';
 export { decompressLz4Block } from './lz4-block.ts';
 export { decompressSnappy, snappySize } from './snappy.ts';
 export { varintBytes, writeVarint } from './varint.ts';

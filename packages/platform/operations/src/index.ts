@@ -20,4 +20,4 @@ export { textTable } from './text-table.ts';
 /** The commands for operators, which the programs `signaldb` and `flowctl` have. */
 export const clusterCommands: readonly Command[] = [showStatus, listLogs, giveUpLog];
 export { outputConfig, printOutput } from './output.ts';
-export { type ServicesStatus, servicesStatus } from './status/cluster-status.ts';
+export { servicesStatus } from './status/cluster-status.ts';

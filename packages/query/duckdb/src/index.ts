@@ -1,11 +1,10 @@
-export { type BorrowOptions, borrowConnection } from './borrow.ts';
-export { Connection, type Loan, type QueryOptions, type SyntaxTree } from './connection.ts';
+export { borrowConnection } from './borrow.ts';
+export { Connection, type QueryOptions, type SyntaxTree } from './connection.ts';
 export { Database, type DatabaseOptions, openDatabase } from './database.ts';
 export type { StatementDescription } from './describe.ts';
-export { DuckDbError, type DuckDbErrorKind, positionAt, type SqlPosition } from './error.ts';
-export type { Parameter, Parameters, TypedParameter } from './parameters.ts';
-export type { BatchLimits, QueryResult } from './query-result.ts';
+export { DuckDbError, positionAt, type SqlPosition } from './error.ts';
+export type { Parameter, Parameters } from './parameters.ts';
+export type { QueryResult } from './query-result.ts';
 export { quoteIdentifier, quoteLiteral } from './quote.ts';
-export type { Registration } from './registered-batches.ts';
 export type { DatabaseSettings } from './settings.ts';
 export type { StatementType } from './statement-type.ts';

@@ -1,6 +1,5 @@
 export type { Matcher } from '@signaldb/query-kit/patterns';
 export {
-  type Expression,
   isLogQuery,
   type LabelFilter,
   type LineFilter,
@@ -27,4 +26,4 @@ export { compileStages } from './pipeline/steps.ts';
 export { changesLine, isParser, mayChange, type Names, namesInFilter, namesUsed, readsLine } from './pipeline/usage.ts';
 export { finderOf } from './values/find-text.ts';
 export { joinNeeds, type Needs } from './values/regexp.ts';
-export { parseBytes, parseDuration, parseGoDuration, parseNumber } from './values/units.ts';
+export { parseBytes, parseGoDuration, parseNumber } from './values/units.ts';

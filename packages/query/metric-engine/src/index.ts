@@ -4,5 +4,5 @@ export { contextMs } from './merge/times.ts';
 export { metricTables } from './rows/metric.ts';
 export { labelNameOf } from './rows/otlp-names.ts';
 export type { MetricStore, PointGroup, Times } from './select/point-groups.ts';
-export { openSeriesIndex, type SeriesIndexFile } from './series-index/index-file.ts';
+export { openSeriesIndex } from './series-index/index-file.ts';
 export { seriesSourceOf } from './series-source.ts';

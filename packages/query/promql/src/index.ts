@@ -1,15 +1,13 @@
 export type { Matcher } from '@signaldb/query-kit/patterns';
-export { instantQuery, type QueryResult, type QueryValue, rangeQuery, type StepRangeMs } from './engine/query.ts';
+export { instantQuery, rangeQuery } from './engine/query.ts';
 export { selectorsOf } from './engine/selected-times.ts';
-export type { Limits, QueryOptions } from './engine/session.ts';
 export type { Selection, SeriesSource, StoredSeries } from './engine/source.ts';
 export { formatDecimal } from './format-number.ts';
 export { deltaSpreadMsMax } from './functions/deltas.ts';
-export type { SampledSeries } from './functions/range.ts';
 export { add as addHistograms } from './histogram/arithmetic.ts';
-export { type Bucket, type Buckets, bucketsOf, type Histogram, noBuckets } from './histogram/histogram.ts';
+export { type Buckets, bucketsOf, type Histogram, noBuckets } from './histogram/histogram.ts';
 export { regroup } from './histogram/layout.ts';
-export type { Expression, ValueType } from './parse/ast.ts';
+export type { Expression } from './parse/ast.ts';
 export { parseQuery, parseSelector } from './parse/parse.ts';
 export { dependsOnRange } from './parse/walk.ts';
 export { formatQuery, selectorsIn } from './print/format-query.ts';

@@ -1,22 +1,13 @@
 export * from './ast.ts';
 export { type MetricsQuery, parseMetricsQuery, parseSearch, type SearchQuery } from './check.ts';
-export type { Position } from './errors.ts';
-export { formatAggregate, formatExpression, labelOf, labelOfAttribute } from './format.ts';
+export { formatAggregate, formatExpression, labelOf } from './format.ts';
 
-export {
-  idDigits,
-  intrinsicTypes,
-  kindCodes,
-  optionalIntrinsics,
-  statusCodes,
-  unscopedIntrinsics,
-} from './intrinsics.ts';
+export { intrinsicTypes, kindCodes, statusCodes, unscopedIntrinsics } from './intrinsics.ts';
 export { oppositeRelations } from './operators.ts';
 export { readQuoted } from './parse/lexer.ts';
 export { parse } from './parse/parse.ts';
 export { fieldsOf, fieldsOfPipeline, isField, isOfSpanAlone, planOf } from './plan.ts';
 export { parseUnfinished } from './tolerant.ts';
-export { checkFilter } from './types.ts';
 export { aggregate, bucketBound, bucketNumberOf, compensated, numbersOf, roundingErrorOf } from './values/aggregate.ts';
 export { compileExpression, type ReadField } from './values/evaluate.ts';
 export { SampleRuns } from './values/sample-runs.ts';
@@ -33,9 +24,8 @@ export {
   sortByLabels,
 } from './values/series.ts';
 export { type MetricsRange, stepOf, type TimeSteps, timeSteps } from './values/time-steps.ts';
-export { calculateFields, calculateScalars, isDuration, isDurationScalar } from './values/units.ts';
+export { calculateScalars, isDuration } from './values/units.ts';
 export {
-  calculate,
   compareText,
   compareValues,
   differentScalars,

@@ -5,10 +5,9 @@ export {
   isUuidField,
   withFieldId,
 } from './arrow/arrow-schema.ts';
-export { evolveSchema, type SchemaEvolution } from './arrow/schema-evolution.ts';
+export { evolveSchema } from './arrow/schema-evolution.ts';
 export {
   arraySize,
-  type SqlTypeName,
   type SqlTypes,
   sqlTypesOf,
   sqlTypesProperty,
@@ -20,63 +19,42 @@ export { AvroError } from './avro/avro-error.ts';
 export { readAvroFile } from './avro/avro-file.ts';
 export type {
   Catalog,
-  CatalogConfig,
   CommitRequest,
   CreateTableRequest,
   LoadTableResult,
   LoadViewResult,
-  PropertiesUpdate,
-  PropertiesUpdateResult,
   RegisterOptions,
   StorageCredential,
   TableIdentifier,
   ViewCatalog,
 } from './catalog/catalog.ts';
 export { checkNewTable, emptyMetadata, newTableMetadata } from './catalog/create-table.ts';
-export { type FoundTable, findTable, loadTable } from './catalog/find-table.ts';
-export { type NewTable, newTableRequest } from './catalog/new-table.ts';
+export { findTable, loadTable } from './catalog/find-table.ts';
+export { newTableRequest } from './catalog/new-table.ts';
 export { requireSpecs } from './catalog/partition-spec-requirements.ts';
-export { createRestCatalogClient, type RestCatalogClientOptions } from './catalog/rest-client.ts';
+export { createRestCatalogClient } from './catalog/rest-client.ts';
 export { errorBody, parseBody } from './catalog/rest-json.ts';
 export { summarizeTables, type TableSummary } from './catalog/table-summaries.ts';
-export {
-  badRequest,
-  CatalogError,
-  type CatalogErrorCode,
-  catalogErrorStatus,
-  isCatalogError,
-} from './catalog-error.ts';
-export { type AppendFilesOptions, type AppendFilesResult, appendFiles } from './commit/append-files.ts';
+export { badRequest, CatalogError, isCatalogError } from './catalog-error.ts';
+export { appendFiles } from './commit/append-files.ts';
 export { changeKeyProperty, changeTable } from './commit/change-table.ts';
-export { commitWithRetry, type RetryOptions } from './commit/commit-loop.ts';
+export { commitWithRetry } from './commit/commit-loop.ts';
 export type { RowDeletes } from './commit/delete-manifests.ts';
-export { changeSchema, type EvolveTableOptions, evolveTable, sameColumns } from './commit/evolve-table.ts';
-export {
-  type ExpireSnapshotsOptions,
-  type ExpireSnapshotsResult,
-  expireSnapshots,
-  expiringSnapshots,
-  type SnapshotLimits,
-} from './commit/expire-snapshots.ts';
+export { changeSchema, evolveTable, sameColumns } from './commit/evolve-table.ts';
+export { expireSnapshots, expiringSnapshots, type SnapshotLimits } from './commit/expire-snapshots.ts';
 export { addToMain, type CommitTarget } from './commit/new-snapshot.ts';
-export { type RemoveFilesOptions, type RemoveFilesResult, removeFiles } from './commit/remove-files.ts';
+export { removeFiles } from './commit/remove-files.ts';
 export { FilesChangedError, overwriteFiles, type ReplaceFilesOptions, replaceFiles } from './commit/replace-files.ts';
 export { totalBytes, totalRows } from './commit/snapshot-summary.ts';
 export { createSnapshotWriter } from './commit/snapshot-writer.ts';
 export { type Long, parseJson, stringifyJson } from './json.ts';
 export { deletedPathId, deletedPositionId, deletesNeededBy, unneededDeletes } from './manifests/delete-files.ts';
 export { isDeletionVector, readDeletionVector } from './manifests/deletion-vector.ts';
-export { readManifest, writeManifest } from './manifests/manifest.ts';
-export {
-  createManifestReader,
-  type ManifestReader,
-  type ManifestReaderOptions,
-  type ResolvedEntry,
-} from './manifests/manifest-cache.ts';
-export { type ManifestFile, readManifestList, writeManifestList } from './manifests/manifest-list.ts';
+export { readManifest } from './manifests/manifest.ts';
+export { createManifestReader, type ManifestReader, type ResolvedEntry } from './manifests/manifest-cache.ts';
+export { readManifestList, writeManifestList } from './manifests/manifest-list.ts';
 export { urisOf } from './manifests/namespace-files.ts';
 export {
-  type ColumnMove,
   columnNamed,
   commentColumns,
   dropColumns,
@@ -84,17 +62,7 @@ export {
   moveColumns,
   renameColumns,
 } from './metadata/change-columns.ts';
-export type {
-  Bounds,
-  Counts,
-  DataFile,
-  FileContent,
-  FileFormat,
-  FileMetrics,
-  ManifestEntry,
-  NewDataFile,
-  NewDeleteFile,
-} from './metadata/data-file.ts';
+export type { DataFile, NewDataFile, NewDeleteFile } from './metadata/data-file.ts';
 export { droppedColumns, FileProjection, hasDefault, isOwnDataFile } from './metadata/file-projection.ts';
 export {
   copiedMarks,
@@ -104,7 +72,6 @@ export {
   type Marks,
   markedLogs,
   markOf,
-  markProperties,
   marksOf,
   sameMark,
 } from './metadata/marks.ts';
@@ -117,13 +84,11 @@ export {
   type MappedField,
   nameMapping,
   nameMappingProperty,
-  updateNameMapping,
 } from './metadata/name-mapping.ts';
 export type { PartitionField, PartitionSpec } from './metadata/partition-spec.ts';
 export { checkSingleSource } from './metadata/partition-spec.ts';
 export { checkReferences, checkRequirements, type TableRequirement } from './metadata/requirements.ts';
-export type { Operation, Snapshot, SnapshotRef, SnapshotSummary } from './metadata/snapshot.ts';
-export type { SortField, SortOrder } from './metadata/sort-order.ts';
+export type { Snapshot } from './metadata/snapshot.ts';
 export {
   ancestors,
   currentSchema,
@@ -159,38 +124,27 @@ export {
 } from './scan/plan-files.ts';
 export type { ColumnRange } from './scan/pruning.ts';
 export { createScanPlanner, type ScanPlanner, type ScanRequest } from './scan/scan-planner.ts';
-export { initialValue, projectNested, type SqlWords, type StoredField } from './schema/column-projection.ts';
+export { initialValue, projectNested, type SqlWords } from './schema/column-projection.ts';
 export { duckDbTypeOf } from './schema/duckdb-type.ts';
 export {
   childFields,
   columnByName,
-  type FieldAt,
   fieldById,
   type IcebergSchema,
   type IcebergType,
   identifierFields,
-  isDecimal,
   isList,
   isMap,
   isStruct,
-  type ListType,
-  type MapType,
   type NestedField,
-  type PrimitiveType,
   type StructType,
   walkFields,
 } from './schema/schema.ts';
 export { SchemaError } from './schema/schema-error.ts';
-export { compareValues, deserializeValue, serializeValue, type Value } from './schema/single-value.ts';
+export { deserializeValue, serializeValue, type Value } from './schema/single-value.ts';
 export { valueFromJson } from './schema/single-value-json.ts';
-export { applyTransform, type Transform, takesType } from './schema/transforms.ts';
-export {
-  NotRelocatableError,
-  type RelocatedDeletes,
-  type RelocateTableOptions,
-  relocateTable,
-  relocateView,
-} from './store/relocate-table.ts';
+export { applyTransform, takesType } from './schema/transforms.ts';
+export { type RelocatedDeletes, relocateTable, relocateView } from './store/relocate-table.ts';
 export { createRelocation, findFormerRoot } from './store/relocation.ts';
 export {
   folderOfFile,

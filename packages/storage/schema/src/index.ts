@@ -1,10 +1,4 @@
-export {
-  type Compatibility,
-  CompatibilityLevel,
-  compatibility,
-  type SchemaChange,
-  type SchemaChangeKind,
-} from './compatibility.ts';
+export { CompatibilityLevel, compatibility } from './compatibility.ts';
 export {
   changesText,
   type EvolutionMode,
@@ -17,6 +11,4 @@ export {
 } from './evolution.ts';
 export { fingerprint } from './fingerprint.ts';
 export { SchemaError } from './schema-error.ts';
-export { type FieldJson, type SchemaJson, schemaFromJson } from './schema-json.ts';
-export type { TypeJson } from './type-json.ts';
-export { compareTypes, type TypeChange } from './widening.ts';
+export { schemaFromJson } from './schema-json.ts';

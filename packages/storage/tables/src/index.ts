@@ -1,5 +1,5 @@
 export { hourColumn, keyValueListType } from './column-definitions.ts';
-export { type DroppedTable, lastDropMs, noteDrops } from './drop-notes.ts';
+export { lastDropMs, noteDrops } from './drop-notes.ts';
 export { nullsOf, zerosFor } from './null-column.ts';
 export { formatExactCounts, parseExactCounts, remoteWriteKeys, remoteWriteScopes } from './remote-write.ts';
 export { replacedName, replacedValuesSql, successorIdOf, withoutReplaced } from './replaced-columns.ts';
@@ -19,7 +19,7 @@ export {
   withVersionId,
 } from './row-version.ts';
 export type { Signal } from './signal.ts';
-export type { RowOrder, SignalTable } from './signal-table.ts';
+export type { SignalTable } from './signal-table.ts';
 export { type SignalName, signalNames, signals, signalTableOf, signalTables, signalViews } from './signals.ts';
 export {
   encodeOptionsOf,

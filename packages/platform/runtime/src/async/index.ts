@@ -1,6 +1,6 @@
 export { aborted, orAborted } from './abort.ts';
-export { type Backoff, backoffMs, createBackoff } from './backoff.ts';
+export { backoffMs, createBackoff } from './backoff.ts';
 export { pause } from './pause.ts';
 export { succeeds } from './succeeds.ts';
 export { orAfter, within } from './time-limit.ts';
-export { Turns, type TurnsOptions } from './turns.ts';
+export { Turns } from './turns.ts';

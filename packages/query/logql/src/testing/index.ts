@@ -1,9 +1,2 @@
-export {
-  type Random,
-  type RandomLine,
-  randomLine,
-  randomLogQuery,
-  randomMetricQuery,
-  seededRandom,
-} from './random-logs.ts';
+export { randomLine, randomLogQuery, randomMetricQuery, seededRandom } from './random-logs.ts';
 export { referenceMetric, referenceSearch } from './reference.ts';

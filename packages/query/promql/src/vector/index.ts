@@ -7,16 +7,7 @@ export { aggregate, aggregateTop, compareFloats } from './aggregate.ts';
 export { setOperation, vectorWithScalar, vectorWithVector } from './binary.ts';
 export { Budget } from './budget.ts';
 export { Frame } from './frame.ts';
-export {
-  compareLabels,
-  filterLabels,
-  groupLabels,
-  type Labels,
-  labelsFrom,
-  labelsKey,
-  labelValue,
-  withLabel,
-} from './labels.ts';
+export { compareLabels, groupLabels, type Labels, labelsFrom, labelsKey, labelValue, withLabel } from './labels.ts';
 export { mergeEqual } from './relabel.ts';
 
-export { hasSamples, type Series, sizeOf, type Vector } from './series.ts';
+export { hasSamples, sizeOf, type Vector } from './series.ts';

@@ -1,3 +1,3 @@
 export { buildWordIndex, buildWordIndexOfRows } from './build.ts';
 export { mergeWordIndexes } from './format.ts';
-export { type Needs, type WordIndex, wordIndexKind } from './word-index.ts';
+export { type Needs, wordIndexKind } from './word-index.ts';
