@@ -1,4 +1,4 @@
 export { detectFields, detectFieldValues } from './fields.ts';
 export { detectPatterns } from './patterns.ts';
-export { listLabelValues, listStreams } from './streams.ts';
+export { listLabels, listLabelValues, listStreams } from './streams.ts';
 export { countLogs, measureVolume } from './volume.ts';
