@@ -27,7 +27,7 @@ const samples: Readonly<Record<string, string>> = {
   'integers, few values': 'kind',
   'integers, unique': 'start_time',
   'floating numbers': 'span.app.order.amount',
-  'truth values': 'span.app.user.premium',
+  booleans: 'span.app.user.premium',
   'list of texts': 'span.app.products',
   'text in a list of structs': ['events', 'attributes', 'value'].join('\0'),
 };

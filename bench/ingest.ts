@@ -57,7 +57,7 @@ async function measure(start: StartSubject, load: Load): Promise<Result> {
     const before = cpuOf(subject.pid);
     const began = performance.now();
     const report = await sender.run();
-    if (report.refused > 0) throw new Error(`${subject.name} refused ${report.refused} requests: lower --concurrency`);
+    if (report.refused > 0) throw new Error(`${subject.name} rejected ${report.refused} requests: lower --concurrency`);
     const storedBytes = await subject.stored(spans);
     const seconds = (performance.now() - began) / 1000;
     const cpu = difference(before, cpuOf(subject.pid));

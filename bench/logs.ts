@@ -119,7 +119,7 @@ async function askAll(databases: readonly Database[], { count, period }: Lines, 
     }
     times.push(own);
     if (counts.every((count) => count > 0 && count === counts[0])) continue;
-    console.log(`${name}: the answers are empty or differ: ${counts.join(' and ')} lines`);
+    console.log(`${name}: the responses are empty or differ: ${counts.join(' and ')} lines`);
     process.exitCode = 1;
   }
   return times;

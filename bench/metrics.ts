@@ -174,9 +174,9 @@ function report(results: readonly Result[], questions: readonly Question[]): voi
 
 function problemOf(answer: Answer | string, own: Answer | string): string | undefined {
   if (typeof answer === 'string') return answer;
-  if (answer.summary.count === 0) return 'the answer is empty';
+  if (answer.summary.count === 0) return 'the response is empty';
   if (typeof own === 'string') return undefined;
   const [a, b] = [answer.summary, own.summary];
   const isEqual = a.count === b.count && Math.abs(a.mean - b.mean) <= meanTolerance * Math.abs(b.mean);
-  return isEqual ? undefined : `the answer differs: ${JSON.stringify(a)}, and SignalDB has ${JSON.stringify(b)}`;
+  return isEqual ? undefined : `the response differs: ${JSON.stringify(a)}, and SignalDB has ${JSON.stringify(b)}`;
 }

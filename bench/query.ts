@@ -109,7 +109,7 @@ async function store(subject: Subject, load: TraceRequestsOptions): Promise<void
   const spans = load.requests * spansPerRequest;
   console.error(`storing ${spans} spans in ${subject.name} …`);
   const { refused } = await sendAll(makeTraceRequests(load), { url: subject.otlpGrpcUrl, concurrency: 8 });
-  if (refused > 0) throw new Error(`${subject.name} refused ${refused} requests`);
+  if (refused > 0) throw new Error(`${subject.name} rejected ${refused} requests`);
   await subject.stored(spans);
   await untilIdle(subject, 2000);
 }

@@ -7,7 +7,7 @@ import { readArguments } from './arguments.ts';
 const usage = `npm run cluster -- [flags]
 
 Starts flowctl, writer, acceptor, querier, router and runner as processes on this machine, and a MinIO server as their object store
-where one is installed (on the PATH or in ~/.cache/signaldb/bin), else they share a folder. Ctrl-C stops them in order.
+where one is installed (on the PATH or in ~/.cache/signaldb/bin), else they share a directory. Ctrl-C stops them in order.
 A process that ends by itself is not started again.
 
   --acceptors N    processes of this service; default 1. The second and later ones get free ports, which are printed

@@ -46,7 +46,7 @@ Which sections apply depends on the program:
 - A separate service has \`log\`, \`memory\`, \`ops\`, \`auth\`, \`tls\` and its own section; \`store\`, if it uses the object store (writer, querier, flowctl); \`controlPlane\` (all except flowctl); and \`dataDir\`,
   by default \`./data/<service>\` (all except the router).
 
-All services can share one file and the same environment variables, because each ignores the sections that it doesn't have. But every service needs its own data folder: on one machine, don't set a
+All services can share one file and the same environment variables, because each ignores the sections that it doesn't have. But every service needs its own data directory: on one machine, don't set a
 shared \`dataDir\`.
 
 ## Values
@@ -57,7 +57,7 @@ shared \`dataDir\`.
 | time (\`Ms\` in the name) | a number of milliseconds, \`200ms\`, \`5s\`, \`1h30m\`, \`7d\`, \`2w\`, \`1y\`. A timeout, a wait, or the interval of a timer is lowered to 21 days if it is longer |
 | switch | \`true\`, \`yes\`, \`on\`, \`1\` and their opposites. As a flag also \`--store-path-style\` and \`--no-store-path-style\` |
 | list | \`[a, b]\` or \`a,b\`. As a flag it can be repeated |
-| path | relative to the folder in which you call the program. \`~/\` is the home folder |
+| path | relative to the directory in which you call the program. \`~/\` is the home directory |
 | secret | also from a file: \`SIGNALDB_STORE_SECRET_KEY_FILE=/run/secrets/key\` or \`--store-secret-key-file FILE\`. Spaces and line ends around it in that file are ignored, except for the [cluster key](authentication.md#the-cluster-key) |
 
 Files may be UTF-8, UTF-16 or Windows-1252, with any line ends. Variables such as \`\${NAME}\` are not expanded in them. Put a text in single quotes if it begins with a sign such as \`*\`, \`!\`, \`&\` or \`#\`. An ambiguous value is an error that names the file, the line and the cause.

@@ -36,7 +36,7 @@ it('accepts imports that go one way', async () => {
   expect(importFaults(root)).toEqual([]);
 });
 
-it('accepts a folder that imports its parent, and tests that import against the direction of folders', async () => {
+it('accepts a directory that imports its parent, and tests that import against the direction of directories', async () => {
   await write('packages/wal', [], {
     'index.ts': "import './write/append.ts';",
     'limits.ts': '',
@@ -99,7 +99,7 @@ it.each<[string, () => Promise<void>, string]>([
     'these files import each other: packages/wal/a.ts → packages/wal/b.ts → packages/wal/c.ts → packages/wal/a.ts',
   ],
   [
-    'sibling folders that import each other, although no files do',
+    'sibling directories that import each other, although no files do',
     () =>
       write('packages/wal', [], {
         'a/one.ts': "import '../b/deep/one.ts';",
@@ -107,9 +107,9 @@ it.each<[string, () => Promise<void>, string]>([
         'c/one.ts': "import type { A } from '../a/two.ts';",
         'a/two.ts': '',
       }),
-    'these folders import each other: packages/wal/a → packages/wal/b → packages/wal/c → packages/wal/a; move files so that imports go one way',
+    'these directories import each other: packages/wal/a → packages/wal/b → packages/wal/c → packages/wal/a; move files so that imports go one way',
   ],
-])('refuses %s', async (_, prepare, fault) => {
+])('rejects %s', async (_, prepare, fault) => {
   await write('services/writer', [], '');
   await prepare();
   expect(importFaults(root)).toEqual([fault]);

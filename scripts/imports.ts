@@ -61,7 +61,7 @@ export function importFaults(root: string): ImportFault[] {
     ),
     ...importCycles(importedFiles(files)).map((cycle) => `these files import each other: ${shown(cycle)}`),
     ...folderCycles(importedFiles(productFiles)).map(
-      (cycle) => `these folders import each other: ${shown(cycle)}; move files so that imports go one way`,
+      (cycle) => `these directories import each other: ${shown(cycle)}; move files so that imports go one way`,
     ),
   ];
 }

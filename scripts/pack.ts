@@ -10,7 +10,7 @@ import { writeSharedEntries } from './shared-entries.ts';
 const root = join(import.meta.dirname, '..');
 const usage = `npm run pack [-- FOLDER]
 
-Creates npm packages of the libraries as tarballs in the folder; default dist/packages. Sources are compiled to JavaScript with
+Creates npm packages of the libraries as tarballs in the directory; default dist/packages. Sources are compiled to JavaScript with
 declarations. Each tarball contains the SignalDB packages that it needs, so it installs alone.
 "npm pack" creates the package of the server.`;
 

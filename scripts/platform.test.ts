@@ -10,7 +10,7 @@ it.each([
   [{ platform: 'linux', arch: 'arm64', glibc: '2.9' }, /glibc 2\.28 or newer, and this machine has 2\.9/],
   [{ platform: 'linux', arch: 'arm', glibc: '2.36' }, /linux \(arm\)\. Use Linux or macOS/],
   [{ platform: 'freebsd', arch: 'x64' }, /freebsd \(x64\)\. Use Linux or macOS/],
-])('refuses %j and names the way out', (machine, message) => {
+])('rejects %j and names the way out', (machine, message) => {
   expect(platformRefusal(machine)).toMatch(message);
 });
 

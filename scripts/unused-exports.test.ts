@@ -36,7 +36,7 @@ it.each<[string, ReturnType<typeof source>[], string[]]>([
   [
     'used by tests alone',
     [source('packages/wal/src/lock.ts', lock), source('packages/wal/src/lock.test.ts', 'lock();')],
-    ['packages/wal/src/lock.ts: only tests use lock; remove it, or move it to a folder "testing"'],
+    ['packages/wal/src/lock.ts: only tests use lock; remove it, or move it to a directory "testing"'],
   ],
   [
     'used by its own file, and tested by itself',

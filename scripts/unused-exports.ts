@@ -44,7 +44,7 @@ export function unusedExports(sources: readonly NamedSource[]): string[] {
       const isUsedHere = text.replace(exportPattern, '').match(wordPattern)?.includes(name);
       if (others.length === 0)
         return [`${path}: nothing else uses ${name}; remove ${isUsedHere ? 'its "export"' : 'it'}`];
-      return isUsedHere ? [] : [`${path}: only tests use ${name}; remove it, or move it to a folder "testing"`];
+      return isUsedHere ? [] : [`${path}: only tests use ${name}; remove it, or move it to a directory "testing"`];
     });
   });
 }

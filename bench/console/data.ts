@@ -49,7 +49,7 @@ export async function storedIn(
   if (existsSync(description)) return JSON.parse(await readFile(description, 'utf8'));
   await mkdir(folder, { recursive: true });
   if ((await readdir(folder)).length > 0)
-    throw new Error(`${folder} has other files than those of a complete run: name an empty folder`);
+    throw new Error(`${folder} has other files than those of a complete run: name an empty directory`);
   let system = await startIn(folder, env);
   try {
     const data = await store(system, sizes);

@@ -94,6 +94,6 @@ console.error(`\n${violations.length} violations:`);
 for (const violation of violations.slice(0, violationsShown)) console.error(`  ${violation}`);
 if (violations.length > violationsShown) console.error(`  … and ${violations.length - violationsShown} more`);
 console.error(`
-Data: ${dir}. Each process has its log in the folder "logs" there, with the times of the list above (UTC).
+Data: ${dir}. Each process has its log in the directory "logs" there, with the times of the list above (UTC).
 The same faults again: --seed ${seed} and the other flags as they were.`);
 process.exit(1);

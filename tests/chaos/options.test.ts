@@ -25,6 +25,6 @@ it.each([
   [['--store', 'tape']],
   [['--rate', '0']],
   [['--no-such']],
-])('refuses %j', (args) => {
+])('rejects %j', (args) => {
   expect(() => parseOptions(args)).toThrow();
 });

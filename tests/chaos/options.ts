@@ -35,7 +35,7 @@ export const usage = `npm run chaos -- [flags]
 Starts SignalDB as real processes and writes to it as real clients do: OTLP clients that retry as the OpenTelemetry SDKs
 do, through one address in front of all acceptors, and Flight writers with idempotency keys, through the routers.
 Meanwhile it injects faults, asks for the data all the time, and compares each answer with a ledger of what
-was acknowledged. Exit code 1 when a promise wasn't kept; then the data folder and the logs of all processes stay.
+was acknowledged. Exit code 1 when a promise wasn't kept; then the data directory and the logs of all processes stay.
 
   --faults N       how many faults; default 30
   --minutes N      no fault begins after this time; default 60
@@ -50,9 +50,9 @@ ${kindLines}
   --writers N      default 1; with more, a retry at another acceptor may be stored twice (see docs/durability.md)
   --queriers N     default 1
   --control-planes N  nodes of the control plane; default 1
-  --store KIND     local: a folder; s3: a small S3 server, which gets its share of the faults.
+  --store KIND     local: a directory; s3: a small S3 server, which gets its share of the faults.
                    Default s3 for a cluster, local for the single process
-  --dir FOLDER     data and logs; default a temporary folder
+  --dir FOLDER     data and logs; default a temporary directory
   --kills N        the same as --faults N --kinds kill,freeze,outage`;
 
 const targets: readonly string[] = [...serviceNames, 'cluster', 'single', 'all'];

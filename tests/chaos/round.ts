@@ -167,11 +167,11 @@ async function disturb(round: Round): Promise<Violation[]> {
   await Promise.all([spanLoad.stop(), rowLoad.stop()]);
   await Promise.all([checks.stop(), meter.stop()]);
 
-  log(`${clock()} ${checks.answered} questions were answered meanwhile, ${checks.refused} refused:`);
+  log(`${clock()} ${checks.answered} questions were answered meanwhile, ${checks.refused} rejected:`);
   for (const line of mostFrequent(checks.reasons)) log(line);
   log('Attempts of clients that failed, by status:');
   for (const line of mostFrequent(failures)) log(line);
-  log('Longest time without an answer to SQL, by fault:');
+  log('Longest time without a response to SQL, by fault:');
   for (const line of describeOutages(meter.outages)) log(`  ${line}`);
   return [...checks.violations, ...tooLong(meter.outages)];
 }

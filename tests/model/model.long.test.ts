@@ -80,7 +80,7 @@ describe('parseModelOptions', () => {
   });
 
   it.each([[['--seed', '-1']], [['--rounds', 'many']], [['--minutes', 'x']], [['--no-such']], [['--only', 'x']]])(
-    'refuses %j',
+    'rejects %j',
     (args) => {
       expect(() => parseModelOptions(args)).toThrow();
     },

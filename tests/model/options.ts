@@ -21,7 +21,7 @@ export const usage = `npm run model -- [flags]
 
 Writes random rows with hostile values through every interface, and compares what every reader answers with a plain filter over the
 input: while rows are in memory, after commits, compaction and expiry, crashes and restarts.
-Exit code 1 when an answer is wrong; then the data folder is kept.
+Exit code 1 when a response is wrong; then the data directory is kept.
 
   --seed N       default random; printed. A round replays with its own seed and --rounds 1
   --rounds N     default 1000: as many as there is time for
@@ -29,7 +29,7 @@ Exit code 1 when an answer is wrong; then the data folder is kept.
   --questions N  random questions for each interface in each state, default 6
   --only CHECK   one of ${Object.keys(allChecks).join(', ')}; default all
   --readers      have PyIceberg, pyarrow and DuckDB read the committed files (needs Python 3; packages are installed once)
-  --dir FOLDER   data; default a temporary folder`;
+  --dir FOLDER   data; default a temporary directory`;
 
 /** Throws with the problem in one line. */
 export function parseModelOptions(args: readonly string[]): ModelOptions {

@@ -141,7 +141,7 @@ async function createSource(random: Random, { flight, sql }: Connection) {
         await send();
         keep();
       } catch (error) {
-        report({ through, question, difference: `refused: ${(error as Error).message}` }, 'writing');
+        report({ through, question, difference: `rejected: ${(error as Error).message}` }, 'writing');
       }
     };
     const send = async (message: OtlpRequest, rows: number, keep: () => void) => {

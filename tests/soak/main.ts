@@ -125,7 +125,7 @@ async function soak(cluster: Cluster): Promise<string[]> {
   const { lines, growing } = judge(taken);
   console.log(`\n${lines.join('\n')}`);
   const problems = [...growing];
-  if (load.failedRequests > 0) problems.push(`${load.failedRequests} requests were refused or not answered`);
+  if (load.failedRequests > 0) problems.push(`${load.failedRequests} requests were rejected or not answered`);
   const { failures, answered } = queries;
   const failed = `${failures.length} queries failed, ${answered} were answered; the first failure: ${failures[0]}`;
   if (failures.length > answered * failedShareMax) problems.push(failed);

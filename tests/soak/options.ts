@@ -32,7 +32,7 @@ the run, so that each comes round many times. Needs Linux.
 
   --minutes N    default 60; 3 are enough to find fast leaks
   --rate N       spans a second, default 15000
-  --dir FOLDER   data, the log and samples.json; default a temporary folder
+  --dir FOLDER   data, the log and samples.json; default a temporary directory
 
 npm run soak -- --hostile [--minutes N] [--open] [--only ATTACK]
 
@@ -44,9 +44,9 @@ authentication, so that the attacks get further.
 npm run soak -- --memory MIB [--minutes N] [--five] [--stored FOLDER]
 
 Stores 3 million spans. Then it runs ingest at full speed, compare() and heavy SQL within a memory limit: that of a control group, as in
-a container, if one can be created, otherwise memory.bytesMax. No process may be killed, refused requests must be accepted later, and
+a container, if one can be created, otherwise memory.bytesMax. No process may be killed, rejected requests must be accepted later, and
 a query that fails must name a setting. Default 10 minutes. With --five, each service is a process with that limit. --stored keeps the 3
-million spans in a folder for further runs.
+million spans in a directory for further runs.
 
 What is sampled:
 ${measureLines}`;

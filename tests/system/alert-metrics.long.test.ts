@@ -68,7 +68,7 @@ it('SQL that takes too much memory', async () => {
   await shows(is(1), 'querier', 'querier_sql_processes_ended_total', 'reason="memory"');
 });
 
-it('rows that don’t reach their table, and an object store that is away', async () => {
+it('rows that don’t reach their table, and an object store that is unavailable', async () => {
   await cluster.process('s3').kill();
   await client.sendTracesGrpc(shopTrace().request);
   await shows(above(3), 'acceptor', 'acceptor_oldest_uncommitted_row_age_seconds');
@@ -93,7 +93,7 @@ it('a damaged write-ahead log', async () => {
   await shows(is(1), 'acceptor', 'acceptor_log_damaged_parts_total');
 });
 
-it('a control plane that is away', async () => {
+it('a control plane that is unavailable', async () => {
   await cluster.process('flowctl').kill();
   for (const service of ['acceptor', 'writer', 'querier', 'router'] as const)
     await shows(is(0), service, 'control_plane_connected');

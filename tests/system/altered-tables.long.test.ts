@@ -113,7 +113,7 @@ describe.each([{ processes: 'one' }, { processes: 'five' }] as const)(
       for await (const _ of flight.doAction({ type: 'AlterTable', body: Buffer.from(JSON.stringify(request)) }));
     };
 
-    it('has each value in its column, or says why it refuses a row', async () => {
+    it('has each value in its column, or says why it rejects a row', async () => {
       await client.update('CREATE TABLE t (id BIGINT, a VARCHAR, b BIGINT, c VARCHAR)');
       let columns: readonly Column[] = [
         { number: 1, name: 'a', isText: true },
@@ -178,7 +178,7 @@ describe.each([{ processes: 'one' }, { processes: 'five' }] as const)(
         expect(await rows('SELECT * FROM t ORDER BY id')).toEqual(expected);
       }
       for (const writer of writers) writer.close();
-      if (process.env.TEST_LOG) process.stderr.write(`${model.size} rows, ${refused} refused\n`);
+      if (process.env.TEST_LOG) process.stderr.write(`${model.size} rows, ${refused} rejected\n`);
       expect(model.size).toBeGreaterThan(75);
     }, 240_000);
 

@@ -104,7 +104,7 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
     expect((await fetch(`${origin}/-/healthy`)).status).toBe(200);
   });
 
-  it('refuses strangers, and writes of who may only read', async () => {
+  it('rejects strangers, and writes of who may only read', async () => {
     const [nobody, wrong, reader] = [user(), user(`${secrets.collector}!`), user(secrets.reader)];
     for (const client of [nobody, wrong]) {
       await expect(client.sql('SELECT 1')).rejects.toMatchObject({ code: Status.UNAUTHENTICATED });

@@ -70,7 +70,7 @@ describe.each<['one' | 'five', ProcessName[]]>([
     expect(values).toEqual(Array.from({ length: 5 }, (_, i) => ({ value: BigInt(rows - 2 * i) })));
   }, 180_000);
 
-  it('gives up on a server that stays away, and says so', async () => {
+  it('gives up on a server that stays unavailable, and says so', async () => {
     const stream = db.writeStream('events', { retryMsMax: 2000 });
     await (await stream.write([{ id: -1 }])).reached();
     const entrance = cluster.process(victims.at(0) === 'signaldb' ? 'signaldb' : 'router');
@@ -85,7 +85,7 @@ describe.each<['one' | 'five', ProcessName[]]>([
     await stream.close();
   });
 
-  it('has the rights of its account', async () => {
+  it('has the permissions of its account', async () => {
     await using reader = connect(address(), { token: auth.tokens[0]!.token, tenant: 'acme' });
     expect(await reader.tables.list()).toContain('events');
     await using events = reader.writeStream('events');

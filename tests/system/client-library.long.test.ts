@@ -110,7 +110,7 @@ describe('the client library', () => {
     );
   });
 
-  it('fails a write that the server refuses, and goes on with the others', async () => {
+  it('fails a write that the server rejects, and goes on with the others', async () => {
     await db.tables.create('accounts', { id: 'int64', name: 'utf8' }, { primaryKey: 'id' });
     const accounts = db.writeStream('accounts');
     const names = tableFromArrays({ name: ['without a key'] });

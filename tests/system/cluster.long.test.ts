@@ -40,7 +40,7 @@ it('takes data through each acceptor, those that were added later too', async ()
   expect(await countTraces()).toBe(3);
 });
 
-it('removes a process with its data folder, and never uses its name again', async () => {
+it('removes a process with its data directory, and never uses its name again', async () => {
   const first = await cluster.add('writer');
   await cluster.process(first).ready();
   const folder = cluster.dataDirOf(first);

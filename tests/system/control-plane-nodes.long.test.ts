@@ -136,7 +136,7 @@ it('turns one node into three, and goes back to one from what a single node has'
     rmSync(join(dir, 'flowctl'), { recursive: true });
     renameSync(join(dir, 'flowctl-2'), join(dir, 'flowctl'));
     const printed = restore('--data-dir', join(dir, 'flowctl'), '--store-url', join(dir, 'warehouse'), '--apply');
-    expect(printed).toContain('delete their data folders');
+    expect(printed).toContain('delete their data directories');
     await use(1, async () => {});
   } finally {
     rmSync(dir, { recursive: true, force: true });

@@ -46,7 +46,7 @@ export function describeSystem(processes: 'one' | 'five'): void {
 
     describePrometheusApi(() => cluster);
 
-    it('refuses foreign web pages on every HTTP port', async () => {
+    it('rejects foreign web pages on every HTTP port', async () => {
       const { otlpHttp, routerHttp, flowctlHttp, ops } = cluster.ports;
       for (const port of [otlpHttp, routerHttp, flowctlHttp, ops.acceptor]) {
         const ask = async (method: string, headers: Record<string, string>) => {
@@ -186,7 +186,7 @@ export function describeSystem(processes: 'one' | 'five'): void {
     });
 
     if (processes === 'five')
-      it('accepts while writer and control plane are away, and has it all, once, when they are back', async () => {
+      it('accepts while writer and control plane are unavailable, and has it all, once, when they are back', async () => {
         const away = (['writer', 'flowctl'] as const).map((name) => cluster.process(name));
         for (const process of away) await process.kill('SIGKILL');
         const traces = Array.from({ length: 5 }, (_, i) => shopTrace(`while away ${i}`));

@@ -51,7 +51,7 @@ describe('while acknowledged rows can’t be read', () => {
     '%s is an error that names the reason',
     async (path) => {
       const { status, body } = await user.tempo(path);
-      expect([status, body]).toEqual([503, expect.stringMatching(/^the answer would be incomplete: .*writer/)]);
+      expect([status, body]).toEqual([503, expect.stringMatching(/^the response would be incomplete: .*writer/)]);
     },
     30_000,
   );

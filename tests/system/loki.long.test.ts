@@ -310,7 +310,7 @@ describe('Loki’s API', () => {
     ['tail', { query: '{app="cart"}' }, 400, /WebSocket/],
     ['delete', {}, 404, /docs\/loki-api.md/],
     ['push', {}, 404, /4318/],
-  ])('refuses %s with %j', async (path, params, status, message) => {
+  ])('rejects %s with %j', async (path, params, status, message) => {
     const answer = await loki.ask(path, params, {}, path === 'push' ? 'POST' : 'GET');
     expect([answer.status, answer.text]).toEqual([status, expect.stringMatching(message)]);
   });
@@ -351,7 +351,7 @@ describe('Loki’s API', () => {
     expect(answer.resume().statusCode).toBe(200);
   });
 
-  it('refuses tails of strangers, foreign pages and bad queries', async () => {
+  it('rejects tails of strangers, foreign pages and bad queries', async () => {
     const query = '{app="cart"}';
     await expect(lokiClient(cluster.ports).tail({ query })).rejects.toThrow(/^401/);
     await expect(clientOf('shop', limitedToken).tail({ query })).rejects.toThrow(/^403/);

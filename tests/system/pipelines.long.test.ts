@@ -304,7 +304,7 @@ it(
 );
 
 it(
-  'keeps a pipeline within its tenant, its rights and the sandbox',
+  'keeps a pipeline within its tenant, its permissions and the sandbox',
   async () => {
     const statusOf = async (token: string, method: string, path: string) => (await as(token).call(method, path)).status;
     expect(await statusOf('reader', 'GET', 'pipelines/payments')).toBe(200);

@@ -183,7 +183,7 @@ export function describePrometheusApi(running: () => Cluster): void {
         /"start_timestamp" is an experimental feature/,
       ],
       ['targets', {}, 404, 'not_found', /docs\/promql.md/],
-    ])('refuses %s with %j', async (path, parameters, code, errorType, error) => {
+    ])('rejects %s with %j', async (path, parameters, code, errorType, error) => {
       const expected = { code, status: 'error', errorType, error: expect.stringMatching(error) };
       expect(await client.ask(path, parameters)).toEqual(expected);
     });

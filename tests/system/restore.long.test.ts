@@ -51,7 +51,7 @@ async function expectAll(user: SystemClient, traces: readonly ShopTrace[]): Prom
   for (const { traceId } of traces) expect((await user.tempo(`/api/traces/${traceId}`)).status).toBe(200);
 }
 
-describe('a data folder', () => {
+describe('a data directory', () => {
   it.each(['SIGTERM', 'SIGKILL'] as const)(
     'works under another path after %s',
     async (signal) => {

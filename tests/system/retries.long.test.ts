@@ -102,7 +102,7 @@ describe('a write that is repeated after an acceptor died', () => {
     await checkOnce((acceptor) => writeRows(acceptor, 'orders'), 'SELECT count(*) FROM orders', 4);
   });
 
-  it('is stored once when the same acceptor has forgotten it, as its folder was restored from an older copy', async () => {
+  it('is stored once when the same acceptor has forgotten it, as its directory was restored from an older copy', async () => {
     await user.sql('CREATE TABLE returns (id BIGINT)');
     const acceptor = cluster.process('acceptor-2');
     const folder = cluster.dataDirOf('acceptor-2');

@@ -86,7 +86,7 @@ it('never ends a failed answer as a whole one', async () => {
   await expect(text(failing(2_900_000), 'format=arrow')).rejects.toThrow();
 });
 
-it('has the rights of Flight SQL', async () => {
+it('has the permissions of Flight SQL', async () => {
   const asReader = (tenant: string) => ({ authorization: `Bearer ${reader}`, 'x-scope-orgid': tenant });
   expect(await text('CREATE TABLE t AS FROM range(3)', 'format=csv')).toBe('count\r\n3\r\n');
   expect(await text('SELECT count(*) AS n FROM t', 'format=csv', asReader('a'))).toBe('n\r\n3\r\n');

@@ -57,16 +57,16 @@ describe('the single process says in one line why it does not start', () => {
     holder.close();
   });
 
-  it('a data folder of another version', async () => {
+  it('a data directory of another version', async () => {
     writeFileSync(join(dir, 'version'), '99\n');
     const { refused } = await start();
     expect(await refused()).toEqual([
       1,
-      expect.stringMatching(/^signaldb: The data folder \S+ has format 99; this SignalDB reads format 1\..*$/),
+      expect.stringMatching(/^signaldb: The data directory \S+ has format 99; this SignalDB reads format 1\..*$/),
     ]);
   });
 
-  it('a data folder that another process has', async () => {
+  it('a data directory that another process has', async () => {
     const { signaldb } = await start();
     await signaldb.ready();
     const { refused } = await start();
@@ -74,20 +74,20 @@ describe('the single process says in one line why it does not start', () => {
       1,
       expect.stringMatching(
         new RegExp(
-          `^signaldb: The data folder \\S+ is in use by another process \\(pid ${signaldb.pid}\\)\\. Stop it, or choose another folder\\.$`,
+          `^signaldb: The data directory \\S+ is in use by another process \\(pid ${signaldb.pid}\\)\\. Stop it, or choose another directory\\.$`,
         ),
       ),
     ]);
     expect(signaldb.running).toBe(true);
   });
 
-  it('a data folder where a file is', async () => {
+  it('a data directory where a file is', async () => {
     writeFileSync(join(dir, 'file'), '');
     const { refused } = await start({ flags: { signaldb: ['--log-level', 'warn', '--data-dir', join(dir, 'file')] } });
     expect(await refused()).toEqual([
       1,
       expect.stringMatching(
-        /^signaldb: The data folder \S+ can't be created, because there is a file of that name\. Choose another folder\.$/,
+        /^signaldb: The data directory \S+ can't be created, because there is a file of that name\. Choose another directory\.$/,
       ),
     ]);
   });

@@ -103,7 +103,7 @@ it('services that are two minor versions apart are kept apart', async () => {
   const writer = cluster.process('writer');
   await until(
     async () => writer.output,
-    (output) => output.includes('the control plane refuses this service'),
+    (output) => output.includes('the control plane rejects this service'),
     readyWithinMs,
   );
 }, 600_000);

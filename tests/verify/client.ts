@@ -33,7 +33,7 @@ export async function persist<T>(attempt: () => Promise<T>, onFailure: (reason: 
       if (error instanceof Difference) throw error;
       const { message, cause } = error as Error;
       const reason = cause instanceof Error ? `${message}: ${cause.message}` : message;
-      if (performance.now() > deadline) throw new Error(`no answer for ${patienceMs / 1000} s: ${reason}`);
+      if (performance.now() > deadline) throw new Error(`no response for ${patienceMs / 1000} s: ${reason}`);
       onFailure(reason);
       await sleep(pauseMs);
     }

@@ -25,7 +25,7 @@ export const usage = `npm run verify -- [flags]
 
 Writes random traces, reads them by id, searches them and counts them by metrics, at once and at any later time, for as long as it runs.
 Each answer is compared with that of a reference interpreter. Ends with exit code 1 at the first difference, and says how to ask again.
-While the database is away, requests are repeated for up to a minute.
+While the database is unavailable, requests are repeated for up to a minute.
 
   --host HOST        verify the SignalDB that runs there; without it, one is started, and killed now and then
   --tempo-port N     its Tempo API, default 3200

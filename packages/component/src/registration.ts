@@ -52,13 +52,13 @@ export async function register({ endpoint, token, info, metrics, signal }: Regis
         if (error.name === 'AbortError' || signal.aborted) return;
         if (!(error instanceof ClientError)) return warnOnce(`a heartbeat failed: ${error}`);
         if (error.code === Status.NOT_FOUND) serviceId = undefined;
-        else if (refusals.includes(error.code)) warnOnce(`the control plane refuses this component: ${error.details}`);
+        else if (refusals.includes(error.code)) warnOnce(`the control plane rejects this component: ${error.details}`);
       });
   }
 
   await report().catch((error) => {
     if (error instanceof ClientError && refusals.includes(error.code))
-      throw new Error(`the registration was refused: ${error.details}`);
+      throw new Error(`the registration was rejected: ${error.details}`);
   });
   void keepReporting();
 }

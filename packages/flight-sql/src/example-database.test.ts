@@ -80,7 +80,7 @@ describe('a real database behind the handlers', () => {
     expect(await rows(sql.query('SELECT id FROM people WHERE id > 5 ORDER BY id'))).toEqual([[10n], [11n]]);
   });
 
-  it('refuses rows of parameters whose results have other types', async () => {
+  it('rejects rows of parameters whose results have other types', async () => {
     const query = await sql.prepare('SELECT ? AS v');
     await expect(rows(query.query(batchOf({ p: [1, null] })))).rejects.toMatchObject({
       code: Status.INVALID_ARGUMENT,
@@ -182,7 +182,7 @@ describe('a real database behind the handlers', () => {
     expect(seen.slice(3)).toEqual([1]);
   });
 
-  it('stops a query that is cancelled by its info, and refuses its ticket from then on', async () => {
+  it('stops a query that is cancelled by its info, and rejects its ticket from then on', async () => {
     const stream = await sql.query('SELECT sum(a.range * b.range) FROM range(10000000) a, range(1000000) b');
     const reading = rows(stream);
     await new Promise<void>((resolve) => {

@@ -63,7 +63,7 @@ describe('hostile peers', () => {
       Status.INVALID_ARGUMENT,
     ],
   ];
-  it.each(bad)('%s is refused', async (_, call, code) => {
+  it.each(bad)('%s is rejected', async (_, call, code) => {
     await expect(call()).rejects.toBeInstanceOf(GrpcError);
     await expect(call()).rejects.toMatchObject({ code });
   });

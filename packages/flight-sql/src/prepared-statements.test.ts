@@ -42,7 +42,7 @@ describe('prepared statements', () => {
     await expect(sql.prepare('nonsense')).rejects.toMatchObject({ code: Status.INVALID_ARGUMENT });
   });
 
-  it('bound to too many rows are refused', async () => {
+  it('bound to too many rows are rejected', async () => {
     open({ parameterRowsMax: 2 }, { writable: true });
     const statement = await sql.prepare('ECHO ?');
     await expect(statement.query(texts('a', 'b', 'c'))).rejects.toMatchObject({ code: Status.RESOURCE_EXHAUSTED });

@@ -15,7 +15,7 @@ const infoOf = async (...ids: number[]) => new Map((await rows(sql.getSqlInfo(id
 describe('Substrait plans', () => {
   const plan = { bytes: Buffer.from('COUNT 3'), version: '0.23.0' };
 
-  it('are refused where nobody takes them', async () => {
+  it('are rejected where nobody takes them', async () => {
     for (const work of [sql.query(plan), sql.prepare(plan), sql.getSchema(plan)]) {
       await expect(work).rejects.toMatchObject({
         code: Status.UNIMPLEMENTED,

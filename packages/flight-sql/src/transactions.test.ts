@@ -99,7 +99,7 @@ describe('transactions', () => {
     });
   });
 
-  it('that aren’t there are refused with what to do', async () => {
+  it('that aren’t there are rejected with what to do', async () => {
     open({}, { writable: true });
     for (const type of ['BeginTransaction', 'EndTransaction', 'BeginSavepoint', 'EndSavepoint']) {
       await expect(action(type)).rejects.toMatchObject({

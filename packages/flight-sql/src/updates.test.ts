@@ -8,7 +8,7 @@ beforeEach(() => open());
 afterEach(() => flight.close());
 
 describe('updates', () => {
-  it('are refused where nothing can be written, a mistake first', async () => {
+  it('are rejected where nothing can be written, a mistake first', async () => {
     await expect(sql.update('TOUCH 3')).rejects.toMatchObject({ details: 'this server supports only queries' });
     await expect(sql.update('nonsense')).rejects.toMatchObject({ details: expect.stringContaining('means nothing') });
   });
@@ -95,7 +95,7 @@ describe('bulk ingest', () => {
       { table: 't', tableDefinitionOptions: { ifNotExist: 2, ifExists: 0 } },
       'lack if_exists',
     ],
-  ] as const)('without %s is refused', async (_, message, details) => {
+  ] as const)('without %s is rejected', async (_, message, details) => {
     open({}, { writable: true });
     const command = encodeCommand('CommandStatementIngest', { temporary: false, options: {}, ...message });
     async function* messages() {

@@ -46,7 +46,7 @@ async function answerBytes(compression: Compression | undefined, asked: string |
   return bytes;
 }
 
-describe('the compression of an answer', () => {
+describe('the compression of a response', () => {
   it.each<[Compression | undefined, string | undefined, boolean]>([
     [undefined, undefined, false],
     ['lz4', undefined, true],
@@ -58,7 +58,7 @@ describe('the compression of an answer', () => {
     expect((await answerBytes(server, asked)) < 1 << 18).toBe(compressed);
   });
 
-  it('is refused where there is no such', async () => {
+  it('is rejected where there is no such', async () => {
     await expect(answerBytes('lz4', 'snappy')).rejects.toMatchObject({
       code: Status.INVALID_ARGUMENT,
       details: expect.stringContaining('"snappy"; it must be none, lz4 or zstd'),

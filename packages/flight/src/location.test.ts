@@ -23,7 +23,7 @@ describe('a location', () => {
     ['grpc+unix://relative', 'absolute path'],
     ['inproc://', 'names nothing'],
     ['', 'needs a scheme'],
-  ])('%s is refused', (uri, message) => {
+  ])('%s is rejected', (uri, message) => {
     expect(() => parseLocation(uri)).toThrow(message);
   });
 });

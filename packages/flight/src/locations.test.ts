@@ -124,7 +124,7 @@ describe('a client certificate', () => {
     await expect(who(location, { tls: { ca } })).rejects.toMatchObject(refused);
   });
 
-  it('that it trusts but that is of nobody known is refused as that', async () => {
+  it('that it trusts but that is of nobody known is rejected as that', async () => {
     const [cert, key, ca] = await Promise.all([pem('stranger.crt'), pem('stranger.key'), pem('localhost.crt')]);
     const { location } = await serve({ ca: [cert], requestCert: true, rejectUnauthorized: false });
     await expect(who(location, { tls: { ca, cert, key } })).rejects.toMatchObject({

@@ -61,7 +61,7 @@ describe.each([
     ['GET', { host: 'other.test:3200' }, 'allowedHosts'],
     ['GET', { host: '127.0.0.1.other.test' }, 'allowedHosts'],
     ['POST', { host: 'other.test', origin: 'http://other.test', 'sec-fetch-site': 'same-origin' }, 'allowedHosts'],
-  ])('%s with %j is refused, naming %s', async (method, headers, setting) => {
+  ])('%s with %j is rejected, naming %s', async (method, headers, setting) => {
     expect(await ask(method, headers)).toMatch(new RegExp(`^403 .* the setting ${setting}\\.\\n$`));
   });
 });

@@ -225,10 +225,10 @@ describe('errors', () => {
   it("another server's error passes through", async () => {
     test = await startServer({
       unary: () => {
-        throw Object.assign(new Error('x'), { code: 14, details: 'the other one is away' });
+        throw Object.assign(new Error('x'), { code: 14, details: 'the other one is unavailable' });
       },
     });
-    expect(await unary(test.client(), Buffer.from(''))).toBe('14: the other one is away');
+    expect(await unary(test.client(), Buffer.from(''))).toBe('14: the other one is unavailable');
   });
 
   it('a handler that never gives an iterable fails its call only', async () => {
@@ -317,7 +317,7 @@ describe('errors', () => {
 });
 
 describe('services', () => {
-  it('refuse what makes no sense', async () => {
+  it('reject what makes no sense', async () => {
     test = await startServer();
     expect(() => test.server.addService(bytesService, { unary: same } as never)).toThrow(
       '/test.Bytes/Unary already has a handler',
@@ -345,7 +345,7 @@ describe('interceptors', () => {
     ['at once', [refuse]],
     ['later', [later]],
     ['one after the other', [() => {}, async () => {}, refuse, later]],
-  ])('let in and refuse %s', async (_when, interceptors) => {
+  ])('let in and reject %s', async (_when, interceptors) => {
     test = await startServer({}, { interceptors });
     for (const path of Object.values(bytesService).map((method) => method.path)) {
       expect(await rawCall(test.port, [frame('1')], { ':path': path })).toMatchObject({
@@ -359,7 +359,7 @@ describe('interceptors', () => {
     expect(test.reports.map(({ code }) => code)).toEqual([16, 0, 16, 0, 16, 0, 16, 0]);
   });
 
-  it('refuse a stream after what its client says at once', async () => {
+  it('reject a stream after what its client says at once', async () => {
     const asked = Promise.withResolvers<void>();
     const interceptor: Interceptor = (call) => {
       asked.resolve();

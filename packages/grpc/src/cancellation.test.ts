@@ -76,7 +76,7 @@ describe('deadlines', () => {
     expect(await rawCall(test.port, [frame('x')], { 'grpc-timeout': '99999999H' })).toMatchObject({ status: 0 });
   });
 
-  it.each(['x', '5', '123456789S', ''])('that are not one (%j) are refused', async (timeout) => {
+  it.each(['x', '5', '123456789S', ''])('that are not one (%j) are rejected', async (timeout) => {
     test = await startServer();
     expect(await rawCall(test.port, [frame('x')], { 'grpc-timeout': timeout })).toMatchObject({ status: 13 });
   });

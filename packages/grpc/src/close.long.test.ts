@@ -49,7 +49,7 @@ describe('close', () => {
     await closed;
   });
 
-  it('refuses what comes on an open connection, so that the client may go elsewhere', async () => {
+  it('rejects what comes on an open connection, so that the client may go elsewhere', async () => {
     let answer: (bytes: Buffer) => void = () => {};
     test = await startServer({
       unary: () =>
@@ -158,5 +158,5 @@ it('a connection is closed although its client never closes its own side', async
   await until(() => {
     if (!socket.destroyed) socket.write('x');
     return error !== undefined;
-  }, 'the server refuses what is written');
+  }, 'the server rejects what is written');
 });

@@ -225,7 +225,7 @@ describe('a flood of', () => {
     expect(process.memoryUsage().rss - before).toBeLessThan(150 << 20);
   });
 
-  it('streams beyond the limit is refused, or ends the connection', async () => {
+  it('streams beyond the limit is rejected, or ends the connection', async () => {
     const streams = Array.from({ length: 2000 }, (_, i) => h2(Type.headers, 4, 2 * i + 1, hpack(request)));
     await attack(hello, ...streams).catch(() => {});
     expect(test.reports.length).toBeLessThan(700);

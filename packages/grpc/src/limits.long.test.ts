@@ -14,7 +14,7 @@ afterEach(() => test?.stop());
 const paths = [bytesService.unary.path, bytesService.upload.path];
 
 describe('receiveMessageBytesMax', () => {
-  it('refuses a message by its length, before it comes', async () => {
+  it('rejects a message by its length, before it comes', async () => {
     test = await startServer({}, { limits: { receiveMessageBytesMax: 1000 } });
     for (const path of paths) {
       expect(await rawCall(test.port, [frame(Buffer.alloc(1000))], { ':path': path })).toMatchObject({ status: 0 });
@@ -70,7 +70,7 @@ describe('requestBytesMax', () => {
     ).toMatchObject({ status: 0 });
   });
 
-  it('tells refused clients what it was given for them', async () => {
+  it('tells rejected clients what it was given for them', async () => {
     const retryHint = new Metadata();
     retryHint.set('retry-hint', 'soon');
     test = await startServer({}, { limits: { requestBytesMax: 1000 }, retryHint });
@@ -106,7 +106,7 @@ describe('names', () => {
 });
 
 describe('callsMax', () => {
-  it('refuses those beyond it, and counts those that ended', async () => {
+  it('rejects those beyond it, and counts those that ended', async () => {
     test = await startServer({ upload: () => new Promise(() => {}) }, { limits: { callsMax: 2 } });
     const client = test.client();
     const stuck = [client.upload(() => {}), client.upload(() => {})];
@@ -118,7 +118,7 @@ describe('callsMax', () => {
         refused = answer;
       });
       return refused.startsWith('8: ');
-    }, 'a call is refused');
+    }, 'a call is rejected');
     expect(refused).toContain('callsMax (2)');
     for (const call of stuck) call.cancel();
     await until(() => {
@@ -135,7 +135,7 @@ describe('headers', () => {
     ['one of 100 KB', { big: 'x'.repeat(100_000) }],
     ['many of 1 KB', Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`h${i}`, 'x'.repeat(1000)]))],
     ['300 small ones', Object.fromEntries(Array.from({ length: 300 }, (_, i) => [`h${i}`, 'x']))],
-  ])('over the limits (%s) are refused, and the server lives', async (_what, headers) => {
+  ])('over the limits (%s) are rejected, and the server lives', async (_what, headers) => {
     test = await startServer();
     const answer = await rawCall(test.port, [frame('x')], headers).catch((error) => ({ status: error }));
     expect(answer.status).not.toBe(0);

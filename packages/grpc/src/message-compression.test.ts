@@ -27,7 +27,7 @@ describe('compressed requests', () => {
     expect([answer.status, answer.body]).toEqual([0, frame(text)]);
   });
 
-  it('in zstd are refused if Node would read only a part of them', async () => {
+  it('in zstd are rejected if Node would read only a part of them', async () => {
     test = await startServer();
     const frames = Buffer.concat(['first ', 'second'].map((part) => zlib.zstdCompressSync(part)));
     const answer = await rawCall(test.port, [frame(frames, 1)], { 'grpc-encoding': 'zstd' });
@@ -48,7 +48,7 @@ describe('compressed requests', () => {
     ['without an encoding', undefined, frame('x', 1), 13],
     ['with the encoding identity', 'identity', frame('x', 1), 13],
     ['that are broken', 'gzip', frame('x', 1), 13],
-  ])('%s are refused', async (_what, encoding, message, status) => {
+  ])('%s are rejected', async (_what, encoding, message, status) => {
     test = await startServer();
     for (const path of [bytesService.unary.path, bytesService.chat.path]) {
       const answer = await rawCall(test.port, [message], { ':path': path, 'grpc-encoding': encoding });

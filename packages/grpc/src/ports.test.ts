@@ -73,7 +73,7 @@ describe('HTTP/1.1 on the same port', () => {
     expect(Buffer.concat(answer).toString()).toMatch(/POST \/a body/);
   });
 
-  it('is refused in words where nobody serves it', async () => {
+  it('is rejected in words where nobody serves it', async () => {
     test = await startServer();
     for (const request of [{}, { method: 'POST', body: 'x'.repeat(1_000_000) }]) {
       const answer = await fetch(`http://127.0.0.1:${test.port}/`, request);
@@ -157,7 +157,7 @@ describe('HTTP/2 that is not gRPC', () => {
     [415, { 'content-type': 'application/grpcx' }],
     [405, { ':method': 'GET' }],
     [405, { ':method': 'PUT' }],
-  ])('is refused with %i where nobody serves %j', async (status, headers) => {
+  ])('is rejected with %i where nobody serves %j', async (status, headers) => {
     test = await startServer();
     expect((await rawCall(test.port, [], headers)).headers[':status']).toBe(status);
     if (headers[':method'] === 'GET') return;

@@ -284,7 +284,7 @@ class Http2GrpcServer implements GrpcServer {
     const reason = guard && browserRefusal(guard, { method, headers, isOnLoopback: this.#isOnLoopback });
     if (reason !== undefined && performance.now() - this.#warnedAtMs > warnEveryMs) {
       this.#warnedAtMs = performance.now();
-      this.#context.logger.warn({ reason }, 'An HTTP request was refused');
+      this.#context.logger.warn({ reason }, 'An HTTP request was rejected');
     }
     return reason;
   }

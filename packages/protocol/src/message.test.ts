@@ -21,7 +21,7 @@ describe('a message of a client', () => {
     ['many values', { names: Array(200_001).fill(1) }, 'it has more than 200000 values'],
     ['values in many lists', { names: [], other: Array(100_001).fill([1]) }, 'it has more than 200000 values'],
     ['a long text', { names: ['a'.repeat(16 << 20)] }, 'of at most 16777216'],
-  ])('is refused with %s', (_what, given, error) => {
+  ])('is rejected with %s', (_what, given, error) => {
     expect(() => names.parse(bytes(given))).toThrow(error);
   });
 });
@@ -48,17 +48,17 @@ describe('a message', () => {
     ['a field within another', { ...json, first_part: { row_count: '1' } }, 'first_part.row_count: expected number'],
     ['a hostile tenant', { ...json, tenant: '..' }, 'tenant: must have 1 to 64 of the characters'],
     ['an inherited name', '{"__proto__": {"tenant": "a"}, "by_table_name": {}}', 'tenant: expected string'],
-  ])('refuses %s', (_what, given, error) => {
+  ])('rejects %s', (_what, given, error) => {
     const sent = given instanceof Uint8Array ? given : bytes(given);
     const refusal = { code: Status.INVALID_ARGUMENT, details: expect.stringContaining(error) };
     expect(() => message.parse(sent)).toThrow(expect.objectContaining(refusal));
   });
 
-  it('is refused before it is sent, too', () => {
+  it('is rejected before it is sent, too', () => {
     expect(() => message.encode({ ...value, tenant: 'a/b' })).toThrow('invalid test request: tenant: must have');
   });
 
-  it('that is an answer is the mistake of the service that sent it', () => {
+  it('that is a response is the mistake of the service that sent it', () => {
     const answer = answerMessage('answer', shape);
     expect(() => answer.parse(bytes({}))).toThrow(expect.objectContaining({ code: Status.INTERNAL }));
   });
@@ -76,7 +76,7 @@ describe('a message of several forms', () => {
     [{ kind: 'toString' }, 'invalid choice: kind: must be one of a, b'],
     [{}, 'invalid choice: kind: must be one of a, b'],
     [{ kind: 'a', one_field: 'x' }, 'invalid choice: one_field: expected number, received string'],
-  ])('refuses %j', (json, error) => {
+  ])('rejects %j', (json, error) => {
     expect(() => forms.parse(bytes(json))).toThrow(error);
   });
 });

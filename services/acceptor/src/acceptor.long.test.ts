@@ -137,7 +137,7 @@ describe.each<Transport>(['inproc', 'sockets'])('an acceptor and its writer over
     await until('the new writer has the rest', () => namesOf(two.writer).includes('s3'));
   });
 
-  it('goes on while the control plane is away', async () => {
+  it('goes on while the control plane is unavailable', async () => {
     const { writer } = await harness.startWriter();
     const acceptor = await harness.start();
     await acceptor.otlp.traces(['s1']);
@@ -229,7 +229,7 @@ describe.each<Transport>(['inproc', 'sockets'])('an acceptor and its writer over
     expect((await acceptor.readiness.report()).ready).toBe(true);
   });
 
-  it('refuses a second acceptor in its folder', async () => {
+  it('rejects a second acceptor in its directory', async () => {
     await harness.start();
     await expect(harness.start()).rejects.toMatchObject({ code: 'LOCKED' });
   });

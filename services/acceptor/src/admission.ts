@@ -77,7 +77,7 @@ export function createAdmission({ log, controlPlane, membership, logger }: Admis
         }
       } catch (error) {
         if (!isTold)
-          logger.warn({ err: error }, 'could not register the log with the control plane yet: writes are refused');
+          logger.warn({ err: error }, 'could not register the log with the control plane yet: writes are rejected');
         isTold = true;
       }
       await backoff.wait(stop.signal);

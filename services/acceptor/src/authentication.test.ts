@@ -117,11 +117,11 @@ describe('Flight', () => {
       () => new ClusterKey('the secret of another cluster altogether').authorization(),
       Status.UNAUTHENTICATED,
     ],
-  ])('%s is refused', async (type, authorization, code) => {
+  ])('%s is rejected', async (type, authorization, code) => {
     await expect(act(type, authorization())).rejects.toMatchObject({ code });
   });
 
-  it('a large action is refused before it is read', async () => {
+  it('a large action is rejected before it is read', async () => {
     const action = { type: 'CreateTable', body: Buffer.alloc(2 ** 20, ' ') };
     const metadata = { authorization: basic };
     await expect(flight.doAction(action, { metadata })[Symbol.asyncIterator]().next()).rejects.toMatchObject({

@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import { loadConfig, MemoryBudget } from '@signaldb/runtime';
 import { acceptorConfig, withMemory } from './config.ts';
 
-it('refuses a limit of requests for which there would never be enough memory', () => {
+it('rejects a limit of requests for which there would never be enough memory', () => {
   const load = (...argv: string[]) => loadConfig(acceptorConfig, { argv });
   expect(() => load('--request-bytes-max', '100000000')).toThrow(
     'requestBytesMax: 100000000 is more than half of acceptor.inflightBytesMax (134217728), so there would never be enough memory for the largest requests; raise acceptor.inflightBytesMax to 200000000 or lower this (set by --request-bytes-max).',
@@ -28,7 +28,7 @@ it('takes the largest batch of the gateway collector in a single process with 1 
   expect(limitsIn1GiB().requestBytesMax).toBeGreaterThan(batchBytes);
 });
 
-it('refuses origins that no browser sends', () => {
+it('rejects origins that no browser sends', () => {
   const load = (origins: string) => loadConfig(acceptorConfig, { argv: ['--cors-origins', origins] }).corsOrigins;
   const known = ['*', 'https://app.example.com', 'http://localhost:3000', 'chrome-extension://abc', 'null', 'file://'];
   expect(load(known.join(','))).toEqual(known);

@@ -27,7 +27,7 @@ const settings = defineConfig({
     .enum(['memory', 'disk', 'replicated'])
     .optional()
     .describe(
-      'When OTLP requests are acknowledged: as soon as the data is in memory (a crash loses it), when it is on disk, or when it is also on the disks of a majority of the acceptors that hold copies. Default: replicated as long as there are several acceptors, otherwise disk. If it is set to replicated, requests are refused while there are no copies',
+      'When OTLP requests are acknowledged: as soon as the data is in memory (a crash loses it), when it is on disk, or when it is also on the disks of a majority of the acceptors that hold copies. Default: replicated as long as there are several acceptors, otherwise disk. If it is set to replicated, requests are rejected while there are no copies',
     ),
   requestBytesMax: fromBudget().describe(
     'Largest OTLP request, uncompressed, in bytes. Default: half of inflightBytesMax, up to 64MiB',
@@ -36,14 +36,14 @@ const settings = defineConfig({
     'Largest message of a Flight stream, in bytes. Each record batch is one message. Default: an eighth of memory.bytesMax, up to 256MiB',
   ),
   inflightBytesMax: fromBudget().describe(
-    'Memory for requests on each port, in bytes. Beyond it, requests are refused. No single connection or tenant can use all of it. At least twice requestBytesMax, because a compressed request is there in both forms. Default: a part of memory.bytesMax, up to 128MiB',
+    'Memory for requests on each port, in bytes. Beyond it, requests are rejected. No single connection or tenant can use all of it. At least twice requestBytesMax, because a compressed request is there in both forms. Default: a part of memory.bytesMax, up to 128MiB',
   ),
   requestStallMsMax: z
     .number()
     .int()
     .positive()
     .default(10_000)
-    .describe('How long a request may send no data before it is refused, in milliseconds'),
+    .describe('How long a request may send no data before it is rejected, in milliseconds'),
   attributeColumnsMax: z
     .number()
     .int()
@@ -68,7 +68,7 @@ const settings = defineConfig({
     .describe(
       'Origins whose web pages may send OTLP over HTTP, such as https://app.example.com or https://*.example.com; * for any. Exporters that use navigator.sendBeacon need more than * alone',
     ),
-  retryAfterMs: milliseconds(1000).describe('After how long refused clients are told to retry, in milliseconds'),
+  retryAfterMs: milliseconds(1000).describe('After how long rejected clients are told to retry, in milliseconds'),
   batchRowsMax: z
     .number()
     .int()
@@ -88,7 +88,7 @@ const settings = defineConfig({
     'When writers join or leave, a write-ahead log moves to its new writer after this time, in milliseconds',
   ),
   flightWaitMsMax: milliseconds(30_000).describe(
-    'How long a Flight write waits for space in the write-ahead log before it is refused, in milliseconds',
+    'How long a Flight write waits for space in the write-ahead log before it is rejected, in milliseconds',
   ),
   writerWaitMsMax: milliseconds(1000).describe(
     'In a cluster: how long a write waits for the writer’s confirmation, in milliseconds. After that it is acknowledged when it is on this acceptor’s disk alone, and queries know that they need this acceptor',
@@ -113,11 +113,11 @@ const settings = defineConfig({
     'When an acceptor has been gone for this time, in milliseconds, another one commits its rows from a copy',
   ),
   logBytesMax: bytes(10 * 1024 * MiB).describe(
-    'Disk space for the write-ahead log, in bytes. Beyond it, writes are refused',
+    'Disk space for the write-ahead log, in bytes. Beyond it, writes are rejected',
   ),
   logSegmentBytesMax: bytes(64 * MiB).describe('Size of each file of the write-ahead log, in bytes'),
   logQueueBytesMax: fromBudget().describe(
-    'Memory for requests that wait for the disk, in bytes. Beyond it, requests are refused. Default: a part of memory.bytesMax, up to 64MiB',
+    'Memory for requests that wait for the disk, in bytes. Beyond it, requests are rejected. Default: a part of memory.bytesMax, up to 64MiB',
   ),
   logRetainMs: milliseconds(0).describe(
     'How long committed data stays in the write-ahead log, in milliseconds, if there is space',

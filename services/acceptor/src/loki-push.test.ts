@@ -35,7 +35,7 @@ describe('Loki’s push API', () => {
       /requestBytesMax/,
     ],
     ['brotli', json('a'), { ...asJson, 'content-encoding': 'br' }, 415, /gzip/],
-  ])('refuses %s', async (_, body, headers, status, message) => {
+  ])('rejects %s', async (_, body, headers, status, message) => {
     const answer = await post(body, headers);
     expect([answer.status, await answer.text()]).toEqual([status, expect.stringMatching(message)]);
   });

@@ -44,7 +44,7 @@ describe('an acceptor that may be lost', () => {
     await until('the log is in sync again', () => writer.rows.length === 3 && record().behind === null);
   });
 
-  it('refuses writes that neither a writer nor the control plane would know of, until one of them is back', async () => {
+  it('rejects writes that neither a writer nor the control plane would know of, until one of them is back', async () => {
     const acceptor = await harness.start({ writerWaitMsMax: 50 });
     await acceptor.otlp.traces(['s1']);
     harness.controlPlane.isAway = true;
@@ -84,7 +84,7 @@ describe('an acceptor that may be lost', () => {
     expect(seen[0]).toEqual([{ tenant: 'default', table: 'traces' }]);
   });
 
-  it('goes on above all numbers it ever used when its folder was restored from an older copy', async () => {
+  it('goes on above all numbers it ever used when its directory was restored from an older copy', async () => {
     const { writer } = await harness.startWriter();
     const first = await harness.start();
     await first.otlp.traces(['s1']);

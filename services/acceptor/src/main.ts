@@ -6,7 +6,7 @@ import { walCommands } from './wal/wal-commands.ts';
 
 const config = defineConfig({
   ...clusterConfig,
-  dataDir: path().default('./data/acceptor').describe('Folder of the write-ahead log'),
+  dataDir: path().default('./data/acceptor').describe('Directory of the write-ahead log'),
   acceptor: acceptorConfig,
 });
 

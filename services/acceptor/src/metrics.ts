@@ -29,7 +29,7 @@ export function acceptorMetrics(metrics: Metrics, arrow: ArrowMeterOptions = {})
       'Items of accepted requests that were left out because they were invalid',
       ['signal'],
     ),
-    refused: counter('refused_requests_total', 'Requests that were refused', ['reason']),
+    refused: counter('refused_requests_total', 'Requests that were rejected', ['reason']),
     duplicates: counter('duplicate_writes_total', 'Repeated Flight writes, which were answered like the first one'),
     repeats: counter('repeated_requests_total', 'Repeated OTLP requests, which were not stored again', ['signal']),
     commitBytes: counter('log_written_bytes_total', 'Bytes written to the write-ahead log'),

@@ -152,7 +152,7 @@ describe('OTLP over HTTP', () => {
       /1000000 bytes/,
     ],
     ['a large body', '/v1/traces', { body: Buffer.alloc(2_000_000, ' ') }, 413, 8, /acceptor\.requestBytesMax/],
-  ])('refuses %s', async (_name, path, request, status, code, message) => {
+  ])('rejects %s', async (_name, path, request, status, code, message) => {
     const { body = Buffer.from('{}'), headers = json } = request as { body?: Buffer; headers?: Record<string, string> };
     const response = await acceptor.otlp.http(path, body, headers);
     expect(response.status).toBe(status);
@@ -167,7 +167,7 @@ describe('OTLP over HTTP', () => {
     }
   });
 
-  it('refuses other methods, and says which one there is', async () => {
+  it('rejects other methods, and says which one there is', async () => {
     const response = await acceptor.otlp.http('/v1/traces', Buffer.alloc(0), {}, 'GET');
     expect([response.status, response.headers.get('allow')]).toEqual([405, 'POST']);
     expect(await response.json()).toMatchObject({ code: 12 });
@@ -185,12 +185,12 @@ describe('OTLP over HTTP', () => {
     remove();
   });
 
-  it('refuses a large body before it has come, and closes the connection', async () => {
+  it('rejects a large body before it has come, and closes the connection', async () => {
     const { status, closed } = await upload(acceptor.otlpHttpPort, { 'content-length': '2000000000', ...json });
     expect([status, closed]).toEqual([413, 'close']);
   });
 
-  it('refuses a body without an end as soon as it is too large', async () => {
+  it('rejects a body without an end as soon as it is too large', async () => {
     const { status } = await upload(acceptor.otlpHttpPort, { ...json });
     expect(status).toBe(413);
   });
@@ -261,14 +261,14 @@ describe('OTLP over gRPC', () => {
     ['broken protobuf', Buffer.from([0x0a, 0xff]), {}, 3, /./],
     ['a tenant that is none', Buffer.alloc(0), { 'x-scope-orgid': 'a b' }, 3, /invalid tenant "a b" in X-Scope-OrgID/],
     ['a large message', Buffer.alloc(1_000_001), {}, 8, /acceptor\.requestBytesMax/],
-  ])('refuses %s', async (_name, body, metadata, code, details) => {
+  ])('rejects %s', async (_name, body, metadata, code, details) => {
     await expect(acceptor.otlp.raw(body, metadata as Record<string, string>)).rejects.toMatchObject({
       code,
       details: expect.stringMatching(details),
     });
   });
 
-  it('refuses a call that names two tenants, because a proxy may have added one of them', async () => {
+  it('rejects a call that names two tenants, because a proxy may have added one of them', async () => {
     const session = http2.connect(`http://127.0.0.1:${acceptor.otlpGrpcPort}`);
     const stream = session.request({
       ':method': 'POST',
@@ -282,7 +282,7 @@ describe('OTLP over gRPC', () => {
     expect(headers).toMatchObject({ 'grpc-status': '3', 'grpc-message': expect.stringContaining('invalid tenant') });
   });
 
-  it('counts what it took and what it refused', async () => {
+  it('counts what it took and what it rejected', async () => {
     const text = await acceptor.metrics.registry.metrics();
     expect(text).toMatch(/signaldb_acceptor_accepted_rows_total\{table="traces"\} \d+/);
     expect(text).toMatch(/signaldb_acceptor_refused_requests_total\{reason="too_large"\} [1-9]/);
@@ -292,7 +292,7 @@ describe('OTLP over gRPC', () => {
 });
 
 describe('an acceptor whose log is full', () => {
-  it('refuses with a hint when to come again, over gRPC and HTTP, until there is room', async () => {
+  it('rejects with a hint when to come again, over gRPC and HTTP, until there is room', async () => {
     const full = await createHarness('inproc');
     try {
       const small = await full.start({ logBytesMax: 40_000, logSegmentBytesMax: 10_000, retryAfterMs: 2500 });

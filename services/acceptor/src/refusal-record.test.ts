@@ -4,7 +4,7 @@ import { createMetrics } from '@signaldb/runtime';
 import { acceptorMetrics } from './metrics.ts';
 import { createRefusalRecord } from './refusal-record.ts';
 
-it('knows that the log is full until it is trimmed, whatever else is refused meanwhile', async () => {
+it('knows that the log is full until it is trimmed, whatever else is rejected meanwhile', async () => {
   const log = { failure: undefined, trimmedLsn: 5 };
   const refusals = createRefusalRecord({ log, dataDir: tmpdir(), metrics: acceptorMetrics(createMetrics()) });
   expect(await refusals.logProblem()).toBeUndefined();

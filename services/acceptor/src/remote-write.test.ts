@@ -41,7 +41,7 @@ describe('remote write', () => {
     ['no body', Buffer.alloc(0), {}, 400, /snappy/],
     ['a large body', encodeRemoteWrite([series('a'.repeat(10_000))], 1), {}, 413, /acceptor.requestBytesMax/],
     ['a bad tenant', encodeRemoteWrite([], 1), { 'x-scope-orgid': '../a' }, 400, /tenant/i],
-  ])('refuses %s', async (_, body, headers, status, message) => {
+  ])('rejects %s', async (_, body, headers, status, message) => {
     const answer = await post(body, headers);
     expect([answer.status, await answer.text()]).toEqual([status, expect.stringMatching(message)]);
   });

@@ -71,7 +71,7 @@ describe('an OTLP request that comes again', () => {
     expect(await stored()).toEqual(['default/a']);
   });
 
-  it('gets the answer of the first one, rejected items included', async () => {
+  it('gets the response of the first one, rejected items included', async () => {
     const span = (spanId: string) => ({
       traceId: '0123456789abcdef0123456789abcdef',
       spanId,

@@ -72,7 +72,7 @@ describe('with authentication', () => {
 
   it.each(
     Object.entries(grpcPaths).flatMap(([port, paths]) => paths.map((path) => [path, port as 'flightPort'] as const)),
-  )('%s is refused by its headers', async (path, port) => {
+  )('%s is rejected by its headers', async (path, port) => {
     for (const headers of [{}, { authorization: 'Bearer bad-token' }]) {
       const stream = call(acceptor[port], path, 0, headers);
       stream.resume();
@@ -81,7 +81,7 @@ describe('with authentication', () => {
     }
   });
 
-  it('OTLP over HTTP is refused by its headers', async () => {
+  it('OTLP over HTTP is rejected by its headers', async () => {
     const [answer] = await once(upload(acceptor.otlpHttpPort, 0), 'data');
     expect(String(answer)).toMatch(/^HTTP\/1.1 401 /);
   });
@@ -126,7 +126,7 @@ describe('without authentication', () => {
   });
 });
 
-it('an upload that stops arriving is refused with a hint to try again', async () => {
+it('an upload that stops arriving is rejected with a hint to try again', async () => {
   const acceptor = await harness.start({ requestStallMsMax: 100 });
   const answer = await text(upload(acceptor.otlpHttpPort, 100));
   expect(answer).toMatch(/^HTTP\/1.1 503 /);

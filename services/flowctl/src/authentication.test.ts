@@ -118,7 +118,7 @@ describe('the Iceberg catalog', () => {
     expect(await code(as('Bearer nobody').config())).toBe('NotAuthorizedException');
   });
 
-  it('doesn’t say where the folder of the object store is if it disappears', async () => {
+  it('doesn’t say where the directory of the object store is if it disappears', async () => {
     const { uri } = await start();
     const root = createRestCatalogClient({ uri, headers: { authorization: 'Bearer root-token' } });
     await root.createNamespace('acme');
@@ -129,7 +129,7 @@ describe('the Iceberg catalog', () => {
     expect(error.message).not.toContain(dir);
   });
 
-  it('refuses a stranger before the request’s body has come', async () => {
+  it('rejects a stranger before the request’s body has come', async () => {
     const { uri } = await start();
     const socket = connect(Number(new URL(uri).port), '127.0.0.1');
     socket.write(
@@ -140,7 +140,7 @@ describe('the Iceberg catalog', () => {
     socket.destroy();
   });
 
-  it('refuses a snapshot of someone else’s files', async () => {
+  it('rejects a snapshot of someone else’s files', async () => {
     const { uri } = await start();
     const root = createRestCatalogClient({ uri, headers: { authorization: 'Bearer root-token' } });
     await root.createNamespace('acme');
@@ -176,7 +176,7 @@ describe('the Iceberg catalog', () => {
     expect(await code(commit(`${metadata.location}/metadata/snap-1.avro`))).toBe('ValidationException');
   });
 
-  it('refuses a snapshot whose manifest names someone else’s file, also without authentication', async () => {
+  it('rejects a snapshot whose manifest names someone else’s file, also without authentication', async () => {
     const fields = [{ id: 1, name: 'x', required: false, type: 'int' as const }];
     const schema = { type: 'struct' as const, 'schema-id': 0, fields };
     const store = createLocalStore({ dir: join(dir, 'warehouse') });

@@ -57,7 +57,7 @@ async function start(file: string, bytes: Uint8Array | undefined): Promise<strin
   }
 }
 
-describe('a damaged folder of the control plane', () => {
+describe('a damaged directory of the control plane', () => {
   it('gives the complete state or none, whichever file has a flipped bit or is cut short', async () => {
     await written();
     const outcomes = new Map<string, Set<string>>();
@@ -78,7 +78,7 @@ describe('a damaged folder of the control plane', () => {
     expect(outcomes.get('journal/N.wal')).toEqual(new Set(['refused']));
   });
 
-  it('refuses where everything but the note of what was acknowledged is gone', async () => {
+  it('rejects where everything but the note of what was acknowledged is gone', async () => {
     await written();
     for (const file of files()) if (file !== 'acknowledged') rmSync(join(dir, file));
     await expect(open()).rejects.toMatchObject({ code: 'FOLDER_INVALID' });
@@ -106,7 +106,7 @@ describe('a journal that a newer version wrote', () => {
     ],
     [recordKind.command, { type: 'constructor' }, 'the command "constructor"'],
     [7, {}, 'a record of kind 7'],
-  ])('is refused with its version: kind %s, %j', async (kind, json, what) => {
+  ])('is rejected with its version: kind %s, %j', async (kind, json, what) => {
     await written();
     const log = await openLog({ dir: join(dir, 'journal') });
     const write = (kindOfRecord: number, value: object) =>

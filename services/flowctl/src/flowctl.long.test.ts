@@ -132,7 +132,7 @@ describe.each(['network', 'process'])('the control plane over the %s', (way) => 
     ['a schema without event type', (plane) => plane.registerSchema(schema(v1, { eventType: '' })), 3],
     ['an unknown schema', (plane) => plane.getSchema({ eventType: 'x' }), 5],
     ['an unknown version', (plane) => plane.getSchema({ eventType: 'shop.orders', version: 9 }), 5],
-  ])('refuses %s', async (_what, call, code) => {
+  ])('rejects %s', async (_what, call, code) => {
     await expect(call(controlPlane())).rejects.toMatchObject({ code });
   });
 });
@@ -331,7 +331,7 @@ describe('flowctl.v1.ControlPlaneService', () => {
     ['a heartbeat of nobody', ComponentService.heartbeat, { serviceId: 'x', status: 0, metrics: {} }, 5],
     ['the end of nobody', ComponentService.unregisterComponent, { serviceId: 'x' }, 5],
     ['the status of nobody', ComponentService.getComponentStatus, { serviceId: 'x' }, 5],
-  ])('refuses %s', async (_what, method, request, code) => {
+  ])('rejects %s', async (_what, method, request, code) => {
     // biome-ignore lint/suspicious/noExplicitAny: a table of methods of several types
     await expect(flowctl.call(method as any, request)).rejects.toMatchObject({ code });
   });
@@ -423,7 +423,7 @@ describe('flowctl', () => {
     expect(status).toBe(HealthCheckResponse_ServingStatus.SERVING);
   });
 
-  it('is refused where another one has the data', async () => {
+  it('is rejected where another one has the data', async () => {
     await expect(runFlowctl(dir)).rejects.toThrow(/process/);
   });
 

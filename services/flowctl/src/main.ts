@@ -24,7 +24,7 @@ import { tableBackupCommands } from './table-backup/commands.ts';
 
 const settings = {
   ...commonConfig,
-  dataDir: path().default('./data/flowctl').describe('Folder of the state: journal and snapshots'),
+  dataDir: path().default('./data/flowctl').describe('Directory of the state: journal and snapshots'),
   store: storeConfig,
   auth: authConfig,
   tls: tlsConfig,

@@ -109,7 +109,7 @@ describe('the binary form', () => {
     ['a damaged Parquet file', { schemaFormat: 'parquet', schemaDefinition: Buffer.from('PAR1\0\0') }],
     ['an unknown format', { schemaFormat: 'avro' }],
     ['no event type', { eventType: '' }],
-  ])('refuses %s, and keeps nothing of the registration', async (_what, more) => {
+  ])('rejects %s, and keeps nothing of the registration', async (_what, more) => {
     const garbage = { ...ipc('garbage', v2), ...more };
     await expect(registerSchema(garbage)).rejects.toMatchObject({ code: 3 });
     await expect(register('garbage', 'none', ipc('garbage', v1), garbage)).rejects.toMatchObject({ code: 3 });
@@ -207,7 +207,7 @@ describe('neighbours', () => {
     details: expect.stringMatching(/do not fit.*can't read.*column "id": Int64 became Int32/),
   };
 
-  it('of SignalDB are refused in both directions until the other one is gone', async () => {
+  it('of SignalDB are rejected in both directions until the other one is gone', async () => {
     await join('a1', 'acceptor', 'output', 'own', v2);
     await expect(join('w1', 'writer', 'input', 'own', v1)).rejects.toMatchObject(refusal);
     await expect(flowctl.controlPlane.getSchema({ eventType: 'own' })).resolves.toMatchObject({ version: 1 });
@@ -217,7 +217,7 @@ describe('neighbours', () => {
     await expect(join('a1', 'acceptor', 'output', 'own', v2)).rejects.toMatchObject(refusal);
   });
 
-  it('make a refused service unready, with the reason', async () => {
+  it('make a rejected service unready, with the reason', async () => {
     await join('a2', 'acceptor', 'output', 'ready', v2);
     const readiness = createReadiness();
     const refused = Promise.withResolvers<void>();

@@ -49,7 +49,7 @@ export const querierConfig = defineConfig({
   sqlConcurrentMax: fromBudget().describe(
     'Number of SQL queries that run at the same time. One tenant gets at most half of them. Further queries wait. Default: one for each 64MiB of the memory for SQL, up to 16',
   ),
-  sqlWaitingMax: count(256).describe('Number of SQL queries that wait for others to end. Further queries are refused'),
+  sqlWaitingMax: count(256).describe('Number of SQL queries that wait for others to end. Further queries are rejected'),
   sqlUnreadMsMax: milliseconds(5000).describe(
     'How long a client may stop reading the rows of an SQL query while others wait, in milliseconds. After that, the query can be ended',
   ),

@@ -9,7 +9,7 @@ await runService({
   description: 'answers SQL, searches and trace look-ups from the tables and the writers’ newest files',
   config: defineConfig({
     ...clusterConfig,
-    dataDir: path().default('./data/querier').describe('Folder of the file cache'),
+    dataDir: path().default('./data/querier').describe('Directory of the file cache'),
     store: storeConfig,
     querier: querierConfig,
   }),

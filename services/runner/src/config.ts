@@ -14,7 +14,7 @@ export const runnerConfig = defineConfig({
     .array(path())
     .default([])
     .describe(
-      'The operator’s own pipelines: YAML files, or folders of them. They are read at the start, and have all permissions',
+      'The operator’s own pipelines: YAML files, or directories of them. They are read at the start, and have all permissions',
     ),
   allow: z
     .array(z.enum(permissions))

@@ -9,7 +9,7 @@ await runService({
   description: 'runs pipelines and evaluates rules',
   config: defineConfig({
     ...clusterConfig,
-    dataDir: path().default('./data/runner').describe('Folder of temporary files'),
+    dataDir: path().default('./data/runner').describe('Directory of temporary files'),
     runner: runnerConfig,
     rules: rulesConfig,
   }),

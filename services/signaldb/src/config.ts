@@ -10,7 +10,7 @@ import { writerConfig } from '@signaldb/writer';
 /** The single process has the sections of all services, and a common one. */
 export const signaldbConfig = defineConfig({
   ...commonConfig,
-  dataDir: path().default('./data').describe('Folder of all data'),
+  dataDir: path().default('./data').describe('Directory of all data'),
   store: storeConfig,
   auth: authConfig,
   tls: tlsConfig,

@@ -54,7 +54,7 @@ const formatVersion = 1;
 export async function createSignaldb({ config, ...common }: SignaldbDeps): Promise<Signaldb> {
   const opened = createShutdown({ logger: common.logger });
   try {
-    const folder = opened.add('data folder', openDataFolder({ dir: config.dataDir, formatVersion }));
+    const folder = opened.add('data directory', openDataFolder({ dir: config.dataDir, formatVersion }));
     const { tls } = opened.add('certificates', watchTls({ ...common, files: config.tls }));
     const { auth } = config;
     const clusterKey = new ClusterKey(auth.clusterKey ?? (auth.file ? ownClusterKey(folder.dir) : undefined));

@@ -32,7 +32,7 @@ export const deleteTenant = defineCommand({
       await withCluster(config, async (plane, catalog) => {
         await checkClusterStore(store, catalog);
         const found = (await catalog.namespaceExists(tenant)) ? await catalog.listTables(tenant) : [];
-        const loss = `This deletes the tenant "${tenant}" for good: ${found.length} tables and everything in the folder ${store.uri(tenant)}.`;
+        const loss = `This deletes the tenant "${tenant}" for good: ${found.length} tables and everything in the directory ${store.uri(tenant)}.`;
         if (!config.yes && !(await isConfirmed(`${loss} Delete it? [y/N] `)))
           throw new Error(`${loss} Nothing was changed. Add --yes to confirm.`);
         await deletePipelines(plane, tenant);

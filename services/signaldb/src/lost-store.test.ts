@@ -27,7 +27,7 @@ async function storeSpan({ acceptor, flowctl }: Signaldb): Promise<void> {
   while (!(await (await fetch(table)).text()).includes('"total-records":"1"')) await sleep(20);
 }
 
-it('no public endpoint says where the folder of the object store was', async () => {
+it('no public endpoint says where the directory of the object store was', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-lost-store-'));
   const signaldb = await createSignaldb({
     config: loadConfig(signaldbConfig, {

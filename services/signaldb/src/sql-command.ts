@@ -52,7 +52,7 @@ export const sql = defineCommand({
       else await pipeline(response.body!, process.stdout, { end: false });
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code === 'EPIPE') return;
-      throw new Error('The answer ended before its last row. The log output of the router may say why.', { cause });
+      throw new Error('The response ended before its last row. The log output of the router may say why.', { cause });
     }
   },
 });

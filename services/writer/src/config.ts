@@ -106,7 +106,7 @@ export const writerConfig = defineConfig({
     'Memory in which rows are kept after they are in a hot file, for queries that use them, in bytes. Default: a part of memory.bytesMax, up to 64MiB',
   ),
   keyIndexBytesMax: fromBudget().describe(
-    'Memory for the keys of primary-key tables, in bytes. Keys beyond it are kept in files in the data folder. Default: a part of memory.bytesMax, from 128MiB to 256MiB',
+    'Memory for the keys of primary-key tables, in bytes. Keys beyond it are kept in files in the data directory. Default: a part of memory.bytesMax, from 128MiB to 256MiB',
   ),
   hotFileGraceMs: milliseconds()
     .default(60_000)
@@ -175,7 +175,7 @@ export const writerConfig = defineConfig({
   orphanIntervalMs: milliseconds()
     .default(86_400_000)
     .describe(
-      'How often a table’s folder is searched for files that it doesn’t refer to, in milliseconds. 0 turns it off',
+      'How often a table’s directory is searched for files that it doesn’t refer to, in milliseconds. 0 turns it off',
     ),
   compactFilesMin: z
     .number()

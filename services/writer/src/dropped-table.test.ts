@@ -121,7 +121,7 @@ describe('rows of a table that was dropped', () => {
   });
 });
 
-it('new rows of a signal whose table was dropped can be read again after the object store was away', async () => {
+it('new rows of a signal whose table was dropped can be read again after the object store was unavailable', async () => {
   const seldom = { cutIntervalMs: 100_000, commitIntervalMs: 100_000, barrierTimeoutMs: 10_000 };
   const { client, writer } = await harness.start(seldom);
   const stream = openStream(client, { logId: 'a', epoch: 1 });

@@ -181,7 +181,7 @@ describe('a table that can not be reached', () => {
     const catalog = withTrouble(async (_call, table) => {
       if (table !== 'away') return;
       failed.resolve();
-      throw Object.assign(new Error('no answer'), { name: 'TimeoutError' });
+      throw Object.assign(new Error('no response'), { name: 'TimeoutError' });
     });
     const { client } = await harness.start({ memoryBytesMax: 400_000 }, { catalog });
     const stream = openStream(client, { logId: 'a', epoch: 1 });

@@ -9,7 +9,7 @@ await runService({
   description: 'turns the acceptors’ write-ahead logs into Parquet files and commits them to Iceberg tables',
   config: defineConfig({
     ...clusterConfig,
-    dataDir: path().default('./data/writer').describe('Folder of hot files'),
+    dataDir: path().default('./data/writer').describe('Directory of hot files'),
     store: storeConfig,
     writer: writerConfig,
   }),

@@ -5,7 +5,7 @@ const dayMs = 86_400_000;
 
 describe('rules', () => {
   it.each(['30d', 'acme=30d', '*/logs', '*/logs=', '=30d', '/logs=30d', '*=30d,', '*=30d;acme/*=1d'])(
-    'refuses "%s"',
+    'rejects "%s"',
     (text) => {
       expect(() => parseRetentionRules(text)).toThrow(RangeError);
     },

@@ -89,7 +89,7 @@ async function answerOf(
     } catch (error) {
       const { message } = error as Error;
       if (performance.now() > deadline) throw error;
-      if (message !== last) log(`${clock()} no answer: ${message}`);
+      if (message !== last) log(`${clock()} no response: ${message}`);
       last = message;
     }
   }

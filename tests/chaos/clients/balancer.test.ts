@@ -25,7 +25,7 @@ async function serverThatSays(name: string, stays = false): Promise<Address> {
 
 const ask = () => text(connect(balancer!.port, '127.0.0.1'));
 
-it('takes turns, and passes over servers that are away', async () => {
+it('takes turns, and passes over servers that are unavailable', async () => {
   const [a, b, away] = [await serverThatSays('a'), await serverThatSays('b'), await serverThatSays('away')];
   await new Promise((resolve) => servers.pop()!.close(resolve));
   let list = [a, b];

@@ -22,7 +22,7 @@ it.each([Status.UNAVAILABLE, Status.DEADLINE_EXCEEDED, Status.RESOURCE_EXHAUSTED
   },
 );
 
-it('gives up what the server refuses for good', async () => {
+it('gives up what the server rejects for good', async () => {
   const full: Attempt = { isAcknowledged: false, status: Status.RESOURCE_EXHAUSTED };
   expect(await send(full, acknowledged)).toEqual({ attempts: 1, isAcknowledged: false });
   expect(await send(failed(Status.INVALID_ARGUMENT))).toEqual({ attempts: 1, isAcknowledged: false });

@@ -47,13 +47,13 @@ export const kindsOfFaults = {
     weight: 2,
     targets: [...expendable, 'router'],
     isAlwaysSingle: true,
-    description: 'SIGTERM for good, and a new process with an empty data folder',
+    description: 'SIGTERM for good, and a new process with an empty data directory',
   },
   lose: {
     weight: 2,
     targets: expendable,
     isAlwaysSingle: true,
-    description: 'SIGKILL for good, its data folder deleted, and a new process with an empty one',
+    description: 'SIGKILL for good, its data directory deleted, and a new process with an empty one',
   },
   disks: {
     weight: 2,
@@ -62,13 +62,13 @@ export const kindsOfFaults = {
     // The lease of the acceptor, the recovery from a copy, and the start of a writer.
     moreOutageMs: 20_000,
     description:
-      'SIGKILL of an acceptor and a writer at once and for good, their data folders deleted, and two new ones',
+      'SIGKILL of an acceptor and a writer at once and for good, their data directories deleted, and two new ones',
   },
   restore: {
     weight: 2,
     targets: expendable,
     isAlwaysSingle: true,
-    description: 'the data folder is set back to a copy that is some seconds old',
+    description: 'the data directory is set back to a copy that is some seconds old',
   },
   power: {
     weight: 3,

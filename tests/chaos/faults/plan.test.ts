@@ -13,7 +13,7 @@ it('plans the same for the same seed', () => {
   expect(firstOf(50, 8)).not.toEqual(firstOf(50, 7));
 });
 
-it('has every kind and target in a long plan, and loses only folders that others have a copy of', () => {
+it('has every kind and target in a long plan, and loses only directories that others have a copy of', () => {
   const plan = firstOf(300, 7);
   expect(new Set(plan.map(({ kind }) => kind))).toEqual(new Set(faultKinds));
   expect(new Set(plan.map(({ target }) => target))).toEqual(new Set(targets));
@@ -21,7 +21,7 @@ it('has every kind and target in a long plan, and loses only folders that others
   expect(lost.every(({ target, isSingle }) => target !== 'flowctl' && isSingle)).toBe(true);
 });
 
-it('does only what was asked for, and refuses what is impossible', () => {
+it('does only what was asked for, and rejects what is impossible', () => {
   expect(new Set(firstOf(50, 1, ['cut', 'kill']).map(({ kind }) => kind))).toEqual(new Set(['cut', 'kill']));
   expect(() => planFaults({ seed: 1, kinds: ['lose'], targets: ['flowctl'] }).next()).toThrow(/lose/);
 });

@@ -87,7 +87,7 @@ export async function tryMode(name: string, mode: Mode, options: TryOptions): Pr
     await showsStatus();
   }
   if (trials.includes('store')) {
-    await underLoad('the object store is away for a while', () => stopStore(release, mode, load));
+    await underLoad('the object store is unavailable for a while', () => stopStore(release, mode, load));
     await showsStatus();
   }
   if (trials.includes('rollback'))

@@ -104,7 +104,7 @@ async function listen(onSocket: (socket: Socket) => void): Promise<{ port: numbe
 
 async function expectUnavailable(what: string, call: Promise<unknown>): Promise<void> {
   const code = await call.then(
-    () => 'an answer',
+    () => 'a response',
     (error: GrpcError) => error.code,
   );
   expectEqual(`status of a call to ${what}`, code, Status.UNAVAILABLE);

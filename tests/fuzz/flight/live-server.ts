@@ -92,7 +92,7 @@ export class LiveServer {
     const headers = { ':path': DO_PUT, ':method': 'POST', te: 'trailers', 'content-type': 'application/grpc' };
     const stream = session.request(headers);
     const answered = new Promise<string>((resolve, reject) => {
-      const timer = setTimeout(() => reject(new Error(`no answer in ${CALL_MS_MAX} ms`)), CALL_MS_MAX);
+      const timer = setTimeout(() => reject(new Error(`no response in ${CALL_MS_MAX} ms`)), CALL_MS_MAX);
       let status = '';
       stream.on('trailers', (trailers) => {
         status = String(trailers['grpc-status']);

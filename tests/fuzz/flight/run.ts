@@ -24,7 +24,7 @@ export function fuzzFlight(options: FuzzOptions): void {
       case 'progress': {
         const { tried, refused, slowestMs, memory } = report;
         console.log(
-          `${tried} of ${options.cases} streams, ${Math.round(tried / seconds)} a second, ${Math.round((100 * refused) / tried)} % refused, ` +
+          `${tried} of ${options.cases} streams, ${Math.round(tried / seconds)} a second, ${Math.round((100 * refused) / tried)} % rejected, ` +
             `slowest ${slowestMs.toFixed(0)} ms, ${Math.round(memory / 2 ** 20)} MiB resident`,
         );
         break;
@@ -40,7 +40,7 @@ export function fuzzFlight(options: FuzzOptions): void {
       }
       case 'done':
         console.log(
-          `${report.tried} mutated streams in ${seconds.toFixed(0)} s: ${report.refused} refused, ${report.tried - report.refused} decoded; ` +
+          `${report.tried} mutated streams in ${seconds.toFixed(0)} s: ${report.refused} rejected, ${report.tried - report.refused} decoded; ` +
             `${report.calls} of them to a live server, whose stream beside went on (${report.echoes} echoes). Nothing found.`,
         );
     }

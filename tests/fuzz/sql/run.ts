@@ -26,7 +26,7 @@ export function fuzzSql(options: FuzzOptions): void {
     const { kind, tried, refused } = report;
     const seconds = ((performance.now() - began) / 1000).toFixed(0);
     const end = kind === 'done' ? '. Nothing found.' : '';
-    console.log(`${tried} of ${options.cases} texts in ${seconds} s, ${refused} refused${end}`);
+    console.log(`${tried} of ${options.cases} texts in ${seconds} s, ${refused} rejected${end}`);
   });
   worker.on('error', (error) => {
     console.error(`FOUND: the thread failed at case ${new Int32Array(current)[0]}`, error);

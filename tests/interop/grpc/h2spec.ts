@@ -13,18 +13,18 @@ const knownDeviations: Readonly<Record<string, string>> = {
     'nghttp2 ignores frames of streams that it has forgotten',
   'closed: Sends a HEADERS frame after sending RST_STREAM frame':
     'nghttp2 ignores frames of streams that it has forgotten',
-  'half closed (remote): Sends a DATA frame': 'nghttp2 ignores it where the answer has ended the stream by then',
+  'half closed (remote): Sends a DATA frame': 'nghttp2 ignores it where the response has ended the stream by then',
   // It sends the same frames as the previous case.
   'Sends a DATA frame on the stream that is not in "open" or "half-closed (local)" state':
-    'nghttp2 ignores it where the answer has ended the stream by then',
-  'half closed (remote): Sends a HEADERS frame': 'nghttp2 ignores it where the answer has ended the stream by then',
+    'nghttp2 ignores it where the response has ended the stream by then',
+  'half closed (remote): Sends a HEADERS frame': 'nghttp2 ignores it where the response has ended the stream by then',
   'closed: Sends a DATA frame': 'nghttp2 ignores frames of streams that it has forgotten',
   'closed: Sends a HEADERS frame': 'nghttp2 ignores frames of streams that it has forgotten',
   'Sends stream identifier that is numerically smaller than previous': 'nghttp2 ignores such a stream',
   'Sends PRIORITY frame that depend on itself': 'RFC 9113 has no priorities any more; nghttp2 ignores the frame',
   'Sends HEADERS frame that depend on itself': 'RFC 9113 has no priorities any more; nghttp2 ignores the field',
   'Sends a PRIORITY frame with 0x0 stream identifier': 'RFC 9113 has no priorities any more; nghttp2 ignores the frame',
-  'Sends a PING frame with ACK': 'Node closes the connection at an answer to no ping',
+  'Sends a PING frame with ACK': 'Node closes the connection at a response to no ping',
   'Sends multiple WINDOW_UPDATE frames increasing the flow control window to above 2^31-1':
     'Node closes the connection with another error code, also in a plain server of node:http2',
   'Sends multiple WINDOW_UPDATE frames increasing the flow control window to above 2^31-1 on a stream':

@@ -20,7 +20,7 @@ export async function checkWhatItWrites(implementation: Implementation, { log }:
   for (const stream of streams) checkForeignStream(stream);
   const refused = streams.filter((stream) => stream.refused);
   log(
-    `${streams.length} streams of ${implementation.name} decoded as meant, ${refused.length} of them refused by type`,
+    `${streams.length} streams of ${implementation.name} decoded as meant, ${refused.length} of them rejected by type`,
   );
 }
 

@@ -26,7 +26,7 @@ const jars = [
  */
 const differences: Readonly<Record<string, readonly string[]>> = {
   'tables have format version 2 or 3': ['createTableTransaction[1]', 'replaceTableTransaction[1]'],
-  'files stay in the folder of their namespace': [
+  'files stay in the directory of their namespace': [
     'createAndReplaceViewWithLocation',
     'createViewWithCustomMetadataLocation',
     'updateViewLocation',

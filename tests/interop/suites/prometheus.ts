@@ -12,7 +12,9 @@ import type { SuiteContext } from '../suite.ts';
  * from both. `REMOTE_WRITE=2` uses version 2.0, which needs Prometheus 3.
  */
 export const name = 'prometheus';
-export const needs = { PROMETHEUS: 'the program prometheus, version 2.42 or later, with promtool in the same folder' };
+export const needs = {
+  PROMETHEUS: 'the program prometheus, version 2.42 or later, with promtool in the same directory',
+};
 
 const kills = 3;
 

@@ -11,7 +11,7 @@ import type { SuiteContext } from '../suite.ts';
 
 /** Runs Prometheus' own test scripts through remote write and the HTTP API. */
 export const name = 'promql-scripts';
-export const needs = { PROMQL_SCRIPTS: 'the folder promql/promqltest/testdata of Prometheus 3' };
+export const needs = { PROMQL_SCRIPTS: 'the directory promql/promqltest/testdata of Prometheus 3' };
 
 /** The evals that need `promql-delayed-name-removal` or `use-start-timestamps`. Their queries are valid without these flags. */
 const withFlags: Readonly<Record<string, RegExp>> = {

@@ -35,6 +35,6 @@ export async function orError(ask: () => Promise<string | undefined>): Promise<s
   try {
     return await ask();
   } catch (error) {
-    return `refused: ${(error as Error).message}`;
+    return `rejected: ${(error as Error).message}`;
   }
 }

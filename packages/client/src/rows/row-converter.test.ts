@@ -3,7 +3,7 @@ import { Field, Schema, Utf8 } from 'apache-arrow';
 import type { TableDescription } from '../tables.ts';
 import { rowConverter } from './row-converter.ts';
 
-it('the columns of the table are asked for once, and again after rows were refused or have others', async () => {
+it('the columns of the table are asked for once, and again after rows were rejected or have others', async () => {
   const columns = ['a'];
   let schemaId = 0;
   const describe = async () => {

@@ -122,7 +122,7 @@ describe('values of a row', () => {
     [new List(field('item', new Int64())), 'text'],
     [point, [1, 2]],
     [point, { x: 'a' }],
-  ])('are refused if they have no exact form: %s from %p', (type, value) => {
+  ])('are rejected if they have no exact form: %s from %p', (type, value) => {
     expect(() => written(type, [null, value])).toThrow(/^column "v(\.\w+)?" has the type .*, which can't hold /);
   });
 });
@@ -144,7 +144,7 @@ describe('rows', () => {
     ]);
   });
 
-  it('with other properties are refused', () => {
+  it('with other properties are rejected', () => {
     expect(() => batchOfRows([{ id: 1 }, { id: 2, nmae: 'ada' }], users)).toThrow(
       'row 2 has "nmae", but the table "users" has only the columns id, name, _op',
     );

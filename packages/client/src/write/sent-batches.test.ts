@@ -65,6 +65,6 @@ describe('acknowledgements', () => {
 
   it('for nothing are an error of the server', () => {
     const { acknowledge } = sending(0, 'disk');
-    expect(() => acknowledge(1, 'memory')).toThrow('no batch waits for an answer');
+    expect(() => acknowledge(1, 'memory')).toThrow('no batch waits for a response');
   });
 });

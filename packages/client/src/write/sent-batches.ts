@@ -51,7 +51,7 @@ export class SentBatches {
   #accept(lsn: number): void {
     const accepted = this.#unanswered.shift();
     if (!accepted)
-      throw new GrpcError(Status.INTERNAL, `LSN ${lsn} was acknowledged, but no batch waits for an answer`);
+      throw new GrpcError(Status.INTERNAL, `LSN ${lsn} was acknowledged, but no batch waits for a response`);
     accepted.lsn = lsn;
     // A write that the server knew already has the LSN of the first time.
     for (const { batches } of this.#waiting)

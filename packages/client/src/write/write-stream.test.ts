@@ -83,7 +83,7 @@ describe('a write stream', () => {
     expect(errors).toHaveLength(server.connections.length - 1);
   });
 
-  it('fails the batch that is refused, and writes the others', async () => {
+  it('fails the batch that is rejected, and writes the others', async () => {
     server.onBatch = (n) => {
       if (n === 3) throw new GrpcError(Status.INVALID_ARGUMENT, 'no threes');
     };
@@ -117,7 +117,7 @@ describe('a write stream', () => {
     expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
   });
 
-  it('fails a write that a proxy refuses as too large', async () => {
+  it('fails a write that a proxy rejects as too large', async () => {
     const proxy = http2.createServer();
     proxy.on('stream', (stream) => {
       stream.on('error', () => {});
@@ -187,7 +187,7 @@ describe('a write stream', () => {
     expect(server.connections.map(({ length }) => length)).toEqual([2, 1]);
   });
 
-  it('waits for a server that is away when the columns of the table are needed, and no longer than it was told', async () => {
+  it('waits for a server that is unavailable when the columns of the table are needed, and no longer than it was told', async () => {
     let attempts = 0;
     const convert = async (batch: RecordBatch) => {
       if (++attempts < 3) throw gone();

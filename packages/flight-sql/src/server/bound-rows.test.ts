@@ -62,7 +62,7 @@ describe('small messages that stand for large parameters', () => {
     ['a dictionary in a struct', (rows) => inStruct(repeated(text, rows))],
     ['views that share bytes', views],
     ['nulls', (rows) => new Data(new Null(), 0, rows * 500, rows * 500)],
-  ])('are refused: %s', async (_name, columnOf) => {
+  ])('are rejected: %s', async (_name, columnOf) => {
     await expect(bind(columnOf(10))).resolves.toHaveLength(1);
     await expect(bind(columnOf(1000))).rejects.toThrow('at most 1048576 bytes of parameters can be bound at once');
   });

@@ -125,7 +125,7 @@ describe.each<TransportName>(['inproc', 'grpc'])('over %s', (transport) => {
     ['RenewFlightEndpoint', [0x0a, 0x7f], "can't be decoded"],
     ['RenewFlightEndpoint', [], 'needs the endpoint'],
     ['SetSessionOptions', [0x0a, 0x05, 1], "can't be decoded"],
-  ])('%s with a body of %j is refused', async (type, body, message) => {
+  ])('%s with a body of %j is rejected', async (type, body, message) => {
     const client = await connect({
       cancel: async () => 'CANCELLED',
       renew: async (given) => given,
@@ -137,7 +137,7 @@ describe.each<TransportName>(['inproc', 'grpc'])('over %s', (transport) => {
     });
   });
 
-  it('an answer that is none is told', async () => {
+  it('a response that is none is told', async () => {
     endpoint = await openEndpoint(transport, {
       async *doAction({ type }) {
         if (type === 'CancelFlightInfo') yield Buffer.from([0xff]);

@@ -114,7 +114,7 @@ describe.each<TransportName>(['inproc', 'grpc'])('over %s', (transport) => {
     ['no colon', { authorization: `Basic ${base64('ada')}` }, "isn't user:password"],
     ['an unknown scheme', { authorization: 'Digest x' }, "doesn't begin with Basic, Bearer or ApiKey"],
     ['no token after the scheme', { authorization: 'Bearer' }, 'followed by no token'],
-  ])('%s is refused by every call, which says what to send', async (_, metadata, message) => {
+  ])('%s is rejected by every call, which says what to send', async (_, metadata, message) => {
     const client = await connect(withAuthentication(service, authenticator));
     const options = { metadata: metadata as Record<string, string> };
     const descriptor = { path: ['x'] };

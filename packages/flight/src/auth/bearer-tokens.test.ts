@@ -26,7 +26,7 @@ describe('bearer tokens', () => {
     expect(await old.bearer((await changed.issue({ name: 'x' })).token, context)).toBeUndefined();
   });
 
-  it('that were changed anywhere are refused', async () => {
+  it('that were changed anywhere are rejected', async () => {
     const tokens = createBearerTokens({ key });
     const { token } = await tokens.issue({ name: 'ada' });
     for (let i = 0; i < token.length; i++) {

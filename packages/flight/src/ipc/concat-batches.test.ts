@@ -75,7 +75,7 @@ describe('concatBatches', () => {
     }
   });
 
-  it('refuses what it can’t join, by its type', () => {
+  it('rejects what it can’t join, by its type', () => {
     const dictionary = vectorFromArray(['a', 'b']);
     const other = vectorFromArray(['c']);
     const schema = new Schema([new Field('v', dictionary.type, true)]);

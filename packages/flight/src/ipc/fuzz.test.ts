@@ -7,7 +7,7 @@ import { tryStream } from '../testing/try-stream.ts';
 const seed = Number(process.env.SEED ?? 1);
 const ROUNDS = Number(process.env.ROUNDS ?? 4000);
 
-it(`mutated streams are decoded or refused, and what was decoded can be encoded (SEED=${seed})`, () => {
+it(`mutated streams are decoded or rejected, and what was decoded can be encoded (SEED=${seed})`, () => {
   const random = randomFrom(seed);
   const corpus = streamCorpus(random, 100);
   const any = () => corpus[random(corpus.length)]!;

@@ -451,7 +451,7 @@ const cases: [what: string, message: string | RegExp, column: Column][] = [
 ];
 
 describe('a batch with', () => {
-  it.each(cases)('%s is refused', (_, message, column) => {
+  it.each(cases)('%s is rejected', (_, message, column) => {
     expect(() => decode(column)).toThrow(IpcError);
     expect(() => decode(column)).toThrow(message);
   });
@@ -563,26 +563,26 @@ describe('a stream', () => {
 });
 
 describe('a schema', () => {
-  it('with a header over the limit is refused', () => {
+  it('with a header over the limit is rejected', () => {
     const header = writeSchema(new Schema([new Field('x'.repeat(1000), new Int32(), true)]));
     expect(() => new IpcDecoder({ headerBytesMax: 1000 }).decode(header, none)).toThrow(
       /header of \d+ bytes is over 1000/,
     );
   });
 
-  it('with a name that is no text is refused', () => {
+  it('with a name that is no text is rejected', () => {
     const header = writeSchema(new Schema([new Field('name', new Int32(), true)])).slice();
     header[Buffer.from(header).indexOf('name')] = 0xff;
     expect(() => new IpcDecoder().decode(header, none)).toThrow('is not UTF-8');
   });
 
-  it('with endless names is refused in few words', () => {
+  it('with endless names is rejected in few words', () => {
     const name = 'endless'.repeat(100_000);
     const type = new DenseUnion([0, 0], [new Field('a', new Int32(), true), new Field('b', new Int32(), true)]);
     const header = writeSchema(new Schema([new Field(name, type, true)]));
     try {
       new IpcDecoder().decode(header, none);
-      throw new Error('not refused');
+      throw new Error('not rejected');
     } catch (error) {
       expect((error as Error).message).toMatch(
         /^INVALID_ARGUMENT: field "endlessendless.*…": a union needs one type id/,
@@ -591,17 +591,17 @@ describe('a schema', () => {
     }
   });
 
-  it('of big-endian data is refused', () => {
+  it('of big-endian data is rejected', () => {
     expect(() => new IpcDecoder().decode(bigEndianSchema(), none)).toThrow('the data is big-endian');
   });
 
-  it.each([0, 1, 2, 5, -1])('of metadata version %i is refused', (version) => {
+  it.each([0, 1, 2, 5, -1])('of metadata version %i is rejected', (version) => {
     const message = bigEndianSchema();
     new DataView(message.buffer).setInt16(32, version, true);
     expect(() => new IpcDecoder().decode(message, none)).toThrow(/metadata version/);
   });
 
-  it('of too many fields, or nested too deeply, is refused', () => {
+  it('of too many fields, or nested too deeply, is rejected', () => {
     const wide = new Schema(Array.from({ length: 101 }, (_, i) => new Field(`f${i}`, new Int32(), true)));
     expect(() => new IpcDecoder({ fieldsMax: 100 }).decode(writeSchema(wide), none)).toThrow('more than 100 fields');
     let type: DataType = new Int32();

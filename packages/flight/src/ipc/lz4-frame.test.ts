@@ -21,13 +21,13 @@ describe('LZ4 frames', () => {
     expect(lz4Compress(text(100_000, 20)).length).toBeLessThan(1000);
   });
 
-  it('of another length than announced are refused', () => {
+  it('of another length than announced are rejected', () => {
     const compressed = lz4Compress(text(1000, 3));
     expect(() => lz4Decompress(compressed, 999)).toThrow('has more than the 999 bytes announced');
     expect(() => lz4Decompress(compressed, 1001)).toThrow('has 1000 bytes, but 1001 were announced');
   });
 
-  it('cut at any byte are refused', () => {
+  it('cut at any byte are rejected', () => {
     const compressed = lz4Compress(text(300, 50));
     for (let length = 0; length < compressed.length; length++) {
       expect(() => lz4Decompress(compressed.subarray(0, length), 300)).toThrow('LZ4');

@@ -42,7 +42,7 @@ it('loses no call when the server closes connections by age', async () => {
   await server.close({ graceMs: 0 });
 });
 
-it('makes a refused call again with all that it had sent, and gives up after a few times', async () => {
+it('makes a rejected call again with all that it had sent, and gives up after a few times', async () => {
   let refusals = 2;
   const bodies: number[] = [];
   const server = http2.createServer();

@@ -60,7 +60,7 @@ it('garbage ends its call with INVALID_ARGUMENT that says what is wrong', async 
   expect(await put(Buffer.from([0x12, 3, 1, 2, 3]))).toBe('3 flatbuffer: 3 bytes are too few for a message');
 });
 
-it('any mutation is refused or taken, and others are served as ever', async () => {
+it('any mutation is rejected or taken, and others are served as ever', async () => {
   const random = randomFrom(7);
   const [schema, batch] = encoded() as [Buffer, Buffer];
   const client = connectFlight(location);
@@ -73,7 +73,7 @@ it('any mutation is refused or taken, and others are served as ever', async () =
   await client.close();
 });
 
-it('a refusal of endless names fits into a header, and the connection lives', async () => {
+it('a rejection of endless names fits into a header, and the connection lives', async () => {
   const name = '☃'.repeat(300_000);
   const members = [new Field('a', new Int32(), true), new Field('b', new Int32(), true)];
   const schema = new Schema([new Field(name, new DenseUnion([0, 0], members), true)]);

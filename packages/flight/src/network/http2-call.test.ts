@@ -105,7 +105,7 @@ describe('what a server may do to a stream', () => {
       Status.NOT_FOUND,
       /^no täble %zz$/,
     ],
-    ['refuse it', (s) => s.close(http2.constants.NGHTTP2_REFUSED_STREAM), Status.UNAVAILABLE, /code 7/],
+    ['reject it', (s) => s.close(http2.constants.NGHTTP2_REFUSED_STREAM), Status.UNAVAILABLE, /code 7/],
     ['cancel it', (s) => s.close(http2.constants.NGHTTP2_CANCEL), Status.CANCELLED, /code 8/],
     ['calm it', (s) => s.close(http2.constants.NGHTTP2_ENHANCE_YOUR_CALM), Status.RESOURCE_EXHAUSTED, /code 11/],
     ['break the connection', (s) => s.session?.destroy(), Status.UNAVAILABLE, /lost/],

@@ -280,7 +280,7 @@ function refusal(headers: IncomingHttpHeaders): GrpcError | undefined {
   if (type.startsWith('application/grpc')) return undefined;
   return new GrpcError(
     Status.UNKNOWN,
-    `The server doesn't speak gRPC: its answer has ${type ? `the content type ${type}` : 'no content type'}`,
+    `The server doesn't speak gRPC: its response has ${type ? `the content type ${type}` : 'no content type'}`,
   );
 }
 

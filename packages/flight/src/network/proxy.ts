@@ -70,7 +70,7 @@ export class ProxyTunnel extends Duplex {
       const status = this.#answer.toString('latin1', 0, 12);
       if (end < 0 && this.#answer.length <= answerBytesMax) return;
       if (end < 0 || !/^HTTP\/1\.[01] 2/.test(status)) {
-        this.destroy(new Error(`The proxy refused the connection: ${status || 'no answer'}`));
+        this.destroy(new Error(`The proxy refused the connection: ${status || 'no response'}`));
         return;
       }
       chunk = this.#answer.subarray(end + 4);

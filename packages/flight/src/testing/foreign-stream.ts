@@ -45,9 +45,9 @@ function checkRefused(bytes: Uint8Array, words: string, name: string): void {
     decodeIpcStream(bytes);
   } catch (error) {
     if (error instanceof IpcError && error.message.includes(words)) return;
-    throw new Error(`${name}: not refused because of ${words}`, { cause: error });
+    throw new Error(`${name}: not rejected because of ${words}`, { cause: error });
   }
-  throw new Error(`${name}: decoded, although it must be refused because of ${words}`);
+  throw new Error(`${name}: decoded, although it must be rejected because of ${words}`);
 }
 
 /** A copy that begins `by` bytes after a multiple of 8. */

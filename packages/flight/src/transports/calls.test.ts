@@ -113,7 +113,7 @@ overEachTransport((connect, transport) => {
       for (const [, call] of calls) await expect(call()).rejects.toMatchObject({ code: Status.UNIMPLEMENTED });
     });
 
-    it('begins whether its answer is read or not', async () => {
+    it('begins whether its response is read or not', async () => {
       const { open, opened } = gate();
       const client = await connect({
         async *doAction() {

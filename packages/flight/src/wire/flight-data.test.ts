@@ -84,7 +84,7 @@ describe('FlightData', () => {
     ['of a group', [0x0b]],
     ['cut in a fixed number', [0x29, 1, 2]],
   ];
-  it.each(broken)('%s is refused', (_, wire) => {
+  it.each(broken)('%s is rejected', (_, wire) => {
     expect(() => decodeFlightData(Uint8Array.from(wire))).toThrow('INVALID_ARGUMENT: a FlightData message');
   });
 });

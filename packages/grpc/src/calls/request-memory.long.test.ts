@@ -57,7 +57,7 @@ async function startOther(): Promise<TestServer> {
 describe('interceptors', () => {
   const refuse = () => new GrpcError(Status.UNAUTHENTICATED, 'who are you?');
 
-  it.each([bytesService.unary, bytesService.upload])('refuse before a message has come: $path', async ({ path }) => {
+  it.each([bytesService.unary, bytesService.upload])('reject before a message has come: $path', async ({ path }) => {
     for (const interceptor of [() => Promise.reject(refuse()), () => void fail(refuse())]) {
       test = await startServer({}, { interceptors: [interceptor] });
       const answer = await rawCall(test.port, [], { ':path': path }, { end: false });
@@ -151,7 +151,7 @@ describe('a request that stops arriving', () => {
   });
 });
 
-it('a client that doesn’t read its answers may take its time', async () => {
+it('a client that doesn’t read its responses may take its time', async () => {
   test = await startServer({}, { limits: { requestStallMsMax: 50 } });
   const large = frame(Buffer.alloc(3_000_000));
   const chat = connect().request({

@@ -123,7 +123,7 @@ it('ignores an unknown client that begins and cancels too many requests at once'
   for (const socket of sockets) socket.destroy();
 });
 
-it('refuses only those requests above the limit that a client begins before it knows the limit', async () => {
+it('rejects only those requests above the limit that a client begins before it knows the limit', async () => {
   const test = await startServer({}, { limits: { unknownClientStreamsMax: 100 } });
   const session = http2.connect(`http://127.0.0.1:${test.port}`, { peerMaxConcurrentStreams: 1000 });
   stop = () => {

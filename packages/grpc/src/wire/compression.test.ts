@@ -48,7 +48,7 @@ describe('Decompressor', () => {
     }
   });
 
-  it('refuses what is no gzip, and a part of it', async () => {
+  it('rejects what is no gzip, and a part of it', async () => {
     const decompressor = new Decompressor(1 << 30);
     const packed = zlib.gzipSync(noise);
     for (const broken of [

@@ -114,7 +114,7 @@ describe('MessageDecoder', () => {
     expect(received.equals(large)).toBe(true);
   });
 
-  it('takes a message as large as the limit, and refuses one more byte before its body comes', () => {
+  it('takes a message as large as the limit, and rejects one more byte before its body comes', () => {
     expect(decode([frame('12345')], 5).messages).toHaveLength(1);
     const refused = thrownBy(() => decode([frame('123456').subarray(0, 5)], 5));
     expect(refused).toMatchObject({ code: Status.RESOURCE_EXHAUSTED });
@@ -128,7 +128,7 @@ describe('MessageDecoder', () => {
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(60 << 20);
   });
 
-  it.each([2, 3, 0x47, 0xff])('refuses the flag %i', (flag) => {
+  it.each([2, 3, 0x47, 0xff])('rejects the flag %i', (flag) => {
     expect(thrownBy(() => decode([frame('x', flag)]))).toMatchObject({ code: Status.INTERNAL });
   });
 });

@@ -85,7 +85,7 @@ describe('Metadata', () => {
     ['a-bin', 'text'],
     ['a', new Uint8Array(1)],
     ['a', 7 as unknown as string],
-  ])('refuses %j with %j', (key, value) => {
+  ])('rejects %j with %j', (key, value) => {
     expect(() => new Metadata().set(key, value)).toThrow(TypeError);
     expect(() => new Metadata().append(key, value)).toThrow(TypeError);
   });

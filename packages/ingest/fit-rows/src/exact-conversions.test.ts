@@ -79,7 +79,7 @@ describe('a value of another type', () => {
     [cents, -5, new Int32(), '-0.05 in row 0'],
     [new Decimal(0, 38, 128), 2n ** 53n + 1n, new Float64(), 'doesn’t fit Float64'],
     [new TimestampMicrosecond(), dayUs + 1n, new DateDay(), 'is no whole day'],
-  ])('is refused if it would change: %s %s as %s', (from, value, to, message) => {
+  ])('is rejected if it would change: %s %s as %s', (from, value, to, message) => {
     expect(() => convert(columnOf(from, value), to)).toThrow(message);
   });
 

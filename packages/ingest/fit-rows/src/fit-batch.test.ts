@@ -112,7 +112,7 @@ describe('fitBatch', () => {
       [{ x: 1 }],
       new Struct([new Field('y', new Int32())]),
     ],
-  ])('refuses %s', (_name, from, values, to) => {
+  ])('rejects %s', (_name, from, values, to) => {
     expect(() => fitBatch(one(from, values), plain(new Field('c', to, true)))).toThrow(
       /^column "c" is .*, the table has/,
     );
@@ -137,7 +137,7 @@ describe('fitBatch', () => {
     expect([...new Vector([fitted.data.children[2]!])]).toEqual([null, null]);
   });
 
-  it('refuses names that are there twice', () => {
+  it('rejects names that are there twice', () => {
     const data = vectorFromArray([1], new Int32()).data[0]!;
     const fields = [new Field('a', new Int32(), true), new Field('a', new Int32(), true)];
     expect(() => fitBatch(recordBatchOf(new Schema(fields), [data, data], 1), plain(fields[0]!))).toThrow(
@@ -145,7 +145,7 @@ describe('fitBatch', () => {
     );
   });
 
-  it('refuses nulls in a required part of a column, but not in place of the column', () => {
+  it('rejects nulls in a required part of a column, but not in place of the column', () => {
     const required = new List(new Field('element', new Int32(), false));
     const table = plain(new Field('c', required, true));
     expect(() => fitBatch(one(list(new Int32()), [[1], [2, null]]), table)).toThrow(
@@ -154,7 +154,7 @@ describe('fitBatch', () => {
     expect(fitBatch(one(list(new Int32()), [[1], null, []]), table).numRows).toBe(3);
   });
 
-  it('refuses nulls in a required column, also those that a dictionary contains', () => {
+  it('rejects nulls in a required column, also those that a dictionary contains', () => {
     const texts = vectorFromArray(['a', null], new Utf8());
     const type = new Dictionary(new Utf8(), new Int8());
     const data = new Data(type, 0, 2, 0, [undefined, Int8Array.of(0, 1)] as never, [], texts);
@@ -361,7 +361,7 @@ describe('a column as it is stored', () => {
       new FixedSizeList(3, new Field('item', new Int32())),
       /the table has FixedSizeList\[3\]/,
     ],
-  ])('refuses %s, and no rubbish behind nulls', (_name, type, data, table, message) => {
+  ])('rejects %s, and no rubbish behind nulls', (_name, type, data, table, message) => {
     expect(() => storedValues(type, data, tableOf(table))).toThrow(message);
   });
 });
@@ -387,7 +387,7 @@ describe('values that no query could read', () => {
     ['half a character', textOf(0xc3), 'is not UTF-8'],
     ['a surrogate', textOf(0xed, 0xa0, 0x80), 'is not UTF-8'],
     ['a character', textOf(0xc3, 0xa9), undefined],
-  ])('are refused, also in lists: %s', (_, data, message) => {
+  ])('are rejected, also in lists: %s', (_, data, message) => {
     const lists = new Data(list(data.type), 0, 1, 0, [Int32Array.of(0, 1)] as never, [data]);
     const hidden = new Data(list(data.type), 0, 1, 1, [Int32Array.of(0, 1), undefined, Uint8Array.of(0)] as never, [
       data,
@@ -456,7 +456,7 @@ describe('small messages that stand for large columns', () => {
     ['missing columns', nulls, [new Field('c', text, true), ...wide]],
     ['missing columns after one without a type', nulls, [new Field('c', text, true), unknown, ...wide.slice(0, 3)]],
     ['missing fields', nulls, [new Field('c', new Struct(wide), true)]],
-  ])('are refused before memory is allocated: %s', (_name, data, fields) => {
+  ])('are rejected before memory is allocated: %s', (_name, data, fields) => {
     expect(() => fitBatch(batchOf(data), plain(...fields))).toThrow('more than 256 MiB: send fewer at a time');
   });
 

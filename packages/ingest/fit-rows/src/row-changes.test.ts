@@ -77,7 +77,7 @@ describe('rows for a primary-key table', () => {
       undefined,
       'the table has no column "_op": only primary-key tables take changes (create it with "table_type": "primary_key")',
     ],
-  ])('are refused: %s', (_, values, keys, message) => {
+  ])('are rejected: %s', (_, values, keys, message) => {
     expect(() => fitRows(batch(values), { columns, keys })).toThrow(message);
   });
 });

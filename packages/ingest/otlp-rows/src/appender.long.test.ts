@@ -342,7 +342,7 @@ describe('requests', () => {
   it.each([
     ['resource', 1],
     ['scope', 2],
-  ])('are refused if a %s comes in very many pieces', (_, depth) => {
+  ])('are rejected if a %s comes in very many pieces', (_, depth) => {
     const append = (pieces: number) =>
       createSignalAppender({ signal: 'traces' }).append(repeated([0x0a, 0], 2 * pieces, depth), 'protobuf');
     expect(() => append(10_000)).not.toThrow();

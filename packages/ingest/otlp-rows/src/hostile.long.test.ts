@@ -66,14 +66,14 @@ function nested(levels: number, wrap: (inner: Uint8Array) => Uint8Array): Uint8A
 }
 
 describe('bytes that are no OTLP', () => {
-  it.each(signals)('are refused wherever a request of %s is cut', (signal) => {
+  it.each(signals)('are rejected wherever a request of %s is cut', (signal) => {
     for (let seed = 0; seed < 2; seed++) {
       const body = make(signal, new RandomOtlp(seed));
       for (let cut = 0; cut < body.length; cut++) attempt(body.subarray(0, cut), signal);
     }
   });
 
-  it.each(signals)('are refused or taken, but break nothing, when bytes of %s change', (signal) => {
+  it.each(signals)('are rejected or taken, but break nothing, when bytes of %s change', (signal) => {
     for (let seed = 0; seed < 100; seed++) {
       const random = new RandomOtlp(seed);
       const body = Uint8Array.from(make(signal, random));
@@ -91,7 +91,7 @@ describe('bytes that are no OTLP', () => {
     }
   });
 
-  it.each(signals)('are refused when they are noise (%s)', (signal) => {
+  it.each(signals)('are rejected when they are noise (%s)', (signal) => {
     for (let seed = 0; seed < 300; seed++) attempt(new RandomOtlp(seed).id(1 + (seed % 60)), signal);
   });
 
@@ -145,7 +145,7 @@ describe('bytes that are no OTLP', () => {
       `${span}.startTimeUnixNano: the message ends within a 64-bit number (byte 35)`,
     ],
   ];
-  it.each(cases)('are refused with the place of %s', (_, body, fault) => {
+  it.each(cases)('are rejected with the place of %s', (_, body, fault) => {
     expect(attempt(body)).toBe(`INVALID ${fault}`);
   });
 });
@@ -281,7 +281,7 @@ describe('much of something', () => {
     expect(attempt(body)).toMatchObject({ rows: 1 });
   });
 
-  it('refuses a resource that its spans would multiply beyond the limit', () => {
+  it('rejects a resource that its spans would multiply beyond the limit', () => {
     const resource = message(1, message(1, text(1, 'big'), message(2, text(1, 'x'.repeat(1_000_000)))));
     const spans = Buffer.concat(Array.from({ length: 1000 }, () => message(2, IDS)));
     expect(attempt(message(1, resource, message(2, spans)))).toMatch(
@@ -290,13 +290,13 @@ describe('much of something', () => {
     expect(attempt(message(1, resource, message(2, message(2, IDS))))).toMatchObject({ rows: 1 });
   });
 
-  it('refuses a metric whose name its points would multiply beyond the limit', () => {
+  it('rejects a metric whose name its points would multiply beyond the limit', () => {
     const gauge = message(5, Buffer.from('0a00'.repeat(1000), 'hex'));
     const metric = message(2, text(1, 'n'.repeat(1_000_000)), gauge);
     expect(attempt(message(1, message(2, metric)), 'metrics')).toMatch(/^TOO_LARGE/);
   });
 
-  it('refuses more points than the limit has room for', () => {
+  it('rejects more points than the limit has room for', () => {
     const metric = message(2, message(5, Buffer.from('0a00'.repeat(500_000), 'hex')));
     expect(attempt(message(1, message(2, metric)), 'metrics', 2 ** 24)).toMatch(/^TOO_LARGE/);
   });

@@ -165,7 +165,7 @@ describe('OTLP in JSON', () => {
       'resourceMetrics[0].scopeMetrics[0].metrics[0].histogram.dataPoints[0].bucketCounts[1]: "x" is not an integer',
     ],
   ];
-  it.each(faults)('refuses %s, with its place', (_, signal, body, message) => {
+  it.each(faults)('rejects %s, with its place', (_, signal, body, message) => {
     const fault = through(signal, body);
     if (message instanceof RegExp) expect(fault).toMatch(message);
     else expect(fault).toBe(message);

@@ -159,12 +159,12 @@ describe.each([1, 2] as const)('remote write %d.0', (version) => {
     });
   });
 
-  it('refuses the other version', () => {
+  it('rejects the other version', () => {
     const bytes = remoteWriteProtobuf([{ labels: up, samples: [[1, 1]] }], version === 1 ? 2 : 1);
     expect(() => decodeBytes(bytes, version)).toThrow(/seems to be remote write .*Content-Type/);
   });
 
-  it('decodes or refuses a request that is cut or changed at any byte', () => {
+  it('decodes or rejects a request that is cut or changed at any byte', () => {
     const series = { ...withHistogram({}), exemplars: [{ labels: { a: 'b' }, value: 1, timeMs: 1 }] };
     const bytes = remoteWriteProtobuf([{ ...series, metadata: { type: 'gauge', help: 'h' } }], version);
     for (let at = 0; at < bytes.length; at++) {
@@ -231,7 +231,7 @@ describe('snappy', () => {
     },
   );
 
-  it('refuses a block that is cut at any byte', () => {
+  it('rejects a block that is cut at any byte', () => {
     const block = snappy.compress(text.subarray(0, 300));
     for (let end = 0; end < block.length; end++)
       expect(() => decompressSnappy(block.subarray(0, end))).toThrow(/snappy/);

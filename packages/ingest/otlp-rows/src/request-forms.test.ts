@@ -79,11 +79,11 @@ describe('several requests in a body', () => {
   it.each([
     [`${text}\n\n${text.slice(0, 50)}`, 'line 3 is not JSON'],
     [`${text}\n{"resourceSpans":7}`, 'line 2: resourceSpans: 7 is not an array'],
-  ])('are refused with the line of a fault', (body, message) => {
+  ])('are rejected with the line of a fault', (body, message) => {
     expect(() => accept('traces', body)).toThrow(message);
   });
 
-  it('may be of several signals, and the answer says what is left out', () => {
+  it('may be of several signals, and the response says what is left out', () => {
     const reason = 'a part of the body was not stored: line 2: "resourceLogs" holds logs; send them to /v1/logs';
     expect(accept('traces', `${text}\n${JSON.stringify(logs)}`)).toEqual({ rows: 1, rejected: { count: 0, reason } });
   });
@@ -97,7 +97,7 @@ describe('a body that yields no rows', () => {
     ['metrics', metrics],
   ];
 
-  it.each(samples)('is refused with the right path if it has %s', (signal, json) => {
+  it.each(samples)('is rejected with the right path if it has %s', (signal, json) => {
     for (const other of (['traces', 'logs', 'metrics'] as const).filter((name) => name !== signal))
       for (const body of [json, snakeCase(json), protobufOf(signal, json)])
         expect(() => accept(other, body)).toThrow(`send them to /v1/${signal}`);
@@ -109,7 +109,7 @@ describe('a body that yields no rows', () => {
     ['metrics', metricsOf({ name: 'up', value: 1 }), 'resourceMetrics[0].scopeMetrics[0].metrics[0]: "value" is not'],
     ['traces', text.replace(traceId, 'abcd'), 'resourceSpans[0].scopeSpans[0].spans[0].traceId: has 2 bytes'],
     ['traces', field(1, field(1000, field(2))), 'resourceSpans[0]: field 1000 is not a field of OTLP here'],
-  ])('is refused with the cause: %s %j', (signal, body, cause) => {
+  ])('is rejected with the cause: %s %j', (signal, body, cause) => {
     expect(() => accept(signal, body)).toThrow(`nothing was stored: ${cause}`);
   });
 

@@ -27,7 +27,7 @@ const copyDir = () => join(logs.dir, 'copy');
 const findPieces: FindPieces = (missing) => readLogCopy({ dir: copyDir() }, missing);
 const away: FindPieces = async function* () {
   yield* [];
-  throw new Error('the holder is away');
+  throw new Error('the holder is unavailable');
 };
 
 async function copyTo(dir: string, log: Log): Promise<void> {
@@ -85,7 +85,7 @@ describe('bad sectors', () => {
       io.damage((await written()).at(segment)!, from, to);
       let find = away;
       const log = await logs.open({ ...settings, io, findPieces: (missing) => find(missing) });
-      expect(await log.mend()).toMatchObject({ isFound: false, problem: new Error('the holder is away') });
+      expect(await log.mend()).toMatchObject({ isFound: false, problem: new Error('the holder is unavailable') });
       find = findPieces;
       expect(await log.mend()).toMatchObject({ isFound: true });
       expect([log.recovery.broken, log.recovery.missing]).toEqual([[], []]);

@@ -30,7 +30,7 @@ async function expectWhole(expected: readonly string[]): Promise<void> {
 }
 
 describe('a full disk on which nothing can be changed', () => {
-  it('refuses writes, keeps what it has, and goes on when there is space', async () => {
+  it('rejects writes, keeps what it has, and goes on when there is space', async () => {
     const log = await logs.open({ ...settings, io });
     await log.append(payload('kept')).durable;
     fill(150); // two whole records and a part of the third one
@@ -45,7 +45,7 @@ describe('a full disk on which nothing can be changed', () => {
     await expectWhole(['1:kept', '8:8']);
   });
 
-  it('refuses the record for which a new segment would be needed, and takes the next one', async () => {
+  it('rejects the record for which a new segment would be needed, and takes the next one', async () => {
     const log = await logs.open({ ...settings, io });
     await log.append(payload('x'.repeat(800))).durable;
     fill();
@@ -97,7 +97,7 @@ describe('a full disk on which nothing can be changed', () => {
     await expectWhole(['1:kept', '101:more']);
   });
 
-  it('isn’t asked for space to lock a folder', async () => {
+  it('isn’t asked for space to lock a directory', async () => {
     const lock = await lockFile(join(logs.dir, 'lock'));
     expect(await readdir(logs.dir)).toEqual(['lock']);
     lock.release();

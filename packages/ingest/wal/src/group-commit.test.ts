@@ -139,7 +139,7 @@ describe('a record that nobody waits for', () => {
 });
 
 describe('a full disk', () => {
-  it('refuses the records it meets, forgets their keys, and goes on when there is space', async () => {
+  it('rejects the records it meets, forgets their keys, and goes on when there is space', async () => {
     const { io, log } = await opened();
     await log.append(payload('kept')).durable;
     io.fail('write', 'ENOSPC', { partBytes: 150 });
@@ -157,7 +157,7 @@ describe('a full disk', () => {
     expect(again.recovery).toMatchObject({ broken: [], missing: [], tornBytes: 0 });
   });
 
-  it('also refuses a repeated write that waits for the first one', async () => {
+  it('also rejects a repeated write that waits for the first one', async () => {
     const { io, log } = await opened();
     const write = { ...payload('a'), idempotencyKey: 'a' };
     io.fail('write', 'ENOSPC', { times: 1 });
@@ -174,7 +174,7 @@ describe('a full disk', () => {
     expect(await texts(log)).toEqual(['2:a']);
   });
 
-  it('leaves nothing of the refused records for a process that is killed then', async () => {
+  it('leaves nothing of the rejected records for a process that is killed then', async () => {
     const { io, log } = await opened();
     await log.append(payload('kept')).durable;
     io.fail('write', 'ENOSPC', { partBytes: 150 });
@@ -183,7 +183,7 @@ describe('a full disk', () => {
     expect(await texts(await logs.open())).toEqual(['1:kept']);
   });
 
-  it('refuses also when only the fsync finds out', async () => {
+  it('rejects also when only the fsync finds out', async () => {
     const { io, log } = await opened();
     await log.append(payload('kept')).durable;
     io.fail('sync', 'ENOSPC', { times: 1 });
@@ -193,7 +193,7 @@ describe('a full disk', () => {
     expect(await texts(await logs.open())).toEqual(['1:kept', '3:b']);
   });
 
-  it('refuses when no new segment can be made', async () => {
+  it('rejects when no new segment can be made', async () => {
     const { io, log } = await opened({ segmentBytesMax: 1000, bytesMax: 100_000 });
     await log.append(payload('x'.repeat(800))).durable;
     io.fail('create', 'ENOSPC');
@@ -203,7 +203,7 @@ describe('a full disk', () => {
     expect((await texts(log)).map((text) => text.slice(0, 3))).toEqual(['1:x', '3:y']);
   });
 
-  it('is refused ahead by the limit, which trimming lifts', async () => {
+  it('is rejected ahead by the limit, which trimming lifts', async () => {
     const { log } = await opened({ segmentBytesMax: 1000, bytesMax: 3000 });
     expect(() => {
       for (;;) log.append(payload('x'.repeat(400)));

@@ -30,7 +30,7 @@ const timeoutMs = 240_000;
 
 describe('a process killed at any moment', () => {
   it(
-    'leaves each acknowledged record whole, and the folder free',
+    'leaves each acknowledged record whole, and the directory free',
     async () => {
       const acknowledged = new Set<number>();
       const rounds = Number(process.env.WAL_KILLS ?? 6);

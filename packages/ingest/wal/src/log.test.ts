@@ -94,7 +94,7 @@ describe('a log', () => {
     ['a tenant that is too long', { kind: 1, tenant: 'x'.repeat(256), payload: Buffer.alloc(1) }],
     ['a key that is too long', { kind: 1, tenant: 't', idempotencyKey: 'x'.repeat(1025), payload: Buffer.alloc(1) }],
     ['a record that is too large', { kind: 1, tenant: 't', payload: Buffer.alloc(1001) }],
-  ])('refuses %s, and the LSN is not used', async (_name, record) => {
+  ])('rejects %s, and the LSN is not used', async (_name, record) => {
     const log = await logs.open({ recordBytesMax: 1000 });
     expect(() => log.append(record)).toThrow(expect.objectContaining({ code: 'INVALID_RECORD' }));
     expect(log.append(payload('good')).lsn).toBe(1);
@@ -108,7 +108,7 @@ describe('a log', () => {
     expect((await readAll(log)).map((record) => record.payload.length)).toEqual([5, 10_000, 5]);
   });
 
-  it('tells when an LSN is durable, and refuses what was not given out', async () => {
+  it('tells when an LSN is durable, and rejects what was not given out', async () => {
     const log = await logs.open();
     log.append(payload('a'));
     await log.whenDurable(1);
@@ -131,7 +131,7 @@ describe('a log', () => {
     [{ segmentBytesMax: 1000, bytesMax: 1999 }, /at least two segments/],
     [{ queueBytesMax: Number.NaN }, /queueBytesMax is NaN/],
     [{ retainMs: -1 }, /retainMs is -1/],
-  ])('refuses the options %o', async (options, message) => {
+  ])('rejects the options %o', async (options, message) => {
     await expect(openLog({ dir: logs.dir, ...options })).rejects.toMatchObject({
       code: 'INVALID_OPTIONS',
       message: expect.stringMatching(message),

@@ -36,7 +36,7 @@ export async function openLog(options: LogOptions): Promise<Log> {
   const limits = limitsOf(options);
   const io = options.io ?? createLogIo();
   const { dir } = options;
-  await orIoError(`create the folder ${dir}`, () => io.makeFolder(dir));
+  await orIoError(`create the directory ${dir}`, () => io.makeFolder(dir));
   await syncParents(io, dir);
   const lock = await io.lock(join(dir, 'lock'));
   try {

@@ -46,7 +46,7 @@ const protobuf: ProcessorType<ProtobufConfig, StepHost> = {
 const parquet: SinkType<{ path: string }, StepHost> = {
   role: 'sink',
   name: 'parquet',
-  description: 'writes Parquet files into a folder',
+  description: 'writes Parquet files into a directory',
   config: z.strictObject({ path: z.string().min(1) }),
   needs: () => ['files'],
   delivery: () => 'at least once',

@@ -44,7 +44,7 @@ it.each([
   ['“hunter”', 'typographic quotes'],
   ['hunter\u00a0', 'no-break space'],
   [`\${HUNTER}`, 'not expanded'],
-])('refuses the password %s with its line and the cause, but without the password', (typed, cause) => {
+])('rejects the password %s with its line and the cause, but without the password', (typed, cause) => {
   const read = () => parse(`password: ${typed}`, 'tenants: []');
   expect(read).toThrow('auth.yaml:3: ');
   expect(read).toThrow(cause);
@@ -55,7 +55,7 @@ it.each([
   ['tenants: *', /:4: .*alias.*single quotes/],
   ['tenants: [shop-*]', /:4: users.0.tenants has "shop-\*", which is not a valid tenant name/],
   ['tenant: shop', /:4: unknown key "users.0.tenant". Did you mean "tenants"/],
-])('refuses %s', (line, message) => {
+])('rejects %s', (line, message) => {
   expect(() => parse('password: x', line)).toThrow(message);
 });
 

@@ -82,14 +82,14 @@ describe('who comes in', () => {
     ['the hash in place of the token', { 'x-api-key': tokenDigest('collector-token') }, 'unknown'],
     ['another cluster’s proof', { authorization: new ClusterKey(`${secret}2`).authorization()! }, 'unknown'],
     ['a header that is none', { authorization: 'Negotiate x' }, 'is invalid'],
-  ])('%s is refused', async (_, values, details) => {
+  ])('%s is rejected', async (_, values, details) => {
     await expect(open().admit(headers(values))).rejects.toMatchObject({
       code: Status.UNAUTHENTICATED,
       details: expect.stringMatching(new RegExp(`${details}.*"authorization: Basic .*"x-api-key`)),
     });
   });
 
-  it('takes the headers of HTTP, and refuses what gRPC could not carry', async () => {
+  it('takes the headers of HTTP, and rejects what gRPC could not carry', async () => {
     const access = open();
     const sent = { authorization: 'Bearer root-token', 'x-api-key': undefined, host: 'ü' };
     expect((await access.admit(credentialHeaders(sent))).name).toBe('root');
@@ -98,7 +98,7 @@ describe('who comes in', () => {
     });
   });
 
-  it('refuses when too many passwords wait to be checked', async () => {
+  it('rejects when too many passwords wait to be checked', async () => {
     // A hash that is quickly checked sets the price of all wrong answers.
     const passwordHash = ['scrypt:10:1:1', 'A'.repeat(22), 'A'.repeat(43)].join(':');
     write({ users: [{ name: 'bob', passwordHash, tenants: '*' }] });
@@ -200,7 +200,7 @@ describe('the file', () => {
     ['a short token', { tokens: [{ name: 'a', token: 'pppp', tenants: '*' }] }, 'shorter than 8'],
     ['a digest that is none', { tokens: [{ name: 'a', sha256: 'pppp', tenants: '*' }] }, 'SHA-256'],
     ['write as text', { tokens: [{ name: 'a', token: 'pppppppp', tenants: '*', write: 'pppp' }] }, 'write'],
-  ])('with %s is refused, without a secret in the message', (_, content, message) => {
+  ])('with %s is rejected, without a secret in the message', (_, content, message) => {
     const parse = () => parseAccessFile(JSON.stringify(content), 'auth.json');
     expect(parse).toThrow(
       expect.objectContaining({ code: 'CONFIG_INVALID', message: expect.stringContaining(message) }),
@@ -238,11 +238,11 @@ describe('tenants', () => {
     [all, '..', Status.INVALID_ARGUMENT],
     [all, 'a, b', Status.INVALID_ARGUMENT],
     [all, Array.from({ length: 17 }, (_, i) => `t${i}`).join('|'), Status.INVALID_ARGUMENT],
-  ])('%j with %j is refused', (account, header, code) => {
+  ])('%j with %j is rejected', (account, header, code) => {
     expect(() => tenantsOf(account, header)).toThrow(expect.objectContaining({ code }));
   });
 
-  it('a call that can’t span several refuses them', () => {
+  it('a call that can’t span several rejects them', () => {
     expect(() => tenantOf(all, 'a|b')).toThrow(expect.objectContaining({ code: Status.INVALID_ARGUMENT }));
   });
 });

@@ -30,13 +30,13 @@ it.each([
   ['was removed', reads, { name: 'bob' }],
   ['its secret was changed', reads, { password: 'other' }],
   ['has lost the tenant "a"', reads, { tenants: ['b'] }],
-  ['has lost the right to write', writes, { write: false }],
+  ['has lost permission to write', writes, { write: false }],
   ['has lost the tenant "b"', () => {}, { tenants: ['a'] }],
 ])('an open call ends: %s', async (reason, use, change) => {
   expect((await open(use, change)).check).toThrow(reason);
 });
 
-it('an open call goes on if other rights are lost, and can no longer begin to use them', async () => {
+it('an open call goes on if other permissions are lost, and can no longer begin to use them', async () => {
   const { account, check } = await open(reads, { tenants: ['a'], write: false });
   check();
   expect(() => checkTenant(account, 'b')).toThrow('may not use');

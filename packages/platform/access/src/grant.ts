@@ -59,6 +59,6 @@ function renew(account: Account, { current, tenants, hasWritten }: Grant): void 
   if (lost !== undefined)
     throw new GrpcError(Status.PERMISSION_DENIED, `the account "${account.name}" has lost the tenant "${lost}"`);
   if (account.write && !now.write && (hasWritten || usesAll))
-    throw new GrpcError(Status.PERMISSION_DENIED, `the account "${account.name}" has lost the right to write`);
+    throw new GrpcError(Status.PERMISSION_DENIED, `the account "${account.name}" has lost permission to write`);
   Object.assign(account, { tenants: now.tenants, write: now.write });
 }

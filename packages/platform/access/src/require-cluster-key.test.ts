@@ -7,7 +7,7 @@ it.each([{}, { clusterKey }, { file: 'auth.yaml', clusterKey }])('%j is enough',
   expect(() => requireClusterKey(auth)).not.toThrow();
 });
 
-it('an authentication file without the cluster’s key is refused, with the remedy', () => {
+it('an authentication file without the cluster’s key is rejected, with the remedy', () => {
   expect(() => requireClusterKey({ file: 'auth.yaml' })).toThrow(
     expect.objectContaining({
       code: 'CONFIG_INVALID',

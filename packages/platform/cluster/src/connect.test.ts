@@ -223,7 +223,7 @@ describe('connectControlPlane', () => {
     },
   );
 
-  it('tells that nothing listens only when all nodes have refused a connection', async () => {
+  it('tells that nothing listens only when all nodes have rejected a connection', async () => {
     const closed = [await serve(createFakeControlPlane()), await serve(createFakeControlPlane())];
     for (const { server } of closed) await server.close({ graceMs: 0 });
     const controlPlane = connect(...closed.map(({ port }) => port));
@@ -250,7 +250,7 @@ describe('connectControlPlane', () => {
     expect(second.registrations).toHaveLength(1);
   });
 
-  it.each(['flowctl:8080', 'http://flowctl:8080', '', 'grpc://'])('refuses the address "%s"', (address) => {
+  it.each(['flowctl:8080', 'http://flowctl:8080', '', 'grpc://'])('rejects the address "%s"', (address) => {
     expect(() => connectControlPlane(address)).toThrow(/use grpc:\/\/host:port/);
   });
 

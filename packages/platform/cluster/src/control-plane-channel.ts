@@ -118,7 +118,7 @@ export function openChannel({ address, tls, timeoutMs, clusterKey }: ChannelOpti
     }
     refusing.add(node);
     if (refusing.size === locations.length) return grpcError;
-    const details = `No connection established: ${locations[node]} refuses it, other nodes of the control plane may be running`;
+    const details = `No connection established: ${locations[node]} rejects it, other nodes of the control plane may be running`;
     return new GrpcError(code, details, undefined, { cause: error });
   };
 

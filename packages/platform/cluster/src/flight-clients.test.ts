@@ -105,7 +105,7 @@ describe('createFlightClients', () => {
     }
   });
 
-  it('refuses what is no location', () => {
+  it('rejects what is no location', () => {
     expect(() => setUp().clients.get('writer:8816')).toThrow(TypeError);
   });
 });

@@ -1,5 +1,5 @@
 export { advertisedAddress } from './advertised-address.ts';
-export { type ArrowFigures } from './arrow/arrow-figures.ts';
+export type { ArrowFigures } from './arrow/arrow-figures.ts';
 export { ArrowMeter, type ArrowMeterOptions } from './arrow/arrow-meter.ts';
 export { createArrowMeter, type ExportedArrowMeter } from './arrow/arrow-metrics.ts';
 export { deletionTime } from './cluster-clock.ts';

@@ -49,7 +49,7 @@ describe('joinCluster', () => {
     expect(membership.registered).toBe(true);
   });
 
-  it('says why it is refused, after an outage too, and waits', async () => {
+  it('says why it is rejected, after an outage too, and waits', async () => {
     const controlPlane = createFakeControlPlane();
     controlPlane.away = true;
     const warnings: string[] = [];
@@ -60,7 +60,7 @@ describe('joinCluster', () => {
     controlPlane.refusal = 'too old';
     controlPlane.away = false;
     await until(() => membership.refusal === 'too old');
-    expect(warnings).toContain('the control plane refuses this service, will keep trying');
+    expect(warnings).toContain('the control plane rejects this service, will keep trying');
     controlPlane.refusal = undefined;
     await membership.ready;
     expect(membership.refusal).toBeUndefined();
@@ -74,7 +74,7 @@ describe('joinCluster', () => {
     expect(membership.registered).toBe(true);
   });
 
-  it('keeps the last state while the control plane is away, and takes the next one', async () => {
+  it('keeps the last state while the control plane is unavailable, and takes the next one', async () => {
     const { controlPlane, membership } = join();
     controlPlane.publish(withServices(5, exampleEntry('w', 'writer')));
     await until(() => membership.state.revision === 5);
@@ -120,7 +120,7 @@ describe('joinCluster', () => {
     expect(membership.registered).toBe(false);
   });
 
-  it('leaves also while the control plane is away', async () => {
+  it('leaves also while the control plane is unavailable', async () => {
     const { controlPlane, membership } = join();
     await membership.ready;
     controlPlane.away = true;

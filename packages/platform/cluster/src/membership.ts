@@ -105,7 +105,7 @@ export function createMembership({ controlPlane, logger, heartbeatIntervalMs }: 
   function noteOutage({ code, message, details }: GrpcError): void {
     const isRefused = code === Status.FAILED_PRECONDITION;
     const next = isRefused
-      ? 'the control plane refuses this service, will keep trying'
+      ? 'the control plane rejects this service, will keep trying'
       : 'cannot reach the control plane, will keep trying';
     if (next !== outage) logger?.warn({ reason: message }, next);
     outage = next;

@@ -4,7 +4,7 @@ import { type SignalTable, signals, signalTables } from '@signaldb/tables';
 import { Schema } from 'apache-arrow';
 
 /** The words with which the control plane refuses a service because of its schemas. */
-export const schemaRefusal = 'was refused, because its schemas do not fit those of its neighbours';
+export const schemaRefusal = 'was rejected, because its schemas do not fit those of its neighbours';
 
 /**
  * The event types of signals with their schemas: `signaldb.<table>` for each table, and `signaldb.<signal>` with the

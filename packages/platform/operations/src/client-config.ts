@@ -18,7 +18,9 @@ export const clientConfig = {
   token: secret().optional().describe('Token from the authentication file. Also SIGNALDB_TOKEN or --token-file FILE'),
   user: z.string().optional().describe('User from the authentication file'),
   password: secret().optional().describe('The user’s password. Also SIGNALDB_PASSWORD or --password-file FILE'),
-  dataDir: path().default('./data').describe('Data folder of the single process, which may contain the cluster’s key'),
+  dataDir: path()
+    .default('./data')
+    .describe('Data directory of the single process, which may contain the cluster’s key'),
   auth: authConfig,
   tls: defineConfig({
     ...tlsConfig.shape,

@@ -45,7 +45,7 @@ export async function withCluster<T>(
   } catch (error) {
     const grpc = error instanceof GrpcError ? error : undefined;
     const reason =
-      connectionFailure(error) ?? (grpc?.code === Status.DEADLINE_EXCEEDED ? 'no answer in time' : undefined);
+      connectionFailure(error) ?? (grpc?.code === Status.DEADLINE_EXCEEDED ? 'no response in time' : undefined);
     if (reason !== undefined)
       throw await unreachable(`The control plane at ${address} can't be reached`, address, 'address', reason);
     if (isUnanswered(error)) {

@@ -49,7 +49,7 @@ async function firstLine(child: ReturnType<typeof otherProcess>): Promise<string
 }
 
 describe('openDataFolder', () => {
-  it('makes the folder, says its version, and opens it again', () => {
+  it('makes the directory, says its version, and opens it again', () => {
     const dir = join(base, 'a', 'b');
     const folder = open(dir);
     expect(readFileSync(join(dir, 'version'), 'utf8')).toBe('1\n');
@@ -69,7 +69,7 @@ describe('openDataFolder', () => {
     open(base).close();
   });
 
-  it('is refused while another process has it, and free once that was killed', async () => {
+  it('is rejected while another process has it, and free once that was killed', async () => {
     const other = otherProcess(base);
     expect(await firstLine(other)).toBe('open');
     expect(refusal(base)).toMatchObject({
@@ -86,25 +86,25 @@ describe('openDataFolder', () => {
     ['an older format', '0', /format 0; this SignalDB reads format 1\. Run the SignalDB that wrote it/],
     ['a broken version file', 'one', /doesn't contain a format version/],
     ['an empty version file', '', /doesn't contain a format version/],
-  ])('refuses %s and lets go of the lock', (_what, text, message) => {
+  ])('rejects %s and lets go of the lock', (_what, text, message) => {
     writeFileSync(join(base, 'version'), text);
     expect(refusal(base)).toMatchObject({ code: 'FOLDER_VERSION', message: expect.stringMatching(message) });
     writeFileSync(join(base, 'version'), '1');
     open(base).close();
   });
 
-  it.each(['file', join('file', 'below')])('refuses %s where a file is in the way', (name) => {
+  it.each(['file', join('file', 'below')])('rejects %s where a file is in the way', (name) => {
     writeFileSync(join(base, 'file'), '');
     expect(refusal(join(base, name)).code).toBe('FOLDER_INVALID');
   });
 
-  it('refuses a folder that the user may not write in', async () => {
+  it('rejects a directory that the user may not write in', async () => {
     const dir = join(base, 'closed');
     mkdirSync(dir);
     chmodSync(dir, 0o555);
     const user = process.getuid?.() === 0 ? { uid: 65534 } : {}; // Root may write anywhere.
     const wanted =
-      /^FOLDER_FORBIDDEN No permission to write in the data folder .*\. Give this user access to it, or choose another folder\.$/;
+      /^FOLDER_FORBIDDEN No permission to write in the data directory .*\. Give this user access to it, or choose another directory\.$/;
     expect(await firstLine(otherProcess(dir, user))).toMatch(wanted);
     expect(await firstLine(otherProcess(join(dir, 'new'), user))).toMatch(wanted);
   });

@@ -21,7 +21,7 @@ export interface DataFolder {
 /** Opens a service's data folder, in layout version 1, until the service shuts down. @throws StartupError */
 export function openDataDir(context: { config: { dataDir: string }; shutdown: Shutdown }): { dataDir: string } {
   const folder = openDataFolder({ dir: context.config.dataDir, formatVersion: 1 });
-  return { dataDir: context.shutdown.add('data folder', folder).dir };
+  return { dataDir: context.shutdown.add('data directory', folder).dir };
 }
 
 /**
@@ -66,7 +66,7 @@ function checkVersion(dir: string, formatVersion: number): void {
   if (!/^\d+$/.test(text))
     throw new StartupError(
       'FOLDER_VERSION',
-      `${file} doesn't contain a format version. Restore the folder, or choose another.`,
+      `${file} doesn't contain a format version. Restore the directory, or choose another.`,
     );
   const advice =
     Number(text) > formatVersion
@@ -74,7 +74,7 @@ function checkVersion(dir: string, formatVersion: number): void {
       : 'Run the SignalDB that wrote it to export its data';
   throw new StartupError(
     'FOLDER_VERSION',
-    `The data folder ${dir} has format ${text}; this SignalDB reads format ${formatVersion}. ${advice}, or choose another folder.`,
+    `The data directory ${dir} has format ${text}; this SignalDB reads format ${formatVersion}. ${advice}, or choose another directory.`,
   );
 }
 
@@ -82,7 +82,7 @@ function inUse(dir: string): StartupError {
   const holder = readIfThere(join(dir, 'lock.pid'))?.trim();
   return new StartupError(
     'FOLDER_IN_USE',
-    `The data folder ${dir} is in use by another process${holder ? ` (pid ${holder})` : ''}. Stop it, or choose another folder.`,
+    `The data directory ${dir} is in use by another process${holder ? ` (pid ${holder})` : ''}. Stop it, or choose another directory.`,
   );
 }
 
@@ -117,11 +117,11 @@ function withAdvice<T>(dir: string, action: () => T): T {
     if (['EACCES', 'EPERM', 'EROFS'].includes(code) || /unable to open|readonly/.test(message))
       throw failure(
         'FOLDER_FORBIDDEN',
-        `No permission to write in the data folder ${dir}. Give this user access to it, or choose another folder.`,
+        `No permission to write in the data directory ${dir}. Give this user access to it, or choose another directory.`,
       );
     const reason = ['EEXIST', 'ENOTDIR'].includes(code)
       ? 'created, because there is a file of that name'
       : `used (${message})`;
-    throw failure('FOLDER_INVALID', `The data folder ${dir} can't be ${reason}. Choose another folder.`);
+    throw failure('FOLDER_INVALID', `The data directory ${dir} can't be ${reason}. Choose another directory.`);
   }
 }

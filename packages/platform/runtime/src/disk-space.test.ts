@@ -8,7 +8,7 @@ it('says why nothing can be written', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'disk-'));
   expect(await diskProblem(dir, 'the writer')).toBeUndefined();
   await rm(dir, { recursive: true });
-  expect(await diskProblem(dir, 'the writer')).toBe("the data folder of the writer can't be written: ENOENT");
+  expect(await diskProblem(dir, 'the writer')).toBe("the data directory of the writer can't be written: ENOENT");
   // A file system without any space.
   expect(await diskProblem('/proc/self', 'the writer')).toMatch(/^the d.* of the writer/);
 });

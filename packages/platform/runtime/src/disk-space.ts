@@ -18,6 +18,6 @@ export async function diskProblem(dir: string, owner: string): Promise<string | 
     if (free >= freeBytesMin) return undefined;
     return `the disk of ${owner} is full (${Math.floor(free / 1024)} KiB free); free some space or enlarge it`;
   } catch (error) {
-    return `the data folder of ${owner} can't be written: ${(error as NodeJS.ErrnoException).code}`;
+    return `the data directory of ${owner} can't be written: ${(error as NodeJS.ErrnoException).code}`;
   }
 }

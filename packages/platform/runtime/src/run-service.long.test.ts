@@ -81,9 +81,9 @@ describe('runService refuses to start with one line', () => {
     ],
     ['an error of several lines', ['--mode', 'throw'], /^example: can not start at all\n$/],
     [
-      'a data folder that is a file',
+      'a data directory that is a file',
       ['--data-dir', 'file'],
-      /^example: The data folder .* there is a file of that name\. Choose another folder\.\n$/,
+      /^example: The data directory .* there is a file of that name\. Choose another directory\.\n$/,
     ],
   ])('for %s', async (_what, args, message) => {
     writeFileSync(join(dir, 'file'), '');

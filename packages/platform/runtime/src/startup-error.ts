@@ -57,7 +57,7 @@ export function toStartupError(
     return failure('ADDRESS_UNAVAILABLE', `${where} can't be opened (${code}). ${advice}`);
   }
   if (path && (code === 'EACCES' || code === 'EPERM' || code === 'EROFS')) {
-    const advice = 'Give this user access to it, or choose another folder.';
+    const advice = 'Give this user access to it, or choose another directory.';
     return failure('FOLDER_FORBIDDEN', `No permission for ${path} (${code}). ${advice}`);
   }
   return failure('START_FAILED', oneLine(message));

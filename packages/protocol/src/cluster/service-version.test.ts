@@ -17,7 +17,7 @@ it.each([
   ['1.4.2', '1.2.9'],
   ['1.4.2', '2.4.2'],
   ['0.10.0', '0.1.0'],
-])('a service of version %s is refused by a control plane of version %s', (joining, other) => {
+])('a service of version %s is rejected by a control plane of version %s', (joining, other) => {
   expect(versionConflict(joining, controlPlane(other))).toContain(
     `SignalDB ${joining} can't join a cluster whose control plane is SignalDB ${other}`,
   );

@@ -23,8 +23,8 @@ it('rows arrive as they were sent, in columns with names in snake case', () => {
   expect(message.parse(message.encode([]))).toEqual([]);
 });
 
-it('a batch without one of the columns is refused', () => {
+it('a batch without one of the columns is rejected', () => {
   const [batch] = new Table({ trace_id: vectorFromArray(['a'], new Utf8()) }).batches;
-  const refusal = { code: Status.INTERNAL, details: 'invalid rows of an answer: root_name is missing' };
+  const refusal = { code: Status.INTERNAL, details: 'invalid rows of a response: root_name is missing' };
   expect(() => message.parse(batch!)).toThrow(expect.objectContaining(refusal));
 });

@@ -116,7 +116,7 @@ export function answerRows<C extends Readonly<Record<string, ColumnForm<unknown>
     parse(batch) {
       const found = columns.map(({ key, form, name }) => {
         const column = batch.getChild(name);
-        if (column === null) throw new GrpcError(Status.INTERNAL, `invalid rows of an answer: ${name} is missing`);
+        if (column === null) throw new GrpcError(Status.INTERNAL, `invalid rows of a response: ${name} is missing`);
         return { key, form, column };
       });
       return Array.from(

@@ -59,6 +59,6 @@ export function requireComplete({ status, reasons }: Pick<QueryOutcome, 'status'
   if (status === 'COMPLETE') return;
   throw new GrpcError(
     Status.UNAVAILABLE,
-    `the answer would be incomplete: ${reasons.join('; ')}. Try again in a moment if the reason is temporary, or send the header ${allowPartialHeader}: true to get what can be read`,
+    `the response would be incomplete: ${reasons.join('; ')}. Try again in a moment if the reason is temporary, or send the header ${allowPartialHeader}: true to get what can be read`,
   );
 }

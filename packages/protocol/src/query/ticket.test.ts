@@ -27,7 +27,7 @@ describe('a ticket', () => {
     [{ kind: 'search', tenant: 't', tags: { a: 1 }, limit: 1, spss: 1 }, /tags.a/],
     [{ kind: 'sql', tenant: 't' }, /sql/],
     [{ kind: 'tag_values', tenant: 't', tag: '' }, /tag/],
-  ])('is refused: %j', (ticket, message) => {
+  ])('is rejected: %j', (ticket, message) => {
     expect(() => parse(ticket)).toThrow(message);
   });
 });

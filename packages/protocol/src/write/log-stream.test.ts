@@ -59,7 +59,7 @@ describe('a message of a log stream', () => {
       { log_id: 'a', epoch: 1, acceptor_id: 'x', lost_lsns: Array(1e5).fill([1, 2]) },
       'lost_lsns: ',
     ],
-  ])('refuses %s', (_what, json, error) => {
+  ])('rejects %s', (_what, json, error) => {
     expect(() => parse(json)).toThrow(`invalid message of a log stream: ${error}`);
   });
 });

@@ -76,7 +76,7 @@ describe('other batches', () => {
     expect(await plainRows(group, ['s'])).toEqual([[null], ['a'], ['b'], ['b']]);
   });
 
-  it('may have columns of other types, which are refused by name', async () => {
+  it('may have columns of other types, which are rejected by name', async () => {
     const group = rowGroupOfBatch(
       batchOf({ n: [new Int64(), [1n, null]], gap: [new IntervalDayTime(), [Int32Array.of(1, 2), null]] }),
     );

@@ -119,7 +119,7 @@ function readCodes({ bytes, encoding, present }: DataPage, distinct: number): In
   else if (encoding === Encoding.RLE) {
     bytes.skip(4, end);
     decodeHybrid(bytes, end, 1, codes, 1);
-  } else throw new ParquetError(`truth values in the encoding ${encoding} are not supported`);
+  } else throw new ParquetError(`booleans in the encoding ${encoding} are not supported`);
   return codes;
 }
 

@@ -33,7 +33,7 @@ describe('files of pyarrow', () => {
 
 describe('damaged files (SEED=n repeats one)', () => {
   const seeds = process.env.SEED ? [Number(process.env.SEED)] : Array.from({ length: 60 }, (_, i) => i + 1);
-  it('are read or refused, and nothing else', async () => {
+  it('are read or rejected, and nothing else', async () => {
     let refused = 0;
     for (const seed of seeds) {
       const random = randomOf(seed);

@@ -97,6 +97,6 @@ export function openDatabase(options: DatabaseOptions = {}): Database {
 function connectTo(database: Buffer): bigint {
   const connection = cell();
   if (library().connect(pointerIn(database), connection) !== 0)
-    throw new DuckDbError('INTERNAL', 'DuckDB refused a connection');
+    throw new DuckDbError('INTERNAL', 'DuckDB rejected a connection');
   return pointerIn(connection);
 }

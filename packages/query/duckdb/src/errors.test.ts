@@ -50,7 +50,7 @@ describe('errors', () => {
     });
   });
 
-  it('refuses settings and paths that do not work', () => {
+  it('rejects settings and paths that do not work', () => {
     expect(() => openDatabase({ path: '/does/not/exist/x.duckdb' })).toThrow(/Cannot open file|IO/);
     expect(() => openDatabase({ settings: { no_such_setting: 1 } })).toThrow(/no_such_setting/);
     expect(() => openDatabase({ settings: { 'x; DROP': 1 } })).toThrow(/not a valid name of a setting/);

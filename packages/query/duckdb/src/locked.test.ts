@@ -38,7 +38,7 @@ const run = async (sql: string): Promise<unknown[]> =>
   (await (await connection.query(sql)).table()).toArray().map((row) => Object.values(row.toJSON())[0]);
 
 describe('a locked database', () => {
-  it('reads the folders that it was given', async () => {
+  it('reads the directories that it was given', async () => {
     expect(await run(`SELECT a FROM read_parquet('${join(folder, 'rows.parquet')}')`)).toEqual([42]);
     expect(await run(`SELECT a FROM '${join(folder, '*.parquet')}'`)).toEqual([42]);
   });
@@ -81,7 +81,7 @@ describe('a locked database', () => {
     ["CREATE SECRET s (TYPE s3, KEY_ID 'a', SECRET 'b')"],
     ["SELECT getenv('HOME')"],
     ["SELECT * FROM read_duckdb('OUTSIDE/x.duckdb')"],
-  ])('refuses %s', async (template) => {
+  ])('rejects %s', async (template) => {
     const sql = template
       .replaceAll('OUTSIDE', outside)
       .replaceAll('FOLDER', folder)

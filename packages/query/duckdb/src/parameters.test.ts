@@ -93,7 +93,7 @@ describe('parameters', () => {
     ['SELECT ?', [[1, 'a']], /mixed types/],
     ['SELECT ?', [{ type: 'date', value: 2n ** 40n }], /not a valid date/],
     ['SELECT ?::INTEGER', ['x'], /Could not convert/],
-  ])('%s with %p is refused', async (sql, params, message) => {
+  ])('%s with %p is rejected', async (sql, params, message) => {
     await expect(first(sql, params)).rejects.toThrow(message);
     expect(await first('SELECT 1', [])).toBe(1);
   });

@@ -122,7 +122,7 @@ describe('misuse', () => {
       (error: DuckDbError) => error.kind,
     );
 
-  it('refuses a second statement while a result is open', async () => {
+  it('rejects a second statement while a result is open', async () => {
     const result = await connection.query('SELECT i FROM range(100000) t(i)');
     expect(await kindOf(connection.query('SELECT 1'))).toBe('Busy');
     expect(await kindOf(connection.run('SELECT 1'))).toBe('Busy');
@@ -132,13 +132,13 @@ describe('misuse', () => {
     expect(await values(await connection.query('SELECT 1'))).toEqual([1]);
   });
 
-  it('refuses two statements at a time', async () => {
+  it('rejects two statements at a time', async () => {
     const first = connection.query('SELECT 1');
     expect(await kindOf(connection.query('SELECT 1'))).toBe('Busy');
     await (await first).close();
   });
 
-  it('refuses use after close, everywhere', async () => {
+  it('rejects use after close, everywhere', async () => {
     const other = openDatabase();
     const session = other.connect();
     const result = await session.query('SELECT i FROM range(100000) t(i)');
@@ -169,7 +169,7 @@ describe('misuse', () => {
     ['SELECT 1; SELECT 2', 'Statement'],
     ['SELECT 1 \0', 'Statement'],
     [`SELECT '${'x'.repeat(1 << 20)}'`, 'Statement'],
-  ])('refuses %j', async (sql, kind) => {
+  ])('rejects %j', async (sql, kind) => {
     expect(await kindOf(connection.query(sql))).toBe(kind);
   });
 

@@ -131,7 +131,7 @@ describe('registered batches', () => {
   it.each([
     ['no batches', []],
     ['a type that DuckDB does not take here', [batchOf('v', new SparseUnion([], []), [])]],
-  ])('refuses %s', (_name, batches) => {
+  ])('rejects %s', (_name, batches) => {
     expect(() => connection.registerBatches('bad', batches as RecordBatch[])).toThrow();
     const registration = connection.registerBatches('bad', [batchOf('v', new Utf8(), ['a'])]);
     registration.release();

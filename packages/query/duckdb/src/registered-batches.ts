@@ -94,7 +94,7 @@ export class RegisteredBatches {
     for (const { name, schema, array } of table.scans) {
       const stream = cell();
       const state = library().arrow_array_scan(this.#connection, cString(name), schema, array, stream);
-      if (state !== 0) throw new DuckDbError('Unsupported', `DuckDB refused the batches of ${table.name}`);
+      if (state !== 0) throw new DuckDbError('Unsupported', `DuckDB rejected the batches of ${table.name}`);
       table.streams.push(stream);
     }
   }

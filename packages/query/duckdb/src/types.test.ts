@@ -86,7 +86,7 @@ describe('types', () => {
     ['340282366920938463463374607431768211455::UHUGEINT', /UHUGEINT/],
     ['1::BIGNUM', /BIGNUM/],
     ['1::VARIANT', /VARIANT/],
-  ])('refuses %s', async (expression, message) => {
+  ])('rejects %s', async (expression, message) => {
     await expect(one(expression)).rejects.toThrow(message);
     await expect(one('1')).resolves.toMatchObject({ value: 1 });
   });

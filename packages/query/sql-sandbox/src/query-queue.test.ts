@@ -44,7 +44,7 @@ describe('QueryQueue', () => {
     expect(queries.running).toBe(0);
   });
 
-  it('refuses when too many wait, and after too long, naming the settings', async () => {
+  it('rejects when too many wait, and after too long, naming the settings', async () => {
     const full = line({ runningMax: 1, waitingMax: 0 });
     await full.enter('a');
     await expect(full.enter('b')).rejects.toMatchObject({

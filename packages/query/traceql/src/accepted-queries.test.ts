@@ -132,7 +132,7 @@ describe('metrics queries that are taken', () => {
   });
 });
 
-describe('queries that are refused by both', () => {
+describe('queries that are rejected by both', () => {
   it.each([
     '{ span.a == 1 }',
     '{ .a = b }',

@@ -24,7 +24,7 @@ describe('a long query', () => {
     ['comparisons of series', `{} | rate() ${repeated('> 1 ')}`],
     ['digits', `{ .a = ${repeated('9')} }`],
     ['durations', `{ .a = ${repeated('1s')}x }`],
-  ])('of %s is answered or refused, and never ends the process', (_, query) => {
+  ])('of %s is answered or rejected, and never ends the process', (_, query) => {
     for (const read of [parseSearch, parseMetricsQuery, parseUnfinished]) {
       try {
         read(query);
@@ -39,7 +39,7 @@ describe('a long query', () => {
     expect(() => parse(`{ ${'1 + '.repeat(101)} 1 = 2 }`)).toThrow(/more than 100 operators/);
   });
 
-  it('is refused beyond a length', () => {
+  it('is rejected beyond a length', () => {
     expect(() => parse(' '.repeat(2_000_000))).toThrow(/longer than 1048576 characters/);
     expect(parseUnfinished(' '.repeat(2_000_000))).toBeUndefined();
   });

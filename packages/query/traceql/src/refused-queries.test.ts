@@ -12,7 +12,7 @@ function errorOf(read: (text: string) => unknown, text: string): string {
   return 'no error';
 }
 
-describe('a search is refused, with place and reason', () => {
+describe('a search is rejected, with place and reason', () => {
   it.each([
     ['{ name = 1 }', "type error at line 1, col 8: a string can't be compared with a number"],
     ['{ status > ok }', 'type error at line 1, col 10: a status is compared with = or !=, not with >'],
@@ -114,7 +114,7 @@ describe('a search is refused, with place and reason', () => {
   });
 });
 
-describe('a metrics query is refused, with place and reason', () => {
+describe('a metrics query is rejected, with place and reason', () => {
   it.each([
     [
       '{}',

@@ -124,7 +124,7 @@ describe('a client', () => {
     for (const text of ['x', 'y']) await expect(send(client, text)).rejects.toMatchObject({ code: 'TIMEOUT' });
   });
 
-  it('refuses commands while too many bytes are unanswered', async () => {
+  it('rejects commands while too many bytes are unanswered', async () => {
     const pending: ((result: string) => void)[] = [];
     serve('a', () => new Promise((resolve) => pending.push(resolve)));
     const client = connect(['a'], { unansweredBytesMax: 10 });
@@ -139,7 +139,7 @@ describe('a client', () => {
     expect(await second).toBe('ok');
   });
 
-  it('refuses a command that no message can have, and goes on', async () => {
+  it('rejects a command that no message can have, and goes on', async () => {
     serve('a', echo);
     const client = connect(['a']);
     await expect(client.propose(Buffer.alloc(commandBytesMax + 1))).rejects.toMatchObject({ code: 'TOO_LARGE' });
@@ -158,7 +158,7 @@ describe('a client', () => {
   it.each([
     { locations: [], message: 'at least one location' },
     { locations: ['http://a:1'], message: 'http://a:1' },
-  ])('refuses the locations $locations', ({ locations, message }) => {
+  ])('rejects the locations $locations', ({ locations, message }) => {
     expect(() => connectRaftClient(locations)).toThrow(message);
   });
 });

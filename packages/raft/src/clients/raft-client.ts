@@ -157,7 +157,7 @@ class CommandStream {
     this.hasEnded = true;
     this.#wake.resolve();
     const message =
-      code === 'TIMEOUT' ? `the command may still take effect: ${why}` : `the command was refused: ${why}`;
+      code === 'TIMEOUT' ? `the command may still take effect: ${why}` : `the command was rejected: ${why}`;
     for (const { answered } of this.#unanswered.values()) answered.reject(new RaftError(code, message));
     this.#unanswered.clear();
   }

@@ -35,7 +35,7 @@ function startReplica(options: Partial<ReplicaOptions<number>> = {}): Replica<nu
 }
 
 describe('a replica', () => {
-  it('refuses a command beyond the limit, which then is in no log', async () => {
+  it('rejects a command beyond the limit, which then is in no log', async () => {
     const replica = startReplica();
     expect(await replica.propose(Buffer.from('x'))).toBe(1);
     const { lastIndex } = replica.status;
@@ -48,7 +48,7 @@ describe('a replica', () => {
     expect(await replica.propose(Buffer.from('y'))).toBe(2);
   });
 
-  it('refuses a message with a command that no member could apply, since it would stop all of them', async () => {
+  it('rejects a message with a command that no member could apply, since it would stop all of them', async () => {
     const replica = startReplica();
     await replica.read();
     const { term, lastIndex } = replica.status;

@@ -114,7 +114,7 @@ describe('a cluster', () => {
     expect(again.machine.texts).toEqual(['x', 'y']);
   });
 
-  it('refuses a member whose endpoint is invalid, and goes on', async () => {
+  it('rejects a member whose endpoint is invalid, and goes on', async () => {
     const one = await start('a', ['a']);
     await one.server.read();
     for (const endpoint of ['10.0.0.1:7000', 'http://b'])
@@ -126,7 +126,7 @@ describe('a cluster', () => {
     expect(one.server.status.members).toHaveLength(1);
   });
 
-  it('can start in the same folder after an invalid endpoint was corrected', async () => {
+  it('can start in the same directory after an invalid endpoint was corrected', async () => {
     await expect(start('a', ['a', 'b'], false, 'a', { b: '10.0.0.1:7000' })).rejects.toMatchObject({
       code: 'INVALID',
       message: expect.stringMatching(/^node_endpoints: the endpoint of "b" is invalid: .*10\.0\.0\.1:7000/),
@@ -134,7 +134,7 @@ describe('a cluster', () => {
     expect(await add(await start('a', ['a']), 'x')).toBe(1);
   });
 
-  it('releases its folder if it can’t start because its address is taken', async () => {
+  it('releases its directory if it can’t start because its address is taken', async () => {
     await start('a', ['a']);
     await expect(start('b', ['b'], false, 'a')).rejects.toThrow('inproc://a');
     expect(await add(await start('b', ['b']), 'x')).toBe(1);
@@ -196,7 +196,7 @@ describe('a cluster', () => {
     expect(next.machine.texts).toEqual(['x', 'y', 'z']);
   });
 
-  it('refuses commands while the disk of its only member is full', async () => {
+  it('rejects commands while the disk of its only member is full', async () => {
     const one = await start('a', ['a']);
     await add(one, 'x');
     full.add('a');
@@ -229,7 +229,7 @@ describe('a cluster', () => {
     expect(former.machine.texts).toEqual(other.machine.texts);
   });
 
-  it('of three keeps its leader for reads when its disk is full and another member is away', async () => {
+  it('of three keeps its leader for reads when its disk is full and another member is unavailable', async () => {
     const ids = ['a', 'b', 'c'];
     for (const id of ids) await start(id, ids);
     await add(nodes.get('a')!, 'x');

@@ -32,7 +32,7 @@ async function changeLastRecord(change: (file: Buffer) => void): Promise<void> {
   await writeFile(path, file);
 }
 
-it('refuses a log whose last record was damaged after it was written, since a promise may be in it', async () => {
+it('rejects a log whose last record was damaged after it was written, since a promise may be in it', async () => {
   await changeLastRecord((file) => {
     file[file.length - 1000]! ^= 1;
   });

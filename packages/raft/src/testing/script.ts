@@ -41,7 +41,7 @@ export class Script {
     try {
       run(...args);
     } catch (error) {
-      this.#trace.push(`refused: ${(error as Error).message}`);
+      this.#trace.push(`rejected: ${(error as Error).message}`);
     }
     return this.#trace;
   }

@@ -27,6 +27,6 @@ it('a member compresses for a peer that has accepted it', async () => {
   }
 });
 
-it('a frame that expands beyond the limit is refused', () => {
+it('a frame that expands beyond the limit is rejected', () => {
   expect(() => decompressFrame(zstdCompressSync(Buffer.alloc(9 << 20)))).toThrow(/larger than/);
 });

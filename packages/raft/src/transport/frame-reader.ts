@@ -36,7 +36,7 @@ export class FrameReader {
     if (to !== this.#own.id)
       throw new RaftError(
         'INVALID',
-        `the message is for "${to}", and this member is "${this.#own.id}". If this doesn't end soon, the sender has a folder from before a restore: delete it, so that the sender joins again`,
+        `the message is for "${to}", and this member is "${this.#own.id}". If this doesn't end soon, the sender has a directory from before a restore: delete it, so that the sender joins again`,
       );
     if (from === '' || (this.#from !== undefined && this.#from !== from))
       throw new RaftError('INVALID', `a message of "${from}" came on the stream of "${this.#from ?? ''}"`);

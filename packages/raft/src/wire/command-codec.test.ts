@@ -33,11 +33,11 @@ describe('a command', () => {
     },
     { what: 'an unknown field', bytes: Buffer.from([0x2a, 0]) },
     { what: 'an endless number', bytes: Buffer.alloc(2000, 0x90) },
-  ])('with $what is refused', ({ bytes }) => {
+  ])('with $what is rejected', ({ bytes }) => {
     expect(() => decodeCommand(bytes)).toThrow(expect.objectContaining({ code: 'INVALID' }));
   });
 
-  it('that is cut off within a field is refused', () => {
+  it('that is cut off within a field is rejected', () => {
     const encoded = encodeCommand({ origin: 'origin', number: 300, settled: 299, payload: Buffer.from('payload') });
     const ends = [0, 8, 11, 14, encoded.length]; // between fields
     for (let length = 0; length <= encoded.length; length++) {

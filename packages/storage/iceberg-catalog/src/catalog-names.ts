@@ -68,7 +68,7 @@ export class CatalogNames {
     if (owner !== undefined)
       throw new CatalogError(
         'ValidationException',
-        `${location} has files of ${namespace}.${owner}. Tables can't share a folder, because what one of them doesn't need any more is deleted`,
+        `${location} has files of ${namespace}.${owner}. Tables can't share a directory, because what one of them doesn't need any more is deleted`,
       );
     const key = `${this.#deps.store.keyOf(location)}/`;
     for (const note of await folderNotes(this.#deps.store, namespace)) {
@@ -83,7 +83,7 @@ export class CatalogNames {
         );
       throw new CatalogError(
         'ValidationException',
-        `${location} has older files of the table ${namespace}.${note.table}, which was moved to another folder. Choose another location`,
+        `${location} has older files of the table ${namespace}.${note.table}, which was moved to another directory. Choose another location`,
       );
     }
   }

@@ -91,6 +91,6 @@ async function reaching<T>(call: () => Promise<T>): Promise<T> {
   try {
     return await call();
   } catch (cause) {
-    throw storeFailure('the notes about folders', cause);
+    throw storeFailure('the notes about directories', cause);
   }
 }

@@ -68,7 +68,7 @@ describe('a snapshot', () => {
     'memory:/warehouse/other/secret.parquet',
     's3://other-bucket/d.parquet',
     'file:///tmp/d.parquet',
-  ])('is refused when a manifest names a file outside of the namespace’s folder: %s', async (path) => {
+  ])('is rejected when a manifest names a file outside of the namespace’s directory: %s', async (path) => {
     const test = await guardedTable();
     await appendFiles({ ...test, ...table, files: [dataFile('a')] });
     const before = await test.open.loadTable('default', 'traces');
@@ -85,7 +85,7 @@ describe('a snapshot', () => {
     expect((await test.open.loadTable('default', 'traces')).metadata.snapshots).toHaveLength(2);
   });
 
-  it('is refused when it names a file of another table, which may be deleted at any time', async () => {
+  it('is rejected when it names a file of another table, which may be deleted at any time', async () => {
     const test = await guardedTable();
     const schema = { type: 'struct' as const, 'schema-id': 0, fields: [] };
     const { metadata } = await test.catalog.createTable('default', { name: 'other', schema });
@@ -97,7 +97,7 @@ describe('a snapshot', () => {
     });
   });
 
-  it('is refused when it names a file that another table has left in its former folder', async () => {
+  it('is rejected when it names a file that another table has left in its former directory', async () => {
     const test = await guardedTable();
     const partitionBy = { time_hour: 'hour(hour)' };
     const request = newTableRequest({ name: 'other', schema: tracesSchema, partitionBy });
@@ -119,7 +119,7 @@ describe('a snapshot', () => {
   it.each([
     ['manifest list', /\/snap-/],
     ['manifest', /-m\d+\.avro$/],
-  ])('is refused when its %s is missing, as after a client wrote it to its own disk', async (_what, name) => {
+  ])('is rejected when its %s is missing, as after a client wrote it to its own disk', async (_what, name) => {
     const test = await guardedTable();
     await appendFiles({ ...test, ...table, files: [dataFile('a')] });
     const before = await test.open.loadTable('default', 'traces');
@@ -137,7 +137,7 @@ describe('a snapshot', () => {
     expect(await test.open.loadTable('default', 'traces')).toEqual(before);
   });
 
-  it('is refused when its manifest list names a manifest of another namespace, or is no manifest list', async () => {
+  it('is rejected when its manifest list names a manifest of another namespace, or is no manifest list', async () => {
     const test = await guardedTable();
     const { metadata } = await appendFiles({ ...test, ...table, files: [dataFile('a')] });
     const snapshot = metadata.snapshots[0]!;
@@ -186,7 +186,7 @@ describe('a snapshot', () => {
     ['of another client', 'the default one'],
     ['of a writer', 'the default one'],
     ['of a writer', 'a former one'],
-  ])('%s is refused when the partition spec of its files was removed: it was %s', async (client, spec) => {
+  ])('%s is rejected when the partition spec of its files was removed: it was %s', async (client, spec) => {
     const test = await guardedTable();
     const change = (...updates: readonly TableUpdate[]) =>
       test.open.commitTable('default', 'traces', { requirements: [], updates });

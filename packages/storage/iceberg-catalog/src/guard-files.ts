@@ -191,7 +191,7 @@ class FileGuard {
     if (isIn(this.#store, namespace, uri)) return;
     throw new CatalogError(
       'ForbiddenException',
-      `${owner} names the file ${uri}, but SignalDB reads only files in the folder of the namespace, ${this.#store.uri(namespace)}: copy the file there and add the copy`,
+      `${owner} names the file ${uri}, but SignalDB reads only files in the directory of the namespace, ${this.#store.uri(namespace)}: copy the file there and add the copy`,
     );
   }
 
@@ -219,7 +219,7 @@ const foreignFile = (file: string, namespace: string, owner: string) =>
 const missingFile = (uri: string, home: string) =>
   new CatalogError(
     'ValidationException',
-    `The manifest ${uri} isn't in the object store. Clients have to write to the same ${home} as SignalDB: a folder has to be shared by both machines`,
+    `The manifest ${uri} isn't in the object store. Clients have to write to the same ${home} as SignalDB: a directory has to be shared by both machines`,
   );
 
 /** https://iceberg.apache.org/spec/#manifest-entry-fields */

@@ -5,7 +5,7 @@ import { createCatalog } from './server-catalog.ts';
 
 const schema = { type: 'struct', 'schema-id': 0, fields: [] } as const;
 
-it('deletes nothing of a new table in the same folder if another process has finished the purge in the meantime', async () => {
+it('deletes nothing of a new table in the same directory if another process has finished the purge in the meantime', async () => {
   const { store, pointers, catalog } = await createTestCatalog();
   const location = store.uri('default/custom');
   await catalog.createTable('default', { name: 'old', schema, location });

@@ -126,7 +126,7 @@ describe('createStoredCatalog', () => {
       /a\.events may have been created just before/,
     ],
     [
-      'a refused commit left a file of the same version',
+      'a rejected commit left a file of the same version',
       async () => {
         const { 'metadata-location': location } = await commit('1');
         writeFileSync(pathOf(location!.replace(/-[^/]*$/, '-other.metadata.json')), '{}');

@@ -103,7 +103,7 @@ describe('views', () => {
     expect((await catalog.loadView('default', 'v')).metadata.versions).toHaveLength(4);
   });
 
-  it('have their files in the namespace’s folder', async () => {
+  it('have their files in the namespace’s directory', async () => {
     const { catalog } = await createTestTable();
     await catalog.createNamespace('other');
     const forbidden = { code: 'ForbiddenException' };

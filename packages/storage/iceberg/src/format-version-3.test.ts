@@ -72,7 +72,7 @@ describe('a table of format version 3', () => {
   it.each<[string, Partial<Snapshot>, string]>([
     ['without numbers', {}, 'ValidationException'],
     ['with numbers that others have', { 'first-row-id': 5, 'added-rows': 1 }, 'CommitFailedException'],
-  ])('refuses a snapshot %s', async (_what, more, code) => {
+  ])('rejects a snapshot %s', async (_what, more, code) => {
     const test = await createTestTable(version3);
     const { metadata } = await appendFiles({ ...test, ...table, files: [dataFile('a', 10)] });
     const { 'first-row-id': _, 'added-rows': __, ...last } = metadata.snapshots.at(-1)!;

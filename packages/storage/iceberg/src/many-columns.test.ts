@@ -24,11 +24,11 @@ const lists = (count: number): IcebergSchema => ({
 
 const tooMany = 'it has 16386 columns and nested fields, and a table can have 16384';
 
-it('are refused in a new table', () => {
+it('are rejected in a new table', () => {
   expect(() => checkNewTable({ name: 't', schema: lists(8193) })).toThrow(tooMany);
 });
 
-it('are refused in a change, unless the table has them already', () => {
+it('are rejected in a change, unless the table has them already', () => {
   const table = checkNewTable({ name: 't', schema: lists(8192) });
   const change = (base: typeof table, count: number) =>
     applyUpdates(base, [{ action: 'add-schema', schema: lists(count) }], 1);

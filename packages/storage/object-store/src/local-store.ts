@@ -69,7 +69,7 @@ export function createLocalStore(options: LocalStoreOptions): ObjectStore {
     if (!found?.isDirectory())
       throw new ObjectStoreError(
         'UNAVAILABLE',
-        `the folder of the object store has disappeared: ${dir}; mount or restore it`,
+        `the directory of the object store has disappeared: ${dir}; mount or restore it`,
       );
   }
 

@@ -33,7 +33,7 @@ async function keysIn(store: ObjectStore, prefix: string, options?: ListOptions)
 }
 
 const stores: [string, () => ObjectStore][] = [
-  ['a local folder', () => createLocalStore({ dir: join(dir, 'local') })],
+  ['a local directory', () => createLocalStore({ dir: join(dir, 'local') })],
   ...servers.flatMap(({ name }): [string, () => ObjectStore][] => [
     [name, () => s3({}, name)],
     [`${name} under a prefix`, () => s3({ prefix: 'deep/er' }, name)],
@@ -162,7 +162,7 @@ describe.each(stores)('an object store: %s', (name, create) => {
     'a\nb',
     'x'.repeat(256),
     `${'x/'.repeat(600)}x`,
-  ])('refuses the key %j', async (key) => {
+  ])('rejects the key %j', async (key) => {
     for (const call of [() => store.put(key, Buffer.alloc(0)), () => store.get(key), () => store.stat(key)]) {
       await expect(async () => call()).rejects.toMatchObject({ code: 'INVALID_KEY' });
     }
@@ -196,7 +196,7 @@ for (const { name } of servers)
         ...s3ServerKeys,
       });
 
-    it('hides the folder markers of other programs, and deletes them with their folder', async () => {
+    it('hides the directory markers of other programs, and deletes them with their directory', async () => {
       const store = s3({ prefix: 'marked' }, name);
       await store.ready();
       for (const marker of ['', 't/', 't/data/', 't/empty/'])
@@ -246,7 +246,7 @@ for (const { name } of servers)
     });
   });
 
-describe('a local folder alone', () => {
+describe('a local directory alone', () => {
   it('leaves no temporary files, and shows none', async () => {
     const store = createLocalStore({ dir: join(dir, 'clean') });
     await store.put('a', Buffer.from('a'));
@@ -258,7 +258,7 @@ describe('a local folder alone', () => {
     expect(found).toEqual(['a']);
   });
 
-  it('keeps no empty folders, also while others write there', async () => {
+  it('keeps no empty directories, also while others write there', async () => {
     const folder = join(dir, 'empty');
     const store = createLocalStore({ dir: folder, fsync: false });
     const key = (i: number) => `a/hour=${i % 2}/${i}`;
@@ -271,7 +271,7 @@ describe('a local folder alone', () => {
     expect((await readdir(folder)).filter((name) => !name.startsWith('.'))).toEqual([]);
   });
 
-  it('is unavailable while its folder is away, and finds everything when it is back', async () => {
+  it('is unavailable while its directory is unavailable, and finds everything when it is back', async () => {
     const folder = join(dir, 'mounted');
     const store = createLocalStore({ dir: folder });
     await store.put('a', Buffer.from('a'));
@@ -299,7 +299,7 @@ describe('a local folder alone', () => {
 });
 
 it.each(['plain', 'c#', 'what?', 'a b%20c'])(
-  'a local folder named "%s" has URIs that name its files to every reader',
+  'a local directory named "%s" has URIs that name its files to every reader',
   (name) => {
     const store = createLocalStore({ dir: `/srv/${name}` });
     const uri = store.uri('default/a.parquet');
@@ -331,7 +331,7 @@ it.each(['plain', 'c#', 'what?', 'a b%20c'])(
 
 const roles = ['any', 'arn:aws:iam::123456789012:role/any'];
 (hasMinio ? it : it.skip).each(roles)(
-  'gives clients keys of the role %s that reach one folder, to read or to write',
+  'gives clients keys of the role %s that reach one directory, to read or to write',
   async (clientRole) => {
     const store = s3({ prefix: 'keys', clientRole });
     await store.ready();

@@ -33,7 +33,7 @@ describe('openStore', () => {
     ['s3://bucket', { endpoint: 'ftp://minio' }, /invalid S3 endpoint/],
     ['s3://bucket', { endpoint: 'http://minio/path' }, /invalid S3 endpoint/],
     ['s3://bucket', { partBytesMax: 1 }, /[Pp]art size/],
-  ])('refuses %j with %o', (url, options, message) => {
+  ])('rejects %j with %o', (url, options, message) => {
     expect(() => openStore(url, options)).toThrow(
       expect.objectContaining({ code: 'INVALID_CONFIGURATION', message: expect.stringMatching(message) }),
     );

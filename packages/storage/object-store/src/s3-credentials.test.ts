@@ -131,7 +131,7 @@ describe.each(sources)('credentials from %s', (_name, environment) => {
     expect(signers).toEqual(['KEY1 session-1', 'KEY2 session-2']);
   });
 
-  it('are renewed when S3 has refused them', async () => {
+  it('are renewed when S3 has rejected them', async () => {
     expired.add('KEY1');
     await readWith(environment(), 2);
     expect(signers).toEqual(['KEY1 session-1', 'KEY2 session-2', 'KEY2 session-2']);
@@ -143,7 +143,7 @@ it('uses the variables that all AWS tools know', async () => {
   expect(signers).toEqual(['KEY session']);
 });
 
-it('reads the shared credentials file again when S3 has refused its keys', async () => {
+it('reads the shared credentials file again when S3 has rejected its keys', async () => {
   const keep = (key: string) =>
     writeFileSync(
       join(dir, 'credentials'),
@@ -168,7 +168,7 @@ it('prefers keys that are configured, with their session token', async () => {
 it.each<[string, () => Record<string, string>, string, RegExp]>([
   ['there are none', () => ({ AWS_EC2_METADATA_DISABLED: 'true' }), 'ACCESS_DENIED', /store\.accessKey/],
   [
-    'the role is refused',
+    'the role is rejected',
     () => {
       refusesRole = true;
       return sources[0]![1]();
@@ -184,9 +184,9 @@ it.each<[string, () => Record<string, string>, string, RegExp]>([
 it.each<[string, number, [number, string], string]>([
   ['the token service throttles', 0, [400, 'Throttling'], 'UNAVAILABLE'],
   ['the token service cannot reach the identity provider', 0, [400, 'IDPCommunicationError'], 'UNAVAILABLE'],
-  ['the container’s agent is away', 1, [503, ''], 'UNAVAILABLE'],
+  ['the container’s agent is unavailable', 1, [503, ''], 'UNAVAILABLE'],
   ['the container’s agent throttles', 1, [429, ''], 'UNAVAILABLE'],
-  ['the container’s agent refuses', 1, [403, ''], 'ACCESS_DENIED'],
+  ['the container’s agent rejects', 1, [403, ''], 'ACCESS_DENIED'],
 ])('tells whether to try again if %s, and works once that is over', async (_when, source, answer, code) => {
   Object.assign(process.env, sources[source]![1](), { AWS_MAX_ATTEMPTS: '1' });
   const store = openStore('s3://bucket', { endpoint: origin, retry: { attemptsMax: 1 } });

@@ -55,7 +55,7 @@ describe('an S3 server that fails', () => {
     ['500 twice', [status(500), status(500), good], 3],
     ['throttling for a while', [...Array(7).fill(status(503, xml('SlowDown'))), good], 8],
     ['a reset connection', [reset, good], 2],
-    ['an answer cut off', [cutOff, good], 2],
+    ['a response cut off', [cutOff, good], 2],
     ['silence', [hang, good], 2],
   ])('is asked again after %s', async (_name, answers, requests) => {
     // A busy machine may answer late, too, so only the silent server has a short time.

@@ -82,9 +82,9 @@ it('sends only the part again that failed', async () => {
 });
 
 it.each<[string, string, number, string]>([
-  ['a part is refused', 'PUT 2', 403, 'ACCESS_DENIED'],
+  ['a part is rejected', 'PUT 2', 403, 'ACCESS_DENIED'],
   ['a part fails at every attempt', 'PUT 3', 500, 'UNAVAILABLE'],
-  ['the end is refused', 'POST uploadId', 400, 'FAILED'],
+  ['the end is rejected', 'POST uploadId', 400, 'FAILED'],
 ])('aborts the upload if %s', async (_when, step, status, code) => {
   fault = (what, _request, response) => {
     if (what === step) response.writeHead(status).end(xml('Odd'));

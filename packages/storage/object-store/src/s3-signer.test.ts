@@ -55,7 +55,7 @@ describe('a signer', () => {
     ['PUT', '/signals/prod/acme/x.parquet'],
     ['DELETE', '/signals/prod/acme/x.parquet'],
     ['POST', '/signals?delete'],
-  ])('refuses %s %s', async (method, path) => {
+  ])('rejects %s %s', async (method, path) => {
     await expect(sign(method, path)).rejects.toMatchObject({ code: 'ACCESS_DENIED' });
   });
 });

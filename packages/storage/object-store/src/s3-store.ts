@@ -330,6 +330,6 @@ async function readBody(response: IncomingMessage): Promise<Uint8Array> {
 function checkLength(response: IncomingMessage, received: number): void {
   const announced = response.headers['content-length'];
   if (announced !== undefined && Number(announced) !== received) {
-    throw new ObjectStoreError('UNAVAILABLE', `the answer ended after ${received} of ${announced} bytes`);
+    throw new ObjectStoreError('UNAVAILABLE', `the response ended after ${received} of ${announced} bytes`);
   }
 }

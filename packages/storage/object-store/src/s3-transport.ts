@@ -81,7 +81,7 @@ export function createS3Transport(options: S3TransportOptions): S3Transport {
       outgoing.setTimeout(options.silenceMsMax, () => {
         // The idle connections have probably died with this one, and the next attempt would wait as long on each.
         for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
-        outgoing.destroy(new Error(`no answer within ${options.silenceMsMax} ms`));
+        outgoing.destroy(new Error(`no response within ${options.silenceMsMax} ms`));
       });
       outgoing.once('socket', (socket) => {
         if (!socket.connecting) return;

@@ -13,7 +13,7 @@ export const storeConfig = defineConfig({
     .meta({ path: true })
     .optional()
     .describe(
-      `${storeUrlForms}; default: the folder \`warehouse\` in the data folder of the single process, ./data/warehouse for a service by itself`,
+      `${storeUrlForms}; default: the directory \`warehouse\` in the data directory of the single process, ./data/warehouse for a service by itself`,
     ),
   endpoint: z.string().optional().describe('URL of an S3 service other than AWS, such as http://127.0.0.1:9000'),
   region: z.string().optional().describe('S3 region; default: that of the variable `AWS_REGION`, else us-east-1'),

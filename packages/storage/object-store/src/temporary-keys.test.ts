@@ -51,7 +51,7 @@ async function answer(request: http.IncomingMessage, response: http.ServerRespon
 const issuer = (role = 'arn:aws:iam::1:role/clients') =>
   createKeyIssuer({ endpoint, region: 'r', role, bucket: 'b', credentials: async () => own, now: () => nowMs });
 
-it('gives keys for one folder, the same ones until half of their time is over', async () => {
+it('gives keys for one directory, the same ones until half of their time is over', async () => {
   const issue = issuer();
   const first = await issue('acme/t/', { write: false });
   expect(first).toMatchObject({ accessKey: 'KEY1', secretKey: 's/+=', sessionToken: 't' });
@@ -110,7 +110,7 @@ it('lets S3 use the key of an encrypted bucket for a client', async () => {
   ]);
 });
 
-it('asks again if the token service throttles or is away, and does not call that a refusal', async () => {
+it('asks again if the token service throttles or is unavailable, and does not call that a rejection', async () => {
   failures = [[400, 'Throttling']];
   expect(await issuer()('a/', { write: false })).toMatchObject({ accessKey: 'KEY1' });
   expect(JSON.stringify(policies)).toContain('kms:Decrypt');

@@ -129,7 +129,7 @@ async function assumeRole(
     response = await fetch(endpoint, { method: 'POST', headers, body, signal });
     text = await response.text();
   } catch (error) {
-    throw new ObjectStoreError('UNAVAILABLE', `no answer from the token service at ${endpoint.origin}`, error);
+    throw new ObjectStoreError('UNAVAILABLE', `no response from the token service at ${endpoint.origin}`, error);
   }
   const textOf = (name: string) => new RegExp(`<${name}>([^<]+)</${name}>`).exec(text)?.[1];
   const [accessKey, secretKey, sessionToken] = ['AccessKeyId', 'SecretAccessKey', 'SessionToken'].map(textOf);
@@ -137,7 +137,7 @@ async function assumeRole(
     return { accessKey, secretKey, sessionToken, expiresAtMs: Date.parse(textOf('Expiration') ?? '') || nowMs };
   const reason =
     [textOf('Code'), textOf('Message')].filter(Boolean).join(': ') ||
-    `an answer without keys (HTTP ${response.status})`;
+    `a response without keys (HTTP ${response.status})`;
   const code = tokenServiceFailure(textOf('Code'), response.status);
   const Failure = code === 'ACCESS_DENIED' && response.status === 400 ? InvalidRequest : ObjectStoreError;
   throw new Failure(

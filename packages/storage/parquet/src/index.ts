@@ -6,7 +6,7 @@ export { type ConcatenatedFile, type ConcatPart, concatFiles, readConcatPart } f
 export { openDiskFile, readFileFooter } from './files/disk-file.ts';
 export { dataFileMetrics } from './files/file-metrics.ts';
 export { selectColumns } from './files/select-columns.ts';
-export { type ColumnNode } from './format/column-tree.ts';
+export type { ColumnNode } from './format/column-tree.ts';
 export { isUpperBoundDoubtful } from './format/doubtful-bounds.ts';
 export { type FileField, fileFields } from './format/file-fields.ts';
 export { type ByteReader, bytesReader, ParquetError, readFooter, writeFooter } from './format/footer.ts';

@@ -23,7 +23,7 @@ it.each<[string, object[], string]>([
   expect(allowing.join(' ')).toBe(expected);
 });
 
-it('a refusal names the rule and the column', () => {
+it('a rejection names the rule and the column', () => {
   const [older, newer] = [schemaFromJson([id]), schemaFromJson([id, note])];
   expect(evolutionProblem(older, newer, 'backward')).toBeUndefined();
   expect(evolutionProblem(older, newer, 'strict')).toMatch(/no column may be added.*column "note": added as Utf8$/);

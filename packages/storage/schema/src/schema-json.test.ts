@@ -179,7 +179,7 @@ describe('a schema from JSON', () => {
     ['broken bytes', { schema_ipc: 'AAAAAAAAAAAA' }, /^schema_ipc: not an IPC schema message/],
     ['a huge decimal', one({ name: 'fixedsizebinary', byteWidth: 2 ** 40 }), /is not an integer/],
     ['nesting without end', nested(40), /nested deeper than 32 levels/],
-  ])('refuses %s', (_name, json, message) => {
+  ])('rejects %s', (_name, json, message) => {
     expect(() => schemaFromJson(json)).toThrow(message);
   });
 });

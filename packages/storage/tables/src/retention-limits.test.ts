@@ -28,7 +28,7 @@ describe('limits', () => {
     '99999999999999y',
     '1d+',
     '1e3d',
-  ])('refuses "%s"', (text) => {
+  ])('rejects "%s"', (text) => {
     expect(() => parseLimits(text)).toThrow('expected an age such as 12h or 30d');
   });
 });

@@ -158,7 +158,7 @@ describe('copies of an acceptor’s log', () => {
     expect(writer.rows.map(({ name }) => name)).toEqual(names);
   });
 
-  it('are waited for if the log is damaged and their holder is away', async () => {
+  it('are waited for if the log is damaged and their holder is unavailable', async () => {
     const settings = { logSegmentBytesMax: 16_000, recoverAfterMs: 60_000 };
     const before = await start('1', settings);
     const holder = await start('2', settings);

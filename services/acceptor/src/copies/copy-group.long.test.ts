@@ -123,7 +123,7 @@ describe('the holders of copies', () => {
     const asked = Promise.withResolvers<void>();
     answer = async () => {
       asked.resolve();
-      throw new GrpcError(Status.DEADLINE_EXCEEDED, 'no answer');
+      throw new GrpcError(Status.DEADLINE_EXCEEDED, 'no response');
     };
     healthy = ['b'];
     await asked.promise;

@@ -81,7 +81,7 @@ export function startCopySender(o: CopySenderOptions): CopySender {
   async function stream(signal: AbortSignal, ended: AbortController, onSynced: () => void): Promise<void> {
     const opened = Promise.withResolvers<LogPosition | undefined>();
     opened.promise.catch(() => {});
-    const timer = setTimeout(() => ended.abort(new Error(`no answer within ${openMsMax} ms`)), openMsMax);
+    const timer = setTimeout(() => ended.abort(new Error(`no response within ${openMsMax} ms`)), openMsMax);
     signal.addEventListener('abort', () => opened.reject(signal.reason), { once: true });
     try {
       const options = { signal, metadata: { [logCopyHeader]: log.id } };

@@ -58,7 +58,7 @@ it('all other acceptors are asked for what a log lacks, except for its own one',
   expect(await find({ a: 1, b: 0, c: 3 })).toEqual([1, 3]);
 });
 
-it('others have more time for an answer if a record was damaged after the start', async () => {
+it('others have more time for a response if a record was damaged after the start', async () => {
   await find({ a: 1 });
   expect(timeoutMs).toBe(2000);
   await find({ a: 1 }, [], true);
@@ -67,7 +67,7 @@ it('others have more time for an answer if a record was damaged after the start'
 
 it('those that may have more and can’t be asked are named in the end', async () => {
   const others = {
-    a: new Error('no answer'),
+    a: new Error('no response'),
     b: 2,
     c: 'unhealthy',
     d: new GrpcError(Status.UNIMPLEMENTED, '?'),

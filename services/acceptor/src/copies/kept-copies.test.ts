@@ -116,7 +116,7 @@ describe('copies of other acceptors’ logs', () => {
       async () => [opening(), await nextPiece(), await nextPiece()],
       { code: 'INVALID_RECORD' },
     ],
-  ])('refuse a stream with %s', async (_what, messages, error) => {
+  ])('reject a stream with %s', async (_what, messages, error) => {
     const { next } = stream(...(await messages()));
     const untilEnd = async () => {
       while (await next());

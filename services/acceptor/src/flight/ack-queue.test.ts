@@ -122,7 +122,7 @@ describe('an ack queue', () => {
     throw new Error('the queue ended without an error');
   }
 
-  it('acknowledges what was taken before it tells that a later batch is refused', async () => {
+  it('acknowledges what was taken before it tells that a later batch is rejected', async () => {
     const progress = createProgress(0);
     const queue = createAckQueue({ progress });
     const disk = Promise.withResolvers<void>();

@@ -59,7 +59,7 @@ describe('batches of a stream that stays open', () => {
     expect(() => typesIn(tableOf('u', { 1: 'c0', 2: 'c1' }))).toThrow('column "c0.x" was dropped since');
   });
 
-  it('are refused when a column of theirs was dropped, also if another one has its name', () => {
+  it('are rejected when a column of theirs was dropped, also if another one has its name', () => {
     const columns = new StreamColumns();
     const batch = batchOf('a', 'b');
     columns.withCurrentNames(batch, before);
@@ -77,7 +77,7 @@ describe('batches of a stream that stays open', () => {
     expect(new StreamColumns().withCurrentNames(batch, now, 7)).toBe(batch); // of another table that had this name
   });
 
-  it('are refused if the table has no longer the schema that the client names', () => {
+  it('are rejected if the table has no longer the schema that the client names', () => {
     const schemas = [{ ...before.schemas[0]!, 'schema-id': 3 }];
     const columns = new StreamColumns();
     expect(() => columns.withCurrentNames(batchOf('a'), { ...before, schemas }, 2)).toThrow(

@@ -147,7 +147,7 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
     expect(writer.rows.map(({ name }) => name)).toEqual(['a', 'b', 'c', 'd', 'a']);
   });
 
-  it('refuse a key that comes back with other rows, also after a restart', async () => {
+  it('reject a key that comes back with other rows, also after a restart', async () => {
     await exchange(acceptor.flight, [keyed('k', 'a'), keyed('k', 'b')]);
     const refused = { code: 6, details: expect.stringMatching(/batch 2 under the idempotency key "k" has other rows/) };
     await expect(exchange(acceptor.flight, [keyed('k', 'a'), keyed('k', 'c')])).rejects.toMatchObject(refused);
@@ -297,14 +297,14 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
       3,
       /column "amount" is Bool, the table has Int64/,
     ],
-  ])('refuse %s', async (_name, messages, code, details) => {
+  ])('reject %s', async (_name, messages, code, details) => {
     await expect(exchange(acceptor.flight, messages)).rejects.toMatchObject({
       code,
       details: expect.stringMatching(details),
     });
   });
 
-  it('acknowledge the batches before one that is refused, at the level that they ask for', async () => {
+  it('acknowledge the batches before one that is rejected, at the level that they ask for', async () => {
     await withWriter();
     const acks: string[] = [];
     const messages = [
@@ -361,7 +361,7 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
     expect(writer.rows.map(({ name }) => name)).toEqual([null, 'x']); // The values of the first column.
   });
 
-  it('refuse a level that is not there, and say what it needs', async () => {
+  it('reject a level that is not there, and say what it needs', async () => {
     const refusal =
       transport === 'inproc'
         ? { code: Status.INVALID_ARGUMENT, details: expect.stringContaining('run SignalDB as a cluster') }
@@ -383,7 +383,7 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
     await until('all is committed', () => writer.rows.length === 60);
   });
 
-  it('are refused at last when no room comes', async () => {
+  it('are rejected at last when no room comes', async () => {
     await acceptor.close();
     const small = await harness.start({ logBytesMax: 40_000, logSegmentBytesMax: 10_000, flightWaitMsMax: 50 });
     const many = Array.from({ length: 60 }, (_, i) => ({ batch: sales([`${i}`.padEnd(5000, '.')]) }));

@@ -118,7 +118,7 @@ class Simulation {
     const answer = change();
     this.#check();
     await this.#pause();
-    if (this.#random() < 0.1) throw new GrpcError(Status.UNAVAILABLE, 'the answer was lost');
+    if (this.#random() < 0.1) throw new GrpcError(Status.UNAVAILABLE, 'the response was lost');
     return answer;
   }
 

@@ -146,7 +146,7 @@ describe('the cuts of a log', () => {
       whenDurable: async () => {},
       async *read(fromLsn, o) {
         for await (const record of log.read(fromLsn, o)) {
-          if (record.lsn === 3 && ++attempts < 3) throw new WalError('UNAVAILABLE', 'the holder is away');
+          if (record.lsn === 3 && ++attempts < 3) throw new WalError('UNAVAILABLE', 'the holder is unavailable');
           yield record;
         }
       },
@@ -156,7 +156,7 @@ describe('the cuts of a log', () => {
     const source = cutsAfter({ log: reader, live, limits, onUndecodable: async () => {}, onWaiting }, 0, stop.signal);
     const through: number[] = [];
     expect(await namesUntil('s5', source, ({ throughLsn }) => through.push(throughLsn))).toEqual(numbered(5));
-    expect([through, problems]).toEqual([[2, 5], ['the holder is away']]);
+    expect([through, problems]).toEqual([[2, 5], ['the holder is unavailable']]);
   });
 
   it('hold requests in JSON and batches of users’ tables, too', async () => {

@@ -40,7 +40,7 @@ export function createFakeControlPlane(): FakeControlPlane {
   }
 
   function reached(): void {
-    if (plane.isAway) throw new GrpcError(Status.UNAVAILABLE, 'the control plane is away');
+    if (plane.isAway) throw new GrpcError(Status.UNAVAILABLE, 'the control plane is unavailable');
   }
 
   const plane: FakeControlPlane = {

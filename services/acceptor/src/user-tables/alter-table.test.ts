@@ -216,7 +216,7 @@ describe('a table of a user', () => {
       'its type TIMESTAMP_NS is stored as long; use a column of type TIMESTAMP',
     ],
     ['to drop a partition field that it lacks', { dropPartitionFields: ['x'] }, 3, 'its fields are "at_day"'],
-  ])('refuses %s', async (_what, request, code, message) => {
+  ])('rejects %s', async (_what, request, code, message) => {
     await expect(alter(request)).rejects.toMatchObject({ code, message: expect.stringContaining(message) });
   });
 
@@ -235,7 +235,7 @@ describe('a table of a user', () => {
       '"small" is neither a timestamp nor a date',
     ],
     ['another property', { properties: { 'signaldb.log.a': '{}' } }, "can't be set"],
-  ])('refuses %s', async (_what, request, message) => {
+  ])('rejects %s', async (_what, request, message) => {
     const before = await columns();
     await expect(alter(request)).rejects.toMatchObject({ code: 3, message: expect.stringContaining(message) });
     expect(await columns()).toEqual(before);

@@ -71,7 +71,7 @@ describe('user tables', () => {
   it.each([
     ['tags.element', 'multiple fields for name tags.element'],
     ['TAGS.element', 'differ only in case'],
-  ])('are refused where full names clash: tags and %s', async (name, message) => {
+  ])('are rejected where full names clash: tags and %s', async (name, message) => {
     const fields = [
       { name: 'tags', type: 'list<item: string>' },
       { name, type: 'string' },
@@ -244,7 +244,7 @@ describe('user tables', () => {
     ['an unknown transform', partitioned({ source_id: 1, transform: 'week' }), 3, /"week" is not known/],
     ['a bucket without a number', partitioned({ source_id: 1, transform: 'bucket' }), 3, /"bucket" is not known/],
     ['a transform that does not go with the type', partitioned({ column: 'id', transform: 'hour' }), 3, /./],
-  ])('refuse %s', async (_name, json, code, details) => {
+  ])('reject %s', async (_name, json, code, details) => {
     const create = async () => tables.create('a', createTable.request.parse(Buffer.from(JSON.stringify(json))));
     await expect(create()).rejects.toMatchObject({ code, details: expect.stringMatching(details) });
   });
@@ -269,7 +269,7 @@ describe('user tables', () => {
     expect((await tables.open('a', 'orders', nowMs)).uuid).not.toBe(uuid);
   });
 
-  it('refuse names that SQL can’t tell from others', async () => {
+  it('reject names that SQL can’t tell from others', async () => {
     await tables.create('a', { name: 'Orders', schemaJson });
     await expect(tables.create('a', { name: 'orders', schemaJson })).rejects.toMatchObject({
       code: 6,
@@ -284,13 +284,13 @@ describe('user tables', () => {
     await expect(tables.create('a', { name: 't', schemaJson: twice })).rejects.toMatchObject({ code: 3 });
   });
 
-  it('refuse a name that is taken, and one to drop that is not', async () => {
+  it('reject a name that is taken, and one to drop that is not', async () => {
     await tables.create('a', { name: 'orders', schemaJson });
     await expect(tables.create('a', { name: 'orders', schemaJson })).rejects.toMatchObject({ code: 6 });
     await expect(tables.drop('a', 'visits')).rejects.toMatchObject({ code: 5 });
   });
 
-  it('refuse the name of a view, which SQL would no longer find', async () => {
+  it('reject the name of a view, which SQL would no longer find', async () => {
     const schemaIpc = schemaText(new Schema([new Field('a', new Int32())]));
     await createView(catalog, 'a', { name: 'v', sql: 'SELECT 1 AS a', schemaIpc });
     for (const orReplace of [false, true])

@@ -80,7 +80,7 @@ it('keeps the queries that other engines have of a view', async () => {
   });
 });
 
-it('refuses columns that aren’t any', async () => {
+it('rejects columns that aren’t any', async () => {
   await expect(createView(catalog, 'a', { ...view, schemaIpc: 'AAAA' })).rejects.toMatchObject({
     code: Status.INVALID_ARGUMENT,
   });

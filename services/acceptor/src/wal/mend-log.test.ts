@@ -40,7 +40,7 @@ describe('a log of 200 records with a copy', () => {
     return { isMended, durableLsn, lost: missingRecords(log) };
   }
 
-  it('gets all that the copy has if its folder is an older one, however little comes with each answer', async () => {
+  it('gets all that the copy has if its directory is an older one, however little comes with each answer', async () => {
     for (const name of files.slice(1)) await remove(name);
     async function* findSome(missing: MissingPieces) {
       let count = 0;
@@ -52,7 +52,7 @@ describe('a log of 200 records with a copy', () => {
     expect(await mended(findSome)).toEqual({ isMended: true, durableLsn: 200, lost: 0 });
   });
 
-  it('lacks nothing if its folder is an older one, and what was committed since is in no copy any more', async () => {
+  it('lacks nothing if its directory is an older one, and what was committed since is in no copy any more', async () => {
     const copy = await openLogCopy({ dir: join(dir, 'copy'), fsync: false });
     await copy.trim(150);
     await copy.close();
@@ -82,7 +82,7 @@ describe('a log of 200 records with a copy', () => {
   it('waits for nobody if it is whole', async () => {
     const away: FindPieces = async function* () {
       yield* [];
-      throw new Error('the holder is away');
+      throw new Error('the holder is unavailable');
     };
     expect(await mended(away)).toEqual({ isMended: false, durableLsn: 200, lost: 0 });
   });

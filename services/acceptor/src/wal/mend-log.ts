@@ -44,7 +44,7 @@ export async function mendLog({ log, logger, signal }: MendLogOptions): Promise<
 }
 
 const waiting =
-  'the log is damaged, and acceptors that may have a copy are away: writes are refused until they are back';
+  'the log is damaged, and acceptors that may have a copy are unavailable: writes are rejected until they are back';
 
 type DamagedLog = Pick<Log, 'recovery' | 'trimmedLsn'>;
 

@@ -5,7 +5,7 @@ import { inspectLog, type LogInspection, type LogProblem, type LogRecord, type R
 import { contentOf, decodeArrowPayload } from './log-record.ts';
 
 const settings = {
-  dir: path().optional().describe('Folder of the write-ahead log; default: that of the data folder'),
+  dir: path().optional().describe('Directory of the write-ahead log; default: that of the data directory'),
   json: z.boolean().default(false).describe('Print JSON'),
 };
 
@@ -26,7 +26,7 @@ export function walCommands({ shape, folder }: WalCommandOptions) {
     const found = dir ?? join(dataDir, folder, 'wal');
     if (existsSync(found)) return found;
     throw new Error(
-      `There is no write-ahead log in ${found}. Give the server’s --data-dir or --config, or the log’s folder as --dir.`,
+      `There is no write-ahead log in ${found}. Give the server’s --data-dir or --config, or the log’s directory as --dir.`,
     );
   };
   const inspect = defineCommand({
@@ -73,7 +73,7 @@ export function walCommands({ shape, folder }: WalCommandOptions) {
       else for (const problem of problems) print(problemLine(problem));
       if (problems.length > 0)
         throw new Error(
-          `${problems.length} parts of the write-ahead log are damaged or missing. The acceptor keeps copies of damaged parts in the folder "aside" when it starts, and goes on without them`,
+          `${problems.length} parts of the write-ahead log are damaged or missing. The acceptor keeps copies of damaged parts in the directory "aside" when it starts, and goes on without them`,
         );
       if (!json) print(`All ${records} records are whole.`);
     },

@@ -99,7 +99,7 @@ async function fill(flowctl: RunningFlowctl): Promise<Record<string, unknown>> {
 
 describe('restoring the control plane’s state', () => {
   it.each<[string, () => void]>([
-    ['its folder is missing', () => rmSync(join(dir, 'flowctl'), { recursive: true })],
+    ['its directory is missing', () => rmSync(join(dir, 'flowctl'), { recursive: true })],
     ['a journal record is damaged', () => flip(join('journal', '0000000000000001.wal'), 300)],
     [
       'all snapshots and half of the journal are damaged',
@@ -123,7 +123,7 @@ describe('restoring the control plane’s state', () => {
     expect(await contents(await start())).toEqual(before);
   });
 
-  it('gives back what tables don’t tell from the newest backup, when its folder is lost', async () => {
+  it('gives back what tables don’t tell from the newest backup, when its directory is lost', async () => {
     const flowctl = await start();
     const before = await fill(flowctl);
     const registered = await flowctl.controlPlane.registerSchema(eventSchema);
@@ -182,7 +182,7 @@ describe('restoring the control plane’s state', () => {
     expect(logs).toMatchObject([{ logId: 'l', acceptorId: ids[1], drained: false }]);
   });
 
-  it('finds tables by their folders where nothing else is left, also after a move', async () => {
+  it('finds tables by their directories where nothing else is left, also after a move', async () => {
     const flowctl = await start();
     await flowctl.catalog.createNamespace('default');
     await flowctl.catalog.createTable('default', request('orders'));
@@ -236,7 +236,7 @@ describe('restoring the control plane’s state', () => {
     expect(metadata.properties.value).toBe('commit 23');
   });
 
-  it('passes over the metadata of a refused commit, whose manifests were deleted', async () => {
+  it('passes over the metadata of a rejected commit, whose manifests were deleted', async () => {
     const flowctl = await start();
     const before = await fill(flowctl);
     const { 'metadata-location': location } = await flowctl.catalog.loadTable('default', 'orders');

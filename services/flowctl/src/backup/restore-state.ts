@@ -62,7 +62,7 @@ export async function restoreState(options: RestoreOptions): Promise<void> {
   if (record && state.clusterId !== '' && record.clusterId !== state.clusterId) {
     throw new StartupError(
       'STORE_MISMATCH',
-      `The object store belongs to cluster ${record.clusterId}, and ${dir} to cluster ${state.clusterId}. Choose the store of this cluster, or an empty data folder to take the tables over.`,
+      `The object store belongs to cluster ${record.clusterId}, and ${dir} to cluster ${state.clusterId}. Choose the store of this cluster, or an empty data directory to take the tables over.`,
     );
   }
   const known = newestCatalog(salvaged, record, store);
@@ -90,7 +90,7 @@ export async function restoreState(options: RestoreOptions): Promise<void> {
   );
   if (hadNodes)
     print(
-      'This folder belonged to one of several nodes. Stop the others and delete their data folders before you start this one: they join it again and get this state.',
+      'This directory belonged to one of several nodes. Stop the others and delete their data directories before you start this one: they join it again and get this state.',
     );
 }
 

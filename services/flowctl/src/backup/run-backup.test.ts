@@ -33,7 +33,7 @@ it('backs up the state of a control plane while it runs', async () => {
   }
 });
 
-it('refuses to back up a folder without a state', async () => {
+it('refuses to back up a directory without a state', async () => {
   await expect(backUp()).rejects.toThrow('has no complete state of a control plane, so nothing was backed up');
   expect(await newestBackup()).toBeUndefined();
 });

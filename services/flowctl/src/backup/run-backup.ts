@@ -22,7 +22,7 @@ export async function runBackup({ dataDir, stateFolder = '', ...options }: Backu
   const { state, problems } = await salvageState(join(dataDir, stateFolder));
   if (problems.length > 0 || state.clusterId === '')
     throw new Error(
-      `${join(dataDir, stateFolder)} has no complete state of a control plane, so nothing was backed up: ${existsSync(join(dataDir, stateFolder)) ? (problems[0] ?? 'it is empty') : 'there is no such folder'}. Run the command where the control plane runs, with its data folder (--data-dir)`,
+      `${join(dataDir, stateFolder)} has no complete state of a control plane, so nothing was backed up: ${existsSync(join(dataDir, stateFolder)) ? (problems[0] ?? 'it is empty') : 'there is no such directory'}. Run the command where the control plane runs, with its data directory (--data-dir)`,
     );
   const { store } = openConfiguredStore({ config: options.store, defaultDir: options.defaultStoreDir });
   try {

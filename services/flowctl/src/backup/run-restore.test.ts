@@ -40,7 +40,7 @@ it('restores the state of one of several nodes with --if-empty only for a contro
   }
 });
 
-it('restores with --if-empty after a start without the lost state was refused', async () => {
+it('restores with --if-empty after a start without the lost state was rejected', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-run-restore-'));
   const dataDir = join(dir, 'flowctl');
   try {

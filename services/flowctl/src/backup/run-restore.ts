@@ -15,7 +15,7 @@ export const restoreSettings = {
     .boolean()
     .default(false)
     .describe(
-      'Do nothing where the folder has a state, readable or not. Without flowctl.nodes, that of one of several nodes does not count',
+      'Do nothing where the directory has a state, readable or not. Without flowctl.nodes, that of one of several nodes does not count',
     ),
 };
 

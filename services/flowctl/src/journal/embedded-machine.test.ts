@@ -47,7 +47,7 @@ describe('openEmbeddedMachine', () => {
     await machine.close();
   });
 
-  it('answers a refusal, which changes nothing', async () => {
+  it('answers a rejection, which changes nothing', async () => {
     const machine = await open();
     const outcome = await machine.propose({ type: 'drain-log', logId: 'x', epoch: 1 });
     expect(outcome).toMatchObject({ ok: false, code: 'NOT_FOUND' });
@@ -82,7 +82,7 @@ describe('openEmbeddedMachine', () => {
     }
   });
 
-  it('refuses a clock that is years ahead, which would stay its time for ever', async () => {
+  it('rejects a clock that is years ahead, which would stay its time for ever', async () => {
     const actual = Date.now;
     const machine = await open();
     await machine.propose(register('a'));
@@ -166,7 +166,7 @@ describe('openEmbeddedMachine', () => {
     await expect(open()).rejects.toMatchObject({ code: 'FOLDER_INVALID', message: expect.stringMatching(message) });
   });
 
-  it('refuses commands after it was closed', async () => {
+  it('rejects commands after it was closed', async () => {
     const machine = await open();
     await machine.close();
     await expect(machine.propose(register('a'))).rejects.toMatchObject({ code: 14 });

@@ -80,7 +80,7 @@ export async function recoverState(log: Log, options: RecoverOptions): Promise<R
 export function damagedState(what: string, restoreCommand: string, cause?: unknown): StartupError {
   return new StartupError(
     'FOLDER_INVALID',
-    `The control plane's state is damaged: ${what}. Without it, tables would be missing or out of date. Nothing was changed. Restore the folder from a backup, or rebuild it from what is readable and from the object store with: ${restoreCommand}`,
+    `The control plane's state is damaged: ${what}. Without it, tables would be missing or out of date. Nothing was changed. Restore the directory from a backup, or rebuild it from what is readable and from the object store with: ${restoreCommand}`,
     { cause },
   );
 }

@@ -134,7 +134,7 @@ describe('leases', () => {
   it.each<[string, (leases: ReturnType<typeof createLeases>) => Promise<unknown>, number]>([
     ['an unknown id', (leases) => leases.heartbeat({ ...beat(0), serviceId: 'x' }), 5],
     ['an epoch that was replaced', (leases) => leases.heartbeat(beat(1)), 9],
-  ])('refuse a heartbeat of %s', async (_what, call, code) => {
+  ])('reject a heartbeat of %s', async (_what, call, code) => {
     const { leases } = setUp();
     await leases.register(exampleService('a'));
     await leases.register(exampleService('a'));

@@ -69,7 +69,7 @@ export function checkServiceVersion({ serviceId, metadata }: ServiceInfo, others
   const joining = metadata[versionMetadata] ?? '';
   const refuseBeside = (name: string, version = '') => {
     const conflict = versionConflict(joining, { name, version });
-    if (conflict) throw new GrpcError(Status.FAILED_PRECONDITION, `"${serviceId}" was refused: ${conflict}.`);
+    if (conflict) throw new GrpcError(Status.FAILED_PRECONDITION, `"${serviceId}" was rejected: ${conflict}.`);
   };
   refuseBeside('control plane', programVersion);
   for (const { info, healthy } of others)

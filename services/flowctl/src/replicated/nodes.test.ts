@@ -23,7 +23,7 @@ describe('readNodes', () => {
       'c',
       'flowctl.nodes has no "c", which is this node. Set flowctl.node to one of: a, b',
     ],
-  ])('refuses %s on %s', (nodes, node, message) => {
+  ])('rejects %s on %s', (nodes, node, message) => {
     expect(() => readNodes({ nodes, node }, false)).toThrow(message);
   });
 });

@@ -93,7 +93,7 @@ async function until<T>(call: () => Promise<T>, isDone = (_result: T) => true): 
 const isReady = async (name: string) => (await running.get(name)?.readiness.report())?.ready;
 
 it(
-  'nodes without a folder join the one with the state of a single node, although all start at once',
+  'nodes without a directory join the one with the state of a single node, although all start at once',
   async () => {
     const single = await runFlowctl(dir);
     await single.catalog.createNamespace('before');
@@ -133,7 +133,7 @@ it.each(['first', 'last', 'last, without the store’s record,'])(
       readdirSync(join(dir, name)).some((file) => file.startsWith('replaced-')) && isReady(name);
     for (const name of others) await until(() => hasJoined(name), Boolean);
     for (const name of names) expect(await until(() => catalogAt(name).listNamespaces())).toEqual(['after', 'before']);
-    const reasons = /delete the data folders of all others|Start this node again: it joins them/;
+    const reasons = /delete the data directories of all others|Start this node again: it joins them/;
     for (const failure of failures)
       expect(failure).toEqual([expect.stringMatching(/^[bc]$/), expect.stringMatching(reasons)]);
   },

@@ -88,7 +88,7 @@ export async function createReplicatedFlowctl(deps: ReplicatedFlowctlDeps): Prom
     async function leave(): Promise<void> {
       await server.close();
       const kept = await keepFormerFiles(dataDir, Date.now());
-      const message = `The other nodes have removed this one while it was away, or one of them was restored. Start this node again: it joins them and gets the state from them. Its former copy of the state is in ${kept}`;
+      const message = `The other nodes have removed this one while it was unavailable, or one of them was restored. Start this node again: it joins them and gets the state from them. Its former copy of the state is in ${kept}`;
       fail(new Error(message));
     }
     /** The nodes that weren't restored have a majority of the former ones, so they may elect one of them. */

@@ -60,7 +60,7 @@ describe('ReplicatedState', () => {
     }
   });
 
-  it('refuses entries of a newer version', () => {
+  it('rejects entries of a newer version', () => {
     const state = new ReplicatedState();
     expect(() => state.apply(state.record(99, {}))).toThrow('a record of kind 99');
     expect(() => state.apply(state.record(recordKind.command, { type: 'fly' }))).toThrow('fly');

@@ -128,7 +128,7 @@ export async function serveInTurn(options: ServeInTurnOptions): Promise<Turn> {
 /** After a restore on one node, the other nodes may have elected a leader that still has the former state. */
 function withAdvice(error: StartupError): StartupError {
   if (error.code !== 'STORE_MISMATCH') return error;
-  const advice = 'If another node was restored, delete the data folders of all others, so that they get its state.';
+  const advice = 'If another node was restored, delete the data directories of all others, so that they get its state.';
   return new StartupError(error.code, `${advice} Otherwise: ${error.message}`, { cause: error });
 }
 

@@ -18,7 +18,7 @@ export function checkEvolution({ serviceId, mode, eventType, olderVersion, older
   if (changes.length === 0) return;
   throw new GrpcError(
     Status.FAILED_PRECONDITION,
-    `The schema of "${eventType}" was refused, because "${serviceId}" has schema_evolution "${mode}": ` +
+    `The schema of "${eventType}" was rejected, because "${serviceId}" has schema_evolution "${mode}": ` +
       `${evolutionRules[mode]}. Forbidden changes since version ${olderVersion}: ${changesText(changes)}. ` +
       'Undo them, use another event type, or register the service with another schema_evolution.',
   );

@@ -27,6 +27,6 @@ it.each([
   ['', /not JSON/],
   ['PAR1 and no footer', /footer is damaged/],
   ['{"fields": [{"name": "id", "type": "whole"}]}', /whole/],
-])('refuses %j', async (content, message) => {
+])('rejects %j', async (content, message) => {
   await expect(read(content)).rejects.toThrow(message);
 });

@@ -48,7 +48,7 @@ function defineMetrics(metrics: Metrics): { registry: SchemaRegistry | undefined
   });
   metrics.counter({
     name: 'signaldb_flowctl_schema_refusals_total',
-    help: 'Registrations of schemas and services that were refused as incompatible',
+    help: 'Registrations of schemas and services that were rejected as incompatible',
     total: () => current.registry?.refusals ?? 0,
   });
   return current;

@@ -145,7 +145,7 @@ describe('copies of a log', () => {
       expect(later.log).toMatchObject({ acceptorId: 'c', drained: false, recoveredLsn: 9 });
     });
 
-    it('are recovered too if the backup was a copy of the folder, which doesn’t say that it is old', () => {
+    it('are recovered too if the backup was a copy of the directory, which doesn’t say that it is old', () => {
       const { log } = after({ ...restored, isRestored: false }, offer('b', 7, 5));
       expect(log).toMatchObject({ acceptorId: 'b', copies: { epoch: 6 } });
     });

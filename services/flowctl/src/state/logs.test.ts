@@ -88,8 +88,8 @@ describe('what a log is behind with', () => {
 
 describe('giving a log up', () => {
   it.each<[string, Command[], unknown, Partial<LogRecord>]>([
-    ['is refused while its acceptor lives', [assign(orders), giveUp()], 'FAILED_PRECONDITION', { behind: orders }],
-    ['is refused at another epoch', [assign(orders), health('a', 1, false), giveUp(7)], 'FAILED_PRECONDITION', {}],
+    ['is rejected while its acceptor lives', [assign(orders), giveUp()], 'FAILED_PRECONDITION', { behind: orders }],
+    ['is rejected at another epoch', [assign(orders), health('a', 1, false), giveUp(7)], 'FAILED_PRECONDITION', {}],
     [
       'leaves what the writer has received to the writer',
       [assign(orders), report(orders), health('a', 1, false), giveUp()],

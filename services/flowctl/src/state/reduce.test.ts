@@ -109,8 +109,8 @@ describe('log assignments', () => {
       [assign('w1'), { type: 'drain-log', logId: 'l', epoch: 1 }, { type: 'drain-log', logId: 'l', epoch: 1 }],
       [1, undefined, undefined],
     ],
-    ['refuse an unknown writer', [assign('w3')], ['NOT_FOUND']],
-    ['refuse an unknown acceptor', [{ type: 'unregister', serviceId: 'a' }, assign('w1')], [true, 'NOT_FOUND']],
+    ['reject an unknown writer', [assign('w3')], ['NOT_FOUND']],
+    ['reject an unknown acceptor', [{ type: 'unregister', serviceId: 'a' }, assign('w1')], [true, 'NOT_FOUND']],
     [
       'refuse to drain at an older epoch',
       [assign('w1'), assign('w2'), { type: 'drain-log', logId: 'l', epoch: 1 }],
@@ -141,8 +141,8 @@ describe('schemas', () => {
       [add(1, 'x'), add(2, 'y'), add(3, 'x')],
       [schema(1, 'x'), schema(2, 'y'), schema(1, 'x')],
     ],
-    ['refuse a version that is taken', [add(1, 'x'), add(1, 'y')], [schema(1, 'x'), 'ABORTED']],
-    ['refuse a gap', [add(2, 'x')], ['ABORTED']],
+    ['reject a version that is taken', [add(1, 'x'), add(1, 'y')], [schema(1, 'x'), 'ABORTED']],
+    ['reject a gap', [add(2, 'x')], ['ABORTED']],
   ])('%s', (_what, commands, results) => {
     expect(run(commands).results).toEqual(results);
   });
@@ -237,7 +237,7 @@ describe('pipeline runs', () => {
     ]);
   });
 
-  it('refuse an id twice and one that isn’t there', () => {
+  it('reject an id twice and one that isn’t there', () => {
     expect(run([create('x'), create('x'), update('running')]).results.slice(1)).toEqual([
       'ALREADY_EXISTS',
       'NOT_FOUND',

@@ -25,7 +25,7 @@ export async function checkStore(options: CheckStoreOptions): Promise<void> {
   const { machine, store, restoreCommand } = options;
   const place = store.uri('x').slice(0, -2);
   const refuse = (what: string, advice: string) => new StartupError('STORE_MISMATCH', `${what} ${advice}`);
-  const restore = `Restore the control plane's folder from a backup, or rebuild it from the object store with: ${restoreCommand}`;
+  const restore = `Restore the control plane's directory from a backup, or rebuild it from the object store with: ${restoreCommand}`;
 
   await store.ready();
   const record = await readStoreRecord(store);
@@ -51,7 +51,7 @@ export async function checkStore(options: CheckStoreOptions): Promise<void> {
   if (record.clusterId !== clusterId) {
     throw refuse(
       `The object store ${place} belongs to cluster ${record.clusterId}, and the control plane's state to cluster ${clusterId}.`,
-      "Two clusters can't share a store: set store.url to the store of this cluster, or to an empty one for a new cluster with an empty data folder.",
+      "Two clusters can't share a store: set store.url to the store of this cluster, or to an empty one for a new cluster with an empty data directory.",
     );
   }
   if (record.generation > storeGeneration) {

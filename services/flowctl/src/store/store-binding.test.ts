@@ -57,7 +57,7 @@ describe('the control plane and its object store', () => {
   it.each([
     ['as it was', () => {}],
     ['as an older version left it', () => remove('warehouse', storeRecordKey)],
-  ])('refuse to start when the control plane’s folder is missing and the store is %s', async (_how, change) => {
+  ])('refuse to start when the control plane’s directory is missing and the store is %s', async (_how, change) => {
     await during((flowctl) => create(flowctl, 'orders'));
     remove('flowctl');
     change();
@@ -87,7 +87,7 @@ describe('the control plane and its object store', () => {
   });
 });
 
-describe('an old copy of the control plane’s folder', () => {
+describe('an old copy of the control plane’s directory', () => {
   it.each<[string, (flowctl: RunningFlowctl) => Promise<unknown>]>([
     ['a commit', (flowctl) => commit(flowctl, 'new')],
     [
@@ -98,7 +98,7 @@ describe('an old copy of the control plane’s folder', () => {
     ],
     ['a new table', (flowctl) => create(flowctl, 'invoices')],
     ['a dropped table', ({ catalog }) => catalog.dropTable('default', 'orders', { purge: true })],
-  ])('is refused after %s', async (_what, change) => {
+  ])('is rejected after %s', async (_what, change) => {
     const flowctl = await start();
     await create(flowctl, 'orders');
     await commit(flowctl, 'old');
@@ -127,7 +127,7 @@ describe('an old copy of the control plane’s folder', () => {
   });
 });
 
-describe('a moved data folder', () => {
+describe('a moved data directory', () => {
   it('gives other engines the tables at their new place', async () => {
     await during(async (flowctl) => {
       await create(flowctl, 'orders');

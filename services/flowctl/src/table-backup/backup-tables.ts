@@ -112,12 +112,14 @@ const rootOf = (store: ObjectStore): string => store.uri('x').slice(0, -2);
 async function expectFree(store: ObjectStore, backup: ObjectStore): Promise<void> {
   const [own, other] = [`${rootOf(store)}/`, `${rootOf(backup)}/`];
   if (own.startsWith(other) || other.startsWith(own))
-    throw new Error(`the backup can't be in ${other}, because the tables are in ${own}: choose a folder outside`);
+    throw new Error(`the backup can't be in ${other}, because the tables are in ${own}: choose a directory outside`);
   if (await readStoreRecord(backup))
-    throw new Error(`${other} is the object store of a cluster: choose another folder`);
+    throw new Error(`${other} is the object store of a cluster: choose another directory`);
   const found = await readIndex(backup);
   if (found)
-    throw new Error(`${other} has a backup of ${isoTime(found.takenAtMs)}: choose another folder, or delete this one`);
+    throw new Error(
+      `${other} has a backup of ${isoTime(found.takenAtMs)}: choose another directory, or delete this one`,
+    );
 }
 
 async function backupTenant(

@@ -32,7 +32,7 @@ const backupSettings = {
 export function tableBackupCommands(warehouseOf: (dataDir: string) => string): readonly Command[] {
   const backup = defineCommand({
     name: 'tables backup',
-    description: 'copies tables with their rows to another store or folder, while everybody goes on writing',
+    description: 'copies tables with their rows to another store or directory, while everybody goes on writing',
     config: defineConfig({ ...settings, ...backupSettings }),
     run: ({ config }) =>
       withStores(config, warehouseOf, (stores) =>

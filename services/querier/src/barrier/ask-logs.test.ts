@@ -129,7 +129,7 @@ describe('askLogs', () => {
       /acceptor a1 can’t be asked \(.*too late/,
       1,
     ],
-    ['an acceptor that refuses', { barrier: refuse }, /acceptor a1 can’t be asked \(.*gone away/, 1],
+    ['an acceptor that rejects', { barrier: refuse }, /acceptor a1 can’t be asked \(.*gone away/, 1],
     [
       'an acceptor that answers nonsense',
       { barrier: () => [Buffer.from('{"lsn":"x"}')] },
@@ -143,7 +143,7 @@ describe('askLogs', () => {
       1,
     ],
     ['a writer that hangs', { hotFiles: never }, /log l1: writer w1 can’t be asked: .*too late/, 0],
-    ['a writer that refuses', { hotFiles: refuse }, /log l1: writer w1 can’t be asked: .*gone away/, 0],
+    ['a writer that rejects', { hotFiles: refuse }, /log l1: writer w1 can’t be asked: .*gone away/, 0],
     [
       'a writer that answers nonsense',
       { hotFiles: () => [Buffer.from('{"files":[{}]}')] },
@@ -237,8 +237,8 @@ describe('askLogs', () => {
       const rows = { table: 'orders', tableUuid: 'u1', rows: 3, reason: 'unknown commit', isUncertain: true };
       const found = await ask(scene(what), async () => [rows]);
       expect(found.gaps.filter(({ isSetAside }) => isSetAside)).toEqual([gap('unknown commit.*operator')]);
-      const lost = await ask(scene(what), () => Promise.reject(new Error('the store is away')));
-      expect(lost.gaps).toContainEqual({ reason: expect.stringContaining('the store is away') });
+      const lost = await ask(scene(what), () => Promise.reject(new Error('the store is unavailable')));
+      expect(lost.gaps).toContainEqual({ reason: expect.stringContaining('the store is unavailable') });
     });
   });
 

@@ -9,7 +9,7 @@ it('returns the newest state that was received if the control plane doesn’t an
   peers.join({ membership, clients: {} } as JoinedService, {
     async currentState() {
       membership.state = { ...emptyClusterState, revision: 2 };
-      throw new Error('no answer');
+      throw new Error('no response');
     },
   });
   expect(await peers.currentState()).toEqual({ state: membership.state, isCurrent: false });

@@ -61,7 +61,7 @@ async function copiesAreOnDisk(folder: string): Promise<void> {
 }
 
 describe('LocalFiles', () => {
-  it('fetches a file once, however many ask, into the folder of the tenant', async () => {
+  it('fetches a file once, however many ask, into the directory of the tenant', async () => {
     await put('t/a');
     const files = open();
     const pins = await Promise.all([1, 2, 3].map(() => files.pin('t1', object('t/a'), 100)));
@@ -120,7 +120,7 @@ describe('LocalFiles', () => {
     expect(readFileSync(pinned.path, 'utf8')).toBe('hot rows');
   });
 
-  it('has nothing in the folder of a tenant through which a stored file could be changed', async () => {
+  it('has nothing in the directory of a tenant through which a stored file could be changed', async () => {
     const local = createLocalStore({ dir: join(dir, 'store') });
     await local.put('t/a.parquet', Buffer.from('stored'));
     const files = new LocalFiles({ dir: join(dir, 'cache'), origins: { ...origins, store: local }, bytesMax: 1000 });
@@ -145,7 +145,7 @@ describe('LocalFiles', () => {
     expect(Buffer.from(await local.get('t/a.parquet')).toString()).toBe('stored');
   });
 
-  it('drops links that an earlier version left in the folder of a tenant', async () => {
+  it('drops links that an earlier version left in the directory of a tenant', async () => {
     const folder = open().folderOf('t');
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(dir, 'stored'), 'stored');

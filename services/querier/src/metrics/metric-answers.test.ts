@@ -116,7 +116,7 @@ describe('the tickets of Prometheus’ API', () => {
     [{ ...instant('orders_total'), startMs: t0, stepMs: 200 }, Status.RESOURCE_EXHAUSTED, 'querier.promqlSamplesMax'],
     [{ ...instant('orders_total'), startMs: t0, stepMs: 1 }, Status.INVALID_ARGUMENT, 'querier.promqlStepsMax'],
     [{ kind: 'metric_series', match: ['{job="shop"}'] }, Status.RESOURCE_EXHAUSTED, 'querier.promqlSeriesMax'],
-  ])('refuses %j', async (ticket, code, text) => {
+  ])('rejects %j', async (ticket, code, text) => {
     await expect(limited.get(ticket as TestTicket)).rejects.toMatchObject({
       code,
       details: expect.stringContaining(text),

@@ -22,7 +22,7 @@ it.each<TestTicket>([
   { kind: 'trace', traceId: 'a' },
   { kind: 'tags' },
   { kind: 'sql', sql: 'SELECT * FROM traces' },
-])('clients don’t learn where the folder of the object store is if it disappears: %j', async (ticket) => {
+])('clients don’t learn where the directory of the object store is if it disappears: %j', async (ticket) => {
   await world.write('traces', tracesOf([{ trace: 'a', id: '1' }]));
   await world.commit();
   await world.forgetHot();

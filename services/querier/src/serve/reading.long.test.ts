@@ -36,7 +36,7 @@ const ids = async (trace: string, ticket: object = {}) =>
   );
 const count = async (): Promise<unknown> => (await querier.sql('SELECT count(*) AS c FROM traces')).rows[0]!.c;
 
-describe('every acknowledged row is in an answer, once', () => {
+describe('every acknowledged row is in a response, once', () => {
   it('while it is hot, while it is committed and still listed, and when it is cold alone', async () => {
     await world.write('traces', spans('a', 3));
     expect([await ids('a'), await count()]).toEqual([['a0', 'a1', 'a2'], 3n]);
@@ -52,7 +52,7 @@ describe('every acknowledged row is in an answer, once', () => {
   it.each([
     ['.avro', Status.DATA_LOSS],
     ['.parquet', Status.UNAVAILABLE],
-  ])('or the answer is an error: files that end in %s are missing', async (ending, code) => {
+  ])('or the response is an error: files that end in %s are missing', async (ending, code) => {
     await world.write('traces', spans('a', 3));
     await world.commit();
     await world.forgetHot();
@@ -118,7 +118,7 @@ describe('every acknowledged row is in an answer, once', () => {
   });
 });
 
-describe('what can’t be asked makes an answer partial, and says so', () => {
+describe('what can’t be asked makes a response partial, and says so', () => {
   it('unless the snapshot has everything of the log', async () => {
     await world.write('traces', spans('a', 2));
     await world.commit();

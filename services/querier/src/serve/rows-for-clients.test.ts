@@ -7,7 +7,8 @@ import { rowsForClients } from './rows-for-clients.ts';
 
 const batch = new Table({ n: vectorFromArray([1], new Int32()) }).batches[0] as RecordBatch;
 const metrics = { inspectedBytes: 0, inspectedFiles: 0, inspectedSpans: 0, inspectedTraces: 0 };
-const outcome = (status: QueryOutcome['status']) => queryOutcome.encode({ status, reasons: ['w1 is away'], metrics });
+const outcome = (status: QueryOutcome['status']) =>
+  queryOutcome.encode({ status, reasons: ['w1 is unavailable'], metrics });
 
 async function rowsOf(messages: readonly FlightMessage[], headers: Record<string, string> = {}) {
   const context = { metadata: new Metadata(headers) } as CallContext;
@@ -31,12 +32,12 @@ it('clients get the schema and the very batches, and no message without data', a
   expect(found[1]!.batch).toBe(batch);
 });
 
-it('an answer that is short is refused, first or last, unless the client takes it', async () => {
+it('a response that is short is rejected, first or last, unless the client takes it', async () => {
   const partial = { appMetadata: outcome('PARTIAL') };
   for (const messages of [[{ schema: batch.schema, ...partial }], [{ batch }, partial]]) {
     await expect(rowsOf(messages)).rejects.toMatchObject({
       code: Status.UNAVAILABLE,
-      details: expect.stringContaining('w1 is away'),
+      details: expect.stringContaining('w1 is unavailable'),
     });
     expect(await rowsOf(messages, { 'x-signaldb-allow-partial': 'true' })).toHaveLength(1);
   }

@@ -108,7 +108,7 @@ describe('a bound value of an Arrow type', () => {
     expect((await querier.sql('SELECT ? IS NULL AS n', { parameters })).rows).toEqual([{ n: true }]);
   });
 
-  it('is refused by its type’s name where DuckDB has none', async () => {
+  it('is rejected by its type’s name where DuckDB has none', async () => {
     const union = new SparseUnion([0], [optional('a', new Int32())]);
     const parameters = bound(makeVector(makeData({ type: union, length: 1, children: [of(new Int32(), 1).data[0]!], typeIds: Int8Array.of(0) } as never))); // biome-ignore format: one value
     await expect(querier.sql('SELECT ?', { parameters })).rejects.toMatchObject({

@@ -21,7 +21,7 @@ const resource = { 'deployment.environment': 'production' };
 beforeAll(async () => {
   world = await TestWorld.open();
   querier = new TestQuerier(world);
-  const exception = { 'exception.type': 'Timeout', 'exception.message': 'no answer' };
+  const exception = { 'exception.type': 'Timeout', 'exception.message': 'no response' };
   await world.write(
     'traces',
     tracesOf([

@@ -106,7 +106,7 @@ describe('SQL', () => {
   });
 
   it.each(['EXPLAIN ANALYZE', 'EXPLAIN (ANALYZE, FORMAT json)', 'EXPLAIN (FORMAT html, ANALYZE)'])(
-    '%s names no folder of the server',
+    '%s names no directory of the server',
     async (explain) => {
       const [plan] = (await querier.sql(`${explain} SELECT span_id FROM traces`)).rows;
       const names = String(plan!.explain_value).match(/Filename\(s\).{0,200}/s)?.[0];
@@ -128,7 +128,7 @@ describe('SQL', () => {
   });
 });
 
-describe('what is refused', () => {
+describe('what is rejected', () => {
   const refusals: [sql: string, code: number, details: RegExp][] = [
     ['selec 1', Status.INVALID_ARGUMENT, /^line 1, column 1: syntax error at or near "selec"/],
     ['SELECT\n  nme FROM traces', Status.INVALID_ARGUMENT, /^line 2, column 3: there is no column nme; did you mean name\?/],
@@ -234,7 +234,7 @@ describe('limits', () => {
     });
   });
 
-  it('refuses more queries at once than are allowed', async () => {
+  it('rejects more queries at once than are allowed', async () => {
     const other = new TestQuerier(
       world,
       { sqlConcurrentMax: 1, sqlTimeoutMs: 3000, sqlWaitMs: 10 },
@@ -310,7 +310,7 @@ describe('prepared statements', () => {
     ['SELECT ?', 'AAAA', /no Arrow stream/],
     ['SELECT ?', '', /parameter/],
     ['SELECT ?, ?', undefined, /2 parameters, but 1 was given/],
-  ])('refuses %s with %j', async (sql, parameters, details) => {
+  ])('rejects %s with %j', async (sql, parameters, details) => {
     const given = parameters ?? bound({ a: of(new Int32(), 1) });
     await expect(querier.sql(sql, { parameters: given })).rejects.toMatchObject({
       code: Status.INVALID_ARGUMENT,

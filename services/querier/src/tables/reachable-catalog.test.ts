@@ -14,7 +14,7 @@ const fails =
   async () => {
     throw new CatalogError(code, message);
   };
-const isAway = fails('ServiceUnavailableException', 'no answer');
+const isAway = fails('ServiceUnavailableException', 'no response');
 const isSilent: Answer = () => new Promise(() => {});
 
 /** A catalog and a store whose next answers the test chooses. */
@@ -104,7 +104,7 @@ describe('createReachableCatalog', () => {
     const { state, list } = scripted();
     state.catalog = isAway;
     state.stored = fails('ServiceUnavailableException', 'unclear');
-    await expect(list()).rejects.toThrow('no answer');
+    await expect(list()).rejects.toThrow('no response');
     state.catalog = names('catalog');
     expect(await list()).toEqual(['catalog']);
   });

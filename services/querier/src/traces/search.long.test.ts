@@ -318,7 +318,7 @@ describe('search', () => {
     ['{} >> { status > ok }', /invalid TraceQL query: type error at line 1, col 16/],
     ['{} | rate()', /this is a metrics query/],
     [`{ ${'.a > 1 || '.repeat(500)} .b = 2 }`, /names 501 fields, more than the limit of 500/],
-  ])('refuses %s', async (q, details) => {
+  ])('rejects %s', async (q, details) => {
     await expect(querier.get({ kind: 'search', q })).rejects.toMatchObject({
       code: 3,
       details: expect.stringMatching(details),

@@ -86,14 +86,14 @@ describe('flights by path and command', () => {
     [['a', 'b', 'c', 'd'], Status.INVALID_ARGUMENT, '[tenant, table]'],
     [['no tenant', 'traces'], Status.INVALID_ARGUMENT, 'isn’t a valid tenant name'],
     [[], Status.INVALID_ARGUMENT, 'the name of a table'],
-  ])('refuses the path %j', async (path, code, details) => {
+  ])('rejects the path %j', async (path, code, details) => {
     await expect(openOne({}).getFlightInfo({ path })).rejects.toMatchObject({
       code,
       details: expect.stringContaining(details),
     });
   });
 
-  it('refuses a command that is no text', async () => {
+  it('rejects a command that is no text', async () => {
     await expect(openOne({}).getFlightInfo({ command: Buffer.from("SELECT '\xff'", 'latin1') })).rejects.toMatchObject({
       code: Status.INVALID_ARGUMENT,
       details: expect.stringContaining('UTF-8'),
@@ -118,7 +118,7 @@ describe('flights by path and command', () => {
     }
   });
 
-  it('passes the querier’s refusal on', async () => {
+  it('passes the querier’s rejection on', async () => {
     const client = openOne({
       queriers: {
         querier: scriptedQuerier({
@@ -134,19 +134,19 @@ describe('flights by path and command', () => {
     });
   });
 
-  it.each(['a/b', 'a|b', '..'])('refuses the tenant %j', async (id) => {
+  it.each(['a/b', 'a|b', '..'])('rejects the tenant %j', async (id) => {
     await expect(openOne({}).getFlightInfo({ path: ['traces'] }, asTenant(id))).rejects.toMatchObject({
       code: Status.INVALID_ARGUMENT,
     });
   });
 
-  it('refuses an answer that would be short, unless the caller takes it', async () => {
+  it('rejects a response that would be short, unless the caller takes it', async () => {
     const client = openOne({
       queriers: {
         querier: {
           ...scriptedQuerier().service,
           async *doGet() {
-            yield { schema, appMetadata: outcomeOf('PARTIAL', 'writer w1 is away') };
+            yield { schema, appMetadata: outcomeOf('PARTIAL', 'writer w1 is unavailable') };
             yield { batch };
           },
         },
@@ -156,7 +156,7 @@ describe('flights by path and command', () => {
     const ticket = endpoints[0]!.ticket;
     await expect(all(client.doGet(ticket))).rejects.toMatchObject({
       code: Status.UNAVAILABLE,
-      details: expect.stringContaining('writer w1 is away'),
+      details: expect.stringContaining('writer w1 is unavailable'),
     });
     expect(rows(await all(client.doGet(ticket, { metadata: { 'x-signaldb-allow-partial': 'true' } })))).toBe(2);
   });
@@ -201,7 +201,7 @@ describe('tickets', () => {
   it.each([
     ['nonsense', Buffer.from('nonsense')],
     ['one that nobody signed', text({ kind: 'sql', tenant: 'default', sql: 'SELECT 1' })],
-  ])('are refused where they are %s', async (_, ticket) => {
+  ])('are rejected where they are %s', async (_, ticket) => {
     await expect(all(openOne({}).doGet(ticket))).rejects.toMatchObject({ code: Status.INVALID_ARGUMENT });
   });
 
@@ -461,7 +461,7 @@ describe('metadata', () => {
 });
 
 describe('writing', () => {
-  it('hands streams through to an acceptor with the tenant, and its answers back', async () => {
+  it('hands streams through to an acceptor with the tenant, and its responses back', async () => {
     const seen: unknown[] = [];
     const client = openOne({
       acceptor: {

@@ -98,7 +98,7 @@ describe('rows on their way to an acceptor', () => {
     expect(acceptor.rows).toEqual(Array.from({ length: 100 }, (_, i) => i >> 1));
   });
 
-  it('say what is written when the acceptor stays away', async () => {
+  it('say what is written when the acceptor stays unavailable', async () => {
     const acceptor = new Acceptor();
     acceptor.onBatch = (count) => {
       if (count > 2) throw gone();
@@ -111,7 +111,7 @@ describe('rows on their way to an acceptor', () => {
     });
   });
 
-  it('are not sent again where the acceptor refuses them', async () => {
+  it('are not sent again where the acceptor rejects them', async () => {
     const acceptor = new Acceptor();
     acceptor.onBatch = () => {
       throw new GrpcError(Status.INVALID_ARGUMENT, 'column "n" is Int64, the table has Utf8');
@@ -126,7 +126,7 @@ describe('rows on their way to an acceptor', () => {
     [0, false, 'column "n" is odd'],
     [0, true, 'column "n" is odd (the new table numbers stays)'],
     [2, true, 'column "n" is odd (4 rows are written and stay)'],
-  ])('say what stays: refused from batch %i on, new table: %s', async (refusedFrom, isNewTable, details) => {
+  ])('say what stays: rejected from batch %i on, new table: %s', async (refusedFrom, isNewTable, details) => {
     const acceptor = new Acceptor();
     acceptor.refusedFrom = refusedFrom;
     await expect(write(acceptor, some(5), { isNewTable })).rejects.toMatchObject({ details });

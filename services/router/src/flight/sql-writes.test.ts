@@ -195,7 +195,7 @@ describe('a statement that writes', () => {
     ]);
   });
 
-  it('keeps a new table whose rows are refused, because others may have written to it', async () => {
+  it('keeps a new table whose rows are rejected, because others may have written to it', async () => {
     const { client, acceptor } = open({ ...create, action: 'create_table_as' }, [[1]]);
     acceptor.refusal = new GrpcError(Status.INVALID_ARGUMENT, 'it has another column');
     await expect(client.update('CREATE TABLE t AS …', as())).rejects.toMatchObject({ code: Status.INVALID_ARGUMENT });
@@ -249,7 +249,7 @@ describe('a bulk ingest', () => {
   });
 
   it.each(['create', 'create_append'] as const)(
-    'keeps the new table if its rows are refused, because others may have written to it: %s',
+    'keeps the new table if its rows are rejected, because others may have written to it: %s',
     async (mode) => {
       const { client, acceptor } = open({});
       acceptor.refusal = new GrpcError(Status.INVALID_ARGUMENT, 'it has another column');
@@ -266,7 +266,7 @@ describe('a bulk ingest', () => {
     ['another schema', { schema: 'other' }, Status.PERMISSION_DENIED, /yours is "acme"/],
     ['a temporary table', { temporary: true }, Status.UNIMPLEMENTED, /temporary tables aren’t supported/],
     ['the table of a signal', { table: 'Traces' }, Status.INVALID_ARGUMENT, /through OTLP/],
-  ])('refuses %s', async (_, target, code, details) => {
+  ])('rejects %s', async (_, target, code, details) => {
     await expect(ingest(open({}).client, 'create', target)).rejects.toMatchObject({
       code,
       details: expect.stringMatching(details),

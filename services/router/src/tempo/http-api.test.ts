@@ -164,12 +164,12 @@ describe('operations', () => {
   });
 
   it('says why it is not ready', async () => {
-    expect(await api(() => [], ['writer: store is away']).get('/ready')).toMatchObject({
+    expect(await api(() => [], ['writer: store is unavailable']).get('/ready')).toMatchObject({
       status: 503,
-      body: 'not ready: writer: store is away\n',
+      body: 'not ready: writer: store is unavailable\n',
     });
     const access = { ...openAccess(new ClusterKey()), required: true };
-    expect(await api(() => [], ['writer: /data is away', 'disk: full'], access).get('/ready')).toMatchObject({
+    expect(await api(() => [], ['writer: /data is unavailable', 'disk: full'], access).get('/ready')).toMatchObject({
       status: 503,
       body: 'not ready: writer; disk\n',
     });
@@ -359,7 +359,7 @@ describe('search', () => {
     expect(asked.map((ticket) => (ticket as TicketOf<'metrics'>).limit)).toEqual([1000, 1000, 1000]);
   });
 
-  it('has no field in the answer to a metrics query that Tempo’s messages lack, since Grafana would refuse it', async () => {
+  it('has no field in the response to a metrics query that Tempo’s messages lack, since Grafana would reject it', async () => {
     const labels = [{ key: 'name', value: { stringValue: 'GET /' } }];
     const exemplar = { traceId: 'abc', spanId: '1', startNs: '5000000', value: 2 };
     const row = { labels, firstTime: 0n, step: 1_000_000_000n, samples: [3], exemplars: [exemplar] };
@@ -436,13 +436,13 @@ describe('search', () => {
     ['/api/search?minDuration=5', 400, expect.stringContaining('invalid minDuration')],
     ['/api/traces/xyz', 400, expect.stringContaining('invalid trace id "xyz"')],
     ['/api/v2/search/tags?scope=nonsense', 400, expect.stringContaining('invalid scope "nonsense"')],
-  ])('refuses %s', async (url, status, body) => {
+  ])('rejects %s', async (url, status, body) => {
     const { get, asked } = api(() => []);
     expect(await get(url)).toMatchObject({ status, body, type: 'text/plain; charset=utf-8' });
     expect(asked).toEqual([]);
   });
 
-  it('refuses a tenant that is no name', async () => {
+  it('rejects a tenant that is no name', async () => {
     expect(await api(() => []).get('/api/search', { 'x-scope-orgid': '../x' })).toMatchObject({
       status: 400,
       body: expect.stringContaining('X-Scope-OrgID'),
@@ -467,7 +467,7 @@ describe('queriers', () => {
     let answers = 0;
     const { get, logged, metrics } = api(() => {
       if (answers++ === 0) return [outcome('COMPLETE')];
-      throw new GrpcError(Status.UNAVAILABLE, 'the store is away');
+      throw new GrpcError(Status.UNAVAILABLE, 'the store is unavailable');
     });
     for (let i = 0; i < 4; i++) await get(`/api/traces/${i}`);
     await get('/api/search?q=nonsense');
@@ -479,7 +479,7 @@ describe('queriers', () => {
       )?.[1];
     expect([count('/api/traces/:id', 404), count('/api/traces/:id', 503)]).toEqual(['1', '3']);
     expect([count('/api/search', 400), count('unknown', 404)]).toEqual(['1', '1']);
-    expect(logged).toEqual([{ route: '/api/traces/:id', status: '503', reason: 'the store is away' }]);
+    expect(logged).toEqual([{ route: '/api/traces/:id', status: '503', reason: 'the store is unavailable' }]);
   });
 
   it('keeps the message of a fault inside', async () => {
@@ -515,7 +515,7 @@ describe('exemplars', () => {
     expect(asked).toMatchObject([{ exemplars }]);
   });
 
-  it('have no place in the answer to an instant query', async () => {
+  it('have no place in the response to an instant query', async () => {
     const { get, asked } = api(() => [outcome('COMPLETE')]);
     await get(`/api/metrics/query?q=${encodeURIComponent('{} | rate() with(exemplars=5)')}&exemplars=5`);
     expect(asked).toMatchObject([{ exemplars: 0 }]);
@@ -618,11 +618,11 @@ describe('traces', () => {
   });
 
   it('marks an incomplete trace as PARTIAL in the second version', async () => {
-    const { get } = api(() => [{ batch }, outcome('PARTIAL', ['writer w1 is away'])]);
+    const { get } = api(() => [{ batch }, outcome('PARTIAL', ['writer w1 is unavailable'])]);
     expect((await get('/api/v2/traces/abc')).json()).toMatchObject({
       trace: { resourceSpans: [expect.anything()] },
       status: 'PARTIAL',
-      message: 'writer w1 is away',
+      message: 'writer w1 is unavailable',
     });
     expect(await get('/api/v2/traces/abc', { accept: 'application/protobuf' })).toMatchObject({
       status: 200,
@@ -632,7 +632,7 @@ describe('traces', () => {
   });
 });
 
-describe('an answer that may lack rows', () => {
+describe('a response that may lack rows', () => {
   const allow = { 'x-signaldb-allow-partial': 'true' };
   const addresses = [
     '/api/search',
@@ -649,7 +649,7 @@ describe('an answer that may lack rows', () => {
     const { get } = api(() => [outcome('PARTIAL', ['log x can’t be asked'])]);
     const refused = await get(url);
     expect(refused).toMatchObject({ status: 503, type: 'text/plain; charset=utf-8' });
-    expect(refused.body).toMatch(/^the answer would be incomplete: log x can’t be asked\. Try again/);
+    expect(refused.body).toMatch(/^the response would be incomplete: log x can’t be asked\. Try again/);
     const allowed = await get(url, allow);
     if (url === '/api/traces/abc') return expect(allowed.status).toBe(503);
     expect(allowed.status).toBe(200);

@@ -18,15 +18,15 @@ describe('logfmt', () => {
     ['a="unclosed', 1],
     ['a=1 ="b"', 4],
     ['a="x"y', 1],
-  ])('refuses %s', (text, at) => {
+  ])('rejects %s', (text, at) => {
     expect(() => logfmt(text)).toThrow(`invalid tags at character ${at}: logfmt such as`);
   });
 
-  it('refuses two values for a name, of which one would be ignored', () => {
+  it('rejects two values for a name, of which one would be ignored', () => {
     expect(() => logfmt('a=1 a=2')).toThrow('"a" has two values');
   });
 
-  it('refuses a name that would be lost on the way to the querier', () => {
+  it('rejects a name that would be lost on the way to the querier', () => {
     expect(() => logfmt('a=1 __proto__=x')).toThrow('searched for with q, not tags');
   });
 });
@@ -43,7 +43,7 @@ describe('numbers, durations and ids', () => {
     expect(wholeNumber(query, 'limit', bounds)).toBe(value);
   });
 
-  it.each(['0', '101', '-1', '1.5', 'x', '1e2'])('refuses limit=%s', (limit) => {
+  it.each(['0', '101', '-1', '1.5', 'x', '1e2'])('rejects limit=%s', (limit) => {
     expect(() => wholeNumber({ limit }, 'limit', bounds)).toThrow(
       `invalid limit ${JSON.stringify(limit)}: a whole number from 1 to 100`,
     );
@@ -63,7 +63,7 @@ describe('numbers, durations and ids', () => {
     expect(duration({ minDuration }, 'minDuration')).toBe(ns);
   });
 
-  it.each(['5', 's', '1 s', '-1s', '1x'])('refuses the duration %s', (minDuration) => {
+  it.each(['5', 's', '1 s', '-1s', '1x'])('rejects the duration %s', (minDuration) => {
     expect(() => duration({ minDuration }, 'minDuration')).toThrow('a duration such as 100ms or 1h30m');
   });
 
@@ -71,7 +71,7 @@ describe('numbers, durations and ids', () => {
     expect(traceId('ABC')).toBe(`${'0'.repeat(29)}abc`);
   });
 
-  it.each(['', 'xyz', '0'.repeat(33), 'ab cd'])('refuses the trace id %j', (id) => {
+  it.each(['', 'xyz', '0'.repeat(33), 'ab cd'])('rejects the trace id %j', (id) => {
     expect(() => traceId(id)).toThrow('1 to 32 hex digits');
   });
 });
@@ -91,7 +91,7 @@ describe('ranges and tags', () => {
     [{ start: '5', end: '5' }, 'start (5) has to be before end (5)'],
     [{ start: 'now' }, 'invalid start "now": Unix time in seconds'],
     [{ end: '12345678901' }, 'invalid end "12345678901": Unix time in seconds'],
-  ])('refuses %j', (query, message) => {
+  ])('rejects %j', (query, message) => {
     expect(() => timeRange(query)).toThrow(message);
   });
 

@@ -29,7 +29,7 @@ it('says which address can’t be reached, why, and which setting it has', async
 
 it.each([
   ['again when a proxy doesn’t reach an acceptor yet', [502, 504, 503, 200], /answered 404/],
-  ['once if the write is refused', [401], /failed with 401/],
+  ['once if the write is rejected', [401], /failed with 401/],
 ])('writes %s', async (_, statuses, end) => {
   const left = [...statuses];
   const server = createServer((request, response) => {

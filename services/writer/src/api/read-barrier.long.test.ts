@@ -165,7 +165,7 @@ describe('the read barrier', () => {
     expect((await ask()).missing).toEqual([
       {
         logId: 'a',
-        reason: "its rows are not on disk yet: the data folder of the writer can't be written: ENOENT",
+        reason: "its rows are not on disk yet: the data directory of the writer can't be written: ENOENT",
         moved: false,
       },
     ]);
@@ -174,14 +174,14 @@ describe('the read barrier', () => {
     expect(await lsnsOf((await ask()).files)).toEqual([1]);
   });
 
-  it('doesn’t wait for an object store that is away, where a table has to be opened first', async () => {
+  it('doesn’t wait for an object store that is unavailable, where a table has to be opened first', async () => {
     const { client } = await harness.start({ ...still, barrierTimeoutMs: 600_000 });
     harness.store.fail('refuse');
     const stream = openStream(client, { logId: 'a', epoch: 1 });
     stream.send(spansOf([1]));
     stream.through(1);
     const ask = () => hotFiles(client, { logs: { a: { epoch: 1, lsn: 1 } } });
-    const reason = /^its rows are not on disk yet: cannot ready .*refused/;
+    const reason = /^its rows are not on disk yet: cannot ready .*rejected/;
     expect((await ask()).missing).toEqual([{ logId: 'a', reason: expect.stringMatching(reason), moved: false }]);
     harness.store.heal();
     while ((await ask()).missing.length > 0);

@@ -195,7 +195,7 @@ describe('rows in memory', () => {
     stream.send(spansOf([1]));
     stream.through(1);
     const logs = { a: { epoch: 1, lsn: 1 } };
-    const reason = expect.stringMatching(/^its rows are not on disk yet: cannot ready .*refused/);
+    const reason = expect.stringMatching(/^its rows are not on disk yet: cannot ready .*rejected/);
     expect(await ask(client, logs)).toMatchObject({ files: [], batches: [], missing: [{ logId: 'a', reason }] });
     harness.store.heal();
     let answer = await ask(client, logs);

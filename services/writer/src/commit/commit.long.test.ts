@@ -179,7 +179,7 @@ describe('faults', () => {
     const catalog = wrap(async (name, call) => {
       if (name !== 'commitTable' || left-- <= 0) return call();
       if (takesEffect) await call();
-      throw new CatalogError('CommitStateUnknownException', 'the answer was lost');
+      throw new CatalogError('CommitStateUnknownException', 'the response was lost');
     });
     const { client } = await harness.start({}, { catalog });
     const stream = openStream(client, { logId: 'a', epoch: 1 });
@@ -190,7 +190,7 @@ describe('faults', () => {
     expect(await lsns()).toEqual(twoEach(1, 2, 3, 4));
   });
 
-  it('a catalog that is away: rows wait, and nothing is lost', async () => {
+  it('a catalog that is unavailable: rows wait, and nothing is lost', async () => {
     let isAway = true;
     const refused = Promise.withResolvers<void>();
     const guarded = wrap(async (_name, call) => {
@@ -277,7 +277,7 @@ describe('faults', () => {
 });
 
 describe('start and end', () => {
-  it('the hot folder starts empty', async () => {
+  it('the hot directory starts empty', async () => {
     const one = await harness.start(still, { name: 'writer' });
     const stream = openStream(one.client, { logId: 'a', epoch: 1 });
     stream.send(spansOf([1]));
@@ -304,7 +304,7 @@ describe('start and end', () => {
     expect(await lsns()).toEqual(twoEach(1, 2));
   });
 
-  it('closing does not wait for a store that is away', async () => {
+  it('closing does not wait for a store that is unavailable', async () => {
     const { client, writer } = await harness.start(still);
     const stream = openStream(client, { logId: 'a', epoch: 1 });
     stream.send(spansOf([1]));

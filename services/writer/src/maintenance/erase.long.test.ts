@@ -74,7 +74,7 @@ it('reports each file, the rows that it waits for, and the old files', async () 
   expect(reported.at(-2)).toMatchObject({ rows: 3 });
 });
 
-it('refuses a table whose older files have to stay', async () => {
+it('rejects a table whose older files have to stay', async () => {
   const { metadata } = await harness.catalog.loadTable('default', 'traces');
   const snapshot = { 'snapshot-id': metadata.snapshots[0]!['snapshot-id'], type: 'tag' as const };
   const updates = [{ action: 'set-snapshot-ref' as const, 'ref-name': 'audit', ...snapshot }];

@@ -128,7 +128,7 @@ describe('expiry', () => {
     expect(left).toHaveLength(2);
   });
 
-  it('survives a store that is away', async () => {
+  it('survives a store that is unavailable', async () => {
     const started = await harness.start({
       ...still,
       compactFilesMin: 2,

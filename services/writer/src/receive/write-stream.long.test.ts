@@ -101,7 +101,7 @@ describe('rows that come again', () => {
 });
 
 describe('epochs', () => {
-  it('older than the one here are refused', async () => {
+  it('older than the one here are rejected', async () => {
     const { client } = await harness.start();
     await openStream(client, { logId: 'a', epoch: 5 }).opened;
     await expect(openStream(client, { logId: 'a', epoch: 4 }).opened).rejects.toMatchObject({
@@ -200,7 +200,7 @@ describe('what does not fit the protocol', () => {
     ['an invalid header', { ...header, tenant: 'a/b' }, 'tenant'],
     ['runs of other rows', { ...header, runs: [[1, 3]] }, 'runs of 3 rows with a batch of 2'],
     ['an opening again', { log_id: 'a', epoch: 1, acceptor_id: 'x' }, 'does not belong here'],
-  ])('%s is refused', async (_name, metadata, message) => {
+  ])('%s is rejected', async (_name, metadata, message) => {
     const { client } = await harness.start();
     const stream = openStream(client, { logId: 'a', epoch: 1 });
     stream.raw({ batch, ...(metadata && { appMetadata: Buffer.from(JSON.stringify(metadata)) }) });

@@ -251,7 +251,7 @@ const again = (number: number, lsn: number): LogRows => ({
   repeatKeys: [[lsn, `write-${number}`]],
 });
 
-describe('rows that an acceptor has lost with its folder and receives again', () => {
+describe('rows that an acceptor has lost with its directory and receives again', () => {
   it('are stored once when the table has them, also after later restarts of acceptor and writer', async () => {
     const first = await harness.start({}, { name: 'w' });
     await sendAll(openStream(first.client, { logId: 'a', epoch: 1 }), [writes([1, 2, 3, 4])]);

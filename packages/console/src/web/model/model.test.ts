@@ -191,7 +191,7 @@ describe('SQL', () => {
     '{"columns":[{"name":"a"},{"name":"b"}],"rows":[{"a":"},\\"\\\\","b":[1,2]},{"a":9007199254740993},{"a":3}]}';
   const rows = [{ a: '},"\\', b: [1, 2] }, { a: '9007199254740993' }, { a: 3 }];
 
-  it.each([1, 2, 3, 4])('reads up to %d rows, wherever the answer is split', async (rowsMax) => {
+  it.each([1, 2, 3, 4])('reads up to %d rows, wherever the response is split', async (rowsMax) => {
     for (const chunks of [[json], [...json]])
       expect(await readSqlAnswer(chunks, { rowsMax, charsMax: 1000 })).toMatchObject({
         rows: rows.slice(0, rowsMax),

@@ -184,7 +184,7 @@ describe('conformBatch', () => {
       new Schema([...base.fields, new Field('tenant', new Utf8(), false)]),
       'column tenant must not be null',
     ],
-  ])('refuses %s', (_, target, message) => {
+  ])('rejects %s', (_, target, message) => {
     expect(() => conformBatch(batch, target)).toThrow(message);
   });
 

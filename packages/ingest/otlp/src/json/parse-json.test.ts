@@ -7,7 +7,7 @@ it.each([
   ['nested arrays', '['],
   ['empty objects', '{},'],
   ['numbers', '1,'],
-])('JSON that would take far more memory than it has bytes is refused: %s', (_, part) => {
+])('JSON that would take far more memory than it has bytes is rejected: %s', (_, part) => {
   const body = Buffer.from(`{"x":[${part.repeat(3_000_000)}`);
   expect(() => parseJson(body)).toThrow(expect.objectContaining({ code: 'TOO_LARGE' }));
 });

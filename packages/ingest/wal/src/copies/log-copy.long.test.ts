@@ -256,7 +256,7 @@ describe('a copy of a log', () => {
     expect(await readFile(join(copyDir(), name!))).toEqual(whole);
   });
 
-  it('refuses bytes that don’t follow, and isn’t made into a log if they aren’t what they should be', async () => {
+  it('rejects bytes that don’t follow, and isn’t made into a log if they aren’t what they should be', async () => {
     const log = await logs.open();
     await write(log, 1, 3);
     const copy = await openCopy();
@@ -371,7 +371,7 @@ describe('a log with damaged files', () => {
     },
   );
 
-  it('gets an answer soon: a copy with many small pieces is read in large parts', async () => {
+  it('gets a response soon: a copy with many small pieces is read in large parts', async () => {
     const log = await logs.open();
     await write(log, 1, 500);
     const copy = await openCopy();
@@ -388,7 +388,7 @@ describe('a log with damaged files', () => {
     const parts: BrokenPart[] = [];
     let isThere = false;
     async function* findLater(missing: MissingPieces) {
-      if (!isThere) throw new Error('the holder is away');
+      if (!isThere) throw new Error('the holder is unavailable');
       yield* findPieces(missing);
     }
     const log = await logs.open({ ...smallSegments, findPieces: findLater, onBroken: (part) => parts.push(part) });
@@ -396,7 +396,7 @@ describe('a log with damaged files', () => {
     for (let i = 0; i < 2; i++)
       await expect(texts(log)).rejects.toMatchObject({
         code: 'UNAVAILABLE',
-        message: expect.stringContaining('the holder is away'),
+        message: expect.stringContaining('the holder is unavailable'),
       });
     const figures: number[] = [];
     for await (const { lsn } of log.read(1, { isCursory: true })) figures.push(lsn);

@@ -56,7 +56,7 @@ const fileBytes = 16 * 2 ** 20;
 export async function openLogCopy(options: LogCopyOptions): Promise<LogCopy> {
   const { dir, fsync = true, io = createLogIo() } = options;
   const pathOf = (firstLsn: number) => join(dir, copyName(firstLsn));
-  await orIoError(`create the folder ${dir}`, () => io.makeFolder(dir));
+  await orIoError(`create the directory ${dir}`, () => io.makeFolder(dir));
   const segments: CopiedSegment[] = [];
   let file: LogFile | undefined;
   /** Where the last segment ends, in the log's own file. */

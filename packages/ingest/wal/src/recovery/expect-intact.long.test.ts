@@ -62,7 +62,7 @@ function flipped(bytes: Uint8Array, at: number): Buffer {
 const all = Array.from({ length: count }, (_, i) => `${i + 1}:record ${i + 1}`);
 
 describe('a log that has to be intact', () => {
-  it.each([count, undefined])('refuses, whichever byte is flipped (acknowledged: %s)', async (lsn) => {
+  it.each([count, undefined])('rejects, whichever byte is flipped (acknowledged: %s)', async (lsn) => {
     const names = await written();
     expect(names.length).toBeGreaterThan(1);
     for (const name of names) {
@@ -74,7 +74,7 @@ describe('a log that has to be intact', () => {
     }
   });
 
-  it('refuses when a segment is cut short, at every byte', async () => {
+  it('rejects when a segment is cut short, at every byte', async () => {
     const name = (await written()).at(-1)!;
     const whole = await readFile(join(logs.dir, name));
     for (let size = 0; size < whole.length; size++) {
@@ -82,7 +82,7 @@ describe('a log that has to be intact', () => {
     }
   });
 
-  it('refuses when a segment is missing', async () => {
+  it('rejects when a segment is missing', async () => {
     const names = await written();
     for (const name of names.slice(1)) expect(await opened(count, name, undefined)).toBe('DAMAGED');
     for (const name of names.slice(1)) await rm(join(logs.dir, name));

@@ -107,7 +107,7 @@ describe('inspecting a log', () => {
     expect((await inspect()).problems).toMatchObject([{ missing: { from: 3, to: 3 } }]);
   });
 
-  it('refuses a folder without a log', async () => {
+  it('rejects a directory without a log', async () => {
     await expect(inspectLog({ dir: logs.dir })).rejects.toMatchObject({ code: 'FORMAT' });
     await expect(inspectLog({ dir: join(logs.dir, 'none') })).rejects.toMatchObject({ code: 'IO' });
   });

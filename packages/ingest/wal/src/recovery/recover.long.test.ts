@@ -271,7 +271,7 @@ describe('recovery', () => {
     await expect(logs.open({ ...options, fsync: true, io })).rejects.toMatchObject({ code: 'IO' });
   });
 
-  it('forces the names of all folders above a log to disk', async () => {
+  it('forces the names of all directories above a log to disk', async () => {
     const io = createFaultyLogIo();
     const synced = new Set<string>();
     const syncFolder: typeof io.syncFolder = (path) => io.syncFolder(path).then(() => void synced.add(path));
@@ -302,7 +302,7 @@ describe('recovery', () => {
 });
 
 describe('opening', () => {
-  it('refuses a folder that is open, and names the process', async () => {
+  it('rejects a directory that is open, and names the process', async () => {
     const log = await logs.open();
     await expect(logs.open()).rejects.toMatchObject({
       code: 'LOCKED',
@@ -316,7 +316,7 @@ describe('opening', () => {
     ['another version', '{"format":2,"id":"x","salt":1}', /of log format 2; this program reads format 1/],
     ['no JSON', 'hello', /doesn't describe a write-ahead log/],
     ['no id', '{"format":1}', /doesn't describe a write-ahead log/],
-  ])('refuses a description with %s', async (_name, text, message) => {
+  ])('rejects a description with %s', async (_name, text, message) => {
     await writeFile(join(logs.dir, 'log.json'), text);
     await expect(logs.open()).rejects.toMatchObject({ code: 'FORMAT', message: expect.stringMatching(message) });
   });
@@ -347,7 +347,7 @@ describe('opening', () => {
     }
   });
 
-  it('refuses a segment of another log', async () => {
+  it('rejects a segment of another log', async () => {
     await written(3);
     const other = await temporaryLogs();
     const log = await other.open();

@@ -245,7 +245,7 @@ async function readHeader(o: SegmentToRecover): Promise<SegmentHeader | undefine
     const id = o.before?.header.logId ?? o.identity?.id;
     if (id !== undefined && id !== header.logId && !isFlipped(id, header.logId)) {
       const hint = o.before ? '' : '. If all segments belong to one log, delete log.json: it is written again';
-      const message = `${o.path} belongs to the log ${header.logId}, but its folder to the log ${id}${hint}`;
+      const message = `${o.path} belongs to the log ${header.logId}, but its directory to the log ${id}${hint}`;
       throw new WalError('FORMAT', message);
     }
     return header;

@@ -32,7 +32,7 @@ it('registers components under their step, whatever they say they are', async ()
   await expect(register(writer, { metadata: bearer('secret') })).rejects.toThrow('column "id"');
   expect(await bench.failure.promise).toMatchObject({
     name: 'PermanentError',
-    message: 'its registration was refused: column "id"',
+    message: 'its registration was rejected: column "id"',
   });
   channel.close();
   await gateway.close();

@@ -46,7 +46,7 @@ export async function openGateway(
     await controlPlane.register(info).catch((error: GrpcError) => {
       // A component may ignore the refusal, and send its data all the same.
       if (error.code === Status.FAILED_PRECONDITION || error.code === Status.INVALID_ARGUMENT)
-        context.fail(new PermanentError(`its registration was refused: ${error.details}`));
+        context.fail(new PermanentError(`its registration was rejected: ${error.details}`));
       throw error;
     });
     registered.delete(serviceId);

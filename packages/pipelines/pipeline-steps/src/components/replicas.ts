@@ -159,7 +159,7 @@ export class Replicas {
       peer.killAtMs = performance.now() + unhealthyMsMax;
     } catch (error) {
       if (error instanceof PermanentError) this.#fail(error);
-      this.#problem = `${address}: ${signal.aborted ? 'no answer' : reasonOf(error)}`;
+      this.#problem = `${address}: ${signal.aborted ? 'no response' : reasonOf(error)}`;
       if (peer.isHealthy) this.#context.logger.warn({ ...fields, reason: this.#problem }, 'a component is unhealthy');
       peer.isHealthy = false;
       if (performance.now() >= peer.killAtMs && this.#peers.has(instance)) instance.kill?.();

@@ -48,7 +48,7 @@ describe('the file source', () => {
     expect(bench.take().map(({ id }) => Number(id))).toEqual([4, 5, 1, 2, 3]);
   });
 
-  it('reads what the Parquet sink has flushed, which keeps event types inside its folder', async () => {
+  it('reads what the Parquet sink has flushed, which keeps event types inside its directory', async () => {
     await using bench = new StepBench();
     const sink = await bench.one('sinks', {
       type: 'parquet',
@@ -247,7 +247,7 @@ describe('the file source', () => {
     ['a.arrow', tableToIPC(twoBatches, 'file').subarray(0, 300), 'incomplete'],
     ['a.txt', 'text', 'Set config.format'],
     ['a.csv', '', 'no file with data matches'],
-  ])('refuses a damaged %s', async (path, content, message) => {
+  ])('rejects a damaged %s', async (path, content, message) => {
     await using bench = new StepBench();
     bench.write(path, content);
     await expect(readAll(bench, { path })).rejects.toThrow(message);

@@ -58,10 +58,10 @@ describe('the OTLP sink', () => {
     ['http/protobuf', [413, 200, 400], ['ab', 'a', 'b'], 1],
     ['grpc', [Status.UNAVAILABLE, Status.OK], ['ab', 'ab'], 0],
     ['grpc', [Status.INVALID_ARGUMENT], ['ab'], 1],
-  ])('over %s, handles the answers %j', async (protocol, statuses, received, rejected) => {
+  ])('over %s, handles the responses %j', async (protocol, statuses, received, rejected) => {
     expect(await send(protocol, statuses)).toEqual({ received, rejected });
   });
 
-  it('keeps rows for which it lacks the rights', () =>
+  it('keeps rows for which it lacks the permissions', () =>
     expect(send('http/protobuf', [401])).rejects.toThrow('HTTP 401'));
 });

@@ -159,7 +159,7 @@ describe('runPipeline', () => {
     expect([runningMax, rows()[0]]).toEqual([4, numbers(0, 40)]);
   });
 
-  it('refuses a forbidden change of schema, also after a restart', async () => {
+  it('rejects a forbidden change of schema, also after a restart', async () => {
     const { sink, rows } = tables();
     const store = {};
     const config = { arrow: { schema_evolution: 'strict' } };

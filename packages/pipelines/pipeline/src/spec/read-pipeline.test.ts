@@ -101,7 +101,7 @@ describe('readPipeline', () => {
     ['inputs: [in]', 'inputs: [in]\n      input_event_types: [b]', '"in" sends a, but this step takes b'],
     ['id: out', 'id: in', 'two steps have the id "in"'],
     ['      type: sql', '\ttype: sql', 'line 21: not valid YAML'],
-  ])('refuses %j as %j', (from, to, message) => {
+  ])('rejects %j as %j', (from, to, message) => {
     expect(() => readPipeline(file.replace(from, to), types)).toThrow(message);
   });
 });

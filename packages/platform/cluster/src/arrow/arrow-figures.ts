@@ -9,8 +9,8 @@ export const arrowMetricHelp = {
   arrow_serialization_time_ms: 'Mean time to encode a batch',
   arrow_deserialization_time_ms: 'Mean time to decode a batch',
   arrow_memory_usage_bytes: 'Bytes of Arrow data in memory',
-  arrow_schema_validation_errors: 'Refusals of data that did not fit its schema, since the start',
-  arrow_compatibility_check_failures: 'Schemas that were refused as incompatible, since the start',
+  arrow_schema_validation_errors: 'Rejections of data that did not fit its schema, since the start',
+  arrow_compatibility_check_failures: 'Schemas that were rejected as incompatible, since the start',
   arrow_batch_size_avg: 'Mean number of rows in a batch',
 } as const;
 

@@ -39,7 +39,7 @@ const percent = (share: number): string => `${Math.round(share * 100)} %`;
 const alertRules: Rules<AlertName> = {
   schema_compatibility_failures({ figures }) {
     const count = figures.recent_compatibility_failures ?? figures.arrow_compatibility_check_failures ?? 0;
-    return count > 0 && `Schemas refused as incompatible: ${count}. The sender's error names the columns.`;
+    return count > 0 && `Schemas rejected as incompatible: ${count}. The sender's error names the columns.`;
   },
   arrow_processing_errors({ figures }) {
     const count = figures.recent_processing_errors ?? figures.arrow_schema_validation_errors ?? 0;

@@ -7,7 +7,7 @@ import { statusText } from './status-text.ts';
 export const showStatus = defineCommand({
   name: 'status',
   description:
-    'shows services, write-ahead logs, refused writes, memory, storage by tenant and table, alerts and advice',
+    'shows services, write-ahead logs, rejected writes, memory, storage by tenant and table, alerts and advice',
   config: defineConfig({ ...clusterCommandConfig, json: flag('Print JSON') }),
   async run({ config }) {
     const status = await withCluster(config, clusterStatus);

@@ -33,7 +33,7 @@ export function statusText(status: ClusterStatus): string {
       ]),
     ),
     section(
-      'Refused writes since the acceptors started',
+      'Rejected writes since the acceptors started',
       ['ACCEPTOR', 'REASON', 'REQUESTS'],
       refusedWrites.map(({ acceptorId, reason, requests }) => [acceptorId, reason, String(requests)]),
     ),

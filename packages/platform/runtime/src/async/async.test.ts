@@ -27,7 +27,7 @@ it('a backoff doubles up to its maximum, and jitter halves it at most', () => {
   expect(pauses(() => 0)).toEqual([5, 10, 15, 15]);
 });
 
-it('tasks take turns in order, also after a failure, and a full queue refuses them', async () => {
+it('tasks take turns in order, also after a failure, and a full queue rejects them', async () => {
   const turns = new Turns({ atOnce: 2, queue: { max: 1, error: () => new Error('full') } });
   const gate = Promise.withResolvers<void>();
   const started: number[] = [];

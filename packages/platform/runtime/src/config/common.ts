@@ -40,7 +40,7 @@ export const authConfig = defineConfig({
   file: path()
     .optional()
     .describe(
-      'Authentication file with users, tokens and their rights (YAML or JSON). Without it, everyone who can connect can read and write everything',
+      'Authentication file with users, tokens and their permissions (YAML or JSON). Without it, everyone who can connect can read and write everything',
     ),
   clusterKey: z
     .string()

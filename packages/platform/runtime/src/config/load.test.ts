@@ -78,7 +78,7 @@ describe('loadConfig', () => {
     expect([config.ops.host, config.router.host]).toEqual([ops, router]);
   });
 
-  it.each(['--listen-host=', '--ops-host='])('refuses %s, which would be every address', (flag) => {
+  it.each(['--listen-host=', '--ops-host='])('rejects %s, which would be every address', (flag) => {
     expect(refusal({ argv: [flag] })).toMatch(/ost: /);
   });
 
@@ -179,7 +179,7 @@ describe('loadConfig', () => {
     expect([config.cluster, config.ops.port]).toEqual(['b', 1]);
   });
 
-  it('takes ~ for the home folder, unless a folder of that name has the path', () => {
+  it('takes ~ for the home directory, unless a directory of that name has the path', () => {
     const options = { argv: ['--data-dir=~/x'], cwd: dir };
     expect(loadConfig(schema, options).dataDir).toBe(join(homedir(), 'x'));
     mkdirSync(join(dir, '~', 'x'), { recursive: true });
@@ -236,7 +236,7 @@ describe('loadConfig', () => {
   });
 });
 
-describe('loadConfig refuses', () => {
+describe('loadConfig rejects', () => {
   it.each<[string, Given, RegExp]>([
     [
       'an unknown key, naming line and the nearest',

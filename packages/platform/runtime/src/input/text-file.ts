@@ -5,7 +5,7 @@ import { InputError } from './input-error.ts';
 const readProblems: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',
   EACCES: 'this user has no permission',
-  EISDIR: 'it is a folder. Docker creates a folder if a file that it should mount is missing',
+  EISDIR: 'it is a directory. Docker creates a directory if a file that it should mount is missing',
 };
 
 /** Reads a file that somebody saved with an editor, see `decodeText`. @throws InputError */

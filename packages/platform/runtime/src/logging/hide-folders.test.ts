@@ -4,7 +4,7 @@ import { hideFolders } from './hide-folders.ts';
 it.each([
   ["cannot get /data/a.avro: open '/data/a.avro'", "cannot get …/a.avro: open '…/a.avro'"],
   ['no object file:///data/a', 'no object file://…/a'],
-  ['the folder is gone: /data. Restore it', 'the folder is gone: …. Restore it'],
+  ['the directory is gone: /data. Restore it', 'the directory is gone: …. Restore it'],
   ['/srv/my (old) files+/a', '…/a'],
   ['events/data/a and /database', 'events/data/a and /database'],
 ])('shows %j as %j, and logs what was hidden', (text, shown) => {

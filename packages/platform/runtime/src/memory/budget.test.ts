@@ -99,7 +99,7 @@ describe('the guard', () => {
     expect(state).toMatchObject({ sqlGrowth });
   });
 
-  it('makes room for a large request that it has refused', () => {
+  it('makes room for a large request that it has rejected', () => {
     const { guard, checkAfter } = querier({ live: 300, garbage: 400 });
     expect(guard.hasRoomFor(5000 * MiB)).toBe(false);
     checkAfter(20);
@@ -116,7 +116,7 @@ describe('the guard', () => {
     expect(await isPending(Promise.all(waiting))).toBe(false);
   });
 
-  it('refuses a query that has waited too long, and forgets one that was cancelled', async () => {
+  it('rejects a query that has waited too long, and forgets one that was cancelled', async () => {
     const { guard, checkAfter } = querier({ live: 880 });
     const cancel = new AbortController();
     const [late, cancelled] = [guard.admitQuery(signal), guard.admitQuery(cancel.signal)];

@@ -17,6 +17,6 @@ export function addDataFolderMetrics(metrics: Metrics, dir: string): void {
         else bytes.reset();
       },
     });
-  gauge('signaldb_data_folder_free_bytes', 'Free bytes of the data folder’s file system', (f) => f.bavail * f.bsize);
-  gauge('signaldb_data_folder_size_bytes', 'Size of the data folder’s file system', (f) => f.blocks * f.bsize);
+  gauge('signaldb_data_folder_free_bytes', 'Free bytes of the data directory’s file system', (f) => f.bavail * f.bsize);
+  gauge('signaldb_data_folder_size_bytes', 'Size of the data directory’s file system', (f) => f.blocks * f.bsize);
 }

@@ -28,7 +28,7 @@ describe('createProbe', () => {
       },
       'broken',
     ],
-    ['hangs', () => new Promise(() => {}), 'no answer within 5 ms'],
+    ['hangs', () => new Promise(() => {}), 'no response within 5 ms'],
   ])('reports a check that %s', async (_name, check, reason) => {
     const probe = createProbe(check, { timeoutMs: 5, againAfterMs: 1 });
     expect(await probe.check()).toBe(reason);

@@ -35,7 +35,7 @@ const waitMsMax = 1000;
 export function createProbe(check: ProbeCheck, options: ProbeOptions = {}): Probe {
   const { subject, intervalMs = 1000, timeoutMs = 1000, againAfterMs = 100 } = options;
   const late =
-    subject === undefined ? `no answer within ${timeoutMs} ms` : `${subject} did not answer within ${timeoutMs} ms`;
+    subject === undefined ? `no response within ${timeoutMs} ms` : `${subject} did not answer within ${timeoutMs} ms`;
   let last: string | undefined;
   let running: Promise<string | undefined> | undefined;
   let freshUntil = Number.NEGATIVE_INFINITY;

@@ -16,7 +16,7 @@ describe('createReadiness', () => {
     expect(await readiness.report()).toEqual({ ready: true, checks: { log: 'ok' } });
   });
 
-  it('says why it isn’t: a reason, an error, no answer', async () => {
+  it('says why it isn’t: a reason, an error, no response', async () => {
     const readiness = createReadiness({ timeoutMs: 5 });
     readiness.add('a', () => 'recovering');
     readiness.add('b', () => Promise.reject(new Error('refused')));
@@ -27,7 +27,7 @@ describe('createReadiness', () => {
     readiness.add('e', async () => undefined);
     expect(await readiness.report()).toEqual({
       ready: false,
-      checks: { a: 'recovering', b: 'refused', c: 'broken', d: 'no answer within 5 ms', e: 'ok' },
+      checks: { a: 'recovering', b: 'refused', c: 'broken', d: 'no response within 5 ms', e: 'ok' },
     });
   });
 

@@ -40,4 +40,4 @@ export function createReadiness({ timeoutMs = 2000 } = {}): Readiness {
 }
 
 const outcome = async (check: ReadinessCheck, timeoutMs: number): Promise<string> =>
-  (await reasonOf(check, timeoutMs, `no answer within ${timeoutMs} ms`)) ?? 'ok';
+  (await reasonOf(check, timeoutMs, `no response within ${timeoutMs} ms`)) ?? 'ok';

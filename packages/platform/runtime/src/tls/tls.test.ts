@@ -47,12 +47,12 @@ describe('loadTlsMaterial', () => {
       /can't be used together/,
     ],
     ['what is no certificate', { certFile: file('server.key'), keyFile: file('server.key') }, /can't be used together/],
-  ])('refuses %s', (_what, files, message) => {
+  ])('rejects %s', (_what, files, message) => {
     expect(() => loadTlsMaterial(files)).toThrow(
       expect.objectContaining({ code: 'TLS_INVALID', message: expect.stringMatching(message) }),
     );
   });
-  it.each(['clientCaFile', 'caFile'])('refuses a half-written bundle of authorities: %s', (setting) => {
+  it.each(['clientCaFile', 'caFile'])('rejects a half-written bundle of authorities: %s', (setting) => {
     const folder = mkdtempSync(join(tmpdir(), 'tls-'));
     try {
       const authority = readFileSync(file('server.crt'), 'utf8').trim();

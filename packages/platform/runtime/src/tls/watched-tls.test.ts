@@ -71,7 +71,7 @@ it('uses new certificates as soon as the files have them', async () => {
   expect(log.map(({ level, msg }) => `${level}: ${msg}`)).toEqual([
     'info: certificates loaded',
     'info: certificates reloaded',
-    'error: a certificate has expired: clients refuse it. Renew its file',
+    'error: a certificate has expired: clients reject it. Renew its file',
   ]);
 });
 

@@ -59,7 +59,7 @@ export function watchTls({ files, logger, metrics, intervalMs }: WatchTlsOptions
       remindAtMs = nowMs + remindMs;
       const details = { certificate, expires: dateOf(validity) };
       if (validity.untilMs > nowMs) logger.warn(details, 'a certificate expires soon: renew its file');
-      else logger.error(details, 'a certificate has expired: clients refuse it. Renew its file');
+      else logger.error(details, 'a certificate has expired: clients reject it. Renew its file');
     }
   }
   const reminder = setInterval(remind, 60_000);

@@ -57,7 +57,7 @@ test.each([
   ['topk(0, vector(1))', 'greater than 0'],
   ['sum(1)', 'got a number'],
   ['vector(1) and 1', 'unexpected literal'],
-])('%j is refused', (query, reason) => {
+])('%j is rejected', (query, reason) => {
   expect(() => parseQuery(query)).toThrow(reason);
 });
 
@@ -69,11 +69,11 @@ test.each([
   ['stages', `{a="x"}${' | json'.repeat(300)}`],
   ['expressions', `{a="x"}${' |~ "a{900}"'.repeat(60)}`],
   ['characters', `{a="${'x'.repeat(2_000_000)}"}`],
-])('a query with too many %s is refused', (_, query) => {
+])('a query with too many %s is rejected', (_, query) => {
   expect(() => parseQuery(query)).toThrow(/too large|levels deep|the limit|more than|longer than/);
 });
 
-test('a query that is cut or has a character less is parsed or refused with a QueryError', () => {
+test('a query that is cut or has a character less is parsed or rejected with a QueryError', () => {
   const random = seededRandom(1);
   for (let round = 0; round < 200; round++) {
     const query = round % 2 === 0 ? randomLogQuery(random) : randomMetricQuery(random);
@@ -86,7 +86,7 @@ test('a query that is cut or has a character less is parsed or refused with a Qu
   }
 });
 
-test('the narrower parsers refuse what is more', () => {
+test('the narrower parsers reject what is more', () => {
   expect(parseSelector('{}', { allowEmpty: true })).toEqual([]);
   expect(() => parseSelector('{a="x"} |= "b"')).toThrow('expecting the end of the query');
   expect(() => parseLogQuery('vector(1)')).toThrow('only a log query');

@@ -56,7 +56,7 @@ describe('a query', () => {
     ['1', { startMs: NaN }, 'the start must be a whole number'],
     ['1', { stepMs: 9 }, 'more than 11000 steps'],
     ['load[1m]', {}, 'a scalar or an instant vector'],
-  ])('refuses %s with %j before it reads', async (query, change, reason) => {
+  ])('rejects %s with %j before it reads', async (query, change, reason) => {
     const source = createSource();
     const result = rangeQuery(query, { ...range, ...change }, { source });
     await expect(result).rejects.toMatchObject({ code: 'BAD_QUERY', message: expect.stringContaining(reason) });

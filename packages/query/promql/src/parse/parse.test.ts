@@ -75,7 +75,7 @@ describe('the parser', () => {
     ['histogram_quantiles(a, "q")', '1:1', 'histogram_quantiles() takes 3 to 12 argument(s), got 2'],
     ['a[1m] smoothed', '1:7', '"smoothed" is an experimental feature'],
     ['a + fill(0) b', '1:5', '"fill" is an experimental feature'],
-  ])('refuses %s', (query, position, reason) => {
+  ])('rejects %s', (query, position, reason) => {
     expect(() => parseQuery(query)).toThrow(`${position}: parse error: ${reason}`);
   });
 
@@ -85,7 +85,7 @@ describe('the parser', () => {
     ['', 'abs('],
     ['', '2^'],
     ['a[', '-('],
-  ])('refuses deep nesting of %s%s', (start, part) => {
+  ])('rejects deep nesting of %s%s', (start, part) => {
     expect(() => parseQuery(start + part.repeat(300))).toThrow('nested more than');
   });
 

@@ -50,7 +50,7 @@ describe('compare()', () => {
     expect(found).toEqual(expected);
   }, 30_000);
 
-  it('refuses more attributes than memory is kept for', async () => {
+  it('rejects more attributes than memory is kept for', async () => {
     const attributes = withOwnNames(1100, 10);
     await expect(compared(attributes)).rejects.toThrow(QueryError);
     await expect(compared(attributes)).rejects.toThrow('more than 10000 different attributes');

@@ -189,7 +189,7 @@ it('reads nothing if no span matches', async () => {
   expect(read.size).toBe(0);
 });
 
-it('reads version 1, joins it, and refuses it with a changed bit', () => {
+it('reads version 1, joins it, and rejects it with a changed bit', () => {
   const bytes = readFileSync(new URL('../testing/version-1.values', import.meta.url));
   const joined = openValueCounts(mergeValueCounts([0, 3].map((firstRowGroup) => ({ bytes, firstRowGroup }))));
   expect([...joined.keys()]).toEqual([0, 3]);

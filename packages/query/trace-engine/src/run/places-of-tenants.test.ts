@@ -20,7 +20,7 @@ it('keeps the places of many tenants within one limit', async () => {
   expect([places.of('tenant 0').isEmpty, places.of('tenant 99').isEmpty]).toEqual([true, false]);
 });
 
-it('never forgets what a query uses, and refuses another one instead', async () => {
+it('never forgets what a query uses, and rejects another one instead', async () => {
   const places = new PlacesOfTenants({ bytesMax });
   const used = group('used', 4000);
   const running = await places.of('a').use([used]);

@@ -18,7 +18,7 @@ it('has room for the same traces again after a compaction has replaced their fil
   inUse.release();
 });
 
-it('refuses a query of too many traces, and answers a smaller one afterwards', async () => {
+it('rejects a query of too many traces, and answers a smaller one afterwards', async () => {
   const places = new TracePlaces({ hasRoomFor: (bytes) => bytes <= bytesOfTwoGroups });
   await expect(places.use([group('a', 1, 2, 3), group('b', 4), group('c', 5)])).rejects.toThrow(TooManyTracesError);
   (await places.use([group('b', 4), group('c', 5)])).release();

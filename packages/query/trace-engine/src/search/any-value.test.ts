@@ -12,6 +12,6 @@ it.each<[Value, unknown]>([
   [true, { boolValue: true }],
   [[true], { arrayValue: { values: [{ boolValue: true }] } }],
   [[], { arrayValue: { values: [] } }],
-])('value %# in an answer', (value, json) => {
+])('value %# in a response', (value, json) => {
   expect(anyValueOf(value)).toEqual(json);
 });

@@ -100,7 +100,7 @@ it('has exemplars that are spans of their series', async () => {
   }
 });
 
-it('refuses a summary with a changed bit, or a part of one', () => {
+it('rejects a summary with a changed bit, or a part of one', () => {
   for (const at of [0, 4, 9, summary.length >> 1])
     expect(() => summaryKind.open(summary.with(at, summary[at]! ^ 1))).toThrow('damaged');
   expect(() => summaryKind.open(summary.subarray(0, 6))).toThrow('damaged');

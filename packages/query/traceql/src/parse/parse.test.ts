@@ -100,7 +100,7 @@ describe('errors name the place and what is wrong', () => {
     expect(errorOf(text)).toEqual(message);
   });
 
-  it('reads or refuses every beginning of a query, and nothing else happens', () => {
+  it('reads or rejects every beginning of a query, and nothing else happens', () => {
     const text = '{ .a = "x\\n" && span."b c" >= 1.5e3 || !(duration > 1h30m) } >> {} | by(.x) | rate() with(a=1)';
     for (let length = 0; length < text.length; length++) {
       try {

@@ -75,7 +75,7 @@ it.each([
   ['(x{900}){900}', 'too large'],
   ['x{1000}'.repeat(30), 'too large'],
   ['(ab|[cd]){999}{20}', 'too large'],
-])('%s is refused', (text, reason) => {
+])('%s is rejected', (text, reason) => {
   expect(() => compilePattern(text)).toThrow(reason);
 });
 

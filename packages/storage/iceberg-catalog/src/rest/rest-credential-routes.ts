@@ -63,7 +63,7 @@ export function delegatedPrefix(namespace: string): string {
   if (hasOwnFolder(namespace)) return `${namespace}/`;
   throw new CatalogError(
     'ForbiddenException',
-    `The folder of the namespace ${namespace} also has files of other tenants, so the catalog gives no access to it: use keys of the object store`,
+    `The directory of the namespace ${namespace} also has files of other tenants, so the catalog gives no access to it: use keys of the object store`,
   );
 }
 

@@ -140,7 +140,7 @@ describe('the REST routes', () => {
     ['POST', '/v1/transactions/commit', {}, 'BadRequestException'],
     ['POST', `${table}/metrics`, 'nonsense', 'BadRequestException'],
     ['POST', '/v1/namespaces/default/register', { name: 'x' }, 'BadRequestException'],
-  ])('%s %s with %j is refused: %s', async (method, target, body, type) => {
+  ])('%s %s with %j is rejected: %s', async (method, target, body, type) => {
     const { status, body: answer, headers } = await call(method, target, body);
     const { error } = JSON.parse(answer);
     expect(headers['content-type']).toBe('application/json');
@@ -149,7 +149,7 @@ describe('the REST routes', () => {
     expect(status).toBeLessThan(500);
   });
 
-  it('refuse every malformed update with a clear error', async () => {
+  it('reject every malformed update with a clear error', async () => {
     const actions = [
       'assign-uuid',
       'add-schema',
@@ -252,7 +252,7 @@ describe('the REST client', () => {
     await expect(answering(status, '<html>').loadTable('a', 'b')).rejects.toMatchObject({ code, status });
   });
 
-  it('knows no outcome of a commit without an answer', async () => {
+  it('knows no outcome of a commit without a response', async () => {
     const away = clientOf(async () => {
       throw new TypeError('fetch failed');
     });
@@ -272,7 +272,7 @@ describe('the REST client', () => {
     await expect(hanging.listNamespaces()).rejects.toMatchObject({ code: 'ServiceUnavailableException' });
   });
 
-  it('refuses an answer that is no table', async () => {
+  it('rejects a response that is no table', async () => {
     await expect(answering(200, '{"metadata":{}}').loadTable('a', 'b')).rejects.toMatchObject({
       code: 'BadRequestException',
     });

@@ -178,7 +178,7 @@ describe('a column that a user brings', () => {
     [new Struct([]), /give it a field/],
     [new Dictionary(new List(item(new Int8())), new Int8()), /send the values themselves/],
     [new List(item(new Null())), /^column "c.element" has the type Null/],
-  ])('is refused by name: %s', (type, message) => {
+  ])('is rejected by name: %s', (type, message) => {
     expect(() => stored(type)).toThrow(message);
   });
 

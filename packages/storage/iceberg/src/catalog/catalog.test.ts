@@ -131,7 +131,7 @@ describe.each([
       (c: Catalog) => c.createTable('default', { ...request, name: '..' }),
     ],
     [
-      'a table outside of its folder',
+      'a table outside of its directory',
       'ForbiddenException',
       (c: Catalog) => c.createTable('default', { ...request, location: 'memory://warehouse/other/t' }),
     ],
@@ -189,7 +189,7 @@ describe.each([
       'NoSuchTableException',
       (c: Catalog) => c.registerTable('default', 'r', 'memory://warehouse/default/r/metadata/1.json'),
     ],
-  ] as const)('refuses %s with %s', async (_what, code, act) => {
+  ] as const)('rejects %s with %s', async (_what, code, act) => {
     const { catalog } = await setUp();
     await expect(act(catalog)).rejects.toMatchObject(failsWith(code));
   });
@@ -357,7 +357,7 @@ describe.each([
     await create(metadata.location);
   });
 
-  it('creates a table in the former folder of one that was dropped without its files', async () => {
+  it('creates a table in the former directory of one that was dropped without its files', async () => {
     const { catalog, store } = await setUp();
     const { metadata } = await catalog.createTable('default', request);
     const updates = [{ action: 'set-location' as const, location: `${metadata.location}-new` }];
@@ -377,7 +377,7 @@ describe.each([
     store.delete = deleteNow;
   });
 
-  it('purges no older files of a table that was created in the former folder of another one, and moved', async () => {
+  it('purges no older files of a table that was created in the former directory of another one, and moved', async () => {
     const { catalog, store } = await setUp();
     const { metadata } = await catalog.createTable('default', request);
     const move = (name: string) => {
@@ -395,7 +395,7 @@ describe.each([
     expect(await store.stat(old)).toMatchObject({ size: 4 });
   });
 
-  it('creates a table in a given folder as quickly when many others were moved', async () => {
+  it('creates a table in a given directory as quickly when many others were moved', async () => {
     const { catalog, store } = await setUp();
     const create = (name: string) =>
       catalog.createTable('default', { ...request, name, location: store.uri(`default/${name}`) });
@@ -431,7 +431,7 @@ describe.each([
     expect(await catalog.listTables('default')).toEqual([]);
   });
 
-  it('tells which files of a purged table are left, also when the client has its answer', async () => {
+  it('tells which files of a purged table are left, also when the client has its response', async () => {
     const store = createMemoryStore();
     const failures: unknown[] = [];
     const onPurgeFailure = (...failure: unknown[]) => void failures.push(failure);

@@ -53,7 +53,7 @@ describe('newTableRequest', () => {
   });
 
   it.each([{ sortBy: ['nothing'] }, { partitionBy: { p: 'day(nothing)' } }])(
-    'refuses a column that is not there: %j',
+    'rejects a column that is not there: %j',
     (by) => {
       expect(() => newTableRequest({ name: 't', schema, ...by })).toThrow('no column "nothing"');
     },

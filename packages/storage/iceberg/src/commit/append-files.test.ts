@@ -62,7 +62,7 @@ describe('appendFiles', () => {
     await expect(append('d', current.result)).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  it('refuses when a mark moved, and leaves nothing behind', async () => {
+  it('rejects when a mark moved, and leaves nothing behind', async () => {
     const test = await createTestTable();
     await appendFiles({ ...test, ...table, files: [dataFile('a')], marks: { log1: { epoch: 2, lsn: 7 } } });
     const before = avroFiles(test);

@@ -70,7 +70,7 @@ describe('evolveTable', () => {
     expect(metadata.schemas).toHaveLength(2);
   });
 
-  it('refuses a change that would break stored rows', async () => {
+  it('rejects a change that would break stored rows', async () => {
     const { catalog } = await createTestTable();
     const wanted = new Schema([new Field('trace_id', new Int64(), false), new Field('value', new Float32())]);
     await expect(evolveTable(catalog, 'default', 'traces', wanted)).rejects.toMatchObject({

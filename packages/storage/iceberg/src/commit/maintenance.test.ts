@@ -51,7 +51,7 @@ describe('replaceFiles', () => {
     expect(await planned(test)).toEqual(['ab', 'n0', 'n1', 'n2', 'n3', 'n4', 'n5']);
   });
 
-  it('refuses when somebody else has replaced a file', async () => {
+  it('rejects when somebody else has replaced a file', async () => {
     const test = await createTestTable();
     await append(test, dataFile('a'), dataFile('b'));
     const remove = (await plan(test)).files.map(({ file }) => file);

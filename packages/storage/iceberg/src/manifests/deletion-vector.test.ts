@@ -49,7 +49,7 @@ describe('a deletion vector', () => {
     ['something after its end', Buffer.concat([contentOf(), Buffer.alloc(1)]), 0, 'additional bytes'],
     ['more rows than fit into memory', contentOf(), 2 ** 40, 'at most'],
     ['fewer than no rows', contentOf(), -1, 'at most'],
-  ])('is refused if it has %s', (_what, content, rows, message) => {
+  ])('is rejected if it has %s', (_what, content, rows, message) => {
     const damaged = expect.objectContaining({
       code: 'TableDamagedException',
       message: expect.stringContaining(message),
@@ -57,7 +57,7 @@ describe('a deletion vector', () => {
     expect(() => read(content, rows)).toThrow(damaged);
   });
 
-  it('is refused wherever it is cut or changed', () => {
+  it('is rejected wherever it is cut or changed', () => {
     const content = contentOf([0, runsOf([2, 1], [9, 0])], [1, listsOf([0, [1, 5]], [3, [0]])]);
     const blob = vectorOf(content);
     for (let length = 0; length < blob.length; length++)

@@ -157,7 +157,7 @@ describe('manifests', () => {
     expect(await write()).toEqual(await write());
   });
 
-  it('refuse files whose partition is not one of the spec', async () => {
+  it('reject files whose partition is not one of the spec', async () => {
     const entry = randomEntry(1);
     const entries = [{ ...entry, file: { ...entry.file, partition: [1] } }];
     await expect(writeManifest({ schema, spec, entries })).rejects.toThrow('1 partition values, but the spec has 8');
@@ -208,7 +208,7 @@ describe('Avro files', () => {
     ['Parquet', Buffer.from('PAR1....'), 'the magic number is missing'],
     ['a header that ends', Buffer.from('Obj\x01\x02'), 'items in 0 bytes'],
     ['a header without a schema', Buffer.concat([Buffer.from('Obj\x01\x00'), Buffer.alloc(16)]), 'an invalid schema'],
-  ])('refuse %s', async (_what, bytes, message) => {
+  ])('reject %s', async (_what, bytes, message) => {
     await expect(readAvroFile(bytes)).rejects.toThrow(message);
   });
 });

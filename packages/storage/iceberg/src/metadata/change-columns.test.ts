@@ -96,7 +96,7 @@ describe('columns', () => {
     ],
     ['a name that a part of a column has', () => renameColumns(current, { a: 'tags.element' }), /tags.element/],
     ['a column behind itself', () => moveColumns(current, [{ name: 'a', after: 'A' }]), /after itself/],
-  ])('refuse %s', (_what, change, message) => {
+  ])('reject %s', (_what, change, message) => {
     expect(change).toThrow(message);
   });
 

@@ -318,7 +318,7 @@ describe('applyUpdates', () => {
     ['main as a tag', 'ValidationException', [add(1), setRef('main', 1, 'tag')]],
     ['an unknown action', 'BadRequestException', [{ action: 'enable-row-lineage' }]],
     ['an action that is a property of every object', 'BadRequestException', [{ action: 'toString' }]],
-  ] as [string, CatalogErrorCode, TableUpdate[]][])('refuses %s', (_what, code, updates) => {
+  ] as [string, CatalogErrorCode, TableUpdate[]][])('rejects %s', (_what, code, updates) => {
     expect(() => after(updates)).toThrow(expect.objectContaining({ code }));
   });
 
@@ -372,7 +372,7 @@ describe('checkRequirements', () => {
     expect(() => checkRequirements(grown, [requirement])).toThrow(failure);
   });
 
-  it('refuses requirements that it does not know', () => {
+  it('rejects requirements that it does not know', () => {
     const unknown = [{ type: 'assert-weather' }] as never;
     expect(() => checkRequirements(grown, unknown)).toThrow(expect.objectContaining({ code: 'BadRequestException' }));
   });
@@ -407,7 +407,7 @@ describe('table metadata', () => {
     [{ ...table, 'format-version': 4 }],
     [{ ...table, 'partition-specs': [{ 'spec-id': 0, fields: [{ 'source-ids': [1, 2], transform: 'bucket[4]' }] }] }],
     [{ ...table, schemas: undefined }],
-  ])('is refused when it can not be read (%#)', (json) => {
+  ])('is rejected when it can not be read (%#)', (json) => {
     expect(() => asTableMetadata(json)).toThrow(expect.objectContaining({ code: 'BadRequestException' }));
   });
 });
@@ -436,7 +436,7 @@ describe('JSON', () => {
     '["a"9007199254740993]',
     '[9007199254740993',
     '["9007199254740993',
-  ])('refuses %s', (text) => {
+  ])('rejects %s', (text) => {
     expect(() => parseJson(text)).toThrow(SyntaxError);
   });
 });

@@ -59,7 +59,7 @@ describe('planFiles', () => {
     expect(await planFiles({ metadata, store })).toMatchObject({ snapshot: undefined, files: [], unsupported: [] });
   });
 
-  it('refuses a snapshot that is not there', async () => {
+  it('rejects a snapshot that is not there', async () => {
     const { catalog, store } = await createTestTable();
     const { metadata } = await catalog.loadTable('default', 'traces');
     await expect(planFiles({ metadata, store, snapshotId: 5 })).rejects.toMatchObject({ code: 'ValidationException' });

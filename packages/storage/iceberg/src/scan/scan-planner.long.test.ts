@@ -177,7 +177,7 @@ describe('scan planning', () => {
   it.each([
     ['a manifest', 'is too large', (bytes: number) => new Uint8Array(bytes)],
     ['a manifest', 'unpacks to far more', (bytes: number) => hugeRecord(20 * bytes)],
-  ])('refuses a table with %s that %s, before it takes memory', async (_what, _why, content) => {
+  ])('rejects a table with %s that %s, before it takes memory', async (_what, _why, content) => {
     const test = await createTestTable();
     await appendFiles({ ...test, ...table, files: [dataFile('a')] });
     const { metadata } = await test.catalog.loadTable('default', 'traces');
@@ -189,7 +189,7 @@ describe('scan planning', () => {
     });
   });
 
-  it('refuses a long filter for a manifest with very many files', async () => {
+  it('rejects a long filter for a manifest with very many files', async () => {
     const test = await createTestTable();
     const files = Array.from({ length: 2500 }, (_, i) => dataFile(`f${i}`, 1));
     const { metadata } = await appendFiles({ ...test, ...table, files });
@@ -219,7 +219,7 @@ describe('scan planning', () => {
       'NoSuchPlanTaskException',
     ],
     ['tasks', {}, 'BadRequestException'],
-  ])('refuses %s with %j: %s', async (route, body, type) => {
+  ])('rejects %s with %j: %s', async (route, body, type) => {
     const test = await createTestTable();
     const routes = createRestCatalogRoutes(test.catalog, { planner: createScanPlanner(test.store) });
     const path = `/v1/namespaces/default/tables/traces/${route}`;

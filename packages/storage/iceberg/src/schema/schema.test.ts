@@ -114,7 +114,7 @@ describe('arrowToIcebergSchema', () => {
     expect(iceberg.fields.map(({ required }) => required)).toEqual([false, false, true]);
   });
 
-  it('refuses two columns of one name', () => {
+  it('rejects two columns of one name', () => {
     const twice = new Schema([field('a', new Int64()), field('a', new Utf8())]);
     expect(() => arrowToIcebergSchema(twice)).toThrow(expect.objectContaining({ code: 'DUPLICATE_NAME' }));
   });
@@ -264,7 +264,7 @@ describe('evolveSchema', () => {
       'another type inside of a struct',
       field('events', new List(field('item', new Struct([field('key', new Int64())]) as DataType))),
     ],
-  ])('refuses %s', (_what, wanted) => {
+  ])('rejects %s', (_what, wanted) => {
     expect(() => evolveSchema(current, new Schema([wanted]))).toThrow(
       expect.objectContaining({ code: 'INCOMPATIBLE_CHANGE' }),
     );

@@ -66,7 +66,7 @@ describe('single-value serialization', () => {
     ['decimal(9, 2)', ''],
     ['struct', '00'],
     ['geometry', '00'],
-  ])('refuses a %s of bytes %s', (type, bytes) => {
+  ])('rejects a %s of bytes %s', (type, bytes) => {
     expect(() => deserializeValue(type, Buffer.from(bytes, 'hex'))).toThrow(RangeError);
   });
 

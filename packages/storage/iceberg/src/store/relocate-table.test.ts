@@ -180,7 +180,7 @@ describe('relocateTable', () => {
   it.each<[string, FileFormat, typeof relocateDeletes | undefined]>([
     ['nobody can rewrite', 'PARQUET', undefined],
     ['are no Parquet files', 'ORC', relocateDeletes],
-  ])('refuses a table with position deletes that %s, and changes nothing', async (_why, format, rewrite) => {
+  ])('rejects a table with position deletes that %s, and changes nothing', async (_why, format, rewrite) => {
     const location = await writeTable('a');
     const list = await deleteAndMove(location, format);
     const moved = createLocalStore({ dir: join(dir, 'b'), fsync: false });

@@ -74,7 +74,10 @@ export function createTableFolders(store: ObjectStore): TableFolders {
     const key = findKey(namespace, location);
     if (key !== undefined) return key;
     const home = homeOf(namespace);
-    throw new CatalogError('ForbiddenException', `Location ${location} lies outside of the namespace's folder ${home}`);
+    throw new CatalogError(
+      'ForbiddenException',
+      `Location ${location} lies outside of the namespace's directory ${home}`,
+    );
   };
   return {
     homeOf,

@@ -30,7 +30,7 @@ describe('a faulty store', () => {
   it('fails some operations, some keys, some times', async () => {
     store.fail('refuse', { operations: ['put'], matching: /metadata/, times: 1 });
     await store.put('data/1', body);
-    await expect(store.put('metadata/1', body)).rejects.toThrow('refused');
+    await expect(store.put('metadata/1', body)).rejects.toThrow('rejected');
     await store.put('metadata/1', body);
   });
 

@@ -67,9 +67,9 @@ export function createFaultyStore(inner: ObjectStore): FaultyStore {
     if (found.fault === 'hang') {
       await hang(found.options.hangMs ?? 10_000, o?.signal);
       o?.signal?.throwIfAborted();
-      throw new ObjectStoreError('UNAVAILABLE', `${what}: no answer (injected)`);
+      throw new ObjectStoreError('UNAVAILABLE', `${what}: no response (injected)`);
     }
-    if (found.fault === 'refuse') throw new ObjectStoreError('UNAVAILABLE', `${what}: refused (injected)`);
+    if (found.fault === 'refuse') throw new ObjectStoreError('UNAVAILABLE', `${what}: rejected (injected)`);
     if (found.fault === 'full') {
       if (operation !== 'put' && operation !== 'putIfAbsent') return undefined;
       throw new ObjectStoreError('NO_SPACE', `${what}: no space (injected)`);

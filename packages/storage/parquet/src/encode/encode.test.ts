@@ -278,7 +278,7 @@ describe('files', () => {
   });
 });
 
-describe('what can not be stored is refused by name', () => {
+describe('what can not be stored is rejected by name', () => {
   it.each<[string, () => unknown, string]>([
     [
       'two types',

@@ -163,7 +163,7 @@ describe('row groups of several files in one', () => {
       fields,
       'lacks a field within column events',
     ],
-  ])('are refused for %s', async (_name, batches, table, message) => {
+  ])('are rejected for %s', async (_name, batches, table, message) => {
     await expect(
       concat(
         batches.map((batch) => fileOf(batch)),

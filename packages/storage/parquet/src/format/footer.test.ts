@@ -56,7 +56,7 @@ describe('a footer', () => {
   });
 });
 
-describe('what is no footer is refused', () => {
+describe('what is no footer is rejected', () => {
   it.each<[string, Uint8Array, string]>([
     ['nothing', new Uint8Array(0), 'not a Parquet file'],
     ['other bytes', Buffer.alloc(100, 7), 'does not end in PAR1'],

@@ -145,7 +145,7 @@ it('keeps series together that differ only in a list, as the encoder does', asyn
   expect(await reader.query(encode([batch], { order })[0]!.bytes)).toEqual(sorted);
 });
 
-it('refuses a file with a column of another type', async () => {
+it('rejects a file with a column of another type', async () => {
   const files = new Files([batchOf({ time: [new Int64(), [1n]], name: [new Int32(), [1]] })]);
   const given = await files.add(batchOf({ time: [new Int64(), [1n]], name: [new Int32(), [1]] }));
   files.columns[1] = { ...files.columns[0]!, name: 'name', fieldId: 2 };

@@ -127,7 +127,7 @@ it('finds everything in a block with more keys than a filter takes', async () =>
   expect(index.rowsOf(0, text('needle'))).toEqual([{ from: 0, to: 1 }]);
 });
 
-it('merges the indexes of joined files, and refuses damaged ones', async () => {
+it('merges the indexes of joined files, and rejects damaged ones', async () => {
   const first = await indexBytes({ body: ['alpha', 'bravo'] }, 1);
   const second = await indexBytes({ body: ['charlie', 'bravo'] });
   const parts = (firstRowGroup: number) => [

@@ -152,7 +152,7 @@ describe('what is not split', () => {
     expect(await plan(`SELECT * FROM traces WHERE start_time >= ${epochNs + 3n * BigInt(hourNs)}`)).toBeUndefined();
   });
 
-  it('is refused as a query would be', async () => {
+  it('is rejected as a query would be', async () => {
     await expect(plan('SELECT * FROM tracez')).rejects.toMatchObject({ code: Status.NOT_FOUND });
   });
 });

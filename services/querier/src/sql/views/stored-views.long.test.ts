@@ -103,7 +103,7 @@ describe('a view of the catalog', () => {
       'no query in the dialect duckdb, only in: spark',
     ],
     ['reads itself', 'SELECT * FROM myself', { name: 'myself' }, 'reads itself: myself → myself'],
-  ])('is refused if it %s', async (_what, sql, options, message) => {
+  ])('is rejected if it %s', async (_what, sql, options, message) => {
     const view = await createView(sql, options);
     const refused = querier.sql(`SELECT * FROM ${view}`);
     await expect(refused).rejects.toMatchObject({ details: expect.stringContaining(message) });

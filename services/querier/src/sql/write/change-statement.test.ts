@@ -47,11 +47,11 @@ describe('a change of rows', () => {
     ['MERGE INTO t USING u ON a = b', /expected WHEN/],
     ['MERGE INTO t USING u ON a = b WHEN NOT MATCHED BY SOURCE THEN DELETE', /NOT MATCHED BY SOURCE isn’t supported/],
     ['MERGE INTO t USING u ON a = b WHEN NOT MATCHED THEN INSERT VALUES (1)', /there are 1 values for 3 columns/],
-  ])('is refused at its place: %s', (sql, message) => {
+  ])('is rejected at its place: %s', (sql, message) => {
     expect(() => insertOf(sql)).toThrow(expect.objectContaining({ code: 3, details: expect.stringMatching(message) }));
   });
 
-  it('is refused if it would become far longer', () => {
+  it('is rejected if it would become far longer', () => {
     const whens = ' WHEN MATCHED AND s.n THEN DELETE'.repeat(1000);
     expect(() => insertOf(`MERGE INTO t USING s ON true${whens}`)).toThrow(/each WHEN repeats the conditions/);
   });

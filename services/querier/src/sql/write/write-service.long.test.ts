@@ -187,7 +187,7 @@ describe('ALTER TABLE', () => {
     ["items ADD a INT) AS (FROM read_text('/etc/passwd')", Status.INVALID_ARGUMENT, 'expected the name of a column'],
     ['nothing ADD a INT', Status.NOT_FOUND, 'there is no table nothing'],
     ['traces ADD a INT', Status.INVALID_ARGUMENT, 'signal'],
-  ])('%s is refused', async (change, code, message) => {
+  ])('%s is rejected', async (change, code, message) => {
     await expect(write(`ALTER TABLE ${change}`)).rejects.toMatchObject({
       code,
       message: expect.stringContaining(message),
@@ -271,7 +271,7 @@ describe('a view', () => {
     ['DROP VIEW items', Status.INVALID_ARGUMENT, /items is a table; drop it with DROP TABLE/],
     ['DROP TABLE inner_', Status.INVALID_ARGUMENT, /inner_ is a view; drop it with DROP VIEW/],
     ['INSERT INTO inner_ VALUES (1)', Status.INVALID_ARGUMENT, /inner_ is a view; only tables can be changed/],
-  ])('%s is refused', async (sql, code, details) => {
+  ])('%s is rejected', async (sql, code, details) => {
     await existing();
     await expect(write(sql)).rejects.toMatchObject({ code, details: expect.stringMatching(details) });
   });
@@ -414,7 +414,7 @@ describe('a write is described', () => {
     ["INSERT INTO items SELECT * FROM read_csv('/etc/passwd')", Status.INVALID_ARGUMENT, /read_csv is not available/],
     ["CREATE TABLE t AS SELECT getenv('HOME') AS h", Status.INVALID_ARGUMENT, /getenv is not available/],
     ['DROP TABLE items; DROP TABLE odd', Status.INVALID_ARGUMENT, /^line 1, column 19: one statement at a time/],
-  ])('refused: %s', async (sql, code, message) => {
+  ])('rejected: %s', async (sql, code, message) => {
     await expect(querier.call(describeStatement, { sql })).rejects.toMatchObject({
       code,
       details: expect.stringMatching(message),

@@ -190,7 +190,7 @@ describe('a statement that writes', () => {
     ['INSERT INTO t', /expected VALUES or a query/],
     ["CREATE TABLE t (a TEXT DEFAULT E'\\'')", /^line 1, column 32: write this text in plain quotes/],
     ['CREATE TABLE t (a TEXT DEFAULT $q$)$q$)', /^line 1, column 32: write this text in plain quotes/],
-  ])('is refused at its place: %s', (sql, message) => {
+  ])('is rejected at its place: %s', (sql, message) => {
     expect(() => parseWrite(sql)).toThrow(
       expect.objectContaining({ code: 3, details: expect.stringMatching(message) }),
     );
