@@ -59,8 +59,12 @@ function addRun(
   const serviceCodes = services.codes;
   const code = serviceCodes[rows[from]!]!;
   const service = services.hashes[code]!;
-  let latest = latestOfService.get(service) ?? Number.NEGATIVE_INFINITY;
-  let [previousPeriod, isMarked, bucket, i] = [Number.NaN, false, 0, from];
+  // With `Number`, V8 keeps it in a register, instead of allocating a number for each row.
+  let latest = Number(latestOfService.get(service) ?? Number.NEGATIVE_INFINITY);
+  let previousPeriod = Number.NaN;
+  let isMarked = false;
+  let bucket = 0;
+  let i = from;
   let bounds = { min: Number.NaN, max: Number.NaN };
   for (; i < rows.length && serviceCodes[rows[i]!] === code; i++) {
     const high = words[2 * codes[rows[i]!]! + 1]!;
@@ -73,8 +77,9 @@ function addRun(
       isMarked = false;
       bucket = (service << periodBits) | lastBitsOfPeriod(high, low);
       found.all.add(bucket);
-      bounds = found.periods.get(period) ?? { min: time, max: time };
-      found.periods.set(period, bounds);
+      const known = found.periods.get(period);
+      bounds = known ?? { min: time, max: time };
+      if (!known) found.periods.set(period, bounds);
     }
     if (time < bounds.min) bounds.min = time;
     if (time > bounds.max) bounds.max = time;
@@ -97,12 +102,18 @@ export async function rowsInBuckets(part: Part, wanted: ReadonlySet<number>, run
 function filterRows(all: Rows, wanted: ReadonlySet<number>, { codes, words }: Times, services: Services) {
   const hasPeriod = new Uint8Array(periodMask + 1);
   for (const bucket of wanted) hasPeriod[bucket & periodMask] = 1;
-  const [rows, buckets]: [number[], number[]] = [[], []];
+  // Neighbouring groups of a sorted file share only one service.
+  const wantedServices = new Set(Array.from(wanted, (bucket) => bucket & ~periodMask));
+  const hasService = services.hashes.map((hash) => Number(wantedServices.has(hash << periodBits)));
+  const serviceCodes = services.codes;
+  const rows: number[] = [];
+  const buckets: number[] = [];
   for (let i = 0; i < all.length; i++) {
     const row = all[i]!;
+    if (hasService[serviceCodes[row]!] === 0) continue;
     const period = lastBitsOfPeriod(words[2 * codes[row]! + 1]!, words[2 * codes[row]!]!);
     if (hasPeriod[period] === 0) continue;
-    const bucket = (services.hashes[services.codes[row]!]! << periodBits) | period;
+    const bucket = (services.hashes[serviceCodes[row]!]! << periodBits) | period;
     if (!wanted.has(bucket)) continue;
     rows.push(row);
     buckets.push(bucket);
