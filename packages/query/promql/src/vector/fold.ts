@@ -64,9 +64,27 @@ const adders = {
   avg: addSums(widths.avg),
 };
 
-/** Adds a series in runs of samples whose cells are consecutive. In a dense series, the pages of a group usually are. */
-function addFloats(cells: StepCells, group: number, samples: StepSamples, add: AddRun): void {
+/** Steps of a group that all have cells, the consecutive ones from `first + firstStep` on. */
+interface Stretch {
+  readonly first: number;
+  readonly firstStep: number;
+  readonly lastStep: number;
+}
+
+/** Finding the cells of fewer samples costs less than remembering them. */
+const stretchStepsMin = 32;
+
+/**
+ * Adds a series in runs of samples whose cells are consecutive. In a dense series, the pages of a group usually are.
+ * @param stretches by group. A series within its group's stretch needs no look-up of cells
+ */
+function addFloats(cells: StepCells, stretches: Map<number, Stretch>, group: number, samples: StepSamples, add: AddRun): void {
   const { steps } = samples;
+  const known = steps.length < stretchStepsMin ? undefined : stretches.get(group);
+  if (known && steps[0]! >= known.firstStep && steps[steps.length - 1]! <= known.lastStep) {
+    add(cells.numbers, known.first, samples, 0, steps.length);
+    return;
+  }
   for (let from = 0, to = 0; from < steps.length; from = to) {
     const first = cells.cellOf(group, steps[from]!) - steps[from]!;
     do {
@@ -76,6 +94,8 @@ function addFloats(cells: StepCells, group: number, samples: StepSamples, add: A
       else while (to < steps.length && steps[to]! < end) to++;
     } while (to < steps.length && cells.cellOf(group, steps[to]!) === first + steps[to]!);
     add(cells.numbers, first, samples, from, to);
+    if (to - from >= stretchStepsMin && steps[to - 1]! - steps[from]! === to - 1 - from)
+      stretches.set(group, { first, firstStep: steps[from]!, lastStep: steps[to - 1]! });
   }
 }
 
@@ -90,6 +110,7 @@ export class Fold {
   readonly #names: readonly string[] | undefined;
   readonly #groups = new SeriesTable<Labels>();
   readonly #cells: StepCells;
+  readonly #stretches = new Map<number, Stretch>();
   /** Series with the histograms that were added. Those are merged at the end. */
   readonly #histograms: Vector = [];
 
@@ -112,7 +133,7 @@ export class Fold {
     const width = widths[this.#operator];
     const cellsBefore = this.#cells.count;
     const floats = series.histograms && width > valueAt ? this.#setHistogramsAside(series) : series;
-    addFloats(this.#cells, this.#groupOf(series.labels), floats, adders[this.#operator]);
+    addFloats(this.#cells, this.#stretches, this.#groupOf(series.labels), floats, adders[this.#operator]);
     frame.budget.reserve((this.#cells.count - cellsBefore) * width);
   }
 
