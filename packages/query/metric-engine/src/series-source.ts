@@ -28,6 +28,8 @@ interface Scan extends Plan {
   readonly streams: readonly StreamSamples[];
   /** The array that all batches use. The evaluator drops each batch before it asks for the next. */
   readonly numbers: Float64Array;
+  /** The buffer of `numbers`, whose getter is too slow to call for each series. */
+  readonly buffer: ArrayBuffer;
 }
 
 /** Creates the streams of a plan, each with room for all its samples. */
@@ -81,12 +83,6 @@ function readBatch({ store, found, streams, numbers, times }: Scan, batch: Batch
   );
 }
 
-function areEqual(a: Float64Array, b: Float64Array): boolean {
-  if (a.length !== b.length) return false;
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
-  return true;
-}
-
 /** The start time of each sample of a stream. That of a delta is its own time if it is unknown or later. */
 function startsOf({ startsMs, firstStartMs, selected }: StreamSamples, timesMs: Float64Array): Float64Array {
   const starts = startsMs?.subarray(0, timesMs.length) ?? new Float64Array(timesMs.length).fill(firstStartMs);
@@ -110,14 +106,14 @@ function refine({ store, warn }: Scan, stream: StreamSamples, outputs: readonly 
 
 /** Appends the sorted samples of each output of a stream. */
 function addOutputs(scan: Scan, number: number, timesMs: Float64Array, into: StoredSeries[]): void {
-  const { store, found, streams, numbers } = scan;
+  const { store, found, streams, buffer } = scan;
   const stream = streams[number]!;
   const { histograms, selected } = stream;
   const { series } = found.streams[number]!;
   const stale = stream.stale?.subarray(0, stream.length);
   const deltaStartsMs = selected.metric.isDelta ? startsOf(stream, timesMs) : undefined;
   for (let output = 0; output < series.length; output++) {
-    const values = stream.section(numbers, firstOutputSection + output);
+    const values = stream.section(buffer, firstOutputSection + output);
     into.push({ labels: found.labels[series[output]!]!, timesMs, values, histograms, stale, deltaStartsMs });
   }
   const hasStarts = !deltaStartsMs && (stream.startsMs || store.usesStartTimes);
@@ -126,7 +122,7 @@ function addOutputs(scan: Scan, number: number, timesMs: Float64Array, into: Sto
 
 /** The series of a batch whose rows have been copied. */
 async function seriesOf(scan: Scan, batch: Batch): Promise<StoredSeries[]> {
-  const { store, found, streams, targets, numbers } = scan;
+  const { store, found, streams, targets, numbers, buffer } = scan;
   const complete: StoredSeries[] = [];
   const shared: Part[] = [];
   let timesMs: Float64Array = new Float64Array(0);
@@ -138,8 +134,7 @@ async function seriesOf(scan: Scan, batch: Batch): Promise<StoredSeries[]> {
     if (stream.selected.metric.kind === 'target') writeTarget(scan, samples, targets.get(number)!);
     if (samples.length === 0) continue;
     // The series of one target usually have the same times. With the same array, the evaluator finds their windows once.
-    const ownTimesMs = samples.section(numbers, timesSection);
-    if (!areEqual(ownTimesMs, timesMs)) timesMs = ownTimesMs;
+    if (!samples.hasTimes(numbers, timesMs)) timesMs = samples.section(buffer, timesSection);
     addOutputs(scan, number, timesMs, complete);
     if (stream.isShared) for (const series of complete.splice(-stream.series.length)) shared.push({ stream, series });
     samples.histograms = samples.stale = samples.startsMs = undefined;
@@ -166,7 +161,7 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
   const streams = streamsOf(plan, plan.times);
   const batches = divide(plan, streams, store.samplesMax);
   const numbers = new Float64Array(batches.reduce((size, batch) => Math.max(size, batch.size), 0));
-  const scan = { ...plan, store, streams, numbers, warn: selection.warn };
+  const scan = { ...plan, store, streams, numbers, buffer: numbers.buffer, warn: selection.warn };
   for (const batch of batches) {
     await readBatch(scan, batch);
     yield await seriesOf(scan, batch);

@@ -65,9 +65,17 @@ export class StreamSamples {
     return this.start + section * this.capacity + this.length;
   }
 
-  /** The samples of a section, as a view into `numbers`. */
-  section(numbers: Float64Array, section: number): Float64Array {
-    return new Float64Array(numbers.buffer, 8 * (this.start + section * this.capacity), this.length);
+  /** The samples of a section, as a view into the array's buffer. */
+  section(buffer: ArrayBufferLike, section: number): Float64Array {
+    return new Float64Array(buffer, 8 * (this.start + section * this.capacity), this.length);
+  }
+
+  /** Whether its samples have exactly these times. */
+  hasTimes(numbers: Float64Array, timesMs: Float64Array): boolean {
+    const { start, length } = this;
+    if (length !== timesMs.length) return false;
+    for (let i = 0; i < length; i++) if (numbers[start + i] !== timesMs[i]) return false;
+    return true;
   }
 
   /** Marks the sample that is `offset` after the next one. */
@@ -158,14 +166,21 @@ export class RunCopier {
 
   /** Binary search for the first position whose time is after `timeMs`. */
   #firstAfter(start: number, end: number, timeMs: number): number {
+    // Most runs begin or end within the query's times.
+    if (start === end || this.#timeAt(start) > timeMs) return start;
+    if (this.#timeAt(end - 1) <= timeMs) return end;
     let from = start;
     for (let to = end; from < to; ) {
       const middle = (from + to) >>> 1;
-      const row = this.#order ? this.#order[middle]! : middle - this.#read.fromRow;
-      if (millisecondsOf(this.#timeWords, this.#timeCodes[row]!) > timeMs) to = middle;
+      if (this.#timeAt(middle) > timeMs) to = middle;
       else from = middle + 1;
     }
     return from;
+  }
+
+  #timeAt(position: number): number {
+    const code = this.#timeCodes[this.#order ? this.#order[position]! : position - this.#read.fromRow]!;
+    return this.#timesMs ? this.#timesMs[code]! : millisecondsOf(this.#timeWords, code);
   }
 
   /** Fills `selectedRows`, and returns their number. */

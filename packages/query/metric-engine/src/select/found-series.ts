@@ -3,9 +3,8 @@
 import { PairIndex } from '@signaldb/hash';
 import type { Labels } from '@signaldb/promql';
 import { type GroupIndex, severalStarts } from '../series-index/group-index.ts';
-import { hashLabels } from '../series-index/hashes.ts';
 import type { SelectedMetric } from './selected-metric.ts';
-import { type LabelRules, labelsOf, processKeyOf } from './stream-labels.ts';
+import { type LabelRules, labelsOf, stableLabelsOf } from './stream-labels.ts';
 
 /** A stream with all its rows in the row groups of a query. */
 export interface FoundStream {
@@ -37,6 +36,12 @@ function insertName(labels: string[], length: number, name: string): number {
   return at + 1;
 }
 
+/** The labels must be those of a set whose hash is known. */
+function hashOfLabels({ labelHashes }: GroupIndex, labels: readonly number[]): [low: number, high: number] {
+  const sumOf = (half: number) => labels.reduce((sum, label) => (sum + labelHashes[2 * label + half]!) | 0, 0);
+  return [sumOf(0), sumOf(1)];
+}
+
 /** The distinct streams and series that selectors have found. */
 export class FoundSeries {
   readonly streams: FoundStream[] = [];
@@ -51,8 +56,8 @@ export class FoundSeries {
   readonly #streamNumbers = new PairIndex();
   readonly #seriesNumbers = new PairIndex();
   readonly #resourceNumbers = new PairIndex();
-  /** By the number of the resource, the hash of its `processKeyOf`. */
-  readonly #processHashes: Int32Array[] = [];
+  /** By the number of the resource, the hash of its `stableLabelsOf`. */
+  readonly #processHashes: (readonly [low: number, high: number])[] = [];
   readonly #siblingNumbers = new PairIndex();
   readonly #firstSiblings: number[] = [];
   /** Reused for the labels that all series of a stream have. */
@@ -104,10 +109,10 @@ export class FoundSeries {
     const resource = (metric.kind === 'target' ? attributes : resources)[stream]!;
     const point = (metric.kind === 'target' ? resources : attributes)[stream]!;
     const resourceNumber = this.#resourceNumbers.numberOf(setHashes[2 * resource]!, setHashes[2 * resource + 1]!);
-    this.#processHashes[resourceNumber] ??= hashLabels({ process: processKeyOf(index, resource) });
+    this.#processHashes[resourceNumber] ??= hashOfLabels(index, stableLabelsOf(index, resource));
     const process = this.#processHashes[resourceNumber];
-    const low = process[0]! + setHashes[2 * point]! + hash[0]!;
-    const high = process[1]! + setHashes[2 * point + 1]! + hash[1]!;
+    const low = Math.imul(process[0], resourceFactor) + setHashes[2 * point]! + hash[0]!;
+    const high = Math.imul(process[1], resourceFactor) + setHashes[2 * point + 1]! + hash[1]!;
     found.siblings = this.#siblingNumbers.numberOf(low | 0, high | 0);
     if (found.siblings === this.#firstSiblings.length) this.#firstSiblings.push(number);
     else {
@@ -129,6 +134,7 @@ export class FoundSeries {
     }
     const common = this.#common;
     let length = 0;
+    let nameAt = 0;
     let low = 0;
     let high = 0;
     for (const label of labelsOf(this.#rules, index, stream, boundLabel)) {
@@ -138,15 +144,24 @@ export class FoundSeries {
         this.needsContext = true;
         continue;
       }
+      // Most names sort after `__name__`, so inserting it afterwards would move them all.
+      if (nameAt === 0 && name > '__name__') {
+        common[length++] = '__name__';
+        nameAt = length;
+        common[length++] = '';
+      }
       common[length++] = name;
       common[length++] = index.data.values[label]!;
       low = (low + index.labelHashes[2 * label]!) | 0;
       high = (high + index.labelHashes[2 * label + 1]!) | 0;
     }
-    const nameAt = insertName(common, length, '__name__');
+    if (nameAt === 0) {
+      nameAt = insertName(common, length, '__name__');
+      length += 2;
+    }
     // `le` and `quantile` sort after `__name__`, so they don't move it.
-    const withBound = boundLabel ? common.slice(0, length + 2) : common;
-    const boundAt = boundLabel ? insertName(withBound, length + 2, boundLabel) : 0;
+    const withBound = boundLabel ? common.slice(0, length) : common;
+    const boundAt = boundLabel ? insertName(withBound, length, boundLabel) : 0;
     for (let i = 0; i < outputs.length; i++) {
       const { name, bound, hash } = outputs[i]!;
       series[i] = this.#seriesNumbers.numberOf((low + hash[0]!) | 0, (high + hash[1]!) | 0);
@@ -154,7 +169,7 @@ export class FoundSeries {
         this.#join(number, this.#firstStreamOfSeries[series[i]!]!);
         continue;
       }
-      const labels = bound === '' ? common.slice(0, length + 2) : withBound.slice();
+      const labels = bound === '' ? common.slice(0, length) : withBound.slice();
       labels[nameAt] = name;
       if (bound !== '') labels[boundAt] = bound;
       this.labels.push(labels);

@@ -25,12 +25,12 @@ export const withRequiredReplicas = (store: MetricStore, matchers: readonly Matc
 const volatileName = /^(process_|telemetry_|container_id$|service_version$)/;
 
 /** What the resources of a process and of its successor have in common: `job` and `instance`, or else all that is stable. */
-export function processKeyOf(index: GroupIndex, set: number): string {
-  const labels = [...index.data.setLabels.subarray(index.setStarts[set], index.setStarts[set + 1])];
+export function stableLabelsOf(index: GroupIndex, set: number): number[] {
+  const labels: number[] = [];
+  for (let i = index.setStarts[set]!; i < index.setStarts[set + 1]!; i++) labels.push(index.data.setLabels[i]!);
   const hasInstance = labels.some((label) => index.nameOf(label) === 'instance');
   const isStable = (name: string) => (hasInstance ? name === 'job' || name === 'instance' : !volatileName.test(name));
-  const stable = labels.filter((label) => isStable(index.nameOf(label)));
-  return JSON.stringify(stable.flatMap((label) => [index.nameOf(label), index.data.values[label]]));
+  return labels.filter((label) => isStable(index.nameOf(label)));
 }
 
 /** The labels of a stream except `omitted`, as their numbers in the index, sorted by name. */
