@@ -24,9 +24,9 @@ export interface FoundStream {
 /** Any odd number. Multiplying by it makes a resource's label hash differently from the same label of a point. */
 const resourceFactor = 0x2c1b3c6d;
 
-/** Inserts a label without a value into the first `length` elements of sorted labels. Returns the position of the value. */
-function insertName(labels: string[], length: number, name: string): number {
-  let at = length;
+/** Inserts a label without a value into sorted labels. Returns the position of the value. */
+function insertName(labels: string[], name: string): number {
+  let at = labels.length;
   for (; at > 0 && labels[at - 2]! > name; at -= 2) {
     labels[at] = labels[at - 2]!;
     labels[at + 1] = labels[at - 1]!;
@@ -60,8 +60,6 @@ export class FoundSeries {
   readonly #processHashes: (readonly [low: number, high: number])[] = [];
   readonly #siblingNumbers = new PairIndex();
   readonly #firstSiblings: number[] = [];
-  /** Reused for the labels that all series of a stream have. */
-  readonly #common: string[] = [];
   #lastIndex: GroupIndex | undefined;
   /** Whether that index has a replica label. */
   #hasReplicas = false;
@@ -121,6 +119,14 @@ export class FoundSeries {
     }
   }
 
+  /** Returns the labels that aren't replica labels. */
+  #setReplicaAside(index: GroupIndex, labels: readonly number[], found: FoundStream): number[] {
+    const isReplica = (label: number) => this.#rules.replicaLabels!.includes(index.nameOf(label));
+    for (const label of labels.filter(isReplica)) found.replica += `${index.data.values[label]}\0`;
+    this.needsContext ||= found.replica !== '';
+    return labels.filter((label) => !isReplica(label));
+  }
+
   #addStream(index: GroupIndex, stream: number, selected: SelectedMetric): void {
     const { outputs, boundLabel } = selected;
     const number = this.streams.length;
@@ -132,36 +138,30 @@ export class FoundSeries {
       this.#lastIndex = index;
       this.#hasReplicas = index.data.names.some((name) => this.#rules.replicaLabels?.includes(name));
     }
-    const common = this.#common;
-    let length = 0;
-    let nameAt = 0;
+    const { labelHashes } = index;
+    const { names, labelNames, values } = index.data;
+    let numbers = labelsOf(this.#rules, index, stream, boundLabel);
+    if (this.#hasReplicas) numbers = this.#setReplicaAside(index, numbers, found);
+    // The labels that all series of the stream have, with room for the name.
+    const common: string[] = new Array(2 * numbers.length + 2);
+    let nameAt = 1;
     let low = 0;
     let high = 0;
-    for (const label of labelsOf(this.#rules, index, stream, boundLabel)) {
-      const name = index.nameOf(label);
-      if (this.#hasReplicas && this.#rules.replicaLabels!.includes(name)) {
-        found.replica += `${index.data.values[label]}\0`;
-        this.needsContext = true;
-        continue;
-      }
-      // Most names sort after `__name__`, so inserting it afterwards would move them all.
-      if (nameAt === 0 && name > '__name__') {
-        common[length++] = '__name__';
-        nameAt = length;
-        common[length++] = '';
-      }
-      common[length++] = name;
-      common[length++] = index.data.values[label]!;
-      low = (low + index.labelHashes[2 * label]!) | 0;
-      high = (high + index.labelHashes[2 * label + 1]!) | 0;
+    for (let i = 0; i < numbers.length; i++) {
+      const label = numbers[i]!;
+      const name = names[labelNames[label]!]!;
+      if (nameAt === 2 * i + 1 && name <= '__name__') nameAt += 2;
+      const at = nameAt > 2 * i + 1 ? 2 * i : 2 * i + 2;
+      common[at] = name;
+      common[at + 1] = values[label]!;
+      low = (low + labelHashes[2 * label]!) | 0;
+      high = (high + labelHashes[2 * label + 1]!) | 0;
     }
-    if (nameAt === 0) {
-      nameAt = insertName(common, length, '__name__');
-      length += 2;
-    }
+    common[nameAt - 1] = '__name__';
+    common[nameAt] = '';
     // `le` and `quantile` sort after `__name__`, so they don't move it.
-    const withBound = boundLabel ? common.slice(0, length) : common;
-    const boundAt = boundLabel ? insertName(withBound, length, boundLabel) : 0;
+    const withBound = boundLabel ? common.slice() : common;
+    const boundAt = boundLabel ? insertName(withBound, boundLabel) : 0;
     for (let i = 0; i < outputs.length; i++) {
       const { name, bound, hash } = outputs[i]!;
       series[i] = this.#seriesNumbers.numberOf((low + hash[0]!) | 0, (high + hash[1]!) | 0);
@@ -169,7 +169,7 @@ export class FoundSeries {
         this.#join(number, this.#firstStreamOfSeries[series[i]!]!);
         continue;
       }
-      const labels = bound === '' ? common.slice(0, length) : withBound.slice();
+      const labels = bound !== '' ? withBound.slice() : outputs.length > 1 ? common.slice() : common;
       labels[nameAt] = name;
       if (bound !== '') labels[boundAt] = bound;
       this.labels.push(labels);

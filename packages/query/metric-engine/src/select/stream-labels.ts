@@ -36,7 +36,7 @@ export function stableLabelsOf(index: GroupIndex, set: number): number[] {
 /** The labels of a stream except `omitted`, as their numbers in the index, sorted by name. */
 export function labelsOf(rules: LabelRules, index: GroupIndex, stream: number, omitted: string | undefined): number[] {
   const { setStarts, nameRanks } = index;
-  const { resources, attributes, labelNames, setLabels } = index.data;
+  const { resources, attributes, names, labelNames, setLabels } = index.data;
   const resourceEnd = setStarts[resources[stream]! + 1]!;
   const pointEnd = setStarts[attributes[stream]! + 1]!;
   const pastLastRank = nameRanks.length;
@@ -46,12 +46,12 @@ export function labelsOf(rules: LabelRules, index: GroupIndex, stream: number, o
   while (inResource < resourceEnd || inPoint < pointEnd) {
     const resourceRank = inResource < resourceEnd ? nameRanks[labelNames[setLabels[inResource]!]!]! : pastLastRank;
     const pointRank = inPoint < pointEnd ? nameRanks[labelNames[setLabels[inPoint]!]!]! : pastLastRank;
-    const ofResource = resourceRank <= pointRank ? setLabels[inResource++]! : noLabel;
-    const ofPoint = pointRank <= resourceRank ? setLabels[inPoint++]! : noLabel;
-    const name = index.nameOf(ofPoint === noLabel ? ofResource : ofPoint);
-    if (name === omitted) continue;
-    if (ofPoint !== noLabel) labels.push(ofPoint);
-    else if (isPromoted(rules, name)) labels.push(ofResource);
+    const isOfPoint = pointRank <= resourceRank;
+    const label = setLabels[isOfPoint ? inPoint++ : inResource]!;
+    if (resourceRank <= pointRank) inResource++;
+    const name = names[labelNames[label]!]!;
+    if (omitted !== undefined && name === omitted) continue;
+    if (isOfPoint || isPromoted(rules, name)) labels.push(label);
   }
   return labels;
 }

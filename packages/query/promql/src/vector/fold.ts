@@ -78,7 +78,13 @@ const stretchStepsMin = 32;
  * Adds a series in runs of samples whose cells are consecutive. In a dense series, the pages of a group usually are.
  * @param stretches by group. A series within its group's stretch needs no look-up of cells
  */
-function addFloats(cells: StepCells, stretches: Map<number, Stretch>, group: number, samples: StepSamples, add: AddRun): void {
+function addFloats(
+  cells: StepCells,
+  stretches: Map<number, Stretch>,
+  group: number,
+  samples: StepSamples,
+  add: AddRun,
+): void {
   const { steps } = samples;
   const known = steps.length < stretchStepsMin ? undefined : stretches.get(group);
   if (known && steps[0]! >= known.firstStep && steps[steps.length - 1]! <= known.lastStep) {
