@@ -34,6 +34,55 @@ describe('a query', () => {
     });
   });
 
+  it.each([
+    [
+      'are equally long',
+      [
+        [0, 99],
+        [0, 99],
+      ],
+    ],
+    [
+      'lie within the first',
+      [
+        [0, 99],
+        [10, 60],
+      ],
+    ],
+    [
+      'begin earlier or end later',
+      [
+        [20, 59],
+        [19, 59],
+        [20, 80],
+        [0, 99],
+      ],
+    ],
+    [
+      'fill a gap',
+      [
+        [0, 39],
+        [60, 99],
+        [30, 70],
+        [0, 99],
+      ],
+    ],
+  ])('adds up long series that %s', async (_, spans) => {
+    const source = new MemorySource();
+    const sums = new Array<number>(100).fill(0);
+    // The cells of the two jobs alternate in memory.
+    for (const [pod, [first, last]] of spans.entries())
+      for (let step = first!; step <= last!; step++) {
+        for (const job of ['a', 'b'])
+          source.add(['__name__', 'load', 'job', job, 'pod', `${pod}`], 1000 * step, step + pod);
+        sums[step]! += step + pod;
+      }
+    const steps = { startMs: 0, endMs: 99_000, stepMs: 1000 };
+    const result = await rangeQuery('sum by (job) (load)', steps, { source, lookbackMs: 1000 });
+    const values = Float64Array.from(sums);
+    expect(result).toMatchObject({ series: [{ values }, { values }] });
+  });
+
   it('reports an annotation once, with its position', async () => {
     const { infos } = await rangeQuery('sum(\n rate(load[1m]))', range, { source: createSource() });
     expect(infos).toEqual([expect.stringMatching(/might not be a counter.*"load" \(2:7\)$/)]);
