@@ -76,7 +76,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
     ]);
     log('the chart fits its platforms, its autoscalers, parent charts and skaffold.yaml');
     await mapInSlices(refused, ([set, sentence]) => expectRefusal(helm, set, sentence));
-    log(`${refused.length} wrong values are refused with what to do`);
+    log(`${refused.length} wrong values are rejected with what to do`);
   } finally {
     await rm(dir, { recursive: true, force: true });
   }
@@ -101,7 +101,7 @@ async function expectRefusal(helm: Helm, set: readonly string[], sentence: strin
     (error: Error) => error.message,
   );
   if (!message.includes(sentence))
-    throw new Error(`"${set.join(' ')}" should be refused with "${sentence}", not with:\n${message}`);
+    throw new Error(`"${set.join(' ')}" should be rejected with "${sentence}", not with:\n${message}`);
 }
 
 const plainValues: Readonly<Record<string, readonly string[]>> = {
