@@ -5,7 +5,7 @@ import { remoteWriteHeaders } from '@signaldb/otlp-rows/testing/remote-write';
 import { type Database, peerNames, startPeer, startSignaldb } from './metrics/databases.ts';
 import { type Question, questionsOf, summaryOf } from './metrics/questions.ts';
 import { pointsPerPod, type ScrapeOptions, scrapes, seriesPerPod } from './metrics/scrapes.ts';
-import { postUntilAccepted, protobufHeaders } from './post.ts';
+import { postUntilAccepted, protobufHeaders, uncompressed } from './post.ts';
 import { cpuOf, peakMemoryOf, runTimeMsOf } from './process-usage.ts';
 import { programAt } from './program.ts';
 import { figure, hardware, printTable, summaryRows } from './report.ts';
@@ -123,7 +123,7 @@ async function measure(
     const before = runTimeMsOf(pid);
     let [asked, body] = [0, ''];
     do {
-      const response = await fetch(`${apiUrl}/api/v1/${question.request(from + asked++)}`);
+      const response = await fetch(`${apiUrl}/api/v1/${question.request(from + asked++)}`, { headers: uncompressed });
       body = await response.text();
       if (!response.ok) throw new Error(body.slice(0, 300));
     } while (asked < count && runTimeMsOf(pid) - before < repeatedCpuMsMax / 2);

@@ -12,3 +12,6 @@ export async function postUntilAccepted(url: string, headers: Record<string, str
       throw new Error(`${url} answered ${response.status}: ${text}`);
   }
 }
+
+/** The headers of a query. Each system compresses at another level, or not at all, which would distort its times. */
+export const uncompressed = { 'accept-encoding': 'identity' } as const;

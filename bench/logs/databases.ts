@@ -1,4 +1,5 @@
 // The databases of logs that the benchmark measures. Both take OTLP over HTTP.
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, stat } from 'node:fs/promises';
@@ -7,6 +8,7 @@ import { join } from 'node:path';
 import { planFiles, type TableMetadata } from '@signaldb/iceberg';
 import { openStore } from '@signaldb/object-store';
 import { sideFileOf } from '@signaldb/tables';
+import { uncompressed } from '../post.ts';
 import { runTimeMsOf } from '../process-usage.ts';
 import { waitFor } from '../subjects/wait-for.ts';
 import { committed, freePorts, pause, type System, startSystem } from '../system.ts';
@@ -41,7 +43,7 @@ async function get(url: string, parameters: Record<string, string | number> = {}
   const query = new URLSearchParams(
     Object.entries(parameters).map(([name, value]): [string, string] => [name, String(value)]),
   );
-  const response = await fetch(`${url}?${query}`, { headers: { 'accept-encoding': 'identity' } });
+  const response = await fetch(`${url}?${query}`, { headers: uncompressed });
   const text = await response.text();
   if (!response.ok) throw new Error(`${url} answered ${response.status}: ${text.slice(0, 300)}`);
   return text;

@@ -1,3 +1,4 @@
+import { uncompressed } from '../post.ts';
 import { cpuOf } from '../process-usage.ts';
 import type { Subject } from '../subjects/subject.ts';
 import { differences, type Summary } from './answers.ts';
@@ -63,7 +64,7 @@ async function askEach(subject: Subject, question: Question, urls: readonly stri
 
 async function ask({ name, tempoUrl }: Subject, { headers = {} }: Question, url: string) {
   const began = performance.now();
-  const response = await fetch(tempoUrl + url, { headers });
+  const response = await fetch(tempoUrl + url, { headers: { ...uncompressed, ...headers } });
   const body = Buffer.from(await response.arrayBuffer());
   if (!response.ok) throw new Error(`${name} answers ${decodeURIComponent(url)} with ${response.status}: ${body}`);
   return { ms: performance.now() - began, body };
