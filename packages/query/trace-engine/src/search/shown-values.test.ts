@@ -20,10 +20,10 @@ const groups = storeTraces([{ traceId: 'a'.repeat(32), spans: [span] }], { group
 const text = (stringValue: string) => ({ stringValue });
 
 it.each<[string, object[]]>([
-  ['{ event.type = "Rejected" }', [text('Refused')]],
+  ['{ event.type = "Refused" }', [text('Refused')]],
   ['{ event.type =~ "R.*" } | select(event.message, event:name)', [text('Refused'), text('shut'), text('exception')]],
   ['{ event:timeSinceStart > 2ns } | select(event.type)', [{ intValue: '3' }, text('Refused')]],
-  ['{ event.type = "Rejected" && event.message = "slow" }', [text('Refused'), text('slow')]],
+  ['{ event.type = "Refused" && event.message = "slow" }', [text('Refused'), text('slow')]],
   ['{ event.ports = 2 }', [{ intValue: '2' }]],
   ['select(event:name, event.type)', [text('retry'), text('Timeout')]],
   ['{ link:spanID = "2222222222222222" } | select(link.n)', [text('2222222222222222'), text('2')]],
