@@ -247,6 +247,16 @@ describe('neighbours', () => {
     expect(await newest()).toBe(2);
   });
 
+  it.each([
+    ['fewer', { note: 'utf8' }, 1],
+    ['more', { ...v2, extra: 'utf8' }, 2],
+  ])('that only read call RegisterSchema with %s columns', async (eventType, columns, newest) => {
+    await join(`sends-${eventType}`, '', 'output', eventType, v2);
+    await join(`reads-${eventType}`, '', 'input', eventType, v2);
+    await registerSchema(ipc(eventType, columns), `reads-${eventType}`);
+    expect((await flowctl.controlPlane.getSchema({ eventType })).version).toBe(newest);
+  });
+
   it('of users never keep SignalDB out, and their problems are listed', async () => {
     await join('mine', '', 'input', 'foreign', v1);
     await join('a3', 'acceptor', 'output', 'foreign', v2);

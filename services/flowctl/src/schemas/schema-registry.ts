@@ -121,6 +121,15 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
     }
   }
 
+  /** Whether a schema has every column of the newest version. A reader may publish such a schema with `RegisterSchema`. */
+  async function extendsNewest(info: SchemaInfo): Promise<boolean> {
+    const versions = versionsOf(info.eventType);
+    const newest = versions[newestIndex(versions)];
+    if (!newest || newest.readersOnly) return false;
+    const names = new Set((await parse(info)).schema.names);
+    return (await parse(newest)).schema.names.every((name) => names.has(name));
+  }
+
   async function add(info: SchemaInfo, readersOnly: boolean, serviceId?: string): Promise<SchemaInfo> {
     const { schema } = await parse(info);
     // The schemas are compared here and not in the state machine, because replicas of another version might come to
@@ -166,7 +175,8 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
       return inTurn(async () => {
         const service = machine.state.services.get(serviceId);
         if (service) await checkChanges(service.info, [schema]);
-        return add(schema, service !== undefined && onlyReads(service.info, schema), serviceId);
+        const isReader = service !== undefined && onlyReads(service.info, schema);
+        return add(schema, isReader && !(await extendsNewest(schema)), serviceId);
       });
     },
     async registerSupported(service, admit) {
