@@ -33,7 +33,10 @@ async function loseMarks(path: string, columns: readonly string[]): Promise<void
   }));
   const old: FileMetaData = { ...footer, created_by: 'signaldb version 0.1.0', row_groups };
   const end = bytes.length - 8 - bytes.readUInt32LE(bytes.length - 8);
-  await writeFile(path, Buffer.concat([bytes.subarray(0, end), writeFooter(old)]));
+  const newFooter = writeFooter(old);
+  // The writer has announced the file's size, so it has to stay the same.
+  const padding = Buffer.alloc(bytes.length - end - newFooter.length);
+  await writeFile(path, Buffer.concat([bytes.subarray(0, end), padding, newFooter]));
 }
 
 it('finds texts in files whose statistics are too low', async () => {
