@@ -31,6 +31,7 @@ const slowSuites = [
   'signaldb-sql',
   'spark',
   'trino',
+  'user-tables',
 ];
 
 async function loadSuites(): Promise<Suite[]> {
