@@ -118,8 +118,8 @@ export function createEngine(
   const scan = { reader, rowGroups, sideFiles };
   const spans = new SpanGroups({ rowGroups, sideFiles, placesBytesMax });
   memory.track('querier.columns', {
-    bytes: () => rowGroups.cache.bytes,
-    shrink: (bytes) => rowGroups.cache.shrink(bytes),
+    bytes: () => rowGroups.cachedBytes,
+    shrink: (bytes) => rowGroups.shrink(bytes),
   });
   memory.track('querier.footers', { bytes: () => rowGroups.footerBytes + access.infoBytes });
   memory.track('querier.trace-filters', { bytes: () => sideFiles.traceFilterBytes });

@@ -10,6 +10,7 @@ import {
   withConstants,
 } from '@signaldb/columns';
 import type { SchemaElement } from '@signaldb/parquet';
+import { PartialResults, type Source } from '@signaldb/query-kit/partial-results';
 import { Lru } from '@signaldb/runtime/lru';
 import type { RecordBatch } from 'apache-arrow';
 import { projectFile } from '../columns/project-file.ts';
@@ -22,7 +23,7 @@ import { fileReader, gapOf } from './file-reader.ts';
 
 export interface RowGroupsOptions extends DeletedRowsDeps {
   readonly origins: FileOrigins;
-  /** Memory for decoded columns, in bytes. */
+  /** Memory for decoded columns and partial results, in bytes. */
   readonly cacheBytesMax: number;
   /** Memory for footers, in bytes. */
   readonly footerBytesMax: number;
@@ -40,18 +41,43 @@ export interface StoredRows {
 /** The memory that the footer of a row group takes at most. */
 const footerBytesOf = ({ leaves }: Pick<RowGroup, 'leaves'>): number => 1024 + 160 * leaves.size;
 
+/** The share of the cache's memory that partial results have. It is their own, so that a large scan can't evict them. */
+const resultsShare = 1 / 5;
+
+/** Decoded columns are cached by name, and a name may mean another column after the table was changed. */
+const idOf = (file: TableFile): string => fileId(file.source) + (file.projection?.revision ?? '');
+
+/** A file with its deletions, or a batch, as the cache of partial results knows it. */
+export const sourceOf = (file: TableFile): Source => ({
+  key: [idOf(file), ...(file.deletes ?? []).map(({ uri }) => uri).sort()].join(' without '),
+  times: file.times,
+});
+
 /** Opens files and recent batches as row groups, and keeps their footers and decoded columns. */
 export class RowGroups {
   readonly #options: RowGroupsOptions;
   readonly cache: ColumnCache;
+  readonly results: PartialResults;
   readonly #files: Lru<StoredRows>;
 
   constructor(options: RowGroupsOptions) {
     this.#options = options;
-    this.cache = new ColumnCache({ bytesMax: options.cacheBytesMax });
+    this.cache = new ColumnCache({ bytesMax: options.cacheBytesMax * (1 - resultsShare) });
+    this.results = new PartialResults({ bytesMax: options.cacheBytesMax * resultsShare });
     this.#files = new Lru<StoredRows>(options.footerBytesMax, ({ groups, bytes }) =>
       groups.reduce((sum, group) => sum + footerBytesOf(group), bytes),
     );
+  }
+
+  /** The memory of decoded columns and partial results. */
+  get cachedBytes(): number {
+    return this.cache.bytes + this.results.bytes;
+  }
+
+  /** Frees about this much memory, of columns first. Returns how much it has freed. */
+  shrink(bytes: number): number {
+    const freed = this.cache.shrink(bytes);
+    return freed + this.results.shrink(bytes - freed);
   }
 
   get footerBytes(): number {
@@ -61,10 +87,8 @@ export class RowGroups {
   /** Opens a hot or cold file. Returns the same object for as long as the file is cached. */
   ofFile(tenant: string, file: TableFile, columns: readonly TableColumn[]): Promise<StoredRows> {
     const source = storedSource(file);
-    const deletes = (file.deletes ?? []).map(({ uri }) => uri).sort();
-    // Decoded columns are cached by name, and a name may mean another column after the table was changed.
-    const id = fileId(source) + (file.projection?.revision ?? '');
-    const key = [id, ...deletes].join(' without ');
+    const id = idOf(file);
+    const { key } = sourceOf(file);
     return this.#files.get(key, async () => {
       const reader = await fileReader(this.#options.origins, file, source);
       let constants: ReadonlyMap<string, Constant> = new Map();
@@ -94,6 +118,7 @@ export class RowGroups {
   forget(isGone: (key: string) => boolean): void {
     this.#files.deleteWhere(isGone);
     this.cache.deleteWhere(isGone);
+    this.results.forget(isGone);
   }
 }
 

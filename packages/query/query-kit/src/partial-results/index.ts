@@ -1,0 +1,1 @@
+export { PartialResults, type Source, type StepQuery, type StepRange, type StepsPart } from './partial-results.ts';
