@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import { allTables } from './all-tables.ts';
-import { compactTable, findFilesToCompact, newCompactionNotes } from './compaction.ts';
+import { compactTable, findFilesToCompact, newCompactionNotes } from './compaction/compaction.ts';
 import { findOrphans } from './orphans.ts';
 import { findExpired, removeExpired } from './retention.ts';
 import { countExpiring, expireOldSnapshots } from './snapshots.ts';

@@ -17,8 +17,8 @@ import { hasUniqueKeys } from '../keys/key-indexes.ts';
 import { commitTo, type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { expectManifests } from './missing-manifests.ts';
-import { rewriteFiles } from './rewrite-files.ts';
-import { rewriteKeyedFiles } from './rewrite-keyed-files.ts';
+import { rewriteFiles } from './rewrite/rewrite-files.ts';
+import { rewriteKeyedFiles } from './rewrite/rewrite-keyed-files.ts';
 import { onShownValues } from './shown-values.ts';
 import { type StoredData, withTools } from './tools.ts';
 

@@ -2,7 +2,7 @@ import type { Database } from '@signaldb/duckdb';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import { forgetRestored } from '../table/restored-rows.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
-import { type CompactionNotes, compactTable, newCompactionNotes } from './compaction.ts';
+import { type CompactionNotes, compactTable, newCompactionNotes } from './compaction/compaction.ts';
 import type { Deletions } from './deletions.ts';
 import { MissingManifestsError } from './missing-manifests.ts';
 import { findOrphans } from './orphans.ts';

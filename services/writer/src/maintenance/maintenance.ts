@@ -8,7 +8,7 @@ import type { TableSet } from '../table/table-set.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { allTables } from './all-tables.ts';
 import { Bursts } from './bursts.ts';
-import { compactionMemory } from './compaction.ts';
+import { compactionMemory } from './compaction/compaction.ts';
 import { Deletions } from './deletions.ts';
 import { firstVisit, isDue, maintainTable, type Visits } from './maintain-table.ts';
 import { type FailedTries, restoreSetAside } from './restore-set-aside.ts';

@@ -14,11 +14,11 @@ import type { ObjectStore } from '@signaldb/object-store';
 import { ifPresent } from '@signaldb/object-store';
 import { type RetentionLimits, retentionProperty, sortedRunOf, type TimeColumn, timeColumnOf } from '@signaldb/tables';
 import pMap from 'p-map';
+import { endOfRows, since, until } from '../files/row-times.ts';
 import { limitsOf, parseRetentionRules } from '../retention-rules.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import { commitTo } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
-import { endOfRows, since, until } from './row-times.ts';
 
 /** The greatest number of files that one commit removes. The next round removes the others. */
 const filesMax = 10_000;

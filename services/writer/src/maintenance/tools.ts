@@ -14,7 +14,7 @@ import { KeyIndexes } from '../keys/key-indexes.ts';
 import { createWriterMetrics } from '../metrics.ts';
 import { FileJobs } from '../side-files/file-jobs.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
-import { compactionMemory } from './compaction.ts';
+import { compactionMemory } from './compaction/compaction.ts';
 import { Deletions } from './deletions.ts';
 
 /** The catalog and the store that maintenance by command works on. */

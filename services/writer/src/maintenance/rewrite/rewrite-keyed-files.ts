@@ -4,8 +4,8 @@ import { type Connection, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb
 import { currentSchema, type DataFile, identifierFields, markedLogs, type TableMetadata } from '@signaldb/iceberg';
 import { noNewRowsSummary } from '@signaldb/protocol';
 import { versionColumns, versionFields } from '@signaldb/tables';
-import { storeSources } from '../commit/cold-files.ts';
-import type { Source } from '../commit/sources.ts';
+import { storeSources } from '../../commit/cold-files.ts';
+import type { Source } from '../../commit/sources.ts';
 import {
   expectRewritable,
   expressionsOf,
@@ -13,12 +13,12 @@ import {
   openDataFile,
   rowNumber,
   type StoredColumn,
-} from '../files/foreign-files.ts';
-import { ScratchFiles } from '../files/scratch-files.ts';
-import type { Replacement } from '../keys/key-index.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
-import type { TableVersion } from '../table/table-state.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
+} from '../../files/foreign-files.ts';
+import { ScratchFiles } from '../../files/scratch-files.ts';
+import type { Replacement } from '../../keys/key-index.ts';
+import type { MaintainedTable } from '../../table/maintained-table.ts';
+import type { TableVersion } from '../../table/table-state.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitReplacement } from './commit-replacement.ts';
 import { encodeRows } from './encode-rows.ts';
 

@@ -1,8 +1,8 @@
 import { currentSnapshot, type DataFile, type PlannedFile, planFiles } from '@signaldb/iceberg';
 import { isSortedFile } from '@signaldb/tables';
-import { hasRenamedColumns } from '../columns/current-columns.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
+import { hasRenamedColumns } from '../../columns/current-columns.ts';
+import type { MaintainedTable } from '../../table/maintained-table.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
 
 /**
  * The files that may be compacted, by the manifest that lists them. Manifests never change, so each is read once. Large

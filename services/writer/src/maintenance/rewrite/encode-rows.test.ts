@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { recordBatchOf } from '@signaldb/flight';
 import type { TableMetadata } from '@signaldb/iceberg';
 import { Binary, Field, makeData, type RecordBatch, Schema } from 'apache-arrow';
-import type { TableLayout } from '../columns/table-layout.ts';
+import type { TableLayout } from '../../columns/table-layout.ts';
 import { encodeRows } from './encode-rows.ts';
 
 it('encodes few rows at once if they are large', async () => {

@@ -1,10 +1,10 @@
 import { type DataFile, hasFormerNames, type PlannedFile } from '@signaldb/iceberg';
 import { timeColumnOf } from '@signaldb/tables';
-import { hasRenamedColumns } from '../columns/current-columns.ts';
-import { isOfFormerSpec, partitionKey } from '../columns/partitioning.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
-import { endOfRows } from './row-times.ts';
+import { hasRenamedColumns } from '../../columns/current-columns.ts';
+import { isOfFormerSpec, partitionKey } from '../../columns/partitioning.ts';
+import { endOfRows } from '../../files/row-times.ts';
+import type { MaintainedTable } from '../../table/maintained-table.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
 import { atOnce, sizeClass } from './small-files.ts';
 
 /** How many rows are sorted together. They have to fit into memory. */

@@ -14,14 +14,14 @@ import {
 import { isNotFound } from '@signaldb/object-store';
 import { type ColumnNode, columnsOfIceberg, hasOtherEncodings, ParquetError, whyNotSortable } from '@signaldb/parquet';
 import { sideFileOf, sortedFileName, versionFields } from '@signaldb/tables';
-import { type ColdFile, discardColdFiles, storeFile } from '../commit/cold-files.ts';
-import { groupSources, type Source } from '../commit/sources.ts';
-import { expectRewritable, isOwnFile, NotRewritableError, openDataFile } from '../files/foreign-files.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
+import { type ColdFile, discardColdFiles, storeFile } from '../../commit/cold-files.ts';
+import { groupSources, type Source } from '../../commit/sources.ts';
+import { expectRewritable, isOwnFile, NotRewritableError, openDataFile } from '../../files/foreign-files.ts';
+import type { MaintainedTable } from '../../table/maintained-table.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
+import { commitReplacement } from '../rewrite/commit-replacement.ts';
 import { buildSideFile } from './add-side-files.ts';
 import type { FileRun } from './choose-runs.ts';
-import { commitReplacement } from './commit-replacement.ts';
 
 /** The order of a table's rows, if compaction sorts them by series. */
 export function seriesOrderOf({ state: { signal, metadata } }: MaintainedTable) {

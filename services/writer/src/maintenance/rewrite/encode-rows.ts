@@ -1,11 +1,11 @@
 import { currentSchema } from '@signaldb/iceberg';
 import type { RecordBatch } from 'apache-arrow';
-import { encodedSource, type Source } from '../commit/sources.ts';
-import { writeEncoded } from '../files/hot-files.ts';
-import type { ScratchFiles } from '../files/scratch-files.ts';
-import { arrowFieldsOf, withFixedWidths } from '../rows/hot-rows.ts';
-import type { TableVersion } from '../table/table-state.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
+import { encodedSource, type Source } from '../../commit/sources.ts';
+import { writeEncoded } from '../../files/hot-files.ts';
+import type { ScratchFiles } from '../../files/scratch-files.ts';
+import { arrowFieldsOf, withFixedWidths } from '../../rows/hot-rows.ts';
+import type { TableVersion } from '../../table/table-state.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
 
 /** How many rows are encoded at the same time, because all of them are in memory. */
 const rowsAtOnce = 120_000;

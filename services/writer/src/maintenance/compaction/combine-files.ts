@@ -5,20 +5,20 @@ import { currentSchema, type DataFile, type TableMetadata, totalRows } from '@si
 import { ifPresent } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
 import { sideFileOf } from '@signaldb/tables';
-import { hasRenamedColumns } from '../columns/current-columns.ts';
-import { isOfFormerSpec, tupleKey } from '../columns/partitioning.ts';
-import type { EncodedPart } from '../columns/table-layout.ts';
-import { discardColdFiles, storeSources } from '../commit/cold-files.ts';
-import { encodedSource, type Source } from '../commit/sources.ts';
-import { expectRewritable, type FileToRead, isOwnFile, openDataFile, rowsOfFiles } from '../files/foreign-files.ts';
-import { ScratchFiles } from '../files/scratch-files.ts';
-import { arrowFieldsOf, withFixedWidths } from '../rows/hot-rows.ts';
-import { smallCutRowsMax } from '../table/cutter.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
-import type { TableVersion } from '../table/table-state.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
+import { hasRenamedColumns } from '../../columns/current-columns.ts';
+import { isOfFormerSpec, tupleKey } from '../../columns/partitioning.ts';
+import type { EncodedPart } from '../../columns/table-layout.ts';
+import { discardColdFiles, storeSources } from '../../commit/cold-files.ts';
+import { encodedSource, type Source } from '../../commit/sources.ts';
+import { expectRewritable, type FileToRead, isOwnFile, openDataFile, rowsOfFiles } from '../../files/foreign-files.ts';
+import { ScratchFiles } from '../../files/scratch-files.ts';
+import { arrowFieldsOf, withFixedWidths } from '../../rows/hot-rows.ts';
+import { smallCutRowsMax } from '../../table/cutter.ts';
+import type { MaintainedTable } from '../../table/maintained-table.ts';
+import type { TableVersion } from '../../table/table-state.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
+import { commitReplacement } from '../rewrite/commit-replacement.ts';
 import { sortedRowsMax } from './choose-files.ts';
-import { commitReplacement } from './commit-replacement.ts';
 
 /** A data file that was downloaded. */
 export interface LocalFile extends FileToRead {

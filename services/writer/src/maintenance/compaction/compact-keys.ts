@@ -3,11 +3,11 @@
 
 import { type DataFile, type PlannedFile, planFiles, type TableMetadata } from '@signaldb/iceberg';
 import { formerVersionIds } from '@signaldb/tables';
-import { isOfFormerSpec, partitionKey } from '../columns/partitioning.ts';
-import type { IndexedTable } from '../keys/key-index.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
-import { deletionsKeptSince, rewriteKeyedFiles } from './rewrite-keyed-files.ts';
+import { isOfFormerSpec, partitionKey } from '../../columns/partitioning.ts';
+import type { IndexedTable } from '../../keys/key-index.ts';
+import type { MaintainedTable } from '../../table/maintained-table.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
+import { deletionsKeptSince, rewriteKeyedFiles } from '../rewrite/rewrite-keyed-files.ts';
 import { atOnce, deletedShareMin, sizeClass } from './small-files.ts';
 
 /**

@@ -2,7 +2,7 @@
 // file that isn't sorted yet.
 import type { DataFile } from '@signaldb/iceberg';
 import { sortedRunOf } from '@signaldb/tables';
-import { partitionKey } from '../columns/partitioning.ts';
+import { partitionKey } from '../../columns/partitioning.ts';
 
 export interface FileRun {
   /** In the order of their rows. */

@@ -5,12 +5,12 @@ import { currentSchema, currentSnapshot, type DataFile, mayDeleteFiles } from '@
 import { ifPresent } from '@signaldb/object-store';
 import { bytesReader, ParquetError, selectColumns, writeFooter } from '@signaldb/parquet';
 import { isSortedFile, sideFileOf } from '@signaldb/tables';
-import { type FileToRead, openDataFile, storedColumns } from '../files/foreign-files.ts';
-import { ScratchFiles } from '../files/scratch-files.ts';
-import { isTransient } from '../pacing/retry-budget.ts';
-import { isBuiltFromFile } from '../side-files/kinds.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
+import { type FileToRead, openDataFile, storedColumns } from '../../files/foreign-files.ts';
+import { ScratchFiles } from '../../files/scratch-files.ts';
+import { isTransient } from '../../pacing/retry-budget.ts';
+import { isBuiltFromFile } from '../../side-files/kinds.ts';
+import type { MaintainedTable } from '../../table/maintained-table.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
 
 /** The data files whose side files were checked, by the manifests that list them. */
 export interface CheckedFiles {

@@ -7,11 +7,11 @@ import { columnByName, currentSchema } from '@signaldb/iceberg';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { type FileMetaData, readFooter, writeFooter } from '@signaldb/parquet';
 import { isSortedFile } from '@signaldb/tables';
-import type { WriterConfig } from '../config.ts';
-import { openStream, sealed, timeOfSpans } from '../testing/acceptor.ts';
-import { deleteRows, liveFiles, positionsSql } from '../testing/delete-rows.ts';
-import { openDuckDbReader } from '../testing/duckdb.ts';
-import { type Harness, openHarness } from '../testing/harness.ts';
+import type { WriterConfig } from '../../config.ts';
+import { openStream, sealed, timeOfSpans } from '../../testing/acceptor.ts';
+import { deleteRows, liveFiles, positionsSql } from '../../testing/delete-rows.ts';
+import { openDuckDbReader } from '../../testing/duckdb.ts';
+import { type Harness, openHarness } from '../../testing/harness.ts';
 
 const reader = await openDuckDbReader();
 const duckdb = openDatabase();

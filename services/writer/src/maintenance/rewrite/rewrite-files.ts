@@ -4,8 +4,8 @@ import { type Connection, quoteLiteral } from '@signaldb/duckdb';
 import { currentSchema, type PlannedFile, type TableMetadata } from '@signaldb/iceberg';
 import { ParquetError, readFileFooter } from '@signaldb/parquet';
 import { noNewRowsSummary } from '@signaldb/protocol';
-import { storeSources } from '../commit/cold-files.ts';
-import type { Source } from '../commit/sources.ts';
+import { storeSources } from '../../commit/cold-files.ts';
+import type { Source } from '../../commit/sources.ts';
 import {
   comparedColumns,
   expectRewritable,
@@ -15,10 +15,10 @@ import {
   rowNumber,
   rowsOfFiles,
   rowsWhere,
-} from '../files/foreign-files.ts';
-import { ScratchFiles } from '../files/scratch-files.ts';
-import type { MaintainedTable } from '../table/maintained-table.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
+} from '../../files/foreign-files.ts';
+import { ScratchFiles } from '../../files/scratch-files.ts';
+import type { MaintainedTable } from '../../table/maintained-table.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitReplacement } from './commit-replacement.ts';
 import { encodeRows } from './encode-rows.ts';
 

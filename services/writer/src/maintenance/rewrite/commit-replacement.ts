@@ -1,7 +1,7 @@
 import { FilesChangedError, overwriteFiles, type ReplaceFilesOptions, replaceFiles } from '@signaldb/iceberg';
-import { type ColdFile, discardColdFiles } from '../commit/cold-files.ts';
-import { commitTo, type MaintainedTable } from '../table/maintained-table.ts';
-import type { MaintenanceContext } from '../writer-context.ts';
+import { type ColdFile, discardColdFiles } from '../../commit/cold-files.ts';
+import { commitTo, type MaintainedTable } from '../../table/maintained-table.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
 
 interface Replacement extends Pick<ReplaceFilesOptions, 'remove' | 'applied' | 'deletes' | 'summary'> {
   /** Whether the new files lack rows that the table had. */
