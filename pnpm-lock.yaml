@@ -818,6 +818,24 @@ importers:
         specifier: 2.10.0
         version: 2.10.0
 
+  packages/query/split:
+    dependencies:
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../promql
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../query-kit
+      '@signaldb/traceql':
+        specifier: workspace:*
+        version: link:../traceql
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+
   packages/query/sql-sandbox:
     dependencies:
       '@signaldb/duckdb':
@@ -1316,6 +1334,9 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../packages/platform/runtime
+      '@signaldb/split':
+        specifier: workspace:*
+        version: link:../../packages/query/split
       '@signaldb/tables':
         specifier: workspace:*
         version: link:../../packages/storage/tables

@@ -9,13 +9,12 @@ import { hideFolders, type Logger, type MemoryBudget, type Metrics } from '@sign
 import { Sandboxes } from '@signaldb/sql-sandbox';
 import type { Peers } from './barrier/peers.ts';
 import { type QuerierSettings, withMemory } from './config.ts';
+import { createAnswers } from './create-answers.ts';
 import { DuckPool } from './duckdb/duck-pool.ts';
 import { FileAccess } from './files/file-access.ts';
 import { LocalFiles } from './files/local-files.ts';
-import { logAnswers, logTail } from './logs/log-answers.ts';
-import { metricAnswers } from './metrics/metric-answers.ts';
 import { countSqlProcessEnds, createQuerierMetrics } from './metrics.ts';
-import { RowGroups } from './row-groups/row-groups.ts';
+import { deletedRows } from './row-groups/deleted-rows.ts';
 import { createFlightService } from './serve/flight-service.ts';
 import { createQuerierProbes, type QuerierProbes } from './serve/health.ts';
 import { ArrowTypes } from './sql/metadata/arrow-types.ts';
@@ -25,8 +24,6 @@ import { SqlService } from './sql/sql-service.ts';
 import { StoredViews } from './sql/views/stored-views.ts';
 import { createTableReader } from './tables/create-table-reader.ts';
 import { bordersOf } from './tables/divide-times.ts';
-import { SpanGroups } from './traces/span-groups.ts';
-import { traceAnswers } from './traces/trace-answers.ts';
 
 /** What a querier needs to answer queries. */
 export interface EngineDeps {
@@ -80,7 +77,7 @@ export function createEngine(
   });
   const counted = createQuerierMetrics(metrics, { localFiles, access, sandboxes });
   // The cache is full in normal operation, so its size isn't reported as a limit.
-  const arrow = createArrowMeter(metrics, { service: 'querier' }, { memoryBytes: () => rowGroups.cache.bytes });
+  const arrow = createArrowMeter(metrics, { service: 'querier' }, { memoryBytes: () => engines.columnBytes() });
 
   const reader = createTableReader({
     config,
@@ -93,7 +90,7 @@ export function createEngine(
     onTable: (name, columns) => arrow.columns(name, columns),
     onFilesGone(isGone) {
       access.forget(isGone);
-      rowGroups.forget(isGone);
+      engines.forget(isGone);
     },
   });
   const duck = new DuckPool(
@@ -106,36 +103,21 @@ export function createEngine(
       settings: { parquet_metadata_cache: true, enable_external_file_cache: false },
     }),
   );
-  const rowGroups = new RowGroups({
-    access,
+  memory.part('querier.trace-places', settings.traceFilterBytesMax);
+  const engines = createAnswers({
+    config,
+    memory,
     origins,
-    duck,
-    cacheBytesMax: config.memoryBytesMax,
-    footerBytesMax: (footerBytes * 4) / 5,
+    reader,
+    sideFiles: access.sideFiles,
+    deletedRows: (tenant, file) => deletedRows({ access, duck }, tenant, file),
   });
-  const placesBytesMax = memory.part('querier.trace-places', settings.traceFilterBytesMax);
-  const { sideFiles } = access;
-  const scan = { reader, rowGroups, sideFiles };
-  const spans = new SpanGroups({ rowGroups, sideFiles, placesBytesMax });
-  memory.track('querier.columns', {
-    bytes: () => rowGroups.cachedBytes,
-    shrink: (bytes) => rowGroups.shrink(bytes),
-  });
-  memory.track('querier.footers', { bytes: () => rowGroups.footerBytes + access.infoBytes });
-  memory.track('querier.trace-filters', { bytes: () => sideFiles.traceFilterBytes });
-  memory.track('querier.side-files', { bytes: () => sideFiles.otherBytes });
+  memory.track('querier.footers', { bytes: () => access.infoBytes });
   memory.track('querier.sql', {
     bytes: () => sandboxes.residentBytes,
     shrink: (bytes) => sandboxes.endIdle(bytes),
     limitChildren: (bytes) => sandboxes.limitGrowth(bytes),
   });
-  memory.track('querier.trace-places', spans.placesMemory);
-  const logs = { ...scan, queryBytesMax: config.traceMemoryBytesMax };
-  const answers = {
-    ...logAnswers(logs),
-    ...traceAnswers({ ...scan, config, spans }),
-    ...metricAnswers({ ...scan, config }),
-  };
   const views = new StoredViews(catalog);
   const tables = new TableList({ catalog, reader, views, types: new ArrowTypes(duck) });
   const sql = new SqlService({
@@ -159,8 +141,8 @@ export function createEngine(
     service: createFlightService({
       config,
       guard,
-      answers,
-      tail: logTail(logs),
+      answers: engines.answers,
+      tail: engines.tail,
       divide: (request) => bordersOf(reader, request),
       sql,
       metrics: counted,

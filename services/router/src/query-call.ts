@@ -1,8 +1,9 @@
 import { type Account, tenantHeader, tenantsOf } from '@signaldb/access';
 import { type QueryOutcome, requireComplete, type Ticket } from '@signaldb/protocol';
+import { type Answer, joinOutcomes } from '@signaldb/split';
 import type { RouterConfig } from './config.ts';
 import { allowsPartial } from './partial-answers.ts';
-import { type Answer, joinOutcomes, type QuerierSource } from './querier-pool.ts';
+import type { QuerierSource } from './querier-pool.ts';
 import { askQueriers } from './split/ask-queriers.ts';
 
 /** The settings and queriers that the endpoints of queries use. */

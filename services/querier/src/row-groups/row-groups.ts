@@ -18,10 +18,11 @@ import type { TableColumn } from '../columns/table-columns.ts';
 import type { FileOrigins } from '../files/fetch-file.ts';
 import { type ReadBatchesOptions, readBatches } from '../files/read-batches.ts';
 import { fileId, storedSource, type TableFile } from '../files/table-file.ts';
-import { type DeletedRowsDeps, deletedRows } from './deleted-rows.ts';
 import { fileReader, gapOf } from './file-reader.ts';
 
-export interface RowGroupsOptions extends DeletedRowsDeps {
+export interface RowGroupsOptions {
+  /** The numbers of a file's deleted rows, in ascending order. */
+  readonly deletedRows: (tenant: string, file: TableFile) => Promise<Uint32Array>;
   readonly origins: FileOrigins;
   /** Memory for decoded columns and partial results, in bytes. */
   readonly cacheBytesMax: number;
@@ -99,7 +100,7 @@ export class RowGroups {
       };
       const own = await openRowGroups(reader, { cache: this.cache, key: id, gapBytesMax: gapOf(source), rename });
       const all = own.map((group) => withConstants(group, constants));
-      const deleted = await deletedRows(this.#options, tenant, file);
+      const deleted = file.deletes ? await this.#options.deletedRows(tenant, file) : new Uint32Array(0);
       return { key, groups: withoutRows(all, deleted, key), bytes: deleted.byteLength + (reader.bytesInMemory ?? 0) };
     });
   }

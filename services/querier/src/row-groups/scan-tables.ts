@@ -5,13 +5,23 @@ import type { ReadBatchesOptions } from '../files/read-batches.ts';
 import type { SideFiles } from '../files/side-files.ts';
 import type { TableFile } from '../files/table-file.ts';
 import type { QueryRun } from '../query/answers.ts';
-import type { ReadRequest, TableReader } from '../tables/table-reader.ts';
+import type { Outcome } from '../query/outcome.ts';
+import type { ReadRequest } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import type { RowGroups, StoredRows } from './row-groups.ts';
 
+/** What the engines need of `TableReader`. A query thread has an implementation of its own. */
+export interface TableLister {
+  use<T>(
+    requests: readonly ReadRequest[],
+    outcome: Outcome,
+    work: (listed: readonly Pick<TenantTables, 'tables'>[]) => Promise<T>,
+  ): Promise<T>;
+}
+
 /** The parts of the querier that all engines read through. */
 export interface ScanContext {
-  readonly reader: TableReader;
+  readonly reader: TableLister;
   readonly rowGroups: RowGroups;
   readonly sideFiles: SideFiles;
 }

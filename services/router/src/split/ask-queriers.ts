@@ -3,9 +3,8 @@
 // and the router merges their results. Short queries never pay for this. docs/design/read-path.md has the reasons.
 import { divideTimes, type Ticket } from '@signaldb/protocol';
 import { orAfter } from '@signaldb/runtime/async';
-import { type Answer, collect, type Querier, type QuerierSource, runAction, runTicket } from '../querier-pool.ts';
-import { splitLogSearch, splitTraceSearch } from './searches.ts';
-import type { Split } from './split.ts';
+import { type Answer, splitOf } from '@signaldb/split';
+import { collect, type Querier, type QuerierSource, runAction, runTicket } from '../querier-pool.ts';
 
 /** More would cost too much: each passes the read barrier, and the router keeps all their results in memory. */
 const subqueriesMax = 8;
@@ -53,16 +52,6 @@ export async function askQueriers(
   );
   const merged = await planned.split.merge(results).finally(() => cancelSubqueries.abort());
   return merged ?? run(source.queriers(), ticket);
-}
-
-async function splitOf(ticket: Ticket): Promise<Split | undefined> {
-  if (ticket.kind === 'search') return splitTraceSearch(ticket);
-  if (ticket.kind === 'log_search') return splitLogSearch(ticket);
-  // This loads PromQL, which many installations never need.
-  const { splitLogMetrics, splitPromql, splitSpanMetrics } = await import('./series.ts');
-  if (ticket.kind === 'metrics') return splitSpanMetrics(ticket);
-  if (ticket.kind === 'log_metrics') return splitLogMetrics(ticket);
-  return ticket.kind === 'promql' ? splitPromql(ticket) : undefined;
 }
 
 /** Undefined if the query can't be split, for example because it is invalid or the querier is of an earlier version. */

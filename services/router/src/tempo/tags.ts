@@ -1,8 +1,8 @@
 import { type QueryOutcome, type TicketOf, tagRows, tagValueRows } from '@signaldb/protocol';
+import { joinOutcomes } from '@signaldb/split';
 import { intrinsicTypes, unscopedIntrinsics } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import { refuse, shown } from '../http/params.ts';
-import { joinOutcomes } from '../querier-pool.ts';
 import type { QueryCall } from '../query-call.ts';
 import type { SpanTimes } from './params.ts';
 import type { TempoResult } from './responses.ts';

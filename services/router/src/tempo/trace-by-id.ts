@@ -1,7 +1,7 @@
 import { requests, WireWriter, writeJson } from '@signaldb/otlp';
 import { encodeTraces } from '@signaldb/otlp-rows';
 import { TraceByIDResponse } from '@signaldb/proto/tempopb/tempo';
-import type { Answer } from '../querier-pool.ts';
+import type { Answer } from '@signaldb/split';
 import { hasRepeatedIds, resolveRepeatedIds } from './repeated-spans.ts';
 
 /** Converts a trace to OTLP's JSON: `{resourceSpans}`. */

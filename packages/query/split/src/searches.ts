@@ -2,7 +2,7 @@
 // awaited only if those before it have found too few rows.
 import { logEntryRows, searchRows, type TicketOf } from '@signaldb/protocol';
 import { parseSearch } from '@signaldb/traceql';
-import { type Answer, joinOutcomes } from '../querier-pool.ts';
+import { type Answer, joinOutcomes } from './answer.ts';
 import type { Split } from './split.ts';
 
 type LogEntryRow = ReturnType<typeof logEntryRows.parse>[number];

@@ -1,5 +1,5 @@
 import type { DivideRequest, Ticket } from '@signaldb/protocol';
-import type { Answer } from '../querier-pool.ts';
+import type { Answer } from './answer.ts';
 
 /** How a query is split into sub-queries by time, and how their results are merged. */
 export interface Split {

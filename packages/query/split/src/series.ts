@@ -11,7 +11,7 @@ import {
 } from '@signaldb/protocol';
 import { nsPerMs, stepsMax } from '@signaldb/query-kit/time';
 import { parseMetricsQuery, timeSteps } from '@signaldb/traceql';
-import { type Answer, joinOutcomes } from '../querier-pool.ts';
+import { type Answer, joinOutcomes } from './answer.ts';
 import { type Split, stepRanges } from './split.ts';
 
 export function splitPromql(ticket: TicketOf<'promql'>): Split | undefined {

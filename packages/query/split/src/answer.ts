@@ -1,0 +1,30 @@
+import type { QueryOutcome } from '@signaldb/protocol';
+import type { RecordBatch, Schema } from 'apache-arrow';
+
+/** A complete answer, if it is small. */
+export interface Answer {
+  readonly schema?: Schema | undefined;
+  readonly batches: readonly RecordBatch[];
+  readonly outcome: QueryOutcome;
+}
+
+/** Joins the outcomes of several tenants or parts. The result is partial if one of them is. */
+export function joinOutcomes(outcomes: readonly QueryOutcome[]): QueryOutcome {
+  const total = (name: keyof QueryOutcome['metrics']) =>
+    outcomes.reduce((sum, { metrics }) => sum + (metrics[name] ?? 0), 0);
+  return {
+    status: outcomes.some(({ status }) => status === 'PARTIAL') ? 'PARTIAL' : 'COMPLETE',
+    reasons: outcomes.flatMap(({ reasons }) => reasons),
+    isCut: outcomes.some(({ isCut }) => isCut),
+    metrics: {
+      inspectedBytes: total('inspectedBytes'),
+      inspectedFiles: total('inspectedFiles'),
+      inspectedSpans: total('inspectedSpans'),
+      inspectedTraces: total('inspectedTraces'),
+      ...(outcomes.some(({ metrics }) => metrics.matchedTraces !== undefined) && {
+        matchedTraces: total('matchedTraces'),
+      }),
+    },
+    stages: outcomes.flatMap(({ stages = [] }) => stages),
+  };
+}

@@ -1,0 +1,2 @@
+export { type Answer, joinOutcomes } from './answer.ts';
+export { splitOf } from './split-of.ts';
