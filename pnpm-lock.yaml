@@ -420,6 +420,21 @@ importers:
         specifier: 21.2.0
         version: 21.2.0
 
+  packages/ingest/http-writes:
+    dependencies:
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../../grpc
+      '@signaldb/otlp':
+        specifier: workspace:*
+        version: link:../otlp
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../../storage/tables
+
   packages/ingest/loki-streams:
     dependencies:
       '@signaldb/otlp':
@@ -1079,6 +1094,9 @@ importers:
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../packages/grpc
+      '@signaldb/http-writes':
+        specifier: workspace:*
+        version: link:../../packages/ingest/http-writes
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../../packages/storage/iceberg
@@ -1301,6 +1319,9 @@ importers:
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../packages/grpc
+      '@signaldb/http-writes':
+        specifier: workspace:*
+        version: link:../../packages/ingest/http-writes
       '@signaldb/logql':
         specifier: workspace:*
         version: link:../../packages/query/logql

@@ -272,16 +272,16 @@ class Http2GrpcServer implements GrpcServer {
 
   #guarded(handler: HttpHandler): HttpHandler {
     return (request, response) => {
-      const refusal = this.#browserRefusal(request.method, request.headers);
+      const refusal = this.#browserRefusal(request.method, request.url, request.headers);
       if (refusal === undefined) return handler(request, response);
       response.writeHead(403, { 'content-type': 'text/plain; charset=utf-8' }).end(`${refusal}\n`);
     };
   }
 
   /** Logs refusals too, because many clients show only the status of an answer. */
-  #browserRefusal(method = '', headers: IncomingHttpHeaders): string | undefined {
+  #browserRefusal(method = '', url = '', headers: IncomingHttpHeaders): string | undefined {
     const guard = this.#options.browserGuard;
-    const reason = guard && browserRefusal(guard, { method, headers, isOnLoopback: this.#isOnLoopback });
+    const reason = guard && browserRefusal(guard, { method, url, headers, isOnLoopback: this.#isOnLoopback });
     if (reason !== undefined && performance.now() - this.#warnedAtMs > warnEveryMs) {
       this.#warnedAtMs = performance.now();
       this.#context.logger.warn({ reason }, 'An HTTP request was rejected');
@@ -295,7 +295,7 @@ class Http2GrpcServer implements GrpcServer {
       refuse(stream, 415, 'This server speaks gRPC: the content type has to be application/grpc.');
       return;
     }
-    const refusal = this.#browserRefusal(headers[':method'], headers);
+    const refusal = this.#browserRefusal(headers[':method'], headers[':path'], headers);
     if (refusal !== undefined) refuse(stream, 403, refusal);
     else if (http2Other) http2Other(stream, headers);
     else if (http1) serveByHttp1(http1, stream, headers, rawHeaders);

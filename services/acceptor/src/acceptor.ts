@@ -7,6 +7,8 @@ import {
   type ServiceDeps,
   signalEvents,
 } from '@signaldb/cluster';
+import type { HttpHandler } from '@signaldb/grpc';
+import { endpointMetadata } from '@signaldb/http-writes';
 import type { Catalog } from '@signaldb/iceberg';
 import { createShutdown, MemoryBudget, StartupError } from '@signaldb/runtime';
 import { orAfter, succeeds } from '@signaldb/runtime/async';
@@ -46,6 +48,8 @@ export interface Acceptor {
   readonly otlpHttpPort: number;
   readonly flightPort: number;
   readonly logId: string;
+  /** Serves writes over HTTP. In the single process, the router's port uses it too. */
+  readonly httpHandler: HttpHandler;
   /**
    * Accepts nothing more, sends what is left to the writer, and waits a limited time until it is committed. May be
    * called twice.
@@ -138,6 +142,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     const listeners = await openListeners({
       config,
       intake,
+      isWriterBehind: () => !live.isOpen || live.waitingBytes > config.forwardBytesMax / 4,
       flight,
       access,
       readiness,
@@ -176,7 +181,11 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
         metadata: {
           log_id: log.id,
           otlp_grpc: advertisedAddress(config, ports.otlpGrpcPort),
-          otlp_http: advertisedAddress(config, ports.otlpHttpPort),
+          ...endpointMetadata({
+            ...config,
+            address: advertisedAddress(config, ports.otlpHttpPort),
+            recognisesRepeats: config.repeatMsMax > 0,
+          }),
         },
       },
     });
@@ -240,6 +249,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     return {
       ...ports,
       logId: log.id,
+      httpHandler: listeners.httpHandler,
       close: () => (closing ??= close()),
     };
   } catch (error) {

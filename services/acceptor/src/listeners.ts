@@ -1,7 +1,7 @@
 import { type Access, defaultTenant, tenantHeader } from '@signaldb/access';
 import type { RequestMetrics } from '@signaldb/cluster';
 import { addFlightService, type FlightService } from '@signaldb/flight';
-import { createGrpcServer, type GrpcServer, Status, youngGarbageCollector } from '@signaldb/grpc';
+import { createGrpcServer, type GrpcServer, type HttpHandler, Status, youngGarbageCollector } from '@signaldb/grpc';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { keepAliveOf, type Logger, type Readiness, type Shutdown, type TlsMaterial } from '@signaldb/runtime';
 import type { AcceptorConfig } from './config.ts';
@@ -10,11 +10,14 @@ import { lokiPushRoute } from './otlp/loki-push-route.ts';
 import { addOtlpServices } from './otlp/otlp-grpc.ts';
 import { createOtlpHttpHandler } from './otlp/otlp-http.ts';
 import { remoteWriteRoute } from './otlp/remote-write-route.ts';
+import { sampleImportRoute } from './otlp/sample-import-route.ts';
 import { type RefusalReason, retryHint } from './refusal.ts';
 
 export interface ListenersOptions {
   readonly config: AcceptorConfig;
   readonly intake: Intake;
+  /** Whether many rows wait for the writer. Imports then wait too. */
+  readonly isWriterBehind: () => boolean;
   readonly flight: Partial<FlightService>;
   readonly access: Access;
   readonly readiness: Readiness;
@@ -32,6 +35,8 @@ const actionBytesMax = 2 ** 20;
 /** The acceptor's ports. */
 export interface Listeners {
   readonly ports: { readonly otlpGrpcPort: number; readonly otlpHttpPort: number; readonly flightPort: number };
+  /** Serves the HTTP port. */
+  readonly httpHandler: HttpHandler;
   /** The memory of the requests on all ports. */
   requestBytes(): number;
   /** Accepts no more calls, and waits a moment for running ones. */
@@ -58,7 +63,11 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
   };
   const httpHandler = createOtlpHttpHandler({
     intake,
-    pushRoutes: [remoteWriteRoute(intake, requestBytesMax), lokiPushRoute(intake, requestBytesMax)],
+    pushRoutes: [
+      remoteWriteRoute(intake, requestBytesMax),
+      lokiPushRoute(intake, requestBytesMax),
+      sampleImportRoute(intake, options.isWriterBehind),
+    ],
     access,
     // In the single process, writes are accepted also while the other services can't work.
     isReady: async () => (await readiness.report(['writer', 'querier', 'router', 'flowctl'])).ready,
@@ -111,6 +120,7 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
   };
   return {
     ports,
+    httpHandler,
     requestBytes: () => otlpGrpc.requestBytes + otlpHttp.requestBytes + flight.requestBytes,
     async close() {
       await Promise.all([otlpGrpc, otlpHttp, flight].map((server) => server.close({ graceMs })));

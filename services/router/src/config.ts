@@ -6,7 +6,9 @@ const nonNegative = (value: number) => z.number().int().min(0).default(value);
 /** The router's own settings. */
 export const routerConfig = defineConfig({
   host: host().describe('Address that the router listens on'),
-  httpPort: port().default(3200).describe('Tempo API: HTTP and streaming gRPC on one port'),
+  httpPort: port()
+    .default(3200)
+    .describe('The console, the HTTP APIs for queries and writes, and Tempo’s streaming gRPC'),
   flightPort: port().default(8082).describe('Arrow Flight and Flight SQL'),
   stopDelayMs: stopDelay(3000),
   connectionAgeMsMax: connectionAge(),

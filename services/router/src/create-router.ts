@@ -2,6 +2,7 @@ import type { Access } from '@signaldb/access';
 import { createRequestMetrics, joinAsService, type ServiceDeps } from '@signaldb/cluster';
 import { addFlightService } from '@signaldb/flight';
 import { createGrpcServer, GrpcError, youngGarbageCollector } from '@signaldb/grpc';
+import { writePathOf } from '@signaldb/http-writes';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { checkReady } from '@signaldb/protocol';
 import { createProbe, keepAliveOf, MemoryBudget, programVersion, toStartupError } from '@signaldb/runtime';
@@ -21,11 +22,15 @@ import { addRulesApi } from './rules/http-api.ts';
 import { addSqlApi } from './sql/http-api.ts';
 import { addTempoApi } from './tempo/http-api.ts';
 import { addStreamingQuerier } from './tempo/streaming-querier.ts';
+import { openClusterWrites } from './writes/cluster-writes.ts';
+import type { HttpWrites } from './writes/forward-writes.ts';
 
 export interface RouterDeps extends ServiceDeps {
   readonly config: RouterConfig;
   /** Authenticates callers. Its cluster key seals tickets. */
   readonly access: Access;
+  /** The acceptor of the same process. Without it, writes over HTTP are forwarded to the cluster's acceptors. */
+  readonly writes?: HttpWrites;
 }
 
 /** A running router. */
@@ -71,6 +76,18 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   addConsolePages(api);
   addConsoleApi(api, { access, controlPlane, cluster, source, version: programVersion });
   await api.ready();
+  const writes =
+    deps.writes ??
+    openClusterWrites({
+      membership: cluster.membership,
+      access,
+      tls,
+      bytesMax: largestMessages * 2 ** 26,
+      requests,
+      onError,
+    });
+  const originsFor = (url: string) =>
+    writePathOf(url) ? { allowed: writes.corsOrigins(), setting: 'acceptor.corsOrigins' } : undefined;
   const common = {
     logger,
     onCallEnd: requests.callEnded,
@@ -85,9 +102,10 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
       receiveMessageBytesMax: parameterBytesMax,
       requestBytesMax: 64 * parameterBytesMax,
     },
-    browserGuard: access.browserGuard,
+    browserGuard: { ...access.browserGuard, originsFor },
     webSockets: true,
-    http1: (request, response) => api.routing(request, response),
+    http1: (request, response) =>
+      writePathOf(request.url) ? writes.handle(request, response) : api.routing(request, response),
   });
   addStreamingQuerier(httpServer, { config, source, access });
   const flightServer = createGrpcServer({
@@ -101,7 +119,9 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
       },
     },
   });
-  memory.track('router.requests', { bytes: () => httpServer.requestBytes + flightServer.requestBytes });
+  memory.track('router.requests', {
+    bytes: () => httpServer.requestBytes + flightServer.requestBytes + (writes.requestBytes?.() ?? 0),
+  });
   const version = programVersion;
   const ownActions = (tenant: string) => adminActions(tenant, { controlPlane, cluster, source, version });
   addFlightService(flightServer, createPublicFlight({ source, acceptorFor, access, config, version, ownActions }));
@@ -114,6 +134,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     removeCheck();
     await loki.close();
     await Promise.all([httpServer.close(), flightServer.close()]);
+    writes.close?.();
     await cluster.close();
     await api.close();
   };

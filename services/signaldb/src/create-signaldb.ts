@@ -103,7 +103,13 @@ export async function createSignaldb({ config, ...common }: SignaldbDeps): Promi
     opened.add('acceptor', { close: () => drain(acceptor, writer) });
     const router = opened.add(
       'router',
-      await createRouter({ ...listening, controlPlane, inproc, config: config.router }),
+      await createRouter({
+        ...listening,
+        controlPlane,
+        inproc,
+        config: config.router,
+        writes: { handle: acceptor.httpHandler, corsOrigins: () => config.acceptor.corsOrigins },
+      }),
     );
     const { externalUrl = `${tls ? 'https' : 'http'}://localhost:${router.httpPort}` } = config.rules;
     const rules = { ...config.rules, externalUrl };

@@ -10,6 +10,8 @@ import { hostname } from 'node:os';
 export interface BrowserGuard {
   /** Patterns of other origins whose pages may write. See `matchesPattern`. */
   readonly origins?: AllowList | undefined;
+  /** The origins for one URL, in place of `origins`. */
+  readonly originsFor?: ((url: string) => AllowList | undefined) | undefined;
   /** If set, a port on a loopback address answers only to IP addresses, to names of this machine, and to these patterns. */
   readonly hosts?: AllowList | undefined;
 }
@@ -29,10 +31,16 @@ export const asksForWebSocket = ({ upgrade }: IncomingHttpHeaders): boolean => u
 
 /** Returns why an HTTP request is refused, or undefined if it may pass. */
 export function browserRefusal(
-  { origins, hosts }: BrowserGuard,
-  request: { readonly method: string; readonly headers: IncomingHttpHeaders; readonly isOnLoopback: boolean },
+  guard: BrowserGuard,
+  request: {
+    readonly method: string;
+    readonly url?: string;
+    readonly headers: IncomingHttpHeaders;
+    readonly isOnLoopback: boolean;
+  },
 ): string | undefined {
-  const { method, headers, isOnLoopback } = request;
+  const { method, url = '', headers, isOnLoopback } = request;
+  const { hosts } = guard;
   const authority = String(headers[':authority'] ?? headers.host ?? '').toLowerCase();
   if (hosts && isOnLoopback) {
     const name = hostOf(authority);
@@ -45,6 +53,7 @@ export function browserRefusal(
   if (origin === undefined || (readMethods.includes(method) && !isWebSocket)) return undefined;
   // Behind a proxy that changes `Host`, only the browser knows that the page has the same origin.
   if (headers['sec-fetch-site'] === 'same-origin' || origin.split('://')[1] === authority) return undefined;
+  const origins = guard.originsFor?.(url) ?? guard.origins;
   if (origins?.allowed.some((pattern) => matchesPattern(pattern, origin))) return undefined;
   const advice = origins ? ` If the page is yours, add its origin to the setting ${origins.setting}.` : '';
   return `Web pages of the origin ${quoted(origin)} may not ${isWebSocket ? 'open a WebSocket' : 'write'} to this port.${advice}`;

@@ -40,11 +40,6 @@ export function bodyEncodingOf(
   );
 }
 
-/** A content type without its parameters, in lower case. */
-export function mediaType(contentType: string | undefined): string {
-  return (contentType ?? '').split(';', 1)[0]!.trim().toLowerCase();
-}
-
 /** Reads request bodies. There is a size limit for each body and one for all of them together. */
 export interface BodyReader {
   /**

@@ -1,10 +1,11 @@
 // Loki's push API: https://grafana.com/docs/loki/latest/reference/loki-http-api/#ingest-logs
 
+import { mediaType, pushPaths } from '@signaldb/http-writes';
 import { pushToOtlp } from '@signaldb/loki-streams';
 import { decompressSnappy } from '@signaldb/otlp';
 import type { Intake } from '../intake.ts';
 import { Refusal } from '../refusal.ts';
-import { bodyEncodingOf, checkSnappySize, mediaType } from './http-body.ts';
+import { bodyEncodingOf, checkSnappySize } from './http-body.ts';
 import type { PushRoute } from './push-route.ts';
 
 /** A push is converted to OTLP before it is logged, so the WAL and its readers know nothing of this protocol. */
@@ -17,7 +18,7 @@ export function lokiPushRoute(intake: Intake, requestBytesMax: number): PushRout
   }
 
   return {
-    paths: ['/loki/api/v1/push'],
+    path: pushPaths.loki,
     open(headers) {
       const type = mediaType(headers['content-type']);
       const format = type === 'application/json' ? 'json' : 'protobuf';

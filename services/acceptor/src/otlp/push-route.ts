@@ -6,13 +6,13 @@ import type { BodyEncoding } from './http-body.ts';
  * body within the limits. It sends errors as plain text, and 503 for everything that the sender should repeat.
  */
 export interface PushRoute {
-  /** Each of them takes POST requests. */
-  readonly paths: readonly string[];
+  /** The protocol's main path. It takes POST requests, and so do its aliases. */
+  readonly path: string;
   /**
    * Checks the headers of a request before its body is read.
    * @throws HttpError
    */
-  open(headers: IncomingHttpHeaders): Push;
+  open(headers: IncomingHttpHeaders, url: string): Push;
 }
 
 /** One request of a {@link PushRoute}. */

@@ -1,8 +1,9 @@
 // Prometheus' remote write 1.0 and 2.0: https://prometheus.io/docs/specs/prw/remote_write_spec_2_0/
 import { Status } from '@signaldb/grpc';
+import { mediaType, pushPaths } from '@signaldb/http-writes';
 import type { AppendResult, RemoteWriteEncoding } from '@signaldb/otlp-rows';
 import type { Intake } from '../intake.ts';
-import { bodyEncodingOf, checkSnappySize, mediaType } from './http-body.ts';
+import { bodyEncodingOf, checkSnappySize } from './http-body.ts';
 import { HttpError } from './http-error.ts';
 import type { PushRoute } from './push-route.ts';
 
@@ -11,10 +12,9 @@ const versions = new Map<string, RemoteWriteEncoding>([
   ['io.prometheus.write.v2.Request', 'remote-write-2'],
 ]);
 
-/** Prometheus has the first path, and Mimir and Cortex the second. */
 export function remoteWriteRoute(intake: Intake, requestBytesMax: number): PushRoute {
   return {
-    paths: ['/api/v1/write', '/api/v1/push'],
+    path: pushPaths.remoteWrite,
     open(headers) {
       const encoding = versionOf(headers['content-type']);
       // Like Prometheus, expect snappy from a sender that names nothing. VictoriaMetrics' agent tries zstd first.

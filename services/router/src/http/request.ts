@@ -12,6 +12,8 @@ const openAddresses: readonly (string | undefined)[] = [
   '/console/:name',
   '/api/session',
   '/ready',
+  '/health',
+  '/prometheus/health',
   '/status/version',
   '/-/healthy',
   '/-/ready',

@@ -1,4 +1,5 @@
 import type { Access } from '@signaldb/access';
+import { healthPath } from '@signaldb/http-writes';
 import type { FastifyInstance } from 'fastify';
 import type { RouterConfig } from '../config.ts';
 import { accountOf } from '../http/request.ts';
@@ -22,6 +23,9 @@ export function addOperations(
   { access, notReady, metricsText, version }: StatusRouteOptions,
 ): void {
   app.get('/api/echo', (_, reply) => sendText(reply, 200, 'echo\n'));
+  // vmctl checks this before an import, which needs no querier.
+  for (const path of [healthPath, `/prometheus${healthPath}`])
+    app.get(path, (_, reply) => sendText(reply, 200, 'OK\n'));
   app.get('/ready', async (_, reply) => {
     const failed = await notReady();
     // This address needs no credentials, and reasons can name folders and addresses of the server.

@@ -1,0 +1,27 @@
+// What an acceptor publishes about its HTTP port in the metadata of its registration.
+import type { ServiceEntry } from '@signaldb/protocol';
+
+/** An acceptor's HTTP port, with the settings that a router applies before it forwards a write. */
+export interface WriteEndpoint {
+  /** `host:port`. */
+  readonly address: string;
+  readonly corsOrigins: readonly string[];
+  readonly requestBytesMax: number;
+  /** Whether a request that is sent twice is stored once. */
+  readonly recognisesRepeats: boolean;
+}
+
+export const endpointMetadata = (endpoint: WriteEndpoint): Record<string, string> => ({
+  otlp_http: endpoint.address,
+  request_bytes_max: String(endpoint.requestBytesMax),
+  ...(endpoint.corsOrigins.length > 0 && { cors_origins: endpoint.corsOrigins.join(' ') }),
+  ...(!endpoint.recognisesRepeats && { stores_repeats: 'true' }),
+});
+
+/** An acceptor of version 0.3 publishes only its address. Its other settings are taken to be the defaults. */
+export const endpointOf = ({ metadata }: Pick<ServiceEntry, 'metadata'>): WriteEndpoint => ({
+  address: metadata.otlp_http ?? '',
+  corsOrigins: metadata.cors_origins?.split(' ') ?? [],
+  requestBytesMax: Number(metadata.request_bytes_max ?? 64 * 2 ** 20),
+  recognisesRepeats: metadata.stores_repeats === undefined,
+});

@@ -1,0 +1,5 @@
+export { corsHeaders } from './cors.ts';
+export { endpointMetadata, endpointOf, type WriteEndpoint } from './endpoint.ts';
+export { mediaType, otlpContentType, otlpEncodingOf } from './media-types.ts';
+export { healthPath, pushPaths, signalsByPath, writePathOf } from './paths.ts';
+export { plainText, send, sendWriteError, type WriteError } from './responses.ts';

@@ -1,0 +1,68 @@
+import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
+import { encodeStatus, type RpcStatus } from '@signaldb/otlp';
+import { busyHeader } from '@signaldb/protocol';
+import { otlpContentType, otlpEncodingOf } from './media-types.ts';
+import { signalsByPath, writePathOf } from './paths.ts';
+
+export const plainText = 'text/plain; charset=utf-8';
+
+/** How long a client may continue to send a body that was already rejected. */
+const lingerMs = 1000;
+
+/** Why a write failed. It has `retryDelayMs` if the client should send it again. */
+export interface WriteError extends RpcStatus {
+  readonly httpStatus: number;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+/** Sends a whole response, unless the client has disconnected. */
+export function send(response: ServerResponse, status: number, headers: OutgoingHttpHeaders, body?: Uint8Array): void {
+  if (response.destroyed || response.headersSent) return;
+  response.writeHead(status, { ...headers, 'content-length': String(body?.length ?? 0) });
+  response.end(body);
+}
+
+/** Sends an error in the form of the request's protocol: a status message for OTLP, and plain text for the others. */
+export function sendWriteError(response: ServerResponse, error: WriteError, cors?: OutgoingHttpHeaders): void {
+  const { httpStatus, retryDelayMs, message } = error;
+  const headers = {
+    ...cors,
+    ...error.headers,
+    ...(retryDelayMs !== undefined && { 'retry-after': String(Math.max(1, Math.ceil(retryDelayMs / 1000))) }),
+  };
+  const path = writePathOf(response.req.url);
+  if (path === undefined || signalsByPath.has(path)) {
+    const encoding = otlpEncodingOf(response.req.headers['content-type']) ?? 'json';
+    const all = { ...headers, 'content-type': otlpContentType(encoding) };
+    sendEarly(response, httpStatus, all, encodeStatus(error, encoding));
+    return;
+  }
+  const all = { ...headers, 'content-type': plainText, 'x-content-type-options': 'nosniff' };
+  const body = Buffer.from(`${message}\n`);
+  // By default, Prometheus drops the samples of a request that gets 429. The header tells routers what was meant.
+  if (httpStatus === 429) sendEarly(response, 503, { ...all, [busyHeader]: 'true' }, body);
+  else sendEarly(response, httpStatus, all, body);
+}
+
+/** Sends a response while the request may still be arriving. */
+function sendEarly(response: ServerResponse, status: number, headers: OutgoingHttpHeaders, body: Uint8Array): void {
+  const { req: request } = response;
+  if (request.complete) {
+    send(response, status, headers, body);
+    return;
+  }
+  request.resume();
+  if (request.httpVersionMajor > 1) {
+    send(response, status, headers, body);
+    setTimeout(() => request.destroy(), lingerMs).unref();
+    return;
+  }
+  // With HTTP/1.1, a server can only reject the rest of a body by closing the connection. If a client is still
+  // sending at that moment, it may lose the response. So the connection is closed later.
+  if (response.destroyed || response.headersSent) return;
+  response.writeHead(status, { ...headers, connection: 'close', 'content-length': String(body.length) });
+  response.write(body);
+  const end = () => response.end();
+  const timer = setTimeout(end, lingerMs).unref();
+  request.once('close', () => clearTimeout(timer)).once('end', end);
+}

@@ -1,0 +1,79 @@
+// VictoriaMetrics' JSON line format, converted to series of remote write 1.0:
+// https://docs.victoriametrics.com/victoriametrics/single-server-victoriametrics/#json-line-format
+import type { WireWriter } from '@signaldb/otlp';
+
+/** One line: samples of one series. */
+export interface SampleLine {
+  readonly labels: Readonly<Record<string, string>>;
+  /** Unix time in milliseconds. */
+  readonly timestamps: readonly number[];
+  readonly values: readonly number[];
+}
+
+const lineForm = '{"metric":{"__name__":"up"},"values":[1],"timestamps":[1767225600000]}';
+const specialValues = new Map<unknown, number>([
+  [null, Number.NaN],
+  ['NaN', Number.NaN],
+  ...['Inf', '+Inf', 'Infinity', '+Infinity'].map((name) => [name, Number.POSITIVE_INFINITY] as const),
+  ...['-Inf', '-Infinity'].map((name) => [name, Number.NEGATIVE_INFINITY] as const),
+]);
+
+/** Parses a line. @throws SyntaxError with the reason */
+export function parseSampleLine(line: string): SampleLine {
+  const { metric, timestamps, values } = JSON.parse(strictJson(line)) ?? {};
+  if (!metric || typeof metric !== 'object' || !Array.isArray(timestamps) || !Array.isArray(values))
+    throw new SyntaxError(`expected ${lineForm}`);
+  if (Object.values(metric).some((value) => typeof value !== 'string'))
+    throw new SyntaxError('the values of labels must be strings');
+  if (timestamps.length !== values.length)
+    throw new SyntaxError(`there are ${timestamps.length} timestamps for ${values.length} values`);
+  if (!timestamps.every(Number.isSafeInteger)) throw new SyntaxError('timestamps must be Unix time in milliseconds');
+  const numbers = values.map((value) => (typeof value === 'number' ? value : specialValues.get(value)));
+  if (numbers.includes(undefined)) throw new SyntaxError('values must be numbers, NaN, +Inf or -Inf');
+  return { labels: metric, timestamps, values: numbers as number[] };
+}
+
+/** vmctl writes `NaN` and `+Inf` without quotes, and strings with the escapes of Go. */
+function strictJson(line: string): string {
+  return line.replace(/"[^"\\]*(?:\\.[^"\\]*)*"?|NaN|[+-]?Inf(?:inity)?/g, (token) =>
+    token.startsWith('"')
+      ? token.replace(/\\(?:x[\da-f]{2}|U00(?:0[\da-f]|10)[\da-f]{4}|.)/g, jsonEscape)
+      : `"${token}"`,
+  );
+}
+
+function jsonEscape(sequence: string): string {
+  if (sequence.length === 2) return { '\\a': '\\u0007', '\\v': '\\u000b' }[sequence] ?? sequence;
+  const code = Number.parseInt(sequence.slice(2), 16);
+  const isInvalidUtf8 = sequence[1] === 'x' && code >= 0x80;
+  return JSON.stringify(String.fromCodePoint(isInvalidUtf8 ? 0xfffd : code)).slice(1, -1);
+}
+
+/** Appends the samples from `start` up to `end` as a series of a WriteRequest. */
+export function writeSeries(
+  out: WireWriter,
+  { labels, timestamps, values }: SampleLine,
+  start: number,
+  end: number,
+): void {
+  const series = out.open(1);
+  for (const name of Object.keys(labels).sort()) {
+    const label = out.open(1);
+    out.bytes(1, Buffer.from(name));
+    out.bytes(2, Buffer.from(labels[name]!));
+    out.close(label);
+  }
+  // The format has one NaN for both. As a value, a stale marker would turn each rate and sum over its series into NaN.
+  // Only the quantiles of a summary are commonly NaN.
+  const isNanStale = !Object.hasOwn(labels, 'quantile');
+  for (let i = start; i < end; i++) {
+    const sample = out.open(2);
+    out.tag(1, 1);
+    if (isNanStale && Number.isNaN(values[i])) out.fixed64(2, 0x7ff0_0000);
+    else out.double(values[i]!);
+    out.tag(2, 0);
+    out.varint64(timestamps[i]! | 0, Math.floor(timestamps[i]! / 2 ** 32));
+    out.close(sample);
+  }
+  out.close(series);
+}

@@ -1,0 +1,141 @@
+// Sends a write to one acceptor after another until one responds. Each attempt has the same bytes, so a write that
+// reaches two acceptors is stored once, like a client's own retry: docs/design/retries.md.
+import http, { type IncomingHttpHeaders, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import https from 'node:https';
+import { buffer } from 'node:stream/consumers';
+import { crc32 } from 'node:zlib';
+import type { OwnCertificate } from '@signaldb/cluster';
+import { GrpcError, Status } from '@signaldb/grpc';
+import type { WriteEndpoint } from '@signaldb/http-writes';
+import { busyHeader } from '@signaldb/protocol';
+import { createBackoff, orAfter } from '@signaldb/runtime/async';
+
+export interface Acceptor extends WriteEndpoint {
+  readonly hasTls: boolean;
+}
+
+interface Write {
+  readonly method: string;
+  readonly url: string;
+  readonly headers: OutgoingHttpHeaders;
+  readonly body: Buffer;
+  /** After this time without a response, the next acceptor gets the write too. The first response counts. */
+  readonly hedgeAfterMs: number;
+  readonly signal: AbortSignal;
+}
+
+interface WriteResponse {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+interface Attempt {
+  readonly acceptor: Acceptor;
+  readonly outcome: WriteResponse | NodeJS.ErrnoException;
+}
+
+export interface AcceptorPoolOptions {
+  /** The healthy acceptors, in the same order on every router. */
+  readonly acceptors: () => readonly Acceptor[];
+  readonly tls?: OwnCertificate;
+  /** How long a write waits while no acceptor is available. The default is below a Collector's timeout of 5 s. */
+  readonly waitMsMax?: number;
+}
+
+/** An acceptor that has failed is tried last for this long. */
+const avoidMs = 10_000;
+const connectErrors: readonly (string | undefined)[] = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN'];
+
+/** Connections to the HTTP ports of the acceptors. */
+export class AcceptorPool {
+  readonly #options: AcceptorPoolOptions;
+  readonly #plain = new http.Agent({ keepAlive: true, timeout: 60_000 });
+  readonly #secure = new https.Agent({ keepAlive: true, timeout: 60_000 });
+  readonly #avoided = new Map<string, NodeJS.Timeout>();
+
+  constructor(options: AcceptorPoolOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves with an acceptor's response, which may be an error. @throws GrpcError UNAVAILABLE if there is none */
+  async send(write: Write): Promise<WriteResponse> {
+    const deadlineMs = performance.now() + (this.#options.waitMsMax ?? 4000);
+    const backoff = createBackoff({ maxMs: 500 });
+    const running = new Map<string, { readonly done: Promise<Attempt>; readonly cancel: () => void }>();
+    const failed = new Set<string>();
+    let last: Attempt | undefined;
+    try {
+      while (!write.signal.aborted) {
+        const next = this.#inOrder(write.body).find(({ address }) => !failed.has(address) && !running.has(address));
+        if (next) running.set(next.address, this.#start(next, write));
+        if (running.size === 0) {
+          if (performance.now() >= deadlineMs) break;
+          failed.clear();
+          await backoff.wait(write.signal);
+          continue;
+        }
+        const first = Promise.race([...running.values()].map(({ done }) => done));
+        const attempt = await (next?.recognisesRepeats === false ? first : orAfter(first, write.hedgeAfterMs));
+        if (!attempt) {
+          for (const address of running.keys()) this.#avoid(address);
+          failed.clear();
+          continue;
+        }
+        last = attempt;
+        const { acceptor } = attempt;
+        if (write.signal.aborted || !mayTryAnother(attempt)) break;
+        running.delete(acceptor.address);
+        failed.add(acceptor.address);
+        this.#avoid(acceptor.address);
+      }
+    } finally {
+      for (const { cancel } of running.values()) cancel();
+    }
+    if (last && !(last.outcome instanceof Error)) return last.outcome;
+    const reason = last ? (last.outcome as NodeJS.ErrnoException).code : 'none is registered';
+    throw new GrpcError(Status.UNAVAILABLE, `no acceptor is available (${reason}); try again in a moment`);
+  }
+
+  close(): void {
+    this.#plain.destroy();
+    this.#secure.destroy();
+  }
+
+  /** The body chooses the first acceptor. This spreads the load, and a client's retry meets its first attempt. */
+  #inOrder(body: Buffer): Acceptor[] {
+    const all = this.#options.acceptors();
+    const first = all.length > 1 ? crc32(body) % all.length : 0;
+    const rank = ({ address }: Acceptor) => Number(this.#avoided.has(address));
+    return [...all.slice(first), ...all.slice(0, first)].sort((a, b) => rank(a) - rank(b));
+  }
+
+  #avoid(address: string): void {
+    if (!this.#avoided.has(address))
+      this.#avoided.set(address, setTimeout(() => this.#avoided.delete(address), avoidMs).unref());
+  }
+
+  #start(acceptor: Acceptor, { method, url, headers, body, signal }: Write) {
+    const common = { method, path: url, headers: { ...headers, 'content-length': body.length }, signal };
+    const request = acceptor.hasTls
+      ? https.request(`https://${acceptor.address}`, { ...common, ...this.#options.tls, agent: this.#secure })
+      : http.request(`http://${acceptor.address}`, { ...common, agent: this.#plain });
+    let isComplete = false;
+    const done = new Promise<IncomingMessage>((resolve, reject) => request.on('response', resolve).on('error', reject))
+      .then(async (response) => {
+        const whole = { status: response.statusCode!, headers: response.headers, body: await buffer(response) };
+        isComplete = true;
+        return whole;
+      })
+      .catch((error: NodeJS.ErrnoException) => Object.assign(new Error(error.message), { code: error.code }))
+      .then((outcome): Attempt => ({ acceptor, outcome }));
+    request.end(body);
+    return { done, cancel: () => void (isComplete || request.destroy()) };
+  }
+}
+
+/** Backpressure and limits are passed on to the client: another acceptor would only weaken them. */
+function mayTryAnother({ acceptor, outcome }: Attempt): boolean {
+  if (outcome instanceof Error) return acceptor.recognisesRepeats || connectErrors.includes(outcome.code);
+  return acceptor.recognisesRepeats && outcome.status === 503 && !(busyHeader in outcome.headers);
+}

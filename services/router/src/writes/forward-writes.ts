@@ -1,0 +1,120 @@
+// Writes over HTTP on a router's port, in a cluster. The router authenticates the client itself, because it can't pass
+// a client certificate on. It then sends the unchanged body to an acceptor, with the cluster's key and the tenant.
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
+import { type Access, admitRequest, challenge, checkWrite, tenantHeader, tenantOf } from '@signaldb/access';
+import type { RequestMetrics } from '@signaldb/cluster';
+import { GrpcError, type HttpHandler, type RequestMemory, readBody, Status } from '@signaldb/grpc';
+import { corsHeaders, pushPaths, send, sendWriteError, type WriteError, writePathOf } from '@signaldb/http-writes';
+import { one } from '../http/params.ts';
+import type { Acceptor, AcceptorPool } from './acceptor-pool.ts';
+
+/** Serves the requests whose URL is that of a write. */
+export interface HttpWrites {
+  readonly handle: HttpHandler;
+  /** The acceptors' setting `corsOrigins`. */
+  corsOrigins(): readonly string[];
+  /** The memory of the bodies that the router holds. */
+  requestBytes?(): number;
+  close?(): void;
+}
+
+export interface ForwardOptions {
+  readonly access: Access;
+  readonly pool: AcceptorPool;
+  /** The acceptors whose settings apply. */
+  readonly acceptors: () => readonly Acceptor[];
+  /** Limits the bodies that the router holds until an acceptor has responded. */
+  readonly memory: RequestMemory;
+  readonly requests: Pick<RequestMetrics, 'answered' | 'failed'>;
+  readonly onError: (error: unknown, url: string) => void;
+}
+
+const retryDelayMs = 1000;
+/** The statuses that an acceptor gives to the same errors. */
+const rejections: Readonly<Record<number, Omit<WriteError, 'message'>>> = {
+  [Status.INVALID_ARGUMENT]: { httpStatus: 400, code: Status.INVALID_ARGUMENT },
+  [Status.UNAUTHENTICATED]: {
+    httpStatus: 401,
+    code: Status.UNAUTHENTICATED,
+    headers: { 'www-authenticate': challenge },
+  },
+  [Status.PERMISSION_DENIED]: { httpStatus: 403, code: Status.PERMISSION_DENIED },
+  [Status.OUT_OF_RANGE]: { httpStatus: 413, code: Status.RESOURCE_EXHAUSTED },
+  [Status.RESOURCE_EXHAUSTED]: { httpStatus: 429, code: Status.RESOURCE_EXHAUSTED, retryDelayMs },
+  [Status.DEADLINE_EXCEEDED]: { httpStatus: 503, code: Status.DEADLINE_EXCEEDED, retryDelayMs },
+  [Status.UNAVAILABLE]: { httpStatus: 503, code: Status.UNAVAILABLE, retryDelayMs },
+};
+
+const requestHeaders = /^(content-type|content-encoding|user-agent|x-prometheus-.*)$/;
+const responseHeaders = /^(content-type|accept-encoding|allow|retry-after|x-.*)$/;
+const pick = (headers: IncomingHttpHeaders, names: RegExp) =>
+  Object.fromEntries(Object.entries(headers).filter(([name]) => names.test(name)));
+
+/** An acceptor waits up to a second each for its writer and for a copy. It stores imports one after another. */
+const hedgeAfterMs = (path: string, bytes: number) => (path === pushPaths.sampleImport ? 60_000 : 3000 + bytes / 1000);
+
+export function forwardHttpWrites({ access, pool, acceptors, memory, requests, onError }: ForwardOptions): HttpWrites {
+  const corsOrigins = () => acceptors().flatMap((acceptor) => acceptor.corsOrigins);
+
+  async function forward(request: IncomingMessage, response: ServerResponse, path: string, signal: AbortSignal) {
+    const account = await admitRequest(access, response);
+    checkWrite(account);
+    const tenant = tenantOf(account, one(request.headers, tenantHeader));
+    const limits = acceptors().map(({ requestBytesMax }) => requestBytesMax);
+    const bytesMax = limits.length > 0 ? Math.max(...limits) : 64 * 2 ** 20;
+    return readBody(request, { memory, tenant, bytesMax, limitName: 'acceptor.requestBytesMax' }, (body) => {
+      const authorization = access.clusterKey.authorization();
+      const headers = {
+        ...pick(request.headers, requestHeaders),
+        ...(authorization && { authorization }),
+        [tenantHeader]: tenant,
+      };
+      const url = path + new URL(request.url!.replace(/^[^?]*/, ''), 'http://router').search;
+      return pool.send({
+        method: request.method!,
+        url,
+        headers,
+        body,
+        signal,
+        hedgeAfterMs: hedgeAfterMs(path, body.length),
+      });
+    });
+  }
+
+  async function handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const path = writePathOf(request.url)!;
+    const startedMs = performance.now();
+    const disconnected = new AbortController();
+    response.on('error', () => {}); // the client has disconnected
+    response.on('close', () => {
+      if (!response.headersSent) disconnected.abort();
+      const status = response.headersSent ? String(response.statusCode) : 'CANCELLED';
+      requests.answered({ protocol: 'http', route: path, status, seconds: (performance.now() - startedMs) / 1000 });
+    });
+    const { origin } = request.headers;
+    const cors = origin === undefined ? undefined : corsHeaders(origin, corsOrigins());
+    if (cors && request.method === 'OPTIONS') return send(response, 204, cors);
+    try {
+      const { status, headers, body } = await forward(request, response, path, disconnected.signal);
+      // The acceptor has rejected the router, not the client. A sender would drop its data after a 401.
+      if (status === 401) throw new GrpcError(Status.UNAVAILABLE, 'the acceptor rejects the router’s auth.clusterKey');
+      send(response, status, { ...cors, ...pick(headers, responseHeaders) }, body);
+    } catch (error) {
+      if (response.destroyed || request.errored || disconnected.signal.aborted) return;
+      const known = error instanceof GrpcError && rejections[error.code];
+      if (!known) onError(error, path);
+      const rejection = known
+        ? { ...known, message: error.details }
+        : { httpStatus: 500, code: Status.INTERNAL, message: 'the router failed' };
+      if (rejection.httpStatus === 503) requests.failed({ route: path, status: '503', reason: rejection.message });
+      sendWriteError(response, rejection, cors);
+    }
+  }
+
+  return {
+    corsOrigins,
+    handle: (request, response) => void handle(request, response),
+    requestBytes: () => memory.bytes,
+    close: () => pool.close(),
+  };
+}
