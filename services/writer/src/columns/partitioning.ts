@@ -51,9 +51,23 @@ function specFields(spec: PartitionSpec, schema: IcebergSchema): SpecField[] {
   });
 }
 
-/** Whether a file has a former partition spec of its table. */
+/** Whether a file has another partition spec than its table's default. */
 export const isOfFormerSpec = (file: DataFile, metadata: TableMetadata): boolean =>
   file['spec-id'] !== metadata['default-spec-id'];
+
+/** The partition spec for merged hours, if a table that is partitioned by the hour column has it. */
+export function daySpecOf(metadata: TableMetadata): PartitionSpec | undefined {
+  const [hour, ...others] = defaultSpec(metadata).fields;
+  if (hour?.transform !== 'hour' || others.length > 0) return undefined;
+  return metadata['partition-specs'].find(
+    ({ fields }) =>
+      fields.length === 1 && fields[0]!.transform === 'day' && fields[0]!['source-id'] === hour['source-id'],
+  );
+}
+
+/** Whether a file of a signal's table has the rows of several hours of a day. */
+export const isOfMergedHours = (file: DataFile, metadata: TableMetadata): boolean =>
+  isOfFormerSpec(file, metadata) && file['spec-id'] === daySpecOf(metadata)?.['spec-id'];
 
 export type PartitionTuple = readonly (Value | null)[];
 

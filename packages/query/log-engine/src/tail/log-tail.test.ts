@@ -92,3 +92,15 @@ test('new lines that don’t fit in the memory together come in smaller portions
   const lines = 'a1 a2 a3 a4 a5 a6 a7 a8 a9';
   expect(await next([await fileOf(lines)])).toBe(lines);
 });
+
+test('merged hours are not read, and a line that arrived with them comes once', async () => {
+  const { next, opened } = startTail();
+  await next([await fileOf('a1 a2', 'first'), await fileOf('b4 b5', 'second')]);
+  const merged = await fileOf('a1 a2 b4 b5', 'first');
+  const fresh = await fileOf('c9', 'third');
+  expect(await next([merged, fresh])).toBe('c9');
+  expect(opened).toEqual([fresh]);
+  expect(await next([await fileOf('a1 a2 b4 b5 d6 c9', 'first')])).toBe('d6');
+  // Erasing a line divides the file by hour again.
+  expect(await next([await fileOf('a1', 'first'), await fileOf('b4 b5 d6', 'second'), await fileOf('c9', 'third')])).toBe('');
+});

@@ -3,7 +3,7 @@
 // Rows never change, but they move: from batches to hot files, to committed files, to compacted files. So the new lines
 // are those of the files that have appeared, minus those of the files that have gone. Batches and hot files can't be
 // read once they have gone, so the fingerprints of their matching lines are kept. Committed files stay readable for a
-// while, and are read only if the number of rows in their hour has changed as well. `erase` may be told to delete
+// while, and are read only if the number of rows in their hours has changed as well. `erase` may be told to delete
 // replaced files at once. Then the lines within the times of such a file count as its own.
 
 import type { LogEntry, LogQuery } from '@signaldb/logql';
@@ -24,7 +24,7 @@ export interface TailFile {
   /** Never used for other rows. */
   readonly id: string;
   readonly rows: number;
-  /** Only for a committed file: its partition. Compaction joins files of one partition. */
+  /** Only for a committed file: the partition of its first row. */
   readonly partition?: string | undefined;
   /** Bounds of its rows' times. An end that isn't known is undefined. */
   readonly times: TimeRange;
@@ -82,16 +82,13 @@ export class LogTail<File extends TailFile> {
     const ids = new Set(listing.map(({ id }) => id));
     const gone = [...(known?.values() ?? [])].filter(({ file }) => !ids.has(file.id));
     const added = listing.filter(({ id, partition }) => (known ? !known.has(id) : partition === undefined));
-    const growth = rowGrowth(
+    const changes = changesOf(
       added,
       gone.map(({ file }) => file),
-    );
-    const hasChanged = ({ partition }: File) => partition === undefined || growth.get(partition) !== 0;
-    const wanted = added.filter(hasChanged);
-    const partitions = new Set(wanted.map(({ partition }) => partition));
-    const replaced = gone
-      .map(({ file }) => file)
-      .filter(({ partition }) => partition !== undefined && partitions.has(partition));
+    ).filter((change) => change.added.length > 0 && rowsOf(change.added) !== rowsOf(change.gone));
+    const changed = new Set(changes.flatMap((change) => change.added));
+    const wanted = added.filter((file) => file.partition === undefined || changed.has(file));
+    const replaced = changes.flatMap((change) => change.gone);
 
     const kept = [this.#gone, ...gone.flatMap(({ prints }) => prints ?? [])];
     const opened = await open(wanted);
@@ -215,12 +212,27 @@ export class LogTail<File extends TailFile> {
   }
 }
 
-/** By how many rows the committed files of each partition have grown. If by none, compaction has only joined them. */
-function rowGrowth(added: readonly TailFile[], gone: readonly TailFile[]): Map<string | undefined, number> {
-  const growth = new Map<string | undefined, number>();
-  for (const { partition, rows } of added) growth.set(partition, (growth.get(partition) ?? 0) + rows);
-  for (const { partition, rows } of gone) growth.set(partition, (growth.get(partition) ?? 0) - rows);
-  return growth;
+const rowsOf = (files: readonly TailFile[]): number => files.reduce((sum, { rows }) => sum + rows, 0);
+
+/**
+ * Groups the committed files that may have replaced each other: those of one partition, and those whose times overlap,
+ * as when hours were merged. If a group's number of rows is unchanged, compaction has only joined its files.
+ */
+function changesOf<File extends TailFile>(added: readonly File[], gone: readonly File[]) {
+  const isCommitted = ({ partition }: File) => partition !== undefined;
+  const areRelated = (a: File, b: File) => a.partition === b.partition || overlaps(a.times, b.times);
+  const old = new Set(gone);
+  let groups: File[][] = [];
+  for (const file of [...added, ...gone].filter(isCommitted)) {
+    const { related = [], others = [] } = Object.groupBy(groups, (group) =>
+      group.some((other) => areRelated(file, other)) ? 'related' : 'others',
+    );
+    groups = [...others, [...related.flat(), file]];
+  }
+  return groups.map((group) => ({
+    added: group.filter((file) => !old.has(file)),
+    gone: group.filter((file) => old.has(file)),
+  }));
 }
 
 async function rowsOutside({ group, rows }: NewRows, { min, max }: BoundedRange, signal: AbortSignal) {

@@ -48,7 +48,8 @@ export function chooseRuns(files: readonly DataFile[], policy: RunPolicy): FileR
 
 const isProgress = (runs: readonly FileRun[]): boolean => runs.length > 1 || runs.some(({ isSorted }) => !isSorted);
 
-function runsOf(files: readonly DataFile[]): FileRun[] {
+/** Groups files into their runs. */
+export function runsOf(files: readonly DataFile[]): FileRun[] {
   const placeOf = (file: DataFile) => sortedRunOf(file['file-path']);
   return [...Map.groupBy(files, (file) => placeOf(file)?.uuid ?? file).values()].map((own) => ({
     files: own.sort((a, b) => placeOf(a)!.part - placeOf(b)!.part),
@@ -62,12 +63,13 @@ function similarRuns(runs: readonly FileRun[], runsMin: number): FileRun[] {
   return [...Map.groupBy(runs, classOf).values()].find(({ length }) => length >= runsMin) ?? [];
 }
 
-/** All runs, except for the largest sorted ones if few rows would be added to them. */
-function worthJoining(ascending: readonly FileRun[]): FileRun[] {
+/** All runs, except for the largest finished ones if few rows would be added to them. */
+export function worthJoining(ascending: readonly FileRun[], isFinished = (run: FileRun) => run.isSorted): FileRun[] {
   let count = 0;
   let smallerRows = 0;
-  for (const [i, { isSorted, rows }] of ascending.entries()) {
-    if (!isSorted || rows <= smallRowsMax || smallerRows >= rows * lateShareMin) count = i + 1;
+  for (const [i, run] of ascending.entries()) {
+    const { rows } = run;
+    if (!isFinished(run) || rows <= smallRowsMax || smallerRows >= rows * lateShareMin) count = i + 1;
     smallerRows += rows;
   }
   return ascending.slice(0, count);

@@ -76,7 +76,8 @@ const canBeSorted = (group: readonly DataFile[], metadata: TableMetadata): boole
       isOfFormerSpec(file, metadata) || file['record-count'] < smallCutRowsMax * (file['split-offsets']?.length ?? 1),
   ) && totalRows(group) <= sortedRowsMax;
 
-async function download(
+/** Fetches a data file with its side files. */
+export async function download(
   { store, stopping }: MaintenanceContext,
   { state: { signal } }: MaintainedTable,
   metadata: TableMetadata,
@@ -96,7 +97,7 @@ async function download(
   return { ...opened, file, sideFiles, isOwn: isOwnFile(opened.footer) };
 }
 
-const localSource = ({ path, file, sideFiles }: LocalFile): Source => ({
+export const localSource = ({ path, file, sideFiles }: LocalFile): Source => ({
   path,
   sideFiles,
   specId: file['spec-id'],

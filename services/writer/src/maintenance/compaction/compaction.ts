@@ -1,5 +1,5 @@
 // Compaction: small files of a partition are combined, metrics are sorted by series, files with deleted rows or former
-// column names are rewritten, and missing side files are added.
+// column names are rewritten, finished hours are merged, and missing side files are added.
 
 import { dirname } from 'node:path';
 import type { Database } from '@signaldb/duckdb';
@@ -11,10 +11,11 @@ import {
   type PlannedFile,
   type TableMetadata,
   takesRows,
+  totalBytes,
 } from '@signaldb/iceberg';
 import { freeDiskBytes } from '@signaldb/runtime';
 import { timeColumnOf } from '@signaldb/tables';
-import { isOfFormerSpec } from '../../columns/partitioning.ts';
+import { isOfFormerSpec, isOfMergedHours } from '../../columns/partitioning.ts';
 import { NotRewritableError } from '../../files/foreign-files.ts';
 import { endOfRows } from '../../files/row-times.ts';
 import { hasUniqueKeys } from '../../keys/key-indexes.ts';
@@ -27,6 +28,7 @@ import { addSideFiles, type CheckedFiles } from './add-side-files.ts';
 import { besideFirst, chooseMisnamedFiles, chooseSmallFiles } from './choose-files.ts';
 import { chooseRuns, freeBytesPerSortedByte, type RunPolicy } from './choose-runs.ts';
 import { combineFiles, type LocalFile } from './combine-files.ts';
+import { findMerges, mergeHours } from './merge-hours.ts';
 import { compactKeys } from './compact-keys.ts';
 import { findFilesWithDeletes, findRenamedFiles, findSmallFiles, type SmallFiles } from './small-files.ts';
 import { FormerEncodingError, seriesOrderOf, sortSeries } from './sort-series.ts';
@@ -43,6 +45,10 @@ export interface CompactionNotes {
   readonly leftAlone: Set<string>;
   /** The paths of files of metrics that can't be sorted by series. They are compacted like those of other tables. */
   readonly unsortable: Set<string>;
+  /** The paths of files that can't be merged with those of other hours. */
+  readonly unmergeable: Set<string>;
+  /** Since when each merge has been possible, by the paths of its files. */
+  mergesSinceMs: ReadonlyMap<string, number>;
   readonly checked: CheckedFiles;
   /** Whether an operator has asked for the compaction. It then doesn't wait for further rows of metrics. */
   isByHand: boolean;
@@ -58,6 +64,8 @@ export interface CompactionNotes {
 export const newCompactionNotes = (): CompactionNotes => ({
   leftAlone: new Set(),
   unsortable: new Set(),
+  unmergeable: new Set(),
+  mergesSinceMs: new Map(),
   checked: { manifests: new Map(), files: new Set() },
   mapping: undefined,
   smallFiles: new Map(),
@@ -92,6 +100,7 @@ export async function compactTable(
     notes.keysDone = isCompacted ? undefined : version;
     return isCompacted;
   }
+  notes.awaitsRest = false;
   const small = await findSmallFiles(context, table, notes.smallFiles);
   const renamed = await findRenamedFiles(context, table);
   const withDeletes = await findFilesWithDeletes(context, table);
@@ -99,13 +108,18 @@ export async function compactTable(
   const unsortable = new FilesLeftAlone(context, table, notes.unsortable, 'files cannot be sorted by series');
   unsortable.keepOnly(small);
   const isSortable = sortableTest(table, unsortable);
+  const combinable = small.filter((file) => !isSortable(file) && !isMerged(table, file));
   return (
     (await rewriteSome(context, table, database, withDeletes, leftAlone)) ||
     (await sortSome(context, table, database, small.filter(isSortable), notes, unsortable)) ||
-    (await combineSome(context, table, database, { small: small.filter((f) => !isSortable(f)), renamed }, leftAlone)) ||
+    (await combineSome(context, table, database, { small: combinable, renamed }, leftAlone)) ||
+    (await mergeSome(context, table, small, notes)) ||
     (await addSideFiles(context, table, notes.checked))
   );
 }
+
+const isMerged = ({ state }: MaintainedTable, file: DataFile): boolean =>
+  state.signal !== undefined && isOfMergedHours(file, state.metadata);
 
 function sortableTest(table: MaintainedTable, unsortable?: FilesLeftAlone): (file: DataFile) => boolean {
   const hasSeries = seriesOrderOf(table) !== undefined;
@@ -270,6 +284,47 @@ async function combineSome(
   }
 }
 
+/** While a table is written to, hours are merged when their files have been the same for this many rounds. */
+const unchangedRounds = 10;
+
+/** Merges the files of some finished hours. Returns false if there are none. */
+async function mergeSome(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  small: readonly DataFile[],
+  notes: CompactionNotes,
+): Promise<boolean> {
+  const { config, now } = context;
+  const unmergeable = new FilesLeftAlone(context, table, notes.unmergeable, 'files of several hours cannot be merged');
+  unmergeable.keepOnly(small);
+  const isAtRest = notes.isByHand || isResting(context, table.state.metadata);
+  // An import adds one hour after the other. Without the wait, its day would be rewritten for each of them.
+  const waitMs = isAtRest ? 0 : unchangedRounds * (config.maintenanceIntervalMs || roundMs);
+  for (;;) {
+    const possible = small.filter((file) => !unmergeable.has(file));
+    const merges = Array.from(findMerges(context, table, possible), (merge) => {
+      const files = merge.runs.flatMap((run) => run.files);
+      const key = files.map((file) => file['file-path']).join();
+      return { merge, files, key, sinceMs: notes.mergesSinceMs.get(key) ?? now() };
+    });
+    notes.mergesSinceMs = new Map(merges.map(({ key, sinceMs }) => [key, sinceMs]));
+    notes.awaitsRest ||= merges.length > 0 && !isAtRest;
+    // A shorter window waits if its day is going to be merged.
+    const due = merges.find(
+      ({ merge, sinceMs }) => now() - sinceMs >= waitMs && merges.find((one) => one.merge.day === merge.day)!.merge === merge,
+    );
+    if (!due) return false;
+    const freeBytes = await freeDiskBytes(dirname(context.hotFiles.scratchPath()));
+    if (totalBytes(due.files) * freeBytesPerSortedByte > freeBytes) return false;
+    try {
+      await mergeHours(context, table, due.merge);
+      return true;
+    } catch (error) {
+      unmergeable.add(error, due.files);
+    }
+  }
+}
+
 /** A table is at rest if it had no commits for this many rounds of maintenance. */
 const restingRounds = 2;
 const roundMs = 60_000;
@@ -291,12 +346,14 @@ export async function findFilesToCompact(
   const isSortable = sortableTest(table);
   for (;;) {
     const { sortable = [], other = [] } = Object.groupBy(
-      files.filter((file) => !found.has(file)),
+      files.filter((file) => !found.has(file) && !isMerged(table, file)),
       (file) => (isSortable(file) ? 'sortable' : 'other'),
     );
     const runs = chooseRuns(sortable, runPolicy(context, table, true));
     const group = runs?.flatMap((run) => run.files) ?? chooseSmallFiles(context, table, other);
-    if (!group) return [...found];
+    if (!group) break;
     for (const file of group) found.add(file);
   }
+  for (const { runs } of findMerges(context, table, files)) for (const file of runs.flatMap((run) => run.files)) found.add(file);
+  return [...found];
 }

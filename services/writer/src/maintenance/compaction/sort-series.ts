@@ -40,6 +40,8 @@ export class FormerEncodingError extends Error {
   }
 }
 
+type Partition = Pick<Source, 'specId' | 'partition'>;
+
 /** How many of the sort's own files become one file of the table. They are open at the same time. */
 const partsMax = 64;
 
@@ -47,11 +49,13 @@ const partsMax = 64;
  * Sorts runs of one partition into one run. The table changes in a single commit, which fails with FilesChangedError if
  * one of the files was replaced or rows of it were deleted. Throws NotRewritableError or FormerEncodingError for a
  * file that can't be sorted.
+ * @param target a partition that includes those of the runs, which may then differ
  */
 export async function sortSeries(
   context: MaintenanceContext,
   table: MaintainedTable,
   runs: readonly FileRun[],
+  target?: Partition,
 ): Promise<void> {
   const { stopping: signal } = context;
   const { metadata } = table.state;
@@ -76,7 +80,8 @@ export async function sortSeries(
       .sort((a, b) => endOf(a) - endOf(b))
       .map(pathOf);
     const job = { folder, sorted, unsorted, columns, order, bytesMax: context.config.rewriteBytesMax };
-    const sources = await sourcesOf(await context.jobs.run('sort', job, signal), remove[0]!);
+    const { 'spec-id': specId, partition } = remove[0]!;
+    const sources = await sourcesOf(await context.jobs.run('sort', job, signal), target ?? { specId, partition });
     await storeRun(context, table, metadata, sources, cold);
     const [before, after] = [remove, cold.map(({ dataFile }) => dataFile)].map(totalRows);
     if (before !== after) throw new ParquetError(`files that list ${before} rows have ${after}`);
@@ -86,7 +91,8 @@ export async function sortSeries(
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
-  await commitReplacement(context, table, cold, { remove });
+  // Equality deletes of the old partitions wouldn't apply to another one. With `applied`, the commit fails if there are any.
+  await commitReplacement(context, table, cold, { remove, ...(target && { applied: new Set<string>() }) });
   const about = { tenant: table.tenant, table: table.name, files: remove.length, into: cold.length };
   context.logger.debug({ ...about, rows: runs.reduce((sum, { rows }) => sum + rows, 0) }, 'sorted by series');
 }
@@ -111,7 +117,7 @@ async function download(
   }
 }
 
-const sourcesOf = (paths: readonly string[], { 'spec-id': specId, partition }: DataFile): Promise<Source[]> =>
+const sourcesOf = (paths: readonly string[], { specId, partition }: Partition): Promise<Source[]> =>
   Promise.all(paths.map(async (path) => ({ path, specId, partition, sideFiles: [], bytes: (await stat(path)).size })));
 
 /** Uploads sources as the files of one run, with their side files. Adds them to `cold`. */

@@ -1,0 +1,136 @@
+// Merges the files of finished hours of a signal's table. The new files belong to a second partition spec, by day. New
+// rows are still partitioned by hour, which stays the table's default.
+import { randomUUID } from 'node:crypto';
+import {
+  changeTable,
+  currentSnapshot,
+  type DataFile,
+  defaultSpec,
+  deserializeValue,
+  type TableMetadata,
+} from '@signaldb/iceberg';
+import { ParquetError } from '@signaldb/parquet';
+import { isSortedFile, type RetentionLimits, retentionProperty } from '@signaldb/tables';
+import { daySpecOf, isOfFormerSpec, isOfMergedHours, partitioningOf } from '../../columns/partitioning.ts';
+import { discardColdFiles, storeSources } from '../../commit/cold-files.ts';
+import type { Source } from '../../commit/sources.ts';
+import { expectRewritable, NotRewritableError } from '../../files/foreign-files.ts';
+import { ScratchFiles } from '../../files/scratch-files.ts';
+import { limitsOf, parseRetentionRules } from '../../retention-rules.ts';
+import { isBuiltFromFile } from '../../side-files/kinds.ts';
+import { commitTo, type MaintainedTable } from '../../table/maintained-table.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
+import { commitReplacement } from '../rewrite/commit-replacement.ts';
+import { chooseMerges, type Hours, hourMs, hoursPerDay, type Merge } from './choose-hours.ts';
+import { download, localSource } from './combine-files.ts';
+import { seriesOrderOf, sortSeries } from './sort-series.ts';
+
+/**
+ * What a row of metrics counts for. Sorted samples take far less, but a query for one hour decodes all merged hours of
+ * its series.
+ */
+const seriesRowBytes = 8;
+
+/** The merges that are possible among the small files of a table. */
+export function findMerges(
+  { config, now }: Pick<MaintenanceContext, 'config' | 'now'>,
+  table: MaintainedTable,
+  small: readonly DataFile[],
+): Iterable<Merge> {
+  const { metadata, signal } = table.state;
+  const { mergedHoursBytesMax: bytesMax } = config;
+  if (!signal || partitioningOf(metadata).kind !== 'hour') return [];
+  // An equality delete of an hour's partition wouldn't apply to a day's files.
+  if (Number(currentSnapshot(metadata)?.summary['total-equality-deletes'] ?? 0) > 0) return [];
+  const hasSeries = 'seriesBy' in signal.order;
+  const retention = retentionOf(config.retention, table);
+  if (!retention || (hasSeries && !seriesOrderOf(table))) return [];
+  const files = small.filter(
+    (file) =>
+      (!isOfFormerSpec(file, metadata) || isOfMergedHours(file, metadata)) &&
+      hasSeries === isSortedFile(file['file-path']),
+  );
+  const rowsMax = hasSeries ? bytesMax / seriesRowBytes : Infinity;
+  const hoursOf = (file: DataFile) => hoursOfFile(file, metadata);
+  return chooseMerges(files, { nowMs: now(), bytesMax, rowsMax, retention, hoursOf });
+}
+
+/** Undefined if the table's property is invalid, which retention reports. */
+function retentionOf(rules: string, { tenant, name, state }: MaintainedTable): RetentionLimits | undefined {
+  try {
+    const property = state.metadata.properties[retentionProperty];
+    return limitsOf(parseRetentionRules(rules), { tenant, name, isSignal: true }, property);
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
+
+function hoursOfFile(file: DataFile, metadata: TableMetadata): Hours {
+  const value = Number(file.partition[0]);
+  if (!isOfFormerSpec(file, metadata)) return [value, value];
+  const hourAt = (side: 'lower-bounds' | 'upper-bounds') => {
+    const bound = file[side]?.get(defaultSpec(metadata).fields[0]!['source-id']);
+    return bound && Math.floor(Number(deserializeValue('timestamptz', bound)) / 1000 / hourMs);
+  };
+  return [hourAt('lower-bounds') ?? value * hoursPerDay, hourAt('upper-bounds') ?? (value + 1) * hoursPerDay - 1];
+}
+
+/** Replaces the runs with one, in a single commit. Throws like `sortSeries`, and ParquetError. */
+export async function mergeHours(context: MaintenanceContext, table: MaintainedTable, merge: Merge): Promise<void> {
+  const target = { specId: await daySpecId(context, table), partition: [merge.day] };
+  if (seriesOrderOf(table)) await sortSeries(context, table, merge.runs, target);
+  else await concatenate(context, table, merge, target);
+}
+
+/** Adds the partition spec to the table if it is missing. */
+async function daySpecId(context: MaintenanceContext, table: MaintainedTable): Promise<number> {
+  if (!daySpecOf(table.state.metadata))
+    await commitTo(context, table, ({ catalog, ns, table: name }) =>
+      changeTable(catalog, ns, name, randomUUID(), (base) => {
+        if (daySpecOf(base) || partitioningOf(base).kind !== 'hour') return undefined;
+        const lastId = base['last-partition-id'];
+        const field = { ...defaultSpec(base).fields[0]!, 'field-id': lastId + 1, name: 'time_day', transform: 'day' };
+        const specId = Math.max(...base['partition-specs'].map((spec) => spec['spec-id'])) + 1;
+        return {
+          requirements: [{ type: 'assert-last-assigned-partition-id', 'last-assigned-partition-id': lastId }],
+          updates: [{ action: 'add-spec', spec: { 'spec-id': specId, fields: [field] } }],
+        };
+      }),
+    );
+  const spec = daySpecOf(table.state.metadata);
+  if (!spec) throw new ParquetError('the table is no longer partitioned by hour');
+  return spec['spec-id'];
+}
+
+/** Copies the row groups as they are, and merges the side files. */
+async function concatenate(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  { runs }: Merge,
+  target: Pick<Source, 'specId' | 'partition'>,
+): Promise<void> {
+  await using scratch = new ScratchFiles(context);
+  const { metadata, signal } = table.state;
+  const remove = runs.flatMap(({ files }) => files);
+  // A merged file has a side file only if all its parts have it, and these can't be added later.
+  const required = Object.keys(signal!.sideFiles).filter((name) => !isBuiltFromFile(name));
+  const sources: Source[] = [];
+  for (const file of remove) {
+    const local = await download(context, table, metadata, file, scratch);
+    expectRewritable(local);
+    if (!local.isOwn || required.some((name) => !local.sideFiles.includes(name)))
+      throw new NotRewritableError(file['file-path'], 'another engine has written it, or it lacks its index');
+    sources.push({ ...localSource(local), ...target });
+  }
+  const cold = await storeSources(context, metadata, sources);
+  const rows = cold.reduce((sum, { dataFile }) => sum + dataFile['record-count'], 0);
+  if (cold.length >= remove.length || rows !== runs.reduce((sum, run) => sum + run.rows, 0)) {
+    await discardColdFiles(context, cold);
+    throw new ParquetError(`${remove.length} files would become ${cold.length}, with ${rows} rows`);
+  }
+  // With `applied`, the commit fails if any delete file has appeared for the old partitions.
+  await commitReplacement(context, table, cold, { remove, applied: new Set() });
+  const about = { tenant: table.tenant, table: table.name, files: remove.length, into: cold.length, rows };
+  context.logger.debug(about, 'merged hours');
+}
