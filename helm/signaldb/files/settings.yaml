@@ -66,6 +66,7 @@ writer.orphanAgeMsMin: { unit: milliseconds, default: 259200000, isInteger: true
 writer.orphanIntervalMs: { unit: milliseconds, default: 86400000, isInteger: true, minimum: 0 }
 writer.compactFilesMin: { default: 8, isInteger: true, minimum: 2 }
 writer.compactFileBytesMax: { unit: bytes, default: 33554432, isInteger: true, minimum: 1 }
+writer.mergedHoursBytesMax: { unit: bytes, default: 134217728, isInteger: true, minimum: 0 }
 querier.flightPort: { default: 8817, isInteger: true, minimum: 0, maximum: 65535 }
 querier.threads: { isInteger: true, minimum: 1 }
 querier.memoryBytesMax: { unit: bytes, isInteger: true, minimum: 1 }
