@@ -188,7 +188,10 @@ export const writerConfig = defineConfig({
   compactFileBytesMax: bytes()
     .default(32 * 2 ** 20)
     .describe('Files below this size count as small'),
-  mergedHoursBytesMax: z.number().int().min(0)
+  mergedHoursBytesMax: z
+    .number()
+    .int()
+    .min(0)
     .default(128 * 2 ** 20)
     .describe(
       'The small files of six finished hours, and then of a day, are merged if they have at most this size together. A row of metrics counts as 8 bytes. With 0, each file stays within one hour',

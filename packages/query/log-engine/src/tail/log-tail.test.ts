@@ -102,5 +102,7 @@ test('merged hours are not read, and a line that arrived with them comes once', 
   expect(opened).toEqual([fresh]);
   expect(await next([await fileOf('a1 a2 b4 b5 d6 c9', 'first')])).toBe('d6');
   // Erasing a line divides the file by hour again.
-  expect(await next([await fileOf('a1', 'first'), await fileOf('b4 b5 d6', 'second'), await fileOf('c9', 'third')])).toBe('');
+  expect(
+    await next([await fileOf('a1', 'first'), await fileOf('b4 b5 d6', 'second'), await fileOf('c9', 'third')]),
+  ).toBe('');
 });

@@ -22,6 +22,8 @@ export interface Merge {
   readonly runs: readonly FileRun[];
 }
 
+export const filesOf = ({ runs }: Pick<Merge, 'runs'>): DataFile[] => runs.flatMap(({ files }) => files);
+
 export const hourMs = 3_600_000;
 export const hoursPerDay = 24;
 /** The lengths of the windows, in hours. Each divides a day. */
@@ -50,11 +52,33 @@ export function* chooseMerges(files: readonly DataFile[], policy: MergePolicy): 
     for (const [window, own] of [...Map.groupBy(inside, ({ first }) => windowOf(first))].reverse()) {
       if (own.length < 2 || (window + 1) * length * hourMs + settledMs > nowMs) continue;
       const all = own.map(({ run }) => run);
-      const wanted = new Set(worthJoining(all.toSorted((a, b) => a.rows - b.rows), () => true));
+      const wanted = new Set(
+        worthJoining(
+          all.toSorted((a, b) => a.rows - b.rows),
+          () => true,
+        ),
+      );
       const runs = all.filter((run) => wanted.has(run));
-      const merged = runs.flatMap((run) => run.files);
+      const merged = filesOf({ runs });
       if (runs.length < 2 || totalBytes(merged) > bytesMax || totalRows(merged) > rowsMax) continue;
       yield { day: Math.floor((window * length) / hoursPerDay), runs: runs.slice(0, runsMax) };
     }
+  }
+}
+
+/** Remembers since when the files of each possible merge have been the same. */
+export class WaitingMerges {
+  #sinceMs = new Map<string, number>();
+
+  /** The first merge that has waited long enough. A shorter window doesn't count if its day is going to be merged. */
+  next(merges: readonly Merge[], nowMs: number, waitMs: number): Merge | undefined {
+    const firstOfDays = Array.from(Map.groupBy(merges, ({ day }) => day).values(), ([first]) => first!);
+    const keys = firstOfDays.map((merge) =>
+      filesOf(merge)
+        .map((file) => file['file-path'])
+        .join(),
+    );
+    this.#sinceMs = new Map(keys.map((key) => [key, this.#sinceMs.get(key) ?? nowMs]));
+    return firstOfDays.find((_, i) => nowMs - this.#sinceMs.get(keys[i]!)! >= waitMs);
   }
 }

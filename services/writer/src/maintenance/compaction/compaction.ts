@@ -26,10 +26,11 @@ import { type FileWithDeletes, rewriteFiles } from '../rewrite/rewrite-files.ts'
 import { deletionsKeptMs } from '../rewrite/rewrite-keyed-files.ts';
 import { addSideFiles, type CheckedFiles } from './add-side-files.ts';
 import { besideFirst, chooseMisnamedFiles, chooseSmallFiles } from './choose-files.ts';
+import { filesOf, WaitingMerges } from './choose-hours.ts';
 import { chooseRuns, freeBytesPerSortedByte, type RunPolicy } from './choose-runs.ts';
 import { combineFiles, type LocalFile } from './combine-files.ts';
-import { findMerges, mergeHours } from './merge-hours.ts';
 import { compactKeys } from './compact-keys.ts';
+import { findMerges, mergeHours } from './merge-hours.ts';
 import { findFilesWithDeletes, findRenamedFiles, findSmallFiles, type SmallFiles } from './small-files.ts';
 import { FormerEncodingError, seriesOrderOf, sortSeries } from './sort-series.ts';
 
@@ -47,8 +48,7 @@ export interface CompactionNotes {
   readonly unsortable: Set<string>;
   /** The paths of files that can't be merged with those of other hours. */
   readonly unmergeable: Set<string>;
-  /** Since when each merge has been possible, by the paths of its files. */
-  mergesSinceMs: ReadonlyMap<string, number>;
+  readonly merges: WaitingMerges;
   readonly checked: CheckedFiles;
   /** Whether an operator has asked for the compaction. It then doesn't wait for further rows of metrics. */
   isByHand: boolean;
@@ -65,7 +65,7 @@ export const newCompactionNotes = (): CompactionNotes => ({
   leftAlone: new Set(),
   unsortable: new Set(),
   unmergeable: new Set(),
-  mergesSinceMs: new Map(),
+  merges: new WaitingMerges(),
   checked: { manifests: new Map(), files: new Set() },
   mapping: undefined,
   smallFiles: new Map(),
@@ -302,25 +302,17 @@ async function mergeSome(
   const waitMs = isAtRest ? 0 : unchangedRounds * (config.maintenanceIntervalMs || roundMs);
   for (;;) {
     const possible = small.filter((file) => !unmergeable.has(file));
-    const merges = Array.from(findMerges(context, table, possible), (merge) => {
-      const files = merge.runs.flatMap((run) => run.files);
-      const key = files.map((file) => file['file-path']).join();
-      return { merge, files, key, sinceMs: notes.mergesSinceMs.get(key) ?? now() };
-    });
-    notes.mergesSinceMs = new Map(merges.map(({ key, sinceMs }) => [key, sinceMs]));
+    const merges = [...findMerges(context, table, possible)];
     notes.awaitsRest ||= merges.length > 0 && !isAtRest;
-    // A shorter window waits if its day is going to be merged.
-    const due = merges.find(
-      ({ merge, sinceMs }) => now() - sinceMs >= waitMs && merges.find((one) => one.merge.day === merge.day)!.merge === merge,
-    );
+    const due = notes.merges.next(merges, now(), waitMs);
     if (!due) return false;
     const freeBytes = await freeDiskBytes(dirname(context.hotFiles.scratchPath()));
-    if (totalBytes(due.files) * freeBytesPerSortedByte > freeBytes) return false;
+    if (totalBytes(filesOf(due)) * freeBytesPerSortedByte > freeBytes) return false;
     try {
-      await mergeHours(context, table, due.merge);
+      await mergeHours(context, table, due);
       return true;
     } catch (error) {
-      unmergeable.add(error, due.files);
+      unmergeable.add(error, filesOf(due));
     }
   }
 }
@@ -354,6 +346,6 @@ export async function findFilesToCompact(
     if (!group) break;
     for (const file of group) found.add(file);
   }
-  for (const { runs } of findMerges(context, table, files)) for (const file of runs.flatMap((run) => run.files)) found.add(file);
+  for (const merge of findMerges(context, table, files)) for (const file of filesOf(merge)) found.add(file);
   return [...found];
 }

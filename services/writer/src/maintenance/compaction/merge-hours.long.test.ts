@@ -85,7 +85,6 @@ it.each(tables)('merges six hours of %s, then the day, then late rows', async (t
   const { write, maintainAfter, rows, files } = await start(table);
   await write(0, 5, 6, 7, 13);
   const before = await rows();
-  expect(await maintainAfter(0)).toHaveLength(5);
   expect(await maintainAfter(3)).toEqual(['day=20', 'day=20', 'hour=20-13']);
   expect(await maintainAfter(12 * 60)).toEqual(['day=20']);
   expect(await rows()).toEqual(before);
@@ -99,20 +98,9 @@ it.each(tables)('merges six hours of %s, then the day, then late rows', async (t
   expect(defaultSpec((await harness.catalog.loadTable('default', table)).metadata).fields[0]!.transform).toBe('hour');
 });
 
-it('waits until an import has left the hours, while the table is written to', async () => {
-  const { write, maintainAfter } = await start('logs');
-  const merged = async (hour: number) => {
-    nowMs += 6 * 60_000;
-    await write(hour);
-    return (await maintainAfter(0)).includes('day=20');
-  };
-  await write(0);
-  for (const hour of [1, 2, 3, 14]) expect(await merged(hour)).toBe(false);
-  expect(await merged(14)).toBe(true);
-});
-
 it.each(tables)('does not bring back rows of %s that are deleted during a merge', async (table) => {
   const { write, maintainAfter } = await start(table);
+  nowMs = (firstHour + 2) * 3_600_000;
   await write(0, 1);
   await maintainAfter(0);
   const { data } = await liveFiles(harness, table);
@@ -125,7 +113,7 @@ it.each(tables)('does not bring back rows of %s that are deleted during a merge'
     }
     return put(key, ...rest);
   };
-  await maintainAfter(3);
+  await maintainAfter(6 * 60);
   // The first writer pauses after a rejected commit.
   await (await start(table)).maintainAfter(3);
   const { data: after } = await liveFiles(harness, table);

@@ -8,6 +8,7 @@ import {
   defaultSpec,
   deserializeValue,
   type TableMetadata,
+  totalRows,
 } from '@signaldb/iceberg';
 import { ParquetError } from '@signaldb/parquet';
 import { isSortedFile, type RetentionLimits, retentionProperty } from '@signaldb/tables';
@@ -21,7 +22,7 @@ import { isBuiltFromFile } from '../../side-files/kinds.ts';
 import { commitTo, type MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitReplacement } from '../rewrite/commit-replacement.ts';
-import { chooseMerges, type Hours, hourMs, hoursPerDay, type Merge } from './choose-hours.ts';
+import { chooseMerges, filesOf, type Hours, hourMs, hoursPerDay, type Merge } from './choose-hours.ts';
 import { download, localSource } from './combine-files.ts';
 import { seriesOrderOf, sortSeries } from './sort-series.ts';
 
@@ -107,12 +108,12 @@ async function daySpecId(context: MaintenanceContext, table: MaintainedTable): P
 async function concatenate(
   context: MaintenanceContext,
   table: MaintainedTable,
-  { runs }: Merge,
+  merge: Merge,
   target: Pick<Source, 'specId' | 'partition'>,
 ): Promise<void> {
   await using scratch = new ScratchFiles(context);
   const { metadata, signal } = table.state;
-  const remove = runs.flatMap(({ files }) => files);
+  const remove = filesOf(merge);
   // A merged file has a side file only if all its parts have it, and these can't be added later.
   const required = Object.keys(signal!.sideFiles).filter((name) => !isBuiltFromFile(name));
   const sources: Source[] = [];
@@ -124,8 +125,8 @@ async function concatenate(
     sources.push({ ...localSource(local), ...target });
   }
   const cold = await storeSources(context, metadata, sources);
-  const rows = cold.reduce((sum, { dataFile }) => sum + dataFile['record-count'], 0);
-  if (cold.length >= remove.length || rows !== runs.reduce((sum, run) => sum + run.rows, 0)) {
+  const rows = totalRows(cold.map(({ dataFile }) => dataFile));
+  if (cold.length >= remove.length || rows !== totalRows(remove)) {
     await discardColdFiles(context, cold);
     throw new ParquetError(`${remove.length} files would become ${cold.length}, with ${rows} rows`);
   }
