@@ -21,6 +21,7 @@ const slowSuites = [
   'ipc-rust',
   'jdbc',
   'loki-senders',
+  'oidc',
   'opentelemetry',
   'prometheus',
   'prometheus-pair',

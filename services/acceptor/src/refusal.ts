@@ -18,6 +18,8 @@ interface Answer {
 const answers = {
   invalid: { grpc: Status.INVALID_ARGUMENT, http: 400, again: false },
   unauthenticated: { grpc: Status.UNAUTHENTICATED, http: 401, again: false },
+  // The keys of the OpenID provider aren't loaded, so the token can't be checked.
+  no_keys: { grpc: Status.UNAVAILABLE, http: 503, again: true },
   forbidden: { grpc: Status.PERMISSION_DENIED, http: 403, again: false },
   bad_tenant: { grpc: Status.INVALID_ARGUMENT, http: 400, again: false },
   key_reused: { grpc: Status.ALREADY_EXISTS, http: 409, again: false },

@@ -10,7 +10,7 @@ const reasons: Readonly<Record<number, RefusalReason>> = {
   [Status.PERMISSION_DENIED]: 'forbidden',
   [Status.INVALID_ARGUMENT]: 'bad_tenant',
   [Status.RESOURCE_EXHAUSTED]: 'busy',
-  [Status.UNAVAILABLE]: 'closing',
+  [Status.UNAVAILABLE]: 'no_keys',
 };
 
 /**

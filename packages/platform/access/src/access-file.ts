@@ -1,17 +1,8 @@
 import { createHash } from 'node:crypto';
-import {
-  InputError,
-  nearest,
-  operatorYamlLimits,
-  parseBoolean,
-  parseList,
-  parseYaml,
-  readTextFile,
-  StartupError,
-  type YamlNode,
-} from '@signaldb/runtime';
+import { InputError, operatorYamlLimits, parseYaml, readTextFile, StartupError } from '@signaldb/runtime';
+import { Fields, tenantsIn } from './fields.ts';
+import { type OidcSettings, oidcSettingsOf } from './oidc-settings.ts';
 import { isPasswordHash } from './password-hash.ts';
-import { isTenant } from './tenant.ts';
 
 /** The name and rights that every entry of the file has. */
 export type Rights = { readonly name: string; readonly tenants: readonly string[] | '*'; readonly write: boolean };
@@ -34,6 +25,7 @@ export interface AccessFile {
   readonly tokens: ReadonlyMap<string, TokenEntry>;
   /** Keyed by the name in the certificate. */
   readonly certificates: ReadonlyMap<string, Rights>;
+  readonly oidc?: OidcSettings | undefined;
 }
 
 /** @throws StartupError `CONFIG_INVALID`, which names the line and the cause, and never shows a secret */
@@ -46,7 +38,7 @@ export function readAccessFile(path: string): AccessFile {
 export function parseAccessFile(text: string, path: string): AccessFile {
   return explained(path, () => {
     const content = parseYaml(text, { limits: operatorYamlLimits });
-    const file = content && new Fields(content, '', ['users', 'tokens', 'certificates']);
+    const file = content && new Fields(content, '', ['users', 'tokens', 'certificates', 'oidc']);
     const section = <T extends Rights>(
       name: string,
       secrets: string[],
@@ -71,6 +63,7 @@ export function parseAccessFile(text: string, path: string): AccessFile {
         return [token.sha256, token];
       }),
       certificates: section('certificates', [], (fields) => byName(rightsOf(fields))),
+      oidc: oidcSettingsOf(file?.node('oidc')),
     };
   });
 }
@@ -95,21 +88,7 @@ function explained<T>(path: string, read: () => T): T {
 function rightsOf(fields: Fields): Rights {
   const name = fields.text('name');
   if (!name || name.length > 200) throw fields.problem('name', 'must have 1 to 200 characters');
-  const write = parseBoolean(fields.text('write') ?? 'false');
-  if (write === undefined) throw fields.problem('write', 'must be true or false');
-  return { name, tenants: tenantsOf(fields), write };
-}
-
-function tenantsOf(fields: Fields): Rights['tenants'] {
-  const names = fields.texts('tenants');
-  if (!names) throw fields.problem('tenants', 'is missing: write a list such as [shop], or "*" for all');
-  if (names.length === 1 && names[0] === '*') return '*';
-  const invalid = names.find((name) => !isTenant(name));
-  if (invalid === undefined) return names;
-  throw fields.problem(
-    'tenants',
-    `has ${JSON.stringify(invalid)}, which is not a valid tenant name: a name has 1 to 64 of the characters A-Z a-z 0-9 _ . - and doesn't begin with a dot. "*" stands alone, for all tenants`,
-  );
+  return { name, write: fields.boolean('write'), tenants: tenantsIn(fields) };
 }
 
 function userOf(fields: Fields): UserEntry {
@@ -135,61 +114,4 @@ function tokenOf(fields: Fields): TokenEntry {
   if (token !== undefined && sha256 === undefined) return { ...rights, sha256: tokenDigest(token) };
   if (token === undefined && sha256 !== undefined) return { ...rights, sha256: sha256.toLowerCase() };
   throw new InputError(`the token "${rights.name}" needs either sha256 or token`, fields.line);
-}
-
-/** A mapping in the file. Each value is the text that was typed, so the password `007` isn't the number 7. */
-class Fields {
-  readonly line: number;
-  readonly #prefix: string;
-  readonly #values = new Map<string, YamlNode>();
-
-  constructor(node: YamlNode, place: string, keys: readonly string[]) {
-    this.line = node.line;
-    this.#prefix = place && `${place}.`;
-    if (node.kind !== 'map')
-      throw new InputError(`${place || 'the file'} must have "key: value" lines with ${keys.join(', ')}`, node.line);
-    for (const { key, line, value } of node.entries) {
-      this.#values.set(key, value);
-      if (keys.includes(key)) continue;
-      const near = nearest(key, keys);
-      const advice = near ? `Did you mean "${near}"?` : 'Check its indentation.';
-      throw new InputError(`unknown key "${this.#prefix}${key}". ${advice} The keys here are ${keys.join(', ')}`, line);
-    }
-  }
-
-  problem(key: string, what: string): InputError {
-    return new InputError(`${this.#prefix}${key} ${what}`, this.#values.get(key)?.line ?? this.line);
-  }
-
-  text(key: string): string | undefined {
-    const node = this.#values.get(key);
-    if (!node || node.kind === 'scalar') return node?.text ?? undefined;
-    throw this.problem(key, `must be a text, not a ${node.kind}. If it begins with [ or {, put it in single quotes`);
-  }
-
-  secret(key: string): string | undefined {
-    const node = this.#values.get(key);
-    if (node?.kind === 'scalar' && node.doubt) throw new InputError(node.doubt, node.line);
-    const text = this.text(key);
-    if (node && !text)
-      throw this.problem(key, 'is empty. If it begins with # or is the word null, put it in single quotes');
-    return text;
-  }
-
-  /** A list, or names with commas between them. */
-  texts(key: string): string[] | undefined {
-    const node = this.#values.get(key);
-    if (!node || node.kind === 'scalar') return node?.text ? parseList(node.text) : undefined;
-    const texts = node.kind === 'list' ? node.items.map((item) => (item.kind === 'scalar' ? item.text : null)) : [null];
-    if (texts.every((text) => text !== null)) return texts;
-    throw this.problem(key, 'must be a list of names, such as [shop, billing]');
-  }
-
-  /** An empty value is an empty list: it remains when the last entry is removed. */
-  list(key: string): readonly YamlNode[] {
-    const node = this.#values.get(key);
-    if (node?.kind === 'list') return node.items;
-    if (!node || (node.kind === 'scalar' && node.text === null)) return [];
-    throw this.problem(key, 'must be a list: begin each entry with "- name:"');
-  }
 }

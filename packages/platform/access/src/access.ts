@@ -19,6 +19,8 @@ import { readAccessFile } from './access-file.ts';
 import { type Account, everyone, theCluster } from './account.ts';
 import { Accounts } from './accounts.ts';
 import { follow, type OpenCall } from './grant.ts';
+import { OidcAccounts } from './oidc-accounts.ts';
+import type { SignIn } from './oidc-sign-in.ts';
 
 export interface AccessOptions {
   readonly config: AuthConfig;
@@ -44,17 +46,21 @@ export interface Access {
   /** Wraps a Flight service that only other services of the cluster may call. */
   internalFlight(service: Partial<FlightService>): Partial<FlightService>;
   /**
-   * Authenticates a request that isn't a Flight call. @throws GrpcError UNAUTHENTICATED that says which header to send
+   * Authenticates a request that isn't a Flight call.
+   * @throws GrpcError UNAUTHENTICATED that says which header to send. For a token of the OpenID provider, also
+   * PERMISSION_DENIED if no mapping matches it, and UNAVAILABLE if it can't be checked yet
    * @param call is ended if the account loses a right that the call uses
    */
   admit(headers: Metadata, certificate?: X509Certificate, call?: OpenCall): Promise<Account>;
   /** Issues a token to a caller who signed in with a password. Every service of the cluster accepts it. */
   issue(account: Account): Promise<IssuedToken>;
   /**
-   * Exchanges a valid token for one that expires later. A token from the authentication file doesn't expire, so it is
-   * returned as it is. @throws GrpcError UNAUTHENTICATED
+   * Exchanges a valid token for one that expires later. A token from the authentication file doesn't expire, and only the
+   * OpenID provider can prolong its own, so these are returned as they are. @throws GrpcError UNAUTHENTICATED
    */
   renew(token: string): Promise<IssuedToken>;
+  /** The sign-in of browsers at the OpenID provider. Undefined if the authentication file names no client for it. */
+  signIn(): SignIn | undefined;
   /** Stops watching the file. May be called twice. */
   close(): void;
 }
@@ -66,10 +72,14 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
   const { file, bearerLifetimeMs } = config;
   if (!file) return { ...openAccess(clusterKey), browserGuard: browserGuardOf(config) };
   const accounts = new Accounts();
+  const oidc = new OidcAccounts({ clusterKey, logger, sessionMsMax: bearerLifetimeMs });
   const watched = watchFiles({
     paths: [file],
     read() {
-      if (accounts.replace(readAccessFile(file))) logger.info({ file }, 'authentication file read');
+      const content = readAccessFile(file);
+      if (!accounts.replace(content)) return;
+      oidc.configure(content.oidc);
+      logger.info({ file }, 'authentication file read');
     },
     onError: (error) =>
       logger.error(
@@ -89,8 +99,9 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
     const known = accounts.token(token);
     if (known || !clusterKey.known) return known;
     const issued = await tokens().bearer(token, undefined as never);
-    const user = issued && accounts.user(issued.name);
-    return user && user.version === issued?.version ? user.account : undefined;
+    if (!issued) return oidc.account(token);
+    const user = accounts.user(issued.name);
+    return user && user.version === issued.version ? user.account : undefined;
   };
   const issue = async (account: Account) => {
     const { token, expires } = await tokens().issue({
@@ -137,9 +148,15 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
     async renew(token) {
       const account = await bearer(token);
       if (!account) throw unauthenticated(refusals.bearer);
+      // A user of the file may have the same name as one of the provider, and other permissions.
+      if (account.expiresMs !== undefined) return { token, expires: new Date(account.expiresMs) };
       return account === theCluster || accounts.token(token) ? { token } : issue(account);
     },
-    close: () => watched.close(),
+    signIn: () => oidc.signIn(),
+    close() {
+      watched.close();
+      oidc.configure(undefined);
+    },
   };
 }
 
@@ -161,6 +178,7 @@ export function openAccess(clusterKey: ClusterKey): Access {
     },
     issue: noToken,
     renew: noToken,
+    signIn: () => undefined,
     close: () => {},
   };
 }

@@ -3,8 +3,12 @@ export interface Account {
   readonly name: string;
   /** The tenants whose data the caller may use; `*` means all. */
   readonly tenants: readonly string[] | '*';
-  /** Whether the caller may change data. */
+  /** Whether the caller may change the data of all its tenants. */
   readonly write: boolean;
+  /** Set if `write` is false, but the caller may change the data of these tenants. */
+  readonly writeTenants?: readonly string[] | undefined;
+  /** When the caller's credentials expire, as Unix time. Set for those of an OpenID provider. */
+  readonly expiresMs?: number;
   /** Set if the caller is another service of the cluster. */
   readonly internal?: boolean;
   readonly [claim: string]: unknown;
@@ -26,6 +30,11 @@ export function accountOf(context: { readonly principal?: unknown }): Account {
 
 export function mayName(account: Account, tenant: string): boolean {
   return account.tenants === '*' || account.tenants.includes(tenant);
+}
+
+/** Whether the account may change the data of a tenant. */
+export function mayWrite(account: Account, tenant: string): boolean {
+  return account.write ? mayName(account, tenant) : (account.writeTenants?.includes(tenant) ?? false);
 }
 
 /** Whether the account may see and change the whole cluster. The control plane asks for the same rights. */

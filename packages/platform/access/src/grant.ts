@@ -1,12 +1,15 @@
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type Account, mayName } from './account.ts';
+import { type Account, mayName, mayWrite } from './account.ts';
 
 /**
  * The account that one call was admitted with, and the rights that the call has used. An open call ends when the
  * authentication file takes one of these away. It goes on if the account loses only other rights.
  */
 interface Grant {
-  /** Finds the account in the current file. Undefined if it was removed, or if its secret has changed. */
+  /**
+   * Finds the account in the current file. Undefined if it was removed, or if its secret has changed.
+   * @throws GrpcError if the call has to end for another reason
+   */
   readonly current: () => Account | undefined;
   readonly tenants: Set<string>;
   hasWritten: boolean;
@@ -15,21 +18,36 @@ interface Grant {
 const grants = new WeakMap<Account, Grant>();
 
 /** Creates the account of one call from an entry of the authentication file. `find` looks the entry up, now and later. */
-export function grant(find: () => Pick<Account, 'name' | 'tenants' | 'write'> | undefined): Account | undefined {
+export function grant(find: () => Entry | undefined): Account | undefined {
   const entry = find();
   if (!entry) return undefined;
-  const account = { name: entry.name, tenants: entry.tenants, write: entry.write };
+  const { name, expiresMs } = entry;
+  const account = { name, ...permissionsOf(entry), ...(expiresMs !== undefined && { expiresMs }) };
   grants.set(account, { current: find, tenants: new Set(), hasWritten: false });
   return account;
 }
+
+type Entry = Pick<Account, 'name' | 'tenants' | 'write' | 'writeTenants' | 'expiresMs'>;
+
+const permissionsOf = ({ tenants, write, writeTenants }: Entry) => ({ tenants, write, writeTenants });
+
+/** A call that writes can use only the tenants that its account may change. */
+const forWriting = (entry: Entry): Entry =>
+  entry.writeTenants ? { name: entry.name, tenants: entry.writeTenants, write: true } : entry;
 
 export function noteTenant(account: Account, tenant: string): void {
   grants.get(account)?.tenants.add(tenant);
 }
 
+/** The tenants that the call has named so far. */
+export const notedTenants = (account: Account): string[] => [...(grants.get(account)?.tenants ?? [])];
+
+/** From here on, the call's account has only the tenants that it may change. */
 export function noteWrite(account: Account): void {
   const granted = grants.get(account);
-  if (granted) granted.hasWritten = true;
+  if (!granted) return;
+  granted.hasWritten = true;
+  Object.assign(account, permissionsOf(forWriting(account)));
 }
 
 /** A call that can be ended while it is open: gRPC's `ServerCall`, Flight's `CallContext`, or `openRequest`. */
@@ -58,7 +76,8 @@ function renew(account: Account, { current, tenants, hasWritten }: Grant): void 
   const lost = used.find((tenant) => !mayName(now, tenant));
   if (lost !== undefined)
     throw new GrpcError(Status.PERMISSION_DENIED, `the account "${account.name}" has lost the tenant "${lost}"`);
-  if (account.write && !now.write && (hasWritten || usesAll))
+  const written = hasWritten || account.write ? used : (account.writeTenants ?? []);
+  if ((hasWritten || usesAll) && !written.every((tenant) => mayWrite(now, tenant)))
     throw new GrpcError(Status.PERMISSION_DENIED, `the account "${account.name}" has lost permission to write`);
-  Object.assign(account, { tenants: now.tenants, write: now.write });
+  Object.assign(account, permissionsOf(hasWritten ? forWriting(now) : now));
 }

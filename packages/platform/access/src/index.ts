@@ -9,7 +9,7 @@ export {
   openAccess,
   openRequest,
 } from './access.ts';
-export { type Account, accountOf, isOperator, mayName, theCluster } from './account.ts';
+export { type Account, accountOf, isOperator, mayName, mayWrite, theCluster } from './account.ts';
 export type { OpenCall } from './grant.ts';
 export { requireClusterKey } from './require-cluster-key.ts';
 export { checkTenant, checkWrite, defaultTenant, isTenant, tenantInHeader, tenantOf, tenantsOf } from './tenant.ts';

@@ -1,7 +1,7 @@
 import { GrpcError, type Metadata, Status } from '@signaldb/grpc';
 import { tenantHeader, tenantPattern } from '@signaldb/protocol';
 import { type Account, mayName } from './account.ts';
-import { noteTenant, noteWrite } from './grant.ts';
+import { notedTenants, noteTenant, noteWrite } from './grant.ts';
 
 /** The tenant of requests that name none, if the account allows it. */
 export const defaultTenant = 'default';
@@ -29,15 +29,20 @@ export function checkTenant(account: Account, tenant: string): void {
   throw new GrpcError(Status.PERMISSION_DENIED, `"${account.name}" may not use the tenant "${tenant}"`);
 }
 
-/** @throws PERMISSION_DENIED if the account may only read */
+/**
+ * Call it before or after `checkTenant`. If the account may change only some of its tenants, it keeps only those.
+ * @throws PERMISSION_DENIED if the account may only read
+ */
 export function checkWrite(account: Account): void {
-  if (account.write) {
+  const { write, writeTenants } = account;
+  const readOnly = writeTenants && notedTenants(account).find((tenant) => !writeTenants.includes(tenant));
+  if (write || (writeTenants && !readOnly)) {
     noteWrite(account);
     return;
   }
   throw new GrpcError(
     Status.PERMISSION_DENIED,
-    `the account "${account.name}" can only read; set "write: true" for it in the authentication file`,
+    `the account "${account.name}" can only read${readOnly ? ` the tenant "${readOnly}"` : ''}; set "write: true" for it in the authentication file`,
   );
 }
 

@@ -1,4 +1,4 @@
-import { type Account, mayName } from '@signaldb/access';
+import { type Account, mayName, mayWrite } from '@signaldb/access';
 import { type Catalog, CatalogError } from '@signaldb/iceberg';
 
 /**
@@ -13,7 +13,7 @@ export function catalogOf(catalog: Catalog, account: Account): Catalog {
   };
   const changing = (namespace: string): string => {
     own(namespace);
-    if (account.write) return namespace;
+    if (mayWrite(account, namespace)) return namespace;
     throw new CatalogError('ForbiddenException', `"${account.name}" may only read`);
   };
   return {

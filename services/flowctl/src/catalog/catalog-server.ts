@@ -1,5 +1,5 @@
 import { finished } from 'node:stream';
-import { type Access, type Account, admitRequest, challenge, theCluster } from '@signaldb/access';
+import { type Access, type Account, admitRequest, challenge, mayWrite, theCluster } from '@signaldb/access';
 import type { RequestMetrics } from '@signaldb/cluster';
 import { createGrpcServer, GrpcError, RequestMemory, readBody, Status, youngGarbageCollector } from '@signaldb/grpc';
 import { type Catalog, createScanPlanner } from '@signaldb/iceberg';
@@ -46,7 +46,10 @@ export async function createCatalogServer(options: CatalogServerOptions): Promis
     // The routes for the whole catalog are created once. Those for a single account are cheap to create.
     return account.tenants === '*' && account.write
       ? everything
-      : createRestCatalogRoutes(catalogOf(guarded, account), { ...services, canWrite: account.write });
+      : createRestCatalogRoutes(catalogOf(guarded, account), {
+          ...services,
+          canWrite: (namespace) => mayWrite(account, namespace),
+        });
   };
   const forClients = hideFolders(localFolders(store), (answer) => logger.warn({ answer }, 'a catalog request failed'));
   const answerError = (error: { statusCode?: number; message: string }, _request: unknown, reply: FastifyReply) => {
@@ -151,14 +154,18 @@ function refuseBody(error: unknown): never {
   throw Object.assign(new Error(error.details, { cause: error }), { statusCode: bodyStatus[error.code] ?? 400 });
 }
 
+const rejections: Readonly<Record<number, readonly [number, string]>> = {
+  [Status.UNAUTHENTICATED]: [401, 'NotAuthorizedException'],
+  [Status.PERMISSION_DENIED]: [403, 'ForbiddenException'],
+};
+
 /** Returns the account of a request. Undefined if the request was refused, which is then already answered. */
 async function admitted(access: Access, reply: FastifyReply): Promise<Account | undefined> {
   try {
     return await admitRequest(access, reply.raw);
   } catch (error) {
     if (!(error instanceof GrpcError)) throw error;
-    const code = error.code === Status.UNAUTHENTICATED ? 401 : 503;
-    const type = code === 401 ? 'NotAuthorizedException' : 'ServiceUnavailableException';
+    const [code, type] = rejections[error.code] ?? [503, 'ServiceUnavailableException'];
     if (code === 401) reply.header('www-authenticate', challenge);
     reply.code(code).send({ error: { message: error.details, type, code } });
     return undefined;

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { type Access, challenge, credentialHeaders } from '@signaldb/access';
-import { GrpcError, type Metadata } from '@signaldb/grpc';
+import { GrpcError, type Metadata, Status } from '@signaldb/grpc';
 import type { FastifyInstance } from 'fastify';
 
 export const tokenPath = '/v1/oauth/tokens';
@@ -34,6 +34,7 @@ export function addTokenEndpoint(server: FastifyInstance, access: Access): void 
       });
     } catch (error) {
       if (!(error instanceof GrpcError)) throw error;
+      if (error.code === Status.UNAVAILABLE) return refuse(503, 'temporarily_unavailable', error.details);
       reply.header('www-authenticate', challenge);
       const isClient = access.required && !isRenewal;
       return refuse(isClient ? 401 : 400, isClient ? 'invalid_client' : 'invalid_request', error.details);

@@ -23,12 +23,13 @@ export function admitMembers(access: Access): Members {
       const account = await access.admit(call.metadata, call.peerCertificate, call).catch((error: GrpcError) => {
         throw new GrpcError(error.code, `${error.details}. ${advice}`, error.metadata);
       });
+      // This comes first, because it leaves the account only the tenants that it may change.
+      checkWrite(account);
       if (account.tenants !== '*')
         throw new GrpcError(
           Status.PERMISSION_DENIED,
           `"${account.name}" may not use the control plane: its tenants have to be "*"`,
         );
-      checkWrite(account);
     },
     keyToHandOut: () => (access.required || clusterKey.configured ? undefined : clusterKey.secret),
   };

@@ -9,14 +9,18 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { AdminOptions } from '../flight/admin-actions.ts';
 import { tables } from '../flight/querier-sql.ts';
 import { accountOf, clientGone, singleTenant } from '../http/request.ts';
+import { addOidcApi } from './oidc-api.ts';
 
 export interface ConsoleApiOptions extends AdminOptions {
   readonly access: Access;
 }
 
 const writerTimeoutMs = 60_000;
+/** The second is for a user of the OpenID provider who has lost all tenants. */
+const signedOutCodes: readonly number[] = [Status.UNAUTHENTICATED, Status.PERMISSION_DENIED];
 
 export function addConsoleApi(app: FastifyInstance, options: ConsoleApiOptions): void {
+  addOidcApi(app, options.access);
   void app.register(async (api) => {
     // Signing in has no body, whatever type a client gives it.
     api.removeAllContentTypeParsers();
@@ -31,10 +35,11 @@ function addSession(api: FastifyInstance, { access, version }: ConsoleApiOptions
   // Having no account isn't an error here: it is how a page learns that it has to ask for credentials.
   api.get('/api/session', async (_, reply) => {
     const account = await admitRequest(access, reply.raw).catch((error) => {
-      if (error instanceof GrpcError && error.code === Status.UNAUTHENTICATED) return undefined;
+      if (error instanceof GrpcError && signedOutCodes.includes(error.code)) return undefined;
       throw error;
     });
-    return { version, authentication: access.required, account: account ? accountJson(account) : null };
+    const oidc = access.signIn() !== undefined;
+    return { version, authentication: access.required, oidc, account: account ? accountJson(account) : null };
   });
 
   api.post('/api/session', async (request, reply) => {
@@ -55,6 +60,7 @@ const accountJson = (account: Account) => ({
   name: account.name,
   tenants: account.tenants,
   write: account.write,
+  writeTenants: account.writeTenants,
   operator: isOperator(account),
 });
 

@@ -7,8 +7,8 @@ import type { TenantBackend } from './writes.ts';
 
 /** What the Flight service of one tenant works with. */
 export interface TenantFlights extends TenantBackend {
-  /** Seals tickets for queriers, with their lifetime. */
-  readonly seal: () => TicketSeal;
+  /** Seals tickets for queriers, with the lifetime that they have for this caller. */
+  readonly seal: (context: CallContext) => TicketSeal;
   /** Whether clients may connect to queriers directly. */
   readonly directEndpoints: boolean;
 }

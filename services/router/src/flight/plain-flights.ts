@@ -27,9 +27,9 @@ const queryId = () => randomBytes(12).toString('hex');
 /** The flights of one tenant. */
 export function plainFlights(flights: TenantFlights): Partial<FlightService> {
   const { tenant, source, seal } = flights;
-  const wholeTable = (name: string, announcement: string | undefined): FlightEndpoint => {
+  const wholeTable = (name: string, announcement: string | undefined, context: CallContext): FlightEndpoint => {
     const ticket = sqlTicket(tenant, { sql: tableQuery(name), id: queryId(), ...(announcement && { announcement }) });
-    return sealedEndpoint(ticket, seal());
+    return sealedEndpoint(ticket, seal(context));
   };
   /** The metadata of a table. Undefined if it doesn't exist. */
   const tableOf = async (name: string, context: CallContext) =>
@@ -42,7 +42,7 @@ export function plainFlights(flights: TenantFlights): Partial<FlightService> {
     const whole = async (): Promise<QueryPlan> => {
       // The columns come from a description of the query, because rows that arrived a moment ago may have added some.
       const { schema, ...described } = await queryOf(sql, context);
-      return { schema, endpoints: [sealedEndpoint(sqlTicket(tenant, { sql, id, ...described }), seal())] };
+      return { schema, endpoints: [sealedEndpoint(sqlTicket(tenant, { sql, id, ...described }), seal(context))] };
     };
     const [table, found] = await Promise.all([
       name === undefined ? undefined : tableOf(name, context),
@@ -77,7 +77,7 @@ export function plainFlights(flights: TenantFlights): Partial<FlightService> {
         yield {
           schema: announcedSchema(name, rowSchema(columns)),
           descriptor: { path: [name] },
-          endpoints: [wholeTable(name, announcement)],
+          endpoints: [wholeTable(name, announcement, context)],
           totalRecords: rows,
           totalBytes: bytes,
           ordered: true,
@@ -85,7 +85,7 @@ export function plainFlights(flights: TenantFlights): Partial<FlightService> {
       }
     },
     async *doGet(bytes, context) {
-      const ticket = openTicket(bytes, seal(), context);
+      const ticket = openTicket(bytes, seal(context), context);
       const rows = await rowsOf(source, ticket, fetchOptions(context));
       const schema = announcedSchema('sql' in ticket ? wholeTableOf(ticket.sql) : undefined, rows.schema);
       yield { schema };

@@ -78,7 +78,11 @@ function tenantService(tenant: string, cookies: SessionCookies, options: PublicF
   const { clusterKey } = access;
   const sealOf = (purpose: string, lifetimeMs: number) =>
     tenantSeal(tenant, () => createHmacSeal({ key: clusterKey.derive(purpose), lifetimeMs, nowMs: clusterKey.now }));
-  const seal = () => querierSeal(clusterKey, config.ticketLifetimeMs);
+  // Queriers accept a ticket without other credentials, so it must not outlive the caller's token.
+  const seal = (context: CallContext) => {
+    const { expiresMs = Number.POSITIVE_INFINITY } = accountOf(context);
+    return querierSeal(clusterKey, Math.min(config.ticketLifetimeMs, expiresMs - clusterKey.now()));
+  };
   const flights = { tenant, source, acceptorFor, seal, directEndpoints: config.directEndpoints };
   return createFlightSqlService(sqlHandlers(flights, cookies), {
     server: { name: 'SignalDB', version },

@@ -15,8 +15,9 @@ const unplanned: ReadonlySet<number> = new Set([Status.INVALID_ARGUMENT, Status.
 export async function splitQuery(
   { tenant, source, seal, directEndpoints }: TenantFlights,
   { sql, parameters, id }: SqlStatement,
-  { signal }: CallContext,
+  context: CallContext,
 ): Promise<QueryPlan | undefined> {
+  const { signal } = context;
   const queriers = source.queriers();
   if (queriers.length < 2 || parameters) return undefined;
   const request = { tenant, sql, sharesMax: queriers.length };
@@ -31,7 +32,7 @@ export async function splitQuery(
   const endpoints = shares.map((share, i) => {
     const location = clientLocation(queriers[i % queriers.length]!.location);
     const locations = directEndpoints && location ? [location, REUSE_CONNECTION_LOCATION] : [];
-    return sealedEndpoint({ ...share, queryId: id }, seal(), locations);
+    return sealedEndpoint({ ...share, queryId: id }, seal(context), locations);
   });
   return { ...totals, schema: schemaOfText(schema), endpoints, ordered: false };
 }

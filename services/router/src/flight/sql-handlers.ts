@@ -29,7 +29,7 @@ export function sqlHandlers(flights: TenantFlights, cookies: SessionCookies): Fl
     async cancel({ id, tickets }, context) {
       const queries = new Map(id === undefined ? [] : [[`${tenant}/${id}`, { tenant, queryId: id }]]);
       for (const bytes of tickets) {
-        const ticket = openTicket(bytes, seal(), context);
+        const ticket = openTicket(bytes, seal(context), context);
         if (!('queryId' in ticket) || ticket.queryId === undefined) continue;
         queries.set(`${ticket.tenant}/${ticket.queryId}`, { tenant: ticket.tenant, queryId: ticket.queryId });
       }
@@ -38,7 +38,7 @@ export function sqlHandlers(flights: TenantFlights, cookies: SessionCookies): Fl
       return told.every(Boolean) ? 'CANCELLED' : 'CANCELLING';
     },
     async renew(endpoint, context) {
-      const ours = seal();
+      const ours = seal(context);
       const ticket = openTicket(endpoint.ticket, ours, context);
       return { ...endpoint, ...sealedEndpoint(ticket, ours, endpoint.locations) };
     },

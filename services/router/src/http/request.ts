@@ -11,6 +11,7 @@ const openAddresses: readonly (string | undefined)[] = [
   '/',
   '/console/:name',
   '/api/session',
+  '/api/session/oidc/:step',
   '/ready',
   '/health',
   '/prometheus/health',

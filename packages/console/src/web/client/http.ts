@@ -1,19 +1,23 @@
+import { endOidcSession, finishOidcSignIn, forgetTokens, hasOidcSession, renewOidcSession, tokenKey } from './oidc.ts';
 import { type Params, param, searchOf } from './view.ts';
 
 export interface Session {
   readonly version: string;
   /** Whether the server asks for credentials. */
   readonly authentication: boolean;
+  /** Whether users can sign in at an OpenID provider. */
+  readonly oidc: boolean;
   readonly account: {
     readonly name: string;
     readonly tenants: readonly string[] | '*';
     readonly write: boolean;
+    /** Without `write`: the tenants that the account may change nevertheless. */
+    readonly writeTenants?: readonly string[];
     readonly operator: boolean;
   } | null;
 }
 
-const tokenKey = 'signaldb.token';
-const storedToken = () => sessionStorage.getItem(tokenKey) ?? localStorage.getItem(tokenKey);
+export const storedToken = (): string | null => sessionStorage.getItem(tokenKey) ?? localStorage.getItem(tokenKey);
 
 export let session: Session | undefined;
 
@@ -21,6 +25,10 @@ export function tenant(): string {
   const tenants = session?.account?.tenants ?? '*';
   return param('tenant') || (tenants === '*' || tenants.includes('default') ? 'default' : (tenants[0] ?? 'default'));
 }
+
+/** Whether the user may change the current tenant. */
+export const mayWrite = (): boolean =>
+  !!(session?.account?.write || session?.account?.writeTenants?.includes(tenant()));
 
 interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
@@ -33,6 +41,7 @@ interface RequestOptions {
 /** Calls an API with the user's token and tenant. Rejects with the server's message. */
 export async function request(path: string, params: Params, options: RequestOptions = {}): Promise<Response> {
   const { signal = null, body = null } = options;
+  await renewOidcSession();
   const token = storedToken();
   const headers = {
     'x-requested-with': 'console',
@@ -45,7 +54,7 @@ export async function request(path: string, params: Params, options: RequestOpti
     throw signal?.aborted ? error : new Error('SignalDB does not answer. Check that it is running, and try again.');
   });
   if (response.ok) return response;
-  if (response.status === 401 && session?.account) signOut();
+  if (response.status === 401 && session?.account) showSignIn();
   throw new Error(await messageOf(response));
 }
 
@@ -66,8 +75,9 @@ export const getJson = async <T>(path: string, params: Params, signal?: AbortSig
   (await request(path, params, { signal })).json();
 
 export async function loadSession(signal: AbortSignal): Promise<Session> {
+  await finishOidcSignIn();
   session = await getJson<Session>('api/session', {}, signal);
-  if (session.account && localStorage.getItem(tokenKey)) renewToken();
+  if (session.account && localStorage.getItem(tokenKey) && !hasOidcSession()) renewToken();
   return session;
 }
 
@@ -77,10 +87,12 @@ const base64 = (text: string) => btoa(String.fromCharCode(...new TextEncoder().e
 async function takeToken(headers: Record<string, string>): Promise<void> {
   const response = await request('api/session', {}, { body: '', headers });
   const { token, expiresInSeconds } = (await response.json()) as { token: string; expiresInSeconds: number | null };
+  // A renewal must not replace the token of a sign-in at the provider in another tab.
+  if (!headers.authorization && hasOidcSession()) return;
   // A token that was revoked must not hide the new one.
-  sessionStorage.removeItem(tokenKey);
+  forgetTokens();
   (expiresInSeconds === null ? sessionStorage : localStorage).setItem(tokenKey, token);
-  if (expiresInSeconds !== null) setTimeout(renewToken, Math.min(expiresInSeconds * 500, 3_600_000));
+  if (expiresInSeconds !== null) setTimeout(renewToken, Math.min(Math.max(expiresInSeconds, 2) * 500, 3_600_000));
 }
 
 /** A failure leaves the present token, which is valid for a while yet. */
@@ -93,7 +105,12 @@ export async function signIn(name: string, secret: string): Promise<void> {
 }
 
 export function signOut(): void {
-  for (const storage of [sessionStorage, localStorage]) storage.removeItem(tokenKey);
+  endOidcSession();
+  showSignIn();
+}
+
+function showSignIn(): void {
+  forgetTokens();
   location.reload();
 }
 

@@ -18,7 +18,7 @@ import { Button, Select } from '../ui/controls.tsx';
 import { Icon, type IconName } from '../ui/icon.tsx';
 import { Empty, Failure, Loaded, Notice } from '../ui/states.tsx';
 import { RangePicker } from './range-picker.tsx';
-import { SignIn } from './sign-in.tsx';
+import { CopyToken, SignIn } from './sign-in.tsx';
 
 interface Page {
   readonly path: string;
@@ -97,6 +97,7 @@ function Shell({ session }: { session: Session }) {
         ))}
         <div class="account">
           <span class="clip">{session.authentication ? session.account?.name : `v${session.version}`}</span>
+          <CopyToken />
           {session.authentication && <Button kind="quiet" icon="exit" label="Sign out" onClick={signOut} />}
           <Button kind="quiet" icon="theme" label="Switch the theme" onClick={switchTheme} />
         </div>

@@ -9,7 +9,7 @@ export interface TableKeys {
   /** Says where the object store is. */
   readonly signer: RequestSigner;
   /** Whether the client may change tables. */
-  readonly canWrite: boolean;
+  readonly canWrite: boolean | ((namespace: string) => boolean);
 }
 
 /** The route by which clients renew their keys. */
@@ -43,7 +43,8 @@ async function credentialFor(
   table: string,
   location: string,
 ): Promise<StorageCredential> {
-  const keys = await issueKeys(location, delegatedPrefix(namespace), { write: canWrite }).catch((error) => {
+  const write = typeof canWrite === 'boolean' ? canWrite : canWrite(namespace);
+  const keys = await issueKeys(location, delegatedPrefix(namespace), { write }).catch((error) => {
     throw asSignerError(error);
   });
   const path = `v1/namespaces/${encodeURIComponent(namespace)}/tables/${encodeURIComponent(table)}/credentials`;

@@ -155,8 +155,8 @@ const routes: Readonly<Record<string, Route>> = {
 export interface RestCatalogServices {
   readonly planner?: ScanPlanner;
   readonly signer?: RequestSigner | undefined;
-  /** Whether clients get keys with which they can change files. Default false. */
-  readonly canWrite?: boolean;
+  /** Whether clients get keys with which they can change files, in all namespaces or in some. Default false. */
+  readonly canWrite?: TableKeys['canWrite'];
 }
 
 /** Serves the Iceberg REST protocol for a catalog, with any HTTP server. Never rejects; errors are returned as answers. */

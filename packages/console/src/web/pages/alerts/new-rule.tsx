@@ -1,6 +1,6 @@
 // "Alert on this": the draft is in the URL, and only the button Save changes anything.
 import { useMemo, useState } from 'preact/hooks';
-import { session } from '../../client/http.ts';
+import { mayWrite } from '../../client/http.ts';
 import { logSeries } from '../../client/loki.ts';
 import { metricSeries } from '../../client/prometheus.ts';
 import { addRule, consoleNamespace, previewRule } from '../../client/rules.ts';
@@ -173,11 +173,10 @@ function Saving({ draft, problem }: { draft: RuleDraft; problem: string | undefi
   const [severity, setSeverity] = useState('');
   const [failure, setFailure] = useState('');
   const named = { ...draft, name: name.trim(), summary: summary.trim(), severity };
-  const mayWrite = session?.account?.write;
   const save = () => {
     const missing = problem ?? (named.name ? undefined : 'Give the rule a name');
     setFailure(missing ? `${missing}.` : '');
-    if (missing || !mayWrite) return;
+    if (missing || !mayWrite()) return;
     const place = { namespace: consoleNamespace, group: named.name, name: named.name, source: 'signaldb' };
     addRule(named).then(
       () => go(linkTo('alerts/rule', place)),
@@ -188,7 +187,7 @@ function Saving({ draft, problem }: { draft: RuleDraft; problem: string | undefi
   return (
     <Panel
       title="Save"
-      note={!mayWrite && 'Saving needs permission to write. You can copy the rule for someone who has it'}
+      note={!mayWrite() && 'Saving needs permission to write. You can copy the rule for someone who has it'}
       actions={!problem && <CopyButton text={file} label="Copy as a rule file" />}
     >
       {failure && <Notice tone="bad">{failure}</Notice>}
@@ -196,7 +195,7 @@ function Saving({ draft, problem }: { draft: RuleDraft; problem: string | undefi
         <TextInput label="Name" hint="Name, such as PaymentsFail" value={name} onInput={setName} />
         <TextInput label="Summary" hint={`Summary: ${defaultSummary}`} value={summary} onInput={setSummary} />
         <Select label="Severity" value={severity} options={severities} onChange={setSeverity} />
-        {mayWrite && (
+        {mayWrite() && (
           <Button kind="primary" icon="bell">
             Save
           </Button>

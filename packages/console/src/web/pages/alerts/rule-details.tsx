@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { session } from '../../client/http.ts';
+import { mayWrite } from '../../client/http.ts';
 import { metricSeries } from '../../client/prometheus.ts';
 import {
   type Alert,
@@ -80,7 +80,7 @@ function Definition({ rule }: { rule: Rule }) {
       <a class="button" href={linkTo(pages[language], { q: query })}>
         Open the query
       </a>
-      {session?.account?.write && isDeletable(rule) && <Button onClick={() => setIsAsking(true)}>Delete</Button>}
+      {mayWrite() && isDeletable(rule) && <Button onClick={() => setIsAsking(true)}>Delete</Button>}
     </>
   );
   return (

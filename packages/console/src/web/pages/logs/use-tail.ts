@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { openSocket, tenant } from '../../client/http.ts';
+import { openSocket, storedToken, tenant } from '../../client/http.ts';
 import { type LogLine, linesOf } from '../../client/loki.ts';
 
 const linesMax = 2000;
@@ -8,7 +8,9 @@ const drawEveryMs = 250;
 /** The newest lines of a query as they arrive, and why the tail has ended if it has. `attempt` opens it again. */
 export function useTail(query: string, attempt: number): { lines: readonly LogLine[]; problem?: string } {
   const [tail, setTail] = useState<ReturnType<typeof useTail>>({ lines: [] });
+  const [renewals, setRenewals] = useState(0);
   useEffect(() => {
+    const token = storedToken();
     let lines: LogLine[] = [];
     setTail({ lines });
     const socket = openSocket('loki/api/v1/tail', { query, limit: 100 });
@@ -23,7 +25,9 @@ export function useTail(query: string, attempt: number): { lines: readonly LogLi
     socket.onopen = () => {
       cause = 'the connection was closed';
     };
-    socket.onclose = ({ reason }) => setTail({ lines, problem: reason || cause });
+    // A tail ends when its token expires. By then, the console may have a new one.
+    socket.onclose = ({ reason }) =>
+      token === storedToken() ? setTail({ lines, problem: reason || cause }) : setRenewals(renewals + 1);
     return () => {
       clearInterval(timer);
       socket.onclose = null;
@@ -31,6 +35,6 @@ export function useTail(query: string, attempt: number): { lines: readonly LogLi
       if (socket.readyState === socket.CONNECTING) socket.onopen = () => socket.close();
       else socket.close();
     };
-  }, [query, attempt, tenant()]);
+  }, [query, attempt, renewals, tenant()]);
   return tail;
 }

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { getPipelines, type Pipeline, type PipelineStep } from '../../client/cluster.ts';
-import { request, session } from '../../client/http.ts';
+import { mayWrite, request } from '../../client/http.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { linkTo } from '../../client/view.ts';
 import { formatNumber, formatRate, formatSeconds } from '../../model/format.ts';
@@ -77,7 +77,7 @@ function PipelinePanel({ pipeline, onChange }: { pipeline: Pipeline; onChange():
   const actions = (
     <>
       <Badge tone={tones[state]}>{state}</Badge>
-      {session?.account?.write && state !== 'completed' && (
+      {mayWrite() && state !== 'completed' && (
         <Button icon={verb === 'pause' ? 'pause' : 'play'} onClick={send}>
           {verb === 'pause' ? 'Pause' : 'Resume'}
         </Button>

@@ -1,0 +1,43 @@
+// The console's sign-in at an OpenID provider: docs/oidc.md. Codes and tokens travel in bodies, which no proxy logs.
+
+import type { Access } from '@signaldb/access';
+import { GrpcError, Status } from '@signaldb/grpc';
+import type { FastifyInstance } from 'fastify';
+
+interface Route {
+  Params: { step: string };
+  Body: Record<string, unknown> | null | undefined;
+}
+
+const invalid = (problem: string) => new GrpcError(Status.INVALID_ARGUMENT, problem);
+
+export function addOidcApi(app: FastifyInstance, access: Access): void {
+  app.post<Route>('/api/session/oidc/:step', { bodyLimit: 64 << 10 }, async ({ params, body }, reply) => {
+    reply.header('cache-control', 'no-store');
+    const signIn = access.signIn();
+    if (!signIn) throw invalid('there is no OpenID provider: set oidc.clientId in the authentication file');
+    const field = (name: string): string => {
+      const value = body?.[name];
+      if (typeof value === 'string') return value;
+      throw invalid(`the body must be JSON with the string "${name}"`);
+    };
+    const sessionJson = ({ expires, ...session }: { expires: Date }) => ({
+      ...session,
+      expiresInSeconds: Math.floor((expires.getTime() - access.clusterKey.now()) / 1000),
+    });
+    switch (params.step) {
+      case 'start':
+        if (!URL.canParse(field('redirectUri'))) throw invalid('redirectUri must be the URL of the console');
+        return signIn.start(field('redirectUri'), body?.asksAgain === true);
+      case 'finish':
+        return sessionJson(await signIn.finish(field('flow'), field('query')));
+      case 'refresh':
+        return sessionJson(await signIn.refresh(field('refresh')));
+      case 'end':
+        await signIn.end(field('refresh'));
+        return {};
+      default:
+        return reply.callNotFound();
+    }
+  });
+}
