@@ -79,6 +79,14 @@ auth:
   # Secret with the keys `auth.yaml` (docs/authentication.md), `cluster-key` (32 characters or more) and `token` (for `helm test`).
   # Without it, the chart generates one with the accounts `admin` and `grafana` (read-only), and keeps it over upgrades.
   existingSecret: ""
+  # Single sign-on with OpenID Connect: docs/operations/secure.md and docs/oidc.md.
+  oidc:
+    issuer: "" # https://id.example.org/realms/company
+    clientId: "" # the console's client
+    existingSecret: "" # Secret with the key `client-secret`; a public client needs none
+    audience: [] # default: clientId
+    scopes: [] # default: profile, email
+    mappings: [] # [{ claims: { groups: shop-developers }, tenants: [shop], write: true }]
 
 # Encrypts every port except metrics. Writer, querier and control plane then accept only clients with a certificate of this authority.
 tls:

@@ -30,6 +30,19 @@
 {{- if and (not .Values.tls.enabled) (or .Values.tls.existingSecret .Values.tls.certManager.enabled) }}
 {{- fail "a certificate is configured, but tls.enabled is false: set tls.enabled=true" }}
 {{- end }}
+{{- with .Values.auth.oidc }}
+{{- if and (or .issuer .existingSecret) (not $.Values.auth.enabled) }}
+{{- fail "auth.oidc is configured, but auth.enabled is false: set auth.enabled=true" }}
+{{- else if $.Values.auth.existingSecret }}
+{{- if or .issuer .clientId .mappings }}
+{{- fail "the chart can't change the file in auth.existingSecret: write the section oidc into its auth.yaml" }}
+{{- end }}
+{{- else if or .issuer .clientId .mappings .existingSecret }}
+{{- if not (and .issuer .mappings (or .clientId (and .audience (not .existingSecret)))) }}
+{{- fail "auth.oidc needs issuer, mappings and clientId. Without the console's sign-in, audience can replace clientId" }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- range $name := keys (.Values.config | default dict) | sortAlpha }}
 {{- if contains "." $name }}
 {{- fail (printf "config has the name %q: write settings below their sections, for example { writer: { commitIntervalMs: 10000 } }" $name) }}

@@ -16,10 +16,20 @@ readOnlyRootFilesystem: true
 capabilities: { drop: [ALL] }
 {{- end }}
 
+{{/* { root, component }: the Secret of the console's OpenID client, if this component needs it. */}}
+{{- define "signaldb.oidcSecret" -}}
+{{- if has .component (list "router" "single") }}
+{{- dig "oidc" "existingSecret" "" .root.Values.auth }}
+{{- end }}
+{{- end }}
+
 {{- define "signaldb.mounts" -}}
 - { name: config, mountPath: /etc/signaldb/config, readOnly: true }
 {{- if .root.Values.auth.enabled }}
 - { name: auth, mountPath: /etc/signaldb/auth, readOnly: true }
+{{- end }}
+{{- if include "signaldb.oidcSecret" . }}
+- { name: oidc, mountPath: /etc/signaldb/oidc, readOnly: true }
 {{- end }}
 {{- if .root.Values.tls.enabled }}
 - { name: tls, mountPath: /etc/signaldb/tls, readOnly: true }
@@ -126,6 +136,10 @@ spec:
     {{- if $root.Values.auth.enabled }}
     - name: auth
       secret: { secretName: {{ include "signaldb.authSecret" $root }}, defaultMode: 0440 }
+    {{- end }}
+    {{- with include "signaldb.oidcSecret" . }}
+    - name: oidc
+      secret: { secretName: {{ . }}, defaultMode: 0440 }
     {{- end }}
     {{- if $root.Values.tls.enabled }}
     - name: tls

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
+import { parseAccessFile } from '../../../packages/platform/access/src/access-file.ts';
 import type { Manifest } from './manifest.ts';
 
 interface User {
@@ -23,5 +24,23 @@ export function grafanaAccountFaults(manifests: readonly Manifest[]): string[] {
     if (!user || user.write) return [`Grafana's account ${name} is missing or can write`];
     const hasOwnPassword = user.password === secret['grafana-password'] && user.password !== secret.token;
     return hasOwnPassword ? [] : [`Grafana's account ${name} has no password of its own`];
+  });
+}
+
+/** The generated file must be valid. With a provider, exactly the pods that serve the console have the client's secret. */
+export function oidcFaults(manifests: readonly Manifest[]): string[] {
+  const file = manifests.find(({ stringData }) => stringData?.['auth.yaml'])?.stringData?.['auth.yaml'];
+  const secretFile = file && parseAccessFile(file, 'auth.yaml').oidc?.clientSecretFile;
+  if (!secretFile) return [];
+  return manifests.flatMap(({ kind, metadata, spec }) => {
+    if (kind === 'NetworkPolicy' && spec.policyTypes.includes('Egress'))
+      return [`${metadata.name} may keep pods from reaching the OpenID provider`];
+    const container = spec?.template?.spec.containers[0];
+    if (!container) return [];
+    const hasSecret = container.volumeMounts.some(({ mountPath }: { mountPath: string }) =>
+      secretFile.startsWith(`${mountPath}/`),
+    );
+    const needsSecret = ['router', 'single'].includes(container.name);
+    return hasSecret === needsSecret ? [] : [`${metadata.name} ${hasSecret ? 'has' : 'lacks'} the client's secret`];
   });
 }

@@ -70,6 +70,18 @@ export const combinations: readonly ChartValues[] = choices.reduce<ChartValues[]
 /** The chart's own files with values, used as in the documentation, and values that the combinations lack. */
 export const valueFiles: readonly ChartValues[] = [
   { name: 'minio', set: ['minio.enabled=true'] },
+  ...['mode=single', 'seaweedfs.enabled=true'].map((mode, i) => ({
+    name: `oidc-${i}`,
+    set: [
+      mode,
+      ...['issuer=https://id.example.org', 'clientId=signaldb', 'existingSecret=oidc'].map(
+        (value) => `auth.oidc.${value}`,
+      ),
+      ...['claims.realm_access\\.roles=admin', 'tenants=*', 'write=true'].map(
+        (value) => `auth.oidc.mappings[0].${value}`,
+      ),
+    ],
+  })),
   { name: 'no-pipelines', set: ['seaweedfs.enabled=true', 'pipelines.enabled=false'] },
   ...['mode=single', 'seaweedfs.enabled=true'].map((mode, i) => ({
     name: `workloads-${i}`,
@@ -117,6 +129,9 @@ export const refused: readonly (readonly [set: readonly string[], sentence: stri
   [['mode=single', 'rules.alertmanagers={http://a}', 'rules.alertmanagersSecret=a'], 'put all URLs into the Secret'],
   [['mode=single', 'config.rules.kubernetesNamespaces={a}'], 'use rules.prometheusRules'],
   [['mode=single', 'rules.files.shop=text'], 'does not match pattern'],
+  [['mode=single', 'auth.oidc.issuer=https://a'], 'needs issuer, mappings and clientId'],
+  [['mode=single', 'auth.oidc.issuer=https://a', 'auth.existingSecret=a'], 'write the section oidc into its auth.yaml'],
+  [['mode=single', 'auth.oidc.clientSecret=a'], "additional properties 'clientSecret' not allowed"],
   [['store.url=/data'], 'it has to begin with s3://'],
   [['minio.enabled=true', 'acceptor.replicsa=3'], "additional properties 'replicsa' not allowed"],
   [['minio.enabled=true', 'acceptor.replicas=many'], 'got string, want integer'],

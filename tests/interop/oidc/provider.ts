@@ -76,7 +76,7 @@ export async function startProvider(consoleUrl: string) {
     features: {
       devInteractions: { enabled: false },
       clientCredentials: { enabled: true },
-      revocation: { enabled: true },
+      revocation: { enabled: true, allowedPolicy: (_, client, token) => token.clientId === client.clientId },
       resourceIndicators: {
         defaultResource: () => 'urn:signaldb',
         useGrantedResource: () => true,

@@ -55,6 +55,16 @@ export const afterExpiry = {
   adbc: ['UNAUTHENTICATED', 'UNAUTHENTICATED', 'UNAUTHENTICATED'],
 };
 
+/** Creates the table that `streamsEndWith` writes to. */
+export async function createTable(ports: ClusterPorts, token: string): Promise<void> {
+  const response = await fetch(`http://127.0.0.1:${ports.routerHttp}/api/sql`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${token}`, 'x-scope-orgid': 'shop' },
+    body: 'CREATE TABLE numbers (n INTEGER)',
+  });
+  assert.equal(response.status, 200, await response.text());
+}
+
 /** Opens a tail and a Flight write, and waits until both have ended. Neither may end before the token expires. */
 export async function streamsEndWith(ports: ClusterPorts, token: string, expiresMs: number): Promise<void> {
   const headers = { authorization: `Bearer ${token}`, 'x-scope-orgid': 'shop' };
@@ -77,6 +87,7 @@ export async function streamsEndWith(ports: ClusterPorts, token: string, expires
       }
       await assert.rejects(Readable.from(client.doPut(endless(), { timeoutMs: 120_000 })).toArray(), {
         code: Status.UNAUTHENTICATED,
+        details: /has expired/,
       });
       assert.ok(Date.now() >= expiresMs, 'the write has ended before its token');
     } finally {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadConfig } from '@signaldb/runtime';
 import { signaldbConfig } from '../../../services/signaldb/src/config.ts';
-import { grafanaAccountFaults } from '../helm/account-checks.ts';
+import { grafanaAccountFaults, oidcFaults } from '../helm/account-checks.ts';
 import { combinations, refused, valueFiles } from '../helm/chart-values.ts';
 import { type Helm, installHelm } from '../helm/helm.ts';
 import type { Manifest } from '../helm/manifest.ts';
@@ -56,6 +56,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
         networkFaults,
         leakedSecrets,
         grafanaAccountFaults,
+        oidcFaults,
         (all: readonly Manifest[]) => configFaults(all, dir),
       ]
         .flatMap((check) => check(manifests))

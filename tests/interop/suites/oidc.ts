@@ -8,7 +8,7 @@ import { type ClusterPorts, startCluster } from '../../system/cluster.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { consoleSecret, startProvider, type TestProvider } from '../oidc/provider.ts';
 import { startProxy } from '../oidc/proxy.ts';
-import { afterExpiry, outcomesOf, sendLine, streamsEndWith, whileValid } from '../oidc/token-checks.ts';
+import { afterExpiry, createTable, outcomesOf, sendLine, streamsEndWith, whileValid } from '../oidc/token-checks.ts';
 import { pythonVenv, type Venv } from '../python-venv.ts';
 import type { SuiteContext } from '../suite.ts';
 
@@ -129,6 +129,7 @@ async function usesHerTokens({ provider, ports, python, tab }: Scene): Promise<v
   assert.ok(ofConsole.length < 1000, 'the token grows with groups that no mapping names');
   for (const token of [ofConsole, provider.accessToken])
     assert.deepEqual(await outcomesOf(ports, python, token), whileValid);
+  await createTable(ports, ofConsole);
 }
 
 async function signsOut({ provider, tab }: Scene): Promise<void> {
@@ -140,7 +141,7 @@ async function signsOut({ provider, tab }: Scene): Promise<void> {
 
 /** Two tabs share a refresh token that works only once. */
 async function outlastsHerToken({ provider, ports, python, tab }: Scene): Promise<void> {
-  provider.tokenSeconds = 12;
+  provider.tokenSeconds = 15;
   await signIn(tab);
   await tab.page.getByRole('button', { name: 'Sign out' }).waitFor();
   const [first, ofProvider] = [await tokenOf(tab), provider.accessToken];

@@ -19,4 +19,18 @@ stringData:
       - { name: grafana, password: {{ $grafanaPassword | quote }}, tenants: "*", write: false }
     tokens:
       - { name: admin, token: {{ $token | quote }}, tenants: "*", write: true }
+    {{- with .Values.auth.oidc }}
+    {{- if .issuer }}
+    {{- $oidc := dict }}
+    {{- range $key, $value := omit . "existingSecret" }}
+    {{- if $value }}
+    {{- $_ := set $oidc $key $value }}
+    {{- end }}
+    {{- end }}
+    {{- if .existingSecret }}
+    {{- $_ := set $oidc "clientSecretFile" "/etc/signaldb/oidc/client-secret" }}
+    {{- end }}
+    oidc: {{- toYaml $oidc | nindent 6 }}
+    {{- end }}
+    {{- end }}
 {{- end }}
