@@ -1109,6 +1109,9 @@ importers:
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../packages/grpc
+      '@signaldb/hash':
+        specifier: workspace:*
+        version: link:../../packages/platform/hash
       '@signaldb/http-writes':
         specifier: workspace:*
         version: link:../../packages/ingest/http-writes

@@ -191,3 +191,12 @@ export {
 } from './write/table-actions.ts';
 export { type WritePlan, writePlan } from './write/write-plan.ts';
 export { type WriteAck, type WriteRequest, writeAck, writeRequest } from './write/write-stream.ts';
+export {
+  type AdmitRequest,
+  admitSeries,
+  type CardinalityLimit,
+  shareUsage,
+  tenantLimitsKey,
+  type UsageRecord,
+  usageMessage,
+} from './write/tenant-limits.ts';

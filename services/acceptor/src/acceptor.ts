@@ -24,6 +24,8 @@ import { forwardLog, openCoverage } from './forward/forward-log.ts';
 import { createLiveBuffer } from './forward/live-buffer.ts';
 import { createProgress } from './forward/progress.ts';
 import { createIntake } from './intake.ts';
+import { TenantCount } from './limits/tenant-count.ts';
+import { openTenantLimits } from './limits/tenant-limits.ts';
 import { openListeners } from './listeners.ts';
 import { acceptorGauges, acceptorMetrics, oldestAgeSeconds } from './metrics.ts';
 import { createRefusalRecord } from './refusal-record.ts';
@@ -107,7 +109,13 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     if (copies) wal.useCopies(copies);
     copies?.onCopied(() => coverage?.copied());
     const sender = forwardLog(forwarded, cluster, { coverage, limits, metrics });
+    const { limitsFile: file, repeatMsMax } = config;
+    const limitOptions = { ...cluster, dataDir, repeatMsMax, logger, metrics: deps.metrics };
+    const tenantLimits = file ? opened.add('limits', await openTenantLimits({ ...limitOptions, file })) : undefined;
+    const tenants = new TenantCount(deps.catalog, config.tenantsMax);
     const intake = createIntake({
+      tenants,
+      limits: tenantLimits,
       log,
       live,
       durability: config.durability,
@@ -137,7 +145,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     });
     const { catalog } = deps;
     const barrier = () => logEnds({ log, live, intake, sender, membership, copies });
-    const flight = withRights(createAcceptorFlight({ write, intake, tables, catalog, barrier, copies: copies?.kept }));
+    const flight = withRights(createAcceptorFlight({ write, intake, tables, catalog, barrier, copies: copies?.kept, tenants, limitActions: tenantLimits?.actions ?? [] }));
     const requests = createRequestMetrics('acceptor', deps.metrics, logger);
     const listeners = await openListeners({
       config,
@@ -179,6 +187,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
         outputEventTypes: [...events.types, 'arrow_data.ArrowBatch'],
         supportedSchemas: events.schemas,
         metadata: {
+          ...tenantLimits?.metadata,
           log_id: log.id,
           otlp_grpc: advertisedAddress(config, ports.otlpGrpcPort),
           ...endpointMetadata({

@@ -5,6 +5,7 @@ import {
   fromBudget,
   host,
   type MemoryBudget,
+  path,
   port,
   stopDelay,
   type WithMemory,
@@ -44,6 +45,17 @@ const settings = defineConfig({
     .positive()
     .default(10_000)
     .describe('How long a request may send no data before it is rejected, in milliseconds'),
+  limitsFile: path()
+    .optional()
+    .describe(
+      'YAML file with limits for each tenant: bytes per second, active series and log streams. Changes apply without a restart. Default: no limits',
+    ),
+  tenantsMax: z
+    .number()
+    .int()
+    .positive()
+    .default(10_000)
+    .describe('Number of tenants. Beyond it, writes of new tenants are rejected'),
   attributeColumnsMax: z
     .number()
     .int()

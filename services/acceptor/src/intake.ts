@@ -2,7 +2,6 @@ import { type ReadRequest, readRequest, snappySize } from '@signaldb/otlp';
 import {
   type AppendResult,
   type RemoteWriteEncoding,
-  type RequestEncoding,
   remoteWritePayload,
 } from '@signaldb/otlp-rows';
 import type { DurabilityLevel, LogTable } from '@signaldb/protocol';
@@ -15,6 +14,9 @@ import type { WasDropped } from './dropped-tables.ts';
 import type { Coverage, WrittenRows } from './forward/coverage.ts';
 import type { StagedRows } from './forward/gatherer.ts';
 import type { LiveBuffer } from './forward/live-buffer.ts';
+import { asRepeated, asStored, type StoredPart, withLimit } from './limits/partial-write.ts';
+import type { TenantCount } from './limits/tenant-count.ts';
+import type { LimitedRequest, Remainder, TenantLimits } from './limits/tenant-limits.ts';
 import type { AcceptorMetrics } from './metrics.ts';
 import { Refusal, toRefusal } from './refusal.ts';
 import { TurnBudget } from './turn-budget.ts';
@@ -44,6 +46,10 @@ export interface IntakeOptions {
   readonly copies?: Pick<CopyGroup, 'whenCopied' | 'check'> | undefined;
   /** Default: there is always enough memory. */
   readonly memory?: Pick<MemoryGuard, 'hasRoomFor' | 'shortage'>;
+  /** Default: any number of tenants. */
+  readonly tenants?: Pick<TenantCount, 'has' | 'admit'>;
+  /** Absent if tenants have no limits. */
+  readonly limits?: Pick<TenantLimits, 'takeBytes' | 'admitSeries'> | undefined;
   readonly metrics: AcceptorMetrics;
 }
 
@@ -133,23 +139,30 @@ interface RemoteWriteRequest {
 }
 
 /** A request of a signal, ready to be decoded and logged. */
-interface SignalWrite {
-  readonly tenant: string;
-  readonly signal: SignalName;
-  /** The kind of its WAL record, and what that has. */
+interface SignalWrite extends LimitedRequest {
+  /** The kind of its WAL record, which has the payload. */
   readonly kind: number;
-  readonly payload: Uint8Array;
-  readonly encoding: RequestEncoding;
   /** The size of the uncompressed request. */
   readonly bytes: number;
-  /** What a retry of the request has in common with it. */
+  /** What a retry of the request has in common with it, if it gives the same rows. */
   identity(result: AppendResult): string;
   /** Returns the partial success for the client. Throws if the request is refused after all. */
   check(result: AppendResult): AppendResult['rejected'];
 }
 
+/** The outcome of logging a request. */
+interface LoggedRequest {
+  /** The rows of the request as it was sent. */
+  readonly whole: AppendResult;
+  /** Present if only a part was logged. */
+  readonly part?: StoredPart;
+  readonly write?: Appended | undefined;
+  /** Present if the request is a retry. */
+  readonly first?: KnownWrite | undefined;
+}
+
 export function createIntake(options: IntakeOptions): Intake {
-  const { log, live, durability, recognisesRepeats, wasDropped, coverage, copies, memory, metrics } = options;
+  const { log, live, durability, recognisesRepeats, wasDropped, coverage, copies, memory, tenants, limits, metrics } = options;
   let isOpen = false;
   let isClosed = false;
   let acknowledgedInMemory = 0;
@@ -237,27 +250,51 @@ export function createIntake(options: IntakeOptions): Intake {
     return answers.length > 0 && answers.every(Boolean);
   }
 
-  /** @param after the LSN of an identical request whose rows were removed when their table was dropped */
-  async function takeRequest(request: SignalWrite, started: number, after?: number): Promise<AppendResult> {
+  async function takeRequest(request: SignalWrite, started: number): Promise<AppendResult> {
+    if (tenants && !tenants.has(request.tenant)) await tenants.admit(request.tenant);
+    limits?.takeBytes(request.tenant, request.bytes);
+    return logRequest(request, limits && (await limits.admitSeries(request)), started);
+  }
+
+  /**
+   * @param remainder what is logged in place of the request, if a limit has rejected a part of it
+   * @param after the LSN of an identical request whose rows were removed when their table was dropped
+   */
+  async function logRequest(
+    request: SignalWrite,
+    remainder: Remainder | undefined,
+    started: number,
+    after?: number,
+  ): Promise<AppendResult> {
     const { tenant, signal, kind, payload, encoding } = request;
     const tablesOf = ({ tables }: AppendResult) => tables.map(({ table }) => ({ tenant, table }));
-    const writeRows = (staged: StagedRows) => {
+    const writeRows = (staged: StagedRows): LoggedRequest => {
       metrics.arrow.deserialized(performance.now() - started);
       const { result } = staged;
       const key = recognisesRepeats && `${request.identity(result)}${after === undefined ? '' : `/${after}`}`;
       const record = { kind, tenant, ...(key && { idempotencyKey: key }), payload, isAwaited: durability !== 'memory' };
-      const written = () => ({ tables: tablesOf(result), rows: result.rows, bytes: payload.length });
-      return { result, ...logOnce(staged, record, written) };
+      const logRows = (rows: StagedRows, of: Append) =>
+        logOnce(rows, of, () => ({ tables: tablesOf(rows.result), rows: rows.result.rows, bytes: payload.length }));
+      if (!remainder || log.findWrite(record)) return { whole: result, ...logRows(staged, record) };
+      staged.rollback();
+      const rest = live.stage(tenant, signal, remainder.payload, encoding);
+      const part = asStored(rest.result, remainder);
+      const fingerprint = key ? part.fingerprint : undefined;
+      return { whole: result, part, ...logRows(rest, { ...record, payload: remainder.payload, fingerprint }) };
     };
     // A repeated request is decoded too, because its answer has to name the same rejected items as the first one.
-    const { result, write, first } = decoding
+    const { whole, part, write, first } = decoding
       ? await decoding.run(live.stageInParts(tenant, signal, payload, encoding), writeRows)
       : writeRows(live.stage(tenant, signal, payload, encoding));
-    if (result.rejected && !first) metrics.rejectedItems.inc({ signal }, result.rejected.count);
-    const rejected = request.check(result);
+    if (whole.rejected && !first) metrics.rejectedItems.inc({ signal }, whole.rejected.count);
+    if (part) remainder?.countRejected(whole.rows - part.result.rows);
+    const stored = part ?? asRepeated(whole, first?.fingerprint, remainder);
+    const result = stored?.result ?? whole;
+    const invalid = request.check(whole);
+    const rejected = stored ? withLimit(invalid, whole.rows - result.rows, stored.reason) : invalid;
     const answer = { ...result, ...(rejected && { rejected }) };
     const tables = () => tablesOf(result);
-    if (first && (await areDropped(tables(), first))) return takeRequest(request, started, first.lsn);
+    if (first && (await areDropped(tables(), first))) return logRequest(request, remainder, started, first.lsn);
     if (write && durability !== 'memory') await acknowledgeable(write, tables);
     else if (write) acknowledgedInMemory = Math.max(acknowledgedInMemory, write.lsn);
     if (first) {
@@ -286,9 +323,10 @@ export function createIntake(options: IntakeOptions): Intake {
       admit(encoding === 'json' ? 2 * body.length : body.length); // JSON is parsed into objects first
       read = readRequest(signals[signal].service.request, body, encoding);
       const identity = () => `${protocol}:${requestIdentity(otlpKind(signal, encoding), body)}`;
+      const about = { tenant, signal, bytes: body.length, identity, bodyIdentity: identity };
       // JSON is converted before it is written, so that every release reads the same rows from the record.
       const logged = { kind: otlpKind(signal, 'protobuf'), payload: read.protobuf, encoding: 'protobuf' } as const;
-      return await takeRequest({ tenant, signal, ...logged, bytes: body.length, identity, check: read.check }, started);
+      return await takeRequest({ ...about, ...logged, check: read.check }, started);
     } catch (error) {
       throw countedRefusal(read?.explain(error) ?? error);
     }
@@ -301,10 +339,12 @@ export function createIntake(options: IntakeOptions): Intake {
       admit(encoding === 'remote-write-2' ? 4 * bytes : bytes); // its symbols are repeated in the rows
       const kind = remoteWriteKinds[encoding];
       const payload = remoteWritePayload(body, { arrivalMs: Date.now(), isSnappy });
+      const bodyIdentity = () => requestIdentity(kind, body);
       // Samples that were too far ahead the first time may be valid now, and then the request is a new one.
-      const identity = ({ rows }: AppendResult) => `${requestIdentity(kind, body)}:${rows}`;
+      const identity = ({ rows }: AppendResult) => `${bodyIdentity()}:${rows}`;
       const check = ({ rejected }: AppendResult) => rejected;
-      return await takeRequest({ tenant, signal: 'metrics', kind, payload, encoding, bytes, identity, check }, started);
+      const logged = { signal: 'metrics', kind, payload, encoding } as const;
+      return await takeRequest({ tenant, ...logged, bytes, identity, bodyIdentity, check }, started);
     } catch (error) {
       throw countedRefusal(error);
     }
@@ -329,6 +369,7 @@ export function createIntake(options: IntakeOptions): Intake {
       try {
         const plainBytes = batch.data.byteLength;
         checkMemory(plainBytes);
+        limits?.takeBytes(tenant, plainBytes);
         const beganMs = performance.now();
         const payload = encodeArrowPayload(table, batch);
         const bytes = payload.reduce((sum, part) => sum + part.length, 0);

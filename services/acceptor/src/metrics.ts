@@ -9,7 +9,7 @@ import type { Progress } from './forward/progress.ts';
 
 const fsyncBuckets = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 
-/** The acceptor's metrics. Labels have only a few values each, so none of them names tenants. */
+/** The acceptor's metrics. Labels have only a few values each. Only the metrics of limits name tenants. */
 export type AcceptorMetrics = ReturnType<typeof acceptorMetrics>;
 
 export function acceptorMetrics(metrics: Metrics, arrow: ArrowMeterOptions = {}) {

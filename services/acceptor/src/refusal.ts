@@ -24,6 +24,8 @@ const answers = {
   bad_tenant: { grpc: Status.INVALID_ARGUMENT, http: 400, again: false },
   key_reused: { grpc: Status.ALREADY_EXISTS, http: 409, again: false },
   too_large: { grpc: Status.RESOURCE_EXHAUSTED, http: 413, again: false },
+  too_many_tenants: { grpc: Status.PERMISSION_DENIED, http: 403, again: false },
+  rate_limited: { grpc: Status.RESOURCE_EXHAUSTED, http: 429, again: true },
   queue_full: { grpc: Status.RESOURCE_EXHAUSTED, http: 429, again: true },
   log_full: { grpc: Status.RESOURCE_EXHAUSTED, http: 429, again: true },
   no_space: { grpc: Status.RESOURCE_EXHAUSTED, http: 429, again: true },
@@ -41,6 +43,8 @@ const answers = {
 /** A write that was refused. Nothing of it is in the WAL. Clients see the message. */
 export class Refusal extends Error {
   readonly reason: RefusalReason;
+  /** Set if it is known that a retry is pointless before this time has passed. */
+  retryAfterMs = 0;
 
   constructor(reason: RefusalReason, message: string, cause?: unknown) {
     super(message, cause === undefined ? undefined : { cause });
@@ -85,7 +89,8 @@ export function toRefusal(error: unknown): unknown {
 /** Converts a refusal to a gRPC error. If it makes sense to try again, the error has `google.rpc.RetryInfo`. */
 export function toGrpcError(error: unknown, retryAfterMs: number): unknown {
   if (!(error instanceof Refusal)) return error;
-  const hint = error.again ? retryHint(error.grpcStatus, error.message, retryAfterMs) : undefined;
+  const delayMs = Math.max(retryAfterMs, error.retryAfterMs);
+  const hint = error.again ? retryHint(error.grpcStatus, error.message, delayMs) : undefined;
   return new GrpcError(error.grpcStatus, error.message, hint, { cause: error });
 }
 

@@ -11,3 +11,5 @@ export { encodeLogs } from './encode/logs.ts';
 export { encodeMetrics } from './encode/metrics.ts';
 export { encodeTraces } from './encode/traces.ts';
 export { type RemoteWriteEncoding, remoteWritePayload } from './remote-write/payload.ts';
+export { type RequestSeries, readSeries, readStreams } from './series/request-series.ts';
+export type { LabelPairs } from './series/series-walk.ts';

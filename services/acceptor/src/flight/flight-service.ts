@@ -21,6 +21,7 @@ import {
 import { writeAckFor } from '@signaldb/protocol/write-stream';
 import type { KeptCopies } from '../copies/kept-copies.ts';
 import type { Intake } from '../intake.ts';
+import type { TenantCount } from '../limits/tenant-count.ts';
 import { toGrpcError } from '../refusal.ts';
 import { alterTable } from '../user-tables/alter-table.ts';
 import { describeTable } from '../user-tables/describe-table.ts';
@@ -39,6 +40,9 @@ export interface AcceptorFlightOptions {
   /** Absent if this acceptor keeps no copies of others' logs. */
   readonly copies?: Pick<KeptCopies, 'serve' | 'read'> | undefined;
   readonly catalog: Catalog;
+  readonly tenants: Pick<TenantCount, 'admit'>;
+  /** The actions by which acceptors enforce the limits of tenants together. */
+  readonly limitActions: readonly ActionHandler[];
 }
 
 /** Clients of the write protocol send an empty body, and expect a plain list of names such as `default.orders`. */
@@ -58,7 +62,8 @@ function listHandler(tables: UserTables): ActionHandler {
  * The acceptor's Flight service: writes, changes of tables and views, read barriers, and copies of write-ahead logs.
  */
 export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<FlightService> {
-  const { write, intake, tables, catalog, barrier, copies } = options;
+  const { write, intake, tables, catalog, barrier, copies, tenants, limitActions } = options;
+  const admitTenant = (tenant: string) => tenants.admit(tenant).catch((error) => Promise.reject(toGrpcError(error, 0)));
   return {
     async *doPut(messages, context) {
       const writeAck = writeAckFor(context.metadata);
@@ -79,6 +84,7 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
     },
     ...guardedActions([
       actionHandler(createTable, async (request, context) => {
+        await admitTenant(callTenant(context));
         await tables.create(callTenant(context), request);
         return { name: request.name, status: 'created' };
       }),
@@ -92,6 +98,7 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
         return { name: request.name, status: 'altered' };
       }),
       actionHandler(createViewAction, async (request, context) => {
+        await admitTenant(callTenant(context));
         await createView(catalog, callTenant(context), request);
         return { name: request.name, status: 'created' };
       }),
@@ -108,6 +115,7 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
         return {};
       }),
       actionHandler(barrierAction, barrier),
+      ...limitActions,
       ...(copies ? [actionHandler(fetchLogCopy, (request) => copies.read(request))] : []),
     ]),
   };

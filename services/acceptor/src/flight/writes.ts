@@ -73,7 +73,7 @@ const needsCluster =
 export function createWriteStream(options: WritesOptions): WriteStream {
   const { intake, tables, progress, copies, flush, waitMsMax, retryAfterMs, onRefused, arrow } = options;
 
-  /** While the WAL or the memory is full, this waits, and so nothing more is read from the stream. */
+  /** While the WAL or the memory is full, or the tenant has sent too much, this waits, and so nothing more is read from the stream. */
   async function admit(attempt: () => AdmittedBatch, signal: AbortSignal): Promise<AdmittedBatch> {
     const until = performance.now() + waitMsMax;
     for (;;) {
@@ -82,12 +82,12 @@ export function createWriteStream(options: WritesOptions): WriteStream {
         return attempt();
       } catch (error) {
         if (!(error instanceof Refusal)) throw error;
-        const mayPass = ['queue_full', 'log_full', 'no_memory'].includes(error.reason);
+        const mayPass = ['queue_full', 'log_full', 'no_memory', 'rate_limited'].includes(error.reason);
         if (!mayPass || performance.now() > until) {
           onRefused(error.reason);
           throw error;
         }
-        await sleep(pauseMs, undefined, { signal });
+        await sleep(Math.max(pauseMs, error.retryAfterMs), undefined, { signal });
       }
     }
   }

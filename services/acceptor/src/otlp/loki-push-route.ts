@@ -32,18 +32,20 @@ export function lokiPushRoute(intake: Intake, requestBytesMax: number): PushRout
             format === 'json' || encoding === 'snappy' ? sent : uncompress(sent),
             format,
           );
-          const { rows } = await intake.otlp({
+          const { rows, rejected: limited } = await intake.otlp({
             tenant,
             protocol: 'http',
             signal: 'logs',
             encoding: 'protobuf',
             body: otlp,
           });
-          if (!rejected) return undefined;
+          if (!rejected && !limited) return undefined;
+          const reasons = [limited, rejected].flatMap((each) => each?.reason ?? []).join('; ');
+          const count = (limited?.count ?? 0) + (rejected?.count ?? 0);
           // As in Loki, a partial write gets 400, which agents don't repeat.
           throw new Refusal(
             'invalid',
-            `${rejected.reason}. Streams and entries rejected: ${rejected.count}. Lines stored: ${rows}`,
+            `${reasons}. Streams and entries rejected: ${count}. Lines stored: ${rows}`,
           );
         },
       };

@@ -101,7 +101,7 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
     if (error instanceof Refusal) {
       onRefused(error.reason);
       const { httpStatus, grpcStatus: code, message } = error;
-      if (error.again) return { httpStatus, code, message, retryDelayMs: retryAfterMs };
+      if (error.again) return { httpStatus, code, message, retryDelayMs: Math.max(retryAfterMs, error.retryAfterMs) };
       return { httpStatus, code, message, ...(httpStatus === 401 && { headers: { 'www-authenticate': challenge } }) };
     }
     onError(error);

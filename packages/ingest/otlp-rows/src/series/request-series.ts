@@ -1,0 +1,110 @@
+import { OtlpDecodeError, WireError, WireReader, WireWriter } from '@signaldb/otlp';
+import { openPayload, type RemoteWriteEncoding, remoteWritePayload } from '../remote-write/payload.ts';
+import {
+  type LabelPairs,
+  logsWalk,
+  metricsWalk,
+  remoteWriteWalk,
+  type SeriesWalk,
+  type StreamLabels,
+} from './series-walk.ts';
+
+/**
+ * The series or log streams of a request. An entry is a part of the request that belongs to one of them. Entries are
+ * numbered in the order of the request, and several may belong to the same series.
+ */
+export interface RequestSeries {
+  /** Two integers for each entry: a 64-bit hash of its labels. All processes and releases compute the same. */
+  readonly hashes: Int32Array;
+  /** For each entry, the Unix time in milliseconds of its newest sample or line. */
+  readonly newestMs: readonly number[];
+  /** The labels of some entries, with long strings shortened. */
+  labelsOf(entries: readonly number[]): LabelPairs[];
+  /** The payload without some entries, which are given in ascending order. */
+  without(entries: readonly number[]): Uint8Array;
+}
+
+/** Calls `use` with the request's protobuf, and with a function that makes a payload of a changed one. */
+type Open = <T>(use: (wire: WireReader, toPayload: (protobuf: Uint8Array) => Uint8Array) => T) => T;
+
+const plain =
+  (payload: Uint8Array): Open =>
+  (use) =>
+    use(new WireReader(payload), (protobuf) => protobuf);
+
+/** Reads the series of a request with metrics. @throws OtlpDecodeError */
+export function readSeries(payload: Uint8Array, encoding: 'protobuf' | RemoteWriteEncoding): RequestSeries {
+  if (encoding === 'protobuf') return read(plain(payload), metricsWalk);
+  const open: Open = (use) => {
+    const { protobuf, arrivalMs, release } = openPayload(payload);
+    try {
+      return use(new WireReader(protobuf), (changed) => remoteWritePayload(changed, { arrivalMs, isSnappy: false }));
+    } finally {
+      release();
+    }
+  };
+  return read(open, remoteWriteWalk(encoding === 'remote-write-1' ? 1 : 2));
+}
+
+/** Reads the streams of an OTLP request with logs, in protobuf. @throws OtlpDecodeError */
+export const readStreams = (payload: Uint8Array, labels: StreamLabels): RequestSeries =>
+  read(plain(payload), logsWalk(labels));
+
+function read(open: Open, walk: SeriesWalk): RequestSeries {
+  const hashes: number[] = [];
+  const newestMs: number[] = [];
+  const starts: number[] = [];
+  try {
+    open((wire) =>
+      walk(wire, (field) => {
+        // A field without samples or lines gives no rows.
+        if (field.newestMs === Number.NEGATIVE_INFINITY) return;
+        hashes.push(field.first, field.second);
+        newestMs.push(field.newestMs);
+        starts.push(field.start);
+      }),
+    );
+  } catch (error) {
+    if (!(error instanceof WireError)) throw error;
+    throw new OtlpDecodeError(`the request is not valid protobuf: ${error.message} (byte ${error.offset})`, error.code);
+  }
+  return {
+    hashes: Int32Array.from(hashes),
+    newestMs,
+    labelsOf(entries) {
+      const wanted = new Set(entries.map((entry) => starts[entry]));
+      const labels: LabelPairs[] = [];
+      open((wire) => walk(wire, (field) => wanted.has(field.start) && labels.push(field.labels())));
+      return labels;
+    },
+    without(entries) {
+      const removed = entries.map((entry) => starts[entry]!);
+      return open((wire, toPayload) => toPayload(withoutFields(wire, removed)));
+    },
+  };
+}
+
+/** Copies a message without the fields at these ascending positions, and corrects the lengths of those around them. */
+function withoutFields(wire: WireReader, positions: readonly number[]): Uint8Array {
+  const out = new WireWriter();
+  let next = 0;
+  const copy = (end: number) => {
+    while (wire.pos < end) {
+      const start = wire.pos;
+      const tag = wire.tag(end);
+      const afterTag = wire.pos;
+      wire.skip(tag, end);
+      const position = positions[next] ?? end;
+      if (position === start) next++;
+      else if (position >= wire.pos) out.raw(wire.bytes.subarray(start, wire.pos));
+      else {
+        const nested = out.open(tag >>> 3);
+        wire.pos = afterTag;
+        copy(wire.length(end) + wire.pos);
+        out.close(nested);
+      }
+    }
+  };
+  copy(wire.size);
+  return out.written;
+}

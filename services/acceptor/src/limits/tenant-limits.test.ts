@@ -1,0 +1,173 @@
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { jsonPush } from '@signaldb/loki-streams/testing/push-request';
+import { sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
+import { createHarness, type Harness, type RunningAcceptor, until } from '../testing/harness.ts';
+import { traceRequest } from '../testing/spans.ts';
+
+let harness: Harness;
+let limitsFile: string;
+beforeEach(async () => {
+  harness = await createHarness('sockets');
+  limitsFile = join(harness.dir, 'limits.yaml');
+});
+afterEach(() => harness.close());
+
+async function start(limits: string, directory = 'a'): Promise<RunningAcceptor> {
+  await writeFile(limitsFile, limits);
+  return harness.start({ limitsFile, copies: 0, logFsync: false, writerWaitMsMax: 1 }, undefined, directory);
+}
+
+interface Outcome {
+  readonly status: number;
+  readonly rejected: number;
+  readonly message: string;
+}
+
+type Send = (acceptor: RunningAcceptor, ids: readonly number[], timeMs: number, tenant?: string) => Promise<Outcome>;
+
+const headersOf = (tenant = 'a') => ({ 'content-type': 'application/json', 'x-scope-orgid': tenant });
+const attribute = (key: string, stringValue: string) => ({ key, value: { stringValue } });
+
+async function plainOutcome(response: Response): Promise<Outcome> {
+  const message = await response.text();
+  const [, before, after] = /(\d+) were rejected|rejected: (\d+)/.exec(message) ?? [];
+  return { status: response.status, rejected: Number(before ?? after ?? 0), message };
+}
+
+const remoteWrite =
+  (version: 1 | 2): Send =>
+  async ({ otlpHttpPort }, ids, timeMs, tenant = 'a') => {
+    const series = ids.map((id) => ({
+      labels: { __name__: 'm', job: 'shop', user: `u${id}` },
+      samples: [[timeMs, id] as const],
+    }));
+    const origin = `http://127.0.0.1:${otlpHttpPort}`;
+    return plainOutcome(await sendRemoteWrite(origin, series, version, { 'x-scope-orgid': tenant }));
+  };
+
+async function otlp(acceptor: RunningAcceptor, path: string, request: object, tenant?: string): Promise<Outcome> {
+  const response = await acceptor.otlp.http(path, Buffer.from(JSON.stringify(request)), headersOf(tenant));
+  const { partialSuccess: partial = {} } = (await response.json()) as { partialSuccess?: Record<string, string> };
+  const rejected = Number(partial.rejectedDataPoints ?? partial.rejectedLogRecords ?? 0);
+  return { status: response.status, rejected, message: partial.errorMessage ?? '' };
+}
+
+const otlpMetrics: Send = (acceptor, ids, timeMs, tenant) => {
+  const point = (id: number) => ({ timeUnixNano: `${timeMs}000000`, attributes: [attribute('user', `u${id}`)] });
+  const metrics = [{ name: 'm', histogram: { dataPoints: ids.map(point) } }];
+  return otlp(acceptor, '/v1/metrics', { resourceMetrics: [{ scopeMetrics: [{ metrics }] }] }, tenant);
+};
+
+const otlpLogs: Send = (acceptor, ids, timeMs, tenant) => {
+  const resourceLogs = ids.map((id) => ({
+    resource: { attributes: [attribute('process.pid', `${timeMs}`), attribute('k8s.pod.name', `u${id}`)] },
+    scopeLogs: [{ logRecords: [{ timeUnixNano: `${timeMs}000000`, body: { stringValue: 'line' } }] }],
+  }));
+  return otlp(acceptor, '/v1/logs', { resourceLogs }, tenant);
+};
+
+const lokiPush: Send = async (acceptor, ids, timeMs, tenant) => {
+  const entries = [[BigInt(timeMs) * 1_000_000n, 'line']] as const;
+  const body = jsonPush(ids.map((id) => ({ labels: { app: 'shop', user: `u${id}` }, entries })));
+  return plainOutcome(await acceptor.otlp.http('/loki/api/v1/push', body, headersOf(tenant)));
+};
+
+const range = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => from + i);
+const send = remoteWrite(1);
+
+async function metricOf({ metrics }: RunningAcceptor, name: string): Promise<number> {
+  const lines = (await metrics.registry.metrics()).split('\n');
+  return Number(lines.find((line) => line.startsWith(`signaldb_acceptor_${name} `))?.split(' ')[1]);
+}
+
+test.each([
+  ['remote write 1.0', send, 400, 'activeSeries', 'user'],
+  ['remote write 2.0', remoteWrite(2), 400, 'activeSeries', 'user'],
+  ['OTLP metrics', otlpMetrics, 200, 'activeSeries', 'user'],
+  ['OTLP logs', otlpLogs, 200, 'logStreams', 'k8s.pod.name'],
+  ['Loki push', lokiPush, 400, 'logStreams', 'user'],
+])('%s: new series are rejected beyond the limit, and the WAL has only the others', async (_, send, status, limit, label) => {
+  const acceptor = await start(`{defaults: {${limit}: 3}, tenants: {b: {${limit}: unlimited}}}`);
+  const now = Date.now();
+  expect(await send(acceptor, [0, 1], now)).toMatchObject({ rejected: 0 });
+  const partial = await send(acceptor, [2, 3, 0, 4], now + 1);
+  expect(partial).toMatchObject({ status, rejected: 2 });
+  expect(partial.message).toContain(`(${limit})`);
+  expect(partial.message).toContain(`The label with the most values is "${label}"`);
+  expect(await send(acceptor, [2, 3, 0, 4], now + 1)).toMatchObject({ status, rejected: 2 }); // a retry
+  expect(await send(acceptor, [5], now)).toMatchObject({ status, rejected: 1 });
+  expect(await send(acceptor, [2, 1, 0], now + 2)).toMatchObject({ rejected: 0 });
+  expect(await send(acceptor, range(10, 20), now - 3_600_000)).toMatchObject({ rejected: 0 }); // an import
+  expect(await send(acceptor, range(0, 5), now, 'b')).toMatchObject({ rejected: 0 });
+  expect(await metricOf(acceptor, `tenant_active{tenant="a",limit="${limit}"}`)).toBe(3);
+  expect(await metricOf(acceptor, `tenant_limit{tenant="a",limit="${limit}"}`)).toBe(3);
+  expect(await metricOf(acceptor, `tenant_rejected_total{tenant="a",limit="${limit}"}`)).toBe(3);
+
+  const { writer } = await harness.startWriter(); // gets all rows by a replay
+  await until('the last request is committed', () => writer.rows.some(({ tenant }) => tenant === 'b'));
+  expect(writer.rows.filter(({ tenant }) => tenant === 'a')).toHaveLength(2 + 2 + 3 + 10);
+});
+
+test('after a restart, known series keep their places, and a retry has the outcome of the first attempt', async () => {
+  const now = Date.now();
+  const first = await start('defaults: {activeSeries: 2}');
+  expect(await send(first, [0, 1, 2], now)).toMatchObject({ rejected: 1 });
+  await first.close();
+  const second = await start('defaults: {activeSeries: 2}');
+  expect(await send(second, [5, 6], now)).toMatchObject({ rejected: 2 });
+  expect(await send(second, [0, 1], now + 1)).toMatchObject({ status: 204 });
+  await second.close();
+
+  await rm(join(harness.dir, 'a', 'tenant-usage-1.jsonl'));
+  const third = await start('defaults: {}');
+  expect(await send(third, [0, 1, 2], now)).toMatchObject({ message: expect.stringMatching(/1 were rejected and 2 w/) });
+  expect(await metricOf(third, 'repeated_requests_total{signal="metrics"}')).toBe(1);
+});
+
+test('acceptors share one limit, and reject the same series of a retry after the limit was raised', async () => {
+  const limits = 'defaults: {activeSeries: 100}';
+  const [one, two] = [await start(limits, 'one'), await start(limits, 'two')];
+  const active = (acceptor: RunningAcceptor) => metricOf(acceptor, 'tenant_active{tenant="a",limit="activeSeries"}');
+  const now = Date.now();
+  await Promise.all([send(one, [0], now), send(two, [1], now)]);
+  await until('both know each other', async () => (await active(one)) + (await active(two)) === 4);
+
+  const requests = range(1, 9).map((i) => range(30 * i, 30 * i + 30));
+  const outcomes = await Promise.all(requests.map((ids, i) => send(i % 2 ? one : two, ids, now)));
+  expect(outcomes.reduce((sum, { rejected }) => sum + rejected, 0)).toBe(240 - 98);
+  expect([await active(one), await active(two)]).toEqual([100, 100]);
+
+  await writeFile(limitsFile, 'defaults: {activeSeries: 1000}');
+  const partial = outcomes.findIndex(({ rejected }) => rejected === 22);
+  const [first, other] = partial % 2 ? [one, two] : [two, one];
+  await first.close();
+  await until('the limit is raised', async () => (await send(other, [999], Date.now())).status === 204);
+  expect(await send(other, requests[partial]!, now)).toMatchObject({ rejected: 22 });
+  expect(await send(other, requests[partial]!, now + 1)).toMatchObject({ status: 204 });
+});
+
+test('a tenant that has sent too many bytes is told when to retry', async () => {
+  const acceptor = await start('tenants: {a: {bytesPerSecond: 1}}');
+  const spans = (tenant: string) =>
+    acceptor.otlp.http('/v1/traces', traceRequest([tenant]).protobuf, {
+      ...headersOf(tenant),
+      'content-type': 'application/x-protobuf',
+    });
+  expect(await send(acceptor, range(0, 100), Date.now())).toMatchObject({ status: 204 });
+  const response = await spans('a');
+  expect([response.status, response.headers.get('retry-after')]).toEqual([429, '30']);
+  // Prometheus would drop the samples after a 429.
+  expect(await send(acceptor, [0], 1)).toMatchObject({ status: 503, message: expect.stringMatching(/bytesPerSecond/) });
+  expect((await spans('b')).status).toBe(200);
+});
+
+test('new tenants are rejected beyond their limit, and those of the catalog count', async () => {
+  await harness.catalog.createNamespace('old');
+  const acceptor = await harness.start({ tenantsMax: 2, writerWaitMsMax: 1 });
+  const outcomes = [];
+  for (const tenant of ['a', 'b', 'old', 'a']) outcomes.push(await send(acceptor, [0], Date.now(), tenant));
+  expect(outcomes.map(({ status }) => status)).toEqual([204, 403, 204, 204]);
+  expect(outcomes[1]!.message).toContain('acceptor.tenantsMax');
+});
