@@ -189,8 +189,6 @@ export {
   type TableChanges,
   tableActions,
 } from './write/table-actions.ts';
-export { type WritePlan, writePlan } from './write/write-plan.ts';
-export { type WriteAck, type WriteRequest, writeAck, writeRequest } from './write/write-stream.ts';
 export {
   type AdmitRequest,
   admitSeries,
@@ -200,3 +198,5 @@ export {
   type UsageRecord,
   usageMessage,
 } from './write/tenant-limits.ts';
+export { type WritePlan, writePlan } from './write/write-plan.ts';
+export { type WriteAck, type WriteRequest, writeAck, writeRequest } from './write/write-stream.ts';

@@ -145,7 +145,18 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     });
     const { catalog } = deps;
     const barrier = () => logEnds({ log, live, intake, sender, membership, copies });
-    const flight = withRights(createAcceptorFlight({ write, intake, tables, catalog, barrier, copies: copies?.kept, tenants, limitActions: tenantLimits?.actions ?? [] }));
+    const flight = withRights(
+      createAcceptorFlight({
+        write,
+        intake,
+        tables,
+        catalog,
+        barrier,
+        copies: copies?.kept,
+        tenants,
+        limitActions: tenantLimits?.actions ?? [],
+      }),
+    );
     const requests = createRequestMetrics('acceptor', deps.metrics, logger);
     const listeners = await openListeners({
       config,

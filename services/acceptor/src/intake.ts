@@ -1,9 +1,5 @@
 import { type ReadRequest, readRequest, snappySize } from '@signaldb/otlp';
-import {
-  type AppendResult,
-  type RemoteWriteEncoding,
-  remoteWritePayload,
-} from '@signaldb/otlp-rows';
+import { type AppendResult, type RemoteWriteEncoding, remoteWritePayload } from '@signaldb/otlp-rows';
 import type { DurabilityLevel, LogTable } from '@signaldb/protocol';
 import type { MemoryGuard } from '@signaldb/runtime';
 import { type SignalName, signals } from '@signaldb/tables';
@@ -162,7 +158,8 @@ interface LoggedRequest {
 }
 
 export function createIntake(options: IntakeOptions): Intake {
-  const { log, live, durability, recognisesRepeats, wasDropped, coverage, copies, memory, tenants, limits, metrics } = options;
+  const { log, live, durability, recognisesRepeats, wasDropped, coverage, copies, memory, tenants, limits, metrics } =
+    options;
   let isOpen = false;
   let isClosed = false;
   let acknowledgedInMemory = 0;

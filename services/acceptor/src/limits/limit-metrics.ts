@@ -27,7 +27,10 @@ export function limitMetrics(metrics: Metrics, usage: Usage, limitsOf: LimitsOf)
     async collect(gauge) {
       const senders = (await bytes.get()).values.map(({ labels }) => String(labels.tenant));
       gauge.reset();
-      for (const { tenant, limit } of [...limited(), ...senders.map((tenant) => ({ tenant, limit: 'bytesPerSecond' as const }))]) {
+      for (const { tenant, limit } of [
+        ...limited(),
+        ...senders.map((tenant) => ({ tenant, limit: 'bytesPerSecond' as const })),
+      ]) {
         const max = limitsOf(tenant)[limit];
         if (max !== undefined) gauge.set({ tenant, limit }, max);
       }
@@ -46,4 +49,3 @@ export function limitMetrics(metrics: Metrics, usage: Usage, limitsOf: LimitsOf)
     }),
   };
 }
-

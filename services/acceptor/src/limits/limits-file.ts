@@ -11,8 +11,8 @@ import {
   type YamlNode,
 } from '@signaldb/runtime';
 
-export const limitNames = ['bytesPerSecond', 'activeSeries', 'logStreams'] as const;
-export type LimitName = (typeof limitNames)[number];
+const limitNames = ['bytesPerSecond', 'activeSeries', 'logStreams'] as const;
+type LimitName = (typeof limitNames)[number];
 
 /** The limits of one tenant. An absent one doesn't apply. */
 export type Limits = Readonly<Partial<Record<LimitName, number | undefined>>>;

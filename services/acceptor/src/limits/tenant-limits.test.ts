@@ -88,27 +88,30 @@ test.each([
   ['OTLP metrics', otlpMetrics, 200, 'activeSeries', 'user'],
   ['OTLP logs', otlpLogs, 200, 'logStreams', 'k8s.pod.name'],
   ['Loki push', lokiPush, 400, 'logStreams', 'user'],
-])('%s: new series are rejected beyond the limit, and the WAL has only the others', async (_, send, status, limit, label) => {
-  const acceptor = await start(`{defaults: {${limit}: 3}, tenants: {b: {${limit}: unlimited}}}`);
-  const now = Date.now();
-  expect(await send(acceptor, [0, 1], now)).toMatchObject({ rejected: 0 });
-  const partial = await send(acceptor, [2, 3, 0, 4], now + 1);
-  expect(partial).toMatchObject({ status, rejected: 2 });
-  expect(partial.message).toContain(`(${limit})`);
-  expect(partial.message).toContain(`The label with the most values is "${label}"`);
-  expect(await send(acceptor, [2, 3, 0, 4], now + 1)).toMatchObject({ status, rejected: 2 }); // a retry
-  expect(await send(acceptor, [5], now)).toMatchObject({ status, rejected: 1 });
-  expect(await send(acceptor, [2, 1, 0], now + 2)).toMatchObject({ rejected: 0 });
-  expect(await send(acceptor, range(10, 20), now - 3_600_000)).toMatchObject({ rejected: 0 }); // an import
-  expect(await send(acceptor, range(0, 5), now, 'b')).toMatchObject({ rejected: 0 });
-  expect(await metricOf(acceptor, `tenant_active{tenant="a",limit="${limit}"}`)).toBe(3);
-  expect(await metricOf(acceptor, `tenant_limit{tenant="a",limit="${limit}"}`)).toBe(3);
-  expect(await metricOf(acceptor, `tenant_rejected_total{tenant="a",limit="${limit}"}`)).toBe(3);
+])(
+  '%s: new series are rejected beyond the limit, and the WAL has only the others',
+  async (_, send, status, limit, label) => {
+    const acceptor = await start(`{defaults: {${limit}: 3}, tenants: {b: {${limit}: unlimited}}}`);
+    const now = Date.now();
+    expect(await send(acceptor, [0, 1], now)).toMatchObject({ rejected: 0 });
+    const partial = await send(acceptor, [2, 3, 0, 4], now + 1);
+    expect(partial).toMatchObject({ status, rejected: 2 });
+    expect(partial.message).toContain(`(${limit})`);
+    expect(partial.message).toContain(`The label with the most values is "${label}"`);
+    expect(await send(acceptor, [2, 3, 0, 4], now + 1)).toMatchObject({ status, rejected: 2 }); // a retry
+    expect(await send(acceptor, [5], now)).toMatchObject({ status, rejected: 1 });
+    expect(await send(acceptor, [2, 1, 0], now + 2)).toMatchObject({ rejected: 0 });
+    expect(await send(acceptor, range(10, 20), now - 3_600_000)).toMatchObject({ rejected: 0 }); // an import
+    expect(await send(acceptor, range(0, 5), now, 'b')).toMatchObject({ rejected: 0 });
+    expect(await metricOf(acceptor, `tenant_active{tenant="a",limit="${limit}"}`)).toBe(3);
+    expect(await metricOf(acceptor, `tenant_limit{tenant="a",limit="${limit}"}`)).toBe(3);
+    expect(await metricOf(acceptor, `tenant_rejected_total{tenant="a",limit="${limit}"}`)).toBe(3);
 
-  const { writer } = await harness.startWriter(); // gets all rows by a replay
-  await until('the last request is committed', () => writer.rows.some(({ tenant }) => tenant === 'b'));
-  expect(writer.rows.filter(({ tenant }) => tenant === 'a')).toHaveLength(2 + 2 + 3 + 10);
-});
+    const { writer } = await harness.startWriter(); // gets all rows by a replay
+    await until('the last request is committed', () => writer.rows.some(({ tenant }) => tenant === 'b'));
+    expect(writer.rows.filter(({ tenant }) => tenant === 'a')).toHaveLength(2 + 2 + 3 + 10);
+  },
+);
 
 test('after a restart, known series keep their places, and a retry has the outcome of the first attempt', async () => {
   const now = Date.now();
@@ -122,7 +125,9 @@ test('after a restart, known series keep their places, and a retry has the outco
 
   await rm(join(harness.dir, 'a', 'tenant-usage-1.jsonl'));
   const third = await start('defaults: {}');
-  expect(await send(third, [0, 1, 2], now)).toMatchObject({ message: expect.stringMatching(/1 were rejected and 2 w/) });
+  expect(await send(third, [0, 1, 2], now)).toMatchObject({
+    message: expect.stringMatching(/1 were rejected and 2 w/),
+  });
   expect(await metricOf(third, 'repeated_requests_total{signal="metrics"}')).toBe(1);
 });
 

@@ -149,7 +149,8 @@ export class Usage {
       if (!active) continue;
       const set = this.cardinalityOf(tenant, active.limit).active;
       const [entries, minute] = [integersOf(active.entries), this.minute];
-      for (let at = 0; at + 3 <= entries.length; at += 3) set.put(entries[at]!, entries[at + 1]!, minute - entries[at + 2]!);
+      for (let at = 0; at + 3 <= entries.length; at += 3)
+        set.put(entries[at]!, entries[at + 1]!, minute - entries[at + 2]!);
     }
   }
 
@@ -173,7 +174,7 @@ export class Usage {
     for (const { tenant, limit, active } of [...this.cardinalities])
       for (const chunk of active.chunks(this.minute, chunkSeriesMax))
         yield { tenant, active: { limit, entries: toBase64(chunk) } };
-    yield* [...this.#partials.rvalues()];
+    yield* [...this.#partials.values()].reverse();
   }
 
   /** Forgets inactive series, and tenants that use nothing. */

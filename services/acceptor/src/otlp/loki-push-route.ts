@@ -43,10 +43,7 @@ export function lokiPushRoute(intake: Intake, requestBytesMax: number): PushRout
           const reasons = [limited, rejected].flatMap((each) => each?.reason ?? []).join('; ');
           const count = (limited?.count ?? 0) + (rejected?.count ?? 0);
           // As in Loki, a partial write gets 400, which agents don't repeat.
-          throw new Refusal(
-            'invalid',
-            `${reasons}. Streams and entries rejected: ${count}. Lines stored: ${rows}`,
-          );
+          throw new Refusal('invalid', `${reasons}. Streams and entries rejected: ${count}. Lines stored: ${rows}`);
         },
       };
     },

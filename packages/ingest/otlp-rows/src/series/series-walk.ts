@@ -9,7 +9,7 @@ import { readInteger } from '../remote-write/numbers.ts';
 export type LabelPairs = [name: string, value: string][];
 
 /** A field of a request that belongs to one series or stream. A walk reuses one object for all of them. */
-export class SeriesField {
+class SeriesField {
   /** The position of the field's tag. */
   start = 0;
   /** The time of its newest sample or line, in Unix milliseconds. */
