@@ -1294,6 +1294,9 @@ importers:
       '@signaldb/side-files':
         specifier: workspace:*
         version: link:../../packages/storage/side-files
+      '@signaldb/split':
+        specifier: workspace:*
+        version: link:../../packages/query/split
       '@signaldb/sql-sandbox':
         specifier: workspace:*
         version: link:../../packages/query/sql-sandbox
@@ -1309,6 +1312,9 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
       p-map:
         specifier: 7.1.1
         version: 7.1.1
@@ -1316,6 +1322,9 @@ importers:
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../../packages/ingest/otlp-rows
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
 
   services/router:
     dependencies:

@@ -1,12 +1,13 @@
 // Compiles one service to JavaScript: `node scripts/build.ts <service> <folder>`. SignalDB's own packages become one
 // file. Packages from npm stay separate, because native libraries and WebAssembly can't be bundled.
-// A service with the router also gets the console's files.
+// A service with the router also gets the console's files, and one with the querier the code of query threads.
 // Instead of a service, `tests` compiles all of them together with most packages from npm. Such programs start in a
 // third of the time, and tests/system/programs.ts uses them.
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { buildConsole } from '../packages/console/src/web-build/build.ts';
+import { bundleName, bundleWorker } from '../services/querier/src/threads/bundle-worker.ts';
 
 const root = join(import.meta.dirname, '..');
 const services = readdirSync(join(root, 'services'));
@@ -51,6 +52,9 @@ await build({
     },
   ],
 });
+
+if (isForTests || service === 'querier' || service === 'signaldb')
+  writeFileSync(join(target, bundleName), (await bundleWorker()).code);
 
 if (isForTests || service === 'router' || service === 'signaldb') {
   mkdirSync(join(target, 'console'), { recursive: true });

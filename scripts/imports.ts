@@ -163,8 +163,9 @@ function sourceFaults(
 
 const isForDevelopment = (path: string): boolean => /\.test\.ts$|[\\/](testing|bench)[\\/]/.test(path);
 
-/** The console's code for the browser is compiled with its libraries before the images are made. */
-const isBuiltAhead = (path: string): boolean => /^packages[\\/]console[\\/]src[\\/]web(-build)?[\\/]/.test(path);
+/** The console's code for the browser and that of query threads are compiled before the images are made. */
+const isBuiltAhead = (path: string): boolean =>
+  /^packages[\\/]console[\\/]src[\\/]web(-build)?[\\/]|[\\/]threads[\\/]bundle-worker\.ts$/.test(path);
 
 const packageNameOf = (specifier: string): string =>
   specifier

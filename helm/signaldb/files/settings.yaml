@@ -72,6 +72,9 @@ querier.flightPort: { default: 8817, isInteger: true, minimum: 0, maximum: 65535
 querier.threads: { isInteger: true, minimum: 1 }
 querier.memoryBytesMax: { unit: bytes, isInteger: true, minimum: 1 }
 querier.queryTimeoutMs: { unit: milliseconds, default: 60000, isInteger: true, minimum: 1 }
+querier.engineThreadsMax: { isInteger: true, minimum: 0, maximum: 256 }
+querier.engineThreadAfterMs: { unit: milliseconds, isInteger: true, minimum: 0 }
+querier.engineThreadIdleMs: { unit: milliseconds, default: 600000, isInteger: true, minimum: 1 }
 querier.sqlMemoryBytesMax: { unit: bytes, isInteger: true, minimum: 1 }
 querier.sqlTotalMemoryBytesMax: { unit: bytes, isInteger: true, minimum: 1 }
 querier.sqlSpillBytesMax: { unit: bytes, default: 10737418240, isInteger: true, minimum: 1 }

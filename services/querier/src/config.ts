@@ -26,6 +26,26 @@ export const querierConfig = defineConfig({
     'Memory for decoded columns, which make later queries of TraceQL, LogQL and PromQL faster, in bytes. Default: a part of memory.bytesMax; up to 320MiB if that isn’t set and no container limits it',
   ),
   queryTimeoutMs: milliseconds(60_000).describe('How long a look-up or search may take, in milliseconds'),
+  engineThreadsMax: z
+    .number()
+    .int()
+    .min(0)
+    .max(256)
+    .optional()
+    .describe(
+      'Number of threads for long queries of TraceQL, LogQL and PromQL. With 0, all queries run on the main thread. Default: one for each core and for each 384MiB of memory.bytesMax, up to 16',
+    ),
+  engineThreadAfterMs: z
+    .number()
+    .int()
+    .min(0)
+    .optional()
+    .describe(
+      'How long a query may run on the main thread before it moves to these threads, in milliseconds. With 0, queries start there, except look-ups by trace id and tails. Default: 15ms to 1s, depending on the query',
+    ),
+  engineThreadIdleMs: milliseconds(600_000).describe(
+    'How long such a thread and its caches are kept after its last query, in milliseconds',
+  ),
   sqlMemoryBytesMax: fromBudget().describe(
     'Memory for all SQL queries of one tenant, in bytes. They run in a process of their own, which is ended when it uses a quarter more. Default: as much as fits into the part of memory.bytesMax for SQL, up to 1GiB or an eighth of that part, whichever is more',
   ),

@@ -1,5 +1,5 @@
 // The engines of TraceQL, LogQL and PromQL with their caches. The main thread and each query thread have one set.
-import type { MemoryBudget } from '@signaldb/runtime';
+import type { MemoryBudget, MemoryConsumer, MemoryPart } from '@signaldb/runtime';
 import type { QuerierConfig } from './config.ts';
 import type { FileOrigins } from './files/fetch-file.ts';
 import type { SideFiles } from './files/side-files.ts';
@@ -12,7 +12,9 @@ import type { IsGone } from './tables/listed-files.ts';
 import { SpanGroups } from './traces/span-groups.ts';
 import { traceAnswers } from './traces/trace-answers.ts';
 
-export interface AnswersDeps extends Pick<ScanContext, 'reader'>, Pick<RowGroupsOptions, 'deletedRows'> {
+export interface AnswersDeps
+  extends Pick<ScanContext, 'reader'>,
+    Pick<RowGroupsOptions, 'deletedRows' | 'fetchBatches'> {
   readonly config: QuerierConfig;
   /** In a query thread, `part` returns that thread's share. */
   readonly memory: Pick<MemoryBudget, 'part' | 'track'>;
@@ -23,16 +25,30 @@ export interface AnswersDeps extends Pick<ScanContext, 'reader'>, Pick<RowGroups
 export interface Engines {
   readonly answers: Answers;
   readonly tail: Tail;
+  /** The parts of the memory budget that the caches use. */
+  readonly parts: ReadonlySet<MemoryPart>;
+  /** Shrinks the cache of columns to this size, once. */
+  trim(bytesMax: number): void;
   /** The memory of decoded columns. */
   columnBytes(): number;
   /** Drops what is cached of files that have left their tables. */
   forget(isGone: IsGone): void;
 }
 
-export function createAnswers({ config, memory, origins, reader, sideFiles, deletedRows }: AnswersDeps): Engines {
+export function createAnswers(deps: AnswersDeps): Engines {
+  const { config, origins, reader, sideFiles, deletedRows, fetchBatches } = deps;
+  const parts = new Set<MemoryPart>();
+  const memory = {
+    part: (name: MemoryPart) => deps.memory.part(name),
+    track(name: MemoryPart, consumer: MemoryConsumer) {
+      parts.add(name);
+      deps.memory.track(name, consumer);
+    },
+  };
   const rowGroups = new RowGroups({
     origins,
     deletedRows,
+    fetchBatches,
     cacheBytesMax: memory.part('querier.columns'),
     // The rest is for SQL.
     footerBytesMax: (memory.part('querier.footers') * 4) / 5,
@@ -55,6 +71,10 @@ export function createAnswers({ config, memory, origins, reader, sideFiles, dele
       ...metricAnswers({ ...scan, config }),
     },
     tail: logTail(logs),
+    parts,
+    trim(bytesMax) {
+      if (rowGroups.cachedBytes > bytesMax) rowGroups.shrink(rowGroups.cachedBytes - bytesMax);
+    },
     columnBytes: () => rowGroups.cache.bytes,
     forget(isGone) {
       sideFiles.forget(isGone);

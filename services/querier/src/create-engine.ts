@@ -23,7 +23,9 @@ import { OverflowNumbers } from './sql/schemas/overflow-numbers.ts';
 import { SqlService } from './sql/sql-service.ts';
 import { StoredViews } from './sql/views/stored-views.ts';
 import { createTableReader } from './tables/create-table-reader.ts';
-import { bordersOf } from './tables/divide-times.ts';
+import { divideRange } from './tables/divide-times.ts';
+import { createThreads } from './threads/create-threads.ts';
+import type { MainDeps } from './threads/main-procedures.ts';
 
 /** What a querier needs to answer queries. */
 export interface EngineDeps {
@@ -88,9 +90,10 @@ export function createEngine(
     manifestBytesMax: Math.min(64 << 20, memory.bytesMax / 64),
     onBarrier: counted.barrier,
     onTable: (name, columns) => arrow.columns(name, columns),
-    onFilesGone(isGone) {
+    onFilesGone(isGone, ids) {
       access.forget(isGone);
       engines.forget(isGone);
+      threads.pool.forget(ids);
     },
   });
   const duck = new DuckPool(
@@ -104,14 +107,14 @@ export function createEngine(
     }),
   );
   memory.part('querier.trace-places', settings.traceFilterBytesMax);
-  const engines = createAnswers({
-    config,
-    memory,
+  const data: MainDeps = {
     origins,
     reader,
-    sideFiles: access.sideFiles,
     deletedRows: (tenant, file) => deletedRows({ access, duck }, tenant, file),
-  });
+  };
+  const engines = createAnswers({ ...data, config, memory, sideFiles: access.sideFiles });
+  const divide = divideRange.bind(undefined, reader);
+  const threads = createThreads({ ...data, config, memory, logger, metrics, engines, divide });
   memory.track('querier.footers', { bytes: () => access.infoBytes });
   memory.track('querier.sql', {
     bytes: () => sandboxes.residentBytes,
@@ -141,9 +144,9 @@ export function createEngine(
     service: createFlightService({
       config,
       guard,
-      answers: engines.answers,
+      answer: (ticket, run) => threads.placement.answer(ticket, run),
       tail: engines.tail,
-      divide: (request) => bordersOf(reader, request),
+      divide: async (request) => (await divide({ ...request, partsOf: () => request.parts })).borders,
       sql,
       metrics: counted,
       logger,
@@ -151,6 +154,7 @@ export function createEngine(
       forClients,
     }),
     async close() {
+      await threads.pool.close();
       await sql.close();
       await duck.close();
     },

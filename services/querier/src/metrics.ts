@@ -17,6 +17,18 @@ export function countSqlProcessEnds(metrics: Metrics): (reason: SandboxEndReason
   return (reason) => ended.inc({ reason });
 }
 
+/** Reports the number of query threads. Call the returned function for each one that ends while it is needed. */
+export function watchQueryThreads(metrics: Metrics, count: () => number): (reason: string) => void {
+  metrics.gauge({ name: 'signaldb_querier_threads', help: 'Number of query threads', collect: (g) => g.set(count()) });
+  const ended = metrics.counter({
+    name: 'signaldb_querier_threads_ended_total',
+    help: 'Query threads that ended while they were needed, by reason',
+    labels: ['reason'],
+  });
+  for (const reason of ['overrun', 'memory', 'crashed']) ended.inc({ reason }, 0);
+  return (reason) => ended.inc({ reason });
+}
+
 /** The querier's own metrics. */
 export interface QuerierMetrics {
   /** Counts a query that starts. Call the returned function when it has ended. */

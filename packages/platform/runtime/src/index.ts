@@ -22,6 +22,7 @@ export { hideFolders } from './logging/hide-folders.ts';
 export { createLogger, type Logger } from './logging/logger.ts';
 export { MemoryBudget, type MemoryConsumer } from './memory/budget.ts';
 export type { MemoryGuard } from './memory/guard.ts';
+export type { MemoryPart } from './memory/parts.ts';
 export { acceptsGzip, compressResponse } from './monitoring/compress-response.ts';
 export { createMetrics, type Metrics } from './monitoring/metrics.ts';
 export { createProbe, type Probe } from './monitoring/probe.ts';

@@ -1,4 +1,5 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { isMainThread } from 'node:worker_threads';
 
 /**
  * How long a query works before other tasks get a turn. During ingest, each pause takes tens of milliseconds, so most
@@ -52,7 +53,8 @@ export class TimeSlice {
     if (sliceMs < workMsMax) return;
     this.#workedMs += sliceMs;
     await setImmediate();
-    if (this.#workedMs > longMs) {
+    // Other threads have only queries to do.
+    if (isMainThread && this.#workedMs > longMs) {
       if (performance.now() - nowMs > emptyTurnMs)
         sharedPause ??= whileOthersWork(Math.min(sliceMs * pauseMsPerWorkMs, pauseMsMax));
       await sharedPause;

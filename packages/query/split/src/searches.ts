@@ -35,15 +35,15 @@ export function splitLogSearch(ticket: TicketOf<'log_search'>): Split | undefine
 
 /** Undefined if the search wants another order than newest first, or the total number of matches. */
 export function splitTraceSearch(ticket: TicketOf<'search'>): Split | undefined {
-  const { q, start, end, limit } = ticket;
+  const { q, start, end, limit, part } = ticket;
   const query = q === undefined ? undefined : parseSearch(q);
   if (query && (query.order.by !== 'time' || query.order.ascending || query.wantsTotal)) return undefined;
   return {
-    rows: { signal: 'traces', start, end },
+    rows: { signal: 'traces', start: part?.start ?? start, end: part?.end ?? end },
     subqueries: (boundaries) =>
       [...boundaries, undefined].map((next, i) => ({
         ...ticket,
-        part: { start: boundaries[i - 1], end: next === undefined ? next : next - 1n },
+        part: { start: boundaries[i - 1] ?? part?.start, end: next === undefined ? part?.end : next - 1n },
       })),
     async merge(results) {
       const taken: Answer[] = [];
@@ -60,12 +60,11 @@ export function splitTraceSearch(ticket: TicketOf<'search'>): Split | undefined 
         for (const row of result.batches.flatMap((batch) => searchRows.parse(batch)))
           if (!found.has(row.traceId)) found.set(row.traceId, { row, rank: BigInt(ranks[row.traceId]!) });
       }
-      const rows = [...found.values()]
-        .sort((a, b) => Number(b.rank - a.rank) || byId(a.row, b.row))
-        .slice(0, limit)
-        .map(({ row }) => row)
-        .sort((a, b) => Number(b.startTime - a.startTime) || byId(a, b));
-      return { batches: [searchRows.encode(rows)], outcome: joinOutcomes(taken.map(({ outcome }) => outcome)) };
+      const best = [...found.values()].sort((a, b) => Number(b.rank - a.rank) || byId(a.row, b.row)).slice(0, limit);
+      const rows = best.map(({ row }) => row).sort((a, b) => Number(b.startTime - a.startTime) || byId(a, b));
+      const ranks = part && Object.fromEntries(best.map(({ row, rank }) => [row.traceId, String(rank)]));
+      const outcome = { ...joinOutcomes(taken.map((result) => result.outcome)), ranks };
+      return { batches: [searchRows.encode(rows)], outcome };
     },
   };
 }

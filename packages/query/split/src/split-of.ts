@@ -1,14 +1,14 @@
 import type { Ticket } from '@signaldb/protocol';
 import { splitLogSearch, splitTraceSearch } from './searches.ts';
+import { splitSpanMetrics } from './span-metrics.ts';
 import type { Split } from './split.ts';
 
 /** Undefined if the query has to run whole. Rejects if it is invalid. */
 export async function splitOf(ticket: Ticket): Promise<Split | undefined> {
   if (ticket.kind === 'search') return splitTraceSearch(ticket);
   if (ticket.kind === 'log_search') return splitLogSearch(ticket);
-  // This loads PromQL, which many installations never need.
-  const { splitLogMetrics, splitPromql, splitSpanMetrics } = await import('./series.ts');
   if (ticket.kind === 'metrics') return splitSpanMetrics(ticket);
-  if (ticket.kind === 'log_metrics') return splitLogMetrics(ticket);
-  return ticket.kind === 'promql' ? splitPromql(ticket) : undefined;
+  // This loads PromQL, which many installations never need.
+  if (ticket.kind === 'log_metrics') return (await import('./series.ts')).splitLogMetrics(ticket);
+  return ticket.kind === 'promql' ? (await import('./series.ts')).splitPromql(ticket) : undefined;
 }

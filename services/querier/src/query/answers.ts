@@ -12,15 +12,13 @@ export interface QueryRun {
 /** The kinds of tickets whose answers are complete before they are sent. SQL and tails stream their rows. */
 type AnsweredKind = Exclude<Ticket['kind'], 'sql' | 'share' | 'write' | 'log_tail'>;
 
+export type AnsweredTicket = TicketOf<AnsweredKind>;
+
 export type Answers<Kinds extends AnsweredKind = AnsweredKind> = {
   readonly [Kind in Kinds]: (ticket: TicketOf<Kind>, run: QueryRun) => Promise<readonly RecordBatch[]>;
 };
 
-export function answerTicket(
-  answers: Answers,
-  ticket: TicketOf<AnsweredKind>,
-  run: QueryRun,
-): Promise<readonly RecordBatch[]> {
+export function answerTicket(answers: Answers, ticket: AnsweredTicket, run: QueryRun): Promise<readonly RecordBatch[]> {
   // TypeScript can't tell that the function which a ticket's kind selects takes that ticket.
   return answers[ticket.kind](ticket as never, run);
 }

@@ -1,4 +1,4 @@
-import { queryOutcome } from '@signaldb/protocol';
+import { type QueryOutcome, queryOutcome } from '@signaldb/protocol';
 import type { SpanGroup } from '@signaldb/trace-engine';
 import { QueryStages } from './query-stages.ts';
 
@@ -6,6 +6,7 @@ import { QueryStages } from './query-stages.ts';
 export class Outcome {
   readonly #reasons = new Set<string>();
   readonly #forClients: (text: string) => string;
+  #replacement: QueryOutcome | undefined;
   inspectedBytes = 0;
   inspectedFiles = 0;
   inspectedSpans = 0;
@@ -41,7 +42,7 @@ export class Outcome {
   }
 
   get reasons(): readonly string[] {
-    return [...this.#reasons];
+    return this.#replacement?.reasons ?? [...this.#reasons];
   }
 
   /** Counts files that were read. */
@@ -62,16 +63,26 @@ export class Outcome {
     }
   }
 
+  /** Takes the outcome of a run in other threads. What this thread's cancelled attempt still reports has no effect. */
+  replace(outcome: QueryOutcome): void {
+    this.#replacement = { ...outcome, reasons: [...new Set(outcome.reasons.map(this.#forClients))] };
+  }
+
   /** The `app_metadata` of the last message of an answer. */
   toBytes(): Uint8Array {
+    return queryOutcome.encode(this.summary);
+  }
+
+  get summary(): QueryOutcome {
+    if (this.#replacement) return this.#replacement;
     const { inspectedBytes, inspectedFiles, inspectedSpans, inspectedTraces, matchedTraces } = this;
-    return queryOutcome.encode({
+    return {
       status: this.#reasons.size === 0 ? 'COMPLETE' : 'PARTIAL',
-      reasons: this.reasons,
+      reasons: [...this.#reasons],
       ...(this.isCut && { isCut: true }),
       metrics: { inspectedBytes, inspectedFiles, inspectedSpans, inspectedTraces, matchedTraces },
       ranks: this.ranks,
       stages: [...this.stages.done],
-    });
+    };
   }
 }

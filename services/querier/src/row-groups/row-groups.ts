@@ -24,6 +24,8 @@ export interface RowGroupsOptions {
   /** The numbers of a file's deleted rows, in ascending order. */
   readonly deletedRows: (tenant: string, file: TableFile) => Promise<Uint32Array>;
   readonly origins: FileOrigins;
+  /** Default: `readBatches`. */
+  readonly fetchBatches?: RowGroups['fetchBatches'] | undefined;
   /** Memory for decoded columns and partial results, in bytes. */
   readonly cacheBytesMax: number;
   /** Memory for footers, in bytes. */
@@ -107,7 +109,7 @@ export class RowGroups {
 
   /** See {@link readBatches}. */
   fetchBatches(files: readonly TableFile[], options: ReadBatchesOptions): Promise<ReadonlyMap<TableFile, RecordBatch>> {
-    return readBatches(this.#options.origins.clients, files, options);
+    return this.#options.fetchBatches?.(files, options) ?? readBatches(this.#options.origins.clients, files, options);
   }
 
   /** Opens a recent batch. Queries that want other columns of it use the same place in the cache. */

@@ -34,13 +34,11 @@ it('tells the client of a query that is ended for its memory which setting helps
     guard,
     metrics: { started: () => () => {} },
     forClients: (text: string) => text,
-    answers: {
-      async trace(_ticket: unknown, { signal }: { signal: AbortSignal }) {
-        usedBytes = 2 ** 30;
-        setImmediate(() => guard.check());
-        await once(signal, 'abort');
-        throw new Error('aborted');
-      },
+    async answer(_ticket: unknown, { signal }: { signal: AbortSignal }) {
+      usedBytes = 2 ** 30;
+      setImmediate(() => guard.check());
+      await once(signal, 'abort');
+      throw new Error('aborted');
     },
   } as unknown as FlightServiceOptions);
   const ticket = ticketMessage.encode({ kind: 'trace', tenant: 'default', traceId: '1'.repeat(32) });

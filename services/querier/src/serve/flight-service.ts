@@ -17,9 +17,10 @@ import {
 } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { Logger } from '@signaldb/runtime';
+import type { RecordBatch } from 'apache-arrow';
 import type { QuerierConfig } from '../config.ts';
 import type { QuerierMetrics, QueryEnd } from '../metrics.ts';
-import { type Answers, answerTicket, type Tail } from '../query/answers.ts';
+import type { AnsweredTicket, QueryRun, Tail } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
 import { type ReceivedStep, receiveStep } from '../sql/receive-step.ts';
 import type { SqlService } from '../sql/sql-service.ts';
@@ -30,7 +31,7 @@ import { RunningQueries } from './running-queries.ts';
 export interface FlightServiceOptions {
   readonly config: QuerierConfig;
   /** Answers the tickets of all query languages but SQL. */
-  readonly answers: Answers;
+  readonly answer: (ticket: AnsweredTicket, run: QueryRun) => Promise<readonly RecordBatch[]>;
   readonly tail: Tail;
   readonly sql: SqlService;
   readonly divide: (request: DivideRequest) => Promise<bigint[]>;
@@ -90,7 +91,7 @@ async function* answer(
   ticket: Exclude<Ticket, { kind: 'log_tail' }> | ReceivedStep,
   callSignal: AbortSignal,
 ): AsyncGenerator<FlightMessage> {
-  const { config, answers, sql, metrics } = options;
+  const { config, sql, metrics } = options;
   const { sqlTimeoutMs, queryTimeoutMs } = config;
   const limit =
     ticket.kind === 'sql' || ticket.kind === 'step' || ticket.kind === 'share' || ticket.kind === 'write'
@@ -112,7 +113,7 @@ async function* answer(
     else if (ticket.kind === 'write') yield* sql.write(ticket, run.outcome, run.signal);
     else {
       memory.allowEnding();
-      const batches = await answerTicket(answers, ticket, run);
+      const batches = await options.answer(ticket, run);
       memory.close();
       for (const batch of batches) yield { schema: batch.schema, batch };
       yield { appMetadata: run.outcome.toBytes() };

@@ -1,32 +1,51 @@
-// Finds the times at which a long query is divided among queriers. docs/design/read-path.md says how the parts are joined.
+// Finds the times at which a long query is divided among queriers or threads. docs/design/read-path.md says how the parts are joined.
 import type { DivideRequest } from '@signaldb/protocol';
 import { intersection, type TimeRange } from '@signaldb/query-kit/time';
 import { signals } from '@signaldb/tables';
 import type { TableFile } from '../files/table-file.ts';
 import type { TableReader } from './table-reader.ts';
 
-/** The times between the parts. Rows that aren't committed yet are few, and don't count. */
-export async function bordersOf(
-  reader: TableReader,
-  { tenant, signal, start, end, parts }: DivideRequest,
-): Promise<bigint[]> {
-  const times = { min: start, max: end };
-  const files = await Promise.all(signals[signal].tables.map(({ name }) => reader.committedFiles(tenant, name, times)));
-  return divideRows(files.flat(), times, parts);
+export interface DivisionRequest extends Omit<DivideRequest, 'parts'> {
+  /** The number of parts for this many rows. */
+  readonly partsOf: (rows: number) => number;
 }
 
-/** Each file's rows are taken to be spread evenly over its times. A part begins at its border. */
+export interface Division {
+  /** An estimate of the rows in the range. */
+  readonly rows: number;
+  /** The times between the parts. A part begins at its border. */
+  readonly borders: bigint[];
+}
+
+/** Rows that aren't committed yet are few, and don't count. */
+export async function divideRange(
+  reader: Pick<TableReader, 'committedFiles'>,
+  { tenant, signal, start, end, partsOf }: DivisionRequest,
+): Promise<Division> {
+  const times = { min: start, max: end };
+  const files = await Promise.all(signals[signal].tables.map(({ name }) => reader.committedFiles(tenant, name, times)));
+  return divideRows(files.flat(), times, partsOf);
+}
+
+const hourNs = 3_600_000_000_000n;
+/** A part has at least this many units of time, so rounding its borders changes its size by a few percent at most. */
+const unitsPerPartMin = 32n;
+
+/**
+ * Each file's rows are taken to be spread evenly over its times. Borders are round times, whole hours if possible. So
+ * they stay where they are while a dashboard's range moves, and each part finds its files in the same cache.
+ */
 export function divideRows(
   files: readonly Pick<TableFile, 'rows' | 'times'>[],
   range: TimeRange,
-  parts: number,
-): bigint[] {
+  partsOf: DivisionRequest['partsOf'],
+): Division {
   const spreads = files.flatMap(({ rows, times }) => {
     if (times.min === undefined || times.max === undefined) return [];
     const { min, max } = intersection(times, range) as { min: bigint; max: bigint };
     return min > max ? [] : [{ min, max, rowsPerNs: rows / Number(times.max - times.min + 1n) }];
   });
-  if (spreads.length === 0) return [];
+  if (spreads.length === 0) return { rows: 0, borders: [] };
   const rowsBefore = (time: bigint): number =>
     spreads.reduce(
       (sum, { min, max, rowsPerNs }) => sum + rowsPerNs * Math.max(0, Number((time > max ? max + 1n : time) - min)),
@@ -34,16 +53,19 @@ export function divideRows(
     );
   const first = spreads.reduce((least, { min }) => (min < least ? min : least), spreads[0]!.min);
   const last = spreads.reduce((greatest, { max }) => (max > greatest ? max : greatest), first);
-  const total = rowsBefore(last + 1n);
+  const rows = rowsBefore(last + 1n);
+  const parts = partsOf(rows);
+  let unit = hourNs;
+  while (unit > 1n && unit * unitsPerPartMin * BigInt(parts) > last - first) unit >>= 1n;
   const borders = new Set<bigint>();
   for (let part = 1; part < parts; part++) {
-    let [from, to] = [first, last];
+    let [from, to] = [first / unit, last / unit];
     while (from < to) {
       const middle = (from + to) >> 1n;
-      if (rowsBefore(middle) < (total * part) / parts) from = middle + 1n;
+      if (rowsBefore(middle * unit) < (rows * part) / parts) from = middle + 1n;
       else to = middle;
     }
-    if (from > first) borders.add(from);
+    if (from * unit > first) borders.add(from * unit);
   }
-  return [...borders];
+  return { rows, borders: [...borders] };
 }

@@ -4,10 +4,16 @@ import { fileId, type TableFile } from '../files/table-file.ts';
 /** Whether an entry of a cache belongs to a file that is gone. Such keys begin with the file's id. */
 export type IsGone = (key: string) => boolean;
 
+export function isGoneOf(ids: readonly string[]): IsGone {
+  const gone = new Set(ids);
+  const lengths = [...new Set(ids.map(({ length }) => length))];
+  return (key) => lengths.some((length) => gone.has(key.slice(0, length)));
+}
+
 export interface ListedFilesOptions {
   /** Lists the files in the table's current snapshot. Files outside the time range may be left out. */
   readonly committedFiles: (tenant: string, table: string, times: TimeRange) => Promise<readonly TableFile[]>;
-  readonly onGone: (isGone: IsGone) => void;
+  readonly onGone: (isGone: IsGone, ids: readonly string[]) => void;
   readonly now?: () => number;
 }
 
@@ -80,8 +86,8 @@ export class ListedFiles {
     }
     if (gone.size === 0) return;
     for (const id of gone) this.#files.delete(id);
-    const lengths = [...new Set([...gone].map(({ length }) => length))];
-    this.#options.onGone((key) => lengths.some((length) => gone.has(key.slice(0, length))));
+    const ids = [...gone];
+    this.#options.onGone(isGoneOf(ids), ids);
   }
 
   async #goneOf(files: readonly Listed[]): Promise<Listed[]> {

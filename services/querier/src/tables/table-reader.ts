@@ -1,6 +1,5 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { isCatalogError, loadTable, MarkError } from '@signaldb/iceberg';
-import { ObjectStoreError } from '@signaldb/object-store';
 import type { TablePart } from '@signaldb/protocol';
 import { allTime, nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import { createBackoff } from '@signaldb/runtime/async';
@@ -8,14 +7,14 @@ import { signalTableOf } from '@signaldb/tables';
 import pMap from 'p-map';
 import type { TailRequest } from '../barrier/ask-logs.ts';
 import type { SharedBarrier } from '../barrier/shared-barrier.ts';
-import { isFileGone } from '../files/fetch-file.ts';
 import type { FileAccess, OpenFiles } from '../files/file-access.ts';
 import type { FileReader } from '../files/local-files.ts';
 import { Outcome } from '../query/outcome.ts';
-import { type IsGone, ListedFiles } from './listed-files.ts';
+import { ListedFiles, type ListedFilesOptions } from './listed-files.ts';
 import { listedRowsOf } from './listed-rows.ts';
 import { type TableOverview, tableOverview } from './table-overview.ts';
 import { type SnapshotOptions, type TableSnapshot, TailMovedError, takePart, takeSnapshot } from './table-snapshot.ts';
+import { storeError, unreadable, whileFilesVanish } from './vanishing-files.ts';
 
 /** The tables that a query reads, and the times of the rows that it needs. */
 export interface ReadRequest {
@@ -55,10 +54,9 @@ export interface TableReaderOptions extends SnapshotOptions {
   /** Called for each table that is opened, with `<tenant>/<table>` and its columns. */
   readonly onTable?: ((name: string, columns: TableSnapshot['columns']) => void) | undefined;
   /** Called now and then, when files that queries have used have left their tables. */
-  readonly onFilesGone?: ((isGone: IsGone) => void) | undefined;
+  readonly onFilesGone?: ListedFilesOptions['onGone'] | undefined;
 }
 
-const attemptsMax = 3;
 /** The range of times that `problem` checks. */
 const probedMs = 60_000n;
 const loadsAtOnce = 16;
@@ -78,7 +76,7 @@ export class TableReader {
     this.#options = options;
     this.#listed = new ListedFiles({
       committedFiles: (tenant, name, times) => this.committedFiles(tenant, name, times),
-      onGone: (isGone) => options.onFilesGone?.(isGone),
+      onGone: (isGone, ids) => options.onFilesGone?.(isGone, ids),
     });
   }
 
@@ -131,19 +129,16 @@ export class TableReader {
     outcome: Outcome,
     work: (open: readonly OpenTables[]) => Promise<T>,
   ): Promise<T> {
-    for (let attempt = 1; ; attempt++) {
+    return whileFilesVanish(async () => {
       outcome.restart();
       // If one request fails, the others needn't be closed: they hold nothing until a file is used.
       const open = await pMap(requests, (request) => this.#openSettled(request, outcome), { concurrency: loadsAtOnce });
       try {
         return await work(open);
-      } catch (error) {
-        if (isFileGone(error) && attempt < attemptsMax) continue;
-        throw readError(error);
       } finally {
         for (const { close } of open) close();
       }
-    }
+    }).catch((error) => Promise.reject(readError(error)));
   }
 
   /**
@@ -217,10 +212,7 @@ export class TableReader {
 export function readError(error: unknown): unknown {
   if (isCatalogError(error, 'TableDamagedException') || error instanceof MarkError)
     return new GrpcError(Status.DATA_LOSS, error.message);
-  if (error instanceof ObjectStoreError || isCatalogError(error)) {
-    const cause = error instanceof ObjectStoreError ? `the object store failed: ${error.message}` : error.message;
-    return new GrpcError(Status.UNAVAILABLE, `the tables can’t be read now: ${cause}`);
-  }
+  if (isCatalogError(error)) return unreadable(error.message);
   if (error instanceof TailMovedError) return new GrpcError(Status.UNAVAILABLE, `${error.message}; try again`);
-  return error;
+  return storeError(error);
 }

@@ -38,6 +38,8 @@ export interface TableSnapshot {
   readonly name: string;
   /** Only for a user's table, which can be replaced by another one of the same name. */
   readonly uuid?: string | undefined;
+  /** Absent if the catalog doesn't have the table yet. */
+  readonly metadata?: TableMetadata | undefined;
   readonly columns: readonly TableColumn[];
   /** Only for a primary-key table, in which later rows replace earlier ones. */
   readonly keys: TableKeys | undefined;
@@ -94,6 +96,7 @@ export async function takeSnapshot(
   const gaps = gapsOf(tail.gaps, table, metadata);
   return {
     name: table.name,
+    metadata,
     uuid: signal === undefined ? metadata?.['table-uuid'] : undefined,
     columns: metadata === undefined ? baseColumns(signal!) : columnsOf(metadata, signal),
     keys: metadata && signal === undefined ? keysOf(metadata, uncommitted) : undefined,

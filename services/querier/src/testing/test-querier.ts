@@ -37,6 +37,7 @@ export interface Answer {
 /** A querier with the data of a test, called as a router calls it. */
 export class TestQuerier {
   readonly engine: Engine;
+  readonly metrics = createMetrics();
 
   constructor(world: TestWorld, config: Partial<QuerierConfig> = {}, dataDir = join(world.dir, 'querier')) {
     this.engine = createEngine(
@@ -45,7 +46,7 @@ export class TestQuerier {
         memory: new MemoryBudget({ services: ['querier'] }),
         dataDir,
         logger: createLogger({ name: 'test', level: 'silent' }),
-        metrics: createMetrics(),
+        metrics: this.metrics,
         catalog: world.catalog,
         store: world.store,
       },

@@ -38,6 +38,24 @@ export class FileProjection {
     this.#file = file;
   }
 
+  get metadata(): TableMetadata {
+    return this.#metadata;
+  }
+
+  /** The file without the metrics that reading it doesn't need. They are large, and another thread would copy them. */
+  get essentials(): NewDataFile {
+    const file = this.#file;
+    const nulls = isOwnDataFile(file) ? undefined : file['null-value-counts'];
+    return {
+      'file-path': file['file-path'],
+      'file-size-in-bytes': file['file-size-in-bytes'],
+      'record-count': file['record-count'],
+      'spec-id': file['spec-id'] ?? this.#metadata['default-spec-id'],
+      partition: file.partition,
+      ...(nulls && { 'null-value-counts': nulls }),
+    };
+  }
+
   /** The URI of the file. */
   get uri(): string {
     return this.#file['file-path'];

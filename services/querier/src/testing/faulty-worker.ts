@@ -1,0 +1,19 @@
+// Stands in for a query thread whose engines fail. The ticket's query says what happens. It writes the messages of
+// threads/channel.ts itself, because loading that module's dependencies would take a second for each thread.
+import { parentPort, threadId } from 'node:worker_threads';
+
+const port = parentPort!;
+const queries = new Map<number, string>();
+
+port.on('message', ({ type, id, name, request }) => {
+  if (name === 'usage') return port.postMessage({ type: 'result', id, result: {} });
+  if (name === 'answer') {
+    queries.set(id, request.q);
+    return port.postMessage({ type: 'call', id, name: 'list', request: request.q });
+  }
+  const q = queries.get(id);
+  if (q === 'wait' && type !== 'abort') return;
+  while (q === 'loop');
+  if (q === 'crash') process.exit(1);
+  port.postMessage({ type: 'result', id, result: { buffers: [], outcome: { reasons: [String(threadId)] } } });
+});

@@ -1,0 +1,73 @@
+import { availableParallelism } from 'node:os';
+import { localFolders } from '@signaldb/object-store';
+import type { Logger, MemoryBudget, MemoryPart, Metrics } from '@signaldb/runtime';
+import type { QuerierConfig } from '../config.ts';
+import type { Engines } from '../create-answers.ts';
+import { watchQueryThreads } from '../metrics.ts';
+import { type MainDeps, mainProcedures } from './main-procedures.ts';
+import type { BytesByPart } from './messages.ts';
+import { type PlacementOptions, QueryPlacement } from './place-queries.ts';
+import { ThreadPool } from './thread-pool.ts';
+
+export interface ThreadsDeps extends MainDeps, Pick<PlacementOptions, 'divide'> {
+  readonly config: QuerierConfig;
+  readonly memory: MemoryBudget;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  /** Those of the main thread. */
+  readonly engines: Engines;
+}
+
+const MiB = 2 ** 20;
+/** The default has one thread for each this many bytes of the memory budget. */
+const budgetBytesPerThread = 384 * MiB;
+const defaultThreadsMax = 16;
+/** What a thread takes besides its caches: its code and its young generation. */
+const threadBytes = 48 * MiB;
+/** The share of the cache of columns that all threads have together, and the least that the main thread keeps. */
+const [threadsShare, mainShareMin] = [3 / 4, 1 / 8];
+
+/** Creates the pool of query threads, within the memory budget. No thread starts before a query needs it. */
+export function createThreads(deps: ThreadsDeps): { readonly pool: ThreadPool; readonly placement: QueryPlacement } {
+  const { config, memory, logger, metrics, engines, divide } = deps;
+  const size =
+    config.engineThreadsMax ??
+    Math.min(availableParallelism(), defaultThreadsMax, Math.floor(memory.bytesMax / budgetBytesPerThread));
+  const columnBytes = memory.part('querier.columns');
+  const trimMain = () => {
+    if (pool.count === 0) return;
+    const left = columnBytes - pool.bytesOf('querier.columns') - pool.count * threadBytes;
+    engines.trim(Math.max(left, mainShareMin * columnBytes));
+  };
+  const parts = sharesOf(memory, Math.max(1, size));
+  const pool: ThreadPool = new ThreadPool({
+    size,
+    idleMsMax: config.engineThreadIdleMs,
+    options: { config, parts, storeDir: localFolders(deps.origins.store)[0] },
+    procedures: mainProcedures(deps),
+    onUsage: trimMain,
+    onEnd({ end, cause }) {
+      if (end === 'closed') return;
+      countEnd(end);
+      logger.warn({ reason: end, err: cause }, 'a query thread has ended; its other queries start again');
+    },
+  });
+  const countEnd = watchQueryThreads(metrics, () => pool.count);
+  for (const part of engines.parts) memory.track(part, { bytes: () => pool.bytesOf(part) });
+  memory.track('querier.columns', { bytes: () => 0, shrink: (bytes) => pool.shrink(bytes) });
+  const { answers } = engines;
+  const afterMs = config.engineThreadAfterMs;
+  return { pool, placement: new QueryPlacement({ answers, pool, divide, afterMs, onLongQuery: trimMain }) };
+}
+
+/** One thread's limits. Caches are divided, but not the limits beyond which a query fails. */
+function sharesOf(memory: MemoryBudget, threads: number): BytesByPart {
+  const shares: Partial<Record<MemoryPart, number>> = {
+    'querier.columns': threadsShare / threads,
+    'querier.trace-places': 1,
+    'querier.queries': 1,
+  };
+  return Object.fromEntries(
+    memory.usage().map(({ part, bytesMax = 0 }) => [part, bytesMax * (shares[part as MemoryPart] ?? 1 / threads)]),
+  );
+}

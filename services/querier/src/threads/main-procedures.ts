@@ -1,0 +1,45 @@
+import type { AnswersDeps } from '../create-answers.ts';
+import { readBatches } from '../files/read-batches.ts';
+import { Outcome } from '../query/outcome.ts';
+import type { TableSnapshot } from '../tables/table-snapshot.ts';
+import { transferable } from './channel.ts';
+import { decodeFile, encodeBatch, encodeFile, type MainProcedures, type SentTable } from './messages.ts';
+
+export type MainDeps = Pick<AnswersDeps, 'reader' | 'origins' | 'deletedRows'>;
+
+/** What the main thread does for query threads. */
+export function mainProcedures({ reader, origins: { store, clients }, deletedRows }: MainDeps): MainProcedures {
+  return {
+    list({ requests, known }) {
+      const outcome = new Outcome();
+      return reader.use(requests, outcome, async (listed) => ({
+        tables: listed.map(({ tables }) => [...tables.values()].map((table) => encodeTable(table, known))),
+        reasons: outcome.reasons,
+      }));
+    },
+    async batches({ files, ...options }) {
+      const batches = await readBatches(clients, files, options);
+      return { buffers: files.map((file) => encodeBatch(batches.get(file)!)) };
+    },
+    deletedRows: ({ tenant, file, metadata }) => deletedRows(tenant, decodeFile(file, metadata)),
+    getObject: async ({ uri, range }) => ({ buffers: [transferable([await store.get(store.keyOf(uri), { range })])] }),
+    async askWriter({ location, type, body, ...options }) {
+      const buffers: Uint8Array[] = [];
+      for await (const bytes of clients.get(location).doAction({ type, body }, options))
+        buffers.push(transferable([bytes]));
+      return { buffers };
+    },
+  };
+}
+
+/** By the table's metadata, or by its columns if the catalog doesn't have it yet. */
+const versions = new WeakMap<object, number>();
+let lastVersion = 0;
+
+function encodeTable({ columns, metadata, files, ...table }: TableSnapshot, known: readonly number[]): SentTable {
+  const version = versions.get(metadata ?? columns) ?? ++lastVersion;
+  versions.set(metadata ?? columns, version);
+  const withoutHistory = metadata && { ...metadata, snapshots: [], 'snapshot-log': [], 'metadata-log': [] };
+  const definition = known.includes(version) ? undefined : { columns, metadata: withoutHistory };
+  return { ...table, files: files.map(encodeFile), version, definition };
+}

@@ -1,0 +1,57 @@
+import { setImmediate } from 'node:timers/promises';
+import { expect, it } from '@jest/globals';
+import type { AnsweredTicket, Answers, QueryRun } from '../query/answers.ts';
+import { Outcome } from '../query/outcome.ts';
+import { type PlacementOptions, QueryPlacement } from './place-queries.ts';
+
+/** The query `long` keeps the main thread busy until it is cancelled, or a thread has failed to start. */
+function open({ canStart = true } = {}) {
+  const events: string[] = [];
+  const tags = async ({ q }: { q: string }, { signal }: QueryRun) => {
+    events.push(`main ${q}`);
+    while (q === 'long' && !events.includes('no thread')) await setImmediate(undefined, { signal });
+    return [];
+  };
+  const pool: PlacementOptions['pool'] = {
+    size: 2,
+    isReady: () => canStart,
+    leastBusy: () => events.length % 2,
+    async start() {
+      if (canStart) return;
+      events.push('no thread');
+      throw new Error('no thread');
+    },
+    async answer(index) {
+      events.push(`thread ${index}`);
+      return { batches: [], outcome: { ...new Outcome().summary, reasons: ['a gap in /data'] } };
+    },
+  };
+  const answers = { tags } as unknown as Answers;
+  const placement = new QueryPlacement({ answers, pool, divide: Promise.reject, afterMs: 1, onLongQuery() {} });
+  async function ask(q: string, start = 0n, end = 1000n) {
+    const outcome = new Outcome((text) => text.replace('/data', '…'));
+    const ticket: AnsweredTicket = { kind: 'tags', tenant: 'a', q, start, end, limit: 1 };
+    await placement.answer(ticket, { outcome, signal: new AbortController().signal });
+    return outcome.reasons;
+  }
+  return { events, ask };
+}
+
+it('leaves a short query on the main thread', async () => {
+  const { events, ask } = open();
+  expect([await ask('short'), events]).toEqual([[], ['main short']]);
+});
+
+it('moves a long query to a thread, and sends its refresh there at once', async () => {
+  const { events, ask } = open();
+  expect(await ask('long')).toEqual(['a gap in …']);
+  await ask('long', 10n, 1010n);
+  expect(events).toEqual(['main long', 'thread 1', 'thread 1']);
+  await ask('long', 990n, 1000n);
+  expect(events[3]).toBe('main long');
+});
+
+it('continues on the main thread if no thread can start', async () => {
+  const { events, ask } = open({ canStart: false });
+  expect([await ask('long'), events]).toEqual([[], ['main long', 'no thread']]);
+});

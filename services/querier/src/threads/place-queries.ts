@@ -1,0 +1,178 @@
+// Decides where a query runs. It starts on the main thread, where short queries are fastest. If it keeps that thread
+// busy, it is cancelled and starts again in query threads, divided as among queriers. docs/design/read-path.md has the
+// reasons.
+import { hash } from 'node:crypto';
+import { addAbortListener } from 'node:events';
+import { orAfter } from '@signaldb/runtime/async';
+import { type Answer, splitOf } from '@signaldb/split';
+import type { RecordBatch } from 'apache-arrow';
+import { LRUCache } from 'lru-cache';
+import { type AnsweredTicket, type Answers, answerTicket, type QueryRun } from '../query/answers.ts';
+import type { Division, DivisionRequest } from '../tables/divide-times.ts';
+import type { ThreadPool } from './thread-pool.ts';
+
+export interface PlacementOptions {
+  /** The engines of the main thread. */
+  readonly answers: Answers;
+  readonly pool: Pick<ThreadPool, 'size' | 'isReady' | 'leastBusy' | 'start' | 'answer'>;
+  readonly divide: (request: DivisionRequest) => Promise<Division>;
+  /** Replaces all times of `busyMsMax`. With 0, every query runs in threads and is divided if it can be. */
+  readonly afterMs: number | undefined;
+  /** Called after a query that may have filled the main thread's caches. */
+  readonly onLongQuery: () => void;
+}
+
+/** How long the main thread may be busy during a query before the query moves. Waiting for I/O doesn't count. */
+const busyMsMax = {
+  /** An aggregation of spans or lines, which reads all rows of its range. A shorter query isn't even planned. */
+  scan: 15,
+  /** A query that may need few of the rows of its range. */
+  selective: 100,
+  /** A query whose results the main thread has cached. */
+  repeated: 200,
+  /** A selective query that is the first of its kind. Compiling its code would take as long again in a thread. */
+  first: 400,
+  /** A query that can't be divided, or has few rows. It moves only to leave the main thread to ingest. */
+  whole: 300,
+  /** The same if its thread would have to start. */
+  wholeAndCold: 1000,
+};
+/** Threads are started this long before a query would move. */
+const threadStartMs = 200;
+/** A range with fewer rows isn't divided. */
+const dividedRowsMin = 1_000_000;
+const partRowsMin = 250_000;
+
+interface Plan {
+  /** The thread of each sub-query, or the one of the whole query. */
+  readonly threads: readonly number[];
+  readonly hasManyRows: boolean;
+  run(signal: AbortSignal): Promise<Answer>;
+}
+
+export class QueryPlacement {
+  readonly #options: PlacementOptions;
+  /** Where long queries ran last, by `keyOf`. A repeated query goes there at once, and finds its partial results. */
+  readonly #places = new LRUCache<string, 'main' | { readonly thread: number }>({ max: 4096, ttl: 1_800_000 });
+  /** The kinds of tickets that have run in threads. */
+  readonly #kindsInThreads = new Set<string>();
+
+  constructor(options: PlacementOptions) {
+    this.#options = options;
+  }
+
+  async answer(ticket: AnsweredTicket, run: QueryRun): Promise<readonly RecordBatch[]> {
+    const { answers, pool, afterMs } = this.#options;
+    // A look-up by id reads few rows, most often those in the writer's memory, which a thread would have to copy.
+    if (pool.size === 0 || ticket.kind === 'trace') return answerTicket(answers, ticket, run);
+    const place = this.#places.size === 0 ? undefined : this.#places.get(keyOf(ticket));
+    const thread = typeof place === 'object' ? place.thread : undefined;
+    if (afterMs === 0 || (thread !== undefined && pool.isReady(thread)))
+      return this.#inThreads(ticket, await this.#plan(ticket, thread), run);
+
+    run.signal.throwIfAborted();
+    const cancel = new AbortController();
+    using _ = addAbortListener(run.signal, () => cancel.abort(run.signal.reason));
+    const clock = new BusyClock();
+    const onMain = answerTicket(answers, ticket, { outcome: run.outcome, signal: cancel.signal });
+    const early = await clock.until(Math.min(afterMs ?? busyMsMax.scan, busyMsMax.scan), onMain);
+    if (early) return early;
+
+    try {
+      const plan = await this.#plan(ticket, thread);
+      const limitMs = afterMs ?? this.#busyMsMax(ticket, plan, place === 'main');
+      const late = (await clock.until(limitMs - threadStartMs, onMain)) ?? (await this.#start(plan, onMain));
+      const batches = late ?? (await clock.until(limitMs, onMain));
+      if (batches) {
+        if (place === undefined) this.#places.set(keyOf(ticket), 'main');
+        return batches;
+      }
+      cancel.abort();
+      this.#places.set(keyOf(ticket), { thread: plan.threads[0]! });
+      return await this.#inThreads(ticket, plan, run);
+    } finally {
+      this.#options.onLongQuery();
+    }
+  }
+
+  /** Starts the threads while the query continues. Returns its result if it ends first, or if they can't start. */
+  #start({ threads }: Plan, onMain: Promise<readonly RecordBatch[]>): Promise<readonly RecordBatch[] | undefined> {
+    const started = Promise.all(threads.map((index) => this.#options.pool.start(index)));
+    return Promise.race([
+      onMain,
+      started.then(
+        () => undefined,
+        () => onMain,
+      ),
+    ]);
+  }
+
+  #busyMsMax({ kind }: AnsweredTicket, { threads, hasManyRows }: Plan, isRepeated: boolean): number {
+    const isWarm = threads.every((index) => this.#options.pool.isReady(index));
+    if (!hasManyRows) return isWarm ? busyMsMax.whole : busyMsMax.wholeAndCold;
+    if (isRepeated) return busyMsMax.repeated;
+    if (kind === 'metrics' || kind === 'log_metrics') return busyMsMax.scan;
+    return isWarm && this.#kindsInThreads.has(kind) ? busyMsMax.selective : busyMsMax.first;
+  }
+
+  async #inThreads(ticket: AnsweredTicket, plan: Plan, { outcome, signal }: QueryRun): Promise<readonly RecordBatch[]> {
+    const answer = await plan.run(signal);
+    this.#kindsInThreads.add(ticket.kind);
+    outcome.replace(answer.outcome);
+    return answer.batches;
+  }
+
+  /** Never rejects: a query that can't be planned runs whole, and reports its own error. */
+  async #plan(ticket: AnsweredTicket, thread = this.#options.pool.leastBusy()): Promise<Plan> {
+    const { pool, divide, afterMs } = this.#options;
+    const whole = {
+      threads: [thread],
+      hasManyRows: false,
+      run: (signal: AbortSignal) => pool.answer(thread, ticket, signal),
+    };
+    const split = await splitOf(ticket).catch(() => undefined);
+    if (!split) return whole;
+    const partsOf = (rows: number) =>
+      afterMs === 0 ? pool.size : rows < dividedRowsMin ? 1 : Math.min(pool.size, Math.floor(rows / partRowsMin));
+    const division = await divide({ ...split.rows, tenant: ticket.tenant, partsOf }).catch(() => undefined);
+    if (!division) return whole;
+    const hasManyRows = division.rows >= dividedRowsMin;
+    const subqueries = split.subqueries(division.borders) as readonly AnsweredTicket[];
+    if (subqueries.length < 2) return { ...whole, hasManyRows };
+    // Ranges mostly end now. So the newest rows are always in the cache of the first thread.
+    const threads = subqueries.map((_, i) => subqueries.length - 1 - i);
+    async function run(signal: AbortSignal): Promise<Answer> {
+      const cancel = new AbortController();
+      const ofParts = AbortSignal.any([signal, cancel.signal]);
+      const results = subqueries.map((subquery, i) => pool.answer(threads[i]!, subquery, ofParts));
+      for (const result of results) result.catch(() => {});
+      return (await split!.merge(results).finally(() => cancel.abort())) ?? whole.run(signal);
+    }
+    return { threads, hasManyRows, run };
+  }
+}
+
+/** The same for all refreshes of a panel: the ticket with the length of its range, to a power of two, for its times. */
+function keyOf(ticket: AnsweredTicket): string {
+  const { start, end, startMs, endMs, part, exemplars: _, ...rest } = ticket as Record<string, unknown>;
+  const length = Number(end ?? endMs) - Number(start ?? startMs);
+  const fields = [rest, Math.round(Math.log2(length)), part !== undefined];
+  return hash(
+    'sha1',
+    JSON.stringify(fields, (_, value) => (typeof value === 'bigint' ? String(value) : value)),
+  );
+}
+
+/** The time for which the main thread has been busy, with anything, since this object was created. */
+class BusyClock {
+  readonly #beganMs = performance.eventLoopUtilization().active;
+
+  /** The result of `work`, or undefined if the clock reaches `ms` first. */
+  async until<T>(ms: number, work: Promise<T>): Promise<T | undefined> {
+    for (;;) {
+      const leftMs = ms - (performance.eventLoopUtilization().active - this.#beganMs);
+      const result = await (leftMs > 0 ? orAfter(work, Math.max(5, leftMs)) : Promise.race([work, undefined]));
+      if (result !== undefined || leftMs <= 0) return result;
+    }
+  }
+}

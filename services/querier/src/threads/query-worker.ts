@@ -1,0 +1,73 @@
+// The entry point of a query thread.
+import { flushCompileCache } from 'node:module';
+import { getPriority, setPriority } from 'node:os';
+import { parentPort, workerData } from 'node:worker_threads';
+import { v8Collector } from '@signaldb/grpc/garbage';
+import type { MemoryConsumer, MemoryPart } from '@signaldb/runtime';
+import { keepThreadSmall } from '@signaldb/runtime/garbage';
+import { createAnswers } from '../create-answers.ts';
+import { SideFiles } from '../files/side-files.ts';
+import { answerTicket } from '../query/answers.ts';
+import { Outcome } from '../query/outcome.ts';
+import { isGoneOf } from '../tables/listed-files.ts';
+import { Channel } from './channel.ts';
+import { encodeBatch, encodeFile, type MainProcedures, type ThreadOptions, type ThreadProcedures } from './messages.ts';
+import { RemoteBatches, remoteLister, remoteOrigins } from './remote-data.ts';
+
+/** Ingest gets a core before queries do. Only on Linux does a priority belong to one thread. */
+const niceness = 5;
+if (process.platform === 'linux') setPriority(Math.min(19, getPriority() + niceness));
+
+const { config, parts, storeDir } = workerData as ThreadOptions;
+const consumers: (readonly [MemoryPart, MemoryConsumer])[] = [];
+const memory = {
+  part: (name: MemoryPart) => parts[name]!,
+  track: (name: MemoryPart, consumer: MemoryConsumer) => void consumers.push([name, consumer]),
+};
+let collectGarbage: (() => void) | undefined;
+
+const procedures: ThreadProcedures = {
+  async answer(ticket, signal) {
+    const outcome = new Outcome();
+    const answered = await answerTicket(engines.answers, ticket, { outcome, signal });
+    return { buffers: answered.map(encodeBatch), outcome: outcome.summary };
+  },
+  usage() {
+    const used: Partial<Record<MemoryPart, number>> = {};
+    for (const [name, consumer] of consumers) used[name] = (used[name] ?? 0) + consumer.bytes();
+    return used;
+  },
+  shrink(bytes) {
+    let removed = 0;
+    for (const [, consumer] of consumers) if (removed < bytes) removed += consumer.shrink?.(bytes - removed) ?? 0;
+    if (removed < bytes) batches.forget(() => true);
+    collectGarbage ??= v8Collector();
+    collectGarbage();
+  },
+  forget(ids) {
+    const isGone = isGoneOf(ids);
+    engines.forget(isGone);
+    batches.forget(isGone);
+  },
+};
+
+const main = new Channel<MainProcedures>(parentPort!, procedures);
+const origins = remoteOrigins(main, storeDir);
+const batches = new RemoteBatches(main, memory.part('querier.columns') / 4);
+memory.track('querier.columns', { bytes: () => batches.bytes });
+const engines = createAnswers({
+  config,
+  memory,
+  origins,
+  reader: remoteLister(main),
+  sideFiles: new SideFiles({
+    origins,
+    traceFilterBytesMax: memory.part('querier.trace-filters'),
+    sideFileBytesMax: memory.part('querier.side-files'),
+  }),
+  fetchBatches: (files, options) => batches.fetch(files, options),
+  deletedRows: (tenant, file) =>
+    main.call('deletedRows', { tenant, file: encodeFile(file), metadata: file.projection?.metadata }),
+});
+keepThreadSmall();
+flushCompileCache(); // Node would do it at an orderly exit, but this thread is terminated.

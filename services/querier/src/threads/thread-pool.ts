@@ -1,0 +1,150 @@
+import { join } from 'node:path';
+import { GrpcError, Status } from '@signaldb/grpc';
+import type { MemoryPart } from '@signaldb/runtime';
+import { Turns } from '@signaldb/runtime/async';
+import type { Answer } from '@signaldb/split';
+import type { AnsweredTicket } from '../query/answers.ts';
+import { bundleName, cachedBundle } from './bundle-worker.ts';
+import { QueryThread, type QueryThreadOptions, ThreadEndedError } from './query-thread.ts';
+
+export interface ThreadPoolOptions extends Pick<QueryThreadOptions, 'options' | 'procedures' | 'onUsage' | 'onEnd'> {
+  /** The greatest number of threads. */
+  readonly size: number;
+  /** How long a thread is kept after its last query. */
+  readonly idleMsMax: number;
+  readonly stopMsMax?: number;
+  /** Replaces the threads' code. */
+  readonly program?: string;
+}
+
+/** A thread that was started for a query which then ended without it has no cache worth keeping. */
+const unusedMsMax = 60_000;
+const checkMsMax = 5000;
+
+/** Numbered query threads. Each starts when it is asked for, and ends when it has been idle for some time. */
+export class ThreadPool {
+  readonly size: number;
+  readonly #options: ThreadPoolOptions;
+  /** A thread that runs one query alone has a number beyond the size. */
+  readonly #threads = new Map<number, QueryThread>();
+  readonly #isolation = new Turns({ atOnce: 1 });
+  #program: Promise<string> | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #isClosed = false;
+
+  constructor(options: ThreadPoolOptions) {
+    this.#options = options;
+    this.size = options.size;
+  }
+
+  get count(): number {
+    return this.#threads.size;
+  }
+
+  isReady(index: number): boolean {
+    return this.#threads.get(index)?.isReady ?? false;
+  }
+
+  /** The thread with the fewest queries. One that runs already is preferred to a new one. */
+  leastBusy(): number {
+    const loads = Array.from({ length: this.size }, (_, index) => this.#threads.get(index)?.running ?? 0.5);
+    return loads.indexOf(Math.min(...loads));
+  }
+
+  /** Resolves when a thread can take queries. @throws ThreadEndedError */
+  async start(index: number): Promise<void> {
+    await this.#thread(index).ready;
+  }
+
+  /**
+   * Runs a query in a thread. If the thread is ended because of another query, this one starts again. After a crash,
+   * nobody knows which query caused it. So each of them starts again in a thread of its own, one after the other.
+   */
+  async answer(index: number, ticket: AnsweredTicket, signal: AbortSignal): Promise<Answer> {
+    for (;;) {
+      try {
+        return await this.#thread(index).answer(ticket, signal);
+      } catch (error) {
+        signal.throwIfAborted();
+        if (!(error instanceof ThreadEndedError)) throw error;
+        if (error.end === 'memory' || error.end === 'crashed')
+          return this.#isolation.run(() => this.#answerAlone(ticket, signal));
+      }
+    }
+  }
+
+  async #answerAlone(ticket: AnsweredTicket, signal: AbortSignal): Promise<Answer> {
+    signal.throwIfAborted();
+    const thread = this.#thread(this.size);
+    try {
+      return await thread.answer(ticket, signal);
+    } catch (error) {
+      if (!(error instanceof ThreadEndedError) || error.end !== 'memory') throw error;
+      const message = 'the query filled the JavaScript heap (Node’s flag --max-old-space-size); read fewer rows';
+      throw new GrpcError(Status.RESOURCE_EXHAUSTED, message);
+    } finally {
+      await thread.end('closed');
+    }
+  }
+
+  /** What the caches of all threads have of a part of the memory budget. */
+  bytesOf(part: MemoryPart): number {
+    return [...this.#threads.values()].reduce((sum, { usage }) => sum + (usage[part] ?? 0), 0);
+  }
+
+  /** Frees about this much memory soon: cached columns first, and then idle threads. Returns the columns' bytes. */
+  shrink(bytes: number): number {
+    const cached = this.bytesOf('querier.columns');
+    for (const thread of [...this.#threads.values()]) {
+      if (bytes > cached && thread.isReady && thread.running === 0) void thread.end('closed');
+      else thread.shrink((bytes * (thread.usage['querier.columns'] ?? 0)) / Math.max(1, cached));
+    }
+    return Math.min(bytes, cached);
+  }
+
+  /** Drops what the threads have cached of the files with these ids. */
+  forget(ids: readonly string[]): void {
+    for (const thread of this.#threads.values()) thread.forget(ids);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearInterval(this.#timer);
+    await Promise.all([...this.#threads.values()].map((thread) => thread.end('closed')));
+  }
+
+  #thread(index: number): QueryThread {
+    if (this.#isClosed) throw new GrpcError(Status.UNAVAILABLE, 'the querier is stopping');
+    const running = this.#threads.get(index);
+    if (running) return running;
+    const { program, idleMsMax, stopMsMax = 2000, onEnd } = this.#options;
+    this.#program ??= program === undefined ? findProgram() : Promise.resolve(program);
+    this.#timer ??= setInterval(() => this.#endIdle(), Math.min(checkMsMax, idleMsMax)).unref();
+    const thread = new QueryThread({
+      ...this.#options,
+      program: this.#program,
+      stopMsMax,
+      onEnd: (error) => {
+        this.#threads.delete(index);
+        onEnd(error);
+      },
+    });
+    this.#threads.set(index, thread);
+    return thread;
+  }
+
+  #endIdle(): void {
+    const { idleMsMax } = this.#options;
+    for (const thread of [...this.#threads.values()]) {
+      const { usedAtMs, startedAtMs, isReady, running } = thread;
+      const endMs = usedAtMs === undefined ? startedAtMs + Math.min(idleMsMax, unusedMsMax) : usedAtMs + idleMsMax;
+      if (isReady && running === 0 && performance.now() >= endMs) void thread.end('closed');
+    }
+  }
+}
+
+/** The bundle is beside the compiled program. In a checkout that is read-only, threads run the sources. */
+async function findProgram(): Promise<string> {
+  if (!import.meta.url.endsWith('.ts')) return join(import.meta.dirname, bundleName);
+  return cachedBundle().catch(() => join(import.meta.dirname, 'query-worker.ts'));
+}
