@@ -1,5 +1,5 @@
 // Generates proto/gen from the definitions beside it, and docs/configuration.md and the Helm chart's checks from the
-// services' schemas. `--check` fails if that changes anything.
+// services' schemas, and LogQL's WebAssembly. `--check` fails if that changes anything.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ const before = generatedFiles();
 execFileSync(buf, ['generate'], { cwd: proto, stdio: 'inherit' });
 writeFileSync(join(proto, 'gen', 'descriptors.ts'), descriptorsModule());
 // Imported late, because the services' schemas import the code that was just generated.
-for (const script of ['configuration-docs.ts', 'chart-settings.ts'])
+for (const script of ['configuration-docs.ts', 'chart-settings.ts', 'kernel-module.ts'])
   execFileSync(process.execPath, [join(root, 'scripts', script)], { stdio: 'inherit' });
 
 if (process.argv.includes('--check')) {
@@ -32,7 +32,12 @@ function generatedFiles(): ReadonlyMap<string, string> {
   const code = readdirSync(join(proto, 'gen'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts'))
     .map((name) => join('proto', 'gen', name));
-  const others = ['docs/configuration.md', 'helm/signaldb/values.schema.json', 'helm/signaldb/files/settings.yaml'];
+  const others = [
+    'docs/configuration.md',
+    'helm/signaldb/values.schema.json',
+    'helm/signaldb/files/settings.yaml',
+    'packages/query/logql/src/scan/gen/kernel-module.ts',
+  ];
   return new Map([...code, ...others].map((path) => [path, readFileSync(join(root, path), 'utf8')]));
 }
 

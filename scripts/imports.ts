@@ -113,8 +113,8 @@ function readPackage(root: string, folder: string, layer: number): Package[] {
   return [{ name: String(manifest.name), layer, folder, dependencies, devDependencies, sources }];
 }
 
-/** Folders without sources: installed packages (which have links back to the repository), generated code, builds. */
-const skippedFolders = new Set(['node_modules', 'gen', 'dist']);
+/** Folders without sources: installed packages (which have links back to the repository), generated code, builds, AssemblyScript. */
+const skippedFolders = new Set(['node_modules', 'gen', 'dist', 'assembly']);
 
 function sourcesBelow(folder: string): Source[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {

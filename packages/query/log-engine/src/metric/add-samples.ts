@@ -1,6 +1,7 @@
 // Adds the samples of a part's rows to a collector, in one of two ways.
-import type { Combinations } from '../labels/index.ts';
+import type { Codes } from '@signaldb/columns';
 import type { LineOrder } from '../select/line-order.ts';
+import type { RowClasses } from '../select/row-pipeline.ts';
 import type { Rows } from '../select/rows.ts';
 import type { Collector } from './collector.ts';
 import { type LineSampler, noSeries } from './line-sampler.ts';
@@ -28,51 +29,54 @@ export const addEachLine =
     }
   };
 
-/** In place of a series: the pipeline hasn't run for this combination yet. */
+/** In place of a series: the pipeline hasn't run for this class yet. */
 const notSampled = -2;
-/** Counting pays if a run has this many rows for each combination. */
-const rowsPerCombinationMin = 4;
+/** Counting pays if a run has this many rows for each class. */
+const rowsPerClassMin = 4;
+/** Finding a row of each class takes too long for more than this many. */
+const countedMax = 512;
 
-/** For a pipeline that reads only labels: it runs once for each combination of their values, and long runs are counted. */
-export function addByCombination(sampled: SampledRows, { numbers, count }: Combinations): AddRun {
+/** Runs the pipeline once for each class of rows. Long runs are counted, unless each row has a value of its own. */
+export function addByClass(sampled: SampledRows, { numbers, count, values: ofRows }: RowClasses): AddRun {
   const { rows, load, orderOf, sampler, collector } = sampled;
   const seriesOf = new Int32Array(count).fill(notSampled);
   const values = new Float64Array(count);
+  const hasOwnValues = new Uint8Array(count);
   const counts = new Uint32Array(count);
 
   function sampleAt(position: number): void {
+    const number = numbers[position]!;
     load(rows[position]!);
-    seriesOf[numbers[position]!] = sampler.sample();
-    values[numbers[position]!] = sampler.value;
+    seriesOf[number] = sampler.sample();
+    values[number] = sampler.value;
+    hasOwnValues[number] = Number(ofRows !== undefined && !Number.isNaN(ofRows[position]) && sampler.isValueOfLine);
   }
 
   const addEach: AddRun = (segment, from, to) => {
     for (let i = from; i < to; i++) {
-      const combination = numbers[i]!;
-      if (seriesOf[combination] === notSampled) sampleAt(i);
-      const series = seriesOf[combination]!;
-      if (series !== noSeries) collector.add(series, segment, values[combination]!, orderOf(rows[i]!));
+      const number = numbers[i]!;
+      if (seriesOf[number] === notSampled) sampleAt(i);
+      const series = seriesOf[number]!;
+      if (series === noSeries) continue;
+      collector.add(series, segment, hasOwnValues[number] === 1 ? ofRows![i]! : values[number]!, orderOf(rows[i]!));
     }
   };
 
   const addCounts: AddRun = (segment, from, to) => {
     countCodes(numbers, from, to, counts);
-    for (let combination = 0; combination < count; combination++) {
-      if (counts[combination] === 0) continue;
-      if (seriesOf[combination] === notSampled) sampleAt(numbers.indexOf(combination, from));
-      const series = seriesOf[combination]!;
-      if (series !== noSeries) collector.addEqual!(series, segment, values[combination]!, counts[combination]!);
+    for (let number = 0; number < count; number++) {
+      if (counts[number] === 0) continue;
+      if (seriesOf[number] === notSampled) sampleAt(numbers.indexOf(number, from));
+      const series = seriesOf[number]!;
+      if (series !== noSeries) collector.addEqual!(series, segment, values[number]!, counts[number]!);
     }
   };
 
-  if (!collector.addEqual || count > countedMax) return addEach;
-  return (segment, from, to) => (to - from < rowsPerCombinationMin * count ? addEach : addCounts)(segment, from, to);
+  if (!collector.addEqual || count > countedMax || ofRows) return addEach;
+  return (segment, from, to) => (to - from < rowsPerClassMin * count ? addEach : addCounts)(segment, from, to);
 }
 
-/** Finding a row of each combination takes too long for more than this many. */
-const countedMax = 512;
-
-function countCodes(codes: Combinations['numbers'], from: number, to: number, counts: Uint32Array): void {
+function countCodes(codes: Codes, from: number, to: number, counts: Uint32Array): void {
   counts.fill(0);
   for (let i = from; i < to; i++) counts[codes[i]!]!++;
 }

@@ -13,15 +13,16 @@ import {
   samplingOf,
 } from '@signaldb/logql';
 import type { Vector } from '@signaldb/promql/vector';
-import { combinationsOf } from '../labels/index.ts';
+import type { Lines } from '../labels/index.ts';
 import { Duplicates } from '../select/duplicates.ts';
 import { type LineOrder, readOrders } from '../select/line-order.ts';
 import type { RunOptions } from '../select/log-group.ts';
 import { planOf } from '../select/plan.ts';
 import { RowPipeline } from '../select/row-pipeline.ts';
+import type { Rows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
-import { addByCombination, addEachLine } from './add-samples.ts';
+import { addByClass, addEachLine } from './add-samples.ts';
 import type { Collector } from './collector.ts';
 import { LineSampler } from './line-sampler.ts';
 import { collectorOf } from './range-functions.ts';
@@ -31,9 +32,15 @@ export interface MetricOptions extends RunOptions, Omit<EvaluateOptions, 'sample
 
 /** The memory of a sample of a result. */
 const sampleBytes = 9;
-/** A row whose labels are known costs this many times less than one that passes the pipeline. */
-const combinationSpeedup = 16;
+/** A row whose class is known costs this many times less than one that passes the pipeline. */
+const classSpeedup = 16;
 const windowsBetweenPauses = 4096;
+
+function lengthsOf({ codes, values: { starts, ends } }: Lines, rows: Rows): Float64Array {
+  const lengths = new Float64Array(rows.length);
+  for (let i = 0; i < rows.length; i++) lengths[i] = ends[codes[rows[i]!]!]! - starts[codes[rows[i]!]!]!;
+  return lengths;
+}
 
 class RangeEvaluation {
   readonly #request: RangeRequest;
@@ -43,6 +50,7 @@ class RangeEvaluation {
   readonly #sampler: LineSampler;
   readonly #collector: Collector;
   readonly #select: SelectOptions;
+  readonly #countsBytes: boolean;
 
   /** It keeps one series more than `seriesMax`, so that the caller notices the excess. */
   constructor(request: RangeRequest, seriesMax: number, run: Run) {
@@ -58,7 +66,11 @@ class RangeEvaluation {
     this.#request = request;
     this.#run = run;
     this.#segments = new Segments(range, timesNs);
-    this.#pipeline = new RowPipeline(plan.stages, sampling, run);
+    this.#pipeline = new RowPipeline(
+      { ...sampling, stages: plan.stages, labels: sampling.grouping.names, unwrap: range.unwrap },
+      run,
+    );
+    this.#countsBytes = sampling.value === 'bytes';
     this.#sampler = new LineSampler(
       this.#pipeline.line,
       { ...sampling, stages: plan.stages },
@@ -88,7 +100,7 @@ class RangeEvaluation {
   }
 
   async #addPart(part: Selected): Promise<void> {
-    const { group, slice, rows } = part;
+    const { group, slice } = part;
     const [run, collector] = [this.#run, this.#collector];
     // If a whole group is in one segment, its times aren't read.
     const segment = this.#segments.ofRange(group.times);
@@ -97,14 +109,19 @@ class RangeEvaluation {
     const order: LineOrder = [];
     const writeOrder = collector.needsOrder ? await readOrders(group, part, run) : undefined;
     const orderOf = (row: number) => (writeOrder ? writeOrder(row, order) : order);
-    const { load, columns } = await this.#pipeline.open(part);
-    const sampled = { rows, load, orderOf, sampler: this.#sampler, collector };
-    const combinations = columns && !this.#select.readsLines ? combinationsOf(columns, rows) : undefined;
-    const addRun = combinations ? addByCombination(sampled, combinations) : addEachLine(sampled);
-    await run.inChunks(rows.length, this.#pipeline.chunkMax * (combinations ? combinationSpeedup : 1), (from, to) => {
-      if (times) this.#segments.forEachRun(times, rows, from, to, addRun);
-      else addRun(segment!, from, to);
-    });
+    const opened = await this.#pipeline.open(part);
+    for (let done = 0; done < part.rows.length; ) {
+      const classes = this.#pipeline.classesOf(opened, part.rows.subarray(done));
+      const rows = classes?.rows ?? part.rows;
+      const sampled = { rows, load: opened.load, orderOf, sampler: this.#sampler, collector };
+      const values = classes && this.#countsBytes ? lengthsOf(part.lines!, rows) : classes?.values;
+      const addRun = classes ? addByClass(sampled, { ...classes, values }) : addEachLine(sampled);
+      await run.inChunks(rows.length, this.#pipeline.chunkMax * (classes ? classSpeedup : 1), (from, to) => {
+        if (times) this.#segments.forEachRun(times, rows, from, to, addRun);
+        else addRun(segment!, from, to);
+      });
+      done += rows.length;
+    }
   }
 
   /** Computes the windows of all series. */

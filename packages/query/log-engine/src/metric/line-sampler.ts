@@ -26,6 +26,8 @@ export class LineSampler {
   readonly #options: SamplerOptions;
   /** The labels that identify a series. Undefined for `without`. */
   readonly #by: readonly Label[] | undefined;
+  /** The label of `unwrap`. */
+  readonly #unwrapped: Label | undefined;
   readonly #key: (string | undefined)[] = [];
 
   constructor(line: Line, sampling: Sampling, options: SamplerOptions) {
@@ -35,6 +37,12 @@ export class LineSampler {
     this.#grouping = grouping;
     this.#options = options;
     this.#by = grouping.without ? undefined : grouping.names.map((name) => line.pin(name));
+    this.#unwrapped = typeof sampling.value === 'object' ? line.pin(sampling.value.name) : undefined;
+  }
+
+  /** Whether the value of the last sample came from the line, and not from a stored label. */
+  get isValueOfLine(): boolean {
+    return this.#unwrapped?.isExtracted ?? true;
   }
 
   /**

@@ -1,7 +1,10 @@
 import { compileStages, namesUsed, type Stage } from '@signaldb/logql';
-import { RowPipeline } from '../select/row-pipeline.ts';
+import { type RowClasses, RowPipeline } from '../select/row-pipeline.ts';
 import type { Run } from '../select/run.ts';
 import type { Selected } from '../select/select-parts.ts';
+
+const blockBits = 9;
+const [untested, kept, dropped] = [0, 1, 2];
 
 /** Decides which rows a pipeline keeps. It leaves out the stages after the last filter, and the fields that no filter uses. */
 export class RowFilter {
@@ -17,19 +20,35 @@ export class RowFilter {
     // Only `logfmt` with chosen keys can't, because the last of equal keys counts there.
     const readsToEnd = stages.some((stage) => stage.type === 'logfmt' && stage.extractions.length > 0);
     const awaited = wanted && !readsToEnd && ![...wanted].some((name) => name.startsWith('__')) ? wanted : undefined;
-    this.#pipeline = stages.length > 0 ? new RowPipeline(stages, { wanted, awaited }, run) : undefined;
+    this.#pipeline = stages.length > 0 ? new RowPipeline({ stages, wanted, awaited, labels: [] }, run) : undefined;
     this.#passes = this.#pipeline ? compileStages(this.#pipeline.line, stages) : () => true;
     this.readsLines = this.#pipeline?.readsLines ?? false;
     this.chunkMax = this.#pipeline?.chunkMax ?? 1 << 16;
   }
 
-  /** Returns a test of the part's rows. It is valid until the next call. */
-  async open(part: Selected): Promise<(row: number) => boolean> {
-    if (!this.#pipeline) return this.#passes;
-    const { load } = await this.#pipeline.open(part);
-    return (row) => {
-      load(row);
+  /** Returns a test of the part's rows, by their position in `part.rows`. It is valid until the next call. */
+  async open(part: Selected): Promise<(position: number) => boolean> {
+    const pipeline = this.#pipeline;
+    if (!pipeline) return this.#passes;
+    const opened = await pipeline.open(part);
+    const passes = (position: number) => {
+      opened.load(part.rows[position]!);
       return this.#passes();
+    };
+    // Rows are classified in blocks when they are first tested, because a search may need only the last ones.
+    let block = -1;
+    let classes: RowClasses | undefined;
+    let results = new Uint8Array(0);
+    return (position) => {
+      if (block !== position >> blockBits) {
+        block = position >> blockBits;
+        classes = pipeline.classesOf(opened, part.rows.subarray(block << blockBits, (block + 1) << blockBits));
+        results = new Uint8Array(classes?.count ?? 0);
+      }
+      const number = classes?.numbers[position - (block << blockBits)];
+      if (number === undefined) return passes(position);
+      if (results[number] === untested) results[number] = passes(position) ? kept : dropped;
+      return results[number] === kept;
     };
   }
 }

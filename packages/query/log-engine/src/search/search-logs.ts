@@ -93,10 +93,11 @@ async function findFirstRows(
       let [high, low] = [highOf(bound()), lowOf(bound())];
       for (let i = from; i < to; i++) {
         // Rows are mostly in the order of their times, so this order soon gives a cutoff that excludes the others.
-        const row = rows[isBackward ? rows.length - 1 - i : i]!;
+        const position = isBackward ? rows.length - 1 - i : i;
+        const row = rows[position]!;
         const code = codes[row]!;
         const distance = words[2 * code + 1]! - high || (words[2 * code]! >>> 0) - low;
-        if ((isBackward ? distance < 0 : distance > 0) || !passes(row)) continue;
+        if ((isBackward ? distance < 0 : distance > 0) || !passes(position)) continue;
         const line = lines && shortLine(lines, row);
         if (found.add({ timeNs: longs[code]!, order: part!.orderOf(row), group, part: part!, row, line }))
           [high, low] = [highOf(bound()), lowOf(bound())];
@@ -191,7 +192,7 @@ export async function* scanLogs(
     const passes = await filter.open(part);
     const marks = new Uint8Array(part.rows.length);
     await run.inChunks(marks.length, filter.chunkMax, (from, to) => {
-      for (let i = from; i < to; i++) marks[i] = passes(part.rows[i]!) ? 1 : 0;
+      for (let i = from; i < to; i++) marks[i] = passes(i) ? 1 : 0;
     });
     const rows = rowsMarked(part.rows, marks);
     for (let i = 0; i < rows.length; i++) rows[i]! += part.first;

@@ -1,17 +1,9 @@
 // Line filters on bytes. A text is searched in all lines of a column at once, and only the lines that have it are decoded.
-import { finderOf, type LineFilter, type Needs } from '@signaldb/logql';
+import { type LineFilter, type Needle, type Needs, needleOf } from '@signaldb/logql';
 import { or, textOf } from '@signaldb/query-kit';
 import type { Lines } from '../labels/index.ts';
 import { type Rows, rowsMarked } from './rows.ts';
 import type { Run } from './run.ts';
-
-/** Returns the position of the next match in some bytes, or -1. */
-type Search = (from: number) => number;
-/** Prepares a search in some bytes. `length` is the least length of a match. */
-interface Needle {
-  readonly length: number;
-  readonly within: (bytes: Buffer) => Search;
-}
 
 /** With fewer rows than this share of the values between them, each line is searched by itself. */
 const denseShare = 1 / 8;
@@ -20,35 +12,8 @@ const spanBytesMax = 64 << 20;
 /** With more alternatives, testing each line is faster than searching for each of them. */
 const alternativesMax = 16;
 
-/** The Kelvin sign and the long s are the only other characters that equal an ASCII letter when case is ignored. */
-const otherForms: Readonly<Record<string, string>> = { k: '(?:k|\\xe2\\x84\\xaa)', s: '(?:s|\\xc5\\xbf)' };
-
-/** If case is ignored, the needle is the longest part of the text that is ASCII. */
-function needleOf(text: string, ignoreCase: boolean): Needle | undefined {
-  if (!ignoreCase) {
-    const wanted = Buffer.from(text);
-    const find = finderOf<Buffer>(wanted);
-    return { length: wanted.length, within: (bytes) => (from) => find(bytes, from) };
-  }
-  const part = text
-    .split(/[^ -~]+/)
-    .reduce((a, b) => (b.length > a.length ? b : a))
-    .slice(0, 32)
-    .toLowerCase();
-  if (part === '') return undefined;
-  const pattern = new RegExp(
-    part.replace(/[ks]|\W/g, (character) => otherForms[character] ?? `\\${character}`),
-    'gi',
-  );
-  const within = (bytes: Buffer): Search => {
-    const characters = bytes.toString('latin1');
-    return (from) => {
-      pattern.lastIndex = from;
-      return pattern.exec(characters)?.index ?? -1;
-    };
-  };
-  return { length: part.length, within };
-}
+/** A query asks for the same needles with each page. */
+const needles = new WeakMap<Needs, Needle | undefined>();
 
 /** The least and the greatest code of the rows, if one search can cover their values. */
 function spanOf({ codes, values: { starts, ends } }: Lines, rows: Rows): [number, number] | undefined {
@@ -96,7 +61,8 @@ const lengthOf = (needs: Needs): number => (needs.type === 'text' ? needs.text.l
 /** For each of the rows, 1 if its line may have what is needed. Undefined if no line can be excluded. */
 function markCandidates(lines: Lines, rows: Rows, needs: Needs | undefined): Uint8Array | undefined {
   if (needs?.type === 'text') {
-    const needle = needleOf(needs.text, needs.ignoreCase);
+    if (!needles.has(needs)) needles.set(needs, needleOf(needs.text, needs.ignoreCase));
+    const needle = needles.get(needs);
     return needle && markContaining(lines, rows, needle);
   }
   if (needs?.type === 'and')

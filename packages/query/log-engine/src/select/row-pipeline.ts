@@ -1,7 +1,19 @@
 // Runs stages on single rows. A row gets only the stored labels that the query uses.
 import type { RowGroup } from '@signaldb/columns';
-import { isParser, type Label, Line, loadLabels, type Names, readsLine, type Stage } from '@signaldb/logql';
 import {
+  type Classify,
+  compileClassifier,
+  isParser,
+  type Label,
+  Line,
+  loadLabels,
+  type Names,
+  readsLine,
+  type Usage,
+} from '@signaldb/logql';
+import {
+  type Combinations,
+  combinationsOf,
   distinctLabel,
   type LabelColumn,
   type Lines,
@@ -10,6 +22,7 @@ import {
   readRowLabels,
   readStreamLabel,
 } from '../labels/index.ts';
+import { firstRows, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
 import type { Selected } from './select-parts.ts';
 import type { Times } from './times.ts';
@@ -42,6 +55,13 @@ export interface OpenRows {
   readonly columns: readonly LabelColumn[] | undefined;
 }
 
+/** Some rows in classes. The pipeline has the same result for all rows of a class. */
+export interface RowClasses extends Combinations {
+  readonly rows: Rows;
+  /** For each of the rows, the value of its sample if the parser sets the label of `unwrap`, or NaN. */
+  readonly values: Float64Array | undefined;
+}
+
 /** The line of a query, and the way to fill it from rows. */
 export class RowPipeline {
   readonly line: Line;
@@ -50,6 +70,7 @@ export class RowPipeline {
   /** The greatest number of rows between two pauses. A template may take a millisecond for a line. */
   readonly chunkMax: number;
   readonly #wanted: Names;
+  readonly #classify: Classify | undefined;
   readonly #hasParser: boolean;
   readonly #hasTemplate: boolean;
   readonly #run: Run;
@@ -59,11 +80,9 @@ export class RowPipeline {
   /** A scan opens the same slice for each page of its lines. */
   #last: { readonly slice: RowGroup; readonly opened: OpenRows } | undefined;
 
-  constructor(
-    stages: readonly Stage[],
-    { wanted, awaited }: { readonly wanted: Names; readonly awaited?: Names },
-    run: Run,
-  ) {
+  constructor(usage: Usage & { readonly awaited?: Names }, run: Run) {
+    const { stages, wanted, awaited } = usage;
+    this.#classify = compileClassifier(usage);
     this.line = new Line({
       wanted,
       awaited,
@@ -83,6 +102,20 @@ export class RowPipeline {
     this.#lines = lines;
     if (this.#last?.slice !== slice) this.#last = { slice, opened: await this.#openSlice(slice) };
     return this.#last.opened;
+  }
+
+  /** Classifies the first of some rows of the open part, at least one. Undefined if each row has to pass the pipeline. */
+  classesOf({ columns }: OpenRows, all: Rows): RowClasses | undefined {
+    if (!columns) return undefined;
+    if (!this.readsLines) return { ...combinationsOf(columns, all), rows: all, values: undefined };
+    const ofLines = this.#classify?.(this.#lines!, all);
+    if (!ofLines) return undefined;
+    const rows = all.subarray(0, ofLines.length);
+    const stored = combinationsOf(columns, rows);
+    const both = [{ codes: stored.numbers, count: stored.count - 1 }, ...ofLines.columns];
+    const { numbers, count } = combinationsOf(both, firstRows(rows.length));
+    // The codes of the lines may be in memory that other queries use too.
+    return { numbers: numbers.slice(), count, rows, values: ofLines.values };
   }
 
   /** Brings the labels that the query names into the cache. */

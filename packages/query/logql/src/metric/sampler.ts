@@ -7,6 +7,7 @@ import { converter } from '../pipeline/label-filter.ts';
 import type { Line } from '../pipeline/line.ts';
 import { compileStages } from '../pipeline/steps.ts';
 import { isParser, type Names, namesInFilter, namesRead, namesUsed, readsLine } from '../pipeline/usage.ts';
+import { unitOf } from '../scan/fields.ts';
 import { quote } from '../values/quote.ts';
 import { secondsOf } from '../values/units.ts';
 
@@ -51,7 +52,7 @@ export function samplingOf({ operator, logs, unwrap, grouping: own }: RangeAggre
 
 function compileUnwrap(line: Line, unwrap: Unwrap): () => number | undefined {
   const label = line.pin(unwrap.name);
-  const unit = unwrap.conversion === undefined ? 'number' : unwrap.conversion === 'bytes' ? 'bytes' : 'duration';
+  const unit = unitOf(unwrap);
   const convert = converter(unit);
   const passes = compileStages(line, filterStages(unwrap));
   return () => {

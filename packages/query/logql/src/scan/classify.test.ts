@@ -1,0 +1,86 @@
+// Lines of one class must have the same result when the pipeline runs on each of them.
+import { expect, test } from '@jest/globals';
+import type { RangeAggregation } from '../ast.ts';
+import { compileSampler, samplingOf, seriesLabels } from '../metric/sampler.ts';
+import { parseQuery } from '../parse/parse.ts';
+import { Line } from '../pipeline/line.ts';
+import { seededRandom } from '../testing/random-logs.ts';
+import { compileClassifier } from './classify.ts';
+
+/** The class and the result of each line. A value of its own is compared here, and left out of the result. */
+function classesAndResults(query: string, lines: readonly string[]): [string, string][] {
+  const range = parseQuery(query) as RangeAggregation;
+  const sampling = samplingOf(range);
+  const classify = compileClassifier({ ...sampling, labels: sampling.grouping.names, unwrap: range.unwrap })!;
+  const line = new Line({ ...sampling, nowNs: 0n, timeNs: () => 0n });
+  const sample = compileSampler(line, sampling);
+  const unwrapped = line.pin(range.unwrap!.name);
+  let size = 0;
+  const ends = Uint32Array.from(lines, (text) => (size += Buffer.byteLength(text)));
+  const starts = ends.map((_, i) => ends[i - 1] ?? 0);
+  const [rows, bytes] = [ends.map((_, i) => i), Buffer.from(lines.join(''))];
+  const found: [string, string][] = [];
+  while (found.length < lines.length) {
+    const first = found.length;
+    const { length, columns, values } = classify(
+      { codes: rows, values: { bytes, starts, ends } },
+      rows.subarray(first),
+    );
+    for (let i = 0; i < length; i++) {
+      line.reset(bytes, starts[first + i]!, ends[first + i]!);
+      const value = sample();
+      const isOwn = value !== undefined && unwrapped.isExtracted && !Number.isNaN(values?.[i] ?? Number.NaN);
+      if (isOwn && values![i] !== value) throw new Error(`${values![i]} is not the value of ${lines[first + i]}`);
+      const labels = [line.error.value, ...seriesLabels(line, sampling.grouping)];
+      const result = value === undefined ? 'none' : `${isOwn ? 'own' : value} ${labels}`;
+      found.push([`${first} ${columns.map(({ codes }) => codes[i])}`, result]);
+    }
+  }
+  return found;
+}
+
+const json = ['{"a":"x","n":12.5,"b":{"c":7,"d":[1,{"e":null}]},"t":"1.5s"}', '{ "b_c" : 3, "a":true, "n":"40" }'];
+const logfmt = ['a=x n=12.5 b="y \\" z" t=1.5s', 'n="3" b_c=7 a flag=true'];
+const pieces = [...'{}[]":,=\\ \t._-0 19abné', '"n":2,', '"a":{"":1},', ' n=7 ', 'null', '\\u0061', '"b":{},'];
+
+function mutations(originals: readonly string[]): string[] {
+  const random = seededRandom(1);
+  return Array.from({ length: 1500 }, () => {
+    let line = originals[random(originals.length)]!;
+    for (let edits = random(3); edits > 0; edits--) {
+      const at = random(line.length + 1);
+      line = line.slice(0, at) + pieces[random(pieces.length)]!.repeat(random(2)) + line.slice(at + random(4));
+    }
+    return line;
+  });
+}
+
+test.each([
+  ['json | unwrap n', 'a', json],
+  ['json | n > 12.5 or b_c == 3 | unwrap b_c', '', json],
+  ['json | n < 20 | drop __error__ | unwrap duration(t)', 'b_c', json],
+  ['json | drop n="40" | unwrap n', 'b', json],
+  ['json n="b.c", a="b.d[1]" | unwrap n', 'a', json],
+  ['json n="b_c", n="b.c", a | unwrap n | n >= 7', 'a', json],
+  ['logfmt | unwrap n', 'a, b', logfmt],
+  ['logfmt --keep-empty | t > 1s | unwrap n', 'a', logfmt],
+  ['logfmt n, n="b_c", a | unwrap n', 'a', logfmt],
+  ['pattern "a=<a> n=<n> <_>" | n != 12 | unwrap n', 'a', logfmt],
+  ['pattern "<_> t=<t>" | unwrap duration(t)', '', logfmt],
+])('%s by (%s)', (pipeline, labels, originals) => {
+  const lines = mutations(originals);
+  const found = classesAndResults(`avg_over_time({app="a"} | ${pipeline} [1m]) by (${labels})`, lines);
+  const firsts = new Map(found.toReversed());
+  expect(lines.filter((_, i) => found[i]![1] !== firsts.get(found[i]![0]))).toEqual([]);
+  expect(firsts.size).toBeLessThan(0.7 * lines.length);
+});
+
+test('lines that differ only in the number and in unused fields are one class, unless they are too long', () => {
+  const long = (bytes: number) => `{"a":"x","m":"${'m'.repeat(bytes)}","n":5}`;
+  const lines = ['{"a":"x","n":1}', '{"m":[2],"a":"x","n":-0.25e1}', long(600_000), long(600_000), long(2_000_000)];
+  expect(classesAndResults('avg_over_time({app="a"} | json | unwrap n [1m]) by (a)', lines)).toEqual([
+    ...Array(3).fill(['0 1,0', 'own ,a,x']),
+    ['3 1,0', 'own ,a,x'],
+    ['4 ', '5 ,a,x'],
+  ]);
+});
