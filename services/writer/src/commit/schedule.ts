@@ -111,6 +111,7 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
     const now = performance.now();
     const isEarly = areNotesLarge();
     for (const table of tables.all()) {
+      if (table.isIdle) continue;
       const commitIfDue = () => {
         if (!running.has(table) && isDue(table, now, isEarly)) commit(table).catch(failed);
       };

@@ -4,6 +4,8 @@ import { type MaintainedTable, maintainedTable } from '../table/maintained-table
 import type { MaintenanceContext } from '../writer-context.ts';
 
 export interface AllTablesOptions {
+  /** Called with each tenant before its tables are listed. */
+  readonly isTenantLeftOut?: (tenant: string) => boolean;
   /** Tables to leave out. */
   readonly isLeftOut?: (tenant: string, table: string) => boolean;
   readonly onFailure?: (error: unknown, tenant: string, table: string) => void;
@@ -14,10 +16,11 @@ export async function* allTables(
   context: Pick<MaintenanceContext, 'catalog' | 'store' | 'reader' | 'config' | 'stopping'> & {
     readonly logger: Logger;
   },
-  { isLeftOut = () => false, onFailure }: AllTablesOptions = {},
+  { isTenantLeftOut, isLeftOut = () => false, onFailure }: AllTablesOptions = {},
 ): AsyncIterable<MaintainedTable> {
   const { catalog, stopping } = context;
   for (const tenant of await catalog.listNamespaces()) {
+    if (isTenantLeftOut?.(tenant)) continue;
     const names = await catalog.listTables(tenant).catch((error) => {
       if (!isCatalogError(error, 'NoSuchNamespaceException')) throw error;
       return []; // The tenant was deleted in the meantime.

@@ -10,6 +10,7 @@ import { allTables } from './all-tables.ts';
 import { Bursts } from './bursts.ts';
 import { compactionMemory } from './compaction/compaction.ts';
 import { Deletions } from './deletions.ts';
+import { DormantTenants } from './dormant-tenants.ts';
 import { firstVisit, isDue, maintainTable, type Visits } from './maintain-table.ts';
 import { type FailedTries, restoreSetAside } from './restore-set-aside.ts';
 
@@ -58,6 +59,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   const dropped = new Set<string>();
   const deletions = new Deletions(context.store, config.deleteGraceMs);
   const bursts = new Bursts(tables);
+  const dormant = new DormantTenants();
   let allVisitedMs = Number.NEGATIVE_INFINITY;
   let uploadsCleanedMs = Number.NEGATIVE_INFINITY;
   let running: Promise<void> | undefined;
@@ -112,6 +114,13 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
     await deletions.run(stopping).catch((error) => {
       if (!stopping.aborted) logger.warn({ err: error }, 'files could not be deleted, left for the next round');
     });
+    if (!isWhole) tables.closeIdle(config.maintenanceIntervalMs, isSettled);
+  }
+
+  /** Whether this writer has no maintenance left to do for a table. */
+  function isSettled({ tenant, name, state }: MaintainedTable): boolean {
+    if (!state.isOpen || !isOwn(tenant, name)) return true;
+    return visits.get(state.metadata['table-uuid'])?.done === state.base['metadata-location'];
   }
 
   async function cleanUploads(): Promise<void> {
@@ -131,17 +140,33 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
     allVisitedMs = performance.now();
     const known = new Set(open.map((table) => table.state.metadata['table-uuid']));
     const names = new Set(open.map(({ tenant, name }) => `${tenant}/${name}`));
+    const awake = new Set(open.map(({ tenant }) => tenant));
+    if (isForced) dormant.clear();
+    const leftOut = dormant.beginTurn(awake);
+    for (const uuid of [...leftOut.values()].flat()) known.add(uuid);
+    const visited = new Map<string, string[]>();
     const others = allTables(own, {
+      isTenantLeftOut(tenant) {
+        if (!leftOut.has(tenant)) visited.set(tenant, []);
+        return leftOut.has(tenant);
+      },
       isLeftOut: (tenant, name) => names.has(`${tenant}/${name}`) || !isOwn(tenant, name),
-      onFailure: (err, tenant, table) => logger.warn({ err, tenant, table }, 'a table cannot be maintained'),
+      onFailure(err, tenant, table) {
+        awake.add(tenant);
+        logger.warn({ err, tenant, table }, 'a table cannot be maintained');
+      },
     });
     try {
       for await (const table of others) {
         const { 'table-uuid': uuid } = table.state.metadata;
         known.add(uuid);
+        visited.get(table.tenant)!.push(uuid);
+        const wasSettled = isSettled(table);
         await visit(table, { isForced });
+        if (!wasSettled || !isSettled(table)) awake.add(table.tenant);
         context.keys.forget(uuid); // this memory is only for tables that are written to
       }
+      for (const [tenant, uuids] of visited) if (!awake.has(tenant)) dormant.add(tenant, uuids);
       for (const uuid of visits.keys()) if (!known.has(uuid)) visits.delete(uuid);
       for (const uuid of failing.keys()) if (!known.has(uuid)) failing.delete(uuid);
     } catch (error) {

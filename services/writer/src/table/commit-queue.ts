@@ -28,6 +28,11 @@ export class CommitQueue {
     this.#onChange = onChange;
   }
 
+  /** Whether a commit is running. */
+  get isBusy(): boolean {
+    return this.#uncertain.size > 0;
+  }
+
   /** The cuts that can be committed now: the oldest ones of each WAL, up to a size limit. */
   committable(parts: readonly LogTable[], bytesMax: number): Share[] {
     let bytes = 0;

@@ -7,6 +7,8 @@ import { TableWriter } from './table-writer.ts';
 export class TableSet {
   readonly #context: WriterContext;
   readonly #tables = new Map<string, TableWriter>();
+  /** For each WAL, the highest watermark of the closed tables. The recovery of a WAL learns from it what was lost. */
+  readonly #closedMarks = new Map<string, { readonly name: string; readonly lsn: number }>();
 
   constructor(context: WriterContext) {
     this.#context = context;
@@ -20,6 +22,7 @@ export class TableSet {
       table = new TableWriter(this.#context, tenant, name, uuid);
       this.#tables.set(key, table);
     }
+    table.usedMs = performance.now();
     return table;
   }
 
@@ -30,6 +33,21 @@ export class TableSet {
   /** Removes dropped tables. */
   forgetGone(): void {
     for (const [key, table] of this.#tables) if (table.drops.isGone) this.#tables.delete(key);
+  }
+
+  /** Removes tables that have received nothing for a time, so that idle tenants take no memory. */
+  closeIdle(idleMs: number, mayClose: (table: TableWriter) => boolean): void {
+    const usedBeforeMs = performance.now() - idleMs;
+    for (const [key, table] of this.#tables) {
+      const { parts, tenant, name } = table;
+      if (table.usedMs >= usedBeforeMs || !mayClose(table) || !table.closeIfIdle()) continue;
+      this.#tables.delete(key);
+      for (const { log } of parts) {
+        const lsn = table.knownMarkOf(log.logId)?.lsn ?? 0;
+        if (lsn > (this.#closedMarks.get(log.logId)?.lsn ?? 0))
+          this.#closedMarks.set(log.logId, { name: `${tenant}/${name}`, lsn });
+      }
+    }
   }
 
   /** The tables of a tenant, or only those with the given names. */
@@ -62,7 +80,8 @@ export class TableSet {
 
   /** The watermarks of a WAL in the known tables, by `<tenant>/<table>` (and the UUID of a user's table). */
   marksOf(logId: string): Record<string, number> {
-    const marks: Record<string, number> = {};
+    const closed = this.#closedMarks.get(logId);
+    const marks: Record<string, number> = closed ? { [closed.name]: closed.lsn } : {};
     for (const table of this.#tables.values()) {
       const mark = table.drops.isGone ? undefined : table.knownMarkOf(logId);
       const { tenant, name, uuid } = table;

@@ -32,6 +32,8 @@ export class TableWriter extends TableHandle {
   readonly committedWrites: CommittedWrites;
   readonly drops: DropHandling;
   readonly cutter: Cutter;
+  /** When it was last asked for, by `performance.now()`. */
+  usedMs = 0;
   readonly #context: WriterContext;
   readonly #repeated: RepeatedRows;
 
@@ -57,6 +59,18 @@ export class TableWriter extends TableHandle {
 
   get isIdle(): boolean {
     return this.parts.every((part) => part.firstUncommittedLsn === undefined);
+  }
+
+  /**
+   * Detaches the table from its WALs if a new TableWriter would find out everything that this one knows. Returns whether
+   * it has. That isn't so for user tables, whose names may change, and for WALs with rows that were set aside.
+   */
+  closeIfIdle(): boolean {
+    const isPlain = ({ state, log }: LogTable) =>
+      state === 'open' && log.setAsideKeys.size === 0 && log.earlierSetAside?.length === 0;
+    if (this.uuid !== undefined || !this.isIdle || this.commits.isBusy || !this.parts.every(isPlain)) return false;
+    for (const part of this.parts) this.#letGo(part);
+    return true;
   }
 
   /** When the oldest uncommitted row arrived, by `performance.now()`. */
