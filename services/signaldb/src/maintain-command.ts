@@ -49,6 +49,7 @@ export const maintain = defineCommand({
           report(result) {
             if (result.error) failures++;
             if (result.error || result.count > 0) process.stdout.write(`${lineOf(result, config.dryRun)}\n`);
+            for (const line of conditionLines(result, config.dryRun)) process.stdout.write(`${line}\n`);
           },
         });
       });
@@ -76,6 +77,13 @@ const actions: Readonly<Record<MaintenanceStep, readonly [would: string, did: st
   snapshots: ['would expire', 'expired', 'snapshots'],
   orphans: ['would delete', 'will delete', 'files that the table does not refer to'],
 };
+
+function conditionLines({ tenant, table, byCondition }: StepResult, isDryRun: boolean): string[] {
+  const { rows = 0, files = 0, problems = [] } = byCondition ?? {};
+  const removal = `${isDryRun ? 'would remove' : 'removed'} ${rows} rows by their conditions, from ${files} data files`;
+  const lines = [...(rows > 0 ? [removal] : []), ...problems.map((problem) => `rows are kept, because ${problem}`)];
+  return lines.map((line) => `${tenant}.${table}: ${line}`);
+}
 
 function lineOf({ tenant, table, step, count, bytes, error }: StepResult, isDryRun: boolean): string {
   const [would, did, what] = actions[step];

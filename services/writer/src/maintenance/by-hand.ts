@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import { allTables } from './all-tables.ts';
 import { compactTable, findFilesToCompact, newCompactionNotes } from './compaction/compaction.ts';
+import { type ExpiredRows, expireRows } from './expire-rows.ts';
 import { findOrphans } from './orphans.ts';
 import { findExpired, removeExpired } from './retention.ts';
 import { countExpiring, expireOldSnapshots } from './snapshots.ts';
@@ -31,6 +32,8 @@ export interface StepResult {
   /** The number of files or snapshots. */
   readonly count: number;
   readonly bytes?: number;
+  /** For retention: what rules with conditions remove from files that stay. */
+  readonly byCondition?: Pick<ExpiredRows, 'rows' | 'files' | 'problems'>;
   readonly error?: Error;
 }
 
@@ -49,7 +52,9 @@ async function runSteps(options: MaintainOptions, { context, deletions, database
     async retention(table) {
       const expired = await findExpired(context, table, context.now());
       if (!isDryRun && expired.files.length > 0) await removeExpired(context, table, expired);
-      return { count: expired.files.length, bytes: expired.bytes };
+      const byCondition = await expireRows(context, table, { database, isDryRun, removed: expired.files });
+      const isRelevant = byCondition.rows > 0 || byCondition.problems.length > 0;
+      return { count: expired.files.length, bytes: expired.bytes, ...(isRelevant && { byCondition }) };
     },
     async compaction(table) {
       const small = await findFilesToCompact(context, table);
@@ -100,4 +105,4 @@ async function runSteps(options: MaintainOptions, { context, deletions, database
   return tables;
 }
 
-type StepCount = Pick<StepResult, 'count' | 'bytes'>;
+type StepCount = Pick<StepResult, 'count' | 'bytes' | 'byCondition'>;

@@ -173,7 +173,7 @@ async function eraseRows(
 }
 
 /** How many rows of a file the condition is true for. */
-async function countRowsOf(
+export async function countRowsOf(
   context: MaintenanceContext,
   { state }: MaintainedTable,
   connection: Connection,

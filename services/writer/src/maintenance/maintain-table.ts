@@ -4,6 +4,7 @@ import { forgetRestored } from '../table/restored-rows.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { type CompactionNotes, compactTable, newCompactionNotes } from './compaction/compaction.ts';
 import type { Deletions } from './deletions.ts';
+import { expireRows } from './expire-rows.ts';
 import { MissingManifestsError } from './missing-manifests.ts';
 import { findOrphans } from './orphans.ts';
 import { findExpired, removeExpired, type StoredTimes } from './retention.ts';
@@ -21,6 +22,8 @@ export interface Visits {
   /** The keys of files that the last search found unused. If the next search finds them too, they are deleted. */
   unused: ReadonlySet<string>;
   readonly stored: StoredTimes;
+  /** The files that were checked for rows whose condition has a shorter retention. */
+  readonly checked: Set<string>;
   /** When each warning for the operator was last logged, by `performance.now()`. */
   readonly warned: Map<string, number>;
 }
@@ -30,6 +33,8 @@ const unchangedMs = 600_000;
 const warningIntervalMs = 3_600_000;
 /** How many groups of files are compacted in one visit, so that other tables get their turn. */
 const groupsMax = 8;
+/** The same for the time in which files are rewritten for rules with conditions. */
+const expiringMsMax = 20_000;
 
 export const firstVisit = (nowMs: number, orphanIntervalMs: number): Visits => ({
   compaction: newCompactionNotes(),
@@ -39,6 +44,7 @@ export const firstVisit = (nowMs: number, orphanIntervalMs: number): Visits => (
   searchAtMs: nowMs + Math.random() * orphanIntervalMs,
   unused: new Set(),
   stored: new Map(),
+  checked: new Set(),
   warned: new Map(),
 });
 
@@ -58,7 +64,7 @@ export async function maintainTable(
   const { config, now } = context;
   visits.lookedMs = performance.now();
   // Even if the limits can't be applied to the table, its small files have to be compacted.
-  const retention = await settled(removeOldRows(context, table, visits));
+  const retention = await settled(removeOldRows(context, table, visits, database));
   // Even if files can't be compacted, old snapshots have to expire.
   let groups = 0;
   const compactSome = async () => {
@@ -106,11 +112,17 @@ const settled = async <T>(promise: Promise<T>): Promise<PromiseSettledResult<T>>
 async function removeOldRows(
   context: MaintenanceContext,
   table: MaintainedTable,
-  { stored }: Visits,
+  visits: Visits,
+  database: () => Database,
 ): Promise<boolean> {
-  const expired = await findExpired(context, table, context.now(), stored);
+  const expired = await findExpired(context, table, context.now(), visits.stored);
   if (expired.files.length > 0) await removeExpired(context, table, expired);
-  return expired.files.length > 0;
+  const rows = await expireRows(context, table, { database, checked: visits.checked, msMax: expiringMsMax });
+  if (rows.problems.length > 0) {
+    const error = new RangeError(rows.problems.join('; '));
+    warnRarely(context, table, visits, 'a retention rule with a condition cannot be applied, so rows are kept', error);
+  }
+  return expired.files.length > 0 || rows.files > 0 || rows.hasMore;
 }
 
 /**

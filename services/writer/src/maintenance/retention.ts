@@ -108,7 +108,7 @@ interface DatedFile {
  * the time at which the file was stored is used. So senders with a wrong clock neither fill the store permanently nor
  * lose the rows that they have just sent.
  */
-class FileTimes {
+export class FileTimes {
   readonly #store: ObjectStore;
   readonly #metadata: TableMetadata;
   readonly #column: TimeColumn | undefined;

@@ -1,0 +1,109 @@
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { openStream, sealed, timeOfSpans } from '../testing/acceptor.ts';
+import { openDuckDbReader } from '../testing/duckdb.ts';
+import { type Harness, openHarness, type StartedWriter } from '../testing/harness.ts';
+
+const dayMs = 86_400_000;
+const still = { cutIntervalMs: 100_000_000, commitIntervalMs: 100_000_000, orphanIntervalMs: 0 };
+let harness: Harness;
+let shiftMs = 0;
+beforeEach(async () => {
+  shiftMs = 0;
+  harness = await openHarness({ now: () => timeOfSpans() + shiftMs });
+});
+afterEach(() => harness.close());
+
+/** By name: the severity, and the attribute `team`. A number doesn't fit the column, so it is in the overflow. */
+const items: Record<string, readonly [severity: number, team?: string | number]> = {
+  debug: [5, 'shop'],
+  info: [9, 'shop'],
+  audit: [5, 'audit'],
+  without: [5],
+  overflow: [9, 7],
+};
+
+/** Writes the items with the time at which the test began. */
+async function write({ client, writer }: StartedWriter, signal: 'logs' | 'metrics', logId = 'first') {
+  const rows = Object.entries(items).map(([name, [severityNumber, team]]) => {
+    const value = typeof team === 'number' ? { intValue: team } : { stringValue: team };
+    const attributes = team === undefined ? [] : [{ key: 'team', value }];
+    return { name, severityNumber, point: { timeUnixNano: `${timeOfSpans()}000000`, attributes } };
+  });
+  const logRecords = rows.map(({ name, severityNumber, point }) => ({ ...point, severityNumber, eventName: name }));
+  const metrics = rows.map(({ name, point }) => ({ name, gauge: { dataPoints: [{ ...point, asInt: 1 }] } }));
+  const request =
+    signal === 'logs'
+      ? { resourceLogs: [{ scopeLogs: [{ logRecords }] }] }
+      : { resourceMetrics: [{ scopeMetrics: [{ metrics }] }] };
+  const stream = openStream(client, { logId, epoch: 1 });
+  await stream.opened;
+  stream.send(sealed(signal, [1], () => request)[0]!);
+  stream.through(1);
+  await stream.acknowledged(1, 'memory');
+  await writer.flush();
+  stream.finish();
+  await stream.ended;
+}
+
+async function keptAfter(days: number, { writer }: StartedWriter, table = 'logs'): Promise<string> {
+  shiftMs = days * dayMs;
+  await writer.maintain();
+  const files = await harness.files('default', table);
+  if (files.length === 0) return '';
+  const reader = await openDuckDbReader();
+  const sql = `SELECT ${table === 'logs' ? 'event_name' : 'name'} FROM FILES ORDER BY 1`;
+  return (await reader.query(files, sql).finally(() => reader.close())).flat().join(' ');
+}
+
+const all = 'audit debug info overflow without';
+
+it.each([
+  ['*=30d, */logs=3d where severity_number BETWEEN 1 AND 8', { 2.9: all, 4: 'info overflow', 31: '' }],
+  ["*/logs=3d where log.team != 'audit'", { 4: 'audit overflow without', 999: 'audit overflow without' }],
+  ['*/logs=3d where log.team IS NULL', { 4: 'audit debug info overflow' }],
+  ["*=30d, */logs=1y where log.team = 'audit'", { 29: all, 31: 'audit overflow without', 366: '' }],
+  [
+    "*=30d, */logs=3d where severity_number < 9, */logs=forever where log.team IS NOT DISTINCT FROM 'audit'",
+    { 4: 'audit info overflow', 31: 'audit overflow', 999: 'audit overflow' },
+  ],
+  // A misspelt attribute, and one of another type.
+  ["*=30d, */logs=1y where log.taem IS NOT DISTINCT FROM 'audit'", { 31: all }],
+  ['*/logs=3d where log.taem IS NULL OR NOT log.team = 1', { 4: all }],
+])('%s', async (retention, expected) => {
+  const started = await harness.start({ ...still, retention });
+  await write(started, 'logs');
+  for (const [days, kept] of Object.entries(expected).sort(([a], [b]) => Number(a) - Number(b)))
+    expect([days, await keptAfter(Number(days), started)]).toEqual([days, kept]);
+});
+
+it('removes series from metrics that are sorted', async () => {
+  const started = await harness.start({ ...still, retention: "*/metrics_gauge=3d where name LIKE '%o%'" });
+  await write(started, 'metrics');
+  expect(await keptAfter(1, started, 'metrics_gauge')).toBe(all);
+  expect(await keptAfter(4, started, 'metrics_gauge')).toBe('audit debug');
+});
+
+it('checks late rows and changed rules, but no file twice, also after a restart', async () => {
+  const retention = '*/logs=3d where severity_number < 9';
+  const first = await harness.start({ ...still, retention, compactFilesMin: 100 });
+  await write(first, 'logs');
+  expect(await keptAfter(4, first)).toBe('info overflow');
+  await write(first, 'logs', 'late');
+  expect(await keptAfter(5, first)).toBe('info info overflow overflow');
+  for (const days of [6, 7]) await keptAfter(days, first);
+  await first.writer.close();
+
+  const progress = async () =>
+    (await harness.catalog.loadTable('default', 'logs')).metadata.properties['signaldb.retention-progress'];
+  const before = await progress();
+  const second = await harness.start({ ...still, retention, compactFilesMin: 100 }, { name: 'second' });
+  await keptAfter(8, second);
+  expect([before, await progress()]).toEqual([expect.any(String), before]);
+  await second.writer.close();
+
+  const changed = await harness.start(
+    { ...still, retention: "*/logs=3d where event_name = 'info'" },
+    { name: 'third' },
+  );
+  expect(await keptAfter(8, changed)).toBe('overflow overflow');
+});

@@ -1,0 +1,174 @@
+// Retention by condition: rewrites the files in which some rows are too old and others aren't.
+import { hash, randomUUID } from 'node:crypto';
+import { type Database, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
+import {
+  changeTable,
+  currentSchema,
+  type DataFile,
+  FilesChangedError,
+  type IcebergSchema,
+  type PlannedFile,
+  planFiles,
+  type TableMetadata,
+} from '@signaldb/iceberg';
+import { type SignalTable, timeColumnOf } from '@signaldb/tables';
+import { NotRewritableError } from '../files/foreign-files.ts';
+import { until } from '../files/row-times.ts';
+import { attributePrefixOf, type Predicate, type ValueKind } from '../retention-condition.ts';
+import { agesOf, parseRetentionRules, type RowAges } from '../retention-rules.ts';
+import { commitTo, type MaintainedTable } from '../table/maintained-table.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
+import { countRowsOf } from './erase.ts';
+import { FileTimes } from './retention.ts';
+import { rewriteFiles } from './rewrite/rewrite-files.ts';
+
+/** Says which files were checked, so that a restart doesn't read all old files again: docs/formats/tables.md. */
+const progressProperty = 'signaldb.retention-progress';
+
+const kinds: Readonly<Record<string, ValueKind>> = {
+  string: 'string',
+  boolean: 'boolean',
+  int: 'number',
+  long: 'number',
+  float: 'number',
+  double: 'number',
+};
+
+/** From this age on, the rows for which `where` is true are too old. */
+interface Stage {
+  readonly ageMs: number;
+  readonly where: string;
+}
+
+/** A row expires when a rule that is true for it has passed, or the table's own, and all longer ones are false. */
+function stagesOf({ defaultMs, rules }: RowAges, predicateSql: (predicate: Predicate) => string): Stage[] {
+  const tests = rules.map(({ ageMs, condition }) => ({
+    ageMs,
+    sql: `(${condition.map((part) => (typeof part === 'string' ? part : predicateSql(part))).join(' ')})`,
+  }));
+  const ages = [...new Set([defaultMs, ...rules.map(({ ageMs }) => ageMs)])].sort((a, b) => a - b);
+  // At the greatest age, whole files are removed.
+  return ages.slice(0, -1).map((ageMs) => {
+    const passed = tests.filter((test) => test.ageMs <= ageMs).map(({ sql }) => `${sql} IS TRUE`);
+    const longer = tests.filter((test) => test.ageMs > ageMs).map(({ sql }) => `${sql} IS FALSE`);
+    return { ageMs, where: [ageMs >= defaultMs ? 'TRUE' : `(${passed.join(' OR ')})`, ...longer].join(' AND ') };
+  });
+}
+
+/** A predicate is unknown (NULL) if its column is missing or has another type, or the row's value is in the overflow. */
+function sqlOf({ column, kind, test }: Predicate, schema: IcebergSchema, table: SignalTable, problems: Set<string>) {
+  const type = schema.fields.find(({ name }) => name === column)?.type;
+  if (type === undefined || (kind !== undefined && kind !== kinds[String(type)])) {
+    problems.add(type === undefined ? `it has no column ${column}` : `its column ${column} doesn't hold ${kind}s`);
+    return 'NULL::BOOLEAN';
+  }
+  const sql = `(${quoteIdentifier(column)} ${test})`;
+  const prefix = attributePrefixOf(column, table);
+  if (prefix === undefined) return sql;
+  const keys = `[entry.key FOR entry IN ${prefix}_overflow]`;
+  return `CASE WHEN list_contains(${keys}, ${quoteLiteral(column.slice(prefix.length + 1))}) THEN NULL ELSE ${sql} END`;
+}
+
+export interface ExpireRowsOptions {
+  readonly database: () => Database;
+  /** The files that earlier calls have checked, since the progress was last stored. */
+  readonly checked?: Set<string>;
+  /** The call checks no further file after this time. */
+  readonly msMax?: number;
+  readonly isDryRun?: boolean;
+  /** Files to leave out, because a dry run would have removed them before. */
+  readonly removed?: readonly DataFile[];
+}
+
+export interface ExpiredRows {
+  readonly rows: number;
+  /** The files that had such rows. */
+  readonly files: number;
+  /** Whether files are left for another call. */
+  readonly hasMore: boolean;
+  /** Why rows are kept that the operator may expect to be removed. */
+  readonly problems: readonly string[];
+}
+
+/** Removes the rows that rules with conditions don't keep any longer. Throws RangeError if a table property is invalid. */
+export async function expireRows(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  { database, checked = new Set(), msMax = Infinity, isDryRun = false, removed = [] }: ExpireRowsOptions,
+): Promise<ExpiredRows> {
+  const { tenant, name, state } = table;
+  const { metadata, signal } = state;
+  const result = { rows: 0, files: 0, hasMore: false, problems: [] };
+  if (!signal) return result;
+  const problems = new Set<string>();
+  const ages = agesOf(parseRetentionRules(context.config.retention), { tenant, name, isSignal: true });
+  const stages = stagesOf(ages, (predicate) => sqlOf(predicate, currentSchema(metadata), signal, problems));
+  if (stages.length === 0) return result;
+  const [nowMs, endMs] = [context.now(), performance.now() + msMax];
+  const digest = hash('sha256', JSON.stringify(stages), 'base64url').slice(0, 16);
+  const due = await dueFiles(context, metadata, stages, { nowMs, digest });
+  const gone = new Set(removed.map((file) => file['file-path']));
+  let isComplete = true;
+  for (const { planned, stage } of due) {
+    const key = `${digest}/${stage.ageMs}/${planned.file['file-path']}`;
+    if (checked.has(key) || gone.has(planned.file['file-path'])) continue;
+    result.hasMore ||= performance.now() > endMs;
+    if (result.hasMore) break;
+    await using connection = database().connect();
+    try {
+      const rows = await countRowsOf(context, table, connection, { planned, where: stage.where });
+      if (rows > 0 && !isDryRun) await rewriteFiles(context, table, connection, [planned], stage.where);
+      result.rows += rows;
+      result.files += Math.sign(rows);
+    } catch (error) {
+      if (!(error instanceof NotRewritableError || error instanceof FilesChangedError)) throw error;
+      if (error instanceof NotRewritableError) problems.add(error.message);
+      else result.hasMore = true;
+      isComplete = false;
+      continue;
+    }
+    checked.add(key);
+  }
+  if (result.rows > 0 && !isDryRun) {
+    context.metrics.expired(name, result.rows, 0);
+    const { files, rows } = result;
+    context.logger.info({ tenant, table: name, files, rows }, 'removed rows beyond the retention of their condition');
+  }
+  if (due.length > 0 && isComplete && !result.hasMore && !isDryRun) {
+    await storeProgress(context, table, metadata, [digest, nowMs, metadata['last-sequence-number']].join(':'));
+    checked.clear();
+  }
+  return { ...result, problems: [...problems] };
+}
+
+/** The files that have reached a stage at which they weren't checked yet. */
+async function dueFiles(
+  { store, reader }: MaintenanceContext,
+  metadata: TableMetadata,
+  stages: readonly Stage[],
+  { nowMs, digest }: { readonly nowMs: number; readonly digest: string },
+): Promise<{ readonly planned: PlannedFile; readonly stage: Stage }[]> {
+  const column = timeColumnOf(metadata, true);
+  if (!column) return [];
+  const [checkedDigest, checkedMs, checkedSequence] = (metadata.properties[progressProperty] ?? '').split(':');
+  const where = [until(column, nowMs - stages[0]!.ageMs)];
+  const supports = { positionDeletes: true, equalityDeletes: true };
+  const { files, unsupported } = await planFiles({ metadata, store, reader, where, supports });
+  if (unsupported.length > 0) throw new RangeError(`rows can't expire by a condition: ${unsupported.join(', ')}`);
+  const dated = await new FileTimes(store, metadata, column, nowMs, new Map()).of(files);
+  return dated.flatMap(({ endMs, sequence }, i) => {
+    const stageAt = (timeMs: number) => stages.findLast(({ ageMs }) => endMs <= timeMs - ageMs);
+    const stage = stageAt(nowMs);
+    const wasThere = checkedDigest === digest && sequence <= Number(checkedSequence);
+    return !stage || (wasThere && stageAt(Number(checkedMs)) === stage) ? [] : [{ planned: files[i]!, stage }];
+  });
+}
+
+function storeProgress(context: MaintenanceContext, table: MaintainedTable, of: TableMetadata, progress: string) {
+  return commitTo(context, table, ({ catalog, ns, table: name }) =>
+    changeTable(catalog, ns, name, randomUUID(), () => ({
+      requirements: [{ type: 'assert-table-uuid', uuid: of['table-uuid'] }],
+      updates: [{ action: 'set-properties', updates: { [progressProperty]: progress } }],
+    })),
+  );
+}
