@@ -14,6 +14,8 @@ export interface LineTest {
   readonly kind: 'text' | 'regexp' | 'pattern' | 'ip';
   readonly matches: (line: string) => boolean;
   readonly needs: Needs | undefined;
+  /** If set, the test applies to the value of this label, and not to the line. Without a name, any label may pass it. */
+  readonly label?: { readonly name: string | undefined };
 }
 
 /** Keeps the lines that pass any of the tests or, if the operator begins with `!`, none of them. */

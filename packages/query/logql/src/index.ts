@@ -3,6 +3,7 @@ export {
   isLogQuery,
   type LabelFilter,
   type LineFilter,
+  type LineTest,
   type LogQuery,
   type MetricQuery,
   type RangeAggregation,
@@ -23,7 +24,16 @@ export { compileEntries, type LogEntry, loadLabels, type StoredEntry } from './p
 export { extractFields } from './pipeline/extract-fields.ts';
 export { type Label, Line } from './pipeline/line.ts';
 export { compileStages } from './pipeline/steps.ts';
-export { changesLine, isParser, mayChange, type Names, namesInFilter, namesUsed, readsLine } from './pipeline/usage.ts';
+export {
+  changesLine,
+  isParser,
+  isSearchedLabel,
+  mayChange,
+  type Names,
+  namesInFilter,
+  namesUsed,
+  readsLine,
+} from './pipeline/usage.ts';
 export { type Classify, compileClassifier } from './scan/classify.ts';
 export type { Usage } from './scan/fields.ts';
 export { type Needle, needleOf } from './scan/needle.ts';

@@ -76,10 +76,16 @@ function markCandidates(lines: Lines, rows: Rows, needs: Needs | undefined): Uin
   return all.every((marks) => marks !== undefined) ? all.reduce(or) : undefined;
 }
 
-/** The rows whose lines pass a filter. */
-export async function filterLines(lines: Lines, rows: Rows, { operator, tests }: LineFilter, run: Run): Promise<Rows> {
-  const matched = new Uint8Array(rows.length);
-  for (const { kind, needs, matches } of tests) {
+/** The rows whose lines pass a filter. `matched` has a 1 for each of the rows that has passed a test of its labels. */
+export async function filterLines(
+  lines: Lines,
+  rows: Rows,
+  { operator, tests }: LineFilter,
+  run: Run,
+  matched: Uint8Array = new Uint8Array(rows.length),
+): Promise<Rows> {
+  for (const { kind, needs, matches, label } of tests) {
+    if (label) continue;
     const candidates = markCandidates(lines, rows, needs);
     await run.pause();
     if (candidates && (kind === 'text' || !candidates.includes(1))) {

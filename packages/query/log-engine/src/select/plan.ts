@@ -50,8 +50,10 @@ export function planOf(matchers: readonly Matcher[], all: readonly Stage[]): Pla
   const lineFilters: LineFilter[] = [];
   const stages: Stage[] = [];
   const isStored = (name: string) => !stages.some((stage) => mayChange(stage, name));
+  const seesStored = ({ tests }: LineFilter) =>
+    tests.some(({ label }) => label) ? stages.every(({ type }) => type.endsWith('-filter')) : !stages.some(changesLine);
   for (const stage of all) {
-    if (stage.type === 'line-filter' && !stages.some(changesLine)) lineFilters.push(stage);
+    if (stage.type === 'line-filter' && seesStored(stage)) lineFilters.push(stage);
     else if (stage.type === 'label-filter' && isCondition(stage.filter) && namesInFilter(stage.filter).every(isStored))
       conditions.push(stage.filter);
     else stages.push(stage);
@@ -66,7 +68,7 @@ export function planOf(matchers: readonly Matcher[], all: readonly Stage[]): Pla
       positive.map(({ tests }) =>
         joinNeeds(
           'or',
-          tests.map(({ needs }) => needs),
+          tests.map(({ needs, label }) => (label ? undefined : needs)),
         ),
       ),
     ),

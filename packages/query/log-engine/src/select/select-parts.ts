@@ -5,6 +5,7 @@ import type { RowGroup, TextPage } from '@signaldb/columns';
 import { type BoundedRange, isWithin, overlaps } from '@signaldb/query-kit/time';
 import { type Lines, readLines } from '../labels/index.ts';
 import type { Duplicates } from './duplicates.ts';
+import { markByLabels, planForGroup } from './label-tests.ts';
 import { filterLines } from './line-filter.ts';
 import { fetchLinePages, portionsOf } from './line-pages.ts';
 import type { LogGroup } from './log-group.ts';
@@ -23,7 +24,7 @@ type OpenPart = Part & { readonly pages?: readonly TextPage[] | undefined };
 /** The parts of a group whose labels match. */
 async function openGroup(group: LogGroup, options: SelectOptions, run: Run): Promise<OpenPart[]> {
   const { plan, readAhead, duplicates } = options;
-  const parts = await matchingParts(group, plan, run);
+  const parts = await matchingParts(group, await planForGroup(plan, group.rows, run), run);
   if (parts) run.stats.groupsRead++;
   else run.stats.groupsSkipped++;
   if (!parts?.length) return [];
@@ -92,7 +93,15 @@ async function* narrow(
     let lines: Lines | undefined;
     if (rows.length > 0 && needsLines(options))
       lines = decode ? counted(decode(), rows, run) : await readLinesOf({ ...part, rows }, run);
-    for (const filter of plan.lineFilters) if (rows.length > 0) rows = await filterLines(lines!, rows, filter, run);
+    for (const filter of plan.lineFilters)
+      if (rows.length > 0)
+        rows = await filterLines(
+          lines!,
+          rows,
+          filter,
+          run,
+          await markByLabels(group.rows, part.first, rows, filter, run),
+        );
     if (rows.length > 0 && duplicates) rows = await duplicates.removeFrom(rows, group, part.first);
     if (rows.length > 0) yield { ...part, group, rows, lines };
     await run.pause();

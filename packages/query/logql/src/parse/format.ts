@@ -2,7 +2,7 @@
 
 import type { Grouping } from '@signaldb/promql/vector';
 import type { Matcher } from '@signaldb/query-kit/patterns';
-import type { Binary, Expression, Extraction, LabelFilter, RangeAggregation, Stage } from '../ast.ts';
+import type { Binary, Expression, Extraction, LabelFilter, LineTest, RangeAggregation, Stage } from '../ast.ts';
 import { quote } from '../values/quote.ts';
 
 const formatMatcher = ({ name, operator, value }: Matcher): string => `${name}${operator}${quote(value)}`;
@@ -19,10 +19,15 @@ function formatFilter(filter: LabelFilter, parent?: 'and' | 'or'): string {
 const formatExtractions = (extractions: readonly Extraction[]): string =>
   extractions.map(({ name, text }) => (name === text ? name : `${name}=${quote(text)}`)).join(',');
 
+function formatTest({ kind, text, label }: LineTest): string {
+  if (label) return `label(${label.name === undefined ? '' : `${quote(label.name)}, `}${quote(text)})`;
+  return kind === 'ip' ? `ip(${quote(text)})` : quote(text);
+}
+
 function formatStage(stage: Stage): string {
   switch (stage.type) {
     case 'line-filter':
-      return `${stage.operator} ${stage.tests.map(({ kind, text }) => (kind === 'ip' ? `ip(${quote(text)})` : quote(text))).join(' or ')}`;
+      return `${stage.operator} ${stage.tests.map(formatTest).join(' or ')}`;
     case 'label-filter':
       return `| ${formatFilter(stage.filter)}`;
     case 'json':

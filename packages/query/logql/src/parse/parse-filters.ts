@@ -66,6 +66,16 @@ const regexpTest = (regexp: Regexp): LineTest => ({
 
 function parseLineTest(tokens: Tokens, operator: LineFilter['operator']): LineTest {
   if (isIpNext(tokens)) return { kind: 'ip', needs: undefined, ...parseIp(tokens, operator) };
+  if (!tokens.take('label')) return parseTextTest(tokens, operator);
+  tokens.expect('(');
+  const name = tokens.symbol(1) === ',' ? tokens.string() : undefined;
+  if (name !== undefined) tokens.expect(',');
+  const test = parseTextTest(tokens, operator);
+  tokens.expect(')');
+  return { ...test, label: { name } };
+}
+
+function parseTextTest(tokens: Tokens, operator: LineFilter['operator']): LineTest {
   return tokens.compiled((text): LineTest => {
     if (operator[1] === '=') {
       const find = finderOf<string>(text);
@@ -82,9 +92,9 @@ export function parseLineFilter(tokens: Tokens): LineFilter {
   const tests = [parseLineTest(tokens, operator)];
   while (tokens.take('or')) tests.push(parseLineTest(tokens, operator));
   // Loki ignores an empty alternative, such as that of a dashboard's unset variable.
-  const filled = operator === '|=' ? tests.filter(({ text }) => text !== '') : tests;
+  const filled = operator === '|=' ? tests.filter(({ text, label }) => text !== '' || label) : tests;
   // One regular expression finds a long list of strings in one pass.
-  if (filled.length >= listLengthMin && filled.every(({ kind }) => kind === 'text')) {
+  if (filled.length >= listLengthMin && filled.every(({ kind, label }) => kind === 'text' && !label)) {
     const list = regexpTest(new Regexp(anyOf(filled.map(({ text }) => text)), tokens));
     return { type: 'line-filter', operator: operator === '|=' ? '|~' : '!~', tests: [list] };
   }

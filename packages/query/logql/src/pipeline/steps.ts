@@ -1,5 +1,5 @@
 // Turns stages into functions that work on one line.
-import type { LabelFormat, LineFilter, NamedLabel, Stage } from '../ast.ts';
+import type { LabelFormat, LineFilter, LineTest, NamedLabel, Stage } from '../ast.ts';
 import { TemplateRunner } from '../template/execute.ts';
 import type { Template } from '../template/nodes.ts';
 import { LabelMap } from '../template/value.ts';
@@ -8,11 +8,18 @@ import { jsonPathsStep, jsonStep, unpackStep } from './json.ts';
 import { labelFilterStep } from './label-filter.ts';
 import type { Line, Step } from './line.ts';
 import { logfmtKeysStep, logfmtStep } from './logfmt.ts';
-import { errorNames } from './usage.ts';
+import { errorNames, isSearchedLabel } from './usage.ts';
+
+function passesTest({ matches, label }: LineTest, line: Line): boolean {
+  if (!label) return matches(line.text);
+  const passes = (value: string) => value !== '' && matches(value);
+  if (label.name !== undefined) return passes(line.get(label.name));
+  return line.listed.some(({ name, value = '' }) => isSearchedLabel(name) && passes(value));
+}
 
 /** Whether a line passes a line filter. */
-const passesLineFilter = ({ operator, tests }: LineFilter, text: string): boolean =>
-  tests.some(({ matches }) => matches(text)) === (operator[0] === '|');
+const passesLineFilter = ({ operator, tests }: LineFilter, line: Line): boolean =>
+  tests.some((test) => passesTest(test, line)) === (operator[0] === '|');
 
 /** Returns a function that gives the template's text. If the template fails, the line gets an error instead. */
 function formatter(line: Line, template: Template, labels: LabelMap = line): () => string | undefined {
@@ -118,7 +125,7 @@ function decolorizeStep(line: Line): Step {
 function stepOf(line: Line, stage: Stage): Step {
   switch (stage.type) {
     case 'line-filter':
-      return () => passesLineFilter(stage, line.text);
+      return () => passesLineFilter(stage, line);
     case 'label-filter':
       return labelFilterStep(line, stage.filter);
     case 'json':

@@ -7,6 +7,12 @@ export type Names = ReadonlySet<string> | undefined;
 /** The labels that describe an error. */
 export const errorNames = ['__error__', '__error_details__', '__preserve_error__'];
 
+/** Ids, times and codes contain short strings by chance. */
+const unsearched = new Set(['trace_id', 'span_id', 'observed_timestamp', 'severity_number', 'flags', ...errorNames]);
+
+/** Whether `label("…")` without a name tests this label. */
+export const isSearchedLabel = (name: string): boolean => !unsearched.has(name);
+
 /** The labels that a filter reads. */
 export function namesInFilter(filter: LabelFilter): string[] {
   if (filter.type === 'matcher') return [filter.matcher.name];
@@ -26,6 +32,10 @@ const templatesOf = (stage: Stage) =>
 /** The labels that a stage reads. Undefined if it may read all. */
 export function namesRead(stage: Stage): readonly string[] | undefined {
   if (stage.type === 'label-filter') return namesInFilter(stage.filter);
+  if (stage.type === 'line-filter') {
+    const names = stage.tests.flatMap(({ label }) => (label ? [label.name] : []));
+    return names.every((name) => name !== undefined) ? names : undefined;
+  }
   const templates = templatesOf(stage);
   if (templates.some(({ labels }) => !labels)) return undefined;
   const renamed =

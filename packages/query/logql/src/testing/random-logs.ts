@@ -94,6 +94,10 @@ function randomStage(random: Random): string {
     () => `${pick(random, ['|=', '!='])} ${[text(), ...some(random, 1, text)].join(' or ')}`,
     () =>
       `${pick(random, ['|~', '!~'])} "${pick(random, ['(?i)kelvin', '(?i)STRAßE', 'a=.*n=', 'x|Str', '^.{20,}$', 'n.{1,3}2', '(?i)(err|KB)+'])}"`,
+    () => {
+      const ofLabel = () => `label(${pick(random, ['', `"${anyName(random)}", `])}${text()})`;
+      return `${pick(random, ['|=', '|=', '!=', '|~'])} ${[...some(random, 1, text), ofLabel()].join(' or ')}`;
+    },
     () => pick(random, ['|> "<_>n=<_>"', '!> "a<_>"', '|= ip("10.0.0.7")']),
     () => `| ${randomFilter(random)}`,
     () => `| ${randomFilter(random)}`,

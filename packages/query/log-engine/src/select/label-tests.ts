@@ -1,0 +1,91 @@
+// The alternatives `label(…)` of line filters. They are evaluated for a whole row group before its lines are read. If no
+// label passes them, the side file can still exclude lines by the other alternatives.
+import type { RowGroup } from '@signaldb/columns';
+import { isSearchedLabel, joinNeeds, type LineFilter, type LineTest } from '@signaldb/logql';
+import { levelLabel } from '@signaldb/loki-streams';
+import { cached, type LabelColumn, readLabel } from '../labels/index.ts';
+import { readOverflow } from '../labels/overflow.ts';
+import { readSource, scopes, sourcesOf } from '../labels/sources.ts';
+import { filterLines } from './line-filter.ts';
+import type { Plan } from './plan.ts';
+import { firstRows, type Rows } from './rows.ts';
+import type { Run } from './run.ts';
+
+async function markColumn(marks: Uint8Array, { codes, count, text, values }: LabelColumn, test: LineTest, run: Run) {
+  const passes = new Uint8Array(count + 1);
+  const allCodes = firstRows(count + 1);
+  if (values) {
+    // The values are searched as if each were a line.
+    const { label: _, ...ofText } = test;
+    const filter = { type: 'line-filter', operator: '|=', tests: [ofText] } as const;
+    const found = await filterLines({ codes: allCodes, values }, allCodes.subarray(1), filter, run);
+    if (found.length === 0) return;
+    for (const code of found) passes[code] = 1;
+  } else
+    await run.inChunks(count, 2048, (from, to) => {
+      for (let code = from + 1; code <= to; code++) passes[code] = Number(test.matches(text(code)));
+    });
+  for (let row = 0; row < marks.length; row++) marks[row]! |= passes[codes[row]!]!;
+}
+
+async function markOverflow(marks: Uint8Array, rows: RowGroup, { matches }: LineTest, run: Run) {
+  for (const scope of scopes) {
+    const overflow = await readOverflow(rows, scope, run.signal);
+    if (!overflow) continue;
+    const { offsets, numbers, labels } = overflow;
+    const passes = new Uint8Array(labels.length);
+    await run.inChunks(labels.length, 2048, (from, to) => {
+      for (let i = from; i < to; i++) passes[i] = Number(isSearchedLabel(labels[i]!.name) && matches(labels[i]!.value));
+    });
+    for (let row = 0; row < marks.length; row++)
+      for (let i = offsets[row]!; i < offsets[row + 1]!; i++) marks[row]! |= passes[numbers[i]!]!;
+  }
+}
+
+/** For each row of a group, 1 if its labels pass the test. Undefined if no row's do. The result is cached. */
+function marksOf(rows: RowGroup, test: LineTest, run: Run): Promise<Uint8Array | undefined> {
+  const { name } = test.label!;
+  return cached(rows, `label test ${JSON.stringify([name, test.kind, test.text])}`, async () => {
+    const marks = new Uint8Array(rows.rows);
+    const sources = name === undefined ? sourcesOf(rows).filter((source) => isSearchedLabel(source.name)) : [];
+    const columns = await Promise.all([
+      // These two have a value also in rows that were sent without one.
+      ...(name === undefined ? [levelLabel, 'service_name'] : [name]).map((one) => readLabel(rows, one, run.signal)),
+      ...sources.map((source) => readSource(rows, source, run.signal)),
+    ]);
+    for (const column of columns) if (column) await markColumn(marks, column, test, run);
+    if (name === undefined) await markOverflow(marks, rows, test, run);
+    const bytes = 200 + 2 * test.text.length;
+    return marks.includes(1) ? { value: marks, bytes: bytes + marks.length } : { value: undefined, bytes };
+  });
+}
+
+async function marksOfFilter(rows: RowGroup, { tests }: LineFilter, run: Run): Promise<Uint8Array[]> {
+  const found: Uint8Array[] = [];
+  for (const test of tests) {
+    const marks = test.label && (await marksOf(rows, test, run));
+    if (marks) found.push(marks);
+  }
+  return found;
+}
+
+/** For each of the rows, which count from `first` in their group, 1 if its labels pass an alternative of the filter. */
+export async function markByLabels(group: RowGroup, first: number, rows: Rows, filter: LineFilter, run: Run) {
+  const matched = new Uint8Array(rows.length);
+  for (const marks of await marksOfFilter(group, filter, run))
+    for (let i = 0; i < rows.length; i++) matched[i]! |= marks[first + rows[i]!]!;
+  return matched;
+}
+
+/** Adds what the lines of a group need to pass the filters that none of its labels pass. */
+export async function planForGroup(plan: Plan, rows: RowGroup, run: Run): Promise<Plan> {
+  let { textNeeds } = plan;
+  for (const filter of plan.lineFilters) {
+    const ofLine = filter.tests.filter(({ label }) => !label);
+    if (filter.operator[0] === '!' || ofLine.length === filter.tests.length) continue;
+    if ((await marksOfFilter(rows, filter, run)).length > 0) continue;
+    const needs = ofLine.map((test) => test.needs);
+    textNeeds = joinNeeds('and', [textNeeds, joinNeeds('or', needs)]);
+  }
+  return { ...plan, textNeeds };
+}
