@@ -354,6 +354,9 @@ importers:
       '@prometheus-io/lezer-promql':
         specifier: 0.315.0
         version: 0.315.0(@lezer/highlight@1.2.5)(@lezer/lr@1.4.14)
+      '@signaldb/logql':
+        specifier: workspace:*
+        version: link:../query/logql
       esbuild:
         specifier: 0.28.2
         version: 0.28.2

@@ -6,7 +6,8 @@ const categorizeFlag = 'categorize-labels';
 
 /** Whether the client wants metadata and parsed labels with each line. Otherwise they are part of its stream. */
 export const wantsCategories = ({ headers }: Pick<FastifyRequest, 'headers'>): boolean =>
-  String(headers['x-loki-response-encoding-flags'] ?? '').includes(categorizeFlag);
+  // A page can't set the headers of a WebSocket, so a tail also takes the flag as a subprotocol.
+  String(headers['x-loki-response-encoding-flags'] ?? headers['sec-websocket-protocol'] ?? '').includes(categorizeFlag);
 
 /** A member of a JSON object, with its comma. It has to come before the lines. */
 export const flagsJson = (hasCategories: boolean): string =>

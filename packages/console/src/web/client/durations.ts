@@ -2,7 +2,7 @@
 // which the server can count from the summaries of its files.
 import { quantileOfBuckets, type Series, sumOf } from '../model/series.ts';
 import { spanMetrics, spanSeries, spanTotals } from './tempo.ts';
-import { param, view } from './view.ts';
+import { param } from './view.ts';
 
 interface Durations {
   readonly isEstimated: boolean;
@@ -19,6 +19,7 @@ interface DurationQuery {
   /** The quantiles over time, and those of the whole range. */
   readonly charted: readonly number[];
   readonly totalled?: readonly number[];
+  readonly stepSeconds: number;
 }
 
 const exactSpansMax = 100_000;
@@ -26,17 +27,16 @@ const exactSpansMax = 100_000;
 export const shouldEstimate = (spans: number): boolean => spans > exactSpansMax && !param('exact');
 
 export async function loadDurations(query: DurationQuery, estimates: boolean, signal: AbortSignal): Promise<Durations> {
-  const { spans, by, charted, totalled = [] } = query;
+  const { spans, by, charted, totalled = [], stepSeconds } = query;
   const measured = (call: string) => `${spans}\n| ${call}${by ? ` by(${by})` : ''}`;
-  const { stepSeconds } = view.range;
-  // A histogram has a dozen series for each line. Longer steps keep its answer small.
+  // A histogram has a dozen series for each line. Longer steps keep its response small.
   const histogram =
     estimates && (await spanMetrics(measured('histogram_over_time(duration)'), signal, 2 * stepSeconds));
   if (histogram && !histogram.message)
     return { isEstimated: true, stepSeconds: 2 * stepSeconds, ...estimated(histogram.series, query) };
   const exact = (quantiles: readonly number[]) => measured(`quantile_over_time(duration, ${quantiles})`);
   const [series, totals] = await Promise.all([
-    spanSeries(exact(charted), signal),
+    spanSeries(exact(charted), signal, stepSeconds),
     totalled.length > 0 ? spanTotals(exact(totalled), signal) : [],
   ]);
   return { isEstimated: false, stepSeconds, series, totals };

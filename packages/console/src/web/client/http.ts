@@ -115,13 +115,14 @@ function showSignIn(): void {
 }
 
 /** A page can't set the headers of a WebSocket, so the token and the tenant are sent as subprotocols. */
-export function openSocket(path: string, params: Params): WebSocket {
+export function openSocket(path: string, params: Params, flag: string): WebSocket {
   const url = new URL(`${path}?${searchOf(params)}`, location.href);
   url.protocol = url.protocol.replace('http', 'ws');
   const token = storedToken();
   const encoded = (text: string) => base64(text).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
   return new WebSocket(url, [
     'signaldb',
+    flag,
     `tenant.${encoded(tenant())}`,
     ...(token ? [`bearer.${encoded(token)}`] : []),
   ]);

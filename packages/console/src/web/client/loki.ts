@@ -1,18 +1,27 @@
 // The Loki API: docs/loki-api.md.
-import { withoutColors } from '../model/log-text.ts';
+import { idsOf, jsonFields, withoutColors } from '../model/log-text.ts';
 import type { Labels, Series } from '../model/series.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { getJson, request } from './http.ts';
 import { alignedSteps, type Matrix, seriesOfMatrix } from './prometheus.ts';
-import { view } from './view.ts';
+import { searchOf, view } from './view.ts';
 
 export interface LogLine {
+  /** The time and a hash of the content, which tells the lines of one time apart. */
+  readonly id: string;
   readonly timeNs: bigint;
+  readonly stored: string;
+  /** Without a terminal's colour codes. */
   readonly text: string;
   readonly level: string;
   readonly stream: Labels;
   /** The labels of its stream, its metadata, and what the query has parsed. */
   readonly fields: Labels;
+  /** The members of a JSON line. */
+  readonly members: Labels;
+  /** Empty if the line has none. */
+  readonly traceId: string;
+  readonly spanId: string;
 }
 
 export type Streams = readonly {
@@ -20,26 +29,46 @@ export type Streams = readonly {
   readonly values: readonly [string, string, { structuredMetadata?: Labels; parsed?: Labels }?][];
 }[];
 
-/** The lines of all streams, newest first. */
-export const linesOf = (streams: Streams): LogLine[] =>
+/** With this flag, a stream stays whole and in its order, although its lines differ in their metadata. */
+export const categorizeFlag = 'categorize-labels';
+
+/** FNV-1a. */
+function hashOf(text: string): string {
+  let hash = 0x811c9dc5;
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
+  return (hash >>> 0).toString(36);
+}
+
+function lineOf(stream: Labels, [time, stored, more]: Streams[number]['values'][number]): LogLine {
+  const fields = { ...stream, ...more?.structuredMetadata, ...more?.parsed };
+  const text = withoutColors(stored);
+  // Copies of a line differ in this label, and any of them may be returned.
+  const { observed_timestamp: _, ...metadata } = more?.structuredMetadata ?? {};
+  return {
+    id: `${time}-${hashOf(JSON.stringify([stream, metadata]) + stored)}`,
+    timeNs: BigInt(time),
+    level: fields.detected_level ?? 'unknown',
+    members: jsonFields(text),
+    ...{ stored, text, stream, fields },
+    ...idsOf(fields, text),
+  };
+}
+
+/** The lines of all streams, newest first. Of lines with one time, the last to arrive is first. */
+export const linesOf = (streams: Streams, direction: 'backward' | 'forward'): LogLine[] =>
   streams
     .flatMap(({ stream, values }) =>
-      values.map(([time, text, more]) => {
-        const fields = { ...stream, ...more?.structuredMetadata, ...more?.parsed };
-        // A tail doesn't say which labels are those of the stream.
-        const own = more ? stream : { service_name: stream.service_name ?? '' };
-        return {
-          timeNs: BigInt(time),
-          text: withoutColors(text),
-          level: fields.detected_level ?? 'unknown',
-          stream: own,
-          fields,
-        };
-      }),
+      (direction === 'forward' ? values.toReversed() : values).map((value) => lineOf(stream, value)),
     )
     .sort((a, b) => Number(b.timeNs - a.timeNs));
 
 export const nsOfMs = (ms: number): bigint => BigInt(Math.round(ms)) * 1_000_000n;
+
+/** The default of `router.logLinesMax`. */
+export const requestLinesMax = 5000;
+
+/** Proxies limit the length of a URL. */
+const urlQueryMax = 1000;
 
 /** Reads lines from `startNs` to before `endNs`. */
 export async function logLines(
@@ -48,13 +77,20 @@ export async function logLines(
   signal: AbortSignal,
 ): Promise<LogLine[]> {
   const { startNs, endNs, ...others } = options;
-  const params = { query, start: String(startNs < 0n ? 0n : startNs), end: String(endNs), ...others };
-  const headers = { 'x-loki-response-encoding-flags': 'categorize-labels' };
-  return linesOf((await (await request('loki/api/v1/query_range', params, { signal, headers })).json()).data.result);
+  const params = { start: String(startNs < 0n ? 0n : startNs), end: String(endNs), ...others };
+  const headers = { 'x-loki-response-encoding-flags': categorizeFlag };
+  const response = await (query.length > urlQueryMax
+    ? request('loki/api/v1/query_range', {}, { signal, headers, body: searchOf({ query, ...params }) })
+    : request('loki/api/v1/query_range', { query, ...params }, { signal, headers }));
+  return linesOf((await response.json()).data.result, options.direction ?? 'backward');
 }
 
-export async function logSeries(query: string, signal: AbortSignal): Promise<Series[]> {
-  const params = { query, ...alignedSteps() };
+/** The lines that have exactly this time. */
+export const linesAt = (query: string, timeNs: bigint, signal: AbortSignal): Promise<LogLine[]> =>
+  logLines(query, { startNs: timeNs, endNs: timeNs + 1n, limit: requestLinesMax }, signal);
+
+export async function logSeries(query: string, signal: AbortSignal, step = view.range.stepSeconds): Promise<Series[]> {
+  const params = { query, ...alignedSteps(step) };
   return seriesOfMatrix(
     (await getJson<{ data: { result: Matrix } }>('loki/api/v1/query_range', params, signal)).data.result,
   );
@@ -66,3 +102,21 @@ const list = async (path: string, signal?: AbortSignal): Promise<string[]> =>
 export const logLabels = () => list('labels');
 export const logLabelValues = (name: string, signal?: AbortSignal) =>
   list(`label/${encodeURIComponent(name)}/values`, signal);
+
+/** The names of structured metadata, and of the fields within the newest lines. */
+export async function logFields(query: string, signal?: AbortSignal) {
+  type Found = { fields?: { label: string; parsers: string[] | null }[] };
+  return (
+    (await getJson<Found>('loki/api/v1/detected_fields', { query, ...secondsOf(view.range) }, signal)).fields ?? []
+  );
+}
+
+/** The values of a stream label, or else of a field. */
+export async function logFieldValues(name: string, query: string, signal?: AbortSignal): Promise<string[]> {
+  const ofStreams = await logLabelValues(name, signal);
+  if (ofStreams.length > 0) return ofStreams;
+  const path = `loki/api/v1/detected_field/${encodeURIComponent(name)}/values`;
+  return (
+    (await getJson<{ values?: string[] }>(path, { query, limit: 200, ...secondsOf(view.range) }, signal)).values ?? []
+  );
+}

@@ -14,8 +14,7 @@ export const seriesOfMatrix = (matrix: Matrix): Series[] =>
   }));
 
 /** Steps lie on multiples of their length, so that a chart keeps its shape when it is refreshed. */
-export function alignedSteps(): Params {
-  const { stepSeconds: step } = view.range;
+export function alignedSteps(step: number): Params {
   const { start, end } = secondsOf(view.range);
   // A sample covers the step before its time, so the first one lies after the start.
   return { start: (Math.floor(start / step) + 1) * step, end: Math.ceil(end / step) * step, step };

@@ -1,5 +1,6 @@
 // SQL over HTTP: docs/sql.md.
 import { readSqlAnswer, type SqlAnswer } from '../model/sql-answer.ts';
+import { download } from './download.ts';
 import { getJson, request } from './http.ts';
 
 export interface Table {
@@ -37,7 +38,5 @@ export async function runSql(sql: string, signal: AbortSignal): Promise<SqlAnswe
 /** Runs the query again, and saves all of its rows. */
 export async function downloadSql(sql: string, format: string, signal: AbortSignal): Promise<void> {
   const response = await request('api/sql', { format }, { body: JSON.stringify({ sql }), signal });
-  const href = URL.createObjectURL(await response.blob());
-  Object.assign(document.createElement('a'), { href, download: `result.${format}` }).click();
-  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+  download(`result.${format}`, await response.blob());
 }

@@ -29,6 +29,23 @@ export async function searchTraces(q: string, limit: number, signal: AbortSignal
   return (await getJson<{ traces?: FoundTrace[] }>('api/search', params, signal)).traces ?? [];
 }
 
+/** The ids of the traces whose id begins with these hexadecimal digits, or that have a span with this id. */
+export async function tracesWithShortId(digits: string, signal: AbortSignal): Promise<string[]> {
+  // TraceQL has ids without their leading zeros.
+  const rest = digits.replace(/^0+/, '');
+  const ofTrace = `trace:id =~ "0*${rest}.{${32 - digits.length}}"`;
+  const q = `{ ${ofTrace}${digits.length === 16 ? ` || span:id = "${digits}"` : ''} }`;
+  for (const range of [view.range, { ...view.range, fromMs: view.nowMs - 86_400_000, toMs: view.nowMs }]) {
+    const { traces = [] } = await getJson<{ traces?: FoundTrace[] }>(
+      'api/search',
+      { q, spss: 1, ...secondsOf(range) },
+      signal,
+    );
+    if (traces.length > 0) return traces.map(({ traceID }) => traceID.padStart(32, '0'));
+  }
+  return [];
+}
+
 export const getTrace = (id: string, signal: AbortSignal) =>
   getJson<{ trace: OtlpTrace; message?: string }>(`api/v2/traces/${encodeURIComponent(id)}`, {}, signal);
 
@@ -50,7 +67,8 @@ export async function spanMetrics(
   return { ...found, series };
 }
 
-export const spanSeries = async (q: string, signal: AbortSignal) => (await spanMetrics(q, signal)).series;
+export const spanSeries = async (q: string, signal: AbortSignal, stepSeconds?: number) =>
+  (await spanMetrics(q, signal, stepSeconds)).series;
 
 /** Runs a TraceQL metrics query as one step that ends with the time range, so that each series has one value. */
 export async function spanTotals(

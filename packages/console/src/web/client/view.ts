@@ -1,6 +1,6 @@
 // What the console shows is in the URL's fragment, such as `#/traces?status=error&from=now-1h`. Browsers don't send it to
 // the server, so no view can hide an address of the APIs, and no query gets into a proxy's log through a link.
-import { defaultFrom, parseRange, type ViewRangeMs } from '../model/time-range.ts';
+import { defaultFrom, fittedStep, parseRange, type ViewRangeMs } from '../model/time-range.ts';
 
 /** An empty or undefined value removes its parameter. */
 export type Params = Readonly<Record<string, string | number | readonly string[] | undefined>>;
@@ -9,11 +9,22 @@ export type Params = Readonly<Record<string, string | number | readonly string[]
 const shared = ['from', 'to', 'tenant'];
 const listeners = new Set<() => void>();
 
+const [menuPixels, axisPixels, stepPixels] = [208, 80, 3];
+/** It is measured when a view is loaded, so that selecting something after a resize loads nothing again. */
+let windowPixels = innerWidth;
+
+/** The steps that a chart can show if this many stand side by side. On a phone, each has the whole width. */
+const stepsOf = (columns: number): number =>
+  Math.max(80, ((windowPixels - menuPixels) / columns - axisPixels) / stepPixels);
+
+/** The step, in seconds, for one of this many charts side by side. */
+export const stepOf = (columns: number): number => fittedStep(view.range, stepsOf(columns));
+
 function read(nowMs: number) {
   const [, path = '', query = ''] = /^#?\/?([^?]*)\??(.*)$/s.exec(location.hash) ?? [];
   const params = new URLSearchParams(query);
-  const named = parseRange(params.get('from') ?? defaultFrom, params.get('to') ?? 'now', nowMs);
-  const range: ViewRangeMs = named ?? parseRange(defaultFrom, 'now', nowMs)!;
+  const named = parseRange(params.get('from') ?? defaultFrom, params.get('to') ?? 'now', nowMs, stepsOf(1));
+  const range: ViewRangeMs = named ?? parseRange(defaultFrom, 'now', nowMs, stepsOf(1))!;
   return { path, params, nowMs, range, isRangeValid: named !== undefined };
 }
 
@@ -26,14 +37,40 @@ export function onViewChange(listener: () => void): () => void {
   return () => listeners.delete(listener);
 }
 
+/** What an entry of the browser's history has beside its URL, such as scroll positions. It lasts as long as the page. */
+type Visit = Map<string, number>;
+
+const visits = new Map<number, Visit>();
+const visitsMax = 100;
+
+function currentVisit(): Visit {
+  if (!visits.has(history.state)) {
+    history.replaceState(Math.random(), '');
+    visits.set(history.state, new Map());
+    if (visits.size > visitsMax) visits.delete(visits.keys().next().value!);
+  }
+  return visits.get(history.state)!;
+}
+
+export let visit = currentVisit().set('nowMs', view.nowMs);
+
 function update(nowMs: number): void {
+  if (nowMs !== view.nowMs) windowPixels = innerWidth;
+  visit = currentVisit().set('nowMs', nowMs);
   view = read(nowMs);
   for (const listener of listeners) listener();
 }
 
 /** Loads everything again, up to the present. */
 export const refresh = (): void => update(Date.now());
-addEventListener('hashchange', refresh);
+
+/** Within this time, the back button shows the same rows as before. Later, a range such as "Last hour" moves on. */
+const sameRowsMs = 300_000;
+
+addEventListener('hashchange', () => {
+  const beforeMs = currentVisit().get('nowMs') ?? 0;
+  update(Date.now() - beforeMs < sameRowsMs ? beforeMs : Date.now());
+});
 
 export function searchOf(params: Params, search = new URLSearchParams()): URLSearchParams {
   for (const [name, value] of Object.entries(params)) {
@@ -65,6 +102,6 @@ export const change = (params: Params): void => go(linkWith(params));
 
 /** Changes what is selected. Nothing is loaded again, and the back button skips it. */
 export function select(params: Params): void {
-  history.replaceState(null, '', linkWith(params));
+  history.replaceState(history.state, '', linkWith(params));
   update(view.nowMs);
 }

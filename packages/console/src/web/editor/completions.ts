@@ -1,8 +1,8 @@
 // What the editor suggests in the three query languages. The names and values come from the server.
-import { logLabels, logLabelValues } from '../client/loki.ts';
+import { logFields, logFieldValues, logLabels } from '../client/loki.ts';
 import { metricLabels, metricLabelValues } from '../client/prometheus.ts';
 import { tagScopes, tagValues } from '../client/tempo.ts';
-import { attributeName, labelName, quote } from '../model/queries.ts';
+import { allLogs, attributeName, labelName, quote } from '../model/queries.ts';
 
 /** The suggestions for the text before the cursor, and the end of that text which they replace. */
 export type Suggest = (before: string) => Promise<{ typed: string; options: readonly string[] }>;
@@ -12,15 +12,26 @@ const overTime = words('avg min max sum count quantile').map((name) => `${name}_
 const aggregates = words('sum avg min max count topk bottomk by rate');
 
 function suggester(
-  values: (name: string) => Promise<string[]>,
-  names: (isInBraces: boolean) => Promise<string[]>,
+  values: (name: string, before: string) => Promise<string[]>,
+  names: (isInBraces: boolean, before: string) => Promise<string[]>,
 ): Suggest {
   return async (before) => {
     const [, name, value] = /([\w.:]+)\s*(?:=~?|![=~])\s*"([^"]*)$/.exec(before.slice(-500)) ?? [];
-    if (name) return { typed: value!, options: (await values(name)).map((text) => quote(text).slice(1, -1)) };
+    if (name) return { typed: value!, options: (await values(name, before)).map((text) => quote(text).slice(1, -1)) };
     const isInBraces = before.lastIndexOf('{') > before.lastIndexOf('}');
-    return { typed: /[\w.:]*$/.exec(before.slice(-500))![0], options: await names(isInBraces) };
+    return { typed: /[\w.:]*$/.exec(before.slice(-500))![0], options: await names(isInBraces, before) };
   };
+}
+
+/** The last whole selector of a LogQL query. */
+const selectorIn = (before: string): string =>
+  before.match(/\{\s*\w+\s*[=!](?:"(?:\\.|[^"\\])*"|[^"{}])*\}/g)?.at(-1) ?? allLogs;
+
+/** Stream labels and structured metadata, and the fields within lines if the query has their parser. */
+async function logNames(before: string): Promise<string[]> {
+  const [labels, fields] = await Promise.all([logLabels(), logFields(selectorIn(before)).catch(() => [])]);
+  const usable = fields.filter(({ parsers }) => parsers?.some((parser) => before.includes(parser)) ?? true);
+  return [...new Set([...labels, ...usable.map(({ label }) => label)])];
 }
 
 export const suggesters = {
@@ -35,16 +46,19 @@ export const suggesters = {
         : [...aggregates, ...overTime, 'select']),
     ],
   ),
-  logql: suggester(logLabelValues, async (isInBraces) => [
-    ...(await logLabels()),
-    ...(isInBraces
-      ? []
-      : [
-          ...aggregates,
-          ...overTime,
-          ...words('json logfmt pattern regexp line_format label_format unwrap keep drop detected_level trace_id'),
-        ]),
-  ]),
+  logql: suggester(
+    (name, before) => logFieldValues(name, selectorIn(before)),
+    async (isInBraces, before) => [
+      ...(await logNames(before)),
+      ...(isInBraces
+        ? []
+        : [
+            ...aggregates,
+            ...overTime,
+            ...words('json logfmt pattern regexp line_format label_format unwrap keep drop'),
+          ]),
+    ],
+  ),
   promql: suggester(
     (name) => metricLabelValues(name, ''),
     async (isInBraces) =>

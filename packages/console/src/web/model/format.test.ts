@@ -48,3 +48,37 @@ it.each([
   ['writer-0f8fad5b-d9cb-469f-a165-70867728950e', 'writer-0f8fad5b'],
   ['writer-1', 'writer-1'],
 ])('shortens the id %s', (id, expected) => expect(format.shortId(id)).toBe(expected));
+
+it.each([
+  [
+    [1_000_000, 1_000_400],
+    ['1M', '1.0004M'],
+  ],
+  [
+    [0, 1234],
+    ['0', '1.23k'],
+  ],
+  [
+    [1234, 1234, Number.NaN],
+    ['1.23k', '1.23k', '–'],
+  ],
+  [
+    [-20.01, -20.02],
+    ['-20.01', '-20.02'],
+  ],
+  [
+    [0.3, 0.1 + 0.2],
+    ['0.3', '0.3'],
+  ],
+])('has enough digits to tell %j apart', (values, expected) =>
+  expect(values.map(format.withEnoughDigits(format.formatNumber, values))).toEqual(expected),
+);
+
+it.each([
+  ['bytes', true, 2048, '2 KiB/s'],
+  ['milliseconds', false, 1500, '1.5 s'],
+  ['percent', false, 12.5, '12.5%'],
+  ['constructor', false, 2000, '2k'],
+])('formats the unit %s', (unit, isPerSecond, value, expected) =>
+  expect(format.formatOfUnit(unit, isPerSecond)(value)).toBe(expected),
+);

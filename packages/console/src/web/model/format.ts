@@ -2,12 +2,16 @@
 
 type Units = readonly (readonly [size: number, name: string])[];
 
-const digits = (value: number): string => String(Math.abs(value) >= 100 ? Math.round(value) : +value.toPrecision(3));
+/** Writes a number with its unit. `digits` is the number of significant digits, by default three. */
+export type Format = (value: number, digits?: number) => string;
 
-function scaled(value: number, units: Units): string {
+const rounded = (value: number, digits = 3): string =>
+  String(Math.abs(value) >= 10 ** (digits - 1) ? Math.round(value) : +value.toPrecision(digits));
+
+function scaled(value: number, units: Units, digits?: number): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? '–' : String(value);
   const [size, name] = units.findLast(([size]) => Math.abs(value) >= size) ?? units[0]!;
-  return digits(value / size) + name;
+  return rounded(value / size, digits) + name;
 }
 
 const counts: Units = ['', 'k', 'M', 'G', 'T', 'P', 'E'].map((name, power) => [1000 ** power, name]);
@@ -22,18 +26,49 @@ const durations: Units = [
   [86_400_000, ' d'],
 ];
 
-export const formatNumber = (value: number): string => scaled(value, counts);
-export const formatBytes = (bytes: number): string => scaled(bytes, sizes);
-export const formatMs = (ms: number): string => (ms === 0 ? '0' : scaled(ms, durations));
-export const formatSeconds = (seconds: number): string => formatMs(seconds * 1000);
-export const formatRate = (perSecond: number): string => `${formatNumber(perSecond)}/s`;
+export const formatNumber: Format = (value, digits) => scaled(value, counts, digits);
+export const formatBytes: Format = (bytes, digits) => scaled(bytes, sizes, digits);
+export const formatMs: Format = (ms, digits) => (ms === 0 ? '0' : scaled(ms, durations, digits));
+export const formatSeconds: Format = (seconds, digits) => formatMs(seconds * 1000, digits);
+export const formatRate: Format = (perSecond, digits) => `${formatNumber(perSecond, digits)}/s`;
 export const formatCount = (count: number, noun: string): string =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 
 /** A small share keeps two digits, so that rare errors don't appear as none. */
-export function formatShare(share: number): string {
+export function formatShare(share: number, digits = 3): string {
   const percent = share * 100;
-  return Number.isFinite(percent) ? `${+(percent < 1 ? percent.toPrecision(2) : percent.toFixed(1))}%` : '–';
+  if (!Number.isFinite(percent)) return '–';
+  return `${+(Math.abs(percent) < 1 ? percent.toPrecision(digits - 1) : percent.toFixed(digits - 2))}%`;
+}
+
+const digitsMax = 12;
+
+/** The same format with enough digits to show a tenth of the distance between the least and the greatest value. */
+export function withEnoughDigits(format: Format, values: readonly number[]): (value: number) => string {
+  const finite = values.filter(Number.isFinite);
+  const [least, greatest] = [Math.min(...finite), Math.max(...finite)];
+  const needed = Math.ceil(Math.log10(Math.max(-least, greatest) / (greatest - least))) + 2;
+  const digits = needed <= digitsMax ? Math.max(3, needed) : 3;
+  return (value) => format(value, digits);
+}
+
+const formatsOfUnits: Readonly<Record<string, Format>> = {
+  seconds: formatSeconds,
+  milliseconds: formatMs,
+  microseconds: (value, digits) => formatMs(value / 1e3, digits),
+  nanoseconds: (value, digits) => formatMs(value / 1e6, digits),
+  bytes: formatBytes,
+  kibibytes: (value, digits) => formatBytes(value * 2 ** 10, digits),
+  mebibytes: (value, digits) => formatBytes(value * 2 ** 20, digits),
+  ratio: formatShare,
+  percent: (value, digits) => formatShare(value / 100, digits),
+  celsius: (value, digits) => `${formatNumber(value, digits)} °C`,
+};
+
+/** The format for a unit as the names of metrics spell it, such as `seconds`. An unknown unit is left out. */
+export function formatOfUnit(unit: string, isPerSecond = false): Format {
+  const format = Object.hasOwn(formatsOfUnits, unit) ? formatsOfUnits[unit]! : formatNumber;
+  return isPerSecond ? (value, digits) => `${format(value, digits)}/s` : format;
 }
 
 export const clock = { isUtc: false };

@@ -102,3 +102,15 @@ export function layoutGraph(nodes: readonly string[], edges: readonly Edge[], ro
   const height = Math.max(0, ...columns.map((column) => column.at(-1)!.y + column.at(-1)!.height / 2));
   return { places, routes: edges.map((edge) => routes.get(edge)!), columns: columns.length, height };
 }
+
+/** The edges on the paths that lead to a node, and on those that leave it. */
+export function edgesThrough<E extends Edge>(edges: readonly E[], node: string): E[] {
+  const reach = (near: keyof Edge, far: keyof Edge) => {
+    const own = Map.groupBy(edges, (edge) => edge[near]);
+    const reached = new Set([node]);
+    for (const id of reached) for (const edge of own.get(id) ?? []) reached.add(edge[far]);
+    return reached;
+  };
+  const [callers, dependencies] = [reach('to', 'from'), reach('from', 'to')];
+  return edges.filter(({ from, to }) => callers.has(to) || dependencies.has(from));
+}

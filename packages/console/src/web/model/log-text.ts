@@ -34,3 +34,65 @@ export function indented(text: string): string {
 export function splitAtWords(text: string, words: readonly string[]): string[] {
   return words.length === 0 ? [text] : text.split(new RegExp(`(${words.map(literalPattern).join('|')})`, 'i'));
 }
+
+const messageKeys = ['message', 'msg', 'log', 'body', 'event', '@m', 'Message', 'MESSAGE'];
+const [fieldsMax, depthMax] = [200, 8];
+
+/** Numbers keep their digits. */
+const asWritten = (_key: string, value: unknown, context?: { source?: string }): unknown =>
+  typeof value === 'number' ? (context?.source ?? value) : value;
+
+/** The members of a line that is a JSON object, with nested keys joined by dots. Empty for other lines. */
+export function jsonFields(text: string): Record<string, string> {
+  if (!text.startsWith('{') || text.length > indentedCharsMax) return {};
+  const flatten = (object: object, prefix: string, depth: number): [string, string][] =>
+    Object.entries(object).flatMap(([key, value]) => {
+      if (typeof value !== 'object' || value === null) return [[prefix + key, withoutColors(String(value))]];
+      if (Array.isArray(value) || depth === depthMax) return [[prefix + key, JSON.stringify(value)]];
+      return flatten(value, `${prefix}${key}.`, depth + 1);
+    });
+  try {
+    return Object.fromEntries(flatten(JSON.parse(text, asWritten), '', 0).slice(0, fieldsMax));
+  } catch {
+    return {};
+  }
+}
+
+/** The member of a JSON line that has its message. */
+export const messageKey = (fields: Readonly<Record<string, string>>): string | undefined =>
+  messageKeys.find((key) => fields[key]);
+
+const idPattern = (kind: string, digits: string) =>
+  new RegExp(String.raw`${kind}(?:[_. -]?id)?\\?["']?\s*[:=]\s*\\?["']?(?:0x)?(?!0+\b)(${digits})\b`, 'i');
+const traceId = idPattern('trace', '[0-9a-f]{32}|[0-9a-f]{16}');
+const spanId = idPattern('span', '[0-9a-f]{16}');
+const traceparent = /\b00-([0-9a-f]{32})-([0-9a-f]{16})-\d\d\b/;
+const namedId = /(trace|span)[_.]?id$/i;
+
+/** The trace and the span of a line: by its own ids, by an attribute such as `traceId`, or by what its text says. */
+export function idsOf(labels: Readonly<Record<string, string>>, line: string): { traceId: string; spanId: string } {
+  const named = Object.entries(labels).filter(([name]) => namedId.test(name) && !name.includes('parent'));
+  const text = `${named.map((pair) => pair.join('=')).join(' ')} ${line.slice(0, indentedCharsMax)}`.replace(
+    /parent_?span/gi,
+    '',
+  );
+  const header = traceparent.exec(text);
+  const own = (name: string) => (/^[0-9a-f]+$/.test(labels[name] ?? '') ? labels[name] : undefined);
+  return {
+    traceId: (own('trace_id') ?? traceId.exec(text)?.[1] ?? header?.[1] ?? '').toLowerCase(),
+    spanId: (own('span_id') ?? spanId.exec(text)?.[1] ?? header?.[2] ?? '').toLowerCase(),
+  };
+}
+
+/** Whether LogQL's `|>` finds a line: each part of the pattern is taken at its first position, and no `<_>` is empty. */
+export function hasPattern(line: string, pattern: string): boolean {
+  const literals = pattern.split('<_>');
+  let at = 0;
+  for (const [i, literal] of literals.entries()) {
+    if (literal === '') continue;
+    const found = line.indexOf(literal, at);
+    if (found < 0 || (i > 0 && found === at)) return false;
+    at = found + literal.length;
+  }
+  return pattern.endsWith('<_>') === at < line.length;
+}

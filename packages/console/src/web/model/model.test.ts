@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { layoutGraph } from './graph-layout.ts';
+import { logQuery } from './log-search.ts';
 import { indented, splitAtWords, withoutColors } from './log-text.ts';
 import {
   attributeName,
   errorOffset,
   hasHints,
   isTraceMetrics,
-  logQuery,
   matcher,
   metricQuery,
   sqlName,
@@ -22,13 +22,13 @@ describe('queries', () => {
       '{ resource.service.name = "a\\" || \\"" && status = error && duration >= 250ms }',
     );
     expect(logQuery('', ' a.b ', [matcher('x', '"', '!='), matcher('service_name', 's')])).toBe(
-      '{service_name="s"}\n|~ "(?i)a\\\\.b"\n| x!="\\""',
+      '{service_name="s"}\n|~ "(?i)a\\\\.b" or label("(?i)a\\\\.b")\n| x!="\\""',
     );
   });
 
   it.each([
     [{}, '{}'],
-    [{ name: 'GET /', min: '1.5 s' }, '{ name = "GET /" && duration >= 1.5s }'],
+    [{ name: 'GET /', min: '1.5 s' }, '{ name = "GET /" && duration >= 1500ms }'],
     [{ min: '0.5' }, '{ duration >= 0.5ms }'],
   ])('makes TraceQL of the form %j', (form, query) =>
     expect(traceQuery({ service: '', name: '', status: '', min: '', ...form })).toBe(query),
@@ -36,7 +36,7 @@ describe('queries', () => {
 
   it.each([
     ['', '', [], '{service_name=~".+"}'],
-    ['{a="b"} # note', 'x  y', [], '{a="b"} # note\n|~ "(?i)x"\n|~ "(?i)y"'],
+    ['{a="b"} # note', 'x  y', [], '{a="b"} # note\n|~ "(?i)x" or label("(?i)x")\n|~ "(?i)y" or label("(?i)y")'],
     ['{a="b"}', '', [matcher('service_name', 's')], '{a="b"}\n| service_name="s"'],
     [
       '',
@@ -201,7 +201,7 @@ describe('SQL', () => {
 
   it('replaces the range outside of quotes', () => {
     expect(withRange(`$from '$to' "$to" $$ $to $$ $to $total`, { fromMs: 1, toMs: 2, stepSeconds: 1 })).toBe(
-      `1000000 '$to' "$to" $$ $to $$ 2000000 $total`,
+      `ago(to_microseconds(epoch_us(now()) - 1000)) '$to' "$to" $$ $to $$ ago(to_microseconds(epoch_us(now()) - 2000)) $total`,
     );
   });
 });

@@ -1,4 +1,5 @@
 // Builds queries from what users click and type. Every value is quoted, because stored data is hostile.
+import { durationCondition } from './pasted.ts';
 
 /** A string of TraceQL, LogQL or PromQL. */
 export const quote = (text: string): string => JSON.stringify(text);
@@ -16,18 +17,22 @@ export const attributeName = (scope: string, name: string): string =>
 export const matcher = (name: string, value: string, operator: '=' | '!=' = '='): string =>
   `${labelName(name)}${operator}${quote(value)}`;
 
-/** A span that answers a request: a server's, a consumer's, or a root. */
+/** A span that serves a request: a server's, a consumer's, or a root. */
 export const isRequest = '(kind = server || kind = consumer || span:parentID = nil)';
 
+/** The spans that the form of the trace search describes. A duration that can't be read is left out. */
 export function traceQuery(form: { service: string; name: string; status: string; min: string }): string {
   const conditions = [
     form.service && `resource.service.name = ${quote(form.service)}`,
     form.name && `name = ${quote(form.name)}`,
     form.status && (form.status === 'error' ? 'status = error' : 'status != error'),
-    form.min && `duration >= ${/^[\d.]+$/.test(form.min) ? `${form.min}ms` : form.min.replaceAll(' ', '')}`,
+    form.min && durationCondition(form.min),
   ].filter(Boolean);
   return conditions.length === 0 ? '{}' : `{ ${conditions.join(' && ')} }`;
 }
+
+/** Keeps the spans of the traces in which no span at all has failed. */
+export const inUnfailedTraces = (spans: string): string => `{} | ({ status = error } | count()) = 0 | ${spans}`;
 
 /** The query without its strings and comments, so that its structure can be tested with a pattern. */
 export const withoutStrings = (query: string): string =>
@@ -38,27 +43,27 @@ export const hasHints = (query: string): boolean => /\bwith\s*\(/.test(withoutSt
 export const isTraceMetrics = (query: string): boolean =>
   /\|\s*(rate|compare|\w+_over_time)\s*\(/.test(withoutStrings(query));
 
+/** The unit of a metric query in TraceQL or LogQL, and whether it is a rate. It is unknown after arithmetic. */
+export function unitOfCall(query: string): [unit: string, isPerSecond: boolean] {
+  const bare = withoutStrings(query).replace(/\{[^}]*\}/g, '');
+  if (/[*/]|\b(count|histogram_over_time|compare)\s*(\(\s*[^)\s]|by\b)/.test(bare)) return ['', false];
+  const isDuration = /_over_time\(\s*(span:|trace:)?duration\b|unwrap\s+duration(_seconds)?\(/.test(bare);
+  const isBytes = /\bbytes_(rate|over_time)|unwrap\s+bytes\(/.test(bare);
+  return [isDuration ? 'seconds' : isBytes ? 'bytes' : '', /rate(_counter)?\s*\(/.test(bare)];
+}
+
 export const allLogs = '{service_name=~".+"}';
 
-/** A filter on a label with such a name needs parentheses. */
-const namedLikeStage = /^(json|logfmt|pattern|regexp|unpack|unwrap|keep|drop|decolorize|(line|label)_format)!?=/;
+const wordsOf = (text: string): string[] => text.split(/\s+/).filter(Boolean);
 
-export const wordsOf = (text: string): string[] => text.split(/\s+/).filter(Boolean);
+/** Whether a string contains every word of a search, in any order and case. */
+export function hasAllWords(text: string, search: string): boolean {
+  const lower = text.toLowerCase();
+  return wordsOf(search.toLowerCase()).every((word) => lower.includes(word));
+}
 
 /** A regular expression that matches the text itself. */
 export const literalPattern = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-
-/** Adds the words to search for and the filters to a log query. Each is on its own line, so no comment can hide it. */
-export function logQuery(base: string, text: string, filters: readonly string[]): string {
-  const service = base ? undefined : filters.find((filter) => /^service_name=".+"$/.test(filter));
-  return [
-    base || (service ? `{${service}}` : allLogs),
-    ...wordsOf(text).map((word) => `|~ ${quote(`(?i)${literalPattern(word)}`)}`),
-    ...filters
-      .filter((filter) => filter !== service)
-      .map((filter) => (namedLikeStage.test(filter) ? `| (${filter})` : `| ${filter}`)),
-  ].join('\n');
-}
 
 /** The query that suits a metric's type: a rate for counters, a percentile for histograms. */
 export function metricQuery(metric: {

@@ -30,7 +30,7 @@ const subquery = (sql: string) => `(\n${sql.trim().replace(/;(\s*--[^'\n]*)*$/, 
 export function expressionOf({ language, query, condition, rangeSeconds }: RuleDraft): string {
   const comparison = condition && `${condition.operator} ${condition.threshold}`;
   if (language === 'sql') {
-    const sql = withEnds(query, `to_ns(now() - INTERVAL ${rangeSeconds} SECOND)`, 'to_ns(now())');
+    const sql = withEnds(query, `ago('${rangeSeconds} seconds')`, "ago('0 seconds')");
     return comparison ? `SELECT * FROM ${subquery(sql)} WHERE value ${comparison}` : sql;
   }
   if (!comparison) return query;

@@ -16,7 +16,7 @@ it.each([
 
 it('lets the range of SQL move with the evaluation', () => {
   expect(expressionOf({ ...draft, condition: undefined, language: 'sql', query: "SELECT $from, $to, '$to'" })).toBe(
-    "SELECT to_ns(now() - INTERVAL 60 SECOND), to_ns(now()), '$to'",
+    "SELECT ago('60 seconds'), ago('0 seconds'), '$to'",
   );
 });
 

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { colorOf, quantileOfBuckets, seriesName, sumOf, totalOf, withGaps } from './series.ts';
+import { colorOf, quantileOfBuckets, reduced, seriesName, sumOf, totalOf, withGaps } from './series.ts';
 
 const seriesOf = (points: Record<number, number>) => ({
   points: new Map(Object.entries(points).map(([time, value]) => [Number(time), value])),
@@ -42,4 +42,13 @@ it('gives each name a colour of its own, and keeps it', () => {
   const [cart, payment, cartAgain] = ['cart', 'payment', 'cart'].map(colorOf);
   expect(cartAgain).toBe(cart);
   expect(payment).not.toBe(cart);
+});
+
+it('keeps peaks and dips in longer steps', () => {
+  const fine = { labels: {}, ...seriesOf({ 45: 10, 60: 900, 75: 0, 90: Number.NaN, 105: 10, 120: 5 }) };
+  expect(reduced(fine, 60, 120)).toEqual({
+    labels: {},
+    ...seriesOf({ 60: 900, 120: 10 }),
+    spread: { lows: seriesOf({ 60: 10, 120: 0 }).points, mean: 185, last: 5 },
+  });
 });

@@ -3,8 +3,25 @@ export type Labels = Readonly<Record<string, string>>;
 /** Values over time. */
 export interface Series {
   readonly labels: Labels;
-  /** By seconds since 1970. */
+  /** By Unix time in seconds. */
   readonly points: ReadonlyMap<number, number>;
+  /** Set if a step stands for several values. `points` then has the greatest of each step. */
+  readonly spread?: { readonly lows: Series['points']; readonly mean: number; readonly last: number };
+}
+
+export const meanOf = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0) / values.length;
+
+/** Reduces a series to longer steps that end at `endSeconds`, and keeps the least and the greatest value of each. */
+export function reduced({ labels, points }: Series, stepSeconds: number, endSeconds: number): Series {
+  const [highs, lows] = [new Map<number, number>(), new Map<number, number>()];
+  const finite = [...points].filter(([, value]) => Number.isFinite(value));
+  for (const [time, value] of finite) {
+    const step = endSeconds - Math.floor((endSeconds - time) / stepSeconds) * stepSeconds;
+    highs.set(step, Math.max(highs.get(step) ?? value, value));
+    lows.set(step, Math.min(lows.get(step) ?? value, value));
+  }
+  const values = finite.map(([, value]) => value);
+  return { labels, points: highs, spread: { lows, mean: meanOf(values), last: values.at(-1) ?? Number.NaN } };
 }
 
 export const totalOf = (series: readonly Pick<Series, 'points'>[]): number =>

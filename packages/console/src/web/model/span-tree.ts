@@ -152,3 +152,15 @@ export function unfoldedRows(rows: readonly SpanRow[], folded: ReadonlySet<SpanR
   for (let i = 0; i < rows.length; i += folded.has(rows[i]!) ? rows[i]!.descendants + 1 : 1) shown.push(rows[i]!);
   return shown;
 }
+
+/** All that the details of a span show, for a search. */
+export function spanText({ id, service, kind, isError, flaw, resource, span }: SpanRow): string {
+  const { name, status, attributes = [], events = [], links = [] } = span;
+  const pairs = [...attributes, ...resource, ...[...events, ...links].flatMap((part) => part.attributes ?? [])];
+  return [
+    ...[service, name, id, kind, isError ? 'failed error' : '', status?.message, flaw],
+    ...events.map((event) => event.name),
+    ...links.map(({ traceId }) => hexId(traceId)),
+    ...pairs.flatMap(({ key, value }) => [`${key}=${valueText(value)}`, `${key}:${valueText(value)}`]),
+  ].join('\n');
+}

@@ -8,6 +8,9 @@ export const withEnds = (sql: string, from: string, to: string): string =>
 
 export const usesRange = (sql: string): boolean => withEnds(sql, '', '') !== sql;
 
-/** Puts in the ends of a range as Unix times in nanoseconds. */
+/** The server gives `ago` the type that its place needs: nanoseconds for the tables, and a timestamp for the views. */
+const timeAt = (ms: number): string => `ago(to_microseconds(epoch_us(now()) - ${ms}000))`;
+
+/** Puts in the ends of a range. */
 export const withRange = (sql: string, { fromMs, toMs }: ViewRangeMs): string =>
-  withEnds(sql, `${fromMs}000000`, `${toMs}000000`);
+  withEnds(sql, timeAt(fromMs), timeAt(toMs));

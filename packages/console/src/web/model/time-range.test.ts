@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { parseRange, secondsOf } from './time-range.ts';
+import { fittedStep, parseRange, secondsOf } from './time-range.ts';
 
 const [hourMs, dayMs] = [3_600_000, 86_400_000];
 const nowMs = 400 * dayMs;
@@ -22,3 +22,12 @@ it.each(['now', 'now-1x', '', '9'.repeat(20), '1969-12-31T00:00:00Z', '2100-01-0
 
 it('widens a range to whole seconds', () =>
   expect(secondsOf({ fromMs: 1999, toMs: 3001, stepSeconds: 1 })).toEqual({ start: 1, end: 4 }));
+
+it.each([
+  [hourMs, 400, 10],
+  [7 * dayMs, 400, 1800],
+  [7 * dayMs, 100, 7200],
+  [7 * dayMs, 10_800, 60],
+])('fits the step of %d ms to %d steps', (toMs, steps, step) =>
+  expect(fittedStep({ fromMs: 0, toMs }, steps)).toBe(step),
+);

@@ -1,4 +1,4 @@
-/** The times that a page shows, with the step of its charts. */
+/** The times that a page shows, with the step of a chart that is as wide as the page. */
 export interface ViewRangeMs {
   readonly fromMs: number;
   readonly toMs: number;
@@ -8,10 +8,15 @@ export interface ViewRangeMs {
 export const defaultFrom = 'now-15m';
 
 const unitsMs = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-const steps = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21_600, 43_200, 86_400];
-const stepsMax = 80;
+const steps = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200, 86_400];
 
-/** Reads `now`, `now-15m`, milliseconds since 1970 or a date. NaN for anything else. */
+/** The shortest round step, in seconds, that divides a range into at most this many. */
+export function fittedStep({ fromMs, toMs }: Pick<ViewRangeMs, 'fromMs' | 'toMs'>, stepsMax: number): number {
+  const leastSeconds = (toMs - fromMs) / 1000 / stepsMax;
+  return steps.find((step) => step >= leastSeconds) ?? Math.ceil(leastSeconds / 86_400) * 86_400;
+}
+
+/** Reads `now`, `now-15m`, Unix time in milliseconds or a date. NaN for anything else. */
 function timeOf(text: string, nowMs: number): number {
   const relative = /^now(?:-(\d{1,5})([smhd]))?$/.exec(text);
   if (!relative) return /^\d{1,13}$/.test(text) ? Number(text) : Date.parse(text);
@@ -19,12 +24,10 @@ function timeOf(text: string, nowMs: number): number {
 }
 
 /** The range that a URL names. An invalid one gives undefined. */
-export function parseRange(from: string, to: string, nowMs: number): ViewRangeMs | undefined {
+export function parseRange(from: string, to: string, nowMs: number, stepsMax = 80): ViewRangeMs | undefined {
   const [fromMs, toMs] = [timeOf(from, nowMs), timeOf(to, nowMs)];
   if (!(fromMs >= 0 && fromMs < toMs)) return undefined;
-  const leastSeconds = (toMs - fromMs) / 1000 / stepsMax;
-  const stepSeconds = steps.find((step) => step >= leastSeconds) ?? Math.ceil(leastSeconds / 86_400) * 86_400;
-  return { fromMs, toMs, stepSeconds };
+  return { fromMs, toMs, stepSeconds: fittedStep({ fromMs, toMs }, stepsMax) };
 }
 
 /** The range as the parameters `start` and `end`, in whole seconds. */

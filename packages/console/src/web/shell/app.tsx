@@ -3,7 +3,7 @@ import { useEffect, useErrorBoundary, useLayoutEffect, useState } from 'preact/h
 import { getTenants } from '../client/cluster.ts';
 import { loadSession, type Session, signOut, tenant } from '../client/http.ts';
 import { useLoad } from '../client/use-load.ts';
-import { change, linkTo, onViewChange, select, view } from '../client/view.ts';
+import { change, fixedUrl, linkTo, onViewChange, param, select, view } from '../client/view.ts';
 import { AlertsPage } from '../pages/alerts/alerts-page.tsx';
 import { LogsPage } from '../pages/logs/logs-page.tsx';
 import { MetricsPage } from '../pages/metrics/metrics-page.tsx';
@@ -14,11 +14,12 @@ import { StartPage } from '../pages/start/start-page.tsx';
 import { SystemPage } from '../pages/system/system-page.tsx';
 import { SearchPage } from '../pages/traces/search-page.tsx';
 import { TracePage } from '../pages/traces/trace-page.tsx';
-import { Button, Select } from '../ui/controls.tsx';
+import { Button, CopyButton, Select } from '../ui/controls.tsx';
 import { Icon, type IconName } from '../ui/icon.tsx';
 import { Empty, Failure, Loaded, Notice } from '../ui/states.tsx';
 import { RangePicker } from './range-picker.tsx';
 import { CopyToken, SignIn } from './sign-in.tsx';
+import { useRestoredScroll } from './use-scroll.ts';
 
 interface Page {
   readonly path: string;
@@ -79,6 +80,10 @@ function Shell({ session }: { session: Session }) {
   const isTrace = path === 'traces' && !!traceId;
   const title = isTrace ? 'Trace' : (page?.title ?? 'Not found');
   document.title = `${title} · SignalDB`;
+  const scrolling = useRestoredScroll();
+  // Without a tenant in the URL, a colleague's console would choose one of their own.
+  const lacksTenant = session.authentication && !param('tenant');
+  useLayoutEffect(() => void (lacksTenant && select({ tenant: tenant() })), [lacksTenant, view]);
   return (
     <div class="shell">
       <nav aria-label="Pages">
@@ -106,8 +111,10 @@ function Shell({ session }: { session: Session }) {
         <h1>{title}</h1>
         <TenantPicker />
         {page?.hasRange && !isTrace && <RangePicker />}
+        <CopyButton icon="link" text={fixedUrl()} label="Copy a link to this view, with fixed times" />
       </header>
-      <main key={`${view.path} ${tenant()}`}>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard has to scroll it */}
+      <main key={`${view.path} ${tenant()}`} tabIndex={0} {...scrolling}>
         {!view.isRangeValid && (
           <Notice>The time range of this link is invalid. The page shows the last 15 minutes.</Notice>
         )}

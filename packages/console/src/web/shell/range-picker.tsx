@@ -1,8 +1,9 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { change, fixedUrl, param, refresh, select, view } from '../client/view.ts';
+import { change, param, refresh, select, view } from '../client/view.ts';
 import { clock, formatSecond } from '../model/format.ts';
+import { timeParameter } from '../model/pasted.ts';
 import { defaultFrom, parseRange } from '../model/time-range.ts';
-import { Button, CopyButton, Form, Select, Tabs, useDraft } from '../ui/controls.tsx';
+import { Button, Form, Select, Tabs, TextInput, useDraft } from '../ui/controls.tsx';
 import { Icon } from '../ui/icon.tsx';
 
 const presets = new Map([
@@ -40,10 +41,11 @@ const isBusy = () => document.hidden || document.querySelector('.progress, :popo
 export function RangePicker() {
   const popover = useRef<HTMLDivElement>(null);
   const [shownFrom, shownTo] = [formatSecond(view.range.fromMs), formatSecond(view.range.toMs)];
-  const [from, setFrom] = useDraft(shownFrom.replace(' ', 'T'));
-  const [to, setTo] = useDraft(shownTo.replace(' ', 'T'));
+  const [from, setFrom] = useDraft(shownFrom);
+  const [to, setTo] = useDraft(shownTo);
   const zone = clock.isUtc ? 'Z' : '';
-  const typed = parseRange(from + zone, to + zone, 0);
+  const typed = { from: timeParameter(from, zone), to: timeParameter(to, zone) };
+  const isValid = parseRange(typed.from, typed.to, Date.now()) !== undefined;
   const preset = ['', 'now'].includes(param('to')) ? presets.get(param('from') || defaultFrom) : undefined;
   const apply = (range: { from: string | number; to: string | number }) => {
     popover.current!.hidePopover();
@@ -69,24 +71,18 @@ export function RangePicker() {
             </Button>
           ))}
         </div>
-        <Form class="fields" onSubmit={() => typed && apply({ from: typed.fromMs, to: typed.toMs })}>
+        <Form class="fields" onSubmit={() => isValid && apply(typed)}>
           <Tabs value={clock.isUtc ? 'utc' : 'local'} options={zones} onChange={setZone} />
-          <label>
-            From{' '}
-            <input
-              type="datetime-local"
-              step="1"
-              value={from}
-              onInput={(event) => setFrom(event.currentTarget.value)}
-            />
-          </label>
-          <label>
-            To <input type="datetime-local" step="1" value={to} onInput={(event) => setTo(event.currentTarget.value)} />
-          </label>
-          <small class={typed ? 'muted' : 'bad-text'}>
-            {typed
+          <span>From</span>
+          <TextInput label="From" value={from} onInput={setFrom} />
+          <span>To</span>
+          <TextInput label="To" value={to} onInput={setTo} />
+          <small class={isValid ? 'muted' : 'bad-text'}>
+            {isValid
               ? `Times are in ${clock.isUtc ? 'UTC' : Intl.DateTimeFormat().resolvedOptions().timeZone}.`
-              : 'The start must be before the end.'}
+              : typed.from && typed.to
+                ? 'The start must be before the end.'
+                : 'Type a date, a Unix time or now-2h.'}
           </small>
           <Button kind="primary">Apply</Button>
         </Form>
@@ -98,7 +94,6 @@ export function RangePicker() {
         onChange={(pause) => select({ refresh: pause })}
       />
       <Button icon="refresh" label="Refresh" onClick={refresh} />
-      <CopyButton icon="link" text={fixedUrl()} label="Copy a link to this view, with fixed times" />
     </>
   );
 }

@@ -1,15 +1,26 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import { change, view } from '../client/view.ts';
-import { clock, formatBytes, formatNumber, formatSecond, formatTime } from '../model/format.ts';
+import {
+  clock,
+  type Format,
+  formatBytes,
+  formatNumber,
+  formatSecond,
+  formatSeconds,
+  formatTime,
+  withEnoughDigits,
+} from '../model/format.ts';
 import { withGaps } from '../model/series.ts';
 import { Dot } from './panel.tsx';
 
 export interface ChartLine {
   readonly name: string;
   readonly color: string;
-  /** By seconds since 1970. */
+  /** By Unix time in seconds. */
   readonly points: ReadonlyMap<number, number>;
+  /** The least value of each step, if `points` has the greatest. The area between the two is shaded. */
+  readonly lows?: ReadonlyMap<number, number> | undefined;
 }
 
 /** A point that leads somewhere, such as an exemplar. */
@@ -21,22 +32,35 @@ export interface ChartMark {
   readonly href: string;
 }
 
+/** A rectangle that the user has dragged. Its values are infinite if the pointer moved only sideways. */
+interface ChartSelection {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly low: number;
+  readonly high: number;
+}
+
 interface ChartProps {
   readonly label: string;
   readonly lines: readonly ChartLine[];
   readonly marks?: readonly ChartMark[];
   /** Bars are stacked. Each covers the step before its time. */
   readonly hasBars?: boolean;
-  readonly format?: (value: number) => string;
+  readonly format?: Format;
   readonly height?: number;
   /** The times to show, in seconds. Default: the view's range, which dragging then changes. */
   readonly span?: readonly [number, number];
   readonly hasLegend?: boolean;
   /** The distance between points. Default: the view's step. */
   readonly stepSeconds?: number | undefined;
+  /** If set, dragging selects times and values, and doesn't change the range. */
+  readonly onSelect?: (selection: ChartSelection) => void;
 }
 
 const tooltipLineHeight = 17;
+const tickSeconds = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200].concat(
+  [1, 2, 4, 7, 15, 30, 90, 365, 3650].map((days) => days * 86_400),
+);
 const powersOfTwo = Array.from({ length: 64 }, (_, power) => 2 ** power);
 const cssColor = (name: string) => () => getComputedStyle(document.body).getPropertyValue(name);
 
@@ -52,7 +76,7 @@ function dataOf(
   const sorted = [...new Set(known)].sort((a, b) => a - b);
   const times = hasBars || isSparse ? sorted : withGaps(sorted, stepSeconds);
   const sums = times.map(() => 0);
-  const values = lines.map(({ points }) =>
+  const values = [...lines.map(({ points }) => points), ...lines.flatMap(({ lows }) => lows ?? [])].map((points) =>
     times.map((time, i) => {
       const value = points.get(time) ?? Number.NaN;
       if (!hasBars) return Number.isFinite(value) ? value : null;
@@ -72,16 +96,35 @@ function lonePoints({ data }: uPlot, series: number, areAllShown: boolean): numb
 
 function seriesOf(lines: readonly ChartLine[], hasBars: boolean, isSparse: boolean): uPlot.Series[] {
   if (!hasBars)
-    return lines.map(({ color, points }) => ({
-      stroke: color,
-      width: 1.6,
-      spanGaps: isSparse,
-      ...(lines.length === 1 && { fill: `${color}14` }),
-      points: { show: points.size < 4, size: 5, fill: color, ...(!isSparse && { filter: lonePoints }) },
-    }));
+    return [
+      ...lines.map(({ color, points, lows }) => ({
+        stroke: color,
+        width: 1.6,
+        spanGaps: isSparse,
+        ...(lines.length === 1 && !lows && { fill: `${color}14` }),
+        points: { show: points.size < 4, size: 5, fill: color, ...(!isSparse && { filter: lonePoints }) },
+      })),
+      ...lines.filter(({ lows }) => lows).map(({ color }) => ({ stroke: `${color}90`, points: { show: false } })),
+    ];
   const paths = uPlot.paths.bars!({ size: [0.82, 60], align: -1 });
   return lines.toReversed().map(({ color }) => ({ fill: color, width: 0, paths, points: { show: false } }));
 }
+
+const bandsOf = (lines: readonly ChartLine[]): uPlot.Band[] =>
+  lines
+    .filter(({ lows }) => lows)
+    .map((line, i) => ({ series: [lines.indexOf(line) + 1, lines.length + i + 1], fill: `${line.color}30` }));
+
+/** The scale begins at zero, unless that would flatten the lines so much that their changes vanish. */
+function scaleOf(min: number, max: number, hasBars: boolean): [number, number] {
+  const distance = max - min;
+  const size = Math.max(max, -min);
+  if (!hasBars && distance > size * 1e-10 && distance < size / 10) return [min - distance / 4, max + distance / 4];
+  return [Math.min(0, min) * 1.08, Math.max(0, max) * 1.08 || (min ? 0 : 1)];
+}
+
+const axisPixels = (_: uPlot, labels: string[] | null) =>
+  Math.max(52, 16 + 6.5 * Math.max(0, ...(labels ?? []).map(({ length }) => length)));
 
 function timeTicks(_plot: uPlot, ticks: number[], _axis: number, _space: number, stepSeconds: number): string[] {
   const [from, to] =
@@ -115,19 +158,18 @@ export function Chart(props: ChartProps) {
   const [cursor, setCursor] = useState<{ seconds: number; left: number }>();
   const isAlone = props.lines.some(({ name }) => name === only);
   const lines = isAlone ? props.lines.filter(({ name }) => name === only) : props.lines;
-  const data = useMemo(
-    () => dataOf(lines, hasBars, props.span !== undefined, props.stepSeconds ?? view.range.stepSeconds),
-    [props.lines, only],
-  );
-  const highestMark = Math.max(0, ...marks.map(({ value }) => value));
+  const { stepSeconds = view.range.stepSeconds } = props;
+  const data = useMemo(() => dataOf(lines, hasBars, props.span !== undefined, stepSeconds), [props.lines, only]);
+  const markValues = marks.map(({ value }) => value);
+  const [lowestMark, highestMark] = [Math.min(...markValues), Math.max(...markValues)];
+  const onSelect = useRef(props.onSelect);
+  onSelect.current = props.onSelect;
 
   useLayoutEffect(() => {
     const element = holder.current!;
     const axis = { stroke: cssColor('--muted'), font: `11px ${cssColor('--sans')()}`, ticks: { show: false } };
-    const range = (_: uPlot, min: number | null, max: number | null): [number, number] => [
-      Math.min(0, min ?? 0) * 1.08,
-      Math.max(max ?? 0, highestMark) * 1.08 || (min ? 0 : 1),
-    ];
+    const range = (_: uPlot, min: number | null, max: number | null) =>
+      scaleOf(Math.min(min ?? 0, lowestMark), Math.max(max ?? 0, highestMark), hasBars);
     const created = new uPlot(
       {
         width: element.clientWidth,
@@ -135,20 +177,32 @@ export function Chart(props: ChartProps) {
         padding: [10, 18, 0, 0],
         legend: { show: false },
         ...(clock.isUtc && { tzDate: (seconds: number) => uPlot.tzDate(new Date(seconds * 1000), 'Etc/UTC') }),
-        cursor: { y: false, points: { show: !hasBars }, drag: { x: !props.span, setScale: false } },
+        cursor: {
+          y: false,
+          points: { show: !hasBars },
+          drag: { x: !props.span, setScale: false, ...(props.onSelect && { y: true, uni: 12 }) },
+        },
         scales: { x: { range: [from, to] }, y: { range } },
         axes: [
-          { ...axis, size: 26, space: 80, grid: { show: false }, values: timeTicks },
           {
             ...axis,
-            size: 62,
+            size: 26,
+            space: to - from > 86_400 ? 80 : 64,
+            incrs: tickSeconds,
+            grid: { show: false },
+            values: timeTicks,
+          },
+          {
+            ...axis,
+            size: axisPixels,
             space: 24,
             ...(format === formatBytes && { incrs: powersOfTwo }),
             grid: { stroke: cssColor('--line'), width: 1 },
-            values: (_, ticks) => ticks.map(format),
+            values: (_, ticks) => ticks.map(withEnoughDigits(format, ticks)),
           },
         ],
         series: [{}, ...seriesOf(lines, hasBars, props.span !== undefined)],
+        bands: bandsOf(lines),
         hooks: {
           draw: [(of) => setPlot({ of })],
           setCursor: [
@@ -158,8 +212,12 @@ export function Chart(props: ChartProps) {
           setSelect: [
             (of) => {
               const msAt = (x: number) => Math.round(of.posToVal(x, 'x') * 1000);
-              if (of.select.width > 4)
-                change({ from: msAt(of.select.left), to: msAt(of.select.left + of.select.width) });
+              const { left, top, width, height } = of.select;
+              if (width <= 4) return;
+              const [fromMs, toMs] = [msAt(left), msAt(left + width)];
+              if (!onSelect.current) return change({ from: fromMs, to: toMs });
+              const low = top + height >= of.over.clientHeight - 1 ? -Infinity : of.posToVal(top + height, 'y');
+              onSelect.current({ fromMs, toMs, low, high: top <= 1 ? Infinity : of.posToVal(top, 'y') });
             },
           ],
         },
@@ -175,13 +233,14 @@ export function Chart(props: ChartProps) {
       resized.disconnect();
       created.destroy();
     };
-  }, [data, from, to, highestMark, clock.isUtc, document.documentElement.dataset.theme]);
+  }, [data, from, to, lowestMark, highestMark, clock.isUtc, document.documentElement.dataset.theme]);
 
   const pixels = (value: number, scale: string) => `${plot!.of.valToPos(value, scale, true) / uPlot.pxRatio}px`;
   const pointed = lines
     .map((line) => ({ ...line, value: line.points.get(cursor?.seconds ?? 0) }))
     .filter(({ value }) => value !== undefined)
     .sort((a, b) => b.value! - a.value!);
+  const exactly = withEnoughDigits(format, [plot?.of.scales.y?.min ?? 0, plot?.of.scales.y?.max ?? 0]);
   return (
     <div class="chart">
       <div ref={holder} role="img" aria-label={label} style={{ height: `${height}px` }} />
@@ -203,17 +262,23 @@ export function Chart(props: ChartProps) {
       {cursor && plot && pointed.length > 0 && (
         <div
           class={`tooltip ${cursor.left > plot.of.width / 2 - 40 ? 'flipped' : ''}`}
-          style={{ left: `${cursor.left + 62}px` }}
+          style={{ left: `${cursor.left + plot.of.over.offsetLeft}px` }}
         >
           <time>{formatSecond(cursor.seconds * 1000)}</time>
-          {pointed.slice(0, Math.floor(height / tooltipLineHeight) - 1).map(({ name, color, value }) => (
+          {pointed.slice(0, Math.floor(height / tooltipLineHeight) - 1).map(({ name, color, value, lows }) => (
             <div key={name}>
               <Dot color={color} />
               <span class="clip">{name}</span>
-              <b>{format(value!)}</b>
+              <b>{[...new Set([lows?.get(cursor.seconds) ?? value!, value!].map(exactly))].join(' – ')}</b>
             </div>
           ))}
         </div>
+      )}
+      {!props.span && (
+        <small class="step">
+          Step {formatSeconds(stepSeconds)}
+          {lines.some(({ lows }) => lows) && ', from its lowest to its highest value'}
+        </small>
       )}
       {hasLegend && (
         <div class="legend">

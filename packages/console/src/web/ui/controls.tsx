@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useId, useState } from 'preact/hooks';
 import { change, view } from '../client/view.ts';
 import { Icon, type IconName } from './icon.tsx';
 
@@ -87,7 +87,12 @@ export function Select(props: {
       value={props.value}
       onPointerEnter={props.onReach}
       onFocus={props.onReach}
-      onChange={(event) => props.onChange(event.currentTarget.value)}
+      onChange={({ currentTarget }) => {
+        const { value } = currentTarget;
+        // A menu of actions keeps its own value, and so shows its title again.
+        currentTarget.value = props.value;
+        props.onChange(value);
+      }}
     >
       {options.map(([value, text]) => (
         <option key={value} value={value}>
@@ -121,16 +126,40 @@ export function useDraft(applied: string): [string, (text: string) => void] {
   return [draft, setDraft];
 }
 
-export const TextInput = (props: { label: string; hint?: string; value: string; onInput(text: string): void }) => (
-  <input
-    type="text"
-    aria-label={props.label}
-    placeholder={props.hint ?? props.label}
-    spellcheck={false}
-    value={props.value}
-    onInput={(event) => props.onInput(event.currentTarget.value)}
-  />
-);
+export function TextInput(props: {
+  label: string;
+  hint?: string;
+  value: string;
+  /** Whole values, which the browser offers below the field. */
+  suggestions?: readonly string[];
+  onFocus?(): void;
+  onInput(text: string): void;
+}) {
+  const listId = useId();
+  return (
+    <>
+      <input
+        type="text"
+        aria-label={props.label}
+        placeholder={props.hint ?? props.label}
+        spellcheck={false}
+        autocapitalize="off"
+        autocomplete="off"
+        list={props.suggestions && listId}
+        value={props.value}
+        onFocus={props.onFocus}
+        onInput={(event) => props.onInput(event.currentTarget.value)}
+      />
+      {props.suggestions && (
+        <datalist id={listId}>
+          {props.suggestions.map((value) => (
+            <option key={value} value={value} />
+          ))}
+        </datalist>
+      )}
+    </>
+  );
+}
 
 export const Form = (props: { class: string; onSubmit(): void; children: ComponentChildren }) => (
   <form

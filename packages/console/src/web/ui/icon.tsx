@@ -24,6 +24,8 @@ const paths = {
   minus: 'M5 12h14',
   down: 'M6 9l6 6 6-6',
   right: 'M9 6l6 6-6 6',
+  fit: 'M4 9V4h5M15 4h5v5M20 15v5h-5M9 20H4v-5',
+  columns: 'M4 5h16v14H4zM9.500 5v14M14.500 5v14',
   lock: 'M5 11h14v9H5zM8 11V8a4 4 0 0 1 8 0v3',
   exit: 'M10 4H4v16h6M9 12h11M16 8l4 4-4 4',
 };

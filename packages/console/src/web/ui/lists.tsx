@@ -1,22 +1,13 @@
-// Lists and tables that draw only the rows in sight. All rows of one have the same height.
+// Lists and tables that draw only the rows in sight.
 import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-
-const extraRows = 10;
-
-function useVisibleRows(count: number, rowHeight: number) {
-  const ref = useRef<HTMLDivElement>(null);
-  const [top, setTop] = useState(0);
-  const first = Math.max(0, Math.min(top, count - 1) - extraRows);
-  const end = Math.min(count, first + Math.ceil(innerHeight / rowHeight) + 2 * extraRows);
-  const onScroll = () => setTop(Math.floor(ref.current!.scrollTop / rowHeight));
-  return { ref, onScroll, first, end, above: first * rowHeight, below: (count - end) * rowHeight };
-}
+import { useVisibleRows } from './use-visible-rows.ts';
 
 /** A list in which one item is chosen, by a click or with the arrow keys. */
 export function ChoiceList<T>(props: {
   label: string;
   items: readonly T[];
+  /** The least height of a row. */
   rowHeight: number;
   chosen: T | undefined;
   onChoose(item: T, target?: Element): void;
@@ -26,14 +17,13 @@ export function ChoiceList<T>(props: {
   children(item: T): ComponentChildren;
 }) {
   const { items, rowHeight, onChoose } = props;
-  const { ref, onScroll, first, end, above, below } = useVisibleRows(items.length, rowHeight);
+  const { ref, onScroll, reveal, isRestored, first, end, above, below } = useVisibleRows(props.label, items, rowHeight);
   const id = useId();
   const at = props.chosen === undefined ? -1 : items.indexOf(props.chosen);
-  useLayoutEffect(() => {
-    const list = ref.current!;
-    const top = at * rowHeight;
-    if (at >= 0) list.scrollTop = Math.min(top, Math.max(list.scrollTop, top + rowHeight - list.clientHeight));
-  }, [at]);
+  const [restoredAt] = useState(isRestored ? at : -1);
+  const hasMoved = useRef(false);
+  hasMoved.current ||= at !== restoredAt;
+  useLayoutEffect(() => void (at >= 0 && hasMoved.current && reveal(at)), [at]);
   const isAtEnd = first > 0 && end === items.length;
   useLayoutEffect(() => void (isAtEnd && props.onEnd?.()), [isAtEnd]);
   const onKeyDown = (event: KeyboardEvent) => {
@@ -75,7 +65,7 @@ export function ChoiceList<T>(props: {
             data-index={first + i}
             role="option"
             aria-selected={first + i === at}
-            style={{ height: `${rowHeight}px` }}
+            style={{ minHeight: `${rowHeight}px` }}
           >
             {props.children(item)}
           </div>
@@ -105,7 +95,7 @@ export function DataTable<T>({
   columns: readonly Column<T>[];
   rows: readonly T[];
 }) {
-  const { ref, onScroll, first, end, above, below } = useVisibleRows(rows.length, tableRowHeight);
+  const { ref, onScroll, first, end, above, below } = useVisibleRows(label, rows, tableRowHeight);
   const [sortedBy, setSortedBy] = useState(-1);
   const key = columns[sortedBy]?.sortBy;
   const sorted = key ? rows.toSorted((a, b) => (key(b) || 0) - (key(a) || 0)) : rows;

@@ -1,27 +1,45 @@
 import type { ComponentChildren } from 'preact';
 import { colorOf } from '../model/series.ts';
 import { LongText } from './controls.tsx';
+import { useResizer } from './resizer.tsx';
 
-export const Panel = (props: {
+/** The edge at which panels of a class can be resized. */
+const edges = new Map<string, 'left' | 'right' | 'bottom'>([
+  ['details', 'left'],
+  ['side', 'right'],
+  ['medium', 'right'],
+  ['bounded', 'bottom'],
+]);
+
+export function Panel(props: {
   title: string;
   note?: ComponentChildren;
   actions?: ComponentChildren;
   class?: string;
   children: ComponentChildren;
-}) => (
-  <section class={`panel ${props.class ?? ''}`}>
-    <header>
-      <h2 class="clip">{props.title}</h2>
-      <span class="note clip" title={typeof props.note === 'string' ? props.note : undefined}>
-        {props.note}
-      </span>
-      {props.actions}
-    </header>
-    <div class="panel-body" tabIndex={props.class === 'details' ? 0 : undefined}>
-      {props.children}
-    </div>
-  </section>
-);
+}) {
+  const kind = props.class?.split(' ')[0] ?? '';
+  const edge = edges.get(kind);
+  // The title of details changes with their subject.
+  const { pixels, handle } = useResizer(kind === 'details' ? kind : props.title, edge ?? 'bottom');
+  return (
+    <section class={`panel ${props.class ?? ''}`} style={{ '--size': edge && pixels ? `${pixels}px` : undefined }}>
+      <header>
+        <h2 class="clip" title={props.title}>
+          {props.title}
+        </h2>
+        <span class="note clip" title={typeof props.note === 'string' ? props.note : undefined}>
+          {props.note}
+        </span>
+        {props.actions}
+      </header>
+      <div class="panel-body" tabIndex={kind === 'details' ? 0 : undefined}>
+        {props.children}
+      </div>
+      {edge && handle}
+    </section>
+  );
+}
 
 export const Badge = ({
   tone = '',

@@ -1,12 +1,26 @@
 import { useMemo } from 'preact/hooks';
-import { formatNumber } from '../model/format.ts';
-import { colorAt, type Series, seriesName } from '../model/series.ts';
-import { Chart, type ChartLine, type ChartMark } from './chart.tsx';
+import { type Format, formatNumber, withEnoughDigits } from '../model/format.ts';
+import { colorAt, meanOf, type Series, seriesName } from '../model/series.ts';
+import { Chart, type ChartMark } from './chart.tsx';
 import { type Column, DataTable } from './lists.tsx';
 import { Dot } from './panel.tsx';
 import { NothingFound } from './states.tsx';
 
-/** The answer to a query for series, in any language: a chart, and a table of the series. */
+const finite = (points: Series['points']) => [...points.values()].filter(Number.isFinite);
+
+function lineOf({ labels, points, spread }: Series, index: number) {
+  const values = finite(points);
+  const figures = {
+    Min: values.length > 0 ? Math.min(...finite(spread?.lows ?? points)) : Number.NaN,
+    Mean: spread?.mean ?? meanOf(values),
+    Max: values.length > 0 ? Math.max(...values) : Number.NaN,
+    Last: spread?.last ?? values.at(-1) ?? Number.NaN,
+  };
+  return { name: seriesName(labels), color: colorAt(index), points, lows: spread?.lows, figures };
+}
+type Line = ReturnType<typeof lineOf>;
+
+/** The result of a query for series, in any language: a chart, and a table of the series. */
 export function SeriesChart({
   series,
   marks = [],
@@ -14,21 +28,17 @@ export function SeriesChart({
 }: {
   series: readonly Series[];
   marks?: readonly ChartMark[];
-  format?: (value: number) => string;
+  format?: Format;
 }) {
-  const lines = useMemo(
-    () => series.map(({ labels, points }, i) => ({ name: seriesName(labels), color: colorAt(i), points })),
-    [series],
-  );
+  const lines = useMemo(() => series.map(lineOf), [series]);
   if (lines.length === 0) return <NothingFound what="series" />;
-  const figure = (title: string, of: (values: number[]) => number): Column<ChartLine> => {
-    const sortBy = ({ points }: ChartLine) => {
-      const values = [...points.values()].filter(Number.isFinite);
-      return values.length > 0 ? of(values) : Number.NaN;
-    };
-    return { title, isNumber: true, sortBy, cell: (line) => format(sortBy(line)) };
-  };
-  const columns: Column<ChartLine>[] = [
+  const figure = (title: keyof Line['figures']): Column<Line> => ({
+    title,
+    isNumber: true,
+    sortBy: ({ figures }) => figures[title],
+    cell: ({ figures }) => withEnoughDigits(format, [figures.Min, figures.Max])(figures[title]),
+  });
+  const columns: Column<Line>[] = [
     {
       title: 'Series',
       cell: ({ name, color }) => (
@@ -38,10 +48,7 @@ export function SeriesChart({
         </span>
       ),
     },
-    figure('Min', (values) => Math.min(...values)),
-    figure('Mean', (values) => values.reduce((a, b) => a + b) / values.length),
-    figure('Max', (values) => Math.max(...values)),
-    figure('Last', (values) => values.at(-1)!),
+    ...(['Min', 'Mean', 'Max', 'Last'] as const).map(figure),
   ];
   return (
     <>

@@ -3,7 +3,7 @@ import { type Alert, getFailureAlerts, getRules, type Rule } from '../../client/
 import { useLoad } from '../../client/use-load.ts';
 import { linkTo, view } from '../../client/view.ts';
 import { formatCount, formatSecond } from '../../model/format.ts';
-import { wordsOf } from '../../model/queries.ts';
+import { hasAllWords } from '../../model/queries.ts';
 import { languageNames } from '../../model/rule-draft.ts';
 import { Command, TextInput } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
@@ -84,8 +84,7 @@ export function AlertsPage() {
 function Overview() {
   const load = useLoad(loadOverview, [], { everyMs: refreshMs });
   const [text, setText] = useState('');
-  const words = wordsOf(text.toLowerCase());
-  const matches = (...parts: string[]) => words.every((word) => parts.join(' ').toLowerCase().includes(word));
+  const matches = (...parts: string[]) => hasAllWords(parts.join(' '), text);
   return (
     <>
       <div class="row">
@@ -100,8 +99,18 @@ function Overview() {
           const shownAlerts = alerts.filter((one) =>
             matches(one.labels.alertname ?? '', labelsText(one.labels), one.state, reasonOf(one)),
           );
-          const shownRules = rules.filter(({ name, group, labels, state, type }) =>
-            matches(name, group.name, group.file, labelsText(labels), state ?? type),
+          const shownRules = rules.filter(({ name, group, labels, state, type, language, health, lastError = '' }) =>
+            matches(
+              name,
+              group.name,
+              group.file,
+              labelsText(labels),
+              state ?? type,
+              group.source,
+              language,
+              lastError,
+              health === 'err' ? 'failing' : health,
+            ),
           );
           const firing = alerts.filter(({ state }) => state === 'firing').length;
           const failing = rules.filter(({ health }) => health === 'err').length;

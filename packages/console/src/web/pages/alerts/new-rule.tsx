@@ -9,6 +9,7 @@ import { useLoad } from '../../client/use-load.ts';
 import { change, go, linkTo, param, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
 import { formatCount, formatMs, formatSeconds } from '../../model/format.ts';
+import { quantityOf } from '../../model/pasted.ts';
 import {
   defaultSummary,
   groupOfDraft,
@@ -39,7 +40,7 @@ const secondsIn = (name: string, otherwise: number) =>
 function readDraft(): { draft: RuleDraft; problem: string | undefined } {
   const language = Object.hasOwn(languageNames, param('language')) ? (param('language') as RuleLanguage) : 'promql';
   const operator = operators.find(([one]) => one === param('op'))?.[0] ?? '>';
-  const threshold = Number(param('threshold').trim() || Number.NaN);
+  const { value: threshold, operator: typed } = quantityOf(param('threshold'));
   const draft: RuleDraft = {
     language,
     query: param('q').trim(),
@@ -54,7 +55,7 @@ function readDraft(): { draft: RuleDraft; problem: string | undefined } {
   if (!draft.query) return { draft, problem: 'Type a query' };
   return {
     draft,
-    problem: draft.condition && !Number.isFinite(threshold) ? 'Type a number as the threshold' : undefined,
+    problem: draft.condition && (typed || !Number.isFinite(threshold)) ? 'Type a number as the threshold' : undefined,
   };
 }
 
@@ -63,7 +64,12 @@ export function NewRule() {
   const { language } = draft;
   const [query, setQuery] = useDraft(draft.query);
   const [threshold, setThreshold] = useDraft(param('threshold'));
-  const apply = (more = {}) => change({ q: query, threshold, ...more });
+  const typed = quantityOf(threshold);
+  const apply = (more = {}) => {
+    // A pasted `>` or `<` chooses the condition.
+    const op = /^\s*([<>])(?!=)/.exec(threshold)?.[1];
+    change({ q: query, threshold: op ? threshold.replace(op, '').trim() : threshold, ...(op && { op }), ...more });
+  };
   const preview = useLoad(async (signal) => (problem ? null : previewRule(draft, signal)), [draft]);
   const duration = (label: string, name: string, value: number, choices: readonly number[]) => (
     <Select
@@ -108,6 +114,9 @@ export function NewRule() {
             onChange={(op) => apply({ op })}
           />
           {draft.condition && <TextInput label="Threshold" value={threshold} onInput={setThreshold} />}
+          {draft.condition && Number.isFinite(typed.value) && typed.value !== Number(threshold) && (
+            <span class="muted">= {typed.value}</span>
+          )}
           for {duration('Pending time', 'for', draft.forSeconds, [0, 60, 300, 900, 3600])}
           checked every {duration('Interval', 'interval', draft.intervalSeconds, [10, 30, 60, 300])}
           <Button icon="play">Preview</Button>

@@ -1,8 +1,8 @@
 import { useMemo } from 'preact/hooks';
 import type { LogLine } from '../../client/loki.ts';
-import { matcher } from '../../model/queries.ts';
-import { addFilter } from '../../ui/controls.tsx';
+import { messageKey } from '../../model/log-text.ts';
 import { Panel } from '../../ui/panel.tsx';
+import { allFields, filterBy } from './columns.ts';
 
 const openFields = ['service_name', 'detected_level'];
 /** Each line has its own value of these. */
@@ -11,8 +11,9 @@ const [fieldsMax, valuesMax] = [100, 8];
 
 function countValues(lines: readonly LogLine[]): [name: string, values: [string, number][]][] {
   const counts = new Map(openFields.map((name) => [name, new Map<string, number>()]));
-  for (const { fields } of lines)
-    for (const [name, value] of Object.entries(fields)) {
+  for (const line of lines)
+    for (const [name, value] of allFields(line)) {
+      if (name === messageKey(line.members)) continue;
       const values = counts.get(name) ?? new Map<string, number>();
       if (!uniqueFields.includes(name)) counts.set(name, values.set(value, (values.get(value) ?? 0) + 1));
     }
@@ -40,7 +41,9 @@ export function Fields({ lines }: { lines: readonly LogLine[] }) {
               type="button"
               class="item"
               title={value.slice(0, 500)}
-              onClick={() => addFilter(matcher(name, value))}
+              onClick={() =>
+                filterBy(name, value, { isLabel: lines.some(({ fields }) => Object.hasOwn(fields, name)) })
+              }
             >
               <span class="clip">{value.slice(0, 200)}</span>
               <small>{count}</small>

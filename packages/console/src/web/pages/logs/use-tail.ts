@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { openSocket, storedToken, tenant } from '../../client/http.ts';
-import { type LogLine, linesOf } from '../../client/loki.ts';
+import { categorizeFlag, type LogLine, linesOf } from '../../client/loki.ts';
 
 const linesMax = 2000;
 const drawEveryMs = 250;
@@ -13,15 +13,15 @@ export function useTail(query: string, attempt: number): { lines: readonly LogLi
     const token = storedToken();
     let lines: LogLine[] = [];
     setTail({ lines });
-    const socket = openSocket('loki/api/v1/tail', { query, limit: 100 });
+    const socket = openSocket('loki/api/v1/tail', { query, limit: 100 }, categorizeFlag);
     const timer = setInterval(
       () => setTail((before) => (before.lines === lines ? before : { ...before, lines })),
       drawEveryMs,
     );
     socket.onmessage = ({ data }) => {
-      lines = [...linesOf(JSON.parse(data).streams), ...lines].slice(0, linesMax);
+      lines = [...linesOf(JSON.parse(data).streams, 'forward'), ...lines].slice(0, linesMax);
     };
-    let cause = 'the connection was refused. A proxy has to pass WebSockets and the header Host on';
+    let cause = 'the connection was rejected. A proxy has to pass WebSockets and the header Host on';
     socket.onopen = () => {
       cause = 'the connection was closed';
     };

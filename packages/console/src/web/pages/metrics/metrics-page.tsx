@@ -1,4 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
+import { withPeaks, withSampledPeaks } from '../../client/peaks.ts';
 import {
   metricExemplars,
   metricLabels,
@@ -9,15 +10,17 @@ import {
 import { useLoad } from '../../client/use-load.ts';
 import { change, linkTo, param, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
-import { formatBytes, formatNumber, formatSeconds } from '../../model/format.ts';
-import { showsCounts } from '../../model/promql-text.ts';
-import { matcher, metricQuery } from '../../model/queries.ts';
+import { formatNumber, formatOfUnit } from '../../model/format.ts';
+import { selectedMetric, unitOfQuery } from '../../model/promql-text.ts';
+import { hasAllWords, matcher, metricQuery } from '../../model/queries.ts';
+import { fittedStep } from '../../model/time-range.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
 import { Button, FilterChips, Form, filters, Select, TextInput, useDraft } from '../../ui/controls.tsx';
 import { ChoiceList } from '../../ui/lists.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';
+import { RecentQueries } from '../../ui/recent-queries.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
-import { Empty, Loaded, NothingFound, Notice } from '../../ui/states.tsx';
+import { Empty, Loaded, NothingFound, Notice, Progress } from '../../ui/states.tsx';
 
 const [seriesMax, exemplarsMax] = [100, 200];
 const isTruncation = (warning: string) => warning.includes('truncated');
@@ -35,14 +38,25 @@ export function MetricsPage() {
     { isTimeless: true },
   );
   const { type, help }: { type?: string | undefined; help?: string } = about.data ?? {};
-  // The window has at least two samples of a sender that exports once a minute.
-  const window = `${Math.max(120, 4 * view.range.stepSeconds)}s`;
+  // The window has at least two samples of a sender that exports once a minute. A longer one would flatten peaks.
+  const window = `${Math.max(120, 60 + fittedStep(view.range, 2500))}s`;
   const built =
     name && !about.isLoading ? metricQuery({ name, type, by: param('by'), filters: filters(), window }) : '';
   const query = param('q') || built;
   const found = useLoad(
     async (signal) => (query ? metricSeries(query, seriesMax, signal) : { series: [], warnings: [] }),
     [query],
+  );
+  const peaks = useLoad(
+    async (signal) => {
+      if (!query || !found.data) return undefined;
+      const load = async (text: string, step: number) => (await metricSeries(text, seriesMax, signal, step)).series;
+      const [metric, { series }] = [selectedMetric(query), found.data];
+      const loading = metric ? withSampledPeaks(metric, query.trim(), series, load) : withPeaks(query, series, load);
+      return (await loading).slice(0, seriesMax);
+    },
+    [query],
+    { after: found },
   );
   // If series are left out, most exemplars would belong to those.
   const isWhole = found.data !== undefined && !found.data.warnings.some(isTruncation);
@@ -59,22 +73,15 @@ export function MetricsPage() {
     change(text.trim() === built ? { q: '' } : { q: text.trim(), metric: '', by: '', filter: [] });
 
   // An exemplar is one measurement. It has a place on the chart's scale only if the chart doesn't show a rate.
-  const isRate = useLoad(async () => query !== '' && showsCounts(query), [query], { isTimeless: true }).data;
+  const unit = useLoad(async () => (query ? unitOfQuery(query) : undefined), [query], { isTimeless: true }).data;
   const marks = (exemplars.data ?? []).map(({ labels, value, timestamp }) => ({
     seconds: timestamp,
-    value: isRate ? 0 : Number(value) || 0,
+    value: unit?.showsCounts ? 0 : Number(value) || 0,
     color: 'var(--text)',
     title: `Open the trace of the exemplar ${formatNumber(Number(value))}`,
     href: linkTo(`traces/${encodeURIComponent(labels.trace_id ?? labels.traceID!)}`, { span: labels.span_id }),
   }));
-  const format =
-    isRate || param('q')
-      ? formatNumber
-      : /_seconds(_bucket)?$/.test(name)
-        ? formatSeconds
-        : /_bytes(_bucket)?$/.test(name)
-          ? formatBytes
-          : formatNumber;
+  const format = formatOfUnit(unit?.unit ?? '', unit?.isPerSecond);
   return (
     <div class="split">
       <Names />
@@ -89,6 +96,7 @@ export function MetricsPage() {
             onChange={setDraft}
             onRun={run}
           />
+          <RecentQueries kind="promql" succeeded={found.data && param('q')} onChoose={run} />
           <Button kind="primary" icon="play">
             Run
           </Button>
@@ -99,6 +107,7 @@ export function MetricsPage() {
             {isTruncation(warning) ? `Only the first ${seriesMax} series are shown. Group or filter them.` : warning}
           </Notice>
         ))}
+        {peaks.error && !found.error && <Notice>Values between the steps are missing: {peaks.error}</Notice>}
         <Panel
           title={name || 'Results'}
           note={help}
@@ -113,7 +122,16 @@ export function MetricsPage() {
         >
           {name || query ? (
             <Loaded load={found}>
-              {({ series }) => (query ? <SeriesChart {...{ series, marks, format }} /> : <div class="skeleton" />)}
+              {({ series }) => (
+                <>
+                  {peaks.isLoading && !found.isLoading && <Progress onCancel={peaks.cancel} />}
+                  {query && unit && (series.length > 0 || !peaks.isLoading) ? (
+                    <SeriesChart series={peaks.data ?? series} {...{ marks, format }} />
+                  ) : (
+                    <div class="skeleton" />
+                  )}
+                </>
+              )}
             </Loaded>
           ) : (
             <Empty icon="metrics" title="Choose a metric">
@@ -129,10 +147,10 @@ export function MetricsPage() {
 function Names() {
   const [text, setText] = useState('');
   const names = useLoad((signal) => metricLabelValues('__name__', '', signal), []);
-  const shown = useMemo(() => {
-    const words = text.toLowerCase().split(/[\s.]+/);
-    return names.data?.filter((name) => words.every((word) => name.toLowerCase().includes(word))) ?? [];
-  }, [names.data, text]);
+  const shown = useMemo(
+    () => names.data?.filter((name) => hasAllWords(name, text.replace(/[.-]/g, ' '))) ?? [],
+    [names.data, text],
+  );
   return (
     <Panel title="Metrics" note={names.data && shown.length.toLocaleString('en')} class="side wide">
       <div class="row padded">

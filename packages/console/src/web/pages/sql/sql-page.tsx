@@ -10,6 +10,7 @@ import { withRange } from '../../model/sql-text.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
 import { Button, Select, Tabs, useDraft } from '../../ui/controls.tsx';
 import { Panel } from '../../ui/panel.tsx';
+import { RecentQueries } from '../../ui/recent-queries.tsx';
 import { Empty, Loaded, Notice, Progress } from '../../ui/states.tsx';
 import { ResultChart, ResultTable } from './results.tsx';
 
@@ -104,10 +105,13 @@ export function SqlPage() {
       <div class="stack grow">
         <Panel
           title="Query"
-          note="$from and $to are the time range in nanoseconds · Ctrl+Enter runs"
+          note="$from and $to are the time range · Ctrl+Enter runs"
           actions={
             <>
-              <Select label="Examples" value="" options={[['', 'Examples'], ...examples]} onChange={run} />
+              <RecentQueries kind="sql" succeeded={data ? sql : undefined} onChoose={(q) => change({ q })} />
+              <span class="menu">
+                <Select label="Examples" value="" options={[['', 'Examples'], ...examples]} onChange={run} />
+              </span>
               <Button kind="primary" icon="play" onClick={() => run(draft)}>
                 Run
               </Button>
@@ -138,7 +142,7 @@ export function SqlPage() {
                 </Empty>
               ) : (
                 <Empty icon="sql" title="Query traces, logs and metrics together">
-                  <div class="row">
+                  <div class="row wrap centered">
                     {examples.map(([text, title]) => (
                       <Button key={title} onClick={() => run(text)}>
                         {title}

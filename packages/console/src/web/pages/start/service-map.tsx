@@ -2,8 +2,9 @@ import { useMemo } from 'preact/hooks';
 import { type Load, useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select, view } from '../../client/view.ts';
 import { formatRate, formatSecond, formatShare } from '../../model/format.ts';
+import { edgesThrough } from '../../model/graph-layout.ts';
 import { colorOf } from '../../model/series.ts';
-import { Button } from '../../ui/controls.tsx';
+import { Button, Select } from '../../ui/controls.tsx';
 import { Graph } from '../../ui/graph.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { Loaded } from '../../ui/states.tsx';
@@ -24,18 +25,42 @@ export function ServiceMap({ services, after }: { services: readonly ServiceFigu
     { after },
   );
   const { sinceMs, calls = [] } = load.data ?? {};
+  const focus = param('focus');
+  const shown = useMemo(() => {
+    if (!focus) return { services, calls };
+    const own = edgesThrough(calls, focus);
+    const names = new Set([focus, ...own.flatMap(({ from, to }) => [from, to])]);
+    return { services: services.filter(({ name }) => names.has(name)), calls: own };
+  }, [services, load.data, focus]);
   const notes = [
     sinceMs === undefined ? 'who calls whom' : `who has called whom since ${formatSecond(sinceMs)}`,
-    services.length > servicesMax && `the first ${servicesMax} services`,
-    calls.length > callsMax && `the ${callsMax} busiest connections`,
+    focus && `the callers and dependencies of ${focus}`,
+    shown.services.length > servicesMax && `the first ${servicesMax} services`,
+    shown.calls.length > callsMax && `the ${callsMax} busiest connections`,
   ];
   return (
     <Panel
       title="Service map"
       note={notes.filter(Boolean).join(' · ')}
-      actions={sinceMs !== undefined && <Button onClick={() => select({ map: 'all' })}>Read the whole range</Button>}
+      actions={
+        <>
+          {sinceMs !== undefined && <Button onClick={() => select({ map: 'all' })}>Read the whole range</Button>}
+          <Select
+            label="Service to focus on"
+            value={focus}
+            options={[
+              ['', 'Focus on a service'],
+              ...services
+                .map(({ name }) => name)
+                .filter(Boolean)
+                .sort(),
+            ]}
+            onChange={(name) => select({ focus: name })}
+          />
+        </>
+      }
     >
-      <Loaded load={load}>{() => <CallGraph services={services} calls={calls} />}</Loaded>
+      <Loaded load={load}>{() => <CallGraph key={focus} {...shown} />}</Loaded>
     </Panel>
   );
 }

@@ -1,7 +1,7 @@
 // Rates, errors and durations of services, counted from their spans.
 import { loadDurations } from '../../client/durations.ts';
 import { spanMetrics, spanTotals } from '../../client/tempo.ts';
-import { view } from '../../client/view.ts';
+import { stepOf, view } from '../../client/view.ts';
 import { isRequest } from '../../model/queries.ts';
 import { colorOf, sumOf, totalOf } from '../../model/series.ts';
 import type { ChartLine } from '../../ui/chart.tsx';
@@ -31,9 +31,14 @@ export interface ServiceFigures {
 /** The services with the greatest share of errors come first. `message` says why some are missing, if they are. */
 export async function loadServices(
   signal: AbortSignal,
-): Promise<{ found: ServiceFigures[]; message: string | undefined }> {
-  const { stepSeconds, toMs, fromMs } = view.range;
-  const { series, message } = await spanMetrics(`{ ${isRequest} } | count_over_time() by(${service}, status)`, signal);
+): Promise<{ found: ServiceFigures[]; message: string | undefined; stepSeconds: number }> {
+  const { toMs, fromMs } = view.range;
+  const stepSeconds = stepOf(3);
+  const { series, message } = await spanMetrics(
+    `{ ${isRequest} } | count_over_time() by(${service}, status)`,
+    signal,
+    stepSeconds,
+  );
   // The first and the last step are counted only in part.
   const isWhole = (time: number) => time * 1000 <= toMs && (time - stepSeconds) * 1000 >= fromMs;
   const services = [...Map.groupBy(series, ({ labels }) => labels[service] ?? '')].map(([name, own]) => {
@@ -53,11 +58,17 @@ export async function loadServices(
   const found = services
     .filter(({ requests }) => requests > 0)
     .sort((a, b) => b.errors / b.requests - a.errors / a.requests || b.requests - a.requests);
-  return { found, message };
+  return { found, message, stepSeconds };
 }
 
 export async function loadServiceDurations(estimates: boolean, signal: AbortSignal) {
-  const query = { spans: `{ ${isRequest} }`, by: service, charted: [0.95], totalled: [0.5, 0.95, 0.99] };
+  const query = {
+    spans: `{ ${isRequest} }`,
+    by: service,
+    charted: [0.95],
+    totalled: [0.5, 0.95, 0.99],
+    stepSeconds: stepOf(3),
+  };
   const { series, totals, ...about } = await loadDurations(query, estimates, signal);
   const seconds = new Map(totals.map(({ labels, value }) => [`${labels.p} ${labels[service] ?? ''}`, value]));
   return {

@@ -4,10 +4,11 @@ import { listTables } from '../../client/sql.ts';
 import { type Load, useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select } from '../../client/view.ts';
 import { formatNumber, formatRate, formatSeconds, formatShare } from '../../model/format.ts';
-import { matcher } from '../../model/queries.ts';
+import { hasAllWords, matcher } from '../../model/queries.ts';
 import { errorColor } from '../../model/series.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
 import { Chart, Sparkline } from '../../ui/chart.tsx';
+import { TextInput } from '../../ui/controls.tsx';
 import { ExactButton } from '../../ui/exact-button.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Meter, Panel, ServiceName } from '../../ui/panel.tsx';
@@ -21,20 +22,20 @@ const alertOn = (query: string) => <AlertLink language="traceql" query={query} i
 
 export function StartPage() {
   const services = useLoad(async (signal) => {
-    const { found, message } = await loadServices(signal);
+    const { found, ...about } = await loadServices(signal);
     const tables = found.length > 0 ? [] : (await listTables(signal)).filter(({ rows }) => rows);
     // A new user sees the first data arrive, and what follows it.
     if (found.length === 0 && tables.length === 0 && !signal.aborted && !param('refresh')) select({ refresh: 5 });
-    return { found, message, tables };
+    return { found, tables, ...about };
   }, []);
   return (
     <Loaded load={services}>
-      {({ found, message, tables }) => {
+      {({ found, message, tables, stepSeconds }) => {
         if (found.length > 0)
           return (
             <>
               {message && <Notice>Some services are missing: {message}</Notice>}
-              <Overview services={found} after={services} />
+              <Overview services={found} stepSeconds={stepSeconds} after={services} />
             </>
           );
         if (tables.length === 0) return <Welcome />;
@@ -57,15 +58,17 @@ export function StartPage() {
   );
 }
 
-function Overview({ services, after }: { services: readonly ServiceFigures[]; after: Load<unknown> }) {
+function Overview(props: { services: readonly ServiceFigures[]; stepSeconds: number; after: Load<unknown> }) {
+  const { services, stepSeconds, after } = props;
+  const found = services.filter(({ name }) => hasAllWords(name, param('find')));
   const estimates = shouldEstimate(services.reduce((sum, { requests }) => sum + requests, 0));
   const durations = useLoad((signal) => loadServiceDurations(estimates, signal), [estimates], { after });
   const isEstimated = durations.data?.isEstimated;
   const charted = useMemo(() => {
-    const busiest = services.toSorted((a, b) => b.requests - a.requests).slice(0, chartedMax);
-    const failing = services.slice(0, chartedMax).filter(({ errors }, i) => errors > 0 || i === 0);
+    const busiest = found.toSorted((a, b) => b.requests - a.requests).slice(0, chartedMax);
+    const failing = found.slice(0, chartedMax).filter(({ errors }, i) => errors > 0 || i === 0);
     return { rates: busiest.map(({ rate }) => rate), errors: failing.map(({ errorShare }) => errorShare) };
-  }, [services]);
+  }, [services, param('find')]);
   const slowest = useMemo(
     () => charted.rates.flatMap(({ name }) => durations.data?.lines.find((line) => line.name === name) ?? []),
     [charted, durations.data],
@@ -124,15 +127,27 @@ function Overview({ services, after }: { services: readonly ServiceFigures[]; af
       ),
     },
   ];
-  const note = services.length > chartedMax ? `top ${chartedMax}` : '';
+  const note = found.length > chartedMax ? `top ${chartedMax}` : '';
   return (
     <>
       <div class="columns three">
         <Panel title="Requests" note={note} actions={alertOn(alertQueries.requests)}>
-          <Chart label="Requests a second by service" lines={charted.rates} format={formatRate} height={150} />
+          <Chart
+            label="Requests a second by service"
+            lines={charted.rates}
+            format={formatRate}
+            height={150}
+            stepSeconds={stepSeconds}
+          />
         </Panel>
         <Panel title="Error rate" note={note} actions={alertOn(alertQueries.errors)}>
-          <Chart label="Share of failed requests by service" lines={charted.errors} format={formatShare} height={150} />
+          <Chart
+            label="Share of failed requests by service"
+            lines={charted.errors}
+            format={formatShare}
+            height={150}
+            stepSeconds={stepSeconds}
+          />
         </Panel>
         <Panel
           title="Duration"
@@ -157,8 +172,13 @@ function Overview({ services, after }: { services: readonly ServiceFigures[]; af
           </Loaded>
         </Panel>
       </div>
-      <Panel title="Services" note="Click an error rate to see the failed traces" class="bounded">
-        <DataTable label="Services" columns={columns} rows={services} />
+      <Panel
+        title="Services"
+        note={param('find') ? `${found.length} of ${services.length}` : 'Click an error rate to see the failed traces'}
+        class="bounded"
+        actions={<TextInput label="Find a service" value={param('find')} onInput={(find) => select({ find })} />}
+      >
+        <DataTable label="Services" columns={columns} rows={found} />
       </Panel>
       <ServiceMap services={services} after={after} />
     </>

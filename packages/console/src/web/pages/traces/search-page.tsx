@@ -2,10 +2,11 @@ import { useState } from 'preact/hooks';
 import { loadDurations, shouldEstimate } from '../../client/durations.ts';
 import { type FoundTrace, searchTraces, spanMetrics, spanSeries, tagValues } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { change, go, linkTo, param } from '../../client/view.ts';
+import { change, go, linkTo, param, stepOf } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
-import { formatCount, formatMs, formatSeconds, formatTime, msOfNs } from '../../model/format.ts';
-import { hasHints, isTraceMetrics, traceQuery } from '../../model/queries.ts';
+import { formatCount, formatMs, formatOfUnit, formatSeconds, formatTime, msOfNs } from '../../model/format.ts';
+import { durationCondition, traceIdIn } from '../../model/pasted.ts';
+import { hasHints, inUnfailedTraces, isTraceMetrics, traceQuery, unitOfCall } from '../../model/queries.ts';
 import { colorAt, errorColor, sumOf, totalOf } from '../../model/series.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
 import { Chart } from '../../ui/chart.tsx';
@@ -13,6 +14,7 @@ import { Button, Form, Select, Tabs, TextInput, useDraft } from '../../ui/contro
 import { ExactButton } from '../../ui/exact-button.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Badge, Meter, Panel, ServiceName } from '../../ui/panel.tsx';
+import { RecentQueries } from '../../ui/recent-queries.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
 import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
 
@@ -33,19 +35,26 @@ const statuses = [
 
 const formOf = () => ({ service: param('service'), name: param('name'), status: param('status'), min: param('min') });
 const traceLink = (id: string) => linkTo(`traces/${id.padStart(32, '0')}`);
+const open = ({ id, span }: { id: string; span?: string }) => go(linkTo(`traces/${id}`, { span }));
 const countOf = ({ serviceStats = {} }: FoundTrace, what: 'spanCount' | 'errorCount') =>
   Object.values(serviceStats).reduce((sum, stats) => sum + (stats[what] ?? 0), 0);
 
+const failedServices = ({ serviceStats = {} }: FoundTrace) =>
+  Object.keys(serviceStats).filter((name) => serviceStats[name]!.errorCount);
+
 export function SearchPage() {
-  const query = param('q') || traceQuery(formOf());
+  const spans = param('q') || traceQuery(formOf());
+  const query = !param('q') && param('status') === 'ok' ? inUnfailedTraces(spans) : spans;
   const isHinted = hasHints(query);
   const order = isHinted ? '' : param('order');
   const found = useLoad(
     async (signal) => {
+      if (!param('q') && param('min') && !durationCondition(param('min')))
+        throw new Error(`"${param('min')}" is no duration. Write it as 250ms, 2 min, >1s, <5ms or 1s-2s.`);
       if (isTraceMetrics(query)) return { metrics: await spanMetrics(query, signal) };
       return { traces: await searchTraces(order ? `${query}\nwith(order="duration")` : query, tracesMax, signal) };
     },
-    [query, order],
+    [query, order, param('min')],
   );
   const traces = found.data?.traces;
   const note = traces && `${traces.length === tracesMax ? 'the first ' : ''}${formatCount(traces.length, 'trace')}`;
@@ -57,9 +66,9 @@ export function SearchPage() {
           options={modes}
           onChange={(mode) => change({ q: mode === 'query' ? query : '' })}
         />
-        {param('q') ? <QueryForm error={found.error} /> : <FieldForm />}
+        {param('q') ? <QueryForm error={found.error} hasSucceeded={found.data !== undefined} /> : <FieldForm />}
       </div>
-      {traces?.length && !isHinted ? <Charts query={query} traces={traces} /> : null}
+      {traces?.length && !isHinted ? <Charts query={spans} traces={traces} /> : null}
       {found.data?.metrics?.message && <Notice>{found.data.metrics.message}</Notice>}
       <Panel
         title="Results"
@@ -75,7 +84,11 @@ export function SearchPage() {
       >
         <Loaded load={found}>
           {({ metrics, traces = [] }) =>
-            metrics ? <SeriesChart series={metrics.series} /> : <TraceTable traces={traces} />
+            metrics ? (
+              <SeriesChart series={metrics.series} format={formatOfUnit(...unitOfCall(query))} />
+            ) : (
+              <TraceTable traces={traces} />
+            )
           }
         </Loaded>
       </Panel>
@@ -83,10 +96,12 @@ export function SearchPage() {
   );
 }
 
-function QueryForm({ error }: { error: string | undefined }) {
+function QueryForm({ error, hasSucceeded }: { error: string | undefined; hasSucceeded: boolean }) {
   const [draft, setDraft] = useDraft(param('q'));
-  const run = (text: string) =>
-    /^[0-9a-f]{16,32}$/i.test(text.trim()) ? go(traceLink(text.trim())) : change({ q: text.trim() || '{}' });
+  const run = (text: string) => {
+    const pasted = /[{(]/.test(text) ? undefined : traceIdIn(text);
+    return pasted ? open(pasted) : change({ q: text.trim() || '{}' });
+  };
   return (
     <Form class="row grow" onSubmit={() => run(draft)}>
       <Editor
@@ -97,6 +112,11 @@ function QueryForm({ error }: { error: string | undefined }) {
         error={error}
         onChange={setDraft}
         onRun={run}
+      />
+      <RecentQueries
+        kind="traceql"
+        succeeded={hasSucceeded && param('q') !== '{}' ? param('q') : undefined}
+        onChoose={run}
       />
       <Button kind="primary" icon="search">
         Search
@@ -118,7 +138,9 @@ function FieldForm() {
   return (
     <Form
       class="row grow"
-      onSubmit={() => (id.trim() ? go(traceLink(encodeURIComponent(id.trim()))) : change({ min: min.trim() }))}
+      onSubmit={() =>
+        id.trim() ? open(traceIdIn(id) ?? { id: encodeURIComponent(id.trim()) }) : change({ min: min.trim() })
+      }
     >
       <Select
         label="Service"
@@ -135,7 +157,7 @@ function FieldForm() {
       />
       <Select label="Status" value={form.status} options={statuses} onChange={(status) => change({ status })} />
       <TextInput label="Least duration" hint="Slower than, e.g. 250ms" value={min} onInput={setMin} />
-      <TextInput label="Trace id" value={id} onInput={setId} />
+      <TextInput label="Trace id" hint="Trace id or traceparent" value={id} onInput={setId} />
       <Button kind="primary" icon="search">
         Search
       </Button>
@@ -144,9 +166,10 @@ function FieldForm() {
 }
 
 function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[] }) {
+  const stepSeconds = stepOf(2);
   const counts = useLoad(
     async (signal) => {
-      const series = await spanSeries(`${query}\n| count_over_time() by(status)`, signal);
+      const series = await spanSeries(`${query}\n| count_over_time() by(status)`, signal, stepSeconds);
       const sum = (isError: boolean) => sumOf(series.filter(({ labels }) => (labels.status === 'error') === isError));
       return [
         { name: 'failed', color: errorColor, points: sum(true) },
@@ -158,7 +181,11 @@ function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[
   const estimates = shouldEstimate(totalOf(counts.data ?? []));
   const durations = useLoad(
     async (signal) => {
-      const { series, ...about } = await loadDurations({ spans: query, charted: [0.5, 0.95, 0.99] }, estimates, signal);
+      const { series, ...about } = await loadDurations(
+        { spans: query, charted: [0.5, 0.95, 0.99], stepSeconds },
+        estimates,
+        signal,
+      );
       const lines = series.map(({ labels, points }, i) => ({
         name: `p${Number(labels.p) * 100}`,
         color: colorAt(i + 1),
@@ -182,7 +209,9 @@ function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[
     <div class="columns two">
       <Panel title="Matching spans" note="Drag to zoom" actions={alertOn('count_over_time()')}>
         <Loaded load={counts}>
-          {(lines) => <Chart label="Matching spans over time" lines={lines} hasBars height={140} />}
+          {(lines) => (
+            <Chart label="Matching spans over time" lines={lines} hasBars height={140} stepSeconds={stepSeconds} />
+          )}
         </Loaded>
       </Panel>
       <Panel
@@ -221,7 +250,7 @@ function TraceTable({ traces }: { traces: readonly FoundTrace[] }) {
     {
       title: 'Operation',
       cell: (trace) => (
-        <a class="whole-row clip" href={traceLink(trace.traceID)}>
+        <a class="whole-row clip" href={traceLink(trace.traceID)} title={trace.rootTraceName}>
           {trace.rootTraceName || trace.traceID}
         </a>
       ),
@@ -239,7 +268,10 @@ function TraceTable({ traces }: { traces: readonly FoundTrace[] }) {
       title: 'Status',
       cell: (trace) =>
         countOf(trace, 'errorCount') > 0 ? (
-          <Badge tone="bad">{formatCount(countOf(trace, 'errorCount'), 'error')}</Badge>
+          <span class="row">
+            <Badge tone="bad">{formatCount(countOf(trace, 'errorCount'), 'error')}</Badge>
+            <span class="clip narrow muted">in {failedServices(trace).join(', ')}</span>
+          </span>
         ) : (
           <Badge>ok</Badge>
         ),

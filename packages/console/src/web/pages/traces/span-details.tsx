@@ -3,12 +3,14 @@ import type { Load } from '../../client/use-load.ts';
 import { linkTo } from '../../client/view.ts';
 import { formatCount, formatMs, formatTime, msOfNs } from '../../model/format.ts';
 import { attributeName, quote } from '../../model/queries.ts';
+import type { SpanTimes } from '../../model/span-times.ts';
 import { type Attributes, hexId, type SpanRow, valueText } from '../../model/span-tree.ts';
 import { Button, LongText } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { Level } from '../../ui/log-level.tsx';
 import { Pairs, Panel } from '../../ui/panel.tsx';
 import { Loaded, Notice } from '../../ui/states.tsx';
+import { messageOf } from '../logs/log-row.tsx';
 
 /** This many log lines of a trace are loaded. */
 export const traceLinesMax = 1000;
@@ -32,13 +34,23 @@ function AttributeList({ attributes = [], scope }: { attributes: Attributes | un
   return <Pairs pairs={attributes.map(({ key, value }) => [key, valueText(value)])} actions={search} />;
 }
 
-export function SpanDetails(props: { row: SpanRow; logs: Load<LogLine[]>; logsLink: string; onZoom(): void }) {
-  const { row, logs, logsLink } = props;
+export function SpanDetails(props: {
+  row: SpanRow;
+  times: SpanTimes;
+  logs: Load<LogLine[]>;
+  logsLink: string;
+  onZoom(): void;
+}) {
+  const { row, times, logs, logsLink } = props;
   const { span } = row;
   const { events = [], links = [], attributes = [] } = span;
+  const critical = times.critical.get(row);
   const facts = [
+    ['operation', span.name ?? ''],
     ['service', row.service],
     ['duration', `${formatMs(row.durationMs)}, from ${formatMs(row.offsetMs)}`],
+    ['self time', formatMs(times.selfMs.get(row)!)],
+    ['on the critical path', critical ? formatMs(critical.reduce((sum, [from, to]) => sum + to - from, 0)) : 'no'],
     ['kind', row.kind],
     ['span id', row.id],
   ] as const;
@@ -63,18 +75,19 @@ export function SpanDetails(props: { row: SpanRow; logs: Load<LogLine[]>; logsLi
       <div class="span-logs">
         <Loaded load={logs}>
           {(lines) => {
-            const own = lines.filter(({ fields }) => fields.span_id === row.id).reverse();
+            // Lines that name only the trace are shown with its root.
+            const own = lines.filter(({ spanId }) => spanId === row.id || (spanId === '' && row.depth === 0)).reverse();
             const none =
               lines.length < traceLinesMax
                 ? 'This span has no log lines.'
                 : `None of the trace's newest ${formatCount(traceLinesMax, 'line')} belongs to this span.`;
             if (own.length === 0) return <p class="muted">{none}</p>;
-            return own.map(({ timeNs, level, text }, i) => (
-              <a key={i} class="card" href={`${logsLink}&line=${timeNs}`}>
+            return own.map((line, i) => (
+              <a key={i} class="card" href={`${logsLink}&line=${line.id}`}>
                 <span class="row">
-                  <Level name={level} /> <time class="muted">{formatTime(msOfNs(timeNs))}</time>
+                  <Level name={line.level} /> <time class="muted">{formatTime(msOfNs(line.timeNs))}</time>
                 </span>
-                <pre>{text.slice(0, 2000)}</pre>
+                <pre>{messageOf(line).slice(0, 2000)}</pre>
               </a>
             ));
           }}

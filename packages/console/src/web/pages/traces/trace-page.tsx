@@ -1,36 +1,56 @@
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
+import { tenant } from '../../client/http.ts';
 import { logLines, nsOfMs } from '../../client/loki.ts';
-import { getTrace } from '../../client/tempo.ts';
+import { getTrace, tracesWithShortId } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select, view } from '../../client/view.ts';
 import { formatMs, formatTime } from '../../model/format.ts';
-import { allLogs, logQuery, matcher } from '../../model/queries.ts';
+import { logQuery } from '../../model/log-search.ts';
+import { traceIdIn } from '../../model/pasted.ts';
+import { spanTimes } from '../../model/span-times.ts';
 import { deepestError, type SpanRow, type SpanTree, spanTree } from '../../model/span-tree.ts';
 import { Button, CopyButton } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { Badge, Figures } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
+import { zoomTo } from './overview.tsx';
 import { SpanDetails, traceLinesMax } from './span-details.tsx';
-import { Waterfall, zoomTo } from './waterfall.tsx';
+import { Waterfall } from './waterfall.tsx';
 
 /** Log lines may be written a little before or after their trace. */
 const logMarginMs = 60_000;
 
-export function TracePage({ id }: { id: string }) {
+export function TracePage({ id: given }: { id: string }) {
+  const id = traceIdIn(given)?.id ?? given;
   const load = useLoad(
     async (signal) => {
       const { trace, message } = await getTrace(id, signal);
-      return { tree: spanTree(trace), message };
+      const tree = spanTree(trace);
+      const isShort = tree.rows.length === 0 && /^[0-9a-f]{6,31}$/.test(id);
+      const similar = isShort ? await tracesWithShortId(id, signal) : [];
+      if (similar.length === 1) location.replace(linkTo(`traces/${similar[0]}`, { span: id.length === 16 ? id : '' }));
+      return { tree, message, similar };
     },
     [id],
     { isTimeless: true },
   );
   return (
     <Loaded load={load}>
-      {({ tree, message }) =>
-        tree.rows.length === 0 ? (
+      {({ tree, message, similar }) =>
+        similar.length > 0 ? (
+          <Empty title="These traces have such an id">
+            {similar.map((whole) => (
+              <a key={whole} class="mono" href={linkTo(`traces/${whole}`)}>
+                {whole}
+              </a>
+            ))}
+          </Empty>
+        ) : tree.rows.length === 0 ? (
           <Empty title="No trace has this id">
-            <p>It may belong to another tenant, have expired, or not have been sampled.</p>
+            <p>
+              It may belong to another tenant than "{tenant()}", have expired, or not have been sampled.
+              {id.length < 32 && ' The beginning of an id is found only in the time range and in the last 24 hours.'}
+            </p>
             <Button onClick={load.retry}>Look again</Button>
           </Empty>
         ) : (
@@ -48,14 +68,12 @@ function Trace({ id, tree }: { id: string; tree: SpanTree }) {
   const { rows, startMs, durationMs } = tree;
   const root = rows.find(({ depth, flaw }) => depth === 0 && !flaw) ?? rows[0]!;
   const [from, to] = [Math.max(0, Math.floor(startMs - logMarginMs)), Math.ceil(startMs + durationMs + logMarginMs)];
-  const filter = matcher('trace_id', id);
+  const times = useMemo(() => spanTimes(rows), [tree]);
+  // A search also finds the lines that have the id only in their text. An id of 64 bits is written without zeros there.
+  const text = id.replace(/^0{16}/, '');
   const logs = useLoad(
     (signal) =>
-      logLines(
-        logQuery(allLogs, '', [filter]),
-        { startNs: nsOfMs(from), endNs: nsOfMs(to), limit: traceLinesMax },
-        signal,
-      ),
+      logLines(logQuery('', text, []), { startNs: nsOfMs(from), endNs: nsOfMs(to), limit: traceLinesMax }, signal),
     [id],
     { isTimeless: true },
   );
@@ -72,7 +90,7 @@ function Trace({ id, tree }: { id: string; tree: SpanTree }) {
   const errors = rows.filter(({ isError }) => isError).length;
   // The range is shared by all pages, so it changes only if the trace lies outside of it.
   const isInRange = startMs >= view.range.fromMs + logMarginMs && startMs + durationMs <= view.range.toMs;
-  const logsLink = linkTo('logs', isInRange ? { filter } : { filter, from, to });
+  const logsLink = linkTo('logs', isInRange ? { text } : { text, from, to });
   return (
     <>
       <div class="trace-head">
@@ -99,10 +117,11 @@ function Trace({ id, tree }: { id: string; tree: SpanTree }) {
           <Icon name="logs" /> Logs of this trace
         </a>
       </div>
-      <div class="split">
-        <Waterfall tree={tree} chosen={chosen} onChoose={choose} />
+      <div class="split trace">
+        <Waterfall tree={tree} times={times} logs={logs.data} chosen={chosen} onChoose={choose} />
         <SpanDetails
           row={chosen}
+          times={times}
           logs={logs}
           logsLink={logsLink}
           onZoom={() => zoomTo(chosen.offsetMs, chosen.offsetMs + chosen.durationMs)}

@@ -1,108 +1,166 @@
-import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
+import type { LogLine } from '../../client/loki.ts';
 import { param, select } from '../../client/view.ts';
-import { formatMs } from '../../model/format.ts';
-import { colorOf, errorColor } from '../../model/series.ts';
-import { type SpanRow, type SpanTree, unfoldedRows, valueText } from '../../model/span-tree.ts';
-import { Button, TextInput } from '../../ui/controls.tsx';
+import { formatCount, formatMs } from '../../model/format.ts';
+import { hasAllWords } from '../../model/queries.ts';
+import { colorOf } from '../../model/series.ts';
+import type { Period, SpanTimes } from '../../model/span-times.ts';
+import { type SpanRow, type SpanTree, spanText, unfoldedRows } from '../../model/span-tree.ts';
+import { Button, Select, TextInput } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { ChoiceList } from '../../ui/lists.tsx';
-import { Panel, ServiceName } from '../../ui/panel.tsx';
+import { Dot, Panel } from '../../ui/panel.tsx';
+import { useResizer } from '../../ui/resizer.tsx';
 import { Empty } from '../../ui/states.tsx';
+import { colorOfSpan, Overview, zoomed } from './overview.tsx';
 
-/** In milliseconds from the start of the trace. */
-type Period = readonly [fromMs: number, toMs: number];
+const selections = [
+  ['', 'All spans'],
+  ['critical', 'Critical path'],
+  ['self', 'By self time'],
+] as const;
 
-const indentsMax = 16;
-const colorOfSpan = (row: SpanRow) => (row.isError ? errorColor : colorOf(row.service));
+/** The indents of a deep trace shrink, so that they take at most this share of the column of names. */
+const indentedShare = 0.35;
 
-export const zoomTo = (...period: Period): void => select({ zoom: period.map((ms) => +ms.toFixed(6)).join() });
-
-function zoomed(): Period | undefined {
-  const [fromMs = 0, toMs = 0] = param('zoom').split(',').map(Number);
-  return fromMs < toMs && Number.isFinite(toMs - fromMs) ? [fromMs, toMs] : undefined;
-}
-
-const searchedText = ({ id, service, span: { name, attributes = [] } }: SpanRow): string =>
-  [service, name, id, ...attributes.map(({ key, value }) => `${key}=${valueText(value)}`)].join(' ').toLowerCase();
-
-export function Waterfall(props: { tree: SpanTree; chosen: SpanRow; onChoose(row: SpanRow): void }) {
-  const { tree, chosen, onChoose } = props;
+export function Waterfall(props: {
+  tree: SpanTree;
+  times: SpanTimes;
+  logs: readonly LogLine[] | undefined;
+  chosen: SpanRow;
+  onChoose(row: SpanRow): void;
+}) {
+  const { tree, times, logs, chosen, onChoose } = props;
   const [folded, setFolded] = useState<ReadonlySet<SpanRow>>(new Set());
-  const [text, setText] = useState('');
-  const wanted = text.trim().toLowerCase();
-  const texts = useMemo(() => (wanted ? tree.rows.map(searchedText) : []), [tree, wanted !== '']);
-  const rows = useMemo(
-    () => (wanted ? tree.rows.filter((_, i) => texts[i]!.includes(wanted)) : unfoldedRows(tree.rows, folded)),
-    [tree, folded, wanted],
-  );
+  const [search, selection] = [param('find').trim(), param('spans')];
+  const texts = useMemo(() => {
+    if (!search) return undefined;
+    const lines = Map.groupBy(logs ?? [], ({ spanId }) => spanId);
+    return new Map(
+      tree.rows.map((row) => [row, [spanText(row), ...(lines.get(row.id) ?? []).map(({ text }) => text)].join('\n')]),
+    );
+  }, [tree, logs, search !== '']);
+  const rows = useMemo(() => {
+    const all = texts || selection === 'self' ? tree.rows : unfoldedRows(tree.rows, folded);
+    const found = texts
+      ? all.filter((row) => hasAllWords(texts.get(row)!, search.replace(/(^|\s)"|"(\s|$)/g, ' ')))
+      : all;
+    if (selection === 'self') return found.toSorted((a, b) => times.selfMs.get(b)! - times.selfMs.get(a)!);
+    return selection === 'critical' ? found.filter((row) => times.critical.has(row)) : found;
+  }, [tree, texts, folded, search, selection]);
+  const isTree = !search && selection !== 'self';
+  const depthMax = useMemo(() => tree.rows.reduce((most, { depth }) => Math.max(most, depth), 1), [tree]);
   const fold = (row: SpanRow, isFolded: boolean) =>
     setFolded(new Set(isFolded ? [...folded, row] : [...folded].filter((other) => other !== row)));
+  const foldAll = () => {
+    const parents = tree.rows.filter(({ descendants }) => descendants > 0);
+    const inner = parents.filter(({ depth }) => depth > 0);
+    setFolded(new Set(folded.size > 0 ? [] : inner.length > 0 ? inner : parents));
+  };
+  const nextError = () => {
+    const at = tree.rows.indexOf(chosen);
+    const next = tree.rows.find(({ isError }, i) => isError && i > at) ?? tree.rows.find(({ isError }) => isError)!;
+    const stillFolded = new Set(folded);
+    for (let above = times.parents.get(next); above; above = times.parents.get(above)) stillFolded.delete(above);
+    setFolded(stillFolded);
+    if (!rows.includes(next)) select({ find: '', spans: '' });
+    onChoose(next);
+  };
   const zoom = zoomed();
   const period = zoom ?? [0, tree.durationMs];
   const [fromMs, toMs] = period;
+  const names = useResizer('the names of spans', 'right');
   const actions = (
     <>
       {zoom && <Button onClick={() => select({ zoom: '' })}>Whole trace</Button>}
-      <TextInput label="Find a span" hint="Find a name or attribute" value={text} onInput={setText} />
+      {tree.rows.some(({ isError }) => isError) && <Button onClick={nextError}>Next error</Button>}
+      {isTree && <Button onClick={foldAll}>{folded.size > 0 ? 'Unfold all' : 'Fold all'}</Button>}
+      <Select label="Spans to show" value={selection} options={selections} onChange={(spans) => select({ spans })} />
+      <TextInput label="Find a span" value={param('find')} onInput={(find) => select({ find })} />
     </>
   );
+  const note =
+    rows.length < tree.rows.length ? `${rows.length} of ${formatCount(tree.rows.length, 'span')}` : 'Drag to zoom';
   return (
-    <Panel title="Spans" note="Drag to zoom · Arrow keys move and fold" class="grow" actions={actions}>
+    <Panel title="Spans" note={note} class="grow" actions={actions}>
       <Overview tree={tree} zoom={zoom} />
-      <div class="span-row ruler">
-        <span>Service and operation</span>
-        <span class="ticks">
-          {[0, 0.25, 0.5, 0.75, 1].map((share) => (
-            <span key={share}>
-              {zoom && share > 0 ? `+${formatMs(share * (toMs - fromMs))}` : formatMs(fromMs + share * toMs)}
-            </span>
-          ))}
-        </span>
+      <div class="waterfall" style={{ '--names': names.pixels && `${names.pixels}px` }}>
+        <div class="span-row ruler">
+          <span>Service and operation{names.handle}</span>
+          <span class="number">Self time</span>
+          <span class="ticks">
+            {[0, 0.5, 1].map((share) => (
+              <span key={share}>
+                {zoom && share > 0 ? `+${formatMs(share * (toMs - fromMs))}` : formatMs(fromMs + share * toMs)}
+              </span>
+            ))}
+          </span>
+        </div>
+        {rows.length === 0 ? (
+          <Empty title="No span has this text" />
+        ) : (
+          <ChoiceList
+            label="Spans"
+            items={rows}
+            rowHeight={28}
+            chosen={chosen}
+            onKey={(key) => (key === 'ArrowLeft' || key === 'ArrowRight') && fold(chosen, key === 'ArrowLeft')}
+            onChoose={(row, target) =>
+              isTree && target?.closest('.fold') ? fold(row, !folded.has(row)) : onChoose(row)
+            }
+          >
+            {(row) => (
+              <div class="span-row">
+                <SpanName
+                  row={row}
+                  indent={isTree ? `min(${row.depth * 12}px, ${(row.depth / depthMax) * indentedShare * 100}%)` : '0'}
+                  fold={isTree && row.descendants > 0 ? (folded.has(row) ? 'right' : 'down') : undefined}
+                  hasService={!isTree || times.parents.get(row)?.service !== row.service}
+                />
+                <small class="number muted">{formatMs(times.selfMs.get(row)!)}</small>
+                <SpanBar row={row} period={period} critical={times.critical.get(row) ?? []} />
+              </div>
+            )}
+          </ChoiceList>
+        )}
       </div>
-      {rows.length === 0 ? (
-        <Empty title="No span has this text" />
-      ) : (
-        <ChoiceList
-          label="Spans"
-          items={rows}
-          rowHeight={30}
-          chosen={chosen}
-          onKey={(key) => (key === 'ArrowLeft' || key === 'ArrowRight') && fold(chosen, key === 'ArrowLeft')}
-          onChoose={(row, target) => (target?.closest('.fold') ? fold(row, !folded.has(row)) : onChoose(row))}
-        >
-          {(row) => (
-            <div class="span-row">
-              <SpanName row={row} isFolded={folded.has(row)} />
-              <SpanBar row={row} period={period} />
-            </div>
-          )}
-        </ChoiceList>
-      )}
     </Panel>
   );
 }
 
-const SpanName = ({ row, isFolded }: { row: SpanRow; isFolded: boolean }) => (
-  <span class="span-name" style={{ paddingLeft: `${Math.min(row.depth, indentsMax) * 12}px` }}>
-    <span class="fold">{row.descendants > 0 && <Icon name={isFolded ? 'right' : 'down'} />}</span>
-    <ServiceName name={row.service} />
-    <span class="clip muted" title={row.span.name}>
-      {row.span.name}
-    </span>
-    {(row.isError || row.flaw) && (
-      <span class={`row ${row.isError ? 'bad-text' : 'flaw'}`} title={row.flaw}>
-        <Icon name="alert" />
-        <span class="unseen">{row.isError ? 'failed' : 'incomplete'}</span>
+/** The service is named where the trace enters it. Below that, its colour stands for it. */
+function SpanName(props: { row: SpanRow; indent: string; fold: 'right' | 'down' | undefined; hasService: boolean }) {
+  const { row } = props;
+  return (
+    <span
+      class="span-name"
+      style={{ paddingLeft: props.indent }}
+      title={`${row.service}: ${row.span.name?.slice(0, 1000)}`}
+    >
+      <span class="fold">{props.fold && <Icon name={props.fold} />}</span>
+      <Dot color={colorOf(row.service)} />
+      <span class="wrapped">
+        <b class={props.hasService ? '' : 'unseen'}>{row.service}</b> {row.span.name?.slice(0, 1000)}
       </span>
-    )}
-  </span>
-);
+      {(row.isError || row.flaw) && (
+        <span class={`row ${row.isError ? 'bad-text' : 'flaw'}`} title={row.flaw}>
+          <Icon name="alert" />
+          <span class="unseen">{row.isError ? 'failed' : 'incomplete'}</span>
+        </span>
+      )}
+    </span>
+  );
+}
 
-function SpanBar({ row, period: [fromMs, toMs] }: { row: SpanRow; period: Period }) {
+function SpanBar(props: { row: SpanRow; period: Period; critical: readonly Period[] }) {
+  const {
+    row,
+    period: [fromMs, toMs],
+  } = props;
   const percent = (ms: number) => Math.max(0, Math.min(100, ((ms - fromMs) / (toMs - fromMs || 1)) * 100));
   const endMs = row.offsetMs + row.durationMs;
   const [left, right] = [percent(row.offsetMs), percent(endMs)];
-  const place = right < 82 ? 'after' : left > 18 ? 'before' : 'within';
+  const place = right < 75 ? 'after' : left > 25 ? 'before' : 'within';
   return (
     <span class="track">
       {endMs >= fromMs && row.offsetMs <= toMs && (
@@ -110,52 +168,12 @@ function SpanBar({ row, period: [fromMs, toMs] }: { row: SpanRow; period: Period
           <small class={place}>{formatMs(row.durationMs)}</small>
         </i>
       )}
+      {props.critical
+        .map(([from, to]) => [percent(from), percent(to) - percent(from)] as const)
+        .filter(([, width]) => width > 0.1)
+        .map(([left, width]) => (
+          <u key={left} title="On the critical path" style={{ left: `${left}%`, width: `${width}%` }} />
+        ))}
     </span>
-  );
-}
-
-const [canvasWidth, canvasHeight] = [1400, 112];
-
-/** All spans at a glance. Dragging across it chooses the period that the rows show. */
-function Overview({ tree: { rows, durationMs }, zoom }: { tree: SpanTree; zoom: Period | undefined }) {
-  const canvas = useRef<HTMLCanvasElement>(null);
-  const [dragged, setDragged] = useState<Period>();
-  const shareOf = (ms: number) => ms / (durationMs || 1);
-  useLayoutEffect(() => {
-    const context = canvas.current!.getContext('2d')!;
-    const step = Math.min(16, (canvasHeight - 12) / rows.length);
-    context.clearRect(0, 0, canvasWidth, canvasHeight);
-    // Failed spans are drawn last, so that none of thousands hides them.
-    for (const isError of [false, true])
-      for (const [i, row] of rows.entries()) {
-        if (row.isError !== isError) continue;
-        const width = Math.max(3, shareOf(row.durationMs) * canvasWidth);
-        const left = Math.min(shareOf(row.offsetMs) * canvasWidth, canvasWidth - width);
-        context.fillStyle = colorOfSpan(row);
-        // Whole pixels need no blending, which takes long for thousands of bars.
-        context.fillRect(left | 0, (6 + i * step) | 0, width | 0, Math.max(2, step * 0.7) | 0);
-      }
-  }, [rows]);
-  const msAt = ({ clientX }: PointerEvent) => {
-    const { left, width } = canvas.current!.getBoundingClientRect();
-    return Math.max(0, Math.min(1, (clientX - left) / width)) * durationMs;
-  };
-  const [fromMs = 0, toMs = 0] = (dragged ?? zoom)?.toSorted((a, b) => a - b) ?? [];
-  return (
-    <div
-      class="overview"
-      onPointerDown={(event) => {
-        event.currentTarget.setPointerCapture(event.pointerId);
-        setDragged([msAt(event), msAt(event)]);
-      }}
-      onPointerMove={(event) => dragged && setDragged([dragged[0], msAt(event)])}
-      onLostPointerCapture={() => {
-        setDragged(undefined);
-        if (shareOf(toMs - fromMs) > 0.003) zoomTo(fromMs, toMs);
-      }}
-    >
-      <canvas ref={canvas} width={canvasWidth} height={canvasHeight} />
-      {fromMs < toMs && <i style={{ left: `${shareOf(fromMs) * 100}%`, width: `${shareOf(toMs - fromMs) * 100}%` }} />}
-    </div>
   );
 }

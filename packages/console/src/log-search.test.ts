@@ -1,0 +1,107 @@
+// The search of the logs, run by LogQL's own pipeline. This file is outside of `web` because that needs Node's types.
+import { expect, it } from '@jest/globals';
+import { compileEntries, parseLogQuery } from '@signaldb/logql';
+import {
+  completedLabel,
+  completionsOf,
+  fieldTerm,
+  logQuery,
+  searchedStrings,
+  searchProblem,
+} from './web/model/log-search.ts';
+import { hasPattern, idsOf, jsonFields, messageKey } from './web/model/log-text.ts';
+
+const [trace, span] = ['4bf92f3577b34da6a3ce929d0e0e4736', '00f067aa0ba902b7'];
+const lines: Record<string, readonly [line: string, labels?: Record<string, string>]> = {
+  crash: [
+    'request was aborted',
+    { exception_type: 'KeyError', exception_message: 'the ledger is locked', trace_id: trace },
+  ],
+  json: [String.raw`{"msg": "said \"no\" to Zo\u00eb", "status": 500, "user": {"id": 7, "name": "ann"}}`],
+  logfmt: ['user=anna status=5001 url=http://shop/cart?a=1 note="was paid"', { detected_level: 'warn' }],
+  plain: ['aborted, as it was 12:30:45', { service_name: 'shop-worker' }],
+};
+
+function found(search: string): string {
+  const run = compileEntries(parseLogQuery(logQuery('', search, [])).stages, 0n);
+  const passes = ([line, labels = {}]: (typeof lines)[string]) =>
+    run({ timeNs: 0n, line, stream: new Map(), metadata: new Map(Object.entries(labels)) });
+  return Object.keys(lines)
+    .filter((name) => passes(lines[name]!))
+    .join(' ');
+}
+
+it.each([
+  ['keyerror', 'crash'],
+  ['ledger aborted', 'crash'],
+  [trace, 'crash'],
+  [trace.slice(0, 12), 'crash'],
+  [`00-${trace}-${span}-01`, 'crash'],
+  ['577', ''],
+  ['was aborted', 'crash plain'],
+  ['"was aborted"', 'crash'],
+  ['aborted -locked', 'plain'],
+  ['aborted AND NOT "it was"', 'crash'],
+  ['was KeyError OR level:warn', 'crash logfmt'],
+  ['exception.type:keyerror', 'crash'],
+  ['exception.type:Key', ''],
+  ['exception_type:Key*', 'crash'],
+  ['exception.message:"is locked"', 'crash'],
+  ['-exception.type:* aborted', 'plain'],
+  ['service:shop', ''],
+  ['service:shop-worker', 'plain'],
+  ['status:500', 'json'],
+  ['user.name:ann', 'json'],
+  ['user:ann', ''],
+  ['user:anna', 'logfmt'],
+  ['note:paid', 'logfmt'],
+  [fieldTerm('msg', 'said "no" to Zoë'), 'json'],
+  ['zoë', 'json'],
+  ['http://shop/cart?a=1', 'logfmt'],
+  ['12:30:45', 'plain'],
+  ['"status":', 'json'],
+  ['OR', 'crash plain'],
+  ['") or label("', ''],
+  ['\\ ( " -', ''],
+])('finds for %s: %s', (search, expected) => expect(found(search)).toBe(expected));
+
+it('rejects an excluded alternative, and marks what is wanted', () => {
+  expect(['a OR -b', 'a OR b -c'].map((search) => searchProblem(search) !== undefined)).toEqual([true, false]);
+  expect(searchedStrings('a -b "c d" OR e:f*')).toEqual(['a', 'c d', 'f']);
+});
+
+it.each([
+  ['x -ex', ['x -exception_type:'], undefined],
+  ['level:W', ['level:warn'], 'detected_level'],
+  ['a.b:', ['a.b:warn', 'a.b:"was it"'], 'a_b'],
+])('completes %j', (search, options, label) => {
+  expect(completionsOf(search, ['exception_type', 'level'], () => ['warn', 'was it'])).toEqual(options);
+  expect(completedLabel(search)).toBe(label);
+});
+
+it.each([
+  [{ trace_id: trace }, `trace_id=${'1'.repeat(32)}`, trace, ''],
+  [{ otelTraceID: trace, otelSpanID: span }, '', trace, span],
+  [{}, `{"parent_span_id":"${'2'.repeat(16)}","traceId": "${trace}", "span.id":"${span}"}`, trace, span],
+  [{}, `INFO TraceID: ${trace.toUpperCase()} SpanID: ${span} [x]`, trace, span],
+  [{}, String.raw`{"log":"{\"trace_id\":\"${trace}\"}"}`, trace, ''],
+  [{}, `header 00-${trace}-${span}-01`, trace, span],
+  [{}, `trace_id=${'0'.repeat(32)} checksum=${trace}`, '', ''],
+])('finds the ids of %j %s', (labels, line, traceId, spanId) =>
+  expect(idsOf(labels, line)).toEqual({ traceId, spanId }),
+);
+
+it('reads the members of JSON with all their digits', () => {
+  const fields = jsonFields('{"a":{"n":9007199254740993,"list":["x"]},"log":"hi","none":null}');
+  expect(fields).toEqual({ 'a.n': '9007199254740993', 'a.list': '["x"]', log: 'hi', none: 'null' });
+  expect([messageKey(fields), jsonFields('{"cut":'), jsonFields('[1]')]).toEqual(['log', {}, {}]);
+});
+
+it.each(['<_> was <_>', 'request <_>', '<_> aborted', '<_>request<_>', 'request was', '<_>=<_> <_>'])(
+  'finds the same lines for the pattern %s as LogQL',
+  (pattern) => {
+    const run = compileEntries(parseLogQuery(logQuery('', '', [`|> "${pattern}"`])).stages, 0n);
+    for (const [line] of Object.values(lines))
+      expect(hasPattern(line, pattern)).toBe(!!run({ timeNs: 0n, line, stream: new Map(), metadata: new Map() }));
+  },
+);

@@ -1,0 +1,84 @@
+import { useMemo, useState } from 'preact/hooks';
+import { baselineMs, type LogPattern, logPatterns, newPatterns } from '../../client/log-patterns.ts';
+import { useLoad } from '../../client/use-load.ts';
+import { change } from '../../client/view.ts';
+import { formatCount, formatMs } from '../../model/format.ts';
+import { withoutColors } from '../../model/log-text.ts';
+import { matcher, quote } from '../../model/queries.ts';
+import { Sparkline } from '../../ui/chart.tsx';
+import { filters } from '../../ui/controls.tsx';
+import { ChoiceList } from '../../ui/lists.tsx';
+import { Level, levelColors } from '../../ui/log-level.tsx';
+import { Badge, Panel } from '../../ui/panel.tsx';
+import { Loaded, NothingFound, Notice, Progress } from '../../ui/states.tsx';
+import { ShapeTabs } from './lines.tsx';
+
+const showLines = ({ pattern, level }: LogPattern) =>
+  change({
+    shape: '',
+    filter: [...new Set([...filters(), `|> ${quote(pattern)}`, matcher('detected_level', level)])],
+  });
+
+/** The patterns of the lines that a query finds: the new ones, and then the others, each by their count. */
+export function Patterns({ query }: { query: string }) {
+  const found = useLoad((signal) => logPatterns(query, signal), [query]);
+  const fresh = useLoad(
+    async (signal) => ({ patterns: await newPatterns(query, found.data?.map(({ pattern }) => pattern) ?? [], signal) }),
+    [query],
+    { after: found },
+  );
+  const isNew = ({ pattern }: LogPattern) => fresh.data?.patterns?.has(pattern) ?? false;
+  const sorted = useMemo(
+    () => found.data?.toSorted((a, b) => Number(isNew(b)) - Number(isNew(a)) || b.count - a.count) ?? [],
+    [found.data, fresh.data],
+  );
+  const [chosen, setChosen] = useState<LogPattern>();
+  const before = `the ${formatMs(baselineMs())} before`;
+  const news = fresh.data?.patterns
+    ? `${sorted.filter(isNew).length} not seen in ${before}`
+    : `no lines in ${before} to compare with`;
+  return (
+    <Panel
+      title="Patterns"
+      note={found.data && [formatCount(sorted.length, 'pattern'), fresh.data ? news : []].flat().join(' · ')}
+      class="fill"
+      actions={<ShapeTabs />}
+    >
+      {fresh.error && <Notice>It is unknown which patterns are new: {fresh.error}</Notice>}
+      {fresh.isLoading && !found.isLoading && <Progress onCancel={fresh.cancel} />}
+      <Loaded load={found}>
+        {() =>
+          sorted.length === 0 ? (
+            <NothingFound what="patterns" />
+          ) : (
+            <ChoiceList
+              label="Patterns"
+              items={sorted}
+              rowHeight={32}
+              chosen={chosen}
+              onChoose={(pattern, clicked) => (clicked ? showLines(pattern) : setChosen(pattern))}
+              onKey={(key) => key === 'Enter' && chosen && showLines(chosen)}
+            >
+              {(row) => (
+                <div class="log-row wraps pattern-row">
+                  <b class="number">{row.count.toLocaleString('en')}</b>
+                  <Sparkline
+                    line={{ name: '', color: levelColors.get(row.level) ?? 'var(--muted)', points: row.points }}
+                  />
+                  <Level name={row.level} />
+                  <span class="message">
+                    {isNew(row) && <Badge tone="warn">new</Badge>}
+                    {withoutColors(row.pattern)
+                      .slice(0, 2000)
+                      .split(/(<_>)/)
+                      .map((part, i) => (i % 2 ? <i key={i}>{part}</i> : part))}
+                  </span>
+                </div>
+              )}
+            </ChoiceList>
+          )
+        }
+      </Loaded>
+    </Panel>
+  );
+}
