@@ -1,5 +1,6 @@
 export type { Matcher } from '@signaldb/query-kit/patterns';
-export { instantQuery, rangeQuery } from './engine/query.ts';
+export { joinSteps } from './engine/join-steps.ts';
+export { instantQuery, type QueryResult, rangeQuery } from './engine/query.ts';
 export { selectorsOf } from './engine/selected-times.ts';
 export type { Selection, SeriesSource, StoredSeries } from './engine/source.ts';
 export { formatDecimal } from './format-number.ts';
@@ -12,5 +13,6 @@ export { parseQuery, parseSelector } from './parse/parse.ts';
 export { dependsOnRange } from './parse/walk.ts';
 export { formatQuery, selectorsIn } from './print/format-query.ts';
 export { syntaxTreeOf } from './print/syntax-tree.ts';
+export { isAboutNames } from './vector/annotations.ts';
 export { compareLabels, type Labels, labelsFrom, labelValue, withLabel } from './vector/labels.ts';
-export { type Sample, sampleOf } from './vector/series.ts';
+export { type Sample, sampleOf, sizeOf } from './vector/series.ts';

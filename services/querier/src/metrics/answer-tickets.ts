@@ -1,6 +1,5 @@
 // The answers to the tickets of Prometheus' API.
 import {
-  contextMs,
   type Listing,
   listExemplars,
   listLabelNames,
@@ -11,7 +10,7 @@ import {
   pointDelayMsMax,
   seriesSourceOf,
 } from '@signaldb/metric-engine';
-import { instantQuery, parseQuery, parseSelector, rangeQuery, selectorsOf } from '@signaldb/promql';
+import { instantQuery, parseQuery, parseSelector, rangeQuery } from '@signaldb/promql';
 import {
   encodePromqlResult,
   metricExemplarRows,
@@ -24,6 +23,7 @@ import {
 import { nsPerMs } from '@signaldb/query-kit/time';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
+import { cachedSteps, timesRead } from './cached-steps.ts';
 import { type MetricContext, queryError, useMetrics } from './use-metrics.ts';
 
 export type MetricKind = Extract<Ticket['kind'], 'promql' | `metric_${string}`>;
@@ -46,7 +46,9 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
   const { tenant, q, endMs, stepMs, lookbackMs } = ticket;
   const startMs = stepMs === undefined ? endMs : ticket.startMs;
   const { promqlSamplesMax: samplesMax, promqlSeriesMax: seriesMax, promqlStepsMax: stepsMax } = context.config;
-  const answer = (store: MetricStore) => {
+  const expression = stepMs === undefined ? parseQuery(q) : parseQuery(q, { stepMs, rangeMs: endMs - startMs });
+  const times = timesRead(expression, { startMs, endMs }, lookbackMs);
+  const result = await useMetrics(context, { tenant, times }, run, (store, listed) => {
     const options = {
       source: seriesSourceOf(store),
       limits: { samplesMax, seriesMax, stepsMax },
@@ -54,15 +56,10 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
       pause: () => store.slice.pause(),
       ...(lookbackMs !== undefined && { lookbackMs }),
     };
-    return stepMs === undefined ? instantQuery(q, endMs, options) : rangeQuery(q, { startMs, endMs, stepMs }, options);
-  };
-  const expression = stepMs === undefined ? parseQuery(q) : parseQuery(q, { stepMs, rangeMs: endMs - startMs });
-  const selectors = selectorsOf(expression, { startMs, endMs }, lookbackMs);
-  const times = {
-    startMs: selectors.reduce((least, one) => Math.min(least, Math.floor(one.startMs) - contextMs), Infinity),
-    endMs: selectors.reduce((greatest, one) => Math.max(greatest, Math.ceil(one.endMs) + contextMs), -Infinity),
-  };
-  const result = await useMetrics(context, { tenant, times }, run, answer);
+    if (stepMs === undefined) return instantQuery(q, endMs, options);
+    const query = { ...ticket, stepMs, expression, stepsMax };
+    return cachedSteps(context.rowGroups.results, listed, query, (steps) => rangeQuery(q, { ...steps, stepMs }, options));
+  });
   return encodePromqlResult('series' in result ? { ...result, series: cut(result.series, ticket.limit, run) } : result);
 }
 

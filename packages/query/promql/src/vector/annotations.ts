@@ -69,3 +69,6 @@ export const annotations = {
     info(`input to histogram_fraction has NaN observations, which are excluded from all fractions${ifNamed(name)}`),
   reconciledBounds: (operation: Operation) => info(`mismatched custom buckets were reconciled during ${operation}`),
 };
+
+/** Whether an annotation of a result follows from the name of a metric alone, whatever its samples are. */
+export const isAboutNames = (text: string): boolean => text.startsWith('PromQL info: metric might not be a counter');
