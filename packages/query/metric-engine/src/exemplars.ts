@@ -56,7 +56,11 @@ export async function listExemplars(store: MetricStore, listing: Listing): Promi
   const all = new Map<string, { labels: Labels; exemplars: Map<string, Exemplar> }>();
   const withExemplars: MetricStore = {
     ...store,
-    groups: async (times) => (await store.groups(times)).filter(({ rows }) => rows.leaves.has(field('time'))),
+    async groups(times) {
+      const groups = await store.groups(times);
+      const opened = await Promise.all(groups.map((group) => group.open()));
+      return groups.filter((_, i) => opened[i]!.leaves.has(field('time')));
+    },
   };
   let count = 0;
   const add = (labels: Labels, exemplar: Exemplar) => {
@@ -80,7 +84,7 @@ export async function listExemplars(store: MetricStore, listing: Listing): Promi
     await fetchAhead(
       store,
       reads,
-      (read) => fetchRows(read, paths, store.signal),
+      (read) => fetchRows(read, () => paths, store.signal),
       ({ streams, starts, lengths, fromRow }, { columns, order }) => {
         const time = columns.get(field('time'));
         for (const [run, stream] of streams.entries()) {

@@ -15,7 +15,8 @@ import {
 import type { SelectedMetric } from './select/selected-metric.ts';
 import { Selector } from './select/selector.ts';
 import { LabelLookup, labelsOf, withRequiredReplicas } from './select/stream-labels.ts';
-import { type GroupIndex, type GroupSummary, noLabel } from './series-index/group-index.ts';
+import { type FileLabels, type GroupIndex, type GroupSummary, noLabel } from './series-index/group-index.ts';
+import { labelKeyOf, mayHaveLabel } from './series-index/label-filter.ts';
 
 /** The series that a list is about. */
 export interface Listing extends Times {
@@ -48,7 +49,7 @@ async function visitListed(
     else visit(index);
   });
   const fetch = (group: PointGroup) =>
-    Promise.all([indexOf(group, store.signal), group.rows.read(['time'], store.signal)]);
+    Promise.all([indexOf(group, store.signal), group.open().then((rows) => rows.read(['time'], store.signal))]);
   await fetchAhead(store, enclosing, fetch, (_, [index, columns]) => {
     const { rowStarts, rowCounts, order } = index.data;
     const column = columns.get('time');
@@ -94,6 +95,10 @@ export async function listSeries(store: MetricStore, listing: Listing, limit = I
 /** How a list gets its entries from the matching streams. */
 interface Collector {
   ofMetric(selected: SelectedMetric): void;
+  /** Whether `ofMetric` may add an entry. */
+  dependsOn(selected: SelectedMetric): boolean;
+  /** Whether the streams of a group may have labels that the list lacks so far. */
+  mayAdd?(summary: GroupSummary): boolean;
   /** Returns the function that takes the streams of an index. Absent if only metrics matter. */
   ofStreams?(index: GroupIndex): ((stream: number, selected: SelectedMetric) => void) | undefined;
 }
@@ -111,14 +116,14 @@ async function collect(
     seen.add(selected);
   };
   const needsIndex = (summary: GroupSummary): boolean => {
-    if (collector.ofStreams) return selectors.some((selector) => selector.mayMatch(summary));
+    if (collector.mayAdd?.(summary)) return selectors.some((selector) => selector.mayMatch(summary));
     const isWithin = summary.minTimeMs >= listing.startMs && summary.maxTimeMs <= listing.endMs;
     let isUndecided = false;
     for (const selector of selectors.filter((one) => one.mayMatch(summary)))
       for (const metric of summary.metrics) {
         const selected = selector.selected(metric);
         if (selected && isWithin && selector.isByNameOnly) takeMetric(selected);
-        else if (selected && !seen.has(selected)) isUndecided = true;
+        else if (selected && !seen.has(selected) && collector.dependsOn(selected)) isUndecided = true;
       }
     return isUndecided;
   };
@@ -146,6 +151,8 @@ export async function listLabelNames(store: MetricStore, listing: Listing): Prom
       entries.add('__name__');
       if (outputs.some(({ bound }) => bound !== '')) entries.add(boundLabel!);
     },
+    dependsOn: ({ boundLabel }) => !entries.has(boundLabel ?? '__name__'),
+    mayAdd: ({ fileLabels }) => !fileLabels || [...fileLabels.keys()].some((name) => !entries.has(name)),
     ofStreams(index) {
       const { names, resources, attributes, setSizes } = index.data;
       if (names.every((name) => entries.has(name))) return undefined;
@@ -180,7 +187,18 @@ export async function listLabelValues(store: MetricStore, listing: Listing, labe
       if (found !== noLabel) entries.add(values[found]!);
     };
   };
-  return collect(store, listing, entries, label === '__name__' ? { ofMetric } : { ofMetric, ofStreams });
+  const dependsOn = ({ boundLabel }: SelectedMetric) => label === '__name__' || label === boundLabel;
+  // By file, the keys of the values that are missing. They only become fewer.
+  const missing = new Map<FileLabels, (readonly [value: string, key: number])[]>();
+  const mayAdd = ({ fileLabels, labelFilter }: GroupSummary) => {
+    const values = fileLabels?.get(label);
+    if (!fileLabels || !labelFilter || values === null) return true;
+    const before = missing.get(fileLabels) ?? values?.map((value) => [value, labelKeyOf(label, value)] as const) ?? [];
+    const left = before.filter(([value]) => !entries.has(value));
+    missing.set(fileLabels, left);
+    return left.some(([, key]) => mayHaveLabel(labelFilter, key));
+  };
+  return collect(store, listing, entries, { ofMetric, dependsOn, ...(label !== '__name__' && { mayAdd, ofStreams }) });
 }
 
 /** The description of a metric family. */

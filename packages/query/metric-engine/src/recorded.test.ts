@@ -16,7 +16,7 @@ import {
 import { runScript } from '@signaldb/promql/testing/script';
 import { evaluateOver, type LoadedSeries, memoryTarget } from '@signaldb/promql/testing/script-target';
 import { QueryError } from '@signaldb/query-kit/errors';
-import type { PointGroup } from './select/point-groups.ts';
+import { type PointGroup, pointGroupOf } from './select/point-groups.ts';
 import { seriesSourceOf } from './series-source.ts';
 import { storeOf } from './testing/test-store.ts';
 
@@ -31,7 +31,7 @@ async function load(series: readonly LoadedSeries[]): Promise<void> {
     'remote-write-1',
   );
   appender.commit(1);
-  groups.push(...appender.seal().map(({ table, batch }) => ({ table, rows: rowGroupOfBatch(batch) })));
+  groups.push(...appender.seal().map(({ table, batch }) => pointGroupOf(table, rowGroupOfBatch(batch))));
 }
 
 const respond = (query: string, when: RecordedQuery['when']): Promise<Response> =>

@@ -109,22 +109,25 @@ describe('a file that is sorted by series', () => {
   /** Notes each read of columns in `reads`. */
   const watched = (groups: PointGroup[], reads: string[]) =>
     groups.map(
-      ({ rows, ...group }, i): PointGroup => ({
+      (group, i): PointGroup => ({
         ...group,
-        rows: {
-          rows: rows.rows,
-          leaves: rows.leaves,
-          range: (path) => rows.range(path),
-          derived: (key, make) => rows.derived(key, make),
-          known: (key) => rows.known(key),
-          read: (paths) => {
-            reads.push(`${i}: ${paths}`);
-            return rows.read(paths);
-          },
-          readRows: (paths, from, to) => {
-            reads.push(`${i}: ${paths} from ${from} to ${to}`);
-            return rows.readRows(paths, from, to);
-          },
+        async open() {
+          const rows = await group.open();
+          return {
+            rows: rows.rows,
+            leaves: rows.leaves,
+            range: (path) => rows.range(path),
+            derived: (key, make) => rows.derived(key, make),
+            known: (key) => rows.known(key),
+            read: (paths) => {
+              reads.push(`${i}: ${paths}`);
+              return rows.read(paths);
+            },
+            readRows: (paths, from, to) => {
+              reads.push(`${i}: ${paths} from ${from} to ${to}`);
+              return rows.readRows(paths, from, to);
+            },
+          };
         },
       }),
     );
@@ -155,6 +158,25 @@ describe('a file that is sorted by series', () => {
     });
     await ask(storeOf(groups), selector, t0 + 10);
     expect(loaded).toEqual(wanted);
+  });
+
+  it('has no index read for a list that has all values of its file already', async () => {
+    const groups = await open(unchanged);
+    const again = Array.from({ length: 10 }, () => groups).flat();
+    let loads = 0;
+    const counted = again.map(({ stored, ...group }): PointGroup => {
+      const load = () => {
+        loads++;
+        return stored!.load();
+      };
+      const cache = { known: () => undefined, derived: <T>(_: string, make: () => { value: T }) => make().value };
+      return { ...group, cache, stored: { summary: stored!.summary, load } };
+    });
+    const listing = { selectors: [], startMs: 0, endMs: Infinity, seriesMax: 100 };
+    expect(await listLabelValues(storeOf(counted), listing, 'a')).toEqual([...'0123456789']);
+    expect(loads).toBeLessThan(counted.length / 2);
+    loads = 0;
+    expect([await listLabelValues(storeOf(counted), listing, 'b'), loads]).toEqual([[], 0]);
   });
 
   it.each<[string, (bytes: Uint8Array) => Uint8Array]>([

@@ -75,7 +75,7 @@ function readBatch({ store, found, streams, numbers, times }: Scan, batch: Batch
   return fetchAhead(
     store,
     batch.reads,
-    ({ read }) => fetchRows(read, pathsIn(read.group.rows), store.signal),
+    ({ read }) => fetchRows(read, pathsIn, store.signal),
     ({ read, runs }, fetched) => {
       const copier = new RunCopier(read, fetched, numbers, times);
       for (let i = 0; i < runs.length; i++) copier.copy(runs[i]!, streams[read.streams[runs[i]!]!]!);

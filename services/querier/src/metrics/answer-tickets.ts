@@ -58,7 +58,9 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
     };
     if (stepMs === undefined) return instantQuery(q, endMs, options);
     const query = { ...ticket, stepMs, expression, stepsMax };
-    return cachedSteps(context.rowGroups.results, listed, query, (steps) => rangeQuery(q, { ...steps, stepMs }, options));
+    return cachedSteps(context.rowGroups.results, listed, query, (steps) =>
+      rangeQuery(q, { ...steps, stepMs }, options),
+    );
   });
   return encodePromqlResult('series' in result ? { ...result, series: cut(result.series, ticket.limit, run) } : result);
 }

@@ -87,18 +87,35 @@ export function metricColumns(table: string, columns: Columns): Column[] {
   return [...found, { length: codes.length, lists: [], values: { kind: 'bool', count: 2 }, isIdentity: false, codes }];
 }
 
+/** Columns that are equal in two rows only if their metrics have the same name. */
+export const namingColumns = (columns: Columns): Column[] =>
+  ['name', 'unit', 'scope_name', 'is_monotonic'].flatMap((path) => columns.get(path) ?? []);
+
+const isRemoteWrite = (scope: string): boolean => Object.values<string>(remoteWriteScopes).includes(scope);
+
+const isCounterAt = (table: string, columns: Columns, row: number): boolean =>
+  table === 'metrics_sum' && columns.get('is_monotonic')?.codes[row] === 2;
+
+/** The name of a row's metric. */
+export function metricNameAt(table: string, columns: Columns, row: number): string {
+  const text = (path: string) => textAt(columns.get(path), row);
+  if (isRemoteWrite(text('scope_name'))) return text('name');
+  const type = table === 'metrics_gauge' ? 'gauge' : isCounterAt(table, columns, row) ? 'counter' : 'other';
+  return metricNameOf(text('name'), text('unit'), type);
+}
+
 const deltaTemporality = 1;
 
 /** The metric of a row. */
 export function metricAt(table: string, columns: Columns, row: number): Metric {
   const text = (path: string) => textAt(columns.get(path), row);
   const kind = kinds[table]!;
-  const isCounter = table === 'metrics_sum' && columns.get('is_monotonic')?.codes[row] === 2;
-  const ofFloats = isCounter ? 'counter' : 'gauge';
+  const ofFloats = isCounterAt(table, columns, row) ? 'counter' : 'gauge';
   const type = kind === 'float' ? ofFloats : kind === 'summary' ? 'summary' : 'histogram';
-  const stored = { ...targetInfo, kind, name: text('name'), type, help: text('description'), unit: text('unit') };
+  const name = metricNameAt(table, columns, row);
+  const stored = { ...targetInfo, kind, name, type, help: text('description'), unit: text('unit') };
   const scope = text('scope_name');
-  if (Object.values<string>(remoteWriteScopes).includes(scope)) {
+  if (isRemoteWrite(scope)) {
     const sentType = entriesAt(columns, metadataPaths, row).find(([key]) => key === remoteWriteKeys.type)?.[1];
     const sent = { ...stored, isVerbatim: true, type: sentType ?? (table === 'metrics_gauge' ? 'unknown' : type) };
     if (scope === remoteWriteScopes.samples) return { ...sent, kind: kind === 'classic' ? 'custom' : kind };
@@ -106,7 +123,6 @@ export function metricAt(table: string, columns: Columns, row: number): Metric {
   }
   return {
     ...stored,
-    name: metricNameOf(stored.name, stored.unit, table === 'metrics_gauge' ? 'gauge' : isCounter ? 'counter' : 'other'),
     unit: unitWords(stored.unit).join('_'),
     isDelta: integerAt(columns.get('aggregation_temporality'), row) === deltaTemporality,
     hasSum: kind === 'summary' || numberAt(columns.get('sum'), row) !== undefined,

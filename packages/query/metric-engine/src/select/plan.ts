@@ -1,5 +1,5 @@
 // Plans the reads of a selector from indexes alone: which streams match, and which rows of which row groups they have.
-import type { Codes, Columns } from '@signaldb/columns';
+import type { Codes, Columns, RowGroup } from '@signaldb/columns';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { isSpread } from '../rows/metric.ts';
 import type { GroupSummary } from '../series-index/group-index.ts';
@@ -21,6 +21,10 @@ export interface PlannedRead extends Runs {
   readonly group: PointGroup;
   /** Whether the rows of a stream are scattered, as in files that aren't sorted by series. */
   readonly isIndirect: boolean;
+  /** The `order` of a partial index. That of a whole one is fetched again, so that a plan doesn't hold all of them. */
+  readonly order: Codes | undefined;
+  /** Whether the read has all rows of the group. */
+  readonly isWhole: boolean;
   /** Whether the rows of each run are in the order of time. */
   readonly isAscending: boolean;
   readonly fromRow: number;
@@ -75,7 +79,7 @@ function narrowRead(whole: PlannedRead, selectedRows: number): PlannedRead[] {
     const toRow = starts[run]! + lengths[run]!;
     if (run + 1 < starts.length && starts[run + 1]! - toRow < gapRowsMax) continue;
     const inRange = mapRuns(runs, (numbers) => numbers.subarray(first, run + 1));
-    ranges.push({ ...whole, ...inRange, fromRow: starts[first]!, toRow });
+    ranges.push({ ...whole, ...inRange, isWhole: false, fromRow: starts[first]!, toRow });
     first = run + 1;
   }
   return ranges.reduce((sum, { fromRow, toRow }) => sum + toRow - fromRow, 0) > rowsMax ? [whole] : ranges;
@@ -102,38 +106,47 @@ export async function planReads(
     if (context) found.needsContext ||= summary.metrics.some((metric) => isSpread(metric) && selector.selected(metric));
     return !(context && found.needsContext) && overlaps(summary, times) && selector.mayMatch(summary);
   };
-  await visitIndexes(store, context ?? times, needsIndex, (index, group) => {
-    const { rowStarts, rowCounts, order, isAscending } = index.data;
-    if (scratch.streams.length < rowStarts.length) scratch = mapRuns(scratch, () => new Uint32Array(rowStarts.length));
-    const { streams, starts, lengths } = scratch;
-    let count = 0;
-    let selectedRows = 0;
-    selector.visitStreams(index, times, (stream, selected) => {
-      const number = found.add(index, stream, selected);
-      if (found.labels.length > seriesMax) throw tooManySeries(seriesMax);
-      if (++runCount > store.samplesMax) throw tooManySamples(store.samplesMax);
-      if (selected.metric.kind === 'target') {
-        if (!targets.has(number)) targets.set(number, []);
-        targets.get(number)!.push(index.targetTimes(stream));
-        return;
-      }
-      streams[count] = number;
-      starts[count] = rowStarts[stream]!;
-      lengths[count++] = rowCounts[stream]!;
-      selectedRows += rowCounts[stream]!;
-    });
-    if (count === 0) return;
-    const whole = {
-      group,
-      isIndirect: order.length > 0,
-      isAscending,
-      fromRow: 0,
-      toRow: group.rows.rows,
-      minTimeMs: index.summary.minTimeMs,
-      ...mapRuns(scratch, (numbers) => numbers.slice(0, count)),
-    };
-    reads.push(...narrowRead(whole, selectedRows));
-  });
+  await visitIndexes(
+    store,
+    context ?? times,
+    needsIndex,
+    (index, group) => {
+      const { rowStarts, rowCounts, order, isAscending } = index.data;
+      if (scratch.streams.length < rowStarts.length)
+        scratch = mapRuns(scratch, () => new Uint32Array(rowStarts.length));
+      const { streams, starts, lengths } = scratch;
+      let count = 0;
+      let selectedRows = 0;
+      selector.visitStreams(index, times, (stream, selected) => {
+        const number = found.add(index, stream, selected);
+        if (found.labels.length > seriesMax) throw tooManySeries(seriesMax);
+        if (++runCount > store.samplesMax) throw tooManySamples(store.samplesMax);
+        if (selected.metric.kind === 'target') {
+          if (!targets.has(number)) targets.set(number, []);
+          targets.get(number)!.push(index.targetTimes(stream));
+          return;
+        }
+        streams[count] = number;
+        starts[count] = rowStarts[stream]!;
+        lengths[count++] = rowCounts[stream]!;
+        selectedRows += rowCounts[stream]!;
+      });
+      if (count === 0) return;
+      const whole = {
+        group,
+        isIndirect: order.length > 0,
+        order: index.isPartial ? order : undefined,
+        isWhole: true,
+        isAscending,
+        fromRow: 0,
+        toRow: index.rows,
+        minTimeMs: index.summary.minTimeMs,
+        ...mapRuns(scratch, (numbers) => numbers.slice(0, count)),
+      };
+      reads.push(...narrowRead(whole, selectedRows));
+    },
+    selector.names,
+  );
   return { found, reads: reads.sort((a, b) => a.minTimeMs - b.minTimeMs), targets };
 }
 
@@ -143,10 +156,15 @@ export interface FetchedRows {
   readonly order: Codes | undefined;
 }
 
-export async function fetchRows(read: PlannedRead, paths: string[], signal?: AbortSignal): Promise<FetchedRows> {
-  const { group, fromRow, toRow } = read;
-  const order = read.isIndirect ? (await indexOf(group, signal)).data.order : undefined;
-  const isWhole = toRow - fromRow === group.rows.rows;
-  const columns = isWhole ? group.rows.read(paths, signal) : group.rows.readRows(paths, fromRow, toRow, signal);
+export async function fetchRows(
+  read: PlannedRead,
+  pathsIn: (rows: RowGroup) => string[],
+  signal?: AbortSignal,
+): Promise<FetchedRows> {
+  const { group, isWhole, fromRow, toRow } = read;
+  const order = read.isIndirect ? (read.order ?? (await indexOf(group, signal)).data.order) : undefined;
+  const rows = await group.open();
+  const paths = pathsIn(rows);
+  const columns = isWhole ? rows.read(paths, signal) : rows.readRows(paths, fromRow, toRow, signal);
   return { columns: await columns, order };
 }

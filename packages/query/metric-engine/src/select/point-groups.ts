@@ -4,15 +4,26 @@ import type { TimeSlice } from '@signaldb/query-kit';
 import { buildIndex, sourcePaths } from '../series-index/build-index.ts';
 import { bytesOfSummary, type GroupIndex, type GroupSummary } from '../series-index/group-index.ts';
 import type { StoredIndex } from '../series-index/index-file.ts';
+import { buildPartialIndex } from '../series-index/partial-index.ts';
 
 /** Rows of a table of metrics. */
 export interface PointGroup {
   readonly table: string;
-  /** It has at least one row. */
-  readonly rows: RowGroup;
+  /** Opens the rows, of which there is at least one. That may read the file's footer, which lists of labels don't need. */
+  open(): Promise<RowGroup>;
+  /** Keeps the index and its summary. */
+  readonly cache: Pick<RowGroup, 'derived' | 'known'>;
   /** Its part of the file's series index. Without it, the index is built from the columns. */
   readonly stored?: StoredIndex | undefined;
 }
+
+/** A group whose rows are open already. */
+export const pointGroupOf = (table: string, rows: RowGroup, stored?: StoredIndex): PointGroup => ({
+  table,
+  open: async () => rows,
+  cache: rows,
+  stored,
+});
 
 /** Unix times in milliseconds. Both ends are included, and may be infinite. */
 export interface Times {
@@ -41,22 +52,51 @@ export interface MetricStore {
 const indexKey = 'series index';
 const summaryKey = 'series summary';
 /** The number of groups that are fetched ahead, so that requests to the object store overlap. */
-const aheadMax = 8;
+const aheadMax = 16;
 
 /** The summary of a group, if it is known without reading. It usually stays in the cache longer than the index. */
-const knownSummary = ({ stored, rows }: PointGroup): GroupSummary | undefined =>
-  stored?.summary ?? rows.known<GroupSummary>(summaryKey)?.value;
+const knownSummary = ({ stored, cache }: PointGroup): GroupSummary | undefined =>
+  stored?.summary ?? cache.known<GroupSummary>(summaryKey)?.value;
 
 /** Fetches what the index of a group needs. The returned function builds it, unless another query has done that. */
-async function fetchIndex({ table, rows, stored }: PointGroup, signal?: AbortSignal): Promise<() => GroupIndex> {
-  const known = rows.known<GroupIndex>(indexKey);
+async function fetchIndex(group: PointGroup, signal?: AbortSignal): Promise<() => GroupIndex> {
+  const { table, cache, stored } = group;
+  const known = cache.known<GroupIndex>(indexKey);
   if (known) return () => known.value;
   const loaded = await stored?.load();
-  const columns = loaded ? undefined : await rows.read(sourcePaths(table, rows), signal);
+  if (loaded) return () => cache.derived(indexKey, () => ({ value: loaded, bytes: loaded.bytes }));
+  const rows = await group.open();
+  const columns = await rows.read(sourcePaths(table, rows), signal);
   return () =>
-    rows.derived(indexKey, () => {
-      const value = loaded ?? buildIndex(table, columns!, rows.rows);
-      if (!loaded) rows.derived(summaryKey, () => ({ value: value.summary, bytes: bytesOfSummary(value.summary) }));
+    cache.derived(indexKey, () => {
+      const value = buildIndex(table, columns, rows.rows);
+      cache.derived(summaryKey, () => ({ value: value.summary, bytes: bytesOfSummary(value.summary) }));
+      return { value, bytes: value.bytes };
+    });
+}
+
+/** A smaller group is indexed as a whole at once, because several partial indexes would soon cost more. */
+const partialRowsMin = 32_768;
+/** A group gets its whole index when selectors have asked for this many different sets of names. */
+const partialIndexesMax = 2;
+
+/**
+ * Like `fetchIndex`. If a large group has no index yet, only the rows of some metrics are indexed: the first query after
+ * a burst of samples would otherwise index all of them.
+ */
+async function fetchIndexOf(group: PointGroup, names: ReadonlySet<string>, signal?: AbortSignal) {
+  const { table, cache, stored } = group;
+  if (stored || cache.known(indexKey)) return fetchIndex(group, signal);
+  const key = `${indexKey} of ${JSON.stringify([...names])}`;
+  const known = cache.known<GroupIndex>(key);
+  if (known) return () => known.value;
+  const rows = await group.open();
+  const partial = cache.derived('partial indexes', () => ({ value: { count: 0 }, bytes: 64 }));
+  if (rows.rows < partialRowsMin || partial.count++ >= partialIndexesMax) return fetchIndex(group, signal);
+  const columns = await rows.read(sourcePaths(table, rows), signal);
+  return () =>
+    cache.derived(key, () => {
+      const value = buildPartialIndex(table, columns, rows.rows, names);
       return { value, bytes: value.bytes };
     });
 }
@@ -68,21 +108,23 @@ export const indexOf = async (group: PointGroup, signal?: AbortSignal): Promise<
 /** Calls `use` for each item in order. Meanwhile, `fetch` runs for the next items. */
 export async function fetchAhead<Item, Fetched>(
   { slice }: Pick<MetricStore, 'slice'>,
-  items: readonly Item[],
+  items: Iterable<Item>,
   fetch: (item: Item) => Promise<Fetched>,
   use: (item: Item, fetched: Fetched) => void,
 ): Promise<void> {
-  const pending: Promise<Fetched>[] = [];
-  for (let i = 0, next = 0; i < items.length; i++) {
-    for (; next < items.length && next <= i + aheadMax; next++) {
-      const fetching = fetch(items[next]!);
-      // A failure is reported when it is this item's turn.
-      fetching.catch(() => {});
-      pending.push(fetching);
-    }
-    use(items[i]!, await pending.shift()!);
+  const pending: (readonly [Item, Promise<Fetched>])[] = [];
+  const useFirst = async () => {
+    const [item, fetching] = pending.shift()!;
+    use(item, await fetching);
     await slice.pause();
+  };
+  for (const item of items) {
+    const fetching = fetch(item);
+    // A failure is reported when it is this item's turn.
+    fetching.catch(() => {});
+    if (pending.push([item, fetching]) > aheadMax) await useFirst();
   }
+  while (pending.length > 0) await useFirst();
 }
 
 export const overlaps = ({ minTimeMs, maxTimeMs }: GroupSummary, { startMs, endMs }: Times): boolean =>
@@ -91,19 +133,26 @@ export const overlaps = ({ minTimeMs, maxTimeMs }: GroupSummary, { startMs, endM
 /**
  * Visits the indexes of the groups that have rows of these times.
  * @param needsIndex decides by a group's summary. It may be called twice for a group
+ * @param names if given, an index may lack the metrics with other names, and `target_info`
  */
 export async function visitIndexes(
   store: MetricStore,
   times: Times,
   needsIndex: (summary: GroupSummary) => boolean,
   visit: (index: GroupIndex, group: PointGroup) => void,
+  names?: ReadonlySet<string>,
 ): Promise<void> {
+  const { signal } = store;
   const isNeeded = (summary: GroupSummary | undefined) => !summary || (overlaps(summary, times) && needsIndex(summary));
-  const groups = (await store.groups(times)).filter((group) => isNeeded(knownSummary(group)));
+  const all = await store.groups(times);
+  // The decision is made as late as possible, because what a list has found makes further indexes unnecessary.
+  function* needed() {
+    for (const group of all) if (isNeeded(knownSummary(group))) yield group;
+  }
   await fetchAhead(
     store,
-    groups,
-    (group) => fetchIndex(group, store.signal),
+    needed(),
+    (group) => (names ? fetchIndexOf(group, names, signal) : fetchIndex(group, signal)),
     (group, build) => {
       const index = build();
       if (isNeeded(index.summary)) visit(index, group);

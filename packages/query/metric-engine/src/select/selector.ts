@@ -1,7 +1,7 @@
 // Applies the matchers of a selector in three stages: to a row group's summary, to its metrics, and to their streams.
 // There are no posting lists: the streams of a matching metric are scanned, and each label value is tested once.
 import type { Matcher } from '@signaldb/promql';
-import { boundLabels, type Metric } from '../rows/metric.ts';
+import { boundLabels, type Metric, targetInfo } from '../rows/metric.ts';
 import { type GroupIndex, type GroupSummary, noLabel, tickOf } from '../series-index/group-index.ts';
 import { labelKeyOf, mayHaveLabel } from '../series-index/label-filter.ts';
 import type { Times } from './point-groups.ts';
@@ -80,6 +80,11 @@ export class Selector {
       .map(({ name, values }) => Array.from(values!, (value) => labelKeyOf(name, value)));
     const names = this.#nameMatchers[0]?.values;
     this.#candidates = names && new Set([...names].flatMap((name) => [name, name.replace(/_(bucket|count|sum)$/, '')]));
+  }
+
+  /** The names of all metrics that can match, if the selector lists them and none is `target_info`. */
+  get names(): ReadonlySet<string> | undefined {
+    return this.#candidates?.has(targetInfo.name) ? undefined : this.#candidates;
   }
 
   /** Whether every stream of a selected metric matches. */

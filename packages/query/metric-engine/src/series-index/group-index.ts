@@ -4,6 +4,8 @@ import type { Codes } from '@signaldb/columns';
 import type { Metric } from '../rows/metric.ts';
 import { hashLabel } from './hashes.ts';
 
+export type FileLabels = ReadonlyMap<string, readonly string[] | null>;
+
 /** What decides whether a query needs the rest of a group's index. */
 export interface GroupSummary {
   readonly metrics: readonly Metric[];
@@ -11,6 +13,8 @@ export interface GroupSummary {
   readonly maxTimeMs: number;
   /** Only stored indexes have it. See `mayHaveLabel`. */
   readonly labelFilter?: Uint8Array | undefined;
+  /** The values of each label in the group's whole file; null if they are too many. Only stored indexes may have it. */
+  readonly fileLabels?: FileLabels | undefined;
 }
 
 /** The arrays of an index, in the order in which they are stored. */
@@ -79,10 +83,19 @@ export class GroupIndex {
   /** For each name, its position among the sorted names. */
   readonly nameRanks: Uint32Array;
 
-  constructor(summary: GroupSummary, data: IndexData) {
+  /** Whether it has only some of the group's metrics. */
+  readonly isPartial: boolean;
+  /** The number of rows that it has. */
+  readonly rows: number;
+
+  constructor(summary: GroupSummary, data: IndexData, { isPartial = false } = {}) {
     const { setSizes, names, values } = data;
     this.summary = summary;
     this.data = data;
+    this.isPartial = isPartial;
+    let rows = 0;
+    for (let stream = 0; stream < data.rowCounts.length; stream++) rows += data.rowCounts[stream]!;
+    this.rows = rows;
     this.setStarts = new Uint32Array(setSizes.length + 1);
     for (let set = 0; set < setSizes.length; set++) this.setStarts[set + 1] = this.setStarts[set]! + setSizes[set]!;
     this.nameRanks = new Uint32Array(names.length);

@@ -20,6 +20,8 @@ interface SeriesSection {
 
 interface Directory {
   readonly metrics: readonly Metric[];
+  /** Files of earlier releases lack it. */
+  readonly labels?: readonly (readonly [name: string, values: readonly string[] | null])[];
   readonly groups: readonly {
     readonly metrics: readonly number[];
     readonly minTimeMs: number;
@@ -36,8 +38,10 @@ const version = 2;
 /** This version translates OTLP differently, and is equal for remote write. */
 const verbatimVersion = 1;
 const headerBytes = magic.length + 1 + 4;
-/** The first read gets this much, which is the whole directory of most files. */
-const firstReadBytes = 16 << 10;
+/** The first read gets this much, which is the directory of most files. A smaller file stays in memory as a whole. */
+const firstReadBytes = 64 << 10;
+/** The directory lists the values of labels up to this many characters together. Labels with few values come first. */
+const listedCharsMax = 32 << 10;
 const frameBytesMax = 256 << 20;
 
 const compress = (bytes: Uint8Array) => zstdCompressSync(bytes, { params: { [constants.ZSTD_c_checksumFlag]: 1 } });
@@ -79,6 +83,7 @@ function decodeSection(compressed: Uint8Array): IndexData {
 /** Builds the side file of a Parquet file of a table of metrics. @throws ParquetError if the file is damaged */
 export async function buildSeriesIndex(file: Parameters<typeof openRowGroups>[0], table: string): Promise<Uint8Array> {
   const sections: SeriesSection[] = [];
+  const labels = new Map<string, ListedValues>();
   for (const group of await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 0 }), key: table })) {
     const signature = signatureOf(table, group);
     if (group.rows === 0) {
@@ -86,16 +91,43 @@ export async function buildSeriesIndex(file: Parameters<typeof openRowGroups>[0]
       continue;
     }
     const { summary, data } = buildIndex(table, await group.read(sourcePaths(table, group)), group.rows);
+    addValues(labels, data);
     sections.push({
       summary: { ...summary, labelFilter: buildLabelFilter(data) },
       signature,
       bytes: encodeSection(data),
     });
   }
-  return joinSections(sections);
+  return joinSections(sections, listedValues(labels));
 }
 
-function joinSections(sections: readonly SeriesSection[]): Uint8Array {
+/** The values of a label. It stops growing when it is too long to be listed. */
+interface ListedValues {
+  readonly values: Set<string>;
+  chars: number;
+}
+
+function addValues(labels: Map<string, ListedValues>, { names, labelNames, values }: IndexData): void {
+  for (const [label, value] of values.entries()) {
+    const name = names[labelNames[label]!]!;
+    const own = labels.get(name) ?? labels.set(name, { values: new Set(), chars: 0 }).get(name)!;
+    if (own.chars > listedCharsMax || own.values.has(value)) continue;
+    own.values.add(value);
+    own.chars += value.length + 3;
+  }
+}
+
+function listedValues(labels: ReadonlyMap<string, ListedValues>): NonNullable<Directory['labels']> {
+  let total = 0;
+  return [...labels]
+    .sort(([, a], [, b]) => a.chars - b.chars)
+    .map(([name, { values, chars }]) => {
+      total += chars;
+      return [name, total > listedCharsMax ? null : [...values]];
+    });
+}
+
+function joinSections(sections: readonly SeriesSection[], labels: NonNullable<Directory['labels']>): Uint8Array {
   const numbers = new Map<string, number>();
   const metrics: Metric[] = [];
   const numberOf = (metric: Metric): number => {
@@ -110,7 +142,7 @@ function joinSections(sections: readonly SeriesSection[]): Uint8Array {
     signature,
     length: bytes.length,
   }));
-  const directory = compress(Buffer.from(JSON.stringify({ metrics, groups } satisfies Directory)));
+  const directory = compress(Buffer.from(JSON.stringify({ metrics, labels, groups } satisfies Directory)));
   // Not a part of Node's pool, so that it can be transferred to another thread.
   return new Uint8Array(
     Buffer.concat([magic, Uint8Array.of(version), ...withLength(directory), ...sections.map(({ bytes }) => bytes)]),
@@ -141,11 +173,14 @@ function unlessDamaged<T>(decode: () => T): T | undefined {
   }
 }
 
-/** Reads the directory of a side file. Returns nothing if the file is damaged or has another version. */
+/**
+ * Reads the directory of a side file. Returns nothing if the file is damaged or has another version.
+ * @param rowGroups needed only if rows were deleted or columns were changed since the file was written
+ */
 export async function openSeriesIndex(
   read: ReadRange,
   table: string,
-  rowGroups: readonly RowGroup[],
+  rowGroups?: readonly RowGroup[],
 ): Promise<SeriesIndexFile | undefined> {
   const first = Buffer.from(await read(0, firstReadBytes));
   if (first.length < headerBytes || !magic.equals(first.subarray(0, magic.length))) return undefined;
@@ -156,8 +191,13 @@ export async function openSeriesIndex(
   const compressed = (end <= first.length ? first : await read(0, end)).subarray(headerBytes, end);
   return unlessDamaged(() => {
     const directory = JSON.parse(decompress(compressed).toString()) as Directory;
-    if (directory.groups.length !== rowGroups.length) return undefined;
+    if (rowGroups && directory.groups.length !== rowGroups.length) return undefined;
     let bytes = bytesOfSummary({ metrics: directory.metrics, minTimeMs: 0, maxTimeMs: 0 });
+    const fileLabels = directory.labels && new Map(directory.labels);
+    for (const text of directory.labels?.flat(2) ?? []) bytes += 32 + (text?.length ?? 0);
+    const isWhole = first.length < firstReadBytes;
+    if (isWhole) bytes += first.length;
+    const readSection = isWhole ? readerOf(new Uint8Array(first)) : read;
     let next = end;
     const groups = directory.groups.map((group, i) => {
       const { metrics, minTimeMs, maxTimeMs, signature, length } = group;
@@ -166,19 +206,25 @@ export async function openSeriesIndex(
       const start = next;
       next += length;
       bytes += 600 + 8 * metrics.length + (labelFilter?.length ?? 0);
-      if (signature !== signatureOf(table, rowGroups[i]!)) return undefined;
+      if (rowGroups && signature !== signatureOf(table, rowGroups[i]!)) return undefined;
       const summary = {
         metrics: metrics.map((number) => directory.metrics[number]!),
         minTimeMs,
         maxTimeMs,
         labelFilter,
+        fileLabels,
       };
       if (storedVersion === verbatimVersion && !summary.metrics.every(({ isVerbatim }) => isVerbatim)) return undefined;
-      return storedIndex(summary, read, start, length);
+      return storedIndex(summary, readSection, start, length);
     });
     return { groups, bytes };
   });
 }
+
+const readerOf =
+  (bytes: Uint8Array): ReadRange =>
+  async (start, end) =>
+    bytes.subarray(start, end);
 
 const storedIndex = (summary: GroupSummary, read: ReadRange, start: number, length: number): StoredIndex => ({
   summary,

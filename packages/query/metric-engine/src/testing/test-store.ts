@@ -4,7 +4,7 @@ import { createSignalAppender } from '@signaldb/otlp-rows';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { instantQuery, type Labels } from '@signaldb/promql';
 import { TimeSlice } from '@signaldb/query-kit';
-import type { MetricStore, PointGroup } from '../select/point-groups.ts';
+import { type MetricStore, type PointGroup, pointGroupOf } from '../select/point-groups.ts';
 import { buildSeriesIndex, openSeriesIndex } from '../series-index/index-file.ts';
 import { seriesSourceOf } from '../series-source.ts';
 
@@ -19,7 +19,7 @@ function batchesOf(requests: readonly object[]) {
 
 /** The requests as one batch for each table. */
 export const inBatches = (...requests: object[]): PointGroup[] =>
-  batchesOf(requests).map(({ table, batch }) => ({ table, rows: rowGroupOfBatch(batch) }));
+  batchesOf(requests).map(({ table, batch }) => pointGroupOf(table, rowGroupOfBatch(batch)));
 
 export interface FileOptions {
   readonly order: readonly string[];
@@ -45,7 +45,7 @@ export async function inFiles(
     const opened = whole.map((rows) => (deleted ? new RemainingRows(rows, deleted, 'deleted') : rows));
     const bytes = sideFile?.(await buildSeriesIndex(file, table));
     const index = bytes && (await openSeriesIndex(async (start, end) => bytes.subarray(start, end), table, opened));
-    groups.push(...opened.map((rows, i) => ({ table, rows, stored: index?.groups[i] })));
+    groups.push(...opened.map((rows, i) => pointGroupOf(table, rows, index?.groups[i])));
   }
   return groups;
 }
