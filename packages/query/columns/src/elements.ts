@@ -100,6 +100,7 @@ function takeValues({ encoding, bytes, present }: DataPage, sink: ValueSink | un
 
 const presentCodes = new ScratchInts();
 const spreadCodes = new ScratchInts();
+const rowOffsets = new ScratchInts();
 
 function numbersFrom(first: number, count: number): Int32Array {
   const numbers = presentCodes.take(count);
@@ -146,12 +147,13 @@ export function spread(present: Int32Array, definition: Int32Array, maxDefinitio
 
 /** Decodes a column within one list, such as the buckets of histograms. It needs no levels of the whole chunk. */
 function decodeLists({ leaf, codec, pages, distinct, sink, codeMax, total }: EncodedChunk): Elements {
-  const offsets = new Uint32Array(total + 1);
+  const offsets = rowOffsets.take(total + 1);
+  const levels = { maxDefinition: leaf.maxDefinition, maxRepetition: 1, wantsRowStarts: true };
   const codes = identityCodes(codeMax, total, 0);
   const inList = leaf.lists[0]!.definition;
   let [rows, length] = [0, 0];
   for (const placed of pages) {
-    const page = openDataPage(placed, codec, leaf, sink?.keepsPages ?? false);
+    const page = openDataPage(placed, codec, levels, sink?.keepsPages ?? false);
     if (rows === 0 && page.count > 0 && page.repetition![0] !== 0) throw new ParquetError('a page begins within a row');
     const first = takeValues(page, sink);
     const present = first === undefined ? readCodes(page, distinct) : numbersFrom(first, page.present);
@@ -161,17 +163,20 @@ function decodeLists({ leaf, codec, pages, distinct, sink, codeMax, total }: Enc
     length += own.length;
   }
   offsets[rows] = length;
-  return { rows, length, lists: [offsets.slice(0, rows + 1)], codes: length < total ? codes.slice(0, length) : codes };
+  const lists = [new Uint32Array(offsets.subarray(0, rows + 1))];
+  return { rows, length, lists, codes: length < total ? codes.slice(0, length) : codes };
 }
 
 /** Writes the first element of each row that begins in a page. Returns the number of rows so far. */
-function addRowStarts(page: DataPage, inList: number, offsets: Uint32Array, rows: number, element: number): number {
-  const { definition, repetition, count } = page;
-  for (let i = 0; i < count; i++) {
-    if (repetition![i] === 0) offsets[rows++] = element;
-    if (definition === undefined || definition[i]! >= inList) element++;
+function addRowStarts(page: DataPage, inList: number, offsets: Int32Array, rows: number, element: number): number {
+  const { definition } = page;
+  const starts = page.repetition!;
+  // A row whose list is null or empty has one level, and no element.
+  for (let i = 0, empty = 0; i < starts.length; i++) {
+    offsets[rows + i] = element + starts[i]! - empty;
+    if (definition !== undefined && definition[starts[i]!]! < inList) empty++;
   }
-  return rows;
+  return rows + starts.length;
 }
 
 /** The codes of a page's elements. A level below `inList` is a null or an empty list, and no element. */

@@ -113,6 +113,30 @@ function isConstant(column: Column | undefined, count: number): boolean {
   return true;
 }
 
+/** For each selected row, the position of its first bucket, and the sum of its buckets so far. */
+const listStarts = new Int32Array(selectedRows.length);
+const totals = new Float64Array(selectedRows.length);
+/** Fewer rows are copied faster one by one. */
+const rowsByBucketMin = 8;
+
+/** Adds a bucket to the totals of the first `count` selected rows, and writes these to `numbers` from `to` on. */
+function addBucket(
+  words: Int32Array,
+  codes: Codes,
+  bucket: number,
+  count: number,
+  numbers: Float64Array,
+  to: number,
+): void {
+  for (let i = 0; i < count; i++) {
+    const at = 2 * codes[listStarts[i]! + bucket]!;
+    // Nearly all counts fit into 31 bits, and need one conversion.
+    const total = totals[i]! + ((words[at + 1]! | (words[at]! >> 31)) === 0 ? words[at]! : countOf(words, at / 2));
+    totals[i] = total;
+    numbers[to + i] = total;
+  }
+}
+
 /** Copies runs of one read. */
 export class RunCopier {
   readonly #read: PlannedRead;
@@ -280,19 +304,23 @@ export class RunCopier {
     const numbers = this.#numbers;
     const first = stream.next(firstOutputSection);
     const buckets = listPositions.length;
-    const skipsNone = listPositions[buckets - 1] === buckets - 1;
+    let hasAll = listPositions[buckets - 1] === buckets - 1;
     for (let i = 0; i < count; i++) {
-      const start = offsets[selectedRows[i]!]!;
+      listStarts[i] = offsets[selectedRows[i]!]!;
+      if (offsets[selectedRows[i]! + 1]! - listStarts[i]! < buckets) hasAll = false;
+    }
+    if (hasAll && count >= rowsByBucketMin) {
+      // One bucket after the other, so that the writes are consecutive.
+      totals.fill(0, 0, count);
+      for (let bucket = 0; bucket < buckets; bucket++) {
+        addBucket(words, codes, bucket, count, numbers, first + bucket * capacity);
+      }
+      return;
+    }
+    for (let i = 0; i < count; i++) {
+      const start = listStarts[i]!;
       const end = offsets[selectedRows[i]! + 1]!;
       let total = 0;
-      // The usual case takes 40 % less time with a loop of its own.
-      if (skipsNone && end - start >= buckets) {
-        for (let element = start, to = first + i; element < start + buckets; element++, to += capacity) {
-          total += countOf(words, codes[element]!);
-          numbers[to] = total;
-        }
-        continue;
-      }
       for (let output = 0, element = start; output < buckets; output++) {
         const last = start + listPositions[output]!;
         while (element <= last && element < end) total += countOf(words, codes[element++]!);

@@ -30,7 +30,13 @@ export function resetsOf(series: SampledSeries): number[] {
   if (histograms || baselines) {
     for (let i = 1; i < values.length; i++)
       if (isCounterReset(previousOf(series, i), sampleOf(series, i))) resets.push(i);
-  } else for (let i = 1; i < values.length; i++) if (values[i]! < values[i - 1]!) resets.push(i);
+    return resets;
+  }
+  for (let i = 1, previous = values[0]!, { length } = values; i < length; i++) {
+    const value = values[i]!;
+    if (value < previous) resets.push(i);
+    previous = value;
+  }
   return resets;
 }
 

@@ -77,6 +77,28 @@ export function decodeOnes(page: PageBytes, end: number, count: number, out: Int
   return ones;
 }
 
+/** Like `decodeOnes`, for the values that are 0. It is faster if those are few, as are the starts of lists. */
+export function decodeZeros(page: PageBytes, end: number, count: number, out: Int32Array): number {
+  const { bytes } = page;
+  let zeros = 0;
+  for (let i = 0; i < count; ) {
+    const header = page.varint(end);
+    const length = lengthOf(header);
+    if ((header & 1) === 0) {
+      const value = bytes[page.skip(1, end)]! & 1;
+      const next = Math.min(count, i + length);
+      if (value === 0) for (; i < next; i++) out[zeros++] = i;
+      i = next;
+      continue;
+    }
+    const size = Math.min(length, (count - i + 7) >> 3);
+    for (let at = page.skip(size, end), last = at + size; at < last; at++, i += 8)
+      for (let bits = bytes[at]! ^ 0xff; bits !== 0; bits &= bits - 1) out[zeros++] = i + 31 - Math.clz32(bits & -bits);
+  }
+  while (zeros > 0 && out[zeros - 1]! >= count) zeros--;
+  return zeros;
+}
+
 /** How often `value` is repeated by the run at the page's position; 0 if another run is there. */
 export function repeatsOf(page: PageBytes, end: number, width: number, value: number): number {
   const header = page.varint(end);

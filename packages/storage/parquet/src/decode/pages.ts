@@ -4,7 +4,7 @@ import { Codec, Encoding, type PageHeader, PageType, pageHeaderType } from '../f
 import { bitWidthOf } from '../format/hybrid.ts';
 import { readThrift } from '../format/thrift.ts';
 import { decompress } from './decompress.ts';
-import { decodeHybrid, decodeOnes, repeatsOf } from './hybrid.ts';
+import { decodeHybrid, decodeOnes, decodeZeros, repeatsOf } from './hybrid.ts';
 import { PageBytes } from './page-bytes.ts';
 import { ScratchInts } from './scratch.ts';
 
@@ -26,7 +26,7 @@ export interface DataPage {
   readonly definition?: Int32Array;
   /** In place of `definition`, see `LeafLevels`: the positions of the values among the levels. */
   readonly valueRows?: Int32Array;
-  /** Absent outside of lists. */
+  /** Absent outside of lists. With `wantsRowStarts`, it has the positions of the levels that begin a row instead. */
   readonly repetition?: Int32Array;
   readonly encoding: number;
   /** The position is at the first value, and the values extend to the end. */
@@ -38,6 +38,8 @@ export interface LeafLevels {
   readonly maxRepetition: number;
   /** Asks for `valueRows`, which is much faster for columns with many nulls. Only if `maxDefinition` is 1. */
   readonly wantsValueRows?: boolean;
+  /** See `DataPage.repetition`. Only if `maxRepetition` is 1. */
+  readonly wantsRowStarts?: boolean;
 }
 
 const definitions = new ScratchInts();
@@ -100,8 +102,7 @@ function openVersion1(
     const start = bytes.skip(size, end);
     return [start, start + size];
   };
-  const repetition =
-    maxRepetition > 0 ? levelsAt(bytes, ...rangeOfLevels(), maxRepetition, repetitions.take(count)) : undefined;
+  const repetition = maxRepetition > 0 ? repetitionsAt(bytes, ...rangeOfLevels(), leaf, count) : undefined;
   const definition = maxDefinition > 0 ? definitionsAt(bytes, ...rangeOfLevels(), leaf, count) : undefined;
   return pageOf(count, encoding, bytes, leaf, definition, repetition);
 }
@@ -122,8 +123,7 @@ function openVersion2(
   if (!(middle >= 0 && end >= middle && end <= body.length))
     throw new ParquetError('the levels of a page reach beyond it');
   const levels = new PageBytes(body.subarray(0, end));
-  const repetition =
-    maxRepetition > 0 ? levelsAt(levels, 0, middle, maxRepetition, repetitions.take(count)) : undefined;
+  const repetition = maxRepetition > 0 ? repetitionsAt(levels, 0, middle, leaf, count) : undefined;
   const definition = maxDefinition > 0 ? definitionsAt(levels, middle, end, leaf, count) : undefined;
   const values = body.subarray(end);
   const isCompressed = own.is_compressed !== false && values.length > 0;
@@ -139,6 +139,15 @@ function levelsAt(bytes: PageBytes, start: number, end: number, max: number, lev
     throw new ParquetError(`a level of a page is greater than ${max}`);
   bytes.at = end;
   return levels;
+}
+
+function repetitionsAt(bytes: PageBytes, start: number, end: number, leaf: LeafLevels, count: number): Int32Array {
+  if (!leaf.wantsRowStarts) return levelsAt(bytes, start, end, leaf.maxRepetition, repetitions.take(count));
+  bytes.at = start;
+  const room = repetitions.take(count + 8);
+  const rowStarts = room.subarray(0, decodeZeros(bytes, end, count, room));
+  bytes.at = end;
+  return rowStarts;
 }
 
 /** Definition levels or the rows of the values. Undefined if one run says that no value is null, as in most pages. */
