@@ -19,6 +19,7 @@ RUN npx --yes "$(node -p 'require("./package.json").packageManager')" \
       install --prod --frozen-lockfile --ignore-scripts --config.node-linker=hoisted --filter '@signaldb/signaldb...' \
  && npm install --prefix /build --no-save "esbuild@$(node -p 'require("./package.json").devDependencies.esbuild')" \
  && mkdir /packages && cp -r node_modules /packages/ && rm -rf /packages/node_modules/@signaldb /packages/node_modules/.??* \
+      /packages/node_modules/node-linux-* \
  && find /packages -name '*.map' -delete -o -name '*.ts' -delete -o -name '*.mts' -delete -o -name '*.cts' -delete
 # Node.js and the libraries that it and the packages load. The images have no shell and no package manager.
 # Symbols for debuggers take 30 MB.

@@ -23,8 +23,10 @@ it.each([
   expect(platformRefusal(machine)).toBeUndefined();
 });
 
-it('installs the Node.js that runs the tests, on every platform', () => {
+it('pins Node.js 24 for every platform, and runs the tests with it', () => {
   const manifest = JSON.parse(readFileSync(join(import.meta.dirname, '../package.json'), 'utf8'));
-  const wanted = Object.values(nodePackages).map((name) => [name, manifest.devDependencies.node]);
+  const wanted = Object.values(nodePackages).map((name) => [name, expect.stringMatching(/^24\.\d+\.\d+$/)]);
   expect(manifest.optionalDependencies).toEqual(Object.fromEntries(wanted));
+  const own = nodePackages[`${process.platform}-${process.arch}`];
+  expect(process.versions.node).toBe(manifest.optionalDependencies[own]);
 });

@@ -2,11 +2,11 @@
 // Plain JavaScript, because it has to start on whatever Node the machine has (18 or newer).
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { superviseChild, watchCaller } from './caller.mjs';
-import { requireSupportedPlatform } from './platform.mjs';
+import { nodePackages, requireSupportedPlatform } from './platform.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const inRoot = (...parts) => join(root, ...parts);
@@ -51,7 +51,10 @@ if (!task) {
 
 const isCheckout = existsSync(inRoot('pnpm-lock.yaml'));
 // pnpm runs "prepare" as a part of `install` below, and an installed package is compiled already.
-if (name === 'prepare' && (!isCheckout || process.env.npm_config_user_agent?.startsWith('pnpm/'))) process.exit(0);
+if (name === 'prepare' && (!isCheckout || process.env.npm_config_user_agent?.startsWith('pnpm/'))) {
+  if (isCheckout) linkNode();
+  process.exit(0);
+}
 if (!isCheckout && name !== 'start' && name !== 'signaldb') {
   console.error(`"${name}" needs a checkout of SignalDB's repository. This package has only the command signaldb.`);
   process.exit(2);
@@ -62,6 +65,13 @@ function wantedState() {
   const hash = createHash('sha256');
   for (const file of ['package.json', 'pnpm-lock.yaml', 'pnpm-workspace.yaml']) hash.update(readFileSync(inRoot(file)));
   return `${process.platform}-${process.arch}-${hash.digest('hex')}`;
+}
+
+/** Makes node_modules/node the Node.js of this platform. Each has a package of its own, at its newest version. */
+function linkNode() {
+  const link = inRoot('node_modules', 'node');
+  rmSync(link, { recursive: true, force: true });
+  symlinkSync(nodePackages[`${process.platform}-${process.arch}`], link);
 }
 
 function install() {
@@ -87,6 +97,7 @@ function install() {
     );
     process.exit(1);
   }
+  linkNode();
   writeFileSync(stamp, wanted);
 }
 

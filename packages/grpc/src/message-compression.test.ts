@@ -27,11 +27,11 @@ describe('compressed requests', () => {
     expect([answer.status, answer.body]).toEqual([0, frame(text)]);
   });
 
-  it('in zstd are rejected if Node would read only a part of them', async () => {
+  it('in several frames of zstd are read whole', async () => {
     test = await startServer();
     const frames = Buffer.concat(['first ', 'second'].map((part) => zlib.zstdCompressSync(part)));
     const answer = await rawCall(test.port, [frame(frames, 1)], { 'grpc-encoding': 'zstd' });
-    expect(answer).toMatchObject({ status: 13, headers: { 'grpc-message': expect.stringContaining('single one') } });
+    expect([answer.status, answer.body]).toEqual([0, frame('first second')]);
   });
 
   it('among others that are not', async () => {

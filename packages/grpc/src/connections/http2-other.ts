@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import http2, { type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
+import { stopClient } from '../calls/responses.ts';
 
 /** Serves HTTP/1.1 requests. With Node's compatibility layer, it can also serve HTTP/2 requests that aren't gRPC. */
 export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => void;
@@ -37,5 +38,5 @@ export function serveByHttp1(
 export function refuse(stream: ServerHttp2Stream, status: 403 | 405 | 415, text: string): void {
   stream.respond({ ':status': status, 'content-type': 'text/plain; charset=utf-8' });
   stream.end(`${text}\n`);
-  if (!stream.readableEnded) stream.close(http2.constants.NGHTTP2_NO_ERROR);
+  if (!stream.readableEnded) stopClient(stream);
 }

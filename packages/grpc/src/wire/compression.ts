@@ -28,7 +28,7 @@ const readZstdFrame = promisify<Buffer, zlib.ZstdOptions, unknown>(zlib.zstdDeco
 const gzip = promisify<Uint8Array, Buffer>(zlib.gzip);
 const deflate = promisify<Uint8Array, Buffer>(zlib.deflate);
 
-/** Node ignores what follows the first frame. Without this check, a part of a request could be lost without an error. */
+/** Node may ignore what follows a frame. Without this check, a part of a request could be lost without an error. */
 async function zstdDecompress(body: Buffer, options: zlib.ZstdOptions): Promise<Buffer> {
   const frame = await readZstdFrame(body, { ...options, info: true });
   const { buffer, engine } = frame as { buffer: Buffer; engine: zlib.ZstdDecompress };
