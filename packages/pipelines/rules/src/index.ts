@@ -1,4 +1,5 @@
 export { stateOf } from './evaluate/alerts.ts';
+export { type Evaluated, recordingsOf } from './evaluate/failed-inputs.ts';
 export { aliveEveryMs, GroupEvaluator } from './evaluate/group-evaluator.ts';
 export { previewAlerts } from './evaluate/preview.ts';
 export { copyOfState, decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';

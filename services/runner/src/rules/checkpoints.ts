@@ -47,7 +47,9 @@ export class Checkpoints {
         this.#options.webhookIds.map((id) => alert.receipts[id]),
       ]),
     );
-    return hash('sha256', JSON.stringify(facts));
+    // Other runners learn from the checkpoint which recording rules fail.
+    const failing = this.#evaluator.rules.filter(({ evaluator, error }) => error && evaluator.rule.type === 'recording');
+    return hash('sha256', JSON.stringify([facts, failing.map(({ evaluator }) => evaluator.rule.id)]));
   }
 
   async #save(): Promise<void> {

@@ -22,6 +22,7 @@ import type { RulesConfig } from './config.ts';
 import type { RuleMetrics } from './metrics.ts';
 import { Notifier } from './notifier.ts';
 import type { Receiver } from './receivers.ts';
+import type { RecordingsElsewhere } from './recordings-elsewhere.ts';
 
 /** What all groups of a runner share. */
 export interface RulesHost {
@@ -37,6 +38,7 @@ export interface RulesHost {
 export interface TenantShare {
   readonly turns: Turns;
   evaluators(): readonly GroupEvaluator[];
+  readonly elsewhere: RecordingsElsewhere;
 }
 
 /** What templates, links and notifications know about the installation. */
@@ -190,7 +192,7 @@ export class GroupRun {
     const storage = this.#storage(timeMs + Math.min(evaluator.group.intervalMs, retryMsMax), signal);
     const others = this.#share.evaluators().filter((one) => one !== evaluator);
     const seriesRoom = others.reduce((room, { seriesCount }) => room - seriesCount, config.seriesMax);
-    const tenantRules = () => this.#share.evaluators().flatMap(({ rules }) => rules);
+    const tenantRules = () => [...this.#share.evaluators(), this.#share.elsewhere].flatMap(({ rules }) => rules);
     this.#before = copyOfState(evaluator.state);
     await evaluator.evaluate(timeMs, storage, { seriesRoom, signal, tenantRules });
     this.#before = undefined;

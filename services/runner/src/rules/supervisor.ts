@@ -88,6 +88,9 @@ export class RuleSupervisor {
       }
     }
     for (const tenant of this.#shares.keys()) if (this.#runsOf(tenant).length === 0) this.#shares.delete(tenant);
+    const divided = new Set([...all].flatMap(([id, { tenant }]) => (this.runs.has(id) ? [] : tenant)));
+    for (const [tenant, { elsewhere, evaluators }] of this.#shares)
+      void elsewhere.refresh(divided.has(tenant) ? evaluators() : [], (id) => this.runs.has(id));
   }
 
   #runsOf(tenant: string): GroupRun[] {
@@ -96,11 +99,13 @@ export class RuleSupervisor {
 
   async #start(id: string, claim: { record: RuleGroupRecord; isNew: boolean }): Promise<void> {
     const { GroupRun } = await import('./group-run.ts');
+    const { RecordingsElsewhere } = await import('./recordings-elsewhere.ts');
     if (this.#isStopping) return;
     const { tenant } = claim.record;
     const share = this.#shares.get(tenant) ?? {
       turns: new Turns({ atOnce: this.#rules.config.queriesAtOnce }),
       evaluators: () => this.#runsOf(tenant).map(({ evaluator }) => evaluator),
+      elsewhere: new RecordingsElsewhere(tenant, this.#rules),
     };
     this.#shares.set(tenant, share);
     const run = new GroupRun(claim, share, this.#rules, this.#closing);

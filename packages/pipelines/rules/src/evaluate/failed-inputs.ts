@@ -1,7 +1,11 @@
-import type { RuleEvaluator } from './rule-evaluator.ts';
+import type { RuleGroup } from '../files/rule-group.ts';
+import { stateOf } from './alerts.ts';
+import { failureRuleOf } from './failure-alert.ts';
+import { RuleEvaluator } from './rule-evaluator.ts';
+import type { GroupState } from './rule-state.ts';
 
 /** A rule, and why its last evaluation has failed. */
-interface Evaluated {
+export interface Evaluated {
   readonly evaluator: RuleEvaluator;
   readonly error?: string | undefined;
 }
@@ -20,4 +24,16 @@ export function readsFailedRecording(reader: RuleEvaluator, rules: readonly Eval
     }
   }
   return false;
+}
+
+/**
+ * The recording rules of a group that another runner evaluates, with the errors in its checkpoint. Those count once
+ * `SignalDBRuleFailing` fires: a checkpoint is read late, and series outlast a shorter failure.
+ */
+export function recordingsOf(group: RuleGroup, { rules }: GroupState): Evaluated[] {
+  const failures = rules.get(failureRuleOf(group).id)?.alerts.values() ?? [];
+  const isFailing = [...failures].some((alert) => stateOf(alert) === 'firing');
+  return group.rules
+    .filter(({ type }) => type === 'recording')
+    .map((rule) => ({ evaluator: new RuleEvaluator(rule), error: isFailing ? rules.get(rule.id)?.error : undefined }));
 }

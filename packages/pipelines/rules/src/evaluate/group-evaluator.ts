@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { type Labels, labelValue, withLabel } from '@signaldb/promql';
 import type { Rule, RuleGroup } from '../files/rule-group.ts';
 import { type Alert, advance, copyOfAlerts, hasOpenReceipts, keyOf, stateOf } from './alerts.ts';
-import { readsFailedRecording } from './failed-inputs.ts';
+import { type Evaluated, readsFailedRecording } from './failed-inputs.ts';
 import { failureMatches, failureRuleOf, ruleOfHistory } from './failure-alert.ts';
 import { RuleEvaluator, type Site, seriesOfAlerts } from './rule-evaluator.ts';
 import type { GroupState, RuleState } from './rule-state.ts';
@@ -35,7 +35,7 @@ export interface Bounds {
   /** Aborts the storage's calls too. Their failures then aren't those of the rules. */
   readonly signal?: AbortSignal;
   /** The rules whose results this group may read, its own included. */
-  readonly tenantRules?: () => readonly ActiveRule[];
+  readonly tenantRules?: () => readonly Evaluated[];
 }
 
 /** What one rule needs of the evaluation of its group. */
@@ -220,6 +220,7 @@ export class GroupEvaluator {
     if (rule.type === 'recording') {
       if (limit > 0 && samples.length > limit)
         throw new Error(`exceeded limit of ${limit} with ${samples.length} series`);
+      // If this fails, the earlier series end by their age.
       if (active.hasUnknownSeries) await this.#adoptSeries(active, timeMs, storage).catch(() => {});
       return evaluator.record(samples);
     }
