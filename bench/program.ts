@@ -1,6 +1,19 @@
 import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
 
+/** A peer that runs. */
+export interface PeerProcess {
+  readonly name: string;
+  readonly pid: number;
+  readonly otlpUrl: string;
+  /** The URL in front of the paths of its queries. */
+  readonly apiUrl: string;
+  /** Brings the files into their long-term form, and returns their bytes. */
+  compact(): Promise<number>;
+  /** Stops it and keeps its data. */
+  end(): Promise<void>;
+}
+
 /** The absolute path of a peer's program. @throws if it can't be run, so that no measurement is made in vain */
 export function programAt(path: string): string {
   // npm runs scripts in the root folder, and names the user's folder in INIT_CWD.

@@ -1,20 +1,15 @@
 // `npm run bench remote-store [-- --latency 20]`: measures queries with empty caches, from an S3 server whose answers take
 // this many milliseconds longer. It counts their requests and bytes.
-import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer, request as forward } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { openClusterStore } from '../tests/system/cluster-store.ts';
-import { minioKeys } from '../tests/system/minio.ts';
 import { queryPath, timeOf } from './console/ask.ts';
 import { type StoredData, startIn, storedIn } from './console/data.ts';
 import { rare } from './logs/lines.ts';
 import { podName } from './metrics/scrapes.ts';
 import { figure, hardware, printTable } from './report.ts';
-import { freePorts } from './system.ts';
+import { startSlowStore } from './slow-store.ts';
 
 const all = '{service_name=~".+"}';
 const questionsOf = (data: StoredData): [name: string, path: string][] => [
@@ -34,16 +29,9 @@ export async function main(args: string[]): Promise<void> {
   const options = { spans: text('1000000'), lines: text('2000000'), series: text('50000'), latency: text('20') };
   const { values } = parseArgs({ args, options });
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-bench-remote-store-'));
-  const [port] = (await freePorts(1)) as [number];
-  const s3 = await openClusterStore({ dir, store: 's3', port, address: '127.0.0.1', launcher: [] });
-  const proxy = await startProxy(port, Number(values.latency));
+  const proxy = await startSlowStore(dir, Number(values.latency));
+  const { env } = proxy;
   try {
-    const env = {
-      SIGNALDB_STORE_URL: s3.where,
-      SIGNALDB_STORE_ENDPOINT: proxy.url,
-      SIGNALDB_STORE_ACCESS_KEY: minioKeys.accessKey,
-      SIGNALDB_STORE_SECRET_KEY: minioKeys.secretKey,
-    };
     const sizes = { spans: Number(values.spans), lines: Number(values.lines), series: Number(values.series) };
     const data = await storedIn(join(dir, 'signaldb'), sizes, async () => {}, env);
     const rows = [['query', 'cold, ms', 'requests', 'MB', 'repeated, ms', 'requests']];
@@ -60,37 +48,7 @@ export async function main(args: string[]): Promise<void> {
     console.log(`\n${values.latency} ms of latency, each query after a restart; ${hardware()}.`);
     printTable(rows);
   } finally {
-    proxy.close();
-    await s3.server!.kill('SIGKILL');
+    await proxy[Symbol.asyncDispose]();
     await rm(dir, { recursive: true, force: true });
   }
-}
-
-/** Passes requests on after a delay. `take` returns the reads of objects since its last call. */
-async function startProxy(port: number, latencyMs: number) {
-  let counted = { requests: 0, bytes: 0 };
-  const server = createServer((request, response) => {
-    const { method, url: path, headers } = request;
-    const passOn = () => {
-      const passed = forward({ host: '127.0.0.1', port, method, path, headers }, (answer) => {
-        if (method === 'GET' && /\/(data|metadata)\//.test(path!)) {
-          counted.requests++;
-          counted.bytes += Number(answer.headers['content-length'] ?? 0);
-        }
-        answer.pipe(response.writeHead(answer.statusCode!, answer.headers));
-      });
-      request.pipe(passed.on('error', () => response.destroy()));
-    };
-    setTimeout(passOn, latencyMs);
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    take() {
-      const taken = counted;
-      counted = { requests: 0, bytes: 0 };
-      return taken;
-    },
-    close: () => server.close().closeAllConnections(),
-  };
 }

@@ -26,6 +26,8 @@ export interface System {
 export interface SystemOptions {
   /** An installed checkout whose program runs instead of this one's. */
   readonly checkout?: string;
+  /** A command that starts Node.js, such as `taskset -c 0`. */
+  readonly launcher?: readonly string[];
   readonly nodeFlags?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -45,9 +47,10 @@ async function start(dir: string, options: SystemOptions): Promise<System> {
   const [otlpGrpc, otlpHttp, acceptor, writer, querier, http, flight, controlPlane, catalog, ops] = (await freePorts(
     10,
   )) as [number, number, number, number, number, number, number, number, number, number];
+  const [program, ...before] = [...(options.launcher ?? []), process.execPath];
   const child = spawn(
-    process.execPath,
-    [...serverFlags, ...(options.nodeFlags ?? []), 'services/signaldb/src/main.ts'],
+    program!,
+    [...before, ...serverFlags, ...(options.nodeFlags ?? []), 'services/signaldb/src/main.ts'],
     {
       cwd: options.checkout ?? root,
       stdio: ['ignore', 'pipe', 'pipe'],

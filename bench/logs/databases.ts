@@ -10,6 +10,7 @@ import { openStore } from '@signaldb/object-store';
 import { sideFileOf } from '@signaldb/tables';
 import { uncompressed } from '../post.ts';
 import { runTimeMsOf } from '../process-usage.ts';
+import type { PeerProcess } from '../program.ts';
 import { waitFor } from '../subjects/wait-for.ts';
 import { committed, freePorts, pause, type System, startSystem } from '../system.ts';
 import type { Request } from './questions.ts';
@@ -104,13 +105,16 @@ export async function startSignaldb(memoryBytesMax: string | undefined): Promise
 }
 
 /** Starts VictoriaLogs with its defaults, so that only this machine can reach it. */
-export async function startVictoriaLogs(program: string, folder?: string): Promise<Database> {
+export async function startVictoriaLogs(program: string, folder?: string): Promise<Database & PeerProcess> {
   const dir = folder ?? (await mkdtemp(join(tmpdir(), 'signaldb-bench-victoria-logs-')));
   const address = `127.0.0.1:${(await freePorts(1))[0]}`;
   const url = `http://${address}`;
   const child = spawn(
     program,
-    [`-storageDataPath=${dir}`, `-httpListenAddr=${address}`, '-search.maxQueryDuration=5m', '-loggerLevel=FATAL'],
+    [
+      ...[`-storageDataPath=${dir}`, `-httpListenAddr=${address}`, '-retentionPeriod=10y'],
+      ...['-search.maxQueryDuration=5m', '-loggerLevel=FATAL'],
+    ],
     { stdio: ['ignore', 'ignore', 'inherit'] },
   );
   const exit = once(child, 'exit');
@@ -118,6 +122,10 @@ export async function startVictoriaLogs(program: string, folder?: string): Promi
     child.kill('SIGKILL');
     await exit;
     await rm(dir, { recursive: true, force: true });
+  };
+  const end = async () => {
+    child.kill('SIGTERM');
+    await exit;
   };
   const isReady = async () => {
     if (child.exitCode !== null) throw new Error(`VictoriaLogs has ended with the status ${child.exitCode}`);
@@ -146,11 +154,9 @@ export async function startVictoriaLogs(program: string, folder?: string): Promi
       );
     },
     ask,
-    async restart() {
-      child.kill('SIGTERM');
-      await exit;
-      return startVictoriaLogs(program, dir);
-    },
+    apiUrl: url,
+    end,
+    restart: () => end().then(() => startVictoriaLogs(program, dir)),
     stop,
   };
 }

@@ -8,6 +8,7 @@ import { planFiles, type TableMetadata } from '@signaldb/iceberg';
 import { openStore } from '@signaldb/object-store';
 import { sideFileOf, sortedRunOf } from '@signaldb/tables';
 import { cpuOf } from '../process-usage.ts';
+import type { PeerProcess } from '../program.ts';
 import { waitFor } from '../subjects/wait-for.ts';
 import { committed, folderBytes, freePorts, type System, startSystem } from '../system.ts';
 
@@ -133,6 +134,7 @@ const peers = {
     args: async (dir, address) => [
       ...[`-storageDataPath=${dir}`, `-httpListenAddr=${address}`, '-opentelemetry.usePrometheusNaming'],
       ...['-search.disableCache', '-search.maxQueryDuration=5m', '-search.maxUniqueTimeseries=10000000'],
+      '-retentionPeriod=10y',
     ],
     otlpPath: '/opentelemetry/v1/metrics',
     flush: (url) => post(`${url}/internal/force_flush`),
@@ -150,7 +152,7 @@ export type PeerName = keyof typeof peers;
 export const peerNames = Object.keys(peers) as PeerName[];
 
 /** Starts a peer that only this machine can reach, and waits until it is ready. */
-export async function startPeer(name: PeerName, program: string, folder?: string): Promise<Database> {
+export async function startPeer(name: PeerName, program: string, folder?: string): Promise<Database & PeerProcess> {
   const peer: Peer = peers[name];
   const dir = folder ?? (await mkdtemp(join(tmpdir(), `signaldb-bench-${name}-`)));
   const address = `127.0.0.1:${(await freePorts(1))[0]}`;
@@ -163,6 +165,10 @@ export async function startPeer(name: PeerName, program: string, folder?: string
     child.kill('SIGKILL');
     await exit;
     await rm(dir, { recursive: true, force: true });
+  };
+  const end = async () => {
+    child.kill('SIGTERM');
+    await exit;
   };
   const isReady = async () => {
     if (child.exitCode !== null || child.signalCode !== null) throw new Error(`${peer.name} has ended:\n${output}`);
@@ -180,11 +186,8 @@ export async function startPeer(name: PeerName, program: string, folder?: string
     apiUrl,
     flush: async () => void (await peer.flush(apiUrl)),
     compact: () => peer.compact(apiUrl, dir),
-    async restart() {
-      child.kill('SIGTERM');
-      await exit;
-      return startPeer(name, program, dir);
-    },
+    end,
+    restart: () => end().then(() => startPeer(name, program, dir)),
     stop,
   };
 }

@@ -1,0 +1,108 @@
+// A directory that keeps the week's data of SignalDB and its peers. Measurements run on copies, which they may write to.
+import { existsSync } from 'node:fs';
+import { cp, link, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
+import { startIn, untilIdle } from '../console/data.ts';
+import { startVictoriaLogs } from '../logs/databases.ts';
+import { startPeer } from '../metrics/databases.ts';
+import type { PeerProcess } from '../program.ts';
+import type { System } from '../system.ts';
+import { requestsOf, type Signal, secondsOf, send, signals, sparseTenant, type Week } from './requests.ts';
+
+export const peers = {
+  'victoria-metrics': {
+    signal: 'metrics',
+    start: (program: string, dir: string): Promise<PeerProcess> => startPeer('victoria-metrics', program, dir),
+  },
+  'victoria-logs': {
+    signal: 'logs',
+    start: (program: string, dir: string): Promise<PeerProcess> => startVictoriaLogs(program, dir),
+  },
+} as const;
+export type PeerName = keyof typeof peers;
+
+const wholeOf = (week: Week, signal: Signal) =>
+  requestsOf(week, signal, week.end - secondsOf[signal], secondsOf[signal]);
+
+/** Describes the directory's data. Without any, it is stored first, and `whenStored` gets the process that has received it. */
+export async function storedWeek(
+  dir: string,
+  sizes: Omit<Week, 'end'>,
+  whenStored: (system: System, week: Week) => Promise<void>,
+): Promise<Week> {
+  const description = join(dir, 'week.json');
+  if (existsSync(description)) return JSON.parse(await readFile(description, 'utf8'));
+  if (existsSync(join(dir, 'data'))) throw new Error(`${dir} has no complete week: delete it, or name another --dir`);
+  // Refreshes send the data of the following hours, which mustn't be in the future.
+  const week = { ...sizes, end: Math.floor(Date.now() / 1000) - 3 * 3600 };
+  const system = await startIn(dir);
+  try {
+    for (const signal of signals) {
+      console.error(`storing ${signal} …`);
+      await send([`${system.otlpHttpUrl}/v1/${signal}`], wholeOf(week, signal));
+    }
+    await whenStored(system, week);
+    await send([`${system.otlpHttpUrl}/v1/traces`], wholeOf({ ...week, spans: week.spans / 5 }, 'traces'), sparseTenant);
+    await untilIdle(system, 5000);
+  } finally {
+    await system.stop();
+  }
+  await writeFile(description, JSON.stringify(week));
+  return week;
+}
+
+/** Brings the files into this version's long-term form, and deletes those that they replace. */
+export async function maintain(dir: string): Promise<void> {
+  console.error('maintaining …');
+  const soon = ['MAINTENANCE_INTERVAL_MS', 'ALL_TABLES_INTERVAL_MS', 'DELETE_GRACE_MS', 'SNAPSHOT_AGE_MS_MAX'];
+  const system = await startIn(dir, Object.fromEntries(soon.map((name) => [`SIGNALDB_WRITER_${name}`, '2000'])));
+  await untilIdle(system, 8000).finally(system.stop);
+}
+
+export async function storePeer(dir: string, name: PeerName, program: string, week: Week): Promise<void> {
+  if (existsSync(join(dir, name))) return;
+  console.error(`storing in ${name} …`);
+  const unfinished = join(dir, `${name}.unfinished`);
+  await rm(unfinished, { recursive: true, force: true });
+  const peer = await peers[name].start(program, unfinished);
+  try {
+    await send([peer.otlpUrl], wholeOf(week, peers[name].signal));
+    await untilIdle(peer, 5000);
+    await peer.compact();
+  } finally {
+    await peer.end();
+  }
+  await rename(unfinished, join(dir, name));
+}
+
+async function filesBelow(dir: string): Promise<string[]> {
+  const entries = await readdir(dir, { recursive: true, withFileTypes: true });
+  return entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
+}
+
+/** Copies SignalDB's data. The files of tables never change, so `warehouse` gets links to them. */
+export async function copyData(dir: string, to: string, warehouse = join(to, 'data', 'warehouse')): Promise<void> {
+  const from = join(dir, 'data', 'warehouse');
+  await cp(join(dir, 'data'), join(to, 'data'), { recursive: true, filter: (path) => path !== from });
+  for (const file of await filesBelow(from)) {
+    const target = join(warehouse, relative(from, file));
+    await mkdir(dirname(target), { recursive: true });
+    await (file.includes('/data/', from.length) ? link(file, target) : cp(file, target));
+  }
+}
+
+/** For each table, the number of its data files, their bytes, and those of the files beside them. */
+export async function bytesOfTables(dir: string): Promise<{ name: string; files: number; data: number; side: number }[]> {
+  const size = async (file: string) => (await stat(file)).size;
+  const byTable = Map.groupBy(
+    (await filesBelow(join(dir, 'data', 'warehouse', 'default'))).filter((file) => !file.includes('/metadata/')),
+    (file) => /\/default\/([a-z_]+?)(?:[-/]|$)/.exec(file.slice(dir.length))![1]!,
+  );
+  const sum = async (files: string[]) => (await Promise.all(files.map(size))).reduce((a, b) => a + b, 0);
+  return Promise.all(
+    Array.from(byTable, async ([name, all]) => {
+      const data = all.filter((file) => file.endsWith('.parquet'));
+      return { name, files: data.length, data: await sum(data), side: (await sum(all)) - (await sum(data)) };
+    }),
+  );
+}
