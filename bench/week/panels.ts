@@ -45,7 +45,8 @@ function logql(name: string, query: string, logsql: string): Panel {
     signal: 'logs',
     own: (range) =>
       request('/loki/api/v1/query_range', { ...range, ...limit, query: query.replace('$step', `${range.step}s`) }),
-    peer: (range) => request(`/select/logsql/${peerPath}`, { ...range, ...limit, step: `${range.step}s`, query: logsql }),
+    peer: (range) =>
+      request(`/select/logsql/${peerPath}`, { ...range, ...limit, step: `${range.step}s`, query: logsql }),
   };
 }
 
@@ -87,7 +88,11 @@ export const panels: readonly Panel[] = [
 
 /** No index, summary or earlier result helps with this one. Each variant is another query. */
 export const scan = (variant: number): Panel =>
-  logql('a scan', `sum by (status) (count_over_time(${all} != "none-${variant}" | logfmt | drop __error__ [$step]))`, '');
+  logql(
+    'a scan',
+    `sum by (status) (count_over_time(${all} != "none-${variant}" | logfmt | drop __error__ [$step]))`,
+    '',
+  );
 
 /** The number of lines, strings or series in a response of any of the systems, and the mean of the series' values. */
 export function summaryOf(body: string): { readonly count: number; readonly mean: number } {

@@ -42,7 +42,11 @@ export async function storedWeek(
       await send([`${system.otlpHttpUrl}/v1/${signal}`], wholeOf(week, signal));
     }
     await whenStored(system, week);
-    await send([`${system.otlpHttpUrl}/v1/traces`], wholeOf({ ...week, spans: week.spans / 5 }, 'traces'), sparseTenant);
+    await send(
+      [`${system.otlpHttpUrl}/v1/traces`],
+      wholeOf({ ...week, spans: week.spans / 5 }, 'traces'),
+      sparseTenant,
+    );
     await untilIdle(system, 5000);
   } finally {
     await system.stop();
@@ -92,7 +96,9 @@ export async function copyData(dir: string, to: string, warehouse = join(to, 'da
 }
 
 /** For each table, the number of its data files, their bytes, and those of the files beside them. */
-export async function bytesOfTables(dir: string): Promise<{ name: string; files: number; data: number; side: number }[]> {
+export async function bytesOfTables(
+  dir: string,
+): Promise<{ name: string; files: number; data: number; side: number }[]> {
   const size = async (file: string) => (await stat(file)).size;
   const byTable = Map.groupBy(
     (await filesBelow(join(dir, 'data', 'warehouse', 'default'))).filter((file) => !file.includes('/metadata/')),

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { Call, type CallContext } from './calls/call.ts';
 import { MethodTable, type ServiceOptions } from './calls/method.ts';
 import { RequestMemory } from './calls/request-memory.ts';
-import { baseHeaders, stopClient, trailersOnly } from './calls/responses.ts';
+import { baseHeaders, trailersOnly } from './calls/responses.ts';
 import type { CallReport, Interceptor } from './calls/server-call.ts';
 import type { ServiceDefinition, ServiceImplementation } from './calls/service-definition.ts';
 import { type BrowserGuard, browserRefusal } from './connections/browser-guard.ts';
@@ -16,6 +16,7 @@ import {
   serveByHttp1,
 } from './connections/http2-other.ts';
 import { Listener, type TlsOptions } from './connections/listener.ts';
+import { stopClient } from './connections/stop-client.ts';
 import { pacerOf } from './connections/young-garbage.ts';
 import { defaultLimits, type GrpcLimits } from './limits.ts';
 import { type GrpcLogger, silentLogger } from './logger.ts';

@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import type { Connection } from '../connections/connection.ts';
+import { stopClient } from '../connections/stop-client.ts';
 import type { BytePacer } from '../connections/young-garbage.ts';
 import type { GrpcLimits } from '../limits.ts';
 import type { GrpcLogger } from '../logger.ts';
@@ -13,7 +14,7 @@ import { parseTimeoutMs } from '../wire/timeout.ts';
 import type { BoundMethod } from './method.ts';
 import type { HeldRequest, RequestMemory } from './request-memory.ts';
 import { Requests, type WaitingRequest } from './requests.ts';
-import { Responses, stopClient } from './responses.ts';
+import { Responses } from './responses.ts';
 import type { CallReport, ServerCall } from './server-call.ts';
 
 /** The parts that all calls of a server share. */

@@ -102,17 +102,3 @@ export class Responses {
 export function baseHeaders(): OutgoingHttpHeaders {
   return { ':status': 200, 'content-type': 'application/grpc', 'grpc-accept-encoding': acceptedEncodings };
 }
-
-const stopAgainMs = 5;
-
-/**
- * Tells a client that has got its status not to send the rest. HTTP/2 drops unwritten data on a reset, so that data is
- * written first. The reset waits for the end of the current read: within it, Node 24.18 frees the stream and reads on.
- */
-export function stopClient(stream: ServerHttp2Stream): void {
-  setImmediate(function stop() {
-    if (stream.closed || stream.destroyed) return;
-    if (stream.session?.state.outboundQueueSize) setTimeout(stop, stopAgainMs);
-    else stream.close(constants.NGHTTP2_NO_ERROR);
-  });
-}

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import http2, { type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
-import { stopClient } from '../calls/responses.ts';
+import { stopClient } from './stop-client.ts';
 
 /** Serves HTTP/1.1 requests. With Node's compatibility layer, it can also serve HTTP/2 requests that aren't gRPC. */
 export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => void;

@@ -48,7 +48,9 @@ export class Checkpoints {
       ]),
     );
     // Other runners learn from the checkpoint which recording rules fail.
-    const failing = this.#evaluator.rules.filter(({ evaluator, error }) => error && evaluator.rule.type === 'recording');
+    const failing = this.#evaluator.rules.filter(
+      ({ evaluator, error }) => error && evaluator.rule.type === 'recording',
+    );
     return hash('sha256', JSON.stringify([facts, failing.map(({ evaluator }) => evaluator.rule.id)]));
   }
 

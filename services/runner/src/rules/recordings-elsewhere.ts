@@ -10,7 +10,15 @@ import {
   recordingsOf,
   stateOf,
 } from '@signaldb/rules';
-import type { RulesHost } from './group-run.ts';
+import type { Logger } from '@signaldb/runtime';
+import type { RunnerHost } from '../host.ts';
+import type { RulesConfig } from './config.ts';
+
+interface RulesHost {
+  readonly host: Pick<RunnerHost, 'controlPlane'>;
+  readonly config: RulesConfig;
+  readonly logger: Logger;
+}
 
 const hasAlerts = ({ rules }: GroupEvaluator): boolean =>
   rules.some(({ alerts }) => [...alerts.values()].some((alert) => stateOf(alert) !== 'resolved'));

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import http2, { type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from '@jest/globals';
-import { stopClient } from './responses.ts';
+import { stopClient } from './stop-client.ts';
 
 it('stopClient resets a stream, but not within the read that is running', async () => {
   const server = http2.createServer().listen(0, '127.0.0.1');
