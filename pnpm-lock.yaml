@@ -1519,18 +1519,27 @@ importers:
       '@signaldb/operations':
         specifier: workspace:*
         version: link:../../packages/platform/operations
+      '@signaldb/otlp':
+        specifier: workspace:*
+        version: link:../../packages/ingest/otlp
       '@signaldb/pipeline':
         specifier: workspace:*
         version: link:../../packages/pipelines/pipeline
       '@signaldb/pipeline-steps':
         specifier: workspace:*
         version: link:../../packages/pipelines/pipeline-steps
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../../packages/query/promql
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
       '@signaldb/querier':
         specifier: workspace:*
         version: link:../querier
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../../packages/query/query-kit
       '@signaldb/router':
         specifier: workspace:*
         version: link:../router

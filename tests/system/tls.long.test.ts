@@ -132,6 +132,25 @@ describe('five services with TLS among themselves, whose clients show certificat
     expect(await ask('/api/search', { 'x-scope-orgid': 'other' })).toBe(403);
   });
 
+  it('take a write on the router’s port for the tenant of the certificate', async () => {
+    const origin = `https://127.0.0.1:${cluster.ports.routerHttp}`;
+    const session = http2.connect(origin, { ca: cert, cert, key });
+    const push = async (headers = {}) => {
+      const stream = session.request({
+        ':method': 'POST',
+        ':path': '/loki/api/v1/push',
+        'content-type': 'application/json',
+        ...headers,
+      });
+      stream.end(JSON.stringify({ streams: [{ stream: { a: 'b' }, values: [[`${Date.now()}`, 'over TLS']] }] }));
+      return (await once(stream, 'response'))[0][':status'];
+    };
+    const statuses = [await push(), await push({ 'x-scope-orgid': 'other' })];
+    session.destroy();
+    expect(statuses).toEqual([204, 403]);
+    expect(await runSignaldb('sql', 'SELECT body FROM acme.logs', '--url', origin, ...tls)).toContain('over TLS');
+  });
+
   it('answer commands that have the same settings', async () => {
     const flightUrl = `grpc+tls://127.0.0.1:${cluster.ports.routerFlight}`;
     await expect(runSignaldb('erase', 'acme', 't', 'n = 2', '--flight-url', flightUrl, ...tls)).rejects.toMatchObject({

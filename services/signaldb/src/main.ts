@@ -10,6 +10,7 @@ import { dashboard } from './dashboard-command.ts';
 import { deleteTenant } from './delete-tenant-command.ts';
 import { erase } from './erase-command.ts';
 import { greeting } from './greeting.ts';
+import { importCommands } from './import/commands.ts';
 import { maintain } from './maintain-command.ts';
 import { fileCommands } from './pipelines/file-commands.ts';
 import { manageCommands } from './pipelines/manage-commands.ts';
@@ -37,6 +38,7 @@ await runService({
     translate,
     ...ruleFileCommands,
     ...ruleServerCommands,
+    ...importCommands,
     dashboard,
     check,
     sql,

@@ -28,10 +28,12 @@ export async function withPrometheus(
   path: string,
   config: object,
   use: (origin: string, server: ServiceProcess) => Promise<void>,
+  fillStorage?: (dataDir: string) => Promise<unknown>,
 ): Promise<void> {
   const cwd = await mkdtemp(join(tmpdir(), 'prometheus-'));
   const address = `127.0.0.1:${(await freePorts(1))[0]}`;
   await writeFile(join(cwd, 'prometheus.yml'), stringify(config));
+  await fillStorage?.(join(cwd, 'data'));
   const server = new ServiceProcess({
     name: 'prometheus',
     command: path,

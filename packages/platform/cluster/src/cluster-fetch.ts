@@ -6,8 +6,8 @@ import type { OwnCertificate } from './own-certificate.ts';
 
 /**
  * A `fetch` that sends the cluster's credentials, for requests to flowctl's Iceberg catalog. Over `https:` it also
- * presents the service's own certificate, which the global `fetch` can't do. There it supports only what the catalog
- * client uses: a method, headers and a text body.
+ * presents the service's own certificate, which the global `fetch` can't do. There it supports only a method,
+ * headers, and a string or bytes as the body.
  */
 export function clusterFetch(clusterKey: ClusterKey, certificate?: Partial<OwnCertificate>): typeof fetch {
   return (input, init = {}) => {
@@ -34,7 +34,7 @@ async function fetchWithCertificate(
     ...(signal && { signal }),
   });
   sent.on('response', resolve).on('error', reject);
-  sent.end(typeof body === 'string' ? body : undefined);
+  sent.end(typeof body === 'string' || body instanceof Uint8Array ? body : undefined);
   const response = await promise;
   const content = await buffer(response);
   const status = response.statusCode!;

@@ -1,7 +1,7 @@
 // The router's actions for operators.
 import { z } from 'zod';
 import type { Action } from '../action.ts';
-import { answerMessage, type Content, emptyRequest, fields } from '../message.ts';
+import { answerMessage, type Content, emptyRequest, fields, requestMessage } from '../message.ts';
 
 /** The result has the same names as the JSON of `signaldb status`. docs/flight.md lists them. */
 export const statusAction: Action<object, object> = {
@@ -52,4 +52,18 @@ export const storageAction: Action<object, StoredTable> = {
   description: 'lists the tables of all tenants with their size and retention',
   request: emptyRequest,
   result: storedTable,
+};
+
+const tableRetention = answerMessage(
+  'response to retention',
+  fields({ table: z.string(), ageMsMax: z.number().optional(), bytesMax: z.number().optional() }),
+);
+export type TableRetention = Content<typeof tableRetention>;
+
+/** Writers serve it for routers. Each result is one table of the signals, whether it exists yet or not. */
+export const retentionAction: Action<{ readonly tenant: string }, TableRetention> = {
+  type: 'retention',
+  description: 'returns the retention of a tenant’s traces, logs and metrics',
+  request: requestMessage('retention request', fields({ tenant: z.string() })),
+  result: tableRetention,
 };

@@ -4,7 +4,7 @@ import { type Access, type Account, admitRequest, credentialHeaders, isOperator 
 import { credentialsOf } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Action, callAction } from '@signaldb/protocol';
-import { storageAction, tenantsAction } from '@signaldb/protocol/admin-actions';
+import { retentionAction, storageAction, tenantsAction } from '@signaldb/protocol/admin-actions';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { AdminOptions } from '../flight/admin-actions.ts';
 import { tables } from '../flight/querier-sql.ts';
@@ -65,16 +65,16 @@ const accountJson = (account: Account) => ({
 });
 
 function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: ConsoleApiOptions): void {
-  function askWriter<R>(action: Action<object, R>, reply: FastifyReply): Promise<R[]> {
+  function askWriter<Q, R>(action: Action<Q, R>, request: Q, reply: FastifyReply): Promise<R[]> {
     const writer = cluster.membership.pick('writer', action.type);
     if (!writer) throw new GrpcError(Status.UNAVAILABLE, 'no writer is registered; try again in a moment');
     const call = { signal: clientGone(reply), timeoutMs: writerTimeoutMs };
-    return callAction(cluster.clients.get(writer.location), action, {}, call);
+    return callAction(cluster.clients.get(writer.location), action, request, call);
   }
 
   api.get('/api/tenants', async (request, reply) => {
     const { tenants } = accountOf(request);
-    return { tenants: tenants === '*' ? await askWriter(tenantsAction, reply) : tenants };
+    return { tenants: tenants === '*' ? await askWriter(tenantsAction, {}, reply) : tenants };
   });
 
   api.get('/api/tables', async (request, reply) => {
@@ -91,12 +91,16 @@ function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: Con
     };
   });
 
+  api.get('/api/retention', async (request, reply) => ({
+    tables: await askWriter(retentionAction, { tenant: singleTenant(request) }, reply),
+  }));
+
   const forOperators = { onRequest: async (request: FastifyRequest) => checkOperator(accountOf(request)) };
   api.get('/api/cluster', forOperators, async () =>
     (await import('@signaldb/operations')).servicesStatus(controlPlane),
   );
   api.get('/api/schemas', forOperators, () => controlPlane.listSchemas());
-  api.get('/api/storage', forOperators, async (_, reply) => ({ tables: await askWriter(storageAction, reply) }));
+  api.get('/api/storage', forOperators, async (_, reply) => ({ tables: await askWriter(storageAction, {}, reply) }));
 }
 
 function checkOperator(account: Account): void {

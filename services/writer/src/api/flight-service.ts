@@ -1,11 +1,11 @@
 import type { FlightService } from '@signaldb/flight';
 import { actionHandler, actionService, fetchHotFile, hotFiles, recentBatches } from '@signaldb/protocol';
-import { maintenanceAction, storageAction, tenantsAction } from '@signaldb/protocol/admin-actions';
+import { maintenanceAction, retentionAction, storageAction, tenantsAction } from '@signaldb/protocol/admin-actions';
 import { serveTransaction } from '../receive/transaction.ts';
 import { serveWriteStream, type WriteStreams } from '../receive/write-stream.ts';
 import { listHotFiles, type ReadBarrier } from './read-barrier.ts';
 import { readBatches, readHotFile } from './read-recent.ts';
-import { storedTables } from './storage.ts';
+import { signalRetention, storedTables } from './storage.ts';
 
 /**
  * The writer's Flight service: DoExchange receives WALs, DoPut commits the rows of pipelines, DoGet returns rows in
@@ -26,6 +26,9 @@ export function writerFlightService(
       actionHandler(tenantsAction, async function* () {
         yield* await parts.context.catalog.listNamespaces();
       }),
+      actionHandler(retentionAction, ({ tenant }) =>
+        signalRetention(parts.context.catalog, parts.context.config.retention, tenant),
+      ),
       actionHandler(storageAction, () => storedTables(parts.context.catalog, parts.context.config.retention)),
     ]),
   };

@@ -1,6 +1,6 @@
-import { type Catalog, summarizeTables } from '@signaldb/iceberg';
-import type { StoredTable } from '@signaldb/protocol/admin-actions';
-import { retentionProperty, signalTableOf } from '@signaldb/tables';
+import { type Catalog, loadTable, summarizeTables } from '@signaldb/iceberg';
+import type { StoredTable, TableRetention } from '@signaldb/protocol/admin-actions';
+import { retentionProperty, signalTableOf, signalTables } from '@signaldb/tables';
 import { limitsOf, parseRetentionRules } from '../retention-rules.ts';
 
 /** The tables of all tenants, with the size of their current snapshots and the limits that maintenance applies. */
@@ -14,5 +14,19 @@ export async function* storedTables(catalog: Catalog, retention: string): AsyncI
     } catch (error) {
       yield { ...summary, retention: {}, problem: (error as Error).message };
     }
+  }
+}
+
+/** The limits of a tenant's tables of signals, including those that its first rows would create. */
+export async function* signalRetention(
+  catalog: Catalog,
+  retention: string,
+  tenant: string,
+): AsyncIterable<TableRetention> {
+  const rules = parseRetentionRules(retention);
+  for (const { name } of signalTables) {
+    const property = (await loadTable(catalog, tenant, name))?.properties[retentionProperty];
+    const { ageMsMax, bytesMax } = limitsOf(rules, { tenant, name, isSignal: true }, property);
+    yield { table: name, ageMsMax, bytesMax };
   }
 }

@@ -23,6 +23,8 @@ export const topLevelNames: readonly string[] = [
 
 /** The credentials of commands. They may stay in the environment of a shell that also runs other commands or a server. */
 export const credentialNames: readonly string[] = ['token', 'user', 'password'];
+/** Those that `signaldb import` sends to its source. */
+const sourceCredentialNames = ['sourceToken', 'sourceUser', 'sourcePassword'];
 
 /**
  * Recognises names that belong only to other services. They are ignored, so that all services can share one file and
@@ -36,7 +38,7 @@ export interface OtherServices {
 
 export function otherServices(leaves: readonly ConfigLeaf[]): OtherServices {
   const others = topLevelNames.filter((name) => !leaves.some(({ path }) => path[0] === name));
-  const variables = [...others, ...credentialNames].map((name) => environmentName([name]));
+  const variables = [...others, ...credentialNames, ...sourceCredentialNames].map((name) => environmentName([name]));
   return {
     hasKey: (key) => others.includes(key.split('.', 1)[0]!),
     hasVariable: (name) => variables.some((variable) => name === variable || name.startsWith(`${variable}_`)),

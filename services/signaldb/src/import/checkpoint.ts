@@ -1,0 +1,58 @@
+// How far an import has come. The file only saves time: without it, the import compares everything again.
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { z } from '@signaldb/runtime';
+
+const count = z.number().int();
+const schema = z.object({
+  version: z.literal(1),
+  /** Identifies the source, the target and the flags that select rows. */
+  id: z.string(),
+  /** The time range. Flags such as `--start 7d` are resolved once. */
+  startMs: count,
+  endMs: count,
+  /** Everything before this time is done. The other fields describe that part. */
+  doneMs: count,
+  sourceRows: count,
+  missingRows: count,
+  problemCount: count,
+  /** The first few. */
+  problems: z.array(z.string()),
+});
+
+export type Checkpoint = z.output<typeof schema>;
+
+/** Undefined if there is no file. @throws Error if the file belongs to something else */
+export function readCheckpoint(file: string, id: string): Checkpoint | undefined {
+  let text: string;
+  try {
+    text = readFileSync(file, 'utf8');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw unusable(file, error);
+  }
+  // A power failure can leave an empty file.
+  if (text === '') return undefined;
+  let checkpoint: Checkpoint | undefined;
+  try {
+    checkpoint = schema.parse(JSON.parse(text));
+  } catch {}
+  if (checkpoint?.id === id) return checkpoint;
+  const what = checkpoint ? 'belongs to an import with other flags' : 'is not the state of an import';
+  throw new Error(`${file} ${what}. Name another file with --state-file, or delete it; no row is imported twice.`);
+}
+
+export function writeCheckpoint(file: string, checkpoint: Checkpoint): void {
+  try {
+    writeFileSync(`${file}.new`, `${JSON.stringify(checkpoint)}\n`);
+    renameSync(`${file}.new`, file);
+  } catch (error) {
+    throw unusable(file, error);
+  }
+}
+
+export const removeCheckpoint = (file: string): void => rmSync(file, { force: true });
+
+const unusable = (file: string, error: unknown) =>
+  new Error(
+    `The state file ${file} can't be used (${(error as NodeJS.ErrnoException).code}). Name another with --state-file.`,
+  );

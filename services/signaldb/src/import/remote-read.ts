@@ -1,0 +1,131 @@
+// Prometheus' remote read, with the response type SAMPLES: https://prometheus.io/docs/prometheus/latest/querying/remote_read_api/
+// Its series have the same encoding as those of remote write 1.0. So samples, stale markers and native histograms are
+// passed on byte for byte.
+import { decompressSnappy, WireReader, WireWriter } from '@signaldb/otlp';
+import type { Matcher } from '@signaldb/promql';
+import { readInteger, valuesOf } from './protobuf.ts';
+import type { Server } from './server.ts';
+import { requestBytes, type Window } from './source.ts';
+
+export type LabelMatcher = Pick<Matcher, 'name' | 'operator' | 'value'>;
+
+/** A series of a response. */
+export interface ReadSeries {
+  readonly labels: ReadonlyMap<string, string>;
+  readonly encoded: Buffer;
+  /** Each sample's Unix time in milliseconds, and where its field begins and ends in `encoded`. */
+  readonly times: readonly number[];
+  readonly starts: readonly number[];
+  readonly ends: readonly number[];
+}
+
+const operators = ['=', '!=', '=~', '!~'];
+const headers = {
+  'content-type': 'application/x-protobuf',
+  'content-encoding': 'snappy',
+  'accept-encoding': 'snappy',
+  'x-prometheus-remote-read-version': '0.1.0',
+};
+/** The number of the timestamp's field, by the tag of a sample and of a histogram. */
+const timeFields: Readonly<Record<number, number>> = { 18: 2, 34: 15 };
+const requestSamples = 10_000;
+
+/** Reads the series that have samples in a window. @throws ServerError */
+export async function readSeries(
+  source: Server,
+  matchers: readonly LabelMatcher[],
+  window: Window,
+): Promise<ReadSeries[]> {
+  const response = await source.request('/api/v1/read', { headers, body: readRequest(matchers, window) });
+  return valuesOf(decompressSnappy(response), 1)
+    .flatMap((result) => valuesOf(result, 1))
+    .map((series) => parseSeries(series, window))
+    .filter(({ times }) => times.length > 0);
+}
+
+function readRequest(matchers: readonly LabelMatcher[], { startMs, endMs }: Window): Uint8Array<ArrayBuffer> {
+  const out = new WireWriter();
+  const query = out.open(1);
+  // Both ends are included.
+  for (const [field, ms] of [
+    [1, startMs],
+    [2, endMs - 1],
+  ] as const) {
+    out.tag(field, 0);
+    out.varint64(ms | 0, Math.floor(ms / 2 ** 32));
+  }
+  for (const { name, operator, value } of matchers) {
+    const matcher = out.open(3);
+    out.tag(1, 0);
+    out.varint32(operators.indexOf(operator));
+    out.bytes(2, Buffer.from(name));
+    out.bytes(3, Buffer.from(value));
+    out.close(matcher);
+  }
+  out.close(query);
+  // A block of Snappy with one literal, whose length takes four bytes.
+  const block = new WireWriter();
+  block.varint32(out.length);
+  block.raw(Uint8Array.of(63 << 2));
+  block.fixed32(out.length - 1);
+  block.raw(out.written);
+  return new Uint8Array(block.written);
+}
+
+function parseSeries(encoded: Buffer, { startMs, endMs }: Window): ReadSeries {
+  const labels = new Map<string, string>();
+  const [times, starts, ends]: [number[], number[], number[]] = [[], [], []];
+  const wire = new WireReader(encoded);
+  while (wire.pos < wire.size) {
+    const start = wire.pos;
+    const tag = wire.tag(wire.size);
+    const timeField = timeFields[tag];
+    if (tag !== 0x0a && timeField === undefined) {
+      wire.skip(tag, wire.size);
+      continue;
+    }
+    const end = wire.length(wire.size) + wire.pos;
+    if (timeField === undefined) {
+      const label = encoded.subarray(wire.pos, end);
+      labels.set(valuesOf(label, 1).join(''), valuesOf(label, 2).join(''));
+      wire.pos = end;
+      continue;
+    }
+    const timeMs = readInteger(wire, end, timeField);
+    // Some servers return whole chunks.
+    if (timeMs < startMs || timeMs >= endMs) continue;
+    times.push(timeMs);
+    starts.push(start);
+    ends.push(end);
+  }
+  return { labels, encoded, times, starts, ends };
+}
+
+/** Encodes some samples of each series, given by their indexes, as requests of remote write 1.0. */
+export function* writeRequests(chosen: readonly (readonly [ReadSeries, readonly number[]])[]): Generator<Uint8Array> {
+  const out = new WireWriter();
+  let samples = 0;
+  for (const [{ labels, encoded, starts, ends }, indexes] of chosen) {
+    for (let next = 0; next < indexes.length; ) {
+      const series = out.open(1);
+      for (const [name, value] of labels) {
+        const label = out.open(1);
+        out.bytes(1, Buffer.from(name));
+        out.bytes(2, Buffer.from(value));
+        out.close(label);
+      }
+      const isFull = () => samples >= requestSamples || out.length >= requestBytes;
+      do {
+        const i = indexes[next++]!;
+        out.raw(encoded.subarray(starts[i], ends[i]));
+        samples++;
+      } while (next < indexes.length && !isFull());
+      out.close(series);
+      if (!isFull()) continue;
+      yield out.finish();
+      out.clear();
+      samples = 0;
+    }
+  }
+  if (samples > 0) yield out.finish();
+}

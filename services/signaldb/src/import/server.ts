@@ -1,0 +1,127 @@
+// HTTP requests to the source or to SignalDB, with retries and pauses.
+import { createBackoff, pause } from '@signaldb/runtime/async';
+
+export interface ServerOptions {
+  /** What messages call it, such as `Loki`. */
+  readonly name: string;
+  /** The base URL, without credentials. */
+  readonly url: string;
+  readonly fetch: typeof fetch;
+  readonly headers: Readonly<Record<string, string>>;
+  /** What to do about a status, or about a server that can't be reached (status 0). */
+  readonly advice: (status: number) => string;
+  /** The share of the time in which the server may be working on requests. Default: 100. */
+  readonly loadPercent?: number;
+  readonly warn: (message: string) => void;
+}
+
+interface Call {
+  readonly params?: Readonly<Record<string, string | number | bigint>>;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Makes it a POST request. */
+  readonly body?: string | Uint8Array<ArrayBuffer>;
+}
+
+/** The server has responded with an error, or not at all (status 0). */
+export class ServerError extends Error {
+  readonly status: number;
+  /** The beginning of the response's body. */
+  readonly reason: string;
+
+  constructor({ name, url, advice }: ServerOptions, path: string, status: number, body: string) {
+    const reason = body
+      .replace(/[\s\p{Cc}]+/gu, ' ')
+      .trim()
+      .slice(0, 500);
+    const what = status === 0 ? `at ${url} can't be reached` : `responded to ${url}${path} with ${status}`;
+    super(`${name} ${what}: ${reason.replace(/\.$/, '') || 'no reason given'}. ${advice(status)}`.trim());
+    this.status = status;
+    this.reason = reason;
+  }
+
+  /** Whether a request for less data may succeed. Prometheus, Mimir, Loki and Tempo say so only in words. */
+  get isTooLarge(): boolean {
+    return /exceed(ed|s) (the )?(sample|max)|max entries limit|larger than|too (large|many samples)|err-mimir-max-/i.test(
+      this.reason,
+    );
+  }
+}
+
+/** SignalDB recognises a repeated write for ten minutes. */
+const retryMsMax = 5 * 60_000;
+const timeoutMs = 3 * 60_000;
+/** A status 500 is as often a fault of the request as of the moment. */
+const internalErrorsMax = 4;
+
+export class Server {
+  readonly #options: ServerOptions;
+  #hasResponded = false;
+  #restUntilMs = 0;
+
+  constructor(options: ServerOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the body of a successful response. Repeats the same request while that may help. @throws ServerError */
+  async request(path: string, call: Call = {}): Promise<Buffer> {
+    const backoff = createBackoff({ firstMs: 200, maxMs: 5000 });
+    const deadlineMs = Date.now() + retryMsMax;
+    for (let failures = 1; ; failures++) {
+      const { status, body, retryAfterMs } = await this.#send(path, call);
+      if (status >= 200 && status < 300) return body;
+      // The advice for a server that can't be reached is about its URL.
+      const options = status === 0 && this.#hasResponded ? { ...this.#options, advice: () => '' } : this.#options;
+      const error = new ServerError(options, path, status, body.toString('utf8', 0, 2000));
+      if (!this.#mayRetry(error, failures) || Date.now() + retryAfterMs > deadlineMs) throw error;
+      if (failures === 2) this.#options.warn(`${error.message} Retrying for up to ${retryMsMax / 60_000} minutes.`);
+      await Promise.all([backoff.wait(), pause(retryAfterMs)]);
+      // The clock may have jumped, for example after the machine was suspended.
+      if (Date.now() > deadlineMs) throw error;
+    }
+  }
+
+  /** @throws ServerError */
+  async json<T>(path: string, call: Call = {}): Promise<T> {
+    const text = (
+      await this.request(path, { ...call, headers: { accept: 'application/json', ...call.headers } })
+    ).toString();
+    try {
+      return JSON.parse(text);
+    } catch {
+      throw new ServerError(this.#options, path, 200, `expected JSON, not ${text.slice(0, 80)}`);
+    }
+  }
+
+  #mayRetry({ status, isTooLarge }: ServerError, failures: number): boolean {
+    // A server that has never responded probably has another address.
+    if (status === 0) return this.#hasResponded;
+    if (status === 429) return true;
+    return [502, 503, 504].includes(status) || (status === 500 && !isTooLarge && failures < internalErrorsMax);
+  }
+
+  async #send(path: string, { params = {}, headers, body }: Call) {
+    const { url, fetch, loadPercent = 100 } = this.#options;
+    if (this.#restUntilMs > performance.now()) await pause(this.#restUntilMs - performance.now());
+    const query = new URLSearchParams(
+      Object.entries(params).map(([name, value]): [string, string] => [name, String(value)]),
+    );
+    const startedMs = performance.now();
+    try {
+      const response = await fetch(`${url}${path}${query.size > 0 ? `?${query}` : ''}`, {
+        ...(body !== undefined && { method: 'POST', body }),
+        headers: { 'user-agent': 'signaldb-import', ...this.#options.headers, ...headers },
+        redirect: 'manual',
+        signal: AbortSignal.timeout(timeoutMs),
+      });
+      this.#hasResponded = true;
+      const retryAfterMs = 1000 * Math.max(0, Number(response.headers.get('retry-after')) || 0);
+      return { status: response.status, body: Buffer.from(await response.arrayBuffer()), retryAfterMs };
+    } catch (error) {
+      const { message, code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException;
+      return { status: 0, body: Buffer.from(message || String(code)), retryAfterMs: 0 };
+    } finally {
+      const nowMs = performance.now();
+      this.#restUntilMs = Math.max(this.#restUntilMs, nowMs + (nowMs - startedMs) * (100 / loadPercent - 1));
+    }
+  }
+}
