@@ -866,6 +866,9 @@ importers:
 
   packages/query/split:
     dependencies:
+      '@signaldb/logql':
+        specifier: workspace:*
+        version: link:../logql
       '@signaldb/promql':
         specifier: workspace:*
         version: link:../promql

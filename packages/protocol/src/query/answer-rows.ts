@@ -12,7 +12,6 @@ import {
   Schema,
   Utf8,
   type Vector,
-  vectorFromArray,
 } from 'apache-arrow';
 import { wireName } from '../message.ts';
 import { textData } from './text-data.ts';
@@ -59,15 +58,41 @@ export const integerColumn: ColumnForm<bigint> = {
 
 const numbers: DataType = new List(new Field('element', new Float64(), true));
 
+function offsetsOf(lists: readonly ArrayLike<unknown>[]): Int32Array {
+  const offsets = new Int32Array(lists.length + 1);
+  for (let row = 0; row < lists.length; row++) offsets[row + 1] = offsets[row]! + lists[row]!.length;
+  return offsets;
+}
+
 /** A list of numbers with gaps. */
 export const numbersColumn: ColumnForm<readonly (number | undefined)[]> = {
   type: numbers,
   isNullable: false,
-  write(values) {
-    const lists = values.map((list) => list.map((value) => value ?? null));
-    return vectorFromArray(lists, numbers).data[0]!;
+  write(lists) {
+    const valueOffsets = offsetsOf(lists);
+    const data = new Float64Array(valueOffsets[lists.length]!);
+    const nullBitmap = new Uint8Array(8 * Math.ceil(data.length / 64));
+    let [at, nullCount] = [0, 0];
+    for (const list of lists) {
+      for (let i = 0; i < list.length; i++, at++) {
+        const value = list[i];
+        if (value === undefined) nullCount++;
+        else {
+          data[at] = value;
+          nullBitmap[at >> 3]! |= 1 << (at & 7);
+        }
+      }
+    }
+    const child = makeData({ type: new Float64(), data, nullBitmap, nullCount });
+    return makeData({ type: numbers as List, length: lists.length, valueOffsets, child });
   },
-  read: (column, row) => Array.from(column.get(row) as Iterable<number | null>, (value) => value ?? undefined),
+  read(column, row) {
+    const { valueOffsets, children } = column.data[0]!;
+    const [child, from] = [children[0]!, valueOffsets[row]!];
+    const list = new Array<number | undefined>(valueOffsets[row + 1]! - from);
+    for (let i = 0; i < list.length; i++) list[i] = child.getValid(from + i) ? child.values[from + i] : undefined;
+    return list;
+  },
 };
 
 /** A list of floats, which is copied as a whole. What is read is a view into the batch. */
@@ -75,8 +100,7 @@ export const floatsColumn: ColumnForm<Float64Array> = {
   type: numbers,
   isNullable: false,
   write(lists) {
-    const valueOffsets = new Int32Array(lists.length + 1);
-    for (let row = 0; row < lists.length; row++) valueOffsets[row + 1] = valueOffsets[row]! + lists[row]!.length;
+    const valueOffsets = offsetsOf(lists);
     const data = new Float64Array(valueOffsets[lists.length]!);
     for (let row = 0; row < lists.length; row++) data.set(lists[row]!, valueOffsets[row]);
     const child = makeData({ type: new Float64(), data });

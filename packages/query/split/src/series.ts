@@ -31,9 +31,8 @@ export function splitPromql(ticket: TicketOf<'promql'>): Split | undefined {
   };
 }
 
-export function splitLogMetrics(ticket: TicketOf<'log_metrics'>): Split | undefined {
+export function splitLogMetrics(ticket: TicketOf<'log_metrics'>): Split {
   const { start, end, stepNs, seriesMax } = ticket;
-  if (stepNs === 0n) return undefined;
   return {
     rows: { signal: 'logs', start, end },
     subqueries: (boundaries) =>

@@ -9,6 +9,8 @@ export async function splitOf(ticket: Ticket): Promise<Split | undefined> {
   if (ticket.kind === 'log_search') return splitLogSearch(ticket);
   if (ticket.kind === 'metrics') return splitSpanMetrics(ticket);
   // This loads PromQL, which many installations never need.
+  if (ticket.kind === 'log_metrics' && ticket.stepNs === 0n)
+    return (await import('./log-instant.ts')).splitLogInstant(ticket);
   if (ticket.kind === 'log_metrics') return (await import('./series.ts')).splitLogMetrics(ticket);
   return ticket.kind === 'promql' ? (await import('./series.ts')).splitPromql(ticket) : undefined;
 }

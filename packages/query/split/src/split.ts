@@ -27,3 +27,18 @@ export function stepRanges(
   const starts = [first, ...innerEnds.map((end) => end + step)];
   return starts.map((start, i) => [start, innerEnds[i] ?? last]);
 }
+
+/** Divides the window after `start` and up to `end` into such windows. */
+export function windowsOf(start: bigint, end: bigint, boundaries: readonly bigint[]): [start: bigint, end: bigint][] {
+  const inner = boundaries.filter((time) => time > start && time < end);
+  return [...inner, end].map((to, i) => [inner[i - 1] ?? start, to]);
+}
+
+/** Gives the value of a window from the values of its two halves. */
+export type Combine = (a: number, b: number) => number;
+
+export const combinations = {
+  sum: (a, b) => a + b,
+  min: (a, b) => Math.min(a, b),
+  max: (a, b) => Math.max(a, b),
+} satisfies Record<string, Combine>;

@@ -161,6 +161,8 @@ export interface Compare {
   readonly top: number;
   /** The time of the selection, in nanoseconds since 1970: after `from`, up to `to`. */
   readonly within?: { readonly from: bigint; readonly to: bigint };
+  /** Not in the syntax. Of `count` sub-queries that divide the attributes among them, this is number `index`. */
+  readonly share?: { readonly index: number; readonly count: number };
   readonly at: Position;
 }
 

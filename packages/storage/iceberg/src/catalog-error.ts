@@ -38,7 +38,11 @@ export class CatalogError extends Error {
     message: string,
     options?: { readonly cause?: unknown; readonly status?: number },
   ) {
+    // Each query of metrics asks for tables that most tenants lack. A stack would cost more than the rest of that call.
+    const { stackTraceLimit } = Error;
+    if (code === 'NoSuchTableException') Error.stackTraceLimit = 0;
     super(message, options?.cause === undefined ? undefined : { cause: options.cause });
+    Error.stackTraceLimit = stackTraceLimit;
     this.name = 'CatalogError';
     this.code = code;
     this.status = options?.status ?? catalogErrorStatus[code];

@@ -1,6 +1,7 @@
 import { connectionFailure, type FlightClients } from '@signaldb/cluster';
 import type { FlightClient } from '@signaldb/flight';
 import {
+  type Action,
   barrier,
   type ClusterState,
   callAction,
@@ -171,7 +172,7 @@ class Round {
       return logs.flatMap((log) => this.#onRecord(log, 'it does not answer'));
     try {
       const client = this.#clientOf(entry, `acceptor ${acceptorId}`);
-      const ends = await callAction(client, barrier, {}, { timeoutMs: barrierTimeoutMs });
+      const ends = await callAction(client, byReference(client, barrier), {}, { timeoutMs: barrierTimeoutMs });
       silentAcceptors.delete(acceptorId);
       // An acceptor lists no WAL if another one has taken over its own.
       const isOutdated =
@@ -224,7 +225,9 @@ class Round {
         batches,
       };
       const client = this.#clientOf(entry, `writer ${writerId}`);
-      const [answer] = await callAction(client, hotFiles, request, { timeoutMs: this.#options.hotFilesTimeoutMs });
+      const [answer] = await callAction(client, byReference(client, hotFiles), request, {
+        timeoutMs: this.#options.hotFilesTimeoutMs,
+      });
       if (answer === undefined) return none(`writer ${writerId} answered nothing`);
       const { missing, setAside } = answer;
       const asked = new Map(logs.map((log) => [log.logId, log]));
@@ -255,6 +258,14 @@ class Round {
     if (entry === undefined || entry.location === '') throw new Error(`${name} is not registered`);
     return this.#options.clients.get(entry.location);
   }
+}
+
+/** Within one process, the request needn't be encoded and checked. */
+function byReference<Request, Result>({ location }: FlightClient, action: Action<Request, Result>) {
+  const { refer } = action.request;
+  return refer && location.startsWith('inproc:')
+    ? { ...action, request: { ...action.request, encode: refer } }
+    : action;
 }
 
 /** For a WAL whose end isn't known. No table's watermark reaches this LSN. */

@@ -10,6 +10,7 @@ import {
   divideTimes,
   listTenantTables,
   planStatement,
+  queryOutcome,
   schemaText,
   type Ticket,
   type TicketOf,
@@ -48,10 +49,10 @@ export function createFlightService(options: FlightServiceOptions): Partial<Flig
   const { sql } = options;
   const queries = new RunningQueries();
   return {
-    doGet(bytes, { signal }) {
+    doGet(bytes, { signal, transport }) {
       const ticket = ticketMessage.parse(bytes);
       if (ticket.kind === 'log_tail') return follow(options, ticket, signal);
-      return queries.run(ticket, signal, (cancelled) => answer(options, ticket, cancelled));
+      return queries.run(ticket, signal, (cancelled) => answer(options, ticket, cancelled, transport === 'inproc'));
     },
     async *doExchange(messages, { signal }) {
       yield* answer(options, await receiveStep(messages), signal);
@@ -90,6 +91,7 @@ async function* answer(
   options: FlightServiceOptions,
   ticket: Exclude<Ticket, { kind: 'log_tail' }> | ReceivedStep,
   callSignal: AbortSignal,
+  isInProcess = false,
 ): AsyncGenerator<FlightMessage> {
   const { config, sql, metrics } = options;
   const { sqlTimeoutMs, queryTimeoutMs } = config;
@@ -97,12 +99,14 @@ async function* answer(
     ticket.kind === 'sql' || ticket.kind === 'step' || ticket.kind === 'share' || ticket.kind === 'write'
       ? { ms: sqlTimeoutMs, setting: 'querier.sqlTimeoutMs' }
       : { ms: queryTimeoutMs, setting: 'querier.queryTimeoutMs' };
-  const timeout = AbortSignal.timeout(limit.ms);
-  const memory = new QueryMemory(options.guard);
-  const run = {
-    outcome: new Outcome(options.forClients),
-    signal: AbortSignal.any([callSignal, timeout, memory.signal]),
-  };
+  // `AbortSignal.any` and `timeout` would take a good part of a small query's time, most of it in the garbage collector.
+  const stop = new AbortController();
+  const memory = new QueryMemory(options.guard, stop);
+  const timer = setTimeout(() => stop.abort(tooLong(limit)), limit.ms).unref();
+  const onCancel = () => stop.abort(callSignal.reason);
+  if (callSignal.aborted) onCancel();
+  callSignal.addEventListener('abort', onCancel);
+  const run = { outcome: new Outcome(options.forClients), signal: stop.signal };
   const ended = metrics.started(ticket.kind);
   let end: QueryEnd = 'refused'; // This remains if the caller stops reading.
   try {
@@ -116,17 +120,16 @@ async function* answer(
       const batches = await options.answer(ticket, run);
       memory.close();
       for (const batch of batches) yield { schema: batch.schema, batch };
-      yield { appMetadata: run.outcome.toBytes() };
+      yield { appMetadata: isInProcess ? queryOutcome.refer!(run.outcome.summary) : run.outcome.toBytes() };
     }
     end = run.outcome.reasons.length === 0 ? 'complete' : 'partial';
   } catch (error) {
-    const told =
-      timeout.aborted && !callSignal.aborted
-        ? tooLong(limit)
-        : clientError(options, memory.signal.reason ?? error, callSignal, ticket);
+    const told = clientError(options, stop.signal.reason ?? error, callSignal, ticket);
     end = endOf(told);
     throw told;
   } finally {
+    clearTimeout(timer);
+    callSignal.removeEventListener('abort', onCancel);
     memory.close();
     ended(end);
   }
@@ -139,8 +142,8 @@ async function* follow(
 ): AsyncGenerator<FlightMessage> {
   const limit = { ms: options.config.queryTimeoutMs, setting: 'querier.queryTimeoutMs' };
   async function asQuery<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const memory = new QueryMemory(options.guard);
     const stop = new AbortController();
+    const memory = new QueryMemory(options.guard, stop);
     const abort = () => stop.abort();
     const timer = setTimeout(() => stop.abort(tooLong(limit)), limit.ms);
     signal.addEventListener('abort', abort);
@@ -148,9 +151,9 @@ async function* follow(
       signal.throwIfAborted();
       await memory.admit(stop.signal);
       memory.allowEnding();
-      return await work(AbortSignal.any([stop.signal, memory.signal]));
+      return await work(stop.signal);
     } catch (error) {
-      throw memory.signal.reason ?? stop.signal.reason ?? error;
+      throw stop.signal.reason ?? error;
     } finally {
       signal.removeEventListener('abort', abort);
       clearTimeout(timer);

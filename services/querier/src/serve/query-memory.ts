@@ -7,16 +7,13 @@ export type QueryGuard = Pick<MemoryGuard, 'admitQuery' | 'mayEnd' | 'growthFrom
 /** One query's use of the memory budget. */
 export class QueryMemory {
   readonly #guard: QueryGuard;
-  readonly #ended = new AbortController();
+  readonly #ended: AbortController;
   #leave: (() => void)[] = [];
 
-  constructor(guard: QueryGuard) {
+  /** @param ended is aborted if the query is ended for its memory, with the error for its client */
+  constructor(guard: QueryGuard, ended: AbortController) {
     this.#guard = guard;
-  }
-
-  /** Aborts if the query is ended for its memory. The reason is the error for its client. */
-  get signal(): AbortSignal {
-    return this.#ended.signal;
+    this.#ended = ended;
   }
 
   /** Waits until there is memory for the query. @throws GrpcError RESOURCE_EXHAUSTED; the signal's reason */

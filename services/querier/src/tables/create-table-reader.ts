@@ -8,6 +8,7 @@ import { RecentFailures } from '../barrier/recent-failures.ts';
 import { SharedBarrier } from '../barrier/shared-barrier.ts';
 import type { QuerierConfig } from '../config.ts';
 import type { FileAccess } from '../files/file-access.ts';
+import { PlannedFiles } from './planned-files.ts';
 import { TableReader, type TableReaderOptions } from './table-reader.ts';
 
 /** What a table reader needs. */
@@ -72,6 +73,7 @@ export function createTableReader(deps: TableReaderDeps): TableReader {
     catalog,
     store,
     reader: createManifestReader({ store, cacheBytesMax: deps.manifestBytesMax }),
+    planned: new PlannedFiles(),
     access,
     logMoveWaitMsMax,
     onTable: deps.onTable,

@@ -30,6 +30,7 @@ import { baseColumns, columnsOf, formerColumns, type TableColumn } from '../colu
 import type { DeletedRows, TableFile } from '../files/table-file.ts';
 import type { TableKeys } from './current-rows.ts';
 import { listedRowsOf } from './listed-rows.ts';
+import type { PlannedFiles } from './planned-files.ts';
 
 /**
  * All rows of a table at one moment. They are in immutable files and batches, and each row is in exactly one of them.
@@ -60,6 +61,7 @@ export interface SnapshotOptions {
   readonly catalog: Catalog;
   readonly store: ObjectStore;
   readonly reader: ManifestReader;
+  readonly planned?: PlannedFiles;
 }
 
 /**
@@ -155,8 +157,9 @@ async function plan(
 ): Promise<[cold: TableFile[], uncommitted: (HotFile | RecentBatch)[]]> {
   const { metadata, signal, times } = table;
   const uncommitted = hot.filter((file) => !isCommitted(file, metadata));
-  const planned = await readManifests(options, table, signal === undefined ? [] : rangesOf(signal, times));
-  return [coldFiles(table, supportedFiles(planned)), uncommitted];
+  const filesIn = async (range: TimeRange) =>
+    coldFiles(table, supportedFiles(await readManifests(options, table, signal ? rangesOf(signal, range) : [])));
+  return [await ((signal && options.planned?.get(metadata, times, filesIn)) ?? filesIn(times)), uncommitted];
 }
 
 function supportedFiles(planned: FilePlan): readonly PlannedFile[] {

@@ -1,7 +1,6 @@
 // Decides where a query runs. It starts on the main thread, where short queries are fastest. If it keeps that thread
 // busy, it is cancelled and starts again in query threads, divided as among queriers. docs/design/read-path.md has the
 // reasons.
-import { hash } from 'node:crypto';
 import { addAbortListener } from 'node:events';
 import { orAfter } from '@signaldb/runtime/async';
 import { type Answer, splitOf } from '@signaldb/split';
@@ -53,7 +52,11 @@ interface Plan {
 export class QueryPlacement {
   readonly #options: PlacementOptions;
   /** Where long queries ran last, by `keyOf`. A repeated query goes there at once, and finds its partial results. */
-  readonly #places = new LRUCache<string, 'main' | { readonly thread: number }>({ max: 4096, ttl: 1_800_000 });
+  readonly #places = new LRUCache<string, 'main' | { readonly thread: number }>({
+    maxSize: 1 << 20,
+    sizeCalculation: (_, key) => 100 + key.length,
+    ttl: 1_800_000,
+  });
   /** The kinds of tickets that have run in threads. */
   readonly #kindsInThreads = new Set<string>();
 
@@ -152,15 +155,11 @@ export class QueryPlacement {
   }
 }
 
-/** The same for all refreshes of a panel: the ticket with the length of its range, to a power of two, for its times. */
+/** The same for all refreshes of a panel. Of its times, only the length of the range counts, as a power of two. */
 function keyOf(ticket: AnsweredTicket): string {
-  const { start, end, startMs, endMs, part, exemplars: _, ...rest } = ticket as Record<string, unknown>;
-  const length = Number(end ?? endMs) - Number(start ?? startMs);
-  const fields = [rest, Math.round(Math.log2(length)), part !== undefined];
-  return hash(
-    'sha1',
-    JSON.stringify(fields, (_, value) => (typeof value === 'bigint' ? String(value) : value)),
-  );
+  const { start, end, startMs, endMs, q, match, tag, label } = ticket as Record<string, unknown>;
+  const length = Math.round(Math.log2(Number(end ?? endMs) - Number(start ?? startMs)));
+  return `${ticket.kind} ${ticket.tenant} ${length} ${tag ?? label} ${q ?? match}`;
 }
 
 /** The time for which the main thread has been busy, with anything, since this object was created. */

@@ -1,4 +1,5 @@
 import { addAbortListener } from 'node:events';
+import { getCompileCacheDir } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import { orAborted } from '@signaldb/runtime/async';
 import type { Answer } from '@signaldb/split';
@@ -67,7 +68,9 @@ export class QueryThread {
     const { program, options, procedures } = this.#options;
     const path = await program;
     if (this.#ended) throw this.#ended;
-    this.#worker = new Worker(path, { workerData: options, name: 'query' });
+    // A thread doesn't inherit a cache of compiled code that the program has enabled itself.
+    const env = { NODE_COMPILE_CACHE: getCompileCacheDir() ?? '', ...process.env };
+    this.#worker = new Worker(path, { workerData: options, name: 'query', env });
     this.#worker.on('error', (error: NodeJS.ErrnoException) => {
       void this.end(error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? 'memory' : 'crashed', error);
     });

@@ -44,6 +44,8 @@ export const traceTickets = {
     limit,
     /** The most exemplars of a series. */
     exemplars: count,
+    /** For `compare()`: only the attributes whose hash leaves the remainder `index` when it is divided by `count`. */
+    share: fields({ index: count, count: limit }).optional(),
   }),
   tags: fields({
     tenant: tenantName,

@@ -1,4 +1,5 @@
 // compare() by a scan: for each attribute, a count of its values by step, in the selection and in the baseline.
+import { fnv1a } from '@signaldb/hash';
 import { and, type Mask, rowsIn, TimeSlice } from '@signaldb/query-kit';
 import {
   type Compare,
@@ -33,6 +34,14 @@ import { binOf, cohortNames, cohorts, ValueCounts } from './value-counts.ts';
 
 const valueBytesDefault = 128 << 20;
 const rootLabels = rootFields.map(labelOf);
+
+/** The fields of the root are in one share, because they need a pass of their own. */
+function isInShare(label: string, share: Compare['share']): boolean {
+  if (share === undefined) return true;
+  const bytes = Buffer.from(label);
+  const hash = rootLabels.includes(label) ? 0 : fnv1a(bytes, 0, bytes.length) >>> 8;
+  return hash % share.count === share.index;
+}
 
 export interface CompareOptions {
   readonly steps: TimeSteps;
@@ -112,7 +121,7 @@ export class SpanComparer {
   async addStored(stored: MappedCounts, { withRoots }: { readonly withRoots: boolean }): Promise<void> {
     await this.#timeSlice.pause();
     for (const attribute of stored.attributes)
-      if (withRoots || !rootLabels.includes(attribute.label))
+      if (this.#wants(attribute.label) && (withRoots || !rootLabels.includes(attribute.label)))
         addStored(attribute, stored, () => this.#countsOf(attribute.label));
     this.#forgetRareValues();
   }
@@ -157,7 +166,7 @@ export class SpanComparer {
   }
 
   #wants(label: string): boolean {
-    return this.#only?.has(label) ?? true;
+    return (this.#only?.has(label) ?? true) && isInShare(label, this.#compare.share);
   }
 
   #binRows(spans: Spans, found: Mask, weight: 1 | -1): BinnedRows | undefined {

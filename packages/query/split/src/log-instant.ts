@@ -1,0 +1,94 @@
+// Instant queries of LogQL. The window of the range aggregation is split, and the operators around it are applied to the
+// merged result.
+import {
+  evaluateQuery,
+  formatQuery,
+  isLogQuery,
+  type MetricQuery,
+  parseQuery,
+  type RangeRequest,
+} from '@signaldb/logql';
+import { encodePromqlResult, parsePromqlResult, type TicketOf } from '@signaldb/protocol';
+import { nsPerMs } from '@signaldb/query-kit/time';
+import { joinOutcomes } from './answer.ts';
+import { type Combine, combinations, type Split, windowsOf } from './split.ts';
+
+type Operator = RangeRequest['range']['operator'];
+
+const combineOf: Partial<Record<Operator, Combine>> = {
+  count_over_time: combinations.sum,
+  bytes_over_time: combinations.sum,
+  sum_over_time: combinations.sum,
+  min_over_time: combinations.min,
+  max_over_time: combinations.max,
+};
+
+/** With more series before an operator such as `topk`, the query runs whole. */
+const operandSeriesMax = 20_000;
+
+/** Undefined unless the query has one range aggregation, whose value follows from its values for parts of the window. */
+export async function splitLogInstant(ticket: TicketOf<'log_metrics'>): Promise<Split | undefined> {
+  const query = parseQuery(ticket.q);
+  if (isLogQuery(query) || ticket.start !== ticket.end) return undefined;
+  const { seriesMax, isPartialAllowed: partial } = ticket;
+  const options = { startNs: ticket.start, endNs: ticket.end, stepNs: 0n, seriesMax, partial };
+  // An evaluation without lines shows the range aggregations, with the groupings that they take from sums around them.
+  const requests: RangeRequest[] = [];
+  await evaluateQuery(
+    query,
+    async (request) => {
+      requests.push(request);
+      return [];
+    },
+    options,
+  );
+  if (requests.length !== 1) return undefined;
+  const { range, isResult } = requests[0]!;
+  const ofRate = range.unwrap ? 'sum_over_time' : 'count_over_time';
+  const operator =
+    range.operator === 'rate' ? ofRate : range.operator === 'bytes_rate' ? 'bytes_over_time' : range.operator;
+  const divisor = operator === range.operator ? 1 : Number(range.rangeNs) / 1e9;
+  const combine = combineOf[operator];
+  if (!combine) return undefined;
+
+  const queryOf = (rangeNs: bigint): MetricQuery => {
+    const part = { ...range, operator, rangeNs, offsetNs: 0n };
+    if (combine !== combinations.sum || !range.grouping) return part;
+    const operand = { ...part, grouping: undefined };
+    return { type: 'aggregation', operator: 'sum', parameter: undefined, grouping: range.grouping, operand };
+  };
+  const limits = { seriesMax: isResult ? seriesMax : operandSeriesMax, isPartialAllowed: true };
+  const end = ticket.end - range.offsetNs;
+  const start = end - range.rangeNs;
+  // LogQL has no shorter unit for ranges.
+  const wholeMsBeforeEnd = (time: bigint) => end - ((end - time) / nsPerMs) * nsPerMs;
+  return {
+    rows: { signal: 'logs', start, end },
+    subqueries: (boundaries) =>
+      windowsOf(start, end, [...new Set(boundaries.map(wholeMsBeforeEnd))]).map(([from, to]) => {
+        return { ...ticket, ...limits, q: formatQuery(queryOf(to - from)), start: to, end: to };
+      }),
+    async merge(pending) {
+      const results = await Promise.all(pending);
+      const parts = results.map(({ batches }) => parsePromqlResult(batches));
+      const all = parts.flatMap((part) => ('series' in part ? part.series : []));
+      if (parts.some(({ warnings }) => warnings.length > 0) || all.some(({ values }) => Number.isNaN(values[0])))
+        return undefined;
+      const groups = [...Map.groupBy(all, ({ labels }) => JSON.stringify(labels)).values()];
+      if (groups.length > limits.seriesMax) return undefined;
+      const source = async ({ frame }: RangeRequest) =>
+        groups.map((group) => {
+          const value = group.map(({ values }) => values[0]!).reduce(combine) / divisor;
+          return frame.seriesOf(group[0]!.labels, Float64Array.of(value));
+        });
+      // If the operators fail, the whole query reports why.
+      const result = await evaluateQuery(query, source, options).catch(() => undefined);
+      if (!result) return undefined;
+      const series = result.series.map((each) => ({ ...each, histograms: undefined }));
+      return {
+        batches: encodePromqlResult({ type: 'vector', series, warnings: result.warnings, infos: [] }),
+        outcome: joinOutcomes(results.map(({ outcome }) => outcome)),
+      };
+    },
+  };
+}
