@@ -26,7 +26,14 @@ store:
 
 # How long traces, logs and metrics are kept. Empty: nothing ever expires, and the store keeps growing.
 # An age or a size for each table, such as 30d or 30d+500GB, or rules as in docs/retention.md: "*=30d, */logs=14d, acme/*=90d".
+# A rule can have a condition: "*=30d, */logs=3d where severity_number BETWEEN 1 AND 8".
 retention: ""
+
+# Limits for each tenant: docs/tenant-limits.md. Empty: none. Running pods read changes, usually within a minute.
+limits: {}
+#  defaults: { bytesPerSecond: 10MB, activeSeries: 1000000, logStreams: 20000 }
+#  tenants:
+#    shop: { activeSeries: 5000000, logStreams: unlimited }
 
 # docs/pipeline-deploy.md describes these.
 pipelines:

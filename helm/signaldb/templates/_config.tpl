@@ -16,6 +16,9 @@
 {{- $config = mergeOverwrite $config (include "signaldb.fileLimits" (dict "root" $ "component" $component "settings" $settings) | fromYaml) }}
 {{- end }}
 {{- $config = mergeOverwrite $config $settings }}
+{{- if .Values.limits }}
+{{- $_ := set $config.acceptor "limitsFile" "/etc/signaldb/limits/limits.yaml" }}
+{{- end }}
 {{- range $name, $value := include "signaldb.runnerSettings" . | fromYaml }}
 {{- $_ := set $config "runner" (set (dig "runner" dict $config) $name $value) }}
 {{- end }}
@@ -56,6 +59,11 @@
 {{- if has .component (list "acceptor" "router" "runner") }}{{ $_ := unset $own "store" }}{{ end }}
 {{- end }}
 {{- toYaml $own }}
+{{- end }}
+
+{{/* { root, component }: whether its pods mount the file of `limits`. */}}
+{{- define "signaldb.readsLimits" -}}
+{{- if and .root.Values.limits (has .component (list "acceptor" "single")) }}true{{ end }}
 {{- end }}
 
 {{/* The nodes of the control plane with their addresses. A pod's host name is its name among them. */}}

@@ -92,12 +92,16 @@ here, so that other templates can compute with them. values.schema.json has chec
 {{- if and .Values.retention ((.Values.config).writer).retention }}
 {{- fail "retention and config.writer.retention are the same setting: remove one of them" }}
 {{- end }}
+{{- if and .Values.limits ((.Values.config).acceptor).limitsFile }}
+{{- fail "limits and config.acceptor.limitsFile exclude each other: remove one of them" }}
+{{- end }}
 {{- with dig "writer" "retention" "" $settings | trim }}
 {{- $amount := `([1-9][0-9]*(\.[0-9]{1,3})?|0\.[0-9]{0,2}[1-9]0*)` }}
 {{- $age := printf `%s(ms|[smhdwy])` $amount }}
 {{- $size := printf `%s([MGT]i?)?B` $amount }}
-{{- $rule := printf `^\s*(\*|[^/=\s]+/[^=]+?)\s*=\s*(forever|%[1]s(\s*\+\s*%[2]s)?|%[2]s(\s*\+\s*%[1]s)?)\s*$` $age $size }}
-{{- range splitList "," . }}
+{{- $rule := printf `(?s)^\s*(\*|[^/=\s]+/[^=]+?)\s*=\s*(forever|%[1]s(\s*\+\s*%[2]s)?|%[2]s(\s*\+\s*%[1]s)?)(\s+(?i:where)\b.+)?\s*$` $age $size }}
+{{- /* The writer checks conditions. Their strings and lists may have commas. */}}
+{{- range splitList "," (regexReplaceAll `\([^()]*\)` (regexReplaceAll `'[^']*'|"[^"]*"` . "…") "(…)") }}
 {{- if not (regexMatch $rule .) }}
 {{- fail (printf "invalid retention rule %q: expected TENANT/TABLE=LIMITS, with * for all tenants or tables; limits are an age such as 12h or 30d, a size such as 500GB, both as 30d+500GB, or forever" (trim .)) }}
 {{- end }}

@@ -40,6 +40,9 @@ capabilities: { drop: [ALL] }
 {{- if include "signaldb.readsRuleFiles" . }}
 - { name: rules, mountPath: /etc/signaldb/rules, readOnly: true }
 {{- end }}
+{{- if include "signaldb.readsLimits" . }}
+- { name: limits, mountPath: /etc/signaldb/limits, readOnly: true }
+{{- end }}
 - { name: tmp, mountPath: /tmp }
 {{- if ne .component "router" }}
 - { name: data, mountPath: /data }
@@ -153,6 +156,10 @@ spec:
     {{- /* These files have no checksum among the annotations, because the runner reads them again when they change. */}}
     - name: rules
       configMap: { name: {{ include "signaldb.fullname" $root }}-rules }
+    {{- end }}
+    {{- if include "signaldb.readsLimits" . }}
+    - name: limits
+      configMap: { name: {{ include "signaldb.fullname" $root }}-limits }
     {{- end }}
     - name: tmp
       emptyDir: {}

@@ -152,6 +152,8 @@ export const refused: readonly (readonly [set: readonly string[], sentence: stri
   [['mode=single', 'config.log.level=loud'], 'value must be one of'],
   [['mode=single', 'config.ops.port=9000'], "the chart's Services and probes use port 9464"],
   [['mode=single', 'config.acceptor.inflightBytesMax=1MiB'], 'less than twice acceptor.requestBytesMax'],
+  [['mode=single', 'limits.tenants.a.activeSerie=1'], 'activeSerie'],
+  [['mode=single', 'limits.defaults.logStreams=1', 'config.acceptor.limitsFile=/a'], 'exclude each other'],
   [['mode=single', 'retention=a month'], 'invalid retention rule'],
   [['mode=single', 'config.writer.retention=30d'], 'expected TENANT/TABLE=LIMITS'],
   [['mode=single', 'retention=30d', 'config.writer.retention=*=7d'], 'are the same setting'],

@@ -41,6 +41,16 @@ const platforms: readonly Platform[] = [
     isSteady: true,
   },
   {
+    name: 'limits, and a retention with a condition',
+    set: [
+      'mode=single',
+      'limits.defaults.bytesPerSecond=10MB',
+      'limits.tenants.shop.activeSeries=5000000',
+      "retention=*/logs=3d where log.level IN ('a'\\, 'b\\,')\\, *=30d",
+    ],
+    has: ['limitsFile: /etc/signaldb/limits/limits.yaml\n', 'activeSeries: 5000000', 'mountPath: /etc/signaldb/limits'],
+  },
+  {
     name: 'settings with units, and a retention',
     set: ['mode=single', 'retention=30d', 'config.writer.commitIntervalMs=1m 1.5s', 'config.writer.hotBytesMax=1.5GiB'],
     has: ['commitIntervalMs: 61500\n', 'hotBytesMax: 1610612736\n', "retention: '*=30d'\n"],

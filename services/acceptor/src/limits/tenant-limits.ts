@@ -164,7 +164,7 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
       return {
         payload: series.without(rejected),
         digest: hash('sha256', Int32Array.from(rejected), 'base64url').slice(0, 16),
-        reason: `the tenant "${tenant}" has reached its limit of ${max} active ${noun} (${limit}), so new ${noun} are rejected. ${cardinality.newLabels.describe(noun)}. Remove that label, or ask the operator to raise the limit`,
+        reason: `the tenant "${tenant}" has reached its limit of ${max} active ${noun} (${limit}), so new ${noun} are rejected. ${cardinality.newLabels.describe(noun)}. Send fewer values of it, or ask the operator to raise the limit`,
         countRejected: (rows) => metrics.rejected.inc({ tenant, limit }, rows),
       };
     },

@@ -26,7 +26,8 @@ export class LabelSample {
     if (worst === undefined) return `The new ${noun} have no labels`;
     const example = new Map(this.#series.findLast((labels) => labels.some(([name]) => name === worst)));
     const metric = JSON.stringify(example.get('__name__') ?? '').slice(1, -1);
-    const shown = `${metric}{${JSON.stringify(worst).slice(1, -1)}=${JSON.stringify(example.get(worst))}}`;
+    const label = `{${JSON.stringify(worst).slice(1, -1)}=${JSON.stringify(example.get(worst))}}`;
+    const shown = worst === '__name__' ? metric : metric + label;
     const counts = `${values.get(worst)!.size} in the last ${this.#series.length} new ${noun}`;
     return `The label with the most values is ${JSON.stringify(worst)} (${counts}), as in ${shown}`;
   }

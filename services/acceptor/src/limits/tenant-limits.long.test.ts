@@ -153,6 +153,17 @@ test('acceptors share one limit, and reject the same series of a retry after the
   expect(await send(other, requests[partial]!, now + 1)).toMatchObject({ status: 204 });
 });
 
+test('an acceptor that joins accepts the known series and no others, also when it is the last one', async () => {
+  const limits = 'defaults: {activeSeries: 10}';
+  const first = await start(limits, 'one');
+  expect(await send(first, range(0, 10), Date.now())).toMatchObject({ status: 204 });
+  const added = await start(limits, 'two');
+  const active = () => metricOf(added, 'tenant_active{tenant="a",limit="activeSeries"}');
+  await until('it has the series', async () => (await active()) === 10);
+  await first.close();
+  expect(await send(added, [20, 21, ...range(0, 10)], Date.now())).toMatchObject({ rejected: 2 });
+});
+
 test('a tenant that has sent too many bytes is told when to retry', async () => {
   const acceptor = await start('tenants: {a: {bytesPerSecond: 1}}');
   const spans = (tenant: string) =>

@@ -1,0 +1,9 @@
+{{- with .Values.limits }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "signaldb.fullname" $ }}-limits
+  labels: {{- include "signaldb.releaseLabels" $ | nindent 4 }}
+data:
+  limits.yaml: {{ toYaml . | toJson }}
+{{- end }}
