@@ -133,6 +133,7 @@ export {
   tagRows,
   tagValueRows,
 } from './query/traces/trace-answers.ts';
+export { cardinalityRows, columnBytesRows, type NamedCount, type UsageList, type UsageReport } from './query/usage.ts';
 export {
   evaluatesRules,
   type LiveRuleGroup,

@@ -11,6 +11,7 @@ import type { ScanContext } from './row-groups/scan-tables.ts';
 import type { IsGone } from './tables/listed-files.ts';
 import { SpanGroups } from './traces/span-groups.ts';
 import { traceAnswers } from './traces/trace-answers.ts';
+import { columnBytesAnswers } from './usage/column-bytes.ts';
 
 export interface AnswersDeps
   extends Pick<ScanContext, 'reader'>,
@@ -66,6 +67,7 @@ export function createAnswers(deps: AnswersDeps): Engines {
   const logs = { ...scan, queryBytesMax: config.traceMemoryBytesMax };
   return {
     answers: {
+      ...columnBytesAnswers(scan),
       ...logAnswers(logs),
       ...traceAnswers({ ...scan, config, spans }),
       ...metricAnswers({ ...scan, config }),

@@ -22,6 +22,7 @@ import { addRulesApi } from './rules/http-api.ts';
 import { addSqlApi } from './sql/http-api.ts';
 import { addTempoApi } from './tempo/http-api.ts';
 import { addStreamingQuerier } from './tempo/streaming-querier.ts';
+import { addUsageApi } from './usage/http-api.ts';
 import { openClusterWrites } from './writes/cluster-writes.ts';
 import type { HttpWrites } from './writes/forward-writes.ts';
 
@@ -73,6 +74,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   addTempoApi(api, { config, source, access, version: programVersion, notReady, metricsText: () => metrics.text() });
   await addPipelineApi(api, cluster);
   await addRulesApi(api, rules);
+  addUsageApi(api, { config, source });
   addConsolePages(api);
   addConsoleApi(api, { access, controlPlane, cluster, source, version: programVersion });
   await api.ready();

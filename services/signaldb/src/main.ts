@@ -23,6 +23,7 @@ import { ruleFileCommands } from './rules/file-commands.ts';
 import { ruleServerCommands } from './rules/server-commands.ts';
 import { discardSetAside, listSetAside } from './set-aside-commands.ts';
 import { sql } from './sql-command.ts';
+import { usage } from './usage-command.ts';
 
 await runService({
   name: 'signaldb',
@@ -42,6 +43,7 @@ await runService({
     dashboard,
     check,
     sql,
+    usage,
     maintain,
     ...walCommands({ shape: signaldbConfig.shape, folder: 'acceptor' }),
     listSetAside,

@@ -71,7 +71,7 @@ export function tenantOf(account: Account, header: string | undefined): string {
   if (tenants.length > 1)
     throw new GrpcError(
       Status.INVALID_ARGUMENT,
-      'X-Scope-OrgID names several tenants, which only the Tempo API reads at once',
+      'X-Scope-OrgID names several tenants, but only TraceQL, LogQL and PromQL read several at once; name one',
     );
   return tenants[0]!;
 }

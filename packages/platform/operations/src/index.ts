@@ -15,6 +15,7 @@ export { checkClusterStore } from './cluster-store.ts';
 export { isConfirmed } from './confirm.ts';
 export { ownClusterKey, readOwnClusterKey } from './own-cluster-key.ts';
 export { diagnose, serverUrl } from './server-address.ts';
+export { bytesText } from './status/status-text.ts';
 export { textTable } from './text-table.ts';
 
 /** The commands for operators, which the programs `signaldb` and `flowctl` have. */

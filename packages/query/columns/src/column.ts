@@ -84,6 +84,8 @@ export interface RowGroup {
   readonly fieldIds?: ReadonlyMap<string, number | undefined>;
   /** Whether the file states that no row repeats another one. */
   readonly hasDistinctRows?: boolean;
+  /** The compressed size of each column, if the rows are a whole row group of a file. */
+  storedBytes?(): ReadonlyMap<string, number>;
   /** Bounds of an integer column. They may be wider than the range of its values. */
   range(path: string): { readonly min: bigint; readonly max: bigint } | undefined;
   /**

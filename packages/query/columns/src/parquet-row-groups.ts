@@ -92,6 +92,15 @@ class FileRowGroup implements RowGroup {
     return this.#layout.fieldIds;
   }
 
+  storedBytes(): ReadonlyMap<string, number> {
+    const bytes = new Map<string, number>();
+    this.#layout.leaves.forEach(({ names }, place) => {
+      const { start, end } = this.#chunks.range(place);
+      bytes.set(names[0]!, (bytes.get(names[0]!) ?? 0) + end - start);
+    });
+    return bytes;
+  }
+
   range(path: string): { readonly min: bigint; readonly max: bigint } | undefined {
     const place = this.#layout.byPath.get(path);
     return place !== undefined && this.#layout.leaves[place]!.type?.hasBounds ? this.#chunks.bounds(place) : undefined;

@@ -37,7 +37,7 @@ const rulesOf = (store: MetricStore, { selectors }: Listing) => withRequiredRepl
  * Visits the indexes of a list. An index has only the first and last time of a stream, so if the list's times lie within
  * those of a row group, `hasPoints` looks at the rows. Otherwise the list would depend on how rows are divided into files.
  */
-async function visitListed(
+export async function visitListed(
   store: MetricStore,
   { startMs, endMs }: Times,
   needsIndex: (summary: GroupSummary) => boolean,
@@ -64,7 +64,8 @@ async function visitListed(
   });
 }
 
-function checkSize(size: number, { seriesMax }: Listing, what: string): void {
+/** @throws QueryError if a list is too long */
+export function checkSize(size: number, { seriesMax }: Listing, what: string): void {
   if (size > seriesMax)
     throw new QueryError('LIMIT', `the list has more than ${seriesMax} ${what}; add label matchers`, 'seriesMax');
 }

@@ -1,17 +1,19 @@
 // The answers to the tickets of Prometheus' API.
 import {
+  countSeries,
+  exemplarsOfTenants,
   type Listing,
-  listExemplars,
-  listLabelNames,
-  listLabelValues,
+  labelNamesOfTenants,
+  labelValuesOfTenants,
   listMetadata,
-  listSeries,
-  type MetricStore,
   pointDelayMsMax,
-  seriesSourceOf,
+  seriesOfTenants,
+  sourceOfTenants,
+  type TenantStores,
 } from '@signaldb/metric-engine';
 import { instantQuery, parseQuery, parseSelector, rangeQuery } from '@signaldb/promql';
 import {
+  cardinalityRows,
   encodePromqlResult,
   metricExemplarRows,
   metricLabelRows,
@@ -43,20 +45,22 @@ function inBatches<Row>(format: { encode(rows: readonly Row[]): RecordBatch }, r
 }
 
 async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run: QueryRun): Promise<RecordBatch[]> {
-  const { tenant, q, endMs, stepMs, lookbackMs } = ticket;
+  const { tenant, otherTenants, q, endMs, stepMs, lookbackMs } = ticket;
   const startMs = stepMs === undefined ? endMs : ticket.startMs;
   const { promqlSamplesMax: samplesMax, promqlSeriesMax: seriesMax, promqlStepsMax: stepsMax } = context.config;
   const expression = stepMs === undefined ? parseQuery(q) : parseQuery(q, { stepMs, rangeMs: endMs - startMs });
   const times = timesRead(expression, { startMs, endMs }, lookbackMs);
-  const result = await useMetrics(context, { tenant, times }, run, (store, listed) => {
+  const result = await useMetrics(context, { tenant, otherTenants, times }, run, (store, listed, stores) => {
     const options = {
-      source: seriesSourceOf(store),
+      source: sourceOfTenants(stores),
       limits: { samplesMax, seriesMax, stepsMax },
       signal: run.signal,
       pause: () => store.slice.pause(),
       ...(lookbackMs !== undefined && { lookbackMs }),
     };
     if (stepMs === undefined) return instantQuery(q, endMs, options);
+    // The cache knows the files of one tenant.
+    if (stores.size > 1) return rangeQuery(q, { startMs, endMs, stepMs }, options);
     const query = { ...ticket, stepMs, expression, stepsMax };
     return cachedSteps(context.rowGroups.results, listed, query, (steps) =>
       rangeQuery(q, { ...steps, stepMs }, options),
@@ -67,15 +71,15 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
 
 function list<T>(
   context: MetricContext,
-  { tenant, match, startMs = -Infinity, endMs = Infinity }: Omit<TicketOf<'metric_exemplars'>, 'kind'>,
+  { tenant, otherTenants, match, startMs = -Infinity, endMs = Infinity }: Omit<TicketOf<'metric_exemplars'>, 'kind'>,
   run: QueryRun,
-  work: (store: MetricStore, listing: Listing) => Promise<T>,
+  work: (stores: TenantStores, listing: Listing) => Promise<T>,
 ): Promise<T> {
   const selectors = match.map((text) => parseSelector(text));
   const listing = { selectors, startMs, endMs, seriesMax: context.config.promqlSeriesMax };
   // Exemplars are in the rows of later points.
   const times = { startMs, endMs: endMs + pointDelayMsMax };
-  return useMetrics(context, { tenant, times }, run, (store) => work(store, listing));
+  return useMetrics(context, { tenant, otherTenants, times }, run, (_, __, stores) => work(stores, listing));
 }
 
 async function describe(
@@ -112,23 +116,33 @@ async function answerOf(context: MetricContext, ticket: TicketOf<MetricKind>, ru
       return evaluate(context, ticket, run);
     case 'metric_metadata':
       return describe(context, ticket, run);
+    case 'metric_cardinality': {
+      const { tenant, limit, startMs, endMs } = ticket;
+      const times = { startMs, endMs, seriesMax: context.config.promqlSeriesMax };
+      const cardinality = await useMetrics(context, { tenant, times }, run, (store) =>
+        countSeries(store, times, limit),
+      );
+      return [cardinalityRows.encode([{ cardinality }])];
+    }
     case 'metric_series': {
-      const series = await list(context, ticket, run, (store, listing) => listSeries(store, listing, ticket.limit));
+      const series = await list(context, ticket, run, (stores, listing) =>
+        seriesOfTenants(stores, listing, ticket.limit),
+      );
       return inBatches(
         metricSeriesRows,
         cut(series, ticket.limit, run).map((labels) => ({ labels })),
       );
     }
     case 'metric_exemplars': {
-      const rows = (await list(context, ticket, run, listExemplars)).map(({ labels, exemplars }) => ({
+      const rows = (await list(context, ticket, run, exemplarsOfTenants)).map(({ labels, exemplars }) => ({
         labels,
         exemplars: exemplars.map((exemplar) => ({ ...exemplar, value: String(exemplar.value) })),
       }));
       return inBatches(metricExemplarRows, rows);
     }
     default: {
-      const texts = await list(context, ticket, run, (store, listing) =>
-        'label' in ticket ? listLabelValues(store, listing, ticket.label) : listLabelNames(store, listing),
+      const texts = await list(context, ticket, run, (stores, listing) =>
+        'label' in ticket ? labelValuesOfTenants(stores, listing, ticket.label) : labelNamesOfTenants(stores, listing),
       );
       return inBatches(
         metricLabelRows,

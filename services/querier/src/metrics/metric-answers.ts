@@ -17,5 +17,6 @@ export function metricAnswers(context: MetricContext): Answers<MetricKind> {
     metric_label_values: answer,
     metric_metadata: answer,
     metric_exemplars: answer,
+    metric_cardinality: answer,
   };
 }

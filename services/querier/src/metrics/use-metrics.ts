@@ -1,10 +1,10 @@
-import { labelNameOf, type MetricStore, metricTables, type Times } from '@signaldb/metric-engine';
+import { labelNameOf, type MetricStore, metricTables, type TenantStores, type Times } from '@signaldb/metric-engine';
 import { TimeSlice } from '@signaldb/query-kit';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import { nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import type { QuerierConfig } from '../config.ts';
 import type { QueryRun } from '../query/answers.ts';
-import { type ScanContext, scanTables, type TenantTables } from '../row-groups/scan-tables.ts';
+import { type ScanContext, scanTables, type TenantTables, tenantsOf } from '../row-groups/scan-tables.ts';
 import { pointGroups } from './point-files.ts';
 
 /** The parts of the querier that serve queries of metrics. */
@@ -22,12 +22,15 @@ function rangeOf({ startMs, endMs }: Times): TimeRange {
   };
 }
 
-/** Opens a tenant's metrics for `work`, with the rows in the writers' memory, and closes them afterwards. */
+/**
+ * Opens the metrics of one or several tenants for `work`, with the rows in the writers' memory, and closes them
+ * afterwards. `store` and `listed` are those of the first tenant.
+ */
 export function useMetrics<T>(
   context: MetricContext,
-  { tenant, times }: { readonly tenant: string; readonly times: Times },
+  { times, ...tenants }: Parameters<typeof tenantsOf>[0] & { readonly times: Times },
   run: QueryRun,
-  work: (store: MetricStore, listed: TenantTables) => Promise<T>,
+  work: (store: MetricStore, listed: TenantTables, all: TenantStores) => Promise<T>,
 ): Promise<T> {
   const { promqlSamplesMax: samplesMax, promqlResourceAttributes: promoted } = context.config;
   const resourceLabels = promoted.includes('*') ? undefined : new Set(promoted.map(labelNameOf));
@@ -38,10 +41,15 @@ export function useMetrics<T>(
   } = context.config;
   const options = { resourceLabels, hasScopeLabel, replicaLabels, usesStartTimes, samplesMax };
   const { signal } = run;
-  return scanTables(context, [{ tenant, tables: metricTables, times: rangeOf(times) }], run, ([listed]) => {
-    const groupsAt = pointGroups(context, listed!);
-    const groups = (wanted: Times) => groupsAt(rangeOf(wanted));
-    return work({ ...options, groups, slice: new TimeSlice(signal), signal }, listed!);
+  const requests = tenantsOf(tenants).map((tenant) => ({ tenant, tables: metricTables, times: rangeOf(times) }));
+  return scanTables(context, requests, run, (listed) => {
+    const slice = new TimeSlice(signal);
+    const storeOf = (tables: TenantTables): MetricStore => {
+      const groupsAt = pointGroups(context, tables);
+      return { ...options, groups: (wanted) => groupsAt(rangeOf(wanted)), slice, signal };
+    };
+    const stores = new Map(listed.map((tables) => [tables.tenant, storeOf(tables)]));
+    return work(stores.get(tenants.tenant)!, listed[0]!, stores);
   });
 }
 

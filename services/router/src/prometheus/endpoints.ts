@@ -5,6 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { formatQuery, selectorsIn, syntaxTreeOf } from '@signaldb/promql';
 import {
+  cardinalityRows,
   metricExemplarRows,
   metricLabelRows,
   metricMetadataRows,
@@ -20,6 +21,7 @@ import { paramsOf } from '../http/forms.ts';
 import { one, refuse } from '../http/params.ts';
 import { callerOf, singleTenant } from '../http/request.ts';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
+import { cutWarning, entriesMax } from '../usage/report.ts';
 import { durationMs, integer, invalid, limitOf, listedRange, timeMs, unescapeName } from './params.ts';
 import { answerParts, labelsJson, listParts, resultParts, valueText } from './result-json.ts';
 
@@ -35,8 +37,10 @@ class Call extends QueryCall {
     this.request = request;
   }
 
-  get tenant(): string {
-    return singleTenant(this.request);
+  /** The tenants, as a ticket names them. */
+  get ofTenants(): { readonly tenant: string; readonly otherTenants?: string[] } {
+    const [tenant, ...otherTenants] = this.tenants as [string, ...string[]];
+    return otherTenants.length > 0 ? { tenant, otherTenants } : { tenant };
   }
 
   /** Returns the rows of a complete result. */
@@ -64,20 +68,23 @@ class Call extends QueryCall {
 
   /** What the lists of series and labels share. */
   get listing() {
-    const { tenant, params } = this;
-    return { tenant, match: params['match[]'] ?? [], ...listedRange(params), limit: limitOf(params) };
+    const { ofTenants, params } = this;
+    return { ...ofTenants, match: params['match[]'] ?? [], ...listedRange(params), limit: limitOf(params) };
   }
 }
 
 async function evaluate(call: Call, times: Pick<TicketOf<'promql'>, 'startMs' | 'endMs' | 'stepMs'>) {
-  const { tenant, query: q, params } = call;
+  const { ofTenants, query: q, params } = call;
   const lookbackMs = Math.max(0, durationMs(params, 'lookback_delta') ?? 0) || undefined;
-  const batches = await call.ask({ kind: 'promql', tenant, q, ...times, lookbackMs, limit: limitOf(params) });
+  const batches = await call.ask({ kind: 'promql', ...ofTenants, q, ...times, lookbackMs, limit: limitOf(params) });
   const result = parsePromqlResult(batches);
   call.notes.warnings.push(...result.warnings);
   call.notes.infos.push(...result.infos);
   return resultParts(result, times.endMs);
 }
+
+/** The time that Prometheus' head block covers. */
+const headMs = 2 * 3_600_000;
 
 const missing = (name: string): never => invalid(name, 'it is missing; a range query needs start, end and step');
 const texts = (rows: readonly { text: string }[]) => listParts(rows, ({ text }) => JSON.stringify(text));
@@ -113,24 +120,26 @@ const endpoints = {
   },
 
   async metadata(call) {
-    const { tenant, params } = call;
+    const { params } = call;
     // Here, a negative limit means none, and 0 means no metrics.
     const limit = integer(params, 'limit') ?? -1;
     const perMetric = Math.max(0, integer(params, 'limit_per_metric') ?? 0) || undefined;
-    const ticket = { tenant, metric: one(params, 'metric'), limit: limit > 0 ? limit : undefined };
-    const rows = limit === 0 ? [] : await call.rows({ kind: 'metric_metadata', ...ticket }, metricMetadataRows);
+    const ticket = { metric: one(params, 'metric'), limit: limit > 0 ? limit : undefined };
+    const ofTenant = (tenant: string) => call.rows({ kind: 'metric_metadata', tenant, ...ticket }, metricMetadataRows);
+    const found = limit === 0 ? [] : (await Promise.all(call.tenants.map(ofTenant))).flat();
+    const rows = new Map(found.map((row) => [JSON.stringify(row), row])).values();
     const families = Array.from(
       Map.groupBy(rows, ({ name }) => name),
       ([name, all]) => [name, all.slice(0, perMetric).map(({ type, help, unit }) => ({ type, help, unit }))],
     );
-    return [JSON.stringify(Object.fromEntries(families))];
+    return [JSON.stringify(Object.fromEntries(families.slice(0, ticket.limit)))];
   },
 
   async query_exemplars(call) {
     const range = listedRange(call.params);
     if (range.endMs! < range.startMs!) invalid('end', 'end timestamp must not be before start timestamp');
     const match = selectorsIn(call.query);
-    const ticket = { kind: 'metric_exemplars', tenant: call.tenant, match, ...range } as const;
+    const ticket = { kind: 'metric_exemplars', ...call.ofTenants, match, ...range } as const;
     return listParts(match.length === 0 ? [] : await call.rows(ticket, metricExemplarRows), (series) => {
       const exemplars = series.exemplars.map(
         ({ labels, value, timeMs }) =>
@@ -138,6 +147,18 @@ const endpoints = {
       );
       return `{"seriesLabels":${labelsJson(series.labels)},"exemplars":[${exemplars.join(',')}]}`;
     });
+  },
+
+  async 'status/tsdb'(call) {
+    const limit = integer(call.params, 'limit') ?? 10;
+    if (limit < 1 || limit > entriesMax) invalid('limit', `it must be from 1 to ${entriesMax}`);
+    const endMs = Date.now();
+    const ticket = { tenant: singleTenant(call.request), startMs: endMs - headMs, endMs, limit };
+    const [row] = await call.rows({ kind: 'metric_cardinality', ...ticket }, cardinalityRows);
+    const { series: numSeries, labelPairs: numLabelPairs, isCut, seriesCountByJob: _, ...lists } = row!.cardinality;
+    if (isCut) call.notes.warnings.push(cutWarning);
+    const headStats = { numSeries, numLabelPairs, chunkCount: 0, minTime: ticket.startMs, maxTime: endMs };
+    return [JSON.stringify({ headStats, ...lists })];
   },
 
   format_query: async (call) => [JSON.stringify(formatQuery(call.query))],

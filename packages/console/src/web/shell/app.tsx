@@ -14,6 +14,7 @@ import { StartPage } from '../pages/start/start-page.tsx';
 import { SystemPage } from '../pages/system/system-page.tsx';
 import { SearchPage } from '../pages/traces/search-page.tsx';
 import { TracePage } from '../pages/traces/trace-page.tsx';
+import { UsagePage } from '../pages/usage/usage-page.tsx';
 import { Button, CopyButton, Select } from '../ui/controls.tsx';
 import { Icon, type IconName } from '../ui/icon.tsx';
 import { Empty, Failure, Loaded, Notice } from '../ui/states.tsx';
@@ -38,6 +39,7 @@ const pages: readonly Page[] = [
   { path: 'alerts', title: 'Alerts', icon: 'bell', Content: AlertsPage, hasRange: true },
   { path: 'pipelines', title: 'Pipelines', icon: 'pipelines', Content: PipelinesPage },
   { path: 'schemas', title: 'Schemas', icon: 'schemas', Content: SchemasPage },
+  { path: 'usage', title: 'Usage', icon: 'usage', Content: UsagePage },
   { path: 'system', title: 'System', icon: 'system', Content: SystemPage },
 ];
 

@@ -6,6 +6,7 @@ const paths = {
   sql: 'M4 6c0-4 16-4 16 0s-16 4-16 0v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0',
   pipelines: 'M3 9h5v6H3zM16 3h5v6h-5zM16 15h5v6h-5zM8 12h4M16 6h-4v12h4',
   schemas: 'M12 3l9 5-9 5-9-5zM3 12l9 5 9-5M3 16l9 5 9-5',
+  usage: 'M11 4a8.500 8.500 0 1 0 9 9h-9zM15 3v6h6a7 7 0 0 0-6-6z',
   system: 'M4 4h16v7H4zM4 13h16v7H4zM8 7.500h.1M8 16.500h.1',
   refresh: 'M20 4v5h-5M19.500 9A8 8 0 1 0 20 13',
   clock: 'M12 3a9 9 0 1 0 .1 0M12 7v5l3 2',

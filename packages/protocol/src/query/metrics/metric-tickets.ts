@@ -9,9 +9,12 @@ const timeMs = z.number().int();
 /** Both ends are included. An absent one means no limit. */
 const timeRange = { startMs: timeMs.optional(), endMs: timeMs.optional() };
 
+/** `otherTenants` are read together with `tenant`. Each series then has the label `__tenant_id__`. */
+const tenants = { tenant: tenantName, otherTenants: z.array(tenantName).optional() };
+
 /** A list about the series that have samples in a time range. Of more than `limit` rows, the first are sent, with `isCut`. */
 const listing = {
-  tenant: tenantName,
+  ...tenants,
   /** Selectors, of which a series has to match one. Without any, all series count. */
   match: z.array(z.string()),
   ...timeRange,
@@ -25,7 +28,7 @@ const listing = {
 export const metricTickets = {
   /** Answer: `encodePromqlResult`. */
   promql: fields({
-    tenant: tenantName,
+    ...tenants,
     q: z.string(),
     startMs: timeMs,
     endMs: timeMs,
@@ -45,5 +48,5 @@ export const metricTickets = {
   /** Answer: `metricMetadataRows`, sorted by name. `limit` counts names. */
   metric_metadata: fields({ tenant: tenantName, metric: text.optional(), limit: limit.optional() }),
   /** Answer: `metricExemplarRows`, for the series that match one of the selectors. */
-  metric_exemplars: fields({ tenant: tenantName, match: z.array(z.string()), ...timeRange }),
+  metric_exemplars: fields({ ...tenants, match: z.array(z.string()), ...timeRange }),
 };

@@ -1,0 +1,132 @@
+// What concerns tenants in the whole system: PromQL over several of them, and what each of them uses.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { type Cluster, startCluster } from './cluster.ts';
+import { prometheusClientOf } from './prometheus-client.ts';
+import { runSignaldb } from './signaldb-command.ts';
+import { until } from './until.ts';
+
+interface UsageReport {
+  readonly totals: Record<'series' | 'storedBytes', { value: number }>;
+  readonly lists: { id: string; entries: { name: string; value: number }[] }[];
+}
+
+const dir = mkdtempSync(join(tmpdir(), 'signaldb-tenants-'));
+const nowMs = Date.now() - 60_000;
+const yesterdayMs = nowMs - 86_400_000;
+let cluster: Cluster;
+
+const client = (tenants: string) => prometheusClientOf(cluster.ports, tenants);
+const call = (path: string, tenant: string, body?: object) =>
+  fetch(`http://127.0.0.1:${cluster.ports.routerHttp}${path}`, {
+    headers: { 'x-scope-orgid': tenant, 'content-type': 'application/json' },
+    ...(body && { method: 'POST', body: JSON.stringify(body) }),
+  });
+const usage = async (query = '') => (await (await call(`/api/usage?${query}`, 'shop')).json()) as UsageReport;
+
+async function writeShop(timeMs: number, users: number): Promise<void> {
+  const series = (name: string, label: string, count: number) =>
+    Array.from({ length: count }, (_, i) => ({
+      labels: { __name__: name, job: name === 'logins' ? 'auth' : 'cart', [label]: `v${i}` },
+      samples: [[timeMs, 1] as const],
+    }));
+  await client('shop').write([...series('logins', 'user', users), ...series('items', 'kind', 20)]);
+  const values = Array.from({ length: users }, (_, i) => [`${timeMs + i}000000`, '0123456789', { user: `v${i}` }]);
+  await call('/loki/api/v1/push', 'shop', { streams: [{ stream: { service_name: 'auth' }, values }] });
+  const spans = values.map(([time], i) => ({
+    traceId: String(timeMs).padStart(32, '0'),
+    spanId: String(i + 1).padStart(16, '0'),
+    startTimeUnixNano: time,
+    endTimeUnixNano: time,
+  }));
+  const resource = { attributes: [{ key: 'service.name', value: { stringValue: 'auth' } }] };
+  await call('/v1/traces', 'shop', { resourceSpans: [{ resource, scopeSpans: [{ spans }] }] });
+}
+
+beforeAll(async () => {
+  const flags = { signaldb: ['--writer-commit-interval-ms', '200'] };
+  cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
+  await cluster.ready();
+  const metadata = { type: 'gauge', help: 'Whether it runs' } as const;
+  const exemplars = [{ labels: { trace_id: 'ab'.repeat(16) }, value: 1, timeMs: nowMs }];
+  await client('a').write([{ labels: { __name__: 'up', job: 'x' }, samples: [[nowMs, 1]], metadata, exemplars }], 2);
+  await client('b').write(
+    [
+      { labels: { __name__: 'up', job: 'x' }, samples: [[nowMs, 2]], metadata },
+      { labels: { __name__: 'up', __tenant_id__: 'a', job: 'y' }, samples: [[nowMs, 4]], metadata },
+    ],
+    2,
+  );
+  await writeShop(yesterdayMs, 2);
+  await writeShop(nowMs, 12);
+});
+
+afterAll(async () => {
+  await cluster.stop();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+it.each([
+  ['a|b', 'sum(up)', ['{} 7']],
+  ['a|b|empty', 'sum by (__tenant_id__) (up)', ['{"__tenant_id__":"a"} 1', '{"__tenant_id__":"b"} 6']],
+  ['a|b', 'sum({__tenant_id__="a"})', ['{} 1']],
+  ['a|b', 'sum(up{__tenant_id__!~"a|c"})', ['{} 6']],
+  ['a|b', 'up{__tenant_id__="shop"}', []],
+  ['a|b', 'sum by (original___tenant_id__) (up{original___tenant_id__="a"})', ['{"original___tenant_id__":"a"} 4']],
+  ['a|b', 'up{__tenant_id__="a"} + on (job) up{__tenant_id__="b"}', ['{"job":"x"} 3']],
+  ['a', 'sum(up)', ['{} 1']],
+  ['b', 'sum(up{__tenant_id__="a"})', ['{} 4']],
+])('the tenants %s: %s', async (tenants, query, expected) => {
+  const end = (nowMs + 2000) / 1000;
+  const { data } = await client(tenants).ask('query_range', { query, start: end - 1, end, step: 1 });
+  type Series = { metric: object; values: [number, string][] };
+  expect(data.result.map(({ metric, values }: Series) => `${JSON.stringify(metric)} ${values[1]![1]}`)).toEqual(
+    expected,
+  );
+});
+
+it.each([
+  ['labels', {}, ['__name__', '__tenant_id__', 'job', 'original___tenant_id__']],
+  ['label/__tenant_id__/values', {}, ['a', 'b']],
+  ['label/job/values', { 'match[]': '{__tenant_id__="a"}' }, ['x']],
+  ['label/job/values', { 'match[]': '{__tenant_id__="c"}' }, []],
+  ['series', { 'match[]': 'up{job="x"}' }, ['a', 'b'].map((id) => ({ __name__: 'up', __tenant_id__: id, job: 'x' }))],
+  ['metadata', {}, { up: [{ type: 'gauge', help: 'Whether it runs', unit: '' }] }],
+  ['query_exemplars', { query: 'up' }, [{ seriesLabels: { __tenant_id__: 'a' } }]],
+])('lists %s %j of several tenants', async (path, parameters, expected) => {
+  expect((await client('a|b|empty').ask(path, parameters)).data).toMatchObject(expected);
+});
+
+it('has Prometheus’ TSDB status', async () => {
+  expect((await client('shop').ask('status/tsdb', { limit: 1 }, 'GET')).data).toMatchObject({
+    headStats: { numSeries: 32, numLabelPairs: 36 },
+    seriesCountByMetricName: [{ name: 'items', value: 20 }],
+    labelValueCountByLabelName: [{ name: 'kind', value: 20 }],
+    memoryInBytesByLabelName: [{ name: '__name__', value: 20 * 15 + 12 * 16 }],
+    seriesCountByLabelValuePair: [{ name: '__name__=items', value: 20 }],
+  });
+  expect((await client('empty').ask('status/tsdb')).data.headStats.numSeries).toBe(0);
+  expect((await client('shop').ask('status/tsdb', { limit: 0 })).code).toBe(400);
+  expect((await client('a|b').ask('status/tsdb')).code).toBe(400);
+});
+
+it('says what makes the series and the bytes, and what has grown', async () => {
+  const entriesOf = ({ lists }: UsageReport) => Object.fromEntries(lists.map(({ id, entries }) => [id, entries]));
+  await until(usage, (report) => entriesOf(report).tables!.length === 3);
+  const bySize = await usage('limit=1000');
+  expect(bySize.totals.series).toEqual({ value: 32, before: 22 });
+  expect(entriesOf(bySize).metrics!.map(({ name }) => name)).toEqual(['items', 'logins']);
+  expect(entriesOf(bySize).columns!.map(({ name }) => name)).toContain('logs: log.user');
+  expect(entriesOf(bySize).columns!.reduce((sum, { value }) => sum + value, 0)).toBe(bySize.totals.storedBytes.value);
+  expect(entriesOf(await usage('sort=growth'))).toMatchObject({
+    metrics: [{ name: 'logins', value: 12, before: 2 }],
+    jobs: [{ name: 'auth', value: 12, before: 2 }],
+    labels: [{ name: 'user', value: 12, before: 2 }],
+    logs: [{ name: 'auth', value: 120, before: 20 }],
+    spans: [{ name: 'auth', value: 12, before: 2 }],
+  });
+  const url = `http://127.0.0.1:${cluster.ports.routerHttp}`;
+  expect(await runSignaldb('usage', '--url', url, '--tenant', 'shop')).toMatch(/^logins +12 +2 +\+10$/m);
+});
