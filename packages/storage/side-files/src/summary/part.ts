@@ -1,0 +1,178 @@
+// A part of a summary: named arrays of integers, and named columns of values. Integers are split into byte planes, as in
+// Parquet's BYTE_STREAM_SPLIT, because the higher bytes compress well and the lowest often doesn't.
+import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { type Column, columnOf, type Values } from '@signaldb/columns';
+
+/** Integers from 0 to 2^53 - 1. A reader gets the narrowest type that holds them. */
+export type Numbers = Uint8Array | Uint16Array | Uint32Array | Float64Array;
+
+/** Undefined is null. The other values of a column have one type. */
+export type StoredValue = string | bigint | number | boolean | undefined;
+
+export type PartInput = Readonly<Record<string, Numbers | readonly StoredValue[]>>;
+
+/** The name of an array, its length, its number of planes, and for a column the type of its values. */
+type Entry = readonly [name: string, length: number, planes: number, type?: string];
+
+/** Longer planes are compressed separately, so that each has its own entropy code. */
+const sharedBytesMax = 4096;
+const compress = (bytes: Uint8Array): Uint8Array =>
+  zstdCompressSync(bytes, { params: { [constants.ZSTD_c_compressionLevel]: 1 } });
+
+/** Each piece follows its length. */
+const joinPieces = (pieces: readonly Uint8Array[]): Buffer =>
+  Buffer.concat(pieces.flatMap((piece) => [new Uint8Array(Uint32Array.of(piece.length).buffer), piece]));
+
+function* piecesOf(bytes: Buffer): Generator<Buffer, void> {
+  for (let at = 0; at < bytes.length; at += 4 + bytes.readUInt32LE(at))
+    yield bytes.subarray(at + 4, at + 4 + bytes.readUInt32LE(at));
+}
+
+export function encodePart(part: PartInput): Uint8Array {
+  const entries: Entry[] = [];
+  const shared: Uint8Array[] = [];
+  const separate: Uint8Array[] = [];
+  for (const [name, array] of Object.entries(part)) {
+    const dictionary = ArrayBuffer.isView(array) ? undefined : dictionaryOf(array);
+    const planes = planesOf(dictionary?.codes ?? (array as Numbers));
+    entries.push(
+      dictionary ? [name, array.length, planes.length, dictionary.type] : [name, array.length, planes.length],
+    );
+    if (dictionary) shared.push(Buffer.from(JSON.stringify(dictionary.strings)));
+    for (const plane of planes) {
+      if (plane.length <= sharedBytesMax) shared.push(plane);
+      else {
+        const packed = compress(plane);
+        separate.push(packed.length < 0.95 * plane.length ? packed : plane);
+      }
+    }
+  }
+  return joinPieces([compress(joinPieces([Buffer.from(JSON.stringify(entries)), ...shared])), ...separate]);
+}
+
+function dictionaryOf(values: readonly StoredValue[]) {
+  const numbers = new Map<string, number>();
+  const codes = new Uint32Array(values.length);
+  let type = 'string';
+  for (const [i, value] of values.entries()) {
+    if (value === undefined) continue;
+    type = typeof value;
+    if (type === 'boolean') {
+      codes[i] = value ? 2 : 1;
+      continue;
+    }
+    const string = Object.is(value, -0) ? '-0' : String(value);
+    if (!numbers.has(string)) numbers.set(string, numbers.size + 1);
+    codes[i] = numbers.get(string)!;
+  }
+  return { type, codes, strings: [...numbers.keys()] };
+}
+
+function planesOf(numbers: Numbers): Uint8Array[] {
+  let max = 0;
+  for (let i = 0; i < numbers.length; i++) if (numbers[i]! > max) max = numbers[i]!;
+  const planes: Uint8Array[] = [];
+  for (let unit = 1; unit <= max; unit *= 256) {
+    const plane = new Uint8Array(numbers.length);
+    const factor = 1 / unit;
+    // Storing a number in a byte drops its fraction and its higher bits.
+    for (let i = 0; i < plane.length; i++) plane[i] = numbers[i]! * factor;
+    planes.push(plane);
+  }
+  return planes;
+}
+
+interface StoredArray {
+  readonly length: number;
+  readonly planes: readonly Buffer[];
+  readonly dictionary: { readonly type: string; readonly json: Buffer } | undefined;
+}
+
+/** An array is decoded when it is first used. It must not be changed. */
+export class Part {
+  readonly #stored = new Map<string, StoredArray>();
+  readonly #numbers = new Map<string, Numbers>();
+  readonly #columns = new Map<string, Column>();
+  readonly #charge: (bytes: number) => void;
+
+  /** @param charge is told the memory that the part takes, and again whenever it grows */
+  constructor(bytes: Uint8Array, charge: (bytes: number) => void = () => {}) {
+    const separate = piecesOf(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+    const head = zstdDecompressSync(separate.next().value!);
+    const shared = piecesOf(head);
+    for (const [name, length, count, type] of JSON.parse(shared.next().value!.toString()) as Entry[]) {
+      const dictionary = type === undefined ? undefined : { type, json: shared.next().value! };
+      const planes = Array.from({ length: count }, () => (length <= sharedBytesMax ? shared : separate).next().value!);
+      this.#stored.set(name, { length, planes, dictionary });
+    }
+    this.#charge = charge;
+    charge(bytes.length + head.buffer.byteLength + 400 * this.#stored.size);
+  }
+
+  has(name: string): boolean {
+    return this.#stored.has(name);
+  }
+
+  /** An array that the part has. */
+  numbers(name: string): Numbers {
+    let numbers = this.#numbers.get(name);
+    if (numbers === undefined) {
+      numbers = joinPlanes(this.#stored.get(name)!);
+      this.#numbers.set(name, numbers);
+      this.#charge(numbers.byteLength);
+    }
+    return numbers;
+  }
+
+  column(name: string): Column | undefined {
+    const dictionary = this.#stored.get(name)?.dictionary;
+    if (dictionary !== undefined && !this.#columns.has(name)) {
+      const values = valuesOf(dictionary.type, JSON.parse(dictionary.json.toString()));
+      this.#columns.set(name, columnOf(values, this.numbers(name) as Column['codes']));
+      this.#charge(dictionary.json.length + 8 * values.count);
+    }
+    return this.#columns.get(name);
+  }
+}
+
+function joinPlanes({ length, planes: stored }: StoredArray): Numbers {
+  const planes = stored.map((plane) =>
+    plane.length === length ? plane : zstdDecompressSync(plane, { chunkSize: length + 1 }),
+  );
+  const [low, high] = planes;
+  if (low === undefined) return new Uint8Array(length);
+  if (high === undefined) return new Uint8Array(low.buffer, low.byteOffset, length);
+  if (planes.length === 2) return joinTwo(low, high);
+  const numbers = planes.length <= 4 ? new Uint32Array(length) : new Float64Array(length);
+  for (const [at, plane] of planes.entries()) addPlane(numbers, plane, 256 ** at);
+  return numbers;
+}
+
+function joinTwo(low: Uint8Array, high: Uint8Array): Uint16Array {
+  const numbers = new Uint16Array(low.length);
+  for (let i = 0; i < numbers.length; i++) numbers[i] = low[i]! | (high[i]! << 8);
+  return numbers;
+}
+
+function addPlane(numbers: Numbers, plane: Uint8Array, unit: number): void {
+  for (let i = 0; i < numbers.length; i++) numbers[i]! += plane[i]! * unit;
+}
+
+function valuesOf(type: string, strings: readonly string[]): Values {
+  const count = strings.length;
+  if (type === 'boolean') return { kind: 'bool', count: 2 };
+  if (type === 'number') return { kind: 'double', count, doubles: Float64Array.from(['0', ...strings], Number) };
+  if (type === 'bigint') {
+    const longs = BigInt64Array.from(['0', ...strings], BigInt);
+    return { kind: 'long', count, longs, words: new Int32Array(longs.buffer) };
+  }
+  const all = strings.join('');
+  const bytes = Buffer.from(all);
+  const [starts, ends] = [new Uint32Array(count + 1), new Uint32Array(count + 1)];
+  const isAscii = bytes.length === all.length;
+  for (let i = 1; i <= count; i++) {
+    starts[i] = ends[i - 1]!;
+    ends[i] = starts[i]! + (isAscii ? strings[i - 1]!.length : Buffer.byteLength(strings[i - 1]!));
+  }
+  return { kind: 'text', count, bytes, starts, ends };
+}

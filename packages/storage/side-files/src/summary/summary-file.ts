@@ -1,0 +1,126 @@
+// The file with the summary of a data file, for any signal. docs/formats/summaries.md describes it. It has blocks, each
+// for some row groups, and a block has named parts. Parts with the same name lie together, so one request fetches what a
+// query needs of all blocks.
+import { crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import type { ColumnCache } from '@signaldb/columns';
+import { ParquetError } from '@signaldb/parquet/thread';
+import { withHeader, withoutHeader } from '../header.ts';
+import type { SideFilePart } from '../kind.ts';
+import { encodePart, Part, type PartInput } from './part.ts';
+
+const format = { title: 'summary', magic: 'SDBC', version: 1 };
+/** The length of the header and the directory follows the 12 bytes of the header. */
+const lengthAt = 12;
+const directoryAt = 16;
+/** The first request fetches this much, which usually has the whole directory. */
+const firstBytes = 32 << 10;
+
+interface BlockHead<Info> {
+  /** The block summarizes `rowGroups` row groups of the data file, from this one on. */
+  readonly firstRowGroup: number;
+  readonly rowGroups: number;
+  /** What the engine needs to know before it reads a part. It is stored as JSON. */
+  readonly info: Info;
+}
+
+export interface BlockInput<Info> extends BlockHead<Info> {
+  /** Bytes are the result of `encodePart`. */
+  readonly parts: Readonly<Record<string, PartInput | Uint8Array>>;
+}
+
+export interface Block<Info> extends BlockHead<Info> {
+  /** For each part: its position after the directory, its length, and its CRC-32. */
+  readonly parts: Readonly<Record<string, readonly [at: number, length: number, checksum: number]>>;
+}
+
+export interface Summary<Info> {
+  /** In the order of their row groups. Some row groups may have none. */
+  readonly blocks: readonly Block<Info>[];
+  /** The memory of the directory. */
+  readonly bytes: number;
+  /**
+   * Fetches a part of some blocks that have it, in one request. Undefined if the file is damaged or gone: the caller then
+   * reads the data file.
+   */
+  read(name: string, blocks: readonly Block<Info>[]): Promise<Part[] | undefined>;
+}
+
+/** Returns the file. It owns its buffer. */
+export function writeSummary<Info>(blocks: readonly BlockInput<Info>[]): Uint8Array {
+  const directory = blocks.map((block) => ({ ...block, parts: {} as Record<string, readonly number[]> }));
+  const contents: Uint8Array[] = [];
+  let at = 0;
+  for (const name of new Set(blocks.flatMap(({ parts }) => Object.keys(parts)))) {
+    for (const [i, { parts }] of blocks.entries()) {
+      const part = parts[name];
+      if (part === undefined) continue;
+      const bytes = part instanceof Uint8Array ? part : encodePart(part);
+      directory[i]!.parts[name] = [at, bytes.length, crc32(bytes)];
+      contents.push(bytes);
+      at += bytes.length;
+    }
+  }
+  const head = Buffer.concat([Buffer.alloc(4), zstdCompressSync(JSON.stringify(directory))]);
+  head.writeUInt32LE(lengthAt + head.length);
+  return new Uint8Array(Buffer.concat([withHeader(format, head), ...contents]));
+}
+
+const headLengthOf = (bytes: Uint8Array): number =>
+  bytes.length < directoryAt ? 0 : new DataView(bytes.buffer, bytes.byteOffset).getUint32(lengthAt, true);
+
+function directoryOf(bytes: Uint8Array): Buffer {
+  const head = withoutHeader(format, bytes.subarray(0, headLengthOf(bytes)));
+  return zstdDecompressSync(head.subarray(directoryAt - lengthAt));
+}
+
+/**
+ * Reads the directory. Throws ParquetError if it is missing, damaged or of another version.
+ * @param read returns fewer bytes at the end of the file
+ * @param key names the file in the cache, which keeps the parts
+ */
+export async function openSummary<Info>(
+  read: (start: number, end: number) => Promise<Uint8Array>,
+  { cache, key }: { readonly cache: ColumnCache; readonly key: string },
+): Promise<Summary<Info>> {
+  const first = await read(0, firstBytes);
+  const partsAt = headLengthOf(first);
+  const json = directoryOf(partsAt > first.length && first.length > 0 ? await read(0, partsAt) : first);
+  return {
+    blocks: JSON.parse(json.toString()),
+    bytes: 3 * json.length,
+    async read(name, blocks) {
+      const keys = blocks.map(({ firstRowGroup }) => `${key}\0summary ${firstRowGroup} ${name}`);
+      const parts = keys.map((own) => cache.get<Part>(own));
+      const missing = blocks.filter((_, i) => parts[i] === undefined).map((block) => block.parts[name]!);
+      if (missing.length === 0) return parts as Part[];
+      const start = Math.min(...missing.map(([at]) => at));
+      const bytes = await read(partsAt + start, partsAt + Math.max(...missing.map(([at, length]) => at + length)));
+      for (const [i, block] of blocks.entries()) {
+        if (parts[i] !== undefined) continue;
+        const [at, length, checksum] = block.parts[name]!;
+        const own = bytes.subarray(at - start, at - start + length);
+        if (own.length !== length || crc32(own) !== checksum) return undefined;
+        // Copied, so that a part in the cache doesn't keep the others in memory.
+        parts[i] = cache.add(keys[i]!, (charge) => new Part(new Uint8Array(own), charge));
+      }
+      return parts as Part[];
+    },
+  };
+}
+
+/** The summary for files whose row groups were joined. Throws ParquetError. */
+export function mergeSummaries(files: readonly SideFilePart[]): Uint8Array {
+  return writeSummary(
+    files.flatMap(({ bytes, firstRowGroup }) => {
+      const contents = bytes.subarray(headLengthOf(bytes));
+      return (JSON.parse(directoryOf(bytes).toString()) as Block<unknown>[]).map((block) => {
+        const parts = Object.entries(block.parts).map(([name, [at, length, checksum]]) => {
+          const part = contents.subarray(at, at + length);
+          if (crc32(part) !== checksum) throw new ParquetError('a summary is damaged: the checksum of a part is wrong');
+          return [name, part] as const;
+        });
+        return { ...block, firstRowGroup: firstRowGroup + block.firstRowGroup, parts: Object.fromEntries(parts) };
+      });
+    }),
+  );
+}

@@ -1,0 +1,89 @@
+import { describe, expect, it } from '@jest/globals';
+import { type Column, ColumnCache } from '@signaldb/columns';
+import { ParquetError } from '@signaldb/parquet/thread';
+import { expandCells, mergeSummaries, numberCells, openSummary, sumByCell, writeSummary } from './index.ts';
+import { encodePart, Part, type StoredValue } from './part.ts';
+
+function valuesIn({ codes, values }: Column): StoredValue[] {
+  return Array.from(codes, (code) => {
+    if (code === 0) return undefined;
+    if (values.kind === 'text') return values.bytes.toString('utf8', values.starts[code], values.ends[code]);
+    if (values.kind === 'bool') return code === 2;
+    return values.kind === 'long' ? values.longs[code] : values.doubles[code];
+  });
+}
+
+describe('a part', () => {
+  it.each([0, 255, 256, 2 ** 16, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1])('keeps numbers up to %d', (max) => {
+    for (const length of [0, 3, 5000]) {
+      const numbers = Float64Array.from({ length }, (_, i) => Math.max(0, max - ((i * i * 7919) % 1009)));
+      const part = new Part(encodePart({ before: numbers, numbers }));
+      expect(part.numbers('numbers').join()).toBe(numbers.join());
+    }
+  });
+
+  it.each<[StoredValue[]]>([
+    [['a', undefined, '', 'é😀', 'a', '"\0']],
+    [[1n, -(2n ** 63n), undefined]],
+    [[0, -0, Number.NaN, Number.NEGATIVE_INFINITY, 0.1]],
+    [[true, undefined, false]],
+    [[undefined]],
+  ])('keeps the column %p', (values) => {
+    expect(valuesIn(new Part(encodePart({ values })).column('values')!)).toEqual(values);
+  });
+});
+
+describe('cells', () => {
+  it('count and sum rows by group and interval', () => {
+    const found = numberCells(Uint32Array.of(2, 0, 2, 2, 0), 3, Uint32Array.of(7, 1, 3, 7, 1))!;
+    const { groups, intervals } = expandCells(found.cells);
+    const sums = sumByCell(found, [1, 2, 4, 8, 16]);
+    expect([groups, intervals, found.cells.counts, sums].map(String)).toEqual(['0,2,2', '1,3,7', '2,1,2', '18,4,9']);
+  });
+
+  it('are bounded', () => {
+    expect(numberCells(Uint32Array.of(0), 1000, Uint32Array.of(1e6))).toBeUndefined();
+  });
+});
+
+describe('a summary', () => {
+  const block = (n: number) => ({
+    firstRowGroup: n,
+    rowGroups: 1,
+    info: `block ${n}`,
+    parts: { a: { numbers: Uint8Array.of(n) }, b: { numbers: Uint8Array.of(10 + n) } },
+  });
+  const file = writeSummary([block(0), block(1)]);
+
+  async function readAll(bytes: Uint8Array, onRead = () => {}) {
+    const read = async (start: number, end: number) => {
+      onRead();
+      return bytes.subarray(start, end);
+    };
+    const summary = await openSummary<string>(read, { cache: new ColumnCache({ bytesMax: 1 << 20 }), key: 'file' });
+    const found = summary.blocks.map(({ firstRowGroup, info }) => `${firstRowGroup}: ${info}`);
+    for (const name of ['a', 'b', 'a'])
+      found.push(`${(await summary.read(name, summary.blocks))?.map((part) => part.numbers('numbers'))}`);
+    return found;
+  }
+
+  it('is merged, and read with one request for the directory and one for each name', async () => {
+    let reads = 0;
+    const merged = mergeSummaries([0, 5].map((firstRowGroup) => ({ bytes: file, firstRowGroup })));
+    expect(await readAll(merged, () => reads++)).toEqual([
+      ...['0: block 0', '1: block 1', '5: block 0', '6: block 1'],
+      ...['0,1,0,1', '10,11,10,11', '0,1,0,1'],
+    ]);
+    expect(reads).toBe(3);
+  });
+
+  it('notices any damaged or missing byte', async () => {
+    for (let at = 0; at < file.length; at += 3) {
+      for (const bytes of [file.with(at, file[at]! ^ 1), file.subarray(0, at)]) {
+        const found = await readAll(bytes).catch((error) => [error instanceof ParquetError && 'undefined']);
+        expect(found).toContain('undefined');
+        expect(() => mergeSummaries([{ bytes, firstRowGroup: 0 }])).toThrow(ParquetError);
+      }
+    }
+  });
+});
