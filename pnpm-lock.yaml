@@ -920,6 +920,9 @@ importers:
       '@signaldb/query-kit':
         specifier: workspace:*
         version: link:../query-kit
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
       '@signaldb/side-files':
         specifier: workspace:*
         version: link:../../storage/side-files

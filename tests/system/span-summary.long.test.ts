@@ -56,7 +56,7 @@ it('counts spans and values from the side files that maintenance builds, and sca
     await cluster.process('signaldb').restart();
     return Promise.all([counts, comparison].map(seriesOf)).finally(() => writeFileSync(file, bytes));
   };
-  for (const file of [data, `${data}.summary`, values!]) expect(await askWithout(file)).toEqual([scanned, compared]);
+  for (const file of [data, `${data}.summaries`, values!]) expect(await askWithout(file)).toEqual([scanned, compared]);
   await user.close();
 });
 
@@ -86,7 +86,7 @@ it('builds summaries right after an import, and at light load writes one hot fil
 
   for (let i = 0; i < 10; i++) await send(26_000);
   await until(
-    async () => filesIn('warehouse', '**', '*.summary'),
+    async () => filesIn('warehouse', '**', '*.summaries'),
     ({ length }) => length > 0,
   );
   await user.close();

@@ -12,10 +12,10 @@ import {
   timeSteps,
 } from '@signaldb/traceql';
 import { evaluateCompare } from './compare/evaluate-compare.ts';
-import { evaluateFunction, type FunctionOptions } from './metrics/evaluate-function.ts';
+import { startsOfSteps } from './metrics/collect.ts';
+import { evaluateFunction, type FunctionOptions, scanOfAll } from './metrics/evaluate-function.ts';
 import { spanNodes } from './run/paths.ts';
-import type { SpansOfTenant } from './run/pipeline-run.ts';
-import type { SpanGroup } from './run/span-group.ts';
+import { type ListedSpans, TenantSpans } from './run/tenant-spans.ts';
 
 /** Operators such as `topk()` may work on this many times as many series as the result can have. */
 const operandFactor = 10;
@@ -25,12 +25,13 @@ const operandStepsMax = 2 ** 25;
 export interface MetricsOptions {
   readonly query: MetricsQuery;
   /** Their spans are aggregated together. Traces with the same id in different tenants remain different traces. */
-  readonly tenants: readonly SpansOfTenant[];
+  readonly tenants: readonly ListedSpans[];
   readonly range: MetricsRange;
   /** Of more series, or of series with more than `samplesMax` samples, the first ones in the order of their labels are returned. */
   readonly seriesMax: number;
   /** The greatest number of exemplars per series. The query may ask for fewer. */
   readonly exemplarsMax: number;
+  readonly cache?: FunctionOptions['cache'];
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -39,20 +40,15 @@ export interface MetricsResult {
   /** Whether series were left out. `topk()` and other operators have then seen only the first ones. */
   readonly isCut: boolean;
   readonly steps: TimeSteps;
-  /** The groups that may have spans of the time range. Those whose results were cached aren't read. */
-  readonly inspected: readonly SpanGroup[];
+  /** The groups and files that may have spans of the time range. Those with summaries or cached results aren't read. */
+  readonly inspected: readonly { readonly rows: { readonly rows: number }; readonly bytes: number }[];
 }
 
 /** Evaluates a metrics query. @throws QueryError, TooManyTracesError */
 export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsResult> {
   const { query, signal } = options;
   const steps = timeSteps(options.range);
-  const times = { min: steps.first - steps.stepNs + 1n, max: steps.first + steps.stepNs * BigInt(steps.count - 1) };
-  const tenants = options.tenants.map(({ groups, places, traceLimit }) => ({
-    inspected: groups.filter((group) => overlaps(group.times, times)),
-    places: places.onDemand(groups),
-    traceLimit,
-  }));
+  const tenants = options.tenants.map((spans) => new TenantSpans(spans));
   let isCut = false;
   const onCut = () => {
     isCut = true;
@@ -65,10 +61,11 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
     seriesMax: hasOperators ? operandSeriesMax : options.seriesMax,
     exemplarsMax: Math.min(query.exemplarsMax ?? options.exemplarsMax, options.exemplarsMax),
     onCut,
+    cache: options.cache,
     signal,
   };
   try {
-    const hasSpans = options.tenants.some(({ groups }) => groups.length > 0);
+    const hasSpans = tenants.some(({ groups, files }) => groups.length + files.length > 0);
     const found = new Map<Metrics | Compare, readonly SparseSeries[]>();
     for (const node of spanNodes(query.series)) found.set(node, await seriesOf(node, functionOptions, hasSpans));
     const series = firstSeries(
@@ -76,15 +73,23 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
       onCut,
       { ...(hasOperators && { seriesMax: options.seriesMax }), samplesIn: ({ extent }) => extent.to - extent.from },
     );
-    return { series, isCut, steps, inspected: tenants.flatMap(({ inspected }) => inspected) };
+    const listed = tenants.flatMap(({ groups, files }) => [
+      ...groups,
+      ...files.map((file) => ({ ...file, rows: file })),
+    ]);
+    return { series, isCut, steps, inspected: listed.filter(({ times }) => overlaps(times, startsOfSteps(steps))) };
   } finally {
-    await Promise.all(tenants.map(({ places }) => places.release()));
+    await Promise.all(tenants.map((tenant) => tenant.release()));
   }
 }
 
-async function seriesOf(node: Metrics | Compare, options: FunctionOptions, hasSpans: boolean): Promise<SparseSeries[]> {
-  if (node.node === 'compare') return evaluateCompare(node, options);
-  const series = firstSeries(await evaluateFunction(node, options), options.onCut, { seriesMax: options.seriesMax });
+async function seriesOf(
+  node: Metrics | Compare,
+  options: FunctionOptions,
+  hasSpans: boolean,
+): Promise<readonly SparseSeries[]> {
+  if (node.node === 'compare') return evaluateCompare(node, { ...options, tenants: await scanOfAll(options) });
+  const series = await evaluateFunction(node, options);
   // A count without `by()` is 0 if no span matches, as in Tempo. Tenants without any spans have no series.
   const isTotalCount = node.field === undefined && node.by.length === 0;
   if (series.length > 0 || !isTotalCount || !hasSpans) return series;

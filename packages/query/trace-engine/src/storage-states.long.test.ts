@@ -7,6 +7,7 @@ import { TracePlaces } from './run/trace-places.ts';
 import { searchTraces } from './search/search-traces.ts';
 import { evaluateDense } from './testing/dense-metrics.ts';
 import { storeFiles, storeTraces } from './testing/store-traces.ts';
+import { fileOf } from './testing/summarize.ts';
 
 const seed = Number(process.env.SEED ?? 1);
 const rounds = Number(process.env.ROUNDS ?? 1);
@@ -46,11 +47,8 @@ it('gives the same results for spans in memory, committed, compacted and summari
   for (let round = 0; round < rounds; round++) {
     const traces = Array.from({ length: 1500 }, similarTrace);
     const summarized = await storeFiles(traces, { groups: 2, random, withSideFiles: true });
-    for (const { summaries, valueCounts } of summarized)
-      expect([Object.keys((await summaries!())!), await valueCounts!()]).toEqual([
-        ['name', 'duration'],
-        expect.any(Uint8Array),
-      ]);
+    for (const { summary, valueCounts } of summarized)
+      expect([(await summary!())!.blocks.length, await valueCounts!()]).toEqual([1, expect.any(Uint8Array)]);
     const states = Object.entries({
       memory: storeTraces(traces, { groups: 3, random }),
       committed: await storeFiles(traces, { groups: 5, random }),
@@ -61,17 +59,20 @@ it('gives the same results for spans in memory, committed, compacted and summari
       text: string,
       evaluate: (groups: SpanGroup[], places: TracePlaces) => Promise<unknown>,
     ) => {
-      // The first state is evaluated again at the end, from its cached partial results.
+      // The first state is evaluated again at the end, from its cached selections.
       const expected = await evaluate(states[0]!.groups, states[0]!.places);
       for (const { state, groups, places } of states.toReversed())
         expect([seed, text, state, await evaluate(groups, places)]).toEqual([seed, text, state, expected]);
     };
     for (let i = 0; i < 60; i++) {
       const metrics = i % 2 === 0 ? queries.metrics() : sensitiveQuery();
-      const stepNs = pick(undefined, 7n * second, 60n * second, 60n * second);
+      const stepNs = pick(undefined, 7n * second, 15n * second, 120n * second, 60n * second);
       const range = { startNs, endNs: startNs + pick(45n, 120n) * second, ...(stepNs && { stepNs }) };
       const options = { query: parseMetricsQuery(metrics), range, seriesMax: pick(3, 1000), exemplarsMax: 0 };
-      await expectSame(metrics, (groups, places) => evaluateDense({ ...options, tenants: [{ groups, places }] }));
+      await expectSame(metrics, (groups, places) => {
+        const spans = groups === summarized ? { groups: [], files: groups.map((group) => fileOf([group])) } : { groups };
+        return evaluateDense({ ...options, tenants: [{ ...spans, places }] });
+      });
       const search = i % 10 === 0 ? `{} | ${pick('sum', 'avg')}(span.ratio) > 0.3` : queries.search();
       const query = { ...parseSearch(search), wantsTotal: pick(true, false) };
       const times = pick({}, { min: startNs + 30n * second, max: startNs + 50n * second });

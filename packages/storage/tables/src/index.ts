@@ -23,6 +23,7 @@ export type { SignalTable } from './signal-table.ts';
 export { type SignalName, signalNames, signals, signalTableOf, signalTables, signalViews } from './signals.ts';
 export {
   encodeOptionsOf,
+  formerSideFilesOf,
   isSortedFile,
   newTableOf,
   sideFileNames,

@@ -52,10 +52,17 @@ export function sideFileOf(file: string, sideFile: string): string {
   return file + suffix;
 }
 
+/** The suffixes of the side files of earlier versions, by the name of the side file that replaces them. */
+const formerSuffixes: Readonly<Record<string, readonly string[]>> = { spanSummary: ['.summary'] };
+
+/** What earlier versions may have stored in place of a side file. Nothing reads it. */
+export const formerSideFilesOf = (file: string, sideFile: string): string[] =>
+  (formerSuffixes[sideFile] ?? []).map((suffix) => file + suffix);
+
 /** A data file and all side files that it may have, in any table. */
 export const withSideFiles = (file: string): string[] => [
   file,
-  ...sideFileNames.map((sideFile) => sideFileOf(file, sideFile)),
+  ...new Set(sideFileNames.flatMap((sideFile) => [sideFileOf(file, sideFile), ...formerSideFilesOf(file, sideFile)])),
 ];
 
 /** The name of a data file that compaction has sorted by series. The files of one sort have the same UUID. */

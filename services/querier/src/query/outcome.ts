@@ -1,5 +1,4 @@
 import { type QueryOutcome, queryOutcome } from '@signaldb/protocol';
-import type { SpanGroup } from '@signaldb/trace-engine';
 import { QueryStages } from './query-stages.ts';
 
 /** What a query reports beside its rows: why some may be missing, and what it cost. */
@@ -55,7 +54,7 @@ export class Outcome {
   }
 
   /** Counts row groups that were read. */
-  addGroups(groups: readonly SpanGroup[]): void {
+  addGroups(groups: readonly { readonly rows: { readonly rows: number }; readonly bytes: number }[]): void {
     this.inspectedFiles += groups.length;
     for (const { rows, bytes } of groups) {
       this.inspectedSpans += rows.rows;

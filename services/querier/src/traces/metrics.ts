@@ -4,6 +4,7 @@ import { anyValueOf, columnsOfMetrics, evaluateMetrics, spanNodes } from '@signa
 import { type Labels, parseMetricsQuery, type SparseSeries } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
+import { tenantsOf } from '../row-groups/scan-tables.ts';
 import type { QueryContext } from './context.ts';
 import { readQuery } from './read-query.ts';
 import { useSpansOf } from './use-spans.ts';
@@ -22,8 +23,9 @@ export async function queryMetrics(
   const range = { startNs, endNs, ...(stepNs !== undefined && { stepNs }) };
   // The first and the last step reach beyond the range.
   const times = widen({ min: startNs, max: endNs }, 2n * (stepNs ?? 0n));
-  const options = { times, columns: columnsOfMetrics(query) };
-  return useSpansOf(context, [ticket.tenant, ...(ticket.otherTenants ?? [])], options, run, async (tenants) => {
+  const options = { times, columns: columnsOfMetrics(query), opensOnDemand: true };
+  const names = tenantsOf(ticket);
+  return useSpansOf(context, names, options, run, async (tenants) => {
     const { series, isCut, steps, inspected } = await run.outcome.stages.run('measure', () =>
       evaluateMetrics({
         query,
@@ -31,6 +33,7 @@ export async function queryMetrics(
         range,
         seriesMax: ticket.limit,
         exemplarsMax: ticket.exemplars,
+        cache: { results: context.rowGroups.results, scope: JSON.stringify(names) },
         signal: run.signal,
       }),
     );

@@ -1,23 +1,27 @@
 import { RemainingRows, type RowRange, rowGroupOfBatch } from '@signaldb/columns';
 import type { MemoryConsumer } from '@signaldb/runtime';
-import type { SideFileKind } from '@signaldb/side-files';
 import { type TraceFilter, type TraceMatch, traceFilterKind } from '@signaldb/side-files/trace-index';
 import {
-  openSummary,
+  countedRowsMin,
   PlacesOfTenants,
+  type SpanFile,
   type SpanGroup,
-  type Summaries,
   spanGroup,
-  summarizedRowsMin,
-  summaryKind,
   type TracePlaces,
   valueCountsKind,
 } from '@signaldb/trace-engine';
 import type { RecordBatch } from 'apache-arrow';
 import { fileId, type TableFile } from '../files/table-file.ts';
 import { noteRowsRead } from '../query/query-stages.ts';
-import type { StoredRows } from '../row-groups/row-groups.ts';
-import { allGroups, bytesOfRows, type ScanContext, type TenantTables } from '../row-groups/scan-tables.ts';
+import { type StoredRows, sourceOf } from '../row-groups/row-groups.ts';
+import {
+  allGroups,
+  bytesOfRows,
+  type GroupOpener,
+  type ScanContext,
+  type TenantTables,
+} from '../row-groups/scan-tables.ts';
+import { summaryOf } from './span-summary.ts';
 
 export interface SpanGroupsOptions extends Omit<ScanContext, 'reader'> {
   /** Memory for notes on which traces are in which files, for all tenants, in bytes. */
@@ -31,6 +35,8 @@ export interface OpenSpansOptions {
   readonly columns?: readonly string[] | undefined;
   /** 32 hexadecimal digits in lower case. */
   readonly traceId?: string | undefined;
+  /** Whether committed files are returned unopened, for queries that summaries or cached results may serve. */
+  readonly opensOnDemand?: boolean | undefined;
 }
 
 type FingerprintsIn = ReturnType<TraceFilter['fingerprints']>;
@@ -71,19 +77,32 @@ export class SpanGroups {
    * if there are no names.
    */
   async open(
-    { tenant, open }: TenantTables,
+    tables: TenantTables,
     files: readonly TableFile[],
-    { columns, traceId }: OpenSpansOptions,
-  ): Promise<SpanGroup[]> {
-    if (files.length > manyFiles) this.#tenantsWithManyFiles.add(tenant);
-    const wanted = new Set(files);
-    const opened = await open({
-      isWanted: (file) => wanted.has(file),
+    { columns, traceId, opensOnDemand = false }: OpenSpansOptions,
+  ): Promise<{ readonly groups: SpanGroup[]; readonly files: SpanFile[] }> {
+    if (files.length > manyFiles) this.#tenantsWithManyFiles.add(tables.tenant);
+    const summary = (file: TableFile) => summaryOf(this.#options, file, tables.tables.get('traces')!.columns);
+    const opener: GroupOpener<SpanGroup> = {
       batchRows: traceId === undefined ? { columns } : { traceId },
       ofBatch: (file, batch) => this.#ofBatch(file, batch, traceId),
-      ofFile: (file, openRows) => this.#ofFile(file, openRows, traceId),
-    });
-    return allGroups(opened);
+      ofFile: (file, openRows) => this.#ofFile(file, openRows, traceId, () => summary(file)),
+    };
+    const open = async (some: readonly TableFile[]) => allGroups(await tables.open(opener, some));
+    const { later = [], now = [] } = Object.groupBy(files, ({ source }) =>
+      opensOnDemand && source.kind === 'object' ? 'later' : 'now',
+    );
+    const spanFile = (file: TableFile): SpanFile => {
+      let groups: Promise<SpanGroup[]> | undefined;
+      return {
+        ...sourceOf(file),
+        rows: file.rows,
+        bytes: file.bytes,
+        summary: () => summary(file),
+        groups: () => (groups ??= open([file])),
+      };
+    };
+    return { groups: await open(now), files: later.map(spanFile) };
   }
 
   #ofBatch(file: TableFile, batch: RecordBatch, traceId: string | undefined): SpanGroup[] {
@@ -98,11 +117,16 @@ export class SpanGroups {
     ];
   }
 
-  async #ofFile(file: TableFile, open: () => Promise<StoredRows>, traceId: string | undefined): Promise<SpanGroup[]> {
+  async #ofFile(
+    file: TableFile,
+    open: () => Promise<StoredRows>,
+    traceId: string | undefined,
+    summary: SpanGroup['summary'],
+  ): Promise<SpanGroup[]> {
     const found = traceId === undefined ? undefined : (await this.#filterOf(file))?.lookup(traceId);
     if (found?.length === 0) return [];
     const rows = await open();
-    const spans = this.#spans.get(rows) ?? rows.groups.map((_, i) => this.#spanGroup(file, rows, i));
+    const spans = this.#spans.get(rows) ?? rows.groups.map((_, i) => ({ ...this.#spanGroup(file, rows, i), summary }));
     this.#spans.set(rows, spans);
     const opened = spans.flatMap((group, i) => {
       const matches = found?.filter(({ rowGroups }) => rowGroups.includes(i));
@@ -117,6 +141,7 @@ export class SpanGroups {
   #spanGroup(file: TableFile, { key, groups }: StoredRows, i: number, matching?: RowRange): SpanGroup {
     const rows = groups[i]!;
     return spanGroup(`${key} ${i}`, rows, {
+      ordinal: i,
       times: file.times,
       bytes: bytesOfRows(file, rows.rows),
       fingerprints: async () => (await this.#fingerprintsOf(file))?.(i),
@@ -124,23 +149,17 @@ export class SpanGroups {
       onRead: () => noteRowsRead({ file: key, key: `${key} ${i}` }),
       // Side files count deleted rows too.
       ...(!(rows instanceof RemainingRows) && {
-        summaries: async () => (await this.#summaryOf(file))?.get(i),
-        valueCounts: async () => (await this.#countsOf(file, valueCountsKind))?.get(i),
+        valueCounts: async () => (await this.#countsOf(file))?.get(i),
         rowsOfTraces: async (fingerprints: readonly number[]) =>
           rowsOfTraces(await this.#filterOf(file), i, fingerprints),
       }),
     });
   }
 
-  /** Only large committed files have side files with counts. */
-  async #countsOf<T>(file: TableFile, kind: SideFileKind<T>): Promise<T | undefined> {
-    const mayHave = file.source.kind === 'object' && file.rows >= summarizedRowsMin;
-    return mayHave ? this.#options.sideFiles.get(file, kind) : undefined;
-  }
-
-  #summaryOf(file: TableFile): Promise<ReadonlyMap<number, Summaries> | undefined> {
-    const place = { cache: this.#options.rowGroups.cache, key: `${fileId(file.source)} summary` };
-    return this.#countsOf(file, { ...summaryKind, open: (bytes) => openSummary(summaryKind.open(bytes), place) });
+  /** Only large committed files have counts of values. */
+  async #countsOf(file: TableFile): Promise<ReadonlyMap<number, Uint8Array> | undefined> {
+    const mayHave = file.source.kind === 'object' && file.rows >= countedRowsMin;
+    return mayHave ? this.#options.sideFiles.get(file, valueCountsKind) : undefined;
   }
 
   /** The fingerprints by row group. Queries ask for all row groups at once, which then share one pass over the filter. */

@@ -1,7 +1,7 @@
 import type { QueryStage } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import { allTime, nsPerMs, type TimeRange, widen } from '@signaldb/query-kit/time';
-import { type SpansOfTenant, TooManyTracesError, TraceLimit } from '@signaldb/trace-engine';
+import { type ListedSpans, TooManyTracesError, TraceLimit } from '@signaldb/trace-engine';
 import type { QuerierConfig } from '../config.ts';
 import type { TableFile } from '../files/table-file.ts';
 import type { QueryRun } from '../query/answers.ts';
@@ -10,7 +10,7 @@ import type { QueryContext } from './context.ts';
 import { longSpanTimes, withoutEndedFiles } from './long-spans.ts';
 
 /** The spans that a query can use. */
-export interface SpansInUse extends SpansOfTenant {
+export interface SpansInUse extends ListedSpans {
   /** For the spans of a trace that are examined together. If a trace exceeds it, the outcome says so. */
   readonly traceLimit: TraceLimit;
 }
@@ -24,6 +24,8 @@ export interface UseSpansOptions {
   readonly traceId?: string;
   /** Whether spans are needed that started long before the times and were still running. */
   readonly withLongSpans?: boolean;
+  /** Whether committed files are left unopened, in `files`. */
+  readonly opensOnDemand?: boolean;
 }
 
 /** Opens a tenant's spans for `work` and closes them afterwards. This includes rows in the writers' memory. */
@@ -52,8 +54,8 @@ export async function useSpansOf<T>(
       outcome.stages.add(listStage(files.flat(), performance.now() - began));
       try {
         const opening = () => Promise.all(listed.map((tables, i) => spans.open(tables, files[i]!, options)));
-        const inUse = (await outcome.stages.run('open', opening)).map((groups, i) => ({
-          groups,
+        const inUse = (await outcome.stages.run('open', opening)).map((opened, i) => ({
+          ...opened,
           places: plans[i]!.places,
           traceLimit: new TraceLimit({ spansMax: config.traceSpansMax, bytesMax: config.traceMemoryBytesMax }),
         }));

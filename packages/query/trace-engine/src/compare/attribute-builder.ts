@@ -1,10 +1,9 @@
 // Builds the stored counts of one attribute in one row group. A category of spans with many distinct values keeps only
 // its heavy hitters, and the count of its most frequent omitted value, which is an upper bound for queries.
 import { withCapacity } from '@signaldb/hash';
-import { numbersText } from '../summary/format.ts';
 import type { Counter } from './count-attributes.ts';
 import { otherValues, ValueDictionary } from './value-dictionary.ts';
-import { categoryCount, type StoredAttribute, storedOf } from './values-format.ts';
+import { categoryCount, numbersText, type StoredAttribute, storedOf } from './values-format.ts';
 
 /** A category with more values than this keeps those that more than one in this many of its spans have. */
 const valuesMax = 2000;

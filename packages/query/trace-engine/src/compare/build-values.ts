@@ -8,7 +8,7 @@ import { labelOf } from '@signaldb/traceql';
 import { pathsOfField } from '../run/paths.ts';
 import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { Spans } from '../spans/spans.ts';
-import { canBeSummarized, isUsual, secondsOfRows } from '../summary/build-summary.ts';
+import { canBeSummarized, hasTimes, secondsOfRows } from '../summary/build-summary.ts';
 import { AttributeBuilder } from './attribute-builder.ts';
 import {
   attributesIn,
@@ -58,7 +58,7 @@ async function countRowGroup(rows: RowGroup): Promise<Uint8Array | undefined> {
   // These keep what is derived from them, which the empty cache doesn't.
   const spans = new Spans({ rows: read.rows, epoch: read.epoch, columns: read.columns });
   const overflowValues = overflowPaths.reduce((sum, path) => sum + (spans.columns(path)[0]?.length ?? 0), 0) / 2;
-  if (!isUsual(spans) || overflowValues > overflowValuesMax) return undefined;
+  if (!hasTimes(spans) || overflowValues > overflowValuesMax) return undefined;
   const { bins, intervals } = binsOf(spans) ?? {};
   if (bins === undefined || intervals === undefined) return undefined;
   const mask = allRows(spans.rows);

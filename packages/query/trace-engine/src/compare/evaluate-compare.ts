@@ -1,9 +1,8 @@
 // Evaluates compare(). Stored counts replace the scan of a row group where they fit the query. They omit rare values, so
 // an attribute whose result could depend on those is then counted again, by a scan.
-import { type Compare, planOf, type SparseSeries } from '@signaldb/traceql';
+import { type Compare, planOf, type SparseSeries, type TimeSteps } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
-import { type CollectedTenant, collect } from '../metrics/collect.ts';
-import type { FunctionOptions } from '../metrics/evaluate-function.ts';
+import { type CollectedTenant, type CollectOptions, collect } from '../metrics/collect.ts';
 import { partWithTraces } from '../run/rows-of-traces.ts';
 import { readSpans, type SpanGroup } from '../run/span-group.ts';
 import type { PlacesInUse } from '../run/trace-places.ts';
@@ -13,8 +12,14 @@ import { fetchCounts, mapToBins, mayUseStoredCounts, notCounted } from './stored
 /** The counts of this many row groups are fetched at the same time. */
 const groupsAtOnce = 64;
 
+interface Options extends CollectOptions {
+  readonly steps: TimeSteps;
+  /** Called if attributes are left out. */
+  readonly onCut: () => void;
+}
+
 /** @throws QueryError, TooManyTracesError */
-export async function evaluateCompare(node: Compare, options: FunctionOptions): Promise<SparseSeries[]> {
+export async function evaluateCompare(node: Compare, options: Options): Promise<SparseSeries[]> {
   const valueBytesMax = options.tenants[0]?.traceLimit?.sideBytesMax;
   const comparer = new SpanComparer(node, { ...options, valueBytesMax });
   const usesStored = mayUseStoredCounts(node);
@@ -28,7 +33,7 @@ export async function evaluateCompare(node: Compare, options: FunctionOptions): 
  * group, which may be wrong for a trace in several row groups. So the rows of such traces are subtracted with that root,
  * and counted again with the true one.
  */
-async function countTenant(node: Compare, comparer: SpanComparer, tenant: CollectedTenant, options: FunctionOptions) {
+async function countTenant(node: Compare, comparer: SpanComparer, tenant: CollectedTenant, options: Options) {
   const { steps, signal } = options;
   const withoutCounts: SpanGroup[] = [];
   const forRoots: SpanGroup[] = [];
@@ -36,7 +41,7 @@ async function countTenant(node: Compare, comparer: SpanComparer, tenant: Collec
   const sharedParts = new Map<SpanGroup, SpanGroup>();
   for (let at = 0; at < tenant.inspected.length; at += groupsAtOnce) {
     const groups = tenant.inspected.slice(at, at + groupsAtOnce);
-    const fetched = await Promise.all(groups.map((group) => fetchCounts(group, node, signal)));
+    const fetched = await Promise.all(groups.map((group) => fetchCounts(group, node)));
     for (const [i, group] of groups.entries()) {
       const stored = fetched[i] && mapToBins(fetched[i], group.rows, steps);
       if (stored === undefined) {

@@ -20,11 +20,17 @@ import {
 } from 'apache-arrow';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
-import { buildSummary } from '../summary/build-summary.ts';
-import { openSummary, summaryKind } from '../summary/read-summary.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
+import { summarize } from '../testing/summarize.ts';
 import { buildValueCounts } from './build-values.ts';
-import { mergeValueCounts, openValueCounts, unpackCounts, valueOfStored } from './values-format.ts';
+import {
+  mergeValueCounts,
+  numbersText,
+  openValueCounts,
+  readNumbers,
+  unpackCounts,
+  valueOfStored,
+} from './values-format.ts';
 
 const second = 1_000_000_000n;
 const startNs = 1_700_000_040n * second;
@@ -83,7 +89,7 @@ beforeAll(async () => {
   });
   file = (await createEncoder({ workers: 0 }).encode(batches, { rowGroupRowsMax: rowsPerGroup }))[0]!.bytes;
   const cache = new ColumnCache({ bytesMax: 1 << 28 });
-  const summaries = await openSummary(summaryKind.open(await buildSummary(bytesReader(file))), { cache, key: 's' });
+  const summary = await summarize(file);
   const counts = openValueCounts(await buildValueCounts(bytesReader(file)));
   const fingerprints = spans.map(({ trace }) => traceFingerprint(Buffer.from(trace), 0, 32));
   const all = await openRowGroups(bytesReader(file), { cache, key: 'file' });
@@ -91,7 +97,8 @@ beforeAll(async () => {
     const first = all.slice(0, i).reduce((sum, own) => sum + own.rows, 0);
     const own = fingerprints.slice(first, first + rows.rows);
     return spanGroup(`${i}`, watched(rows, i), {
-      summaries: async () => summaries.get(i),
+      ordinal: i,
+      summary: async () => summary,
       valueCounts: async () => counts.get(i),
       fingerprints: async () => Uint32Array.from(new Set(own)),
       rowsOfTraces: async (wanted) => own.flatMap((one, from) => (wanted.includes(one) ? { from, to: from + 1 } : [])),
@@ -199,4 +206,11 @@ it('reads version 1, joins it, and rejects it with a changed bit', () => {
   expect([values.map(valueOfStored), counts]).toEqual([[0n, 1n], ' !"H?!"H?']);
   for (const at of [0, 4, 9, bytes.length >> 1])
     expect(() => openValueCounts(bytes.with(at, bytes[at]! ^ 1))).toThrow('damaged');
+});
+
+it('writes numbers as the format says', () => {
+  expect(numbersText([0, 31, 32, 1000])).toBe(' ?@!H?');
+  const numbers = new Float64Array(5);
+  expect(readNumbers(Buffer.from(' ?@!H?'), numbers, 1)).toBe(5);
+  expect([...numbers]).toEqual([0, 0, 31, 32, 1000]);
 });

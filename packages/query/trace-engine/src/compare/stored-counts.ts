@@ -4,18 +4,19 @@ import type { RowGroup } from '@signaldb/columns';
 import { ScratchInts } from '@signaldb/parquet/scan';
 import { type Compare, labelOf, planOf, statusCodes, stepOf, type TimeSteps } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
-import { isSummarized, summaryFor } from '../metrics/use-summaries.ts';
-import { pathsOfExpression, pathsOfField } from '../run/paths.ts';
-import { readSpans, type SpanGroup } from '../run/span-group.ts';
+import { pathsOfField } from '../run/paths.ts';
+import type { SpanGroup } from '../run/span-group.ts';
+import { partNames } from '../run/summary-format.ts';
 import type { Spans } from '../spans/spans.ts';
 import { parentIdTest } from '../spans/trace-facts.ts';
-import { readNumbers } from '../summary/format.ts';
+import { covers, needsOf, setsFor, spansOfGroups } from '../summary/read-summary.ts';
 import { attributesIn } from './count-attributes.ts';
 import { binOf, type Cohort, cohorts, type ValueCounts } from './value-counts.ts';
 import { otherValues } from './value-dictionary.ts';
 import {
   categoryCount,
   errorFlag,
+  readNumbers,
   rootFlag,
   type StoredAttribute,
   unpackCounts,
@@ -60,7 +61,7 @@ export function categoriesOf(spans: Spans): Uint32Array {
 /** Whether summaries can tell if a query's conditions put each category into one cohort. */
 export function mayUseStoredCounts({ pipeline, selection, within }: Compare): boolean {
   const { isOfSpanAlone, found } = planOf(pipeline);
-  return isOfSpanAlone && within === undefined && isSummarized(found) && isSummarized(selection);
+  return isOfSpanAlone && within === undefined && needsOf([found, selection]) !== undefined;
 }
 
 /**
@@ -70,13 +71,15 @@ export function mayUseStoredCounts({ pipeline, selection, within }: Compare): bo
 export async function fetchCounts(
   group: SpanGroup,
   { pipeline, selection }: Compare,
-  signal?: AbortSignal,
 ): Promise<FetchedCounts | undefined> {
   const conditions = [planOf(pipeline).found, selection];
-  const [packed, summary] = await Promise.all([group.valueCounts?.(), summaryFor(group, conditions)]);
-  if (packed === undefined || summary === undefined) return undefined;
-  const paths = ['parent_span_id', 'status_code', ...conditions.flatMap(pathsOfExpression)];
-  const spans = await readSpans(summary, paths, signal);
+  const [packed, summary] = await Promise.all([group.valueCounts?.(), group.summary?.()]);
+  const block = summary?.blocks.find((one) => covers(one, group.ordinal!));
+  const [set] = block ? setsFor(summary!, block, needsOf(conditions)!) : [];
+  if (packed === undefined || set === undefined) return undefined;
+  const [groups] = (await summary!.read(partNames.groups(set), [block!])) ?? [];
+  if (groups === undefined) return undefined;
+  const spans = spansOfGroups(block!, set, groups);
   const [found, selected] = conditions.map((condition) => selectSpans(spans, condition));
   const known = new Map<number, Cohort | undefined>();
   for (const [row, category] of categoriesOf(spans).entries()) {

@@ -95,3 +95,28 @@ export const mergeValueCounts = (parts: readonly SideFilePart[]): Uint8Array =>
 
 /** For the querier. */
 export const valueCountsKind = { name: 'spanValues', open: openValueCounts };
+
+/** Writes whole numbers from 0 as text: five bits in each character, lowest first. Characters from @ on continue a number. */
+export function numbersText(numbers: readonly number[]): string {
+  let text = '';
+  for (let number of numbers) {
+    for (; number >= 32; number = Math.floor(number / 32)) text += String.fromCharCode(0x40 + (number % 32));
+    text += String.fromCharCode(0x20 + number);
+  }
+  return text;
+}
+
+/** Reads the numbers of a text to `numbers`, from `at` on. There are at most as many as characters. Returns their end. */
+export function readNumbers(text: Uint8Array, numbers: Float64Array | Int32Array, at: number): number {
+  let number = 0;
+  let unit = 1;
+  for (let i = 0; i < text.length; i++) {
+    number += (text[i]! & 31) * unit;
+    unit *= 32;
+    if (text[i]! >= 0x40) continue;
+    numbers[at++] = number;
+    number = 0;
+    unit = 1;
+  }
+  return at;
+}

@@ -1,8 +1,10 @@
 // The running result of a metrics function for each series and step. Only steps with spans take memory.
+import { withCapacity } from '@signaldb/hash';
 import { StepCells } from '@signaldb/query-kit/series';
-import { compensated, type MetricsFunction, roundingErrorOf, SampleRuns } from '@signaldb/traceql';
+import { compensated, type Metrics, type MetricsFunction, roundingErrorOf, SampleRuns } from '@signaldb/traceql';
+import type { MergedSketch } from '../summary/merged-sketch.ts';
 import { TooManySeriesError } from './groups.ts';
-import { Distributions } from './quantiles.ts';
+import { Distributions, rankOfQuantile, roundToBucket } from './quantiles.ts';
 
 // The offsets of the numbers in an accumulator.
 const countAt = 0;
@@ -23,13 +25,16 @@ const kinds = {
 } as const satisfies Record<MetricsFunction, string>;
 const widths = { count: 1, quantile: 1, min: 2, max: 2, sum: 3, avg: 3 };
 
+/** Whether a function is 0 in a step without spans. */
+export const isCount = (name: MetricsFunction): boolean => kinds[name] === 'count';
+
 /** Element i of each array describes one observation: a span, or one of the values of a span. */
 export interface Observations {
   readonly series: Uint32Array;
   readonly steps: Uint32Array;
   /** Counts don't use them. */
   readonly values: Float64Array;
-  /** For counts: how many spans each observation stands for. Default: one. */
+  /** How many spans each observation stands for, whose sum or maximum its value is. Default: one. Not for quantiles. */
   readonly weights?: Uint32Array | undefined;
 }
 
@@ -42,7 +47,18 @@ export class Accumulators {
   /** For quantiles: the values of each accumulator. */
   readonly #distributions = new Distributions();
 
-  constructor(name: MetricsFunction, { steps, accumulatorsMax }: { steps: number; accumulatorsMax: number }) {
+  readonly #quantiles: readonly number[];
+  /** For each quantile: its final value in those accumulators that have no distribution any more. */
+  readonly #finals: Float64Array[];
+  /** By step: the accumulators that have got a sketch and may get more. */
+  readonly #open = new Map<number, Set<number>>();
+
+  constructor(
+    { function: name, quantiles }: Pick<Metrics, 'function' | 'quantiles'>,
+    { steps, accumulatorsMax }: { steps: number; accumulatorsMax: number },
+  ) {
+    this.#quantiles = quantiles;
+    this.#finals = quantiles.map(() => new Float64Array(0));
     this.#kind = kinds[name];
     this.#width = widths[this.#kind];
     this.#steps = steps;
@@ -68,6 +84,39 @@ export class Accumulators {
     if (accumulators.length > 0) this.#distributions.add(accumulators, values, this.#table.count);
   }
 
+  /**
+   * For quantiles: adds the spans of a sketch.
+   * @param isLast whether nothing more will be added to the step
+   * @throws TooManySeriesError
+   */
+  addSketch(series: number, step: number, sketch: MergedSketch, count: number, isLast: boolean): void {
+    const accumulator = this.#accumulatorOf(series, step);
+    const isWhole = isLast && this.#table.numbers[accumulator] === 0;
+    this.#table.numbers[accumulator]! += count;
+    if (isWhole) {
+      this.#setFinals(accumulator, (q) => sketch.nthLongest(count + 1 - rankOfQuantile(q, count)));
+      return;
+    }
+    this.#distributions.addHistogram(accumulator, sketch.toHistogram());
+    this.#open.set(step, (this.#open.get(step) ?? new Set<number>()).add(accumulator));
+  }
+
+  /** Replaces the sketches of a step by their quantiles, which saves memory. Nothing more may be added to the step. */
+  closeStep(step: number): void {
+    for (const accumulator of this.#open.get(step) ?? []) {
+      this.#setFinals(accumulator, (q) => this.#distributions.quantile(accumulator, q));
+      this.#distributions.delete(accumulator);
+    }
+    this.#open.delete(step);
+  }
+
+  #setFinals(accumulator: number, find: (q: number) => number): void {
+    for (let i = 0; i < this.#quantiles.length; i++) {
+      if (accumulator >= this.#finals[i]!.length) this.#finals[i] = withCapacity(this.#finals[i]!, accumulator + 1);
+      this.#finals[i]![accumulator] = find(this.#quantiles[i]!);
+    }
+  }
+
   /** Visits the accumulators of a series in the order of their steps. */
   forEach(series: number, visit: (step: number, accumulator: number) => void): void {
     this.#table.forEach(series, visit);
@@ -85,12 +134,19 @@ export class Accumulators {
     this.#table.numbers[at + countAt]! += source[from + countAt]!;
   }
 
-  /** The samples of a series, divided by `divisor`. In a step without spans, a count is 0, and others have no sample. */
-  samplesOf(series: number, divisor: number, quantile = 0): SampleRuns {
+  /**
+   * The samples of a series, divided by `divisor`. In a step without spans, a count is 0, and others have no sample.
+   * @param isExact quantiles are rounded to their bucket in the steps that have 0
+   */
+  samplesOf(series: number, divisor: number, quantile = 0, isExact?: Uint8Array): SampleRuns {
     const empty = this.#kind === 'count' ? 0 : undefined;
     const samples = new SampleRuns();
     this.forEach(series, (step, accumulator) => {
-      samples.fillTo(step, empty).fillTo(step + 1, this.#resultOf(accumulator, divisor, quantile));
+      const result =
+        this.#kind === 'quantile'
+          ? this.#quantileOf(accumulator, quantile, isExact?.[step] === 0) / divisor
+          : this.#resultOf(accumulator, divisor);
+      samples.fillTo(step, empty).fillTo(step + 1, result);
     });
     return samples.fillTo(this.#steps, empty);
   }
@@ -114,10 +170,16 @@ export class Accumulators {
     }
   }
 
-  #resultOf(accumulator: number, divisor: number, quantile: number): number {
+  #quantileOf(accumulator: number, q: number, isRounded: boolean): number {
+    const value = this.#distributions.has(accumulator)
+      ? this.#distributions.quantile(accumulator, q)
+      : this.#finals[this.#quantiles.indexOf(q)]![accumulator]!;
+    return isRounded ? roundToBucket(value) : value;
+  }
+
+  #resultOf(accumulator: number, divisor: number): number {
     const { numbers } = this.#table;
     const at = accumulator * this.#width;
-    if (this.#kind === 'quantile') return this.#distributions.quantile(accumulator, quantile) / divisor;
     if (this.#kind === 'count') return numbers[at + countAt]! / divisor;
     if (this.#kind === 'min' || this.#kind === 'max') return numbers[at + valueAt]! / divisor;
     const sum = compensated(numbers[at + valueAt]!, numbers[at + errorAt]!) / divisor;

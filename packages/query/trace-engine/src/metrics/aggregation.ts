@@ -2,8 +2,7 @@
 // row group can be cached. A histogram is a count that is also grouped by its bucket.
 
 import { PairIndex } from '@signaldb/hash';
-import { type Mask, noRows, rowsIn } from '@signaldb/query-kit';
-import { nsPerSecond } from '@signaldb/query-kit/time';
+import { type Mask, rowsByKey, rowsIn } from '@signaldb/query-kit';
 import {
   bucketBound,
   bucketNumberOf,
@@ -12,18 +11,21 @@ import {
   type Labels,
   type Metrics,
   type SparseSeries,
+  samplesMax,
   sortByLabels,
   stepOf,
   type TimeSteps,
 } from '@signaldb/traceql';
 import type { Spans } from '../spans/spans.ts';
 import { durationsOf } from '../spans/trace-facts.ts';
-import type { CountedSeconds } from '../summary/read-summary.ts';
+import { MergedSketch } from '../summary/merged-sketch.ts';
+import { type Runs, totalsOfRuns } from '../summary/runs.ts';
 import { Accumulators } from './accumulators.ts';
 import { type Candidates, Exemplars } from './exemplars.ts';
 import { Groups } from './groups.ts';
 import { numbersOfRows } from './numbers-of-rows.ts';
 import { stepsOfRows } from './steps-of-rows.ts';
+import type { SummarizedSpans } from './use-summaries.ts';
 
 export interface AggregationOptions {
   readonly steps: TimeSteps;
@@ -33,6 +35,9 @@ export interface AggregationOptions {
   /** The greatest number of exemplars per group. */
   readonly exemplarsMax: number;
 }
+
+/** More than `samplesMax`, because accumulators are allocated for several steps at once. */
+export const accumulatorsMax = 1.5 * samplesMax;
 
 /** The memory of an exemplar, and of a group besides the strings of its labels. */
 const exemplarBytes = 300;
@@ -61,7 +66,7 @@ export class Aggregation {
     this.#steps = steps;
     this.#groups = new Groups(metrics.by, groupsMax);
     this.#buckets = metrics.function === 'histogram_over_time' ? new PairIndex() : undefined;
-    this.#accumulators = new Accumulators(metrics.function, { steps: steps.count, accumulatorsMax });
+    this.#accumulators = new Accumulators(metrics, { steps: steps.count, accumulatorsMax });
     const prefers = metrics.function === 'min_over_time' ? 'least' : 'greatest';
     this.#exemplars = new Exemplars({ steps: steps.count, windows: exemplarsMax, prefers });
     this.#unit = metrics.field && isDuration(metrics.field) ? 1e9 : 1;
@@ -82,33 +87,59 @@ export class Aggregation {
     this.#offerExemplars(spans, observed);
   }
 
-  /** Adds the spans that the selected rows of a summary stand for. The steps have to be whole seconds. */
-  addSummary(summary: Spans, selected: Mask, counted: CountedSeconds): void {
-    const firstSecond = Number(this.#steps.first / nsPerSecond);
-    const stepSeconds = Number(this.#steps.stepNs / nsPerSecond);
-    const allRows = new Uint32Array(counted.rows.length);
-    const steps = new Uint32Array(allRows.length);
-    const weights = new Uint32Array(allRows.length);
-    const used = noRows(summary.rows);
-    let size = 0;
-    for (let i = 0; i < allRows.length; i++) {
-      const row = counted.rows[i]!;
-      const step = Math.ceil((counted.seconds[i]! - firstSecond) / stepSeconds);
-      if (selected[row] === 0 || step < 0 || step >= this.#steps.count) continue;
-      used[row] = 1;
-      allRows[size] = row;
-      steps[size] = step;
-      weights[size++] = counted.counts[i]!;
+  /** @param isLast whether nothing more will be added to a step */
+  addSummarized(spans: SummarizedSpans, isLast: (step: number) => boolean): void {
+    const { runs, sketch, totals } = spans;
+    if (runs.rows.length === 0) return;
+    const groupOfRow = this.#groups.ofRows(spans.groups, spans.used);
+    const groups = gather(groupOfRow, runs.rows);
+    if (sketch) this.#addSketches(groups, runs, new MergedSketch(sketch), isLast);
+    else {
+      const values = totals
+        ? totalsOfRuns(runs, totals, this.#metrics.function === 'max_over_time')
+        : new Float64Array(0);
+      this.#accumulators.add({ series: groups, steps: runs.steps, values, weights: runs.counts });
     }
-    if (size === 0) return;
-    const rows = allRows.subarray(0, size);
-    const values = this.#buckets ? durationsAt(summary, rows) : new Float64Array(0);
-    const groupOfRow = this.#groups.ofRows(summary, used);
-    const groups = gather(groupOfRow, rows);
-    this.#accumulators.add({ series: this.#seriesOfAll(groups, values), steps, values, weights });
-    // Each row of a summary is one of the spans that it stands for.
-    const observed = this.#exemplars.windows > 0 ? this.#observe(summary, used, groupOfRow) : undefined;
-    if (observed) this.#offerExemplars(summary, observed);
+    spans.forEachExemplar((row, step, duration, create) => {
+      if (this.#exemplars.wants(groupOfRow[row]!, step, duration))
+        this.#exemplars.offer(groupOfRow[row]!, step, create());
+    });
+  }
+
+  /** Saves memory. Nothing more may be added to the step. */
+  closeStep(step: number): void {
+    this.#accumulators.closeStep(step);
+  }
+
+  /** Merges the runs of each group and step first. */
+  #addSketches(groups: Uint32Array, runs: Runs, sketch: MergedSketch, isLast: (step: number) => boolean): void {
+    const pairs = new PairIndex();
+    const pairOfRun = new Uint32Array(groups.length);
+    for (let run = 0; run < groups.length; run++) pairOfRun[run] = pairs.numberOf(groups[run]!, runs.steps[run]!);
+    const { starts, rows: ordered } = rowsByKey(pairOfRun, pairs.size);
+    const [series, steps, weights]: [number[], number[], number[]] = [[], [], []];
+    try {
+      for (let pair = 0; pair < pairs.size; pair++) {
+        const [group, step] = [pairs.firstOf(pair), pairs.secondOf(pair)];
+        let count = 0;
+        for (let i = starts[pair]!; i < starts[pair + 1]!; i++) {
+          sketch.add(runs.starts[ordered[i]!]!, runs.ends[ordered[i]!]!);
+          count += runs.counts[ordered[i]!]!;
+        }
+        if (this.#buckets === undefined) this.#accumulators.addSketch(group, step, sketch, count, isLast(step));
+        else
+          sketch.forEachPowerOfTwo((bucket, weight) => {
+            series.push(this.#buckets!.numberOf(group, bucket));
+            steps.push(step);
+            weights.push(weight);
+          });
+        sketch.clear();
+      }
+    } finally {
+      sketch.clear();
+    }
+    const observed = { series: Uint32Array.from(series), steps: Uint32Array.from(steps), values: new Float64Array(0) };
+    this.#accumulators.add({ ...observed, weights: Uint32Array.from(weights) });
   }
 
   /** Adds the part of another aggregation that is within the steps. Its steps have the same length and alignment. */
@@ -128,8 +159,11 @@ export class Aggregation {
     }
   }
 
-  /** The series in the order of their labels. Each is calculated when it is taken. Some may have no sample. */
-  *results(): Generator<SparseSeries> {
+  /**
+   * The series in the order of their labels. Each is calculated when it is taken. Some may have no sample.
+   * @param isExact quantiles are rounded to their bucket in the steps that have 0
+   */
+  *results(isExact?: Uint8Array): Generator<SparseSeries> {
     const { function: name, quantiles } = this.#metrics;
     const listed = this.#listSeries().flatMap((source): { labels: Labels; source: SeriesId; quantile?: number }[] => {
       const labels = this.#groups.labels[source.group]!;
@@ -142,7 +176,7 @@ export class Aggregation {
     if (name === 'rate') divisor = Number(this.#steps.stepNs) / 1e9;
     for (const { labels, source, quantile } of sortByLabels(listed)) {
       const { series, group, bucket } = source;
-      const samples = this.#accumulators.samplesOf(series, divisor, quantile);
+      const samples = this.#accumulators.samplesOf(series, divisor, quantile, isExact);
       const exemplars = this.#exemplars
         .of(group)
         .filter(({ value }) => this.#buckets === undefined || bucketNumberOf(value) === bucket)
@@ -156,14 +190,14 @@ export class Aggregation {
   }
 
   /** One observation for each selected span within the steps, or for each value of the function's field. */
-  #observe(spans: Spans, selected: Mask, groupOfRow?: Uint32Array): Candidates | undefined {
+  #observe(spans: Spans, selected: Mask): Candidates | undefined {
     const stepped = stepsOfRows(spans, selected, this.#steps);
     if (stepped === undefined) return undefined;
     const { field } = this.#metrics;
     const { rows, numbers } = field
       ? numbersOfRows(spans, field, stepped.mask)
       : { rows: rowsIn(stepped.mask), numbers: new Float64Array(0) };
-    const groups = gather(groupOfRow ?? this.#groups.ofRows(spans, stepped.mask), rows);
+    const groups = gather(this.#groups.ofRows(spans, stepped.mask), rows);
     return { rows, groups, steps: gather(stepped.steps, rows), values: numbers };
   }
 

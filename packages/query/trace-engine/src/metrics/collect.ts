@@ -1,6 +1,7 @@
 import type { Mask } from '@signaldb/query-kit';
-import type { Compare, Metrics } from '@signaldb/traceql';
-import { PipelineRun, type Visits } from '../run/pipeline-run.ts';
+import type { BoundedRange } from '@signaldb/query-kit/time';
+import type { Compare, Metrics, TimeSteps } from '@signaldb/traceql';
+import { type Found, PipelineRun, type Visits } from '../run/pipeline-run.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import type { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse } from '../run/trace-places.ts';
@@ -12,8 +13,7 @@ export interface Collector {
   readonly paths: (group: SpanGroup) => readonly string[];
   /** Whether it reads fields that depend on all spans of a trace. */
   readonly needsWholeTraces: boolean;
-  /** `selection` is the same for the same mask of the same spans. */
-  add(spans: Spans, mask: Mask, selection?: string): void | Promise<void>;
+  add(spans: Spans, mask: Mask, origin?: Pick<Found, 'group' | 'selection'>): void | Promise<void>;
   /** If the result for a selection of a row group is cached: a function that adds it. The row group then isn't read. */
   cached?(group: SpanGroup, selection: string): (() => void) | undefined;
 }
@@ -30,12 +30,11 @@ export interface CollectOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Gives a collector the spans that a function's pipeline selects. `replace` may substitute summaries for row groups. */
+/** Gives a collector the spans that a function's pipeline selects. */
 export async function collect(
   { pipeline }: Metrics | Compare,
   collector: Collector,
   { tenants, signal }: CollectOptions,
-  replace = async (groups: readonly SpanGroup[]): Promise<readonly SpanGroup[]> => groups,
 ): Promise<void> {
   const { paths, needsWholeTraces: wantsWholeTraces } = collector;
   for (const { inspected, places, traceLimit: limit } of tenants) {
@@ -49,7 +48,12 @@ export async function collect(
         return addCached ? 'skip' : 'read';
       },
     };
-    for await (const { spans, mask, selection } of run.findIn(await replace(inspected), visits))
-      await collector.add(spans, mask, selection);
+    for await (const found of run.findIn(inspected, visits)) await collector.add(found.spans, found.mask, found);
   }
 }
+
+/** The times at which the spans of some steps start. */
+export const startsOfSteps = ({ first, stepNs, count }: TimeSteps): BoundedRange => ({
+  min: first - stepNs + 1n,
+  max: first + stepNs * BigInt(count - 1),
+});

@@ -1,152 +1,181 @@
-// Evaluates a metrics function such as rate(). A row group is added in the cheapest of three ways, with the same result:
-// from its cached partial result, from its summary, or by a scan.
-import type { Mask } from '@signaldb/query-kit';
+// Evaluates a metrics function such as rate(). Steps come from the cache of partial results if their files are the same.
+// The others are aggregated from summaries where these fit, and from row groups elsewhere. The samples are the same.
+import type { PartialResults } from '@signaldb/query-kit/partial-results';
+import { overlaps } from '@signaldb/query-kit/time';
 import {
+  firstSeries,
   isOfSpanAlone,
   type Metrics,
+  planOf,
   type SparseSeries,
   samplesMax,
   type TimeSteps,
-  timeSteps,
 } from '@signaldb/traceql';
 import { pathsOfMetrics } from '../run/paths.ts';
 import { keyOfQuery } from '../run/selections.ts';
 import type { SpanGroup } from '../run/span-group.ts';
-import type { Spans } from '../spans/spans.ts';
-import { countsPath } from '../summary/format.ts';
-import { countedSeconds } from '../summary/read-summary.ts';
-import { Aggregation, type AggregationOptions } from './aggregation.ts';
-import { type CollectOptions, type Collector, collect } from './collect.ts';
+import type { SpanSummary } from '../run/summary-format.ts';
+import type { TenantSpans } from '../run/tenant-spans.ts';
+import { findBlocks, visitBlocks } from '../summary/find-blocks.ts';
+import { type SpanBlock, timesOf } from '../summary/read-summary.ts';
+import { Aggregation, type AggregationOptions, accumulatorsMax } from './aggregation.ts';
+import { bytesOfSeries, joinSeries } from './cached-series.ts';
+import { collect, startsOfSteps } from './collect.ts';
 import { FirstGroups } from './first-groups.ts';
-import { TooManySeriesError } from './groups.ts';
-import { withSummaries } from './use-summaries.ts';
+import { undefinedIfTooMany } from './groups.ts';
+import { cachingCollector } from './partial-results.ts';
+import { exactMax } from './quantiles.ts';
+import { needsOfMetrics, selectInBlock, stepsBetween, useOfBlock } from './use-summaries.ts';
 
-/** More than `samplesMax`, because accumulators are allocated for several steps at once. */
-const accumulatorsMax = 1.5 * samplesMax;
-/** A partial result is cached if it has at most one group and step for this many spans. Otherwise, it saves no time. */
-const spansPerSampleMin = 16;
-/** The memory of a cache entry besides its key and its partial result. */
-const entryBytes = 2000;
-
-export interface FunctionOptions extends CollectOptions {
+export interface FunctionOptions {
+  readonly tenants: readonly TenantSpans[];
   readonly steps: TimeSteps;
   readonly seriesMax: number;
   readonly exemplarsMax: number;
   /** Called if groups are left out. */
   readonly onCut: () => void;
+  /** Default: nothing is kept for later queries. `scope` tells apart the tenants that share the cache. */
+  readonly cache?: { readonly results: PartialResults; readonly scope: string } | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+const needsWholeTraces = ({ field, by }: Metrics): boolean => ![field, ...by].every(isOfSpanAlone);
+
+/** Returns the first `seriesMax` series in the order of their labels. They must not be changed. */
+export async function evaluateFunction(metrics: Metrics, options: FunctionOptions): Promise<readonly SparseSeries[]> {
+  const { tenants, steps, seriesMax, exemplarsMax, cache } = options;
+  let isCut = false;
+  const onCut = () => {
+    isCut = true;
+    options.onCut();
+  };
+  const evaluate = async (own: TimeSteps) =>
+    firstSeries(await aggregate(metrics, { ...options, steps: own, onCut }), onCut, { seriesMax });
+  const key = keyOfQuery({ metrics, seriesMax, exemplarsMax });
+  if (cache === undefined || key === undefined) return evaluate(steps);
+  let isJoined = false;
+  const isPerSpan = planOf(metrics.pipeline).isOfSpanAlone && !needsWholeTraces(metrics);
+  const series = await cache.results.ofSteps<readonly SparseSeries[]>({
+    key: `traceql ${cache.scope} ${key}`,
+    steps: { firstNs: steps.first, stepNs: steps.stepNs, count: steps.count },
+    // The other spans of a trace may be in any file.
+    reach: isPerSpan ? { min: 1n - steps.stepNs, max: 0n } : {},
+    sources: tenants.flatMap(({ groups, files }) => [...groups, ...files]),
+    compute: ({ from, to }) =>
+      evaluate({ ...steps, first: steps.first + BigInt(from) * steps.stepNs, count: to - from }),
+    join(parts) {
+      isJoined = true;
+      return joinSeries(parts, metrics, options);
+    },
+    bytesOf(value) {
+      const isWhole = !isCut && value.length <= seriesMax && tenants.every((one) => !one.traceLimit?.exceeded.size);
+      return isWhole ? bytesOfSeries(value) : undefined;
+    },
+  });
+  // Steps that were cut separately may lack different series.
+  return isJoined && isCut ? evaluate(steps) : firstSeries(series, onCut, { seriesMax });
 }
 
 /**
- * Returns the series in the order of their labels. If the groups exceed the limits, one more pass finds the first ones
- * in this order, and only those are aggregated. So samples are exact, and don't depend on the order of the spans.
+ * If the groups exceed the limits, one more pass finds the first ones in the order of their labels, and only those are
+ * aggregated. So samples are exact, and don't depend on the order of the spans.
  */
-export async function evaluateFunction(metrics: Metrics, options: FunctionOptions): Promise<Iterable<SparseSeries>> {
-  const { steps, seriesMax, exemplarsMax } = options;
+async function aggregate(metrics: Metrics, options: FunctionOptions): Promise<Iterable<SparseSeries>> {
+  const { steps, seriesMax, exemplarsMax, signal } = options;
+  const isExact = await exactSteps(metrics, options);
   const limits = { steps, groupsMax: seriesMax, accumulatorsMax, exemplarsMax };
-  const paths = pathsOfMetrics(metrics);
-  const needs = {
-    paths: ({ isSummary }: SpanGroup) => (isSummary ? [...paths, countsPath] : paths),
-    needsWholeTraces: ![metrics.field, ...metrics.by].every(isOfSpanAlone),
-  };
-  const all = await withinLimits(metrics, limits, (aggregation) => {
-    const collector = { ...needs, ...cachingCollector(metrics, aggregation, limits) };
-    return collect(metrics, collector, options, (groups) => withSummaries(groups, metrics, steps));
-  });
-  if (all) return all.results();
+  const all = await withinLimits(metrics, limits, (aggregation) =>
+    fill(aggregation, metrics, limits, options, isExact),
+  );
+  if (all) return all.results(isExact);
 
+  const needs = needsOfScan(metrics, exemplarsMax);
+  const scan = { tenants: await scanOfAll(options), signal };
   const first = new FirstGroups(metrics, steps, seriesMax + 1);
-  await collect(metrics, { ...needs, add: (spans, mask) => first.add(spans, mask) }, options);
+  await collect(metrics, { ...needs, add: (spans, mask) => first.add(spans, mask) }, scan);
   // With this many groups, only a histogram can have too many accumulators.
   const denseGroupsMax = Math.floor(samplesMax / steps.count);
   for (let count = seriesMax; ; count = Math.max(1, count > denseGroupsMax ? denseGroupsMax : count >> 2)) {
     const keep = first.filter(count);
     const own = count > 1 ? limits : { ...limits, accumulatorsMax: Number.POSITIVE_INFINITY };
     const some = await withinLimits(metrics, own, (aggregation) =>
-      collect(metrics, { ...needs, add: (spans, mask) => aggregation.addSpans(spans, keep(spans, mask)) }, options),
+      collect(metrics, { ...needs, add: (spans, mask) => aggregation.addSpans(spans, keep(spans, mask)) }, scan),
     );
     if (some === undefined) continue;
     if (first.size > count) options.onCut();
-    return some.results();
+    return some.results(isExact);
   }
+}
+
+/** Each tenant with all its row groups that may have spans within the steps. */
+export const scanOfAll = ({ tenants, steps }: Pick<FunctionOptions, 'tenants' | 'steps'>) =>
+  Promise.all(tenants.map(async (one) => ({ ...one, inspected: await one.groupsIn(startsOfSteps(steps)) })));
+
+function needsOfScan(metrics: Metrics, exemplarsMax: number) {
+  const paths = pathsOfMetrics(metrics, exemplarsMax > 0);
+  return { paths: () => paths, needsWholeTraces: needsWholeTraces(metrics) };
+}
+
+/**
+ * A sketch gives a quantile's bucket, not its value. The result must not depend on which files have summaries, so a query
+ * that can use them rounds its quantiles in all steps with many spans, selected or not. The other steps are scanned, and
+ * get 1 in the result. Undefined if nothing is rounded.
+ */
+async function exactSteps(metrics: Metrics, options: FunctionOptions): Promise<Uint8Array | undefined> {
+  if (metrics.function !== 'quantile_over_time' || needsOfMetrics(metrics) === undefined) return undefined;
+  const { at, field: _, ...rest } = metrics;
+  const pipeline = { spansets: { node: 'filter', at }, stages: [] } as const;
+  const count: Metrics = { ...rest, at, function: 'count_over_time', pipeline, by: [], quantiles: [] };
+  const [all] = await aggregate(count, { ...options, seriesMax: 1, exemplarsMax: 0 });
+  const totals = all?.samples.toArray() ?? new Array(options.steps.count).fill(0);
+  return Uint8Array.from(totals, (total) => (total > 0 && total <= exactMax ? 1 : 0));
 }
 
 /** Fills a new aggregation. Undefined if it exceeds its limits. */
 async function withinLimits(
   metrics: Metrics,
   limits: AggregationOptions,
-  fill: (aggregation: Aggregation) => Promise<void>,
+  add: (aggregation: Aggregation) => Promise<void>,
 ): Promise<Aggregation | undefined> {
   const aggregation = new Aggregation(metrics, limits);
-  return fill(aggregation).then(() => aggregation, undefinedIfTooMany);
+  return add(aggregation).then(() => aggregation, undefinedIfTooMany);
 }
 
-function undefinedIfTooMany(error: unknown): undefined {
-  if (!(error instanceof TooManySeriesError)) throw error;
-}
-
-/** Keeps the partial results of row groups in the column cache, because dashboards repeat their queries. */
-function cachingCollector(
-  metrics: Metrics,
+/** Adds the spans that have to be scanned, and then those of summaries. */
+async function fill(
   aggregation: Aggregation,
-  { steps, exemplarsMax }: AggregationOptions,
-): Pick<Collector, 'add' | 'cached'> {
-  const { first, stepNs, count } = steps;
-  const hasExemplars = exemplarsMax > 0;
-  // Steps at multiples of their length recur in the next query. A single step for the whole range can begin at any time.
-  const isAligned = count > 1 && first % stepNs === 0n;
-  const key = isAligned ? keyOfQuery({ ...metrics, pipeline: undefined, stepNs, hasExemplars }) : undefined;
-  const nameOf = (selection: string): string => `partial result of ${key} in ${selection}`;
-  const partialOf = (spans: Spans, mask: Mask, selection: string) =>
-    spans.derived(nameOf(selection), () => {
-      const value = aggregateRowGroup(metrics, spans, mask, { stepNs, hasExemplars });
-      return { value, bytes: entryBytes + 2 * nameOf(selection).length + (value?.bytes ?? 0) };
-    });
-  return {
-    add(spans, mask, selection) {
-      const counted = countedSeconds(spans);
-      const isCacheable = counted === undefined && key !== undefined && selection !== undefined;
-      const partial = isCacheable ? partialOf(spans, mask, selection) : undefined;
-      if (partial) aggregation.merge(partial);
-      else if (counted) aggregation.addSummary(spans, mask, counted);
-      else aggregation.addSpans(spans, mask);
-    },
-    cached({ rows }, selection) {
-      const partial = key === undefined ? undefined : rows.known<Aggregation | undefined>(nameOf(selection))?.value;
-      return partial && (() => aggregation.merge(partial));
-    },
-  };
-}
-
-/** Aggregates the selected spans of a row group over all their steps. Undefined if the result isn't worth caching. */
-function aggregateRowGroup(
   metrics: Metrics,
-  spans: Spans,
-  mask: Mask,
-  { stepNs, hasExemplars }: { readonly stepNs: bigint; readonly hasExemplars: boolean },
-): Aggregation | undefined {
-  const { starts, epoch } = spans;
-  let earliest = Number.POSITIVE_INFINITY;
-  let latest = Number.NEGATIVE_INFINITY;
-  for (let row = 0; row < mask.length; row++) {
-    if (mask[row] === 0) continue;
-    if (starts[row]! < earliest) earliest = starts[row]!;
-    if (starts[row]! > latest) latest = starts[row]!;
-  }
-  if (latest < earliest) return undefined;
-  // `timeSteps` rounds the start down, but the first span belongs to the step that ends at or after it.
-  const steps = timeSteps({ startNs: epoch + BigInt(earliest) + stepNs - 1n, endNs: epoch + BigInt(latest), stepNs });
-  const groupsMax = Math.floor(spans.rows / (spansPerSampleMin * steps.count));
-  if (groupsMax === 0) return undefined;
-  const partial = new Aggregation(metrics, {
-    steps,
-    groupsMax,
-    accumulatorsMax,
-    exemplarsMax: hasExemplars ? steps.count : 0,
-  });
-  try {
-    partial.addSpans(spans, mask);
-    return partial;
-  } catch (error) {
-    return undefinedIfTooMany(error);
+  limits: AggregationOptions,
+  { tenants, steps, exemplarsMax, cache, signal }: FunctionOptions,
+  isExact: Uint8Array | undefined,
+): Promise<void> {
+  const times = startsOfSteps(steps);
+  const needs = needsOfMetrics(metrics);
+  const use = needs && { metrics, needs, steps, hasExemplars: exemplarsMax > 0, isExact };
+  const useOf = use && ((summary: SpanSummary, block: SpanBlock) => useOfBlock(summary, block, use));
+  const found = await Promise.all(tenants.map(({ files }) => findBlocks(files, times, useOf)));
+  const collector = {
+    ...needsOfScan(metrics, exemplarsMax),
+    ...cachingCollector(metrics, aggregation, limits, cache?.results),
+  };
+  const scan = (tenant: TenantSpans, inspected: readonly SpanGroup[]) =>
+    collect(metrics, collector, { tenants: [{ ...tenant, inspected }], signal });
+  for (const [i, tenant] of tenants.entries())
+    await scan(tenant, [...tenant.groups.filter((group) => overlaps(group.times, times)), ...found[i]!.scanned]);
+
+  const blocksLeft = new Uint32Array(steps.count);
+  for (const { block } of found.flatMap(({ summarized }) => summarized.flatMap(({ blocks }) => blocks)))
+    for (let { from, to } = stepsBetween(steps, timesOf(block)); from < to; from++) blocksLeft[from]!++;
+  for (const [i, tenant] of tenants.entries()) {
+    const damaged = await visitBlocks(
+      found[i]!.summarized,
+      (own, parts) => {
+        aggregation.addSummarized(selectInBlock(own, parts, { metrics, steps }), (step) => blocksLeft[step] === 1);
+        for (let { from, to } = stepsBetween(steps, timesOf(own.block)); from < to; from++)
+          if (--blocksLeft[from]! === 0) aggregation.closeStep(from);
+      },
+      signal,
+    );
+    await scan(tenant, damaged);
   }
 }

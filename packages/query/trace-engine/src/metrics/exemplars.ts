@@ -53,6 +53,11 @@ export class Exemplars {
     if (exemplar !== undefined && this.#isBetter(slot, exemplar.value)) this.#best[slot] = exemplar;
   }
 
+  /** Whether a span with this value would be kept. */
+  wants(group: number, step: number, value: number): boolean {
+    return this.#isBetter(this.#slotOf(group, step), value);
+  }
+
   /** The exemplar of the window that contains a step. */
   at(group: number, step: number): Exemplar | undefined {
     return this.#best[this.#slotOf(group, step)];

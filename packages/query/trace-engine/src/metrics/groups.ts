@@ -14,6 +14,10 @@ const combinationsMax = 2 ** 20;
 /** An aggregation has exceeded its limits. The engine then aggregates fewer groups, so users never see it. */
 export class TooManySeriesError extends Error {}
 
+export function undefinedIfTooMany(error: unknown): undefined {
+  if (!(error instanceof TooManySeriesError)) throw error;
+}
+
 /** Numbers groups from 0. */
 export class Groups {
   readonly #table = new SeriesTable<Labels>();

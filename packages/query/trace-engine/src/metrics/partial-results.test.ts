@@ -1,7 +1,7 @@
 import { expect, it, jest } from '@jest/globals';
-import { type MetricsRange, parseMetricsQuery } from '@signaldb/traceql';
+import { PartialResults } from '@signaldb/query-kit/partial-results';
+import { type MetricsRange, parseMetricsQuery, timeSteps } from '@signaldb/traceql';
 import { evaluateMetrics as referenceMetrics, seededRandom } from '@signaldb/traceql/reference';
-import type { SpanGroup } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { epochNs, plainSpan, spanIdOf } from '../testing/plain-span.ts';
@@ -22,19 +22,8 @@ const traces = Array.from({ length: 400 }, (_, trace) => ({
   ),
 }));
 const tenants = [{ groups: storeTraces(traces, { groups: 1, random }), places: new TracePlaces() }];
-const [{ rows }] = tenants[0]!.groups as [SpanGroup];
-const [derived, known] = [jest.spyOn(rows, 'derived'), jest.spyOn(rows, 'known')];
-
-/** The partial results that were made or used since the last call. */
-function partialResults(): unknown[] {
-  const isPartial = (key: string | undefined) => key?.startsWith('partial result of');
-  const made = derived.mock.results.filter((_, i) => isPartial(derived.mock.calls[i]![0])).map(({ value }) => value);
-  const kept = known.mock.results
-    .filter((_, i) => isPartial(known.mock.calls[i]![0]))
-    .flatMap(({ value }) => value ?? []);
-  for (const spy of [derived, known]) spy.mockClear();
-  return [...made, ...(kept as { readonly value: unknown }[]).map(({ value }) => value)];
-}
+const cache = { results: new PartialResults({ bytesMax: 1 << 26 }), scope: '' };
+const read = jest.spyOn(tenants[0]!.groups[0]!.rows, 'read');
 
 it.each([
   '{} | rate()',
@@ -46,11 +35,11 @@ it.each([
   '{} | histogram_over_time(span.size)',
   '{} | quantile_over_time(duration, 0, .5, .99, 1) by(name)',
   '{ name = "n1" } >> { name = "n2" } | rate()',
-])('%s uses the partial results of row groups again for other times', async (q) => {
+])('%s joins kept steps with new ones, which come from the partial results of row groups', async (q) => {
   const query = parseMetricsQuery(q);
   const ask = async (from: bigint, to: bigint) => {
     const range = { startNs: epochNs + from * minuteNs, endNs: epochNs + to * minuteNs, stepNs: minuteNs };
-    const { series } = await evaluateDense({ query, tenants, range, seriesMax: 1000, exemplarsMax: 0 });
+    const { series } = await evaluateDense({ query, tenants, range, cache, seriesMax: 1000, exemplarsMax: 0 });
     const expected = referenceMetrics(query, traces, range);
     expect(series.map(({ labels }) => labels)).toEqual(expected.map(({ labels }) => labels));
     for (const [i, { samples }] of expected.entries())
@@ -59,23 +48,54 @@ it.each([
         else expect(series[i]!.samples[step]).toBeCloseTo(sample, 9);
   };
   await ask(-1n, 6n);
-  const made = partialResults();
-  expect(made.length).toBeGreaterThan(0);
-  expect(made).not.toContain(undefined);
-  await ask(3n, 12n);
-  const used = partialResults();
-  expect(used.length).toBe(made.length);
-  expect(used.every((partial, i) => partial === made[i])).toBe(true);
+  read.mockClear();
+  for (const from of [0n, 3n, -5n, 9n, 11n]) await ask(from, from + 7n);
+  if (!q.includes('>>')) expect(read).not.toHaveBeenCalled();
 });
 
 it('does not use the partial results for a single sample, which can begin between their steps', async () => {
   const query = parseMetricsQuery('{} | count_over_time()');
   const ask = async (range: MetricsRange) => {
-    const { series } = await evaluateDense({ query, tenants, range, seriesMax: 1000, exemplarsMax: 0 });
+    const { series } = await evaluateDense({ query, tenants, range, cache, seriesMax: 1000, exemplarsMax: 0 });
     expect(series.map(({ samples }) => samples)).toEqual(referenceMetrics(query, traces, range).map((s) => s.samples));
   };
   await ask({ startNs: epochNs, endNs: epochNs + 5n * minuteNs, stepNs: minuteNs });
   for (const startNs of [epochNs, epochNs + minuteNs / 2n]) await ask({ startNs, endNs: startNs + minuteNs });
+});
+
+it.each([
+  ['{} | count_over_time() by(span.size)', 1000],
+  ['{} | count_over_time() by(span.size)', 90],
+  ['{} | quantile_over_time(duration, .5) by(name)', 2],
+  ['{ name = "n1" } >> {} | histogram_over_time(duration)', 1000],
+])('%s with up to %d series is never stale while rows come and go', async (q, seriesMax) => {
+  const groups = storeTraces(traces.slice(0, 100), { groups: 4, random }).map((one, i) => ({
+    ...one,
+    key: `${q} ${i}`,
+  }));
+  const { places } = tenants[0]!;
+  for (const [i, present] of ['01', '012', '012', '12', '123', '3'].entries()) {
+    const range = {
+      startNs: epochNs + BigInt(i) * minuteNs,
+      endNs: epochNs + BigInt(i + 3) * minuteNs,
+      stepNs: minuteNs,
+    };
+    const own = [{ groups: [...present].map((digit) => groups[Number(digit)]!), places }];
+    const options = { query: parseMetricsQuery(q), tenants: own, range, seriesMax, exemplarsMax: 0 };
+    expect(await evaluateDense({ ...options, cache })).toEqual(await evaluateDense(options));
+  }
+});
+
+it('keeps the exemplars of kept steps, up to their limit', async () => {
+  const query = parseMetricsQuery('{} | max_over_time(duration) by(name)');
+  for (const from of [0n, 1n, 2n, 3n]) {
+    const range = { startNs: epochNs + from * minuteNs, endNs: epochNs + (from + 6n) * minuteNs, stepNs: minuteNs };
+    for (const { exemplars } of (await evaluateDense({ query, tenants, range, cache, seriesMax: 9, exemplarsMax: 3 }))
+      .series) {
+      expect(exemplars).toHaveLength(3);
+      expect(exemplars.filter(({ startNs }) => startNs <= timeSteps(range).first - minuteNs)).toEqual([]);
+    }
+  }
 });
 
 it('takes no memory for every step of every series if there are many of both', async () => {

@@ -43,12 +43,27 @@ export class Distributions {
     for (const part of other.#parts.get(otherNumber)!) this.#addPart(number, part);
   }
 
-  /** The smallest value that is at least as large as a fraction `q` of the values (the nearest-rank method). */
+  /** Adds values that are counted in buckets. */
+  addHistogram(number: number, histogram: Required<Omit<Part, 'total'>>): void {
+    this.#addPart(number, { ...histogram, total: histogram.cumulative.at(-1)! });
+  }
+
+  has(number: number): boolean {
+    return this.#parts.has(number);
+  }
+
+  delete(number: number): void {
+    for (const part of this.#parts.get(number)!) this.bytes -= bytesOf(part);
+    this.#parts.delete(number);
+  }
+
+  /** The smallest value that is at least as large as a fraction `q` of the values. */
   quantile(number: number, q: number): number {
     const parts = this.#parts.get(number)!;
     const total = totalOf(parts);
-    const rank = Math.max(1, Math.ceil(q * total));
-    const value = parts.length === 1 && total <= exactMax ? parts[0]!.values[rank - 1]! : valueOfRank(parts, rank);
+    const rank = rankOfQuantile(q, total);
+    const isList = parts.length === 1 && parts[0]!.cumulative === undefined;
+    const value = isList ? parts[0]!.values[rank - 1]! : valueOfRank(parts, rank);
     // Adding 0 turns -0 into 0. They compare as equal, so either may have been found.
     return (total > exactMax ? smallestInBucketOf(parts, value) : value) + 0;
   }
@@ -71,6 +86,9 @@ export class Distributions {
   }
 }
 
+/** The nearest-rank method. Ranks are counted from 1. */
+export const rankOfQuantile = (q: number, total: number): number => Math.max(1, Math.ceil(q * total));
+
 const bytesOf = ({ values, cumulative }: Part): number => partBytes + values.byteLength * (cumulative ? 2 : 1);
 const totalOf = (parts: readonly Part[]): number => parts.reduce((sum, { total }) => sum + total, 0);
 
@@ -90,13 +108,21 @@ function bucketOf(value: number): number {
   return value < 0 ? -magnitude | 0 : magnitude;
 }
 
+/** The bound of a value's bucket that is nearer to 0. */
+export function roundToBucket(value: number): number {
+  double[0] = value;
+  words[0] = 0;
+  words[1] = (words[1]! >> droppedBits) << droppedBits;
+  return double[0]!;
+}
+
 /** The buckets of the histogram that is being built. */
 const buckets = new HashIndex(1024);
 
 /** Merges parts, whose values needn't be sorted, into a new one. */
 function merged(parts: readonly Part[]): Part {
   const total = totalOf(parts);
-  if (total > exactMax) return histogramOf(parts, total);
+  if (total > exactMax || parts.some(({ cumulative }) => cumulative)) return histogramOf(parts, total);
   const values = new Float64Array(total);
   let end = 0;
   for (const part of parts) {

@@ -1,46 +1,117 @@
-// Decides whether a metrics function can read summaries instead of spans. A summary is a pre-aggregation: its rows are
-// counts of spans by second and by a few fields, with either the name or the duration's bucket among them.
+// Decides whether a metrics function gets the samples of a scan from a block of a summary, and prepares the block for it.
+import { type Mask, noRows, type TextValues, textOf } from '@signaldb/query-kit';
 import { nsPerSecond } from '@signaldb/query-kit/time';
-import { type FieldExpression, fieldsOf, type Metrics, planOf, type TimeSteps } from '@signaldb/traceql';
-import { type SpanGroup, spanGroup } from '../run/span-group.ts';
+import type { Part } from '@signaldb/side-files/summary';
+import { type Exemplar, type Metrics, type MetricsFunction, planOf, stepOf, type TimeSteps } from '@signaldb/traceql';
+import { selectSpans } from '../filter/select-spans.ts';
+import type { SpanSummary } from '../run/summary-format.ts';
+import { partNames, type SetName } from '../run/summary-format.ts';
+import type { Spans } from '../spans/spans.ts';
+import type { BlockUse } from '../summary/find-blocks.ts';
+import { type Needs, needsOf, type SpanBlock, setsFor, spansOfGroups, timesOf } from '../summary/read-summary.ts';
+import { fitsSteps, type Runs, runsOf, stepsOfIntervals } from '../summary/runs.ts';
 
-const isIntrinsic = (expression: FieldExpression | undefined, ...names: readonly string[]): boolean =>
-  expression?.node === 'intrinsic' && names.includes(expression.intrinsic);
+/** The part with what a function needs to know of durations. */
+const durationParts: Partial<Record<MetricsFunction, (set: SetName) => string>> = {
+  quantile_over_time: partNames.sketch,
+  histogram_over_time: partNames.sketch,
+  sum_over_time: partNames.totals,
+  avg_over_time: partNames.totals,
+  max_over_time: partNames.totals,
+};
 
-/** Whether an expression reads only fields that summaries group by. */
-export function isSummarized(expression: FieldExpression | undefined): boolean {
-  if (expression === undefined || expression.node === 'literal') return true;
-  if (expression.node === 'logical') return expression.operands.every(isSummarized);
-  if (expression.node === 'exists' && isIntrinsic(expression.operand, 'span:parentID')) return true;
-  if ('operand' in expression) return isSummarized(expression.operand);
-  if ('left' in expression) return isSummarized(expression.left) && isSummarized(expression.right);
-  if (expression.node === 'attribute') return expression.scope === 'resource' && expression.name === 'service.name';
-  return isIntrinsic(expression, 'span:name', 'span:kind', 'span:status');
+/** Undefined if no summary serves a function. */
+export function needsOfMetrics({ function: name, field, by, pipeline }: Metrics): Needs | undefined {
+  const { isOfSpanAlone, found } = planOf(pipeline);
+  const isDuration = field?.node === 'intrinsic' && field.intrinsic === 'span:duration';
+  const isServed = field === undefined || (isDuration && name in durationParts);
+  return isOfSpanAlone && isServed ? needsOf([found, ...by]) : undefined;
 }
 
-/** The summary of a row group that has the fields of these expressions, if there is one. */
-export async function summaryFor(
-  group: SpanGroup,
-  expressions: readonly (FieldExpression | undefined)[],
-): Promise<SpanGroup | undefined> {
-  const fields = expressions.flatMap(fieldsOf);
-  const needsName = fields.some((field) => isIntrinsic(field, 'span:name'));
-  const needsDuration = fields.some((field) => isIntrinsic(field, 'span:duration'));
-  if (needsName && needsDuration) return undefined;
-  const { name, duration } = (await group.summaries?.()) ?? {};
-  const rows = (needsDuration ? undefined : name) ?? (needsName ? undefined : duration);
-  return rows && spanGroup(`${group.key} summary`, rows, { isSummary: true });
+/** The steps in which the spans of a block or a row group may start. `to` is exclusive. */
+export const stepsBetween = (steps: TimeSteps, { min, max }: { readonly min: bigint; readonly max: bigint }) => ({
+  from: Math.max(0, stepOf(steps, min)),
+  to: Math.min(steps.count, stepOf(steps, max) + 1),
+});
+
+export interface MetricsUse extends BlockUse {
+  readonly set: SetName;
+  readonly seconds: number;
 }
 
-/** Replaces row groups by the far fewer rows of their summaries, wherever the query gets the same samples from those. */
-export async function withSummaries(
-  groups: readonly SpanGroup[],
-  { function: name, field, by, pipeline }: Metrics,
-  { first, stepNs }: TimeSteps,
-): Promise<readonly SpanGroup[]> {
-  const { isPerSpan, found } = planOf(pipeline);
-  const isCount = field === undefined || (name === 'histogram_over_time' && isIntrinsic(field, 'span:duration'));
-  const hasWholeSeconds = first % nsPerSecond === 0n && stepNs % nsPerSecond === 0n;
-  if (!isPerSpan || !isCount || !hasWholeSeconds || ![found, ...by].every(isSummarized)) return groups;
-  return Promise.all(groups.map(async (group) => (await summaryFor(group, [found, field, ...by])) ?? group));
+interface UseOptions {
+  readonly metrics: Metrics;
+  readonly needs: Needs;
+  readonly steps: TimeSteps;
+  readonly hasExemplars: boolean;
+  /** For quantiles: the steps that need exact durations, which a sketch doesn't have. */
+  readonly isExact: Uint8Array | undefined;
+}
+
+/** Chooses the set with the fewest groups, and the longest intervals. Undefined if none will do. */
+export function useOfBlock(summary: SpanSummary, block: SpanBlock, options: UseOptions): MetricsUse | undefined {
+  const { metrics, needs, steps, hasExemplars, isExact } = options;
+  const { from, to } = stepsBetween(steps, timesOf(block));
+  if (isExact?.subarray(from, to).includes(1)) return undefined;
+  for (const set of setsFor(summary, block, needs)) {
+    const durations = metrics.field && durationParts[metrics.function]!(set);
+    if (durations && !(durations in block.parts)) continue;
+    const lengths = block.info.sets[set]!.seconds.slice(0, durations ? 1 : undefined);
+    const seconds = lengths.findLast((length) => fitsSteps(block, length, steps));
+    if (seconds === undefined) continue;
+    const optional = [...(durations ? [durations] : []), ...(hasExemplars ? [partNames.exemplars] : [])];
+    return { set, seconds, parts: [partNames.groups(set), partNames.cells(set, seconds), ...optional] };
+  }
+  return undefined;
+}
+
+/** The selected spans of a block, within the steps. */
+export interface SummarizedSpans {
+  /** A row for each group of the summary, and those of them that have runs. */
+  readonly groups: Spans;
+  readonly used: Mask;
+  readonly runs: Runs;
+  readonly sketch: Part | undefined;
+  readonly totals: Part | undefined;
+  /** Visits some of the spans, with the row of their group. The value of an exemplar is its duration. */
+  forEachExemplar(visit: (row: number, step: number, duration: number, create: () => Exemplar) => void): void;
+}
+
+export function selectInBlock(
+  { block, set, seconds }: MetricsUse & { readonly block: SpanBlock },
+  parts: ReadonlyMap<string, Part>,
+  { metrics, steps }: Pick<UseOptions, 'metrics' | 'steps'>,
+): SummarizedSpans {
+  const groups = spansOfGroups(block, set, parts.get(partNames.groups(set))!);
+  const selected = selectSpans(groups, planOf(metrics.pipeline).found);
+  const sketch = parts.get(partNames.sketch(set));
+  const stepOfInterval = stepsOfIntervals(block, seconds, steps);
+  const runs = runsOf(parts.get(partNames.cells(set, seconds))!, sketch, selected, stepOfInterval);
+  const used = noRows(groups.rows);
+  for (let run = 0; run < runs.rows.length; run++) used[runs.rows[run]!] = 1;
+  return {
+    groups,
+    used,
+    runs,
+    sketch,
+    totals: parts.get(partNames.totals(set)),
+    forEachExemplar(visit) {
+      const part = parts.get(partNames.exemplars);
+      if (part === undefined) return;
+      const [rows, starts, durations] = [part.numbers(set), part.numbers('starts'), part.numbers('durations')];
+      const create = (i: number): Exemplar => {
+        const { values, codes } = part.column('ids')!;
+        const [traceId, spanId] = textOf(values as TextValues, codes[i]!).split(' ') as [string, string];
+        const startNs = BigInt(block.info.base) * nsPerSecond + BigInt(starts[i]!);
+        return { traceId, spanId, startNs, value: durations[i]! };
+      };
+      const lengthNs = seconds * 1e9;
+      for (let i = 0; i < rows.length; i++) {
+        if (used[rows[i]!] === 0) continue;
+        const whole = Math.floor(starts[i]! / lengthNs);
+        const step = stepOfInterval[whole * lengthNs < starts[i]! ? whole + 1 : whole]!;
+        if (step >= 0) visit(rows[i]!, step, durations[i]!, () => create(i));
+      }
+    },
+  };
 }

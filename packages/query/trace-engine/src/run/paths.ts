@@ -5,6 +5,7 @@ import {
   type FieldExpression,
   fieldsOf,
   fieldsOfPipeline,
+  isOfSpanAlone,
   type Metrics,
   type MetricsQuery,
   type Pipeline,
@@ -71,8 +72,15 @@ export function pathsOfDescription({
 }
 
 /** The columns that a metrics function needs. */
-export function pathsOfMetrics({ pipeline, field, by }: Metrics): readonly string[] {
-  return [...pathsOfPipeline(pipeline), ...pathsOfExpression(field), ...by.flatMap(pathsOfField), 'duration_ns'];
+export function pathsOfMetrics({ pipeline, field, by }: Metrics, hasExemplars = true): readonly string[] {
+  const fields = [...fieldsOfPipeline(pipeline), ...fieldsOf(field), ...by];
+  const isOfSpansAlone = planOf(pipeline).isOfSpanAlone && fields.every(isOfSpanAlone);
+  const ofExemplars = hasExemplars ? ['trace_id', 'span_id', 'duration_ns'] : [];
+  return [
+    ...(isOfSpansAlone ? ['start_time'] : pathsOfPipeline(pipeline)),
+    ...fields.flatMap(pathsOfField),
+    ...ofExemplars,
+  ];
 }
 
 const topLevel = (paths: readonly string[]): readonly string[] => [
@@ -87,7 +95,7 @@ export const columnsOfSearch = (query: SearchQuery): readonly string[] =>
 export function columnsOfMetrics({ series }: MetricsQuery): readonly string[] | undefined {
   const nodes = spanNodes(series);
   const metrics = nodes.filter((node) => node.node === 'metrics');
-  return metrics.length < nodes.length ? undefined : topLevel(metrics.flatMap(pathsOfMetrics));
+  return metrics.length < nodes.length ? undefined : topLevel(metrics.flatMap((node) => pathsOfMetrics(node)));
 }
 
 /** The parts of an expression whose series are calculated from spans. */

@@ -2,6 +2,7 @@ import type { Column, RowGroup, RowRange } from '@signaldb/columns';
 import { type BoundedRange, earliest, latest, type TimeRange } from '@signaldb/query-kit/time';
 import { groupTraces } from '../spans/group-traces.ts';
 import { Spans } from '../spans/spans.ts';
+import type { SpanSummary } from './summary-format.ts';
 
 /** A row group of a file of spans, or a batch of recent ones. */
 export interface SpanGroup {
@@ -18,14 +19,14 @@ export interface SpanGroup {
   readonly traceRows?: RowRange | undefined;
   /** Called whenever columns of the group are read. */
   readonly onRead?: (() => void) | undefined;
-  /** The group's part of its file's summary, if there is one. */
-  readonly summaries?: (() => Promise<Partial<Record<'name' | 'duration', RowGroup>> | undefined>) | undefined;
+  /** Its number in its file, from 0. */
+  readonly ordinal?: number | undefined;
+  /** The summary of its file, if there is one. */
+  readonly summary?: (() => Promise<SpanSummary | undefined>) | undefined;
   /** The group's part of its file's counts of values, if there is one. It is for `unpackCounts`. */
   readonly valueCounts?: (() => Promise<Uint8Array | undefined>) | undefined;
   /** Ranges that have all rows of the traces with these fingerprints. Undefined if they aren't known. */
   readonly rowsOfTraces?: ((fingerprints: readonly number[]) => Promise<readonly RowRange[] | undefined>) | undefined;
-  /** Whether the rows are those of a summary. */
-  readonly isSummary?: boolean;
 }
 
 export interface SpanGroupOptions extends Omit<SpanGroup, 'key' | 'rows' | 'bytes' | 'times' | 'fingerprints'> {

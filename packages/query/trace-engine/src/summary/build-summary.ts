@@ -1,163 +1,178 @@
-// Builds the summary of a file of spans: for each row group, a GROUP BY with two grouping sets. A group is stored as its
-// longest span, with the number of its spans in each second.
-
-import {
-  type Column,
-  ColumnCache,
-  type Columns,
-  gatherColumn,
-  openRowGroups,
-  pathOf,
-  type RowGroup,
-  toRecordBatch,
-} from '@signaldb/columns';
-import { PairIndex } from '@signaldb/hash';
-import { type ByteReader, createEncoder } from '@signaldb/parquet';
+// Builds the summary of a file of spans. For each block of row groups, it is a GROUP BY with three grouping sets, which
+// are counted by minute and by hour, and by shorter intervals where these have many spans.
+import { ColumnCache, openRowGroups, pathOf, type RowGroup } from '@signaldb/columns';
+import type { ByteReader } from '@signaldb/parquet';
 import { textOf } from '@signaldb/query-kit';
-import { nsPerSecond } from '@signaldb/query-kit/time';
-import { withHeader } from '@signaldb/side-files';
-import { bucketNumberOf } from '@signaldb/traceql';
-import { Int32, RecordBatch, Utf8, vectorFromArray } from 'apache-arrow';
+import { type BoundedRange, nsPerSecond } from '@signaldb/query-kit/time';
+import {
+  type BlockInput,
+  encodePart,
+  numberCells,
+  type PartInput,
+  type RowCells,
+  sumByCell,
+  writeSummary,
+} from '@signaldb/side-files/summary';
 import { readSpans, type SpanGroup, spanGroup } from '../run/span-group.ts';
-import { numbersByValue, type Spans } from '../spans/spans.ts';
+import {
+  type BlockInfo,
+  type GroupingSet,
+  overflowColumns,
+  partNames,
+  type SetName,
+  setNames,
+} from '../run/summary-format.ts';
+import type { Spans } from '../spans/spans.ts';
 import { durationsOf } from '../spans/trace-facts.ts';
-import { countsPath, groupingPath, groupings, numbersText, rowGroupPath, secondOf, summaryFormat } from './format.ts';
+import { chooseExemplars } from './choose-exemplars.ts';
+import { chooseGroups } from './choose-groups.ts';
+import type { Grouping } from './grouping.ts';
+import { sketchOf } from './sketch.ts';
 
-const required = ['trace_id', 'span_id', 'start_time', 'duration_ns'];
-const copied = [...required, 'parent_span_id', 'service_name', 'name', 'kind', 'status_code'];
-const resourceKeys = pathOf('resource_overflow', 'key');
-
-/** If the groups have fewer spans on average, a summary saves too little. */
-const spansPerGroupMin = 16;
+/** Building takes about 50 bytes of memory for each row of a block. */
+const blockRowsMax = 2 ** 19;
 /** Within this time, differences of start times are exact as doubles. */
 const extentNsMax = 100n * 86_400n * nsPerSecond;
+/** Usual steps of less than a minute are multiples of these. */
+const shortSeconds = [1, 5, 15];
+/** A short interval needs this many spans for each group, on average. */
+const spansPerShortCellMin = 4;
+/** The sum and the maximum of a cell take 8 bytes, so they are left out if cells have fewer spans on average. */
+const spansPerTotalMin = 8;
+const overflowKeysMax = 1000;
 
 /** Builds the summary of a Parquet file whose columns have the table's names. Throws ParquetError. */
 export async function buildSummary(file: ByteReader): Promise<Uint8Array> {
   const groups = await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 1 }), key: '' });
-  const batches: RecordBatch[] = [];
-  for (const [i, group] of groups.entries()) batches.push(...(await summarize(group, i)));
-  if (batches.length === 0) return withHeader(summaryFormat, new Uint8Array(0));
-  const options = { rowGroupRows: batches.map(({ numRows }) => numRows), randomColumns: ['trace_id', 'span_id'] };
-  const [encoded] = await createEncoder({ workers: 0 }).encode(batches, options);
-  return withHeader(summaryFormat, encoded!.bytes);
+  const blocks: BlockInput<BlockInfo>[] = [];
+  for (const { from, to, times } of blocksOf(groups)) {
+    const block = await summarize(groups.slice(from, to), times);
+    if (block !== undefined) blocks.push({ firstRowGroup: from, rowGroups: to - from, ...block });
+  }
+  return writeSummary(blocks);
 }
 
 export const canBeSummarized = ({ times, rows }: SpanGroup): boolean =>
-  times.max - times.min <= extentNsMax && required.every((path) => rows.leaves.has(path));
+  times.max - times.min <= extentNsMax &&
+  ['trace_id', 'span_id', 'start_time', 'duration_ns'].every((path) => rows.leaves.has(path));
 
-/** The rows of a row group's summary, for each grouping set that is worth it. */
-async function summarize(rows: RowGroup, ordinal: number): Promise<RecordBatch[]> {
-  const group = spanGroup('', rows);
-  if (!canBeSummarized(group)) return [];
-  const spans = await readSpans(group, [...copied, resourceKeys]);
-  if (!isUsual(spans)) return [];
-  const durations = durationsOf(spans);
-  const [common, seconds] = [commonGroups(spans), secondsOfRows(spans)];
-  return groupings.flatMap((grouping, number) => {
-    const groups = divided(
-      common,
-      grouping === 'name' ? spans.columns('name')[0]?.codes : durations.map(bucketNumberOf),
-    );
-    if (groups.count * spansPerGroupMin > spans.rows) return [];
-    const longest = longestOf(groups, durations);
-    const constant = (value: number) => vectorFromArray(new Array(longest.length).fill(value), new Int32()).data[0]!;
-    const { schema, data } = toRecordBatch(columnsAt(spans, longest), longest.length);
-    return new RecordBatch({
-      ...Object.fromEntries(schema.names.map((name, i) => [name, data.children[i]!])),
-      [rowGroupPath]: constant(ordinal),
-      [groupingPath]: constant(number),
-      [countsPath]: vectorFromArray(countsOf(seconds, groups, longest), new Utf8()).data[0]!,
-    });
-  });
-}
-
-/** The row of the longest span of each group. */
-function longestOf({ count, ofRow }: Groups, durations: Float64Array): Uint32Array {
-  const rows = new Uint32Array(count);
-  const longest = new Float64Array(count).fill(Number.NEGATIVE_INFINITY);
-  for (let row = 0; row < ofRow.length; row++) {
-    if (durations[row]! <= longest[ofRow[row]!]!) continue;
-    longest[ofRow[row]!] = durations[row]!;
-    rows[ofRow[row]!] = row;
+/** Divides the row groups that can be summarized into blocks of consecutive ones. */
+function blocksOf(groups: readonly RowGroup[]) {
+  const blocks: { from: number; to: number; rows: number; times: BoundedRange }[] = [];
+  for (const [i, rows] of groups.entries()) {
+    const group = spanGroup('', rows);
+    if (!canBeSummarized(group) || rows.rows > 8 * blockRowsMax) continue;
+    const last = blocks.at(-1);
+    const min = last && last.times.min < group.times.min ? last.times.min : group.times.min;
+    const max = last && last.times.max > group.times.max ? last.times.max : group.times.max;
+    if (last?.to === i && last.rows + rows.rows <= blockRowsMax && max - min <= extentNsMax)
+      Object.assign(last, { to: i + 1, rows: last.rows + rows.rows, times: { min, max } });
+    else blocks.push({ from: i, to: i + 1, rows: rows.rows, times: group.times });
   }
-  return rows;
+  return blocks;
 }
 
-/** Whether every span has its times, and its service nowhere but in the column. Other engines may write other rows. */
-export function isUsual(spans: Spans): boolean {
-  const keys = spans.columns(resourceKeys)[0]?.values;
-  for (let key = 1; keys?.kind === 'text' && key <= keys.count; key++)
-    if (textOf(keys, key) === 'service.name') return false;
-  return ['start_time', 'duration_ns'].every((path) => {
+async function summarize(groups: readonly RowGroup[], { min, max }: BoundedRange) {
+  const rows = groups.reduce((sum, group) => sum + group.rows, 0);
+  const base = 3600 * Math.floor((Number(secondOf(min)) - 1) / 3600);
+  const [seconds, durations] = [new Uint32Array(rows), new Float64Array(rows)];
+  for (let i = 0, at = 0; i < groups.length; at += groups[i++]!.rows) {
+    const spans = await readSpans(spanGroup('', groups[i]!), ['start_time', 'duration_ns']);
+    if (!hasTimes(spans)) return undefined;
+    seconds.set(secondsOfRows(spans, base), at);
+    durations.set(durationsOf(spans), at);
+  }
+  const groupings = await chooseGroups(groups, rows);
+  if (groupings === undefined) return undefined;
+
+  const parts: Record<string, Uint8Array> = {};
+  const add = (name: string, part: PartInput | undefined): void => {
+    if (part !== undefined) parts[name] = encodePart(part);
+  };
+  const sets: Partial<Record<SetName, GroupingSet>> = {};
+  const spansPerSecond = rows / (Number(max - min) / 1e9 + 1);
+  for (const set of setNames) {
+    const grouping = groupings[set];
+    if (set === 'resources' && grouping.count === groupings.services.count) continue;
+    const short = shortSeconds.find((length) => length * spansPerSecond >= spansPerShortCellMin * grouping.count);
+    const lengths: number[] = [];
+    for (const length of [...(short ? [short] : []), 60, 3600]) {
+      const found = cellsOf(grouping, seconds, length);
+      if (found === undefined) continue;
+      add(partNames.cells(set, length), found.cells);
+      if (lengths.length === 0 && set === 'services') add(partNames.totals(set), totalsOf(found, durations));
+      if (lengths.length === 0 && set === 'operations') add(partNames.sketch(set), sketchOf(found, durations));
+      lengths.push(length);
+    }
+    add(partNames.groups(set), grouping.values);
+    sets[set] = { groups: grouping.count, columns: grouping.paths, seconds: lengths };
+  }
+  add(partNames.exemplars, await chooseExemplars(groups, groupings, { durations, base }));
+  const paths = groups.flatMap(({ leaves }) => [...leaves.keys()].filter((path) => !path.includes('\0')));
+  const columns = Object.fromEntries(paths.map((path) => [path, groups[0]!.fieldIds?.get(path) ?? null]));
+  const info: BlockInfo = {
+    rows,
+    times: [`${min}`, `${max}`],
+    base,
+    columns,
+    overflow: await overflowOf(groups),
+    sets,
+  };
+  return { info, parts };
+}
+
+function cellsOf({ ofRow, count }: Grouping, seconds: Uint32Array, length: number): RowCells | undefined {
+  const intervals = new Uint32Array(seconds.length);
+  for (let row = 0; row < intervals.length; row++) intervals[row] = (seconds[row]! + length - 1) / length;
+  return numberCells(ofRow, count, intervals);
+}
+
+function totalsOf(found: RowCells, durations: Float64Array): PartInput | undefined {
+  const { cells, cellOfRow } = found;
+  if (cells.counts.length * spansPerTotalMin > durations.length) return undefined;
+  const maxima = new Float64Array(cells.counts.length);
+  for (let row = 0; row < durations.length; row++) {
+    if (durations[row]! < 0) return undefined;
+    if (durations[row]! > maxima[cellOfRow[row]!]!) maxima[cellOfRow[row]!] = durations[row]!;
+  }
+  const sums = sumByCell(found, durations);
+  return Number.isSafeInteger(sums.reduce((a, b) => a + b)) ? { sums, maxima } : undefined;
+}
+
+async function overflowOf(groups: readonly RowGroup[]): Promise<BlockInfo['overflow']> {
+  const overflow: Record<string, string[] | null> = {};
+  for (const name of overflowColumns) {
+    const keys = new Set<string>();
+    for (const group of groups) {
+      const [column] = (await group.read([pathOf(name, 'key')])).values();
+      const values = column?.values;
+      for (let code = 1; values?.kind === 'text' && code <= values.count && keys.size <= overflowKeysMax; code++)
+        keys.add(textOf(values, code));
+    }
+    if (keys.size > 0) overflow[name] = keys.size > overflowKeysMax ? null : [...keys];
+  }
+  return overflow;
+}
+
+/** Whether every span has a start and a duration. Other engines may write rows without. */
+export const hasTimes = (spans: Spans): boolean =>
+  ['start_time', 'duration_ns'].every((path) => {
     const column = spans.required(path);
     return column.values.kind === 'long' && (column.isIdentity || !column.codes.includes(0));
   });
-}
 
-/** The values of a column of integers. Null counts as 0. */
-function numbersOfRows({ values, codes }: Column): Float64Array {
-  const byValue = numbersByValue(values as Extract<Column['values'], { kind: 'long' }>);
-  const numbers = new Float64Array(codes.length);
-  for (let row = 0; row < numbers.length; row++) numbers[row] = byValue[codes[row]!]!;
-  return numbers;
-}
+/** The first whole second that isn't before a time. Steps include their end, so all spans of a second share their step. */
+const secondOf = (ns: bigint): bigint => ns / nsPerSecond + (ns % nsPerSecond > 0n ? 1n : 0n);
 
-/** Rows of one group have the same number, from 0 to `count` - 1. */
-interface Groups {
-  readonly count: number;
-  readonly ofRow: Uint32Array;
-}
-
-/** Groups by service, kind, status and having a parent. */
-function commonGroups(spans: Spans): Groups {
-  // Equal numbers have equal codes only if the column has a dictionary.
-  const [kinds, statuses] = ['kind', 'status_code'].map((path) => spans.columns(path).map(numbersOfRows)[0]);
-  const hasParent = spans.columns('parent_span_id')[0]?.codes.map((code) => Math.min(code, 1));
-  const all: Groups = { count: 1, ofRow: new Uint32Array(spans.rows) };
-  return [spans.columns('service_name')[0]?.codes, kinds, statuses, hasParent].reduce(divided, all);
-}
-
-/** Divides groups further, so that their rows have equal codes. */
-function divided(groups: Groups, codes: ArrayLike<number> | undefined): Groups {
-  if (codes === undefined) return groups;
-  const pairs = new PairIndex();
-  const ofRow = new Uint32Array(codes.length);
-  for (let row = 0; row < ofRow.length; row++) ofRow[row] = pairs.numberOf(codes[row]!, groups.ofRow[row]!);
-  return { count: pairs.size, ofRow };
-}
-
-/** The second of each span since 1970, see `secondOf`. */
-export function secondsOfRows({ epoch, starts }: Spans): Float64Array {
-  const [first, beforeNs] = [Number(secondOf(epoch)), Number(secondOf(epoch) * nsPerSecond - epoch)];
+/** For each span, the result of `secondOf` minus `base`. */
+export function secondsOfRows({ epoch, starts }: Spans, base = 0): Float64Array {
+  const [first, beforeNs] = [Number(secondOf(epoch)) - base, Number(secondOf(epoch) * nsPerSecond - epoch)];
   const seconds = new Float64Array(starts.length);
   for (let row = 0; row < seconds.length; row++) {
     const afterNs = starts[row]! - beforeNs;
-    // The remainder is exact, whereas a quotient could round a nanosecond away.
-    const rest = afterNs % 1e9;
-    seconds[row] = first + (afterNs - rest) / 1e9 + (rest > 0 ? 1 : 0);
+    // The quotient may be rounded to a whole number, but the product is exact.
+    const whole = Math.floor(afterNs / 1e9);
+    seconds[row] = first + (whole * 1e9 < afterNs ? whole + 1 : whole);
   }
   return seconds;
-}
-
-/** For each group, the text of the column `counts`. */
-function countsOf(secondAt: Float64Array, { count, ofRow }: Groups, longest: Uint32Array): string[] {
-  const bySecond = Array.from({ length: count }, () => new Map<number, number>());
-  for (let row = 0; row < ofRow.length; row++) {
-    const [counts, second] = [bySecond[ofRow[row]!]!, secondAt[row]!];
-    counts.set(second, (counts.get(second) ?? 0) + 1);
-  }
-  return bySecond.map((counts, number) => {
-    const seconds = [...counts.keys()].sort((a, b) => a - b);
-    const first = secondAt[longest[number]!]! - seconds[0]!;
-    return numbersText(
-      seconds.flatMap((second, i) => [i === 0 ? first : second - seconds[i - 1]!, counts.get(second)!]),
-    );
-  });
-}
-
-function columnsAt(spans: Spans, rows: Uint32Array): Columns {
-  return new Map(
-    copied.flatMap((path) => spans.columns(path).map((column) => [path, gatherColumn([{ column, rows }])!] as const)),
-  );
 }

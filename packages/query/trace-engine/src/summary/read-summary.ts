@@ -1,80 +1,76 @@
-import { type ColumnCache, openRowGroups } from '@signaldb/columns';
-import { bytesReader } from '@signaldb/parquet';
-import type { TextValues } from '@signaldb/query-kit';
-import { withoutHeader } from '@signaldb/side-files';
-import { startReader } from '../spans/column-readers.ts';
-import type { Spans } from '../spans/spans.ts';
-import {
-  countsPath,
-  groupingPath,
-  groupings,
-  readNumbers,
-  rowGroupPath,
-  type Summaries,
-  secondOf,
-  summaryFormat,
-} from './format.ts';
+// Reads the summary of a file of spans. The groups of a grouping set look like spans with a few columns, so conditions
+// and `by()` run over them as over any row group.
+import type { BoundedRange } from '@signaldb/query-kit/time';
+import type { Block, Part } from '@signaldb/side-files/summary';
+import { type FieldExpression, isField } from '@signaldb/traceql';
+import { type BlockInfo, overflowColumns, type SetName, type SpanSummary, setNames } from '../run/summary-format.ts';
+import { type Source, sourcesOf } from '../spans/sources.ts';
+import { Spans } from '../spans/spans.ts';
 
-/** For the querier. The result is for `openSummary`. */
-export const summaryKind = {
-  name: 'spanSummary',
-  open: (bytes: Uint8Array): Uint8Array => withoutHeader(summaryFormat, bytes),
-};
+export type SpanBlock = Block<BlockInfo>;
 
-/** The summaries of a file's row groups, by the numbers of these. Some row groups may have none. */
-export async function openSummary(
-  parquet: Uint8Array,
-  options: { readonly cache: ColumnCache; readonly key: string },
-): Promise<ReadonlyMap<number, Summaries>> {
-  const groups = parquet.length === 0 ? [] : await openRowGroups(bytesReader(parquet), options);
-  const summaries = new Map<number, Summaries>();
-  for (const group of groups) {
-    const [ordinal, grouping] = [rowGroupPath, groupingPath].map((path) => Number(group.range(path)!.min));
-    summaries.set(ordinal!, { ...summaries.get(ordinal!), [groupings[grouping!]!]: group });
-  }
-  return summaries;
+/** What a grouping set must have to evaluate some expressions. */
+export type Needs = readonly Exclude<Source, { place: 'computed' }>[];
+
+/** These have another value in nearly every span. */
+const ungrouped = ['trace_id', 'span_id', 'parent_span_id', 'duration_ns'];
+
+/** Undefined if no summary has the fields of these expressions. */
+export function needsOf(expressions: readonly (FieldExpression | undefined)[]): Needs | undefined {
+  const sources = expressions.flatMap(sourcesIn);
+  const canBeGrouped = (source: Source | undefined): source is Needs[number] =>
+    source?.place === 'column'
+      ? !source.path.includes('\0') && !ungrouped.includes(source.path)
+      : source?.place === 'list' && overflowColumns.includes(listOf(source.keys));
+  return sources.every(canBeGrouped) ? sources : undefined;
 }
 
-/** Entry i says that `counts[i]` spans like the row `rows[i]` start in the second that ends at `seconds[i]`. */
-export interface CountedSeconds {
-  readonly rows: Uint32Array;
-  /** Since 1970. */
-  readonly seconds: Float64Array;
-  readonly counts: Uint32Array;
+const listOf = (keys: string): string => keys.slice(0, keys.indexOf('\0'));
+
+/** Undefined stands for a field of another span. */
+function sourcesIn(expression: FieldExpression | undefined): readonly (Source | undefined)[] {
+  if (expression === undefined || expression.node === 'literal') return [];
+  if (isField(expression)) return expression.node === 'parent' ? [undefined] : sourcesOf(expression).flat();
+  if (expression.node === 'logical') return expression.operands.flatMap(sourcesIn);
+  if ('left' in expression) return [expression.left, expression.right].flatMap(sourcesIn);
+  const { node, operand } = expression;
+  // All sets group by whether a span has a parent.
+  if (node === 'exists' && operand.node === 'intrinsic' && operand.intrinsic === 'span:parentID') return [];
+  return sourcesIn(operand);
 }
 
-/** What the rows of a summary stand for. Undefined for the spans of a data file. */
-export function countedSeconds(spans: Spans): CountedSeconds | undefined {
-  const [column] = spans.columns(countsPath);
-  if (column === undefined) return undefined;
-  return spans.derived('counted seconds', () => {
-    const { bytes, starts, ends } = column.values as TextValues;
-    const texts = Array.from(column.codes, (code) => bytes.subarray(starts[code], ends[code]));
-    const numbers = new Float64Array(texts.reduce((sum, { length }) => sum + length, 0));
-    let end = 0;
-    const rowEnds = texts.map((text) => (end = readNumbers(text, numbers, end)));
-    const size = end >> 1;
-    const value = { rows: new Uint32Array(size), seconds: new Float64Array(size), counts: new Uint32Array(size) };
-    const startOf = startReader(spans);
-    for (const [row, to] of rowEnds.entries()) {
-      const from = rowEnds[row - 1] ?? 0;
-      value.rows.fill(row, from >> 1, to >> 1);
-      addEntries(value, numbers, from, to, Number(secondOf(startOf(row))) - 2 * numbers[from]!);
+/** The grouping sets of a block that have what is needed, those with fewer groups first. */
+export function setsFor({ isUnchanged }: SpanSummary, { info }: SpanBlock, needs: Needs): SetName[] {
+  const paths: string[] = [];
+  for (const source of needs) {
+    if (source.place === 'column') {
+      if (isUnchanged?.(source.path, info.columns) === false) return [];
+      if (Object.hasOwn(info.columns, source.path)) paths.push(source.path);
+      continue;
     }
-    return { value, bytes: 16 * size };
-  });
+    const keys = info.overflow[listOf(source.keys)];
+    if (keys === null || keys?.includes(source.key)) return [];
+  }
+  return setNames.filter((set) => info.sets[set] && paths.every((path) => info.sets[set]!.columns.includes(path)));
 }
 
-function addEntries(
-  { seconds, counts }: CountedSeconds,
-  numbers: Float64Array,
-  from: number,
-  to: number,
-  second: number,
-) {
-  for (let i = from; i < to; i += 2) {
-    second += numbers[i]!;
-    seconds[i >> 1] = second;
-    counts[i >> 1] = numbers[i + 1]!;
-  }
+export const timesOf = ({ info: { times } }: SpanBlock): BoundedRange => ({
+  min: BigInt(times[0]),
+  max: BigInt(times[1]),
+});
+
+/** Whether a block summarizes the row group with this number. */
+export const covers = ({ firstRowGroup, rowGroups }: SpanBlock, rowGroup: number): boolean =>
+  rowGroup >= firstRowGroup && rowGroup < firstRowGroup + rowGroups;
+
+/** The groups of a set, as one span each. They have no ids, times or durations. */
+export function spansOfGroups({ info }: SpanBlock, set: SetName, groups: Part): Spans {
+  return new Spans({
+    rows: info.sets[set]!.groups,
+    epoch: 0n,
+    columns(path) {
+      const column = groups.column(path);
+      return column === undefined || column.values.count === 0 ? [] : [column];
+    },
+  });
 }

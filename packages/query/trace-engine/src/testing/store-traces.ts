@@ -6,8 +6,7 @@ import type { RecordBatch } from 'apache-arrow';
 import { buildValueCounts } from '../compare/build-values.ts';
 import { openValueCounts } from '../compare/values-format.ts';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
-import { buildSummary } from '../summary/build-summary.ts';
-import { openSummary, summaryKind } from '../summary/read-summary.ts';
+import { summarize } from './summarize.ts';
 
 /** The order of the rows in the table's files. */
 const order = { groupBy: 'trace_id', time: 'start_time' };
@@ -39,11 +38,10 @@ export async function storeFiles(
   for (const [key, batch] of batchesOf(traces, options).entries()) {
     const [encoded] = await createEncoder({ workers: 0 }).encode([batch], { rowGroupRowsMax, order });
     const file = bytesReader(encoded!.bytes);
-    const summary = withSideFiles && summaryKind.open(await buildSummary(file));
-    const summaries = summary && (await openSummary(summary, { cache, key: `summary ${key}` }));
+    const summary = withSideFiles && (await summarize(encoded!.bytes));
     const counts = withSideFiles && openValueCounts(await buildValueCounts(file));
     for (const [i, rows] of (await openRowGroups(file, { cache, key: `${key}` })).entries()) {
-      const sideFiles = { summaries: async () => summaries?.get(i), valueCounts: async () => counts?.get(i) };
+      const sideFiles = { ordinal: i, summary: async () => summary, valueCounts: async () => counts?.get(i) };
       groups.push(spanGroup(`file ${key} ${i}`, rows, sideFiles));
     }
   }

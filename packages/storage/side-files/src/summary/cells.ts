@@ -59,16 +59,3 @@ export function sumByCell({ cells, cellOfRow }: RowCells, values: ArrayLike<numb
   for (let row = 0; row < cellOfRow.length; row++) sums[cellOfRow[row]!]! += values[row]!;
   return sums;
 }
-
-/** The group and the interval of each cell. */
-export function expandCells({ lengths, distances }: Cells): { groups: Uint32Array; intervals: Uint32Array } {
-  const [groups, intervals] = [new Uint32Array(distances.length), new Uint32Array(distances.length)];
-  for (let group = 0, cell = 0; group < lengths.length; group++) {
-    for (let end = cell + lengths[group]!, interval = 0; cell < end; cell++) {
-      interval += distances[cell]!;
-      groups[cell] = group;
-      intervals[cell] = interval;
-    }
-  }
-  return { groups, intervals };
-}

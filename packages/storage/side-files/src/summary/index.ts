@@ -1,5 +1,5 @@
-export { type Cells, expandCells, numberCells, type RowCells, sumByCell } from './cells.ts';
-export type { Numbers, Part, PartInput, StoredValue } from './part.ts';
+export { type Cells, numberCells, type RowCells, sumByCell } from './cells.ts';
+export { encodePart, type Numbers, type Part, type PartInput, type StoredValue } from './part.ts';
 export {
   type Block,
   type BlockInput,

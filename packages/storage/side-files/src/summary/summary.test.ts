@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { type Column, ColumnCache } from '@signaldb/columns';
 import { ParquetError } from '@signaldb/parquet/thread';
-import { expandCells, mergeSummaries, numberCells, openSummary, sumByCell, writeSummary } from './index.ts';
+import { mergeSummaries, numberCells, openSummary, sumByCell, writeSummary } from './index.ts';
 import { encodePart, Part, type StoredValue } from './part.ts';
 
 function valuesIn({ codes, values }: Column): StoredValue[] {
@@ -36,9 +36,9 @@ describe('a part', () => {
 describe('cells', () => {
   it('count and sum rows by group and interval', () => {
     const found = numberCells(Uint32Array.of(2, 0, 2, 2, 0), 3, Uint32Array.of(7, 1, 3, 7, 1))!;
-    const { groups, intervals } = expandCells(found.cells);
+    const { lengths, distances, counts } = found.cells;
     const sums = sumByCell(found, [1, 2, 4, 8, 16]);
-    expect([groups, intervals, found.cells.counts, sums].map(String)).toEqual(['0,2,2', '1,3,7', '2,1,2', '18,4,9']);
+    expect([lengths, distances, counts, sums].map(String)).toEqual(['1,0,2', '1,3,4', '2,1,2', '18,4,9']);
   });
 
   it('are bounded', () => {

@@ -66,7 +66,7 @@ const spans = defineTable({
   sideFiles: {
     traceIndex: '.trace-index.parquet',
     traceFilter: '.trace-filter',
-    spanSummary: '.summary',
+    spanSummary: '.summaries',
     spanValues: '.values',
   },
 });

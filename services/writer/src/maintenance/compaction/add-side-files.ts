@@ -4,7 +4,7 @@
 import { currentSchema, currentSnapshot, type DataFile, mayDeleteFiles } from '@signaldb/iceberg';
 import { ifPresent } from '@signaldb/object-store';
 import { bytesReader, ParquetError, selectColumns, writeFooter } from '@signaldb/parquet';
-import { isSortedFile, sideFileOf } from '@signaldb/tables';
+import { formerSideFilesOf, isSortedFile, sideFileOf } from '@signaldb/tables';
 import { type FileToRead, openDataFile, storedColumns } from '../../files/foreign-files.ts';
 import { ScratchFiles } from '../../files/scratch-files.ts';
 import { isTransient } from '../../pacing/retry-budget.ts';
@@ -86,6 +86,8 @@ async function addIfMissing(
   const opened = await openDataFile(path, table.state.metadata, file).catch((error) => giveUp(context, table, error));
   const bytes = opened && (await buildSideFile(context, table, { name, ...opened }));
   if (!bytes) return false;
+  const former = formerSideFilesOf(key, name);
+  if (former.length > 0) await store.delete(former, { signal });
   await store.put(sideKey, bytes, { signal });
   // The data file may have been erased meanwhile.
   if (!(await isFound(store.stat(key, { signal })))) await store.delete([sideKey], { signal });

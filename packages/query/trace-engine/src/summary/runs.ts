@@ -1,0 +1,104 @@
+// Maps the cells of a block to the steps of a query. The cells of a group are in the order of time, so those of one step
+// are a run of consecutive cells, and so are the entries of their sketches.
+import type { Mask } from '@signaldb/query-kit';
+import { nsPerSecond } from '@signaldb/query-kit/time';
+import type { Numbers, Part } from '@signaldb/side-files/summary';
+import { stepOf, type TimeSteps } from '@signaldb/traceql';
+import { type SpanBlock, timesOf } from './read-summary.ts';
+
+/** Element i of each array describes one run. */
+export interface Runs {
+  /** The group in the summary. */
+  readonly rows: Uint32Array;
+  readonly steps: Uint32Array;
+  /** The number of spans. */
+  readonly counts: Uint32Array;
+  /** Its cells or, if there is a sketch, its entries. The end isn't included. */
+  readonly starts: Uint32Array;
+  readonly ends: Uint32Array;
+}
+
+/** Whether no step ends within an interval of this length that has spans of the block. */
+export function fitsSteps(block: SpanBlock, seconds: number, steps: TimeSteps): boolean {
+  const lengthNs = BigInt(seconds) * nsPerSecond;
+  const { min, max } = timesOf(block);
+  return (steps.first % lengthNs === 0n && steps.stepNs % lengthNs === 0n) || stepOf(steps, min) === stepOf(steps, max);
+}
+
+/** The step of each interval of a length that fits the steps. It is -1 outside of them. */
+export function stepsOfIntervals(block: SpanBlock, seconds: number, steps: TimeSteps): Int32Array {
+  const { base } = block.info;
+  const { min, max } = timesOf(block);
+  const found = new Int32Array(Math.ceil((Number(max / nsPerSecond) + 1 - base) / seconds) + 1);
+  const first = stepOf(steps, min);
+  if (first === stepOf(steps, max)) return found.fill(first < steps.count ? Math.max(first, -1) : -1);
+  const [offset, stepSeconds] = [base - Number(steps.first / nsPerSecond), Number(steps.stepNs / nsPerSecond)];
+  for (let interval = 0; interval < found.length; interval++) {
+    const step = Math.ceil((offset + interval * seconds) / stepSeconds);
+    found[interval] = step >= 0 && step < steps.count ? step : -1;
+  }
+  return found;
+}
+
+/** The runs of the selected groups. They are valid until the next call. */
+export function runsOf(cells: Part, sketch: Part | undefined, selected: Mask, stepOfInterval: Int32Array): Runs {
+  const [lengths, distances, counts] = [cells.numbers('lengths'), cells.numbers('distances'), cells.numbers('counts')];
+  if (scratch.rows.length < counts.length) scratch = newRuns(counts.length);
+  const ofSketch = sketch && { groups: sketch.numbers('entriesOfGroup'), further: sketch.numbers('furtherOfCell') };
+  const source = { distances, counts, further: ofSketch?.further, stepOfInterval };
+  let size = 0;
+  for (let row = 0, cell = 0, at = 0; row < lengths.length; row++) {
+    if (selected[row] === 1) size = addRuns(source, row, cell, cell + lengths[row]!, at, size);
+    cell += lengths[row]!;
+    at += (ofSketch?.groups ?? lengths)[row]!;
+  }
+  const { rows, steps, starts, ends } = scratch;
+  const used = (array: Uint32Array) => array.subarray(0, size);
+  return { rows: used(rows), steps: used(steps), counts: used(scratch.counts), starts: used(starts), ends: used(ends) };
+}
+
+function newRuns(size: number): Runs {
+  const array = () => new Uint32Array(size);
+  return { rows: array(), steps: array(), counts: array(), starts: array(), ends: array() };
+}
+
+let scratch = newRuns(0);
+
+interface RunSource {
+  readonly distances: Numbers;
+  readonly counts: Numbers;
+  readonly further: Numbers | undefined;
+  readonly stepOfInterval: Int32Array;
+}
+
+/** Adds the runs of one group, whose first cell or entry is `at`. Returns the new number of runs. */
+function addRuns(source: RunSource, row: number, cell: number, end: number, at: number, size: number): number {
+  const { distances, counts, further, stepOfInterval } = source;
+  const runs = scratch;
+  for (let interval = 0, previous = -1; cell < end; cell++) {
+    interval += distances[cell]!;
+    const step = stepOfInterval[interval]!;
+    if (step >= 0 && step !== previous) {
+      runs.rows[size] = row;
+      runs.steps[size] = step;
+      runs.counts[size] = 0;
+      runs.starts[size++] = at;
+      previous = step;
+    }
+    at += further === undefined ? 1 : counts[cell]! - further[cell]!;
+    if (step < 0) continue;
+    runs.counts[size - 1]! += counts[cell]!;
+    runs.ends[size - 1] = at;
+  }
+  return size;
+}
+
+/** The sum or the maximum of the durations in each run. */
+export function totalsOfRuns({ starts, ends }: Runs, totals: Part, isMaximum: boolean): Float64Array {
+  const ofCells = totals.numbers(isMaximum ? 'maxima' : 'sums');
+  const values = new Float64Array(starts.length);
+  for (let run = 0; run < values.length; run++)
+    for (let cell = starts[run]!; cell < ends[run]!; cell++)
+      values[run] = isMaximum ? Math.max(values[run]!, ofCells[cell]!) : values[run]! + ofCells[cell]!;
+  return values;
+}

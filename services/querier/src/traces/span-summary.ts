@@ -1,0 +1,29 @@
+import { openSummary } from '@signaldb/side-files/summary';
+import { type BlockInfo, type SpanSummary, summarizedRowsMin } from '@signaldb/trace-engine';
+import type { TableColumn } from '../columns/table-columns.ts';
+import { fileId, type TableFile } from '../files/table-file.ts';
+import type { ScanContext } from '../row-groups/scan-tables.ts';
+
+/** The summary of a file of spans. Undefined if it has none, or if rows were deleted, which the summary still counts. */
+export async function summaryOf(
+  { sideFiles, rowGroups: { cache } }: Pick<ScanContext, 'sideFiles' | 'rowGroups'>,
+  file: TableFile,
+  columns: readonly TableColumn[],
+): Promise<SpanSummary | undefined> {
+  if (file.rows < summarizedRowsMin || file.deletes?.length) return undefined;
+  const key = fileId(file.source);
+  const summary = await sideFiles.getInParts(file, { name: 'spanSummary', key }, (read) =>
+    openSummary<BlockInfo>(read, { cache, key }),
+  );
+  if (summary === undefined || !file.projection?.revision) return summary;
+  return { ...summary, isUnchanged: (path, stored) => isUnchanged(path, stored, columns) };
+}
+
+/** A summary has the names of the time at which it was built. Columns may have been renamed, dropped or added since. */
+function isUnchanged(path: string, stored: BlockInfo['columns'], columns: readonly TableColumn[]): boolean {
+  const column = columns.find(({ name }) => name === path);
+  if (Object.hasOwn(stored, path)) return stored[path] === column?.fieldId;
+  if (column === undefined) return true;
+  const mayBeRenamed = Object.values(stored).some((id) => id === null || id === column.fieldId);
+  return !mayBeRenamed && column.field?.['initial-default'] == null;
+}
