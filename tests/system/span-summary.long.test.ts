@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
@@ -57,6 +57,15 @@ it('counts spans and values from the side files that maintenance builds, and sca
     return Promise.all([counts, comparison].map(seriesOf)).finally(() => writeFileSync(file, bytes));
   };
   for (const file of [data, `${data}.summaries`, values!]) expect(await askWithout(file)).toEqual([scanned, compared]);
+
+  // Version 0.3 has another side file in place of the summary.
+  await cluster.process('signaldb').kill('SIGTERM');
+  rmSync(`${data}.summaries`);
+  writeFileSync(`${data}.summary`, 'SDBS');
+  await cluster.process('signaldb').restart();
+  expect(await seriesOf(counts)).toEqual(scanned);
+  await until(async () => existsSync(`${data}.summaries`), Boolean);
+  expect(existsSync(`${data}.summary`)).toBe(false);
   await user.close();
 });
 

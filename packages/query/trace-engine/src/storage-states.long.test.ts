@@ -70,7 +70,8 @@ it('gives the same results for spans in memory, committed, compacted and summari
       const range = { startNs, endNs: startNs + pick(45n, 120n) * second, ...(stepNs && { stepNs }) };
       const options = { query: parseMetricsQuery(metrics), range, seriesMax: pick(3, 1000), exemplarsMax: 0 };
       await expectSame(metrics, (groups, places) => {
-        const spans = groups === summarized ? { groups: [], files: groups.map((group) => fileOf([group])) } : { groups };
+        const spans =
+          groups === summarized ? { groups: [], files: groups.map((group) => fileOf([group])) } : { groups };
         return evaluateDense({ ...options, tenants: [{ ...spans, places }] });
       });
       const search = i % 10 === 0 ? `{} | ${pick('sum', 'avg')}(span.ratio) > 0.3` : queries.search();

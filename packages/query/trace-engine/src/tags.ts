@@ -21,14 +21,20 @@ import {
   scalarsOf,
   type Value,
 } from '@signaldb/traceql';
+import { selectSpans } from './filter/select-spans.ts';
 import { FirstValues } from './first-values.ts';
 import { codesOfRows } from './pipeline/group-rows.ts';
 import { pathsOfExpression, pathsOfField } from './run/paths.ts';
 import { type Found, PipelineRun, type PipelineRunOptions, type SpansOfTenant } from './run/pipeline-run.ts';
+import { groupsOfFiles, type SpanFile } from './run/span-file.ts';
 import { readSpans, type SpanGroup } from './run/span-group.ts';
+import { partNames } from './run/summary-format.ts';
+import type { ListedSpans } from './run/tenant-spans.ts';
 import { groupsRunningIn, keepRunningIn } from './run/times.ts';
 import { isUnsent } from './spans/sources.ts';
 import type { Spans } from './spans/spans.ts';
+import { findBlocks, visitBlocks } from './summary/find-blocks.ts';
+import { needsOf, setsFor, spansOfGroups, timesOf } from './summary/read-summary.ts';
 
 export type AttributePlace = 'span' | 'resource' | 'instrumentation' | 'event' | 'link';
 
@@ -159,9 +165,11 @@ export interface FieldValue {
 /** The first `limit` values of a field, ordered as texts. The elements of arrays count as separate values. */
 export async function fieldValues(
   field: Field,
-  { limit, ...options }: TaggedSpans & { readonly limit: number },
+  { limit, files = [], ...listed }: TaggedSpans & ListedSpans & { readonly limit: number },
 ): Promise<{ readonly values: readonly FieldValue[]; readonly inspected: readonly SpanGroup[] }> {
   const found = new FirstValues<FieldValue>(limit);
+  const scanned = await addSummarizedValues(field, files, listed, found);
+  const options = { ...listed, groups: [...listed.groups, ...scanned] };
   const paths = pathsOfField(field);
   const needs = { paths: () => paths, wantsWholeTraces: !isOfSpanAlone(field) };
   const inspected = groupsRunningIn(options.groups, options.times);
@@ -172,6 +180,31 @@ export async function fieldValues(
   for await (const { spans, mask } of matchingSpans({ ...options, groups: others }, needs))
     for (const value of shownValuesIn(spans, field, mask)) found.add(value);
   return { values: found.sorted(), inspected };
+}
+
+/** Adds the values of the blocks of summaries that lie within the times. Returns the other row groups of the files. */
+async function addSummarizedValues(
+  field: Field,
+  files: readonly SpanFile[],
+  { condition, times, signal }: TaggedSpans,
+  found: FirstValues<FieldValue>,
+): Promise<SpanGroup[]> {
+  const needs = needsOf([field, condition]);
+  if (needs === undefined) return groupsOfFiles(files);
+  // Spans that start before the times may still be running.
+  const { summarized, scanned } = await findBlocks(files, { max: times.max }, (summary, block) => {
+    const [set] = isWithin(timesOf(block), times) ? setsFor(summary, block, needs) : [];
+    return set && { set, parts: [partNames.groups(set)] };
+  });
+  const damaged = await visitBlocks(
+    summarized,
+    ({ block, set }, parts) => {
+      const groups = spansOfGroups(block, set, parts.get(partNames.groups(set))!);
+      for (const value of shownValuesIn(groups, field, selectSpans(groups, condition))) found.add(value);
+    },
+    signal,
+  );
+  return [...scanned, ...damaged];
 }
 
 /** Of a row group with more different values than this, the list isn't kept. */

@@ -20,7 +20,7 @@ export async function summaryOf(
 }
 
 /** A summary has the names of the time at which it was built. Columns may have been renamed, dropped or added since. */
-function isUnchanged(path: string, stored: BlockInfo['columns'], columns: readonly TableColumn[]): boolean {
+export function isUnchanged(path: string, stored: BlockInfo['columns'], columns: readonly TableColumn[]): boolean {
   const column = columns.find(({ name }) => name === path);
   if (Object.hasOwn(stored, path)) return stored[path] === column?.fieldId;
   if (column === undefined) return true;

@@ -1,13 +1,21 @@
 import { beforeAll, expect, it } from '@jest/globals';
 import { ColumnCache, openRowGroups } from '@signaldb/columns';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
-import { bucketNumberOf, keyOfLabels, type MetricsRange, parseMetricsQuery } from '@signaldb/traceql';
+import {
+  bucketNumberOf,
+  keyOfLabels,
+  type Metrics,
+  type MetricsRange,
+  parseMetricsQuery,
+  planOf,
+} from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
 import { Bool, type DataType, Field, Int32, Int64, List, Struct, Table, Utf8, vectorFromArray } from 'apache-arrow';
 import { roundToBucket } from '../metrics/quantiles.ts';
 import type { SpanFile } from '../run/span-file.ts';
 import { spanGroup } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
+import { fieldValues } from '../tags.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { fileOf, summarize } from '../testing/summarize.ts';
 import { bucketOfDuration, durationInBucket } from './sketch.ts';
@@ -161,6 +169,20 @@ it('has exemplars that are spans of their series and range', async () => {
       expect(start > startNs + 840n * second && start <= startNs + 2040n * second).toBe(true);
     }
   }
+});
+
+it.each([
+  ['{ status = error && span.http.route = nil } | rate() by (name)', '2'],
+  ['{} | rate() by (resource.service.name)', ''],
+  ['{} | rate() by (span.user)', '12'],
+])('finds the tag values for %s as a scan does, and scans only the files "%s"', async (text, read) => {
+  const { pipeline, by } = parseMetricsQuery(text).series as Metrics;
+  const times = { min: startNs + 100n * second };
+  const options = { condition: planOf(pipeline).found, times, limit: 50, groups: [], places: new TracePlaces() };
+  const { values: expected } = await fieldValues(by[0]!, { ...options, files: withoutSummaries() });
+  scanned.clear();
+  expect((await fieldValues(by[0]!, { ...options, files })).values).toEqual(expected);
+  expect([expected.length > 0, [...scanned].sort().join('')]).toEqual([true, read]);
 });
 
 it('keeps the rounded value and the power of two of any duration', () => {

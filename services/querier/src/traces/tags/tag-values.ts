@@ -20,7 +20,7 @@ export async function tagValues(
   if (field === undefined) return tagValueRows.encode([]);
   const condition = ticket.q === undefined ? undefined : parseUnfinished(ticket.q);
   const times = { min: ticket.start, max: ticket.end };
-  return useSpans(context, { ticket, times, withLongSpans: true }, run, async (inUse) => {
+  return useSpans(context, { ticket, times, withLongSpans: true, opensOnDemand: true }, run, async (inUse) => {
     const limit = Math.min(ticket.limit, context.config.tagsLimitMax);
     const found = await fieldValues(field, { ...inUse, condition, times, limit, signal: run.signal });
     run.outcome.addGroups(found.inspected);
