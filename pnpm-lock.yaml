@@ -792,19 +792,22 @@ importers:
       '@signaldb/loki-streams':
         specifier: workspace:*
         version: link:../../ingest/loki-streams
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../../storage/parquet
       '@signaldb/promql':
         specifier: workspace:*
         version: link:../promql
       '@signaldb/query-kit':
         specifier: workspace:*
         version: link:../query-kit
+      '@signaldb/side-files':
+        specifier: workspace:*
+        version: link:../../storage/side-files
     devDependencies:
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../../ingest/otlp-rows
-      '@signaldb/parquet':
-        specifier: workspace:*
-        version: link:../../storage/parquet
       '@signaldb/tables':
         specifier: workspace:*
         version: link:../../storage/tables
@@ -1585,6 +1588,9 @@ importers:
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../../packages/storage/iceberg
+      '@signaldb/log-engine':
+        specifier: workspace:*
+        version: link:../../packages/query/log-engine
       '@signaldb/metric-engine':
         specifier: workspace:*
         version: link:../../packages/query/metric-engine

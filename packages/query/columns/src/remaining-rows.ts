@@ -79,7 +79,7 @@ export class RemainingRows implements RowGroup {
 }
 
 /** How many of the ascending numbers are less than a limit. */
-export function countBelow(numbers: Uint32Array, limit: number): number {
+export function countBelow(numbers: ArrayLike<number>, limit: number): number {
   let [from, to] = [0, numbers.length];
   while (from < to) {
     const middle = (from + to) >> 1;

@@ -14,6 +14,8 @@ export {
   evaluateQuery,
   type MetricResult,
   type RangeRequest,
+  readsClock,
+  type Steps,
   timesRead,
 } from './metric/evaluate.ts';
 export { compileSampler, pipelineError, type Sampling, samplingOf, seriesLabels } from './metric/sampler.ts';

@@ -1,6 +1,7 @@
 // Answers the tickets of Loki's API, except for tails.
 
 import {
+  cachedSteps,
   countLogs,
   detectFields,
   detectFieldValues,
@@ -20,6 +21,7 @@ import {
   parseLogQuery,
   parseQuery,
   parseSelector,
+  type Steps,
   timesRead,
 } from '@signaldb/logql';
 import {
@@ -35,6 +37,8 @@ import {
 import { QueryError } from '@signaldb/query-kit/errors';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
+import { sourceOf } from '../row-groups/row-groups.ts';
+import { tenantsOf } from '../row-groups/scan-tables.ts';
 import { entryBatches, inBatches, lengthOfPairs } from './answer-batches.ts';
 import type { LogContext, LogKind } from './context.ts';
 import { useLogs } from './use-logs.ts';
@@ -48,7 +52,7 @@ export async function answerLogTicket(
   const { start: startNs, end: endNs } = ticket;
   const answer = prepare(ticket);
   const times = { min: startNs, max: endNs - 1n };
-  return useLogs(context, { ...ticket, times }, run, (options) => answer({ ...options, startNs, endNs }));
+  return useLogs(context, { ...ticket, times }, run, async ({ open }) => answer({ ...(await open(times)), startNs, endNs }));
 }
 
 async function answerMetrics(context: LogContext, ticket: TicketOf<'log_metrics'>, run: QueryRun) {
@@ -56,9 +60,13 @@ async function answerMetrics(context: LogContext, ticket: TicketOf<'log_metrics'
   if (isLogQuery(query)) throw new QueryError('BAD_QUERY', 'expected a metric query');
   const { start: startNs, end: endNs, stepNs, seriesMax, isPartialAllowed: partial } = ticket;
   const times = timesRead(query, { startNs, endNs });
-  return useLogs(context, { ...ticket, times }, run, async (options) =>
-    metricBatches(await evaluateMetric(query, { ...options, startNs, endNs, stepNs, seriesMax, partial })),
-  );
+  const { results } = context.rowGroups;
+  return useLogs(context, { ...ticket, times }, run, async ({ files, open }) => {
+    const options = { results, tenants: tenantsOf(ticket), sources: files.map(sourceOf), startNs, endNs, stepNs, seriesMax };
+    const evaluate = async (steps: Steps) =>
+      evaluateMetric(query, { ...(await open(timesRead(query, steps))), ...steps, results, seriesMax, partial });
+    return metricBatches(await cachedSteps(query, options, evaluate));
+  });
 }
 
 /** Parses the ticket's query, so that an invalid one opens no table. */

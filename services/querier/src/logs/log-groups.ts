@@ -1,5 +1,7 @@
 import { RemainingRows } from '@signaldb/columns';
 import { type LogGroup, logGroup } from '@signaldb/log-engine';
+import { logSummaries, summarizedLinesMin } from '@signaldb/log-engine/log-summary';
+import { openSummary } from '@signaldb/side-files/summary';
 import { wordIndexKind } from '@signaldb/side-files/word-index';
 import { fileId } from '../files/table-file.ts';
 import { bytesOfRows, type GroupOpener, type ScanContext } from '../row-groups/scan-tables.ts';
@@ -9,10 +11,16 @@ export const logOpener = ({ rowGroups, sideFiles }: ScanContext): GroupOpener<Lo
   ofBatch: (file, batch) => [logGroup(fileId(file.source), rowGroups.ofBatch(file, batch), file)],
   async ofFile(file, open) {
     const { key, groups } = await open();
+    const summaryOf = logSummaries(() =>
+      sideFiles.getInParts(file, { name: 'logSummary', key }, (read) => openSummary(read, { cache: rowGroups.cache, key })),
+    );
+    // A summary has deleted rows too, and the names that the columns had when it was built.
+    const maySummarize = file.source.kind === 'object' && file.rows >= summarizedLinesMin && !file.projection?.revision;
     const all = groups.map((rows, i) =>
       logGroup(`${key} ${i}`, rows, {
         times: file.times,
         bytes: bytesOfRows(file, rows.rows),
+        summary: maySummarize && !(rows instanceof RemainingRows) ? () => summaryOf(i) : undefined,
         async rowsWith(needs) {
           const ranges = (await sideFiles.get(file, wordIndexKind))?.rowsOf(i, needs);
           return rows instanceof RemainingRows ? ranges?.map((range) => rows.rangeOf(range)) : ranges;

@@ -1,5 +1,6 @@
 import { type LogGroup, type RunOptions, Stats, withTenantLabel } from '@signaldb/log-engine';
-import type { TimeRange } from '@signaldb/query-kit/time';
+import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
+import type { TableFile } from '../files/table-file.ts';
 import type { QueryRun } from '../query/answers.ts';
 import { allGroups, scanTables, tenantsOf } from '../row-groups/scan-tables.ts';
 import type { LogContext } from './context.ts';
@@ -12,26 +13,37 @@ export interface UseLogsOptions {
   readonly times: TimeRange | undefined;
 }
 
-/** Opens the logs of some tenants for `work` and closes them afterwards. This includes rows in the writers' memory. */
+/** The logs of some tenants as of one moment. This includes rows in the writers' memory. */
+export interface ListedLogs {
+  readonly files: readonly TableFile[];
+  /** Opens the files and batches that may have rows within some times. */
+  open(times: TimeRange | undefined): Promise<RunOptions>;
+}
+
+/** Lists the logs for `work`, which is called again if a file is gone when it is read. */
 export function useLogs<T>(
   context: LogContext,
   options: UseLogsOptions,
   run: QueryRun,
-  work: (options: RunOptions) => Promise<T>,
+  work: (logs: ListedLogs) => Promise<T>,
 ): Promise<T> {
   const { times } = options;
   const requests = times ? tenantsOf(options).map((tenant) => ({ tenant, tables: ['logs'], times })) : [];
   const labelled = (group: LogGroup, tenant: string): LogGroup =>
-    requests.length > 1 ? { ...group, rows: withTenantLabel(group.rows, tenant) } : group;
+    requests.length > 1
+      ? { ...group, key: `${group.key} with tenant`, rows: withTenantLabel(group.rows, tenant), summary: undefined }
+      : group;
   return scanTables(context, requests, run, async (tenants) => {
-    const opened = await Promise.all(tenants.map(({ open }) => open(logOpener(context))));
     const { outcome, signal } = run;
     const stats = new Stats();
     const result = await work({
-      groups: opened.flatMap((files, i) => allGroups(files).map((group) => labelled(group, requests[i]!.tenant))),
-      signal,
-      stats,
-      memoryBytesMax: context.queryBytesMax,
+      files: tenants.flatMap(({ tables }) => [...tables.values()].flatMap(({ files }) => files)),
+      async open(wanted = {}) {
+        const opener = { ...logOpener(context), isWanted: (file: TableFile) => overlaps(file.times, wanted) };
+        const opened = await Promise.all(tenants.map(({ open }) => open(opener)));
+        const groups = opened.flatMap((files, i) => allGroups(files).map((group) => labelled(group, requests[i]!.tenant)));
+        return { groups, signal, stats, memoryBytesMax: context.queryBytesMax };
+      },
     });
     outcome.inspectedBytes = stats.bytes;
     outcome.inspectedSpans = stats.lines;

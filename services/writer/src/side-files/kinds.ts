@@ -1,5 +1,6 @@
 // The side files that are built from a finished data file. Their modules are loaded at their first use, because most
 // threads need few of them.
+import { summarizedLinesMin } from '@signaldb/log-engine/log-summary';
 import type { ByteReader } from '@signaldb/parquet';
 import type { SideFilePart } from '@signaldb/side-files';
 import { countedRowsMin, summarizedRowsMin } from '@signaldb/trace-engine/summary-format';
@@ -28,6 +29,11 @@ export const kinds: Readonly<Record<string, Builder>> = {
     build: async (file) => (await import('@signaldb/trace-engine/build-values')).buildValueCounts(file),
     merge: async (parts) => (await import('@signaldb/trace-engine/values-format')).mergeValueCounts(parts),
     rowsMin: countedRowsMin,
+  },
+  logSummary: {
+    build: async (file) => (await import('@signaldb/log-engine/build-summary')).buildLogSummary(file),
+    merge: async (parts) => (await import('@signaldb/side-files/summary')).mergeSummaries(parts),
+    rowsMin: summarizedLinesMin,
   },
   seriesIndex: {
     async build(file, table) {

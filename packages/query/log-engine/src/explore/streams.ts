@@ -1,24 +1,36 @@
-// Exact lists of streams, labels and values. They come from the columns of labels, so no line is read.
+// Exact lists of streams, labels and values. They come from summaries or from the columns of labels, so no line is read.
 
 import type { LogQuery } from '@signaldb/logql';
 import { type LabelSet, readStreamLabel, readStreams, streamKey } from '../labels/index.ts';
-import { type ScanOptions, scanLogs } from '../search/search-logs.ts';
+import type { ScanOptions } from '../search/search-logs.ts';
 import { codesIn } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
+import { scanUnsummarized } from './summarized.ts';
+
+/** Yields the rows of a query that no summary covers. `visit` gets the streams of the others, some of them repeatedly. */
+const scanStreams = (query: LogQuery, options: ScanOptions, run: Run, visit: (stream: LabelSet) => void) =>
+  scanUnsummarized(query, { ...options, keepsDuplicates: true }, run, ({ stream }) => {
+    visit(stream);
+    return () => {};
+  });
+
+async function forEachStream(query: LogQuery, options: ScanOptions, run: Run, visit: (stream: LabelSet) => void) {
+  for await (const { group, rows } of scanStreams(query, options, run, visit)) {
+    const { codes, labels } = await readStreams(group.rows, run.signal);
+    for (const code of codesIn(codes, labels.length, rows)) visit(labels[code]!);
+  }
+}
 
 /** The streams that have lines of one of the queries, sorted. */
 export async function listStreams(queries: readonly LogQuery[], options: ScanOptions): Promise<LabelSet[]> {
   const run = new Run(options);
   const found = new Map<string, LabelSet>();
   for (const query of queries)
-    for await (const { group, rows } of scanLogs(query, { ...options, keepsDuplicates: true }, run)) {
-      const { codes, labels } = await readStreams(group.rows, run.signal);
-      for (const code of codesIn(codes, labels.length, rows)) {
-        const key = streamKey(labels[code]!);
-        if (!found.has(key)) run.addListItem(key.length);
-        found.set(key, labels[code]!);
-      }
-    }
+    await forEachStream(query, options, run, (stream) => {
+      const key = streamKey(stream);
+      if (!found.has(key)) run.addListItem(key.length);
+      found.set(key, stream);
+    });
   return [...found.keys()].sort().map((key) => found.get(key)!);
 }
 
@@ -29,17 +41,15 @@ export async function listLabels(
 ): Promise<{ label: string; cardinality: number }[]> {
   const run = new Run(options);
   const found = new Map<string, Set<string>>();
-  for await (const { group, rows } of scanLogs(query, { ...options, keepsDuplicates: true }, run)) {
-    const { codes, labels } = await readStreams(group.rows, run.signal);
-    for (const code of codesIn(codes, labels.length, rows))
-      for (const [name, value] of labels[code]!) {
-        if (!found.has(name)) {
-          run.addListItem(name.length);
-          found.set(name, new Set());
-        }
-        if (options.countsValues) addNew(found.get(name)!, value, run);
+  await forEachStream(query, options, run, (stream) => {
+    for (const [name, value] of stream) {
+      if (!found.has(name)) {
+        run.addListItem(name.length);
+        found.set(name, new Set());
       }
-  }
+      if (options.countsValues) addNew(found.get(name)!, value, run);
+    }
+  });
   return [...found.keys()].sort().map((label) => ({ label, cardinality: found.get(label)!.size }));
 }
 
@@ -47,7 +57,8 @@ export async function listLabels(
 export async function listLabelValues(query: LogQuery, name: string, options: ScanOptions): Promise<string[]> {
   const run = new Run(options);
   const found = new Set<string>();
-  for await (const { group, rows } of scanLogs(query, { ...options, keepsDuplicates: true }, run)) {
+  const visit = (stream: LabelSet) => stream.has(name) && addNew(found, stream.get(name)!, run);
+  for await (const { group, rows } of scanStreams(query, options, run, visit)) {
     const column = await readStreamLabel(group.rows, name, run.signal);
     if (!column) continue;
     for (const code of codesIn(column.codes, column.count, rows)) if (code !== 0) addNew(found, column.text(code), run);

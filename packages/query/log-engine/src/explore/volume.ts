@@ -2,40 +2,15 @@
 
 import type { RowGroup } from '@signaldb/columns';
 import type { LogQuery, MetricResult } from '@signaldb/logql';
-import {
-  cached,
-  combinationsOf,
-  distinctLabel,
-  type LabelColumn,
-  type Lines,
-  readLines,
-  readStreams,
-  streamKey,
-} from '../labels/index.ts';
-import { type ScanOptions, scanLogs } from '../search/search-logs.ts';
-import { readLinePages } from '../select/line-pages.ts';
+import { combinationsOf, distinctLabel, type LabelColumn, type LabelSet, readStreams, streamKey } from '../labels/index.ts';
+import type { ScanOptions } from '../search/search-logs.ts';
+import { readLengths } from '../select/line-pages.ts';
+import { type AddLines, labelOf, type SummarizedLabels } from '../summary/add-summaries.ts';
+import { scanUnsummarized } from './summarized.ts';
 import { codesIn } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { addNew } from './streams.ts';
 import { stepsOf, Totals } from './totals.ts';
-
-/** The lengths stay in the cache long after the lines, which take fifty times as much. */
-function readLengths(rows: RowGroup, run: Run): Promise<Uint32Array> {
-  const { signal } = run;
-  return cached(rows, 'lengths of lines', async () => {
-    const lengths = new Uint32Array(rows.rows);
-    const add = (from: number, { codes, values: { starts, ends } }: Lines) => {
-      for (let i = 0; i < codes.length; i++) lengths[from + i] = ends[codes[i]!]! - starts[codes[i]!]!;
-    };
-    const pages = await readLinePages(rows, 0, rows.rows, signal);
-    if (!pages) add(0, await readLines(rows, signal));
-    for (const page of pages ?? []) {
-      add(page.from, page.decode((size) => run.pageMemory(size)) as Lines);
-      await run.pause();
-    }
-    return { value: lengths, bytes: lengths.byteLength };
-  });
-}
 
 /** Counts streams, groups (as `chunks`), lines and their bytes. */
 export async function countLogs(query: LogQuery, options: ScanOptions) {
@@ -43,7 +18,16 @@ export async function countLogs(query: LogQuery, options: ScanOptions) {
   const streams = new Set<string>();
   const groups = new Set<string>();
   let [entries, bytes] = [0, 0];
-  for await (const { group, rows } of scanLogs(query, options, run)) {
+  const addLines: AddLines = (_, ownLines, ownBytes, { key }) => {
+    entries += ownLines;
+    bytes += ownBytes;
+    groups.add(key);
+  };
+  const open = ({ stream }: SummarizedLabels) => {
+    addNew(streams, streamKey(stream), run);
+    return addLines;
+  };
+  for await (const { group, rows } of scanUnsummarized(query, options, run, open)) {
     const { codes, labels } = await readStreams(group.rows, run.signal);
     for (const code of codesIn(codes, labels.length, rows)) addNew(streams, streamKey(labels[code]!), run);
     const lengths = await readLengths(group.rows, run);
@@ -71,25 +55,33 @@ interface Grouped {
   seriesOf(row: number): string[][];
 }
 
-async function groupRows(rows: RowGroup, query: LogQuery, options: VolumeOptions): Promise<Grouped> {
-  const { targetLabels, aggregateBy, signal } = options;
-  const names = [...new Set(targetLabels ?? query.matchers.map(({ name }) => name))].sort();
-  if (targetLabels === undefined && (aggregateBy === 'labels' || names.length === 0)) {
-    const { codes, labels: streams } = await readStreams(rows, signal);
-    const seriesOf = (row: number) => {
-      const pairs = [...streams[codes[row]!]!];
-      return aggregateBy === 'labels' ? pairs.map(([name]) => [name, '']) : [pairs.flat()];
-    };
-    return { columns: [{ codes, count: streams.length }], seriesOf };
+/** The labels that make the series. Undefined for all labels of streams. */
+function namesOf({ matchers }: LogQuery, { targetLabels, aggregateBy }: VolumeOptions): string[] | undefined {
+  const names = [...new Set(targetLabels ?? matchers.map(({ name }) => name))].sort();
+  return targetLabels === undefined && (aggregateBy === 'labels' || names.length === 0) ? undefined : names;
+}
+
+function seriesOfStream(stream: LabelSet, { aggregateBy }: VolumeOptions): string[][] {
+  return aggregateBy === 'labels' ? [...stream.keys()].map((name) => [name, '']) : [[...stream].flat()];
+}
+
+function seriesOfValues(names: readonly string[], values: readonly string[], options: VolumeOptions): string[][] {
+  if (options.targetLabels && values.includes('')) return [];
+  if (options.aggregateBy === 'labels') return names.map((name) => [name, '']);
+  return [names.flatMap((name, i) => (values[i] === '' ? [] : [name, values[i]!]))];
+}
+
+async function groupRows(rows: RowGroup, names: readonly string[] | undefined, options: VolumeOptions): Promise<Grouped> {
+  if (!names) {
+    const { codes, labels } = await readStreams(rows, options.signal);
+    return { columns: [{ codes, count: labels.length }], seriesOf: (row) => seriesOfStream(labels[codes[row]!]!, options) };
   }
-  const columns = await Promise.all(names.map((name) => distinctLabel(rows, name, signal)));
-  const seriesOf = (row: number) => {
-    const all = names.map((name, i) => [name, columns[i]?.text(columns[i].codes[row]!) ?? '']);
-    const pairs = all.filter(([, value]) => value !== '');
-    if (targetLabels && pairs.length < all.length) return [];
-    return aggregateBy === 'labels' ? names.map((name) => [name, '']) : [pairs.flat()];
+  const columns = await Promise.all(names.map((name) => distinctLabel(rows, name, options.signal)));
+  const valuesOf = (row: number) => columns.map((column) => column?.text(column.codes[row]!) ?? '');
+  return {
+    columns: columns.filter((column) => column !== undefined),
+    seriesOf: (row) => seriesOfValues(names, valuesOf(row), options),
   };
-  return { columns: columns.filter((column) => column !== undefined), seriesOf };
 }
 
 /** The series with the most bytes, the greatest first. A sample has the last millisecond of its step. */
@@ -106,8 +98,16 @@ export async function measureVolume(query: LogQuery, options: VolumeOptions): Pr
     }
     return found.get(key)!;
   };
-  for await (const { group, rows } of scanLogs(query, options, run)) {
-    const { columns, seriesOf } = await groupRows(group.rows, query, options);
+  const names = namesOf(query, options);
+  const open = (labels: SummarizedLabels): AddLines => {
+    const values = names?.map((name) => labelOf(labels, name));
+    const all = (names ? seriesOfValues(names, values!, options) : seriesOfStream(labels.stream, options)).map(totalsOf);
+    return (step, _, bytes) => {
+      for (const totals of all) if (totals.add(step, bytes)) run.addListItem(0);
+    };
+  };
+  for await (const { group, rows } of scanUnsummarized(query, { ...options, names: names ?? [], stepMs }, run, open)) {
+    const { columns, seriesOf } = await groupRows(group.rows, names, options);
     const { numbers } = combinationsOf(columns, rows);
     const lengths = await readLengths(group.rows, run);
     const stepOf = stepMs === undefined ? () => 0 : stepsOf(await run.timesOf(group.rows), stepMs);

@@ -7,16 +7,25 @@
 import {
   type EvaluateOptions,
   evaluateQuery,
+  formatQuery,
+  loadLabels,
+  readsClock,
+  type Sampling,
   type MetricQuery,
   type MetricResult,
   type RangeRequest,
   samplingOf,
 } from '@signaldb/logql';
 import type { Vector } from '@signaldb/promql/vector';
+import type { PartialResults } from '@signaldb/query-kit/partial-results';
+import { overlaps } from '@signaldb/query-kit/time';
+import { type AddLines, addSummaries, type SummarizedLabels } from '../summary/add-summaries.ts';
+import { GroupResults } from './group-results.ts';
+import { PartialAggregates } from './partial-aggregates.ts';
 import type { Lines } from '../labels/index.ts';
 import { Duplicates } from '../select/duplicates.ts';
 import { type LineOrder, readOrders } from '../select/line-order.ts';
-import type { RunOptions } from '../select/log-group.ts';
+import type { LogGroup, RunOptions } from '../select/log-group.ts';
 import { planOf } from '../select/plan.ts';
 import { RowPipeline } from '../select/row-pipeline.ts';
 import type { Rows } from '../select/rows.ts';
@@ -24,17 +33,21 @@ import { Run } from '../select/run.ts';
 import { type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
 import { addByClass, addEachLine } from './add-samples.ts';
 import type { Collector } from './collector.ts';
-import { LineSampler } from './line-sampler.ts';
+import { LineSampler, noSeries } from './line-sampler.ts';
 import { collectorOf } from './range-functions.ts';
 import { outside, Segments, WindowCursor } from './segments.ts';
 
-export interface MetricOptions extends RunOptions, Omit<EvaluateOptions, 'samplesMax' | 'pause'> {}
+export interface MetricOptions extends RunOptions, Omit<EvaluateOptions, 'samplesMax' | 'pause'> {
+  /** Keeps the results of row groups for later queries. */
+  readonly results?: PartialResults | undefined;
+}
 
 /** The memory of a sample of a result. */
 const sampleBytes = 9;
 /** A row whose class is known costs this many times less than one that passes the pipeline. */
 const classSpeedup = 16;
 const windowsBetweenPauses = 4096;
+const noBytes = Buffer.alloc(0);
 
 function lengthsOf({ codes, values: { starts, ends } }: Lines, rows: Rows): Float64Array {
   const lengths = new Float64Array(rows.length);
@@ -50,10 +63,11 @@ class RangeEvaluation {
   readonly #sampler: LineSampler;
   readonly #collector: Collector;
   readonly #select: SelectOptions;
-  readonly #countsBytes: boolean;
+  readonly #sampling: Sampling;
+  readonly #groupResults: GroupResults | undefined;
 
   /** It keeps one series more than `seriesMax`, so that the caller notices the excess. */
-  constructor(request: RangeRequest, seriesMax: number, run: Run) {
+  constructor(request: RangeRequest, seriesMax: number, results: PartialResults | undefined, run: Run) {
     const { range, timesNs, frame } = request;
     const sampling = samplingOf(range);
     const plan = planOf(range.logs.matchers, sampling.stages);
@@ -70,13 +84,30 @@ class RangeEvaluation {
       { ...sampling, stages: plan.stages, labels: sampling.grouping.names, unwrap: range.unwrap },
       run,
     );
-    this.#countsBytes = sampling.value === 'bytes';
+    this.#sampling = sampling;
     this.#sampler = new LineSampler(
       this.#pipeline.line,
       { ...sampling, stages: plan.stages },
       { seriesMax: seriesMax + 1, reserve },
     );
     this.#collector = collectorOf(range, { segments: this.#segments.firstSteps.length, reserve });
+    const total = this.#collector;
+    // The order of lines depends on the list of groups.
+    if (results && total instanceof PartialAggregates && !total.needsOrder && !readsClock(range)) {
+      let ofGroup = 0;
+      const create = () => {
+        reserve(-ofGroup);
+        ofGroup = 0;
+        const reserveForGroup = (bytes: number) => {
+          ofGroup += bytes;
+          reserve(bytes);
+        };
+        const segments = this.#segments.firstSteps.length;
+        return collectorOf(range, { segments, reserve: reserveForGroup }) as PartialAggregates;
+      };
+      const query = formatQuery(range);
+      this.#groupResults = new GroupResults({ results, query, segments: this.#segments, sampler: this.#sampler, total, create }, run);
+    }
     this.#select = {
       plan,
       range: () => this.#segments.range,
@@ -93,15 +124,39 @@ class RangeEvaluation {
 
   /** Reads the lines until the end, or until there are more than `seriesMax` series. */
   async scan(seriesMax: number): Promise<void> {
-    for await (const part of selectParts(this.#select, this.#run)) {
+    const inRange = this.#run.groups.filter(({ times }) => overlaps(times, this.#segments.range));
+    const unsummarized = await this.#addSummaries(inRange);
+    const groups = (await this.#groupResults?.addKept(unsummarized)) ?? unsummarized;
+    const isCut = () => this.#sampler.series.labels.length > seriesMax;
+    for await (const part of selectParts({ ...this.#select, groups }, this.#run)) {
       await this.#addPart(part);
-      if (this.#sampler.series.labels.length > seriesMax) return;
+      if (isCut()) break;
     }
+    this.#groupResults?.endGroup();
+    if (!isCut()) this.#groupResults?.endScan();
+  }
+
+  /** Returns the groups that have to be scanned. */
+  async #addSummaries(groups: readonly LogGroup[]): Promise<readonly LogGroup[]> {
+    const { wanted: names, value } = this.#sampling;
+    const { line, readsLines } = this.#pipeline;
+    if (readsLines || !names || typeof value === 'object') return groups;
+    const open = ({ stream, levels }: SummarizedLabels): AddLines => {
+      line.reset(noBytes, 0, 0);
+      loadLabels(line, { stream, metadata: levels });
+      const series = this.#sampler.sample();
+      return (segment, lines, bytes) => {
+        if (series !== noSeries) this.#collector.addEqual!(series, segment, value === 'one' ? lines : bytes, 1);
+      };
+    };
+    const { plan, duplicates } = this.#select;
+    const bucketOf = this.#segments.ofRange.bind(this.#segments);
+    return addSummaries(groups, { plan, names, duplicates, bucketOf, open }, this.#run);
   }
 
   async #addPart(part: Selected): Promise<void> {
     const { group, slice } = part;
-    const [run, collector] = [this.#run, this.#collector];
+    const [run, collector] = [this.#run, this.#groupResults?.collectorOf(group) ?? this.#collector];
     // If a whole group is in one segment, its times aren't read.
     const segment = this.#segments.ofRange(group.times);
     if (segment === outside) return;
@@ -114,7 +169,7 @@ class RangeEvaluation {
       const classes = this.#pipeline.classesOf(opened, part.rows.subarray(done));
       const rows = classes?.rows ?? part.rows;
       const sampled = { rows, load: opened.load, orderOf, sampler: this.#sampler, collector };
-      const values = classes && this.#countsBytes ? lengthsOf(part.lines!, rows) : classes?.values;
+      const values = classes && this.#sampling.value === 'bytes' ? lengthsOf(part.lines!, rows) : classes?.values;
       const addRun = classes ? addByClass(sampled, { ...classes, values }) : addEachLine(sampled);
       await run.inChunks(rows.length, this.#pipeline.chunkMax * (classes ? classSpeedup : 1), (from, to) => {
         if (times) this.#segments.forEachRun(times, rows, from, to, addRun);
@@ -150,7 +205,7 @@ export function evaluateMetric(query: MetricQuery, options: MetricOptions): Prom
   const run = new Run(options);
   const source = async (request: RangeRequest) => {
     const seriesMax = request.isResult ? (options.seriesMax ?? Infinity) : Infinity;
-    const range = new RangeEvaluation(request, seriesMax, run);
+    const range = new RangeEvaluation(request, seriesMax, options.results, run);
     await range.scan(options.partial ? Infinity : seriesMax);
     return range.vector();
   };

@@ -58,12 +58,26 @@ export class LineSampler {
     if (by) for (let i = 0; i < by.length; i++) key[i] = by[i]!.value;
     else key[0] = JSON.stringify(seriesLabels(this.#line, this.#grouping));
     const known = this.series.find(key);
-    return known >= 0 ? known : this.#addSeries();
+    return known >= 0 ? known : this.#addSeries(seriesLabels(this.#line, this.#grouping));
   }
 
-  #addSeries(): number {
-    if (this.series.labels.length >= this.#options.seriesMax) return noSeries;
-    const labels = seriesLabels(this.#line, this.#grouping);
+  /** The series with these labels, or `noSeries`. */
+  seriesOf(labels: Labels): number {
+    const [by, key] = [this.#by, this.#key];
+    const valueNamed = (name: string) => labels.find((_, i) => i % 2 === 1 && labels[i - 1] === name);
+    if (by) for (let i = 0; i < by.length; i++) key[i] = valueNamed(by[i]!.name);
+    else key[0] = JSON.stringify(labels);
+    const known = this.series.find(key);
+    return known >= 0 ? known : this.#addSeries(labels);
+  }
+
+  /** Whether the samples of further series are dropped. */
+  get isFull(): boolean {
+    return this.series.labels.length >= this.#options.seriesMax;
+  }
+
+  #addSeries(labels: Labels): number {
+    if (this.isFull) return noSeries;
     this.#options.reserve(labels.reduce((bytes, { length }) => bytes + stringBytes + 2 * length, seriesBytes));
     return this.series.add(this.#key, labels);
   }

@@ -51,6 +51,8 @@ export const variance: Aggregate = {
   },
 };
 
+const noCells = new Float64Array(0);
+
 export class PartialAggregates implements Collector {
   readonly needsOrder: boolean;
   readonly isCostly = false;
@@ -86,6 +88,26 @@ export class PartialAggregates implements Collector {
     else if (this.#aggregate === variance) sample[squaresAt] = Number.isFinite(value) ? 0 : Number.NaN;
     const at = this.#cells.cellOf(series, segment) * this.#aggregate.width;
     this.#merge(this.#cells.numbers, at, sample, 0);
+  }
+
+  /** The partial aggregates of a series. Each follows the number of its segment, counted from `first`. */
+  take(series: number, first: number): Float64Array {
+    const { width } = this.#aggregate;
+    const taken: number[] = [];
+    this.#cells.forEach(series, (segment, cell) => {
+      taken.push(segment - first);
+      for (let k = 0; k < width; k++) taken.push(this.#cells.numbers[cell * width + k]!);
+    });
+    return taken.length > 0 ? Float64Array.from(taken) : noCells;
+  }
+
+  /** Merges what `take` has returned into a series. */
+  addTaken(series: number, taken: Float64Array, first: number): void {
+    const { width } = this.#aggregate;
+    for (let i = 0; i < taken.length; i += 1 + width) {
+      const at = this.#cells.cellOf(series, first + taken[i]!) * width;
+      this.#merge(this.#cells.numbers, at, taken, i + 1);
+    }
   }
 
   #addToSum(series: number, segment: number, value: number, count: number): void {

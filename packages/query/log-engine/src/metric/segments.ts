@@ -56,11 +56,26 @@ export class Segments {
   }
 
   /** The segment that has all of a range, or `outside`. Undefined if the range has a cut. */
-  ofRange({ min, max }: BoundedRange): number | undefined {
-    const interval = this.#intervalOf(highOf(min), lowOf(min) ^ signBit);
-    return interval === this.#intervalOf(highOf(max), lowOf(max) ^ signBit)
-      ? this.#segmentOfInterval[interval]
-      : undefined;
+  ofRange(range: BoundedRange): number | undefined {
+    const [first, last] = this.#intervalsOf(range);
+    return first === last ? this.#segmentOfInterval[first] : undefined;
+  }
+
+  /** Describes how a range is divided: the times of its cuts, and which of the intervals between them are segments. */
+  cutsIn(range: BoundedRange): string {
+    const [first, last] = this.#intervalsOf(range);
+    const cuts = this.#extents.subarray(extentWidth * first + lastHighAt, extentWidth * last + lastHighAt);
+    return `${cuts} ${this.#segmentOfInterval.slice(first, last + 1).map((segment) => Number(segment !== outside))}`;
+  }
+
+  /** The first segment within a range, or `outside`. */
+  firstIn(range: BoundedRange): number {
+    const [first, last] = this.#intervalsOf(range);
+    return this.#segmentOfInterval.subarray(first, last + 1).find((segment) => segment !== outside) ?? outside;
+  }
+
+  #intervalsOf({ min, max }: BoundedRange): [first: number, last: number] {
+    return [this.#intervalOf(highOf(min), lowOf(min) ^ signBit), this.#intervalOf(highOf(max), lowOf(max) ^ signBit)];
   }
 
   /** Visits the runs of neighbouring rows with one segment, among the positions from `from` to `to` in `rows`. */

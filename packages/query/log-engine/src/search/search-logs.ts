@@ -187,7 +187,8 @@ export async function* scanLogs(
   const filter = new RowFilter(plan.stages, run);
   const range = () => ({ min: options.startNs, max: options.endNs - 1n });
   const duplicates = options.keepsDuplicates ? undefined : new Duplicates(plan, run);
-  const select = { plan, range, direction: 'backward', readsLines: filter.readsLines, duplicates } as const;
+  const { groups } = options;
+  const select = { groups, plan, range, direction: 'backward', readsLines: filter.readsLines, duplicates } as const;
   for await (const part of selectParts(select, run)) {
     const passes = await filter.open(part);
     const marks = new Uint8Array(part.rows.length);

@@ -1,17 +1,17 @@
 // Finds duplicates: lines with the stream, time, content and metadata of a line that arrived earlier. An agent sends
 // them when it resumes from its last saved position.
 //
-// The search is a partition refinement. Time is divided into buckets of a service and about a second. Only rows in a
-// bucket that another group has too, or that has rows out of order, are candidates. They are divided into classes by
-// time, then by stream, then by a hash of the line, and a row that is alone in its class drops out. So lines are read
-// only if they share their stream and time with another one. The result for a group is cached.
+// The search is a partition refinement. Only rows that share their service and time with another row are candidates. They
+// are divided into classes by time, then by stream, then by a hash of the line, and a row that is alone in its class drops
+// out. So lines are read only if they share their stream and time with another one. The result for a group is cached.
 import { hash } from 'node:crypto';
 import { countBelow } from '@signaldb/columns';
 import { hashBytes, PairIndex } from '@signaldb/hash';
 import { textOf } from '@signaldb/query-kit';
 import type { TimeRange } from '@signaldb/query-kit/time';
 import { cached, readLines, readRowLabels, readStreams, streamKey } from '../labels/index.ts';
-import { type Buckets, bucketsOf, rowsInBuckets } from './buckets.ts';
+import { readStreamBounds, type StreamBounds } from './log-summary.ts';
+import { joinKeys, type Outline, readKeys } from './time-keys.ts';
 import { compareOrders, hashOfString, type LineOrder, readOrders } from './line-order.ts';
 import type { LogGroup } from './log-group.ts';
 import type { Plan } from './plan.ts';
@@ -28,6 +28,8 @@ interface Candidates extends Part {
 const noRows: Rows = new Uint32Array(0);
 /** The memory of an entry of the cache, besides its arrays. */
 const entryBytes = 400;
+/** The bounds of streams are remembered for this many groups. */
+const streamBoundsMax = 64;
 const spanOf = ({ times }: LogGroup): bigint => times.max - times.min;
 const digestOf = (text: string): string => hash('sha1', text, 'base64');
 
@@ -37,6 +39,8 @@ export class Duplicates {
   readonly #run: Run;
   /** Stands for the selected rows in the keys of the cache. */
   readonly #selection: string;
+  readonly #streamBounds = new Map<LogGroup, Promise<StreamBounds | undefined>>();
+  readonly #reading = new Map<LogGroup, ReturnType<typeof readKeys>>();
   readonly #found = new Map<LogGroup, Promise<Rows>>();
 
   constructor(plan: Plan, run: Run) {
@@ -65,63 +69,102 @@ export class Duplicates {
 
   /** Whether a group may have selected rows in a range. One late line makes its bounds far wider than its rows. */
   async mayHaveRowsIn(group: LogGroup, range: TimeRange): Promise<boolean> {
-    const [min, max] = [Number(range.min ?? -Infinity), Number(range.max ?? Infinity)];
-    const { mins, maxes } = await this.#bucketsOf(group);
-    return mins.some((own, period) => own <= max && maxes[period]! >= min);
+    const bounds = { min: Number(range.min ?? -Infinity), max: Number(range.max ?? Infinity) };
+    return (await this.#outlineOf(group)).hasRowsIn(bounds);
   }
 
   async #cachedOf(group: LogGroup): Promise<Rows> {
-    const overlapping: LogGroup[] = [];
-    for (const other of this.#run.overlapping(group)) {
-      const [wider, narrower] = spanOf(other) > spanOf(group) ? [other, group] : [group, other];
-      if (other === group || (await this.mayHaveRowsIn(wider, narrower.times))) overlapping.push(other);
-    }
-    if (overlapping.length === 1 && group.hasDistinctRows) return noRows;
-    const context = digestOf(overlapping.map(({ key, rows }) => `${key} ${rows.rows}`).join());
+    const others: LogGroup[] = [];
+    for (const other of this.#run.overlapping(group))
+      if (other !== group && (await this.#mayShare(group, other))) others.push(other);
+    const isDistinct = group.hasDistinctRows || (await group.summary?.())?.info.isDistinct === true;
+    if (others.length === 0 && isDistinct) return noRows;
+    // The order of groups decides between lines that arrived together.
+    const all = [group, ...others].sort((a, b) => this.#run.numberOf(a) - this.#run.numberOf(b));
+    const context = digestOf(all.map(({ key, rows }) => `${key} ${rows.rows}`).join());
     return cached(group.rows, `duplicates ${this.#selection} ${context}`, async () => {
-      const value = await this.#find(group, overlapping);
+      const value = await this.#find(group, others, isDistinct);
       return { value, bytes: entryBytes + value.byteLength };
     });
   }
 
-  async #find(group: LogGroup, overlapping: readonly LogGroup[]): Promise<Rows> {
-    const run = this.#run;
-    const own = await this.#bucketsOf(group);
-    const ownBuckets = new Set(own.all);
-    const suspect = new Set(group.hasDistinctRows ? [] : own.unordered);
-    let candidates: Candidates[] = [];
-    for (const other of overlapping.filter((each) => each !== group)) {
-      const shared = (await this.#bucketsOf(other)).all.filter((bucket) => ownBuckets.has(bucket));
-      for (const bucket of shared) suspect.add(bucket);
-      candidates.push(...(await this.#rowsIn(other, new Set(shared))));
-    }
-    candidates.push(...(await this.#rowsIn(group, suspect)));
-    for (const readKeys of [timeKeys, streamKeys, lineKeys])
-      candidates = await refine(candidates, group, readKeys, run);
-    return duplicatesAmong(candidates, group, run);
+  /** Whether two groups may have equal lines. Their summaries can rule that out without any column. */
+  async #mayShare(a: LogGroup, b: LogGroup): Promise<boolean> {
+    const [ofA, ofB] = await Promise.all([this.#streamBoundsOf(a), this.#streamBoundsOf(b)]);
+    if (ofA && ofB && !haveOverlap(ofA, ofB)) return false;
+    const [wider, narrower] = spanOf(a) > spanOf(b) ? [a, b] : [b, a];
+    if (!(await this.mayHaveRowsIn(wider, narrower.times))) return false;
+    const outline = await this.#outlineOf(narrower);
+    return (await this.#outlineOf(wider)).blocks.some((block) => outline.meets(block));
   }
 
-  #bucketsOf(group: LogGroup): Promise<Buckets> {
-    return cached(group.rows, `buckets ${this.#selection}`, async () => {
-      const value = await bucketsOf((await matchingParts(group, this.#plan, this.#run)) ?? [], this.#run);
-      return {
-        value,
-        bytes: entryBytes + 2 * value.mins.byteLength + value.all.byteLength + value.unordered.byteLength,
-      };
+  #streamBoundsOf(group: LogGroup): Promise<StreamBounds | undefined> | undefined {
+    if (group.summary && !this.#streamBounds.has(group)) {
+      if (this.#streamBounds.size >= streamBoundsMax) this.#streamBounds.clear();
+      this.#streamBounds.set(group, group.summary().then((summary) => summary && readStreamBounds(summary)));
+    }
+    return this.#streamBounds.get(group);
+  }
+
+  async #find(group: LogGroup, others: readonly LogGroup[], isDistinct: boolean): Promise<Rows> {
+    const all = [group, ...others];
+    const [own, ...outlines] = await Promise.all(all.map((each) => this.#outlineOf(each)));
+    const keys = await Promise.all(all.map((each) => this.#keysOf(each)));
+    const blocks = own!.blocks.filter((block) => !isDistinct || outlines.some((outline) => outline.meets(block)));
+    const found = joinKeys(
+      { keys: keys[0]!, blocks },
+      outlines.map(({ blocks }, i) => ({ keys: keys[i + 1]!, blocks: blocks.filter((block) => own!.meets(block)) })),
+      isDistinct,
+    );
+    if (found[0]!.length === 0) return noRows;
+    let candidates: Candidates[] = found.flatMap((rows, i) => {
+      const classes = new Int32Array(rows.length).map((_, at) => keys[i]![rows[at]!]!);
+      return inPages({ group: all[i]!, slice: all[i]!.rows, first: 0, rows, classes });
+    });
+    for (const keysOf of [timeKeys, streamKeys, lineKeys])
+      candidates = await refine(candidates, group, keysOf, this.#run);
+    return duplicatesAmong(candidates, group, this.#run);
+  }
+
+  /** An outline is small, so it stays in the cache longer than the keys. */
+  #outlineOf(group: LogGroup): Promise<Outline> {
+    return cached(group.rows, `outline ${this.#selection}`, async () => {
+      const { outline } = await this.#readKeys(group);
+      return { value: outline, bytes: entryBytes + outline.bytes };
     });
   }
 
-  /** The selected rows of a group that are in some buckets. The first class of a row is its bucket. */
-  async #rowsIn(group: LogGroup, buckets: ReadonlySet<number>): Promise<Candidates[]> {
-    if (buckets.size === 0) return [];
-    const found: Candidates[] = [];
-    for (const part of (await matchingParts(group, this.#plan, this.#run)) ?? []) {
-      const { rows, buckets: classes } = await rowsInBuckets(part, buckets, this.#run);
-      if (rows.length > 0) found.push({ ...part, group, rows, classes });
-      await this.#run.pause();
-    }
-    return found;
+  async #keysOf(group: LogGroup): Promise<Int32Array> {
+    return (await this.#readKeys(group)).keys;
   }
+
+  /** The searches of neighbouring groups run concurrently, and share this. */
+  #readKeys(group: LogGroup): ReturnType<typeof readKeys> {
+    const read = async () => {
+      const value = await readKeys(group, (await matchingParts(group, this.#plan, this.#run)) ?? [], this.#run);
+      return { value, bytes: entryBytes + value.keys.byteLength };
+    };
+    if (!this.#reading.has(group))
+      this.#reading.set(group, cached(group.rows, `keys ${this.#selection}`, read).finally(() => this.#reading.delete(group)));
+    return this.#reading.get(group)!;
+  }
+}
+
+function haveOverlap(a: StreamBounds, b: StreamBounds): boolean {
+  for (const [stream, { min, max }] of a) {
+    const other = b.get(stream);
+    if (other && other.min <= max && other.max >= min) return true;
+  }
+  return false;
+}
+
+/** Divides candidates into the runs of pages that have them. */
+function inPages({ group, classes, ...part }: Candidates): Candidates[] {
+  let end = 0;
+  return byPages(part).map((pages) => {
+    end += pages.rows.length;
+    return { ...pages, group, classes: classes.subarray(end - pages.rows.length, end) };
+  });
 }
 
 /** Reads a number for each row of a part that is the same for equal rows. */
@@ -149,12 +192,12 @@ const lineKeys: ReadKeys = async ({ slice }, run) => {
 async function refine(
   all: readonly Candidates[],
   group: LogGroup,
-  readKeys: ReadKeys,
+  keysOf: ReadKeys,
   run: Run,
 ): Promise<Candidates[]> {
   const pairs = new PairIndex();
   for (const part of all) {
-    const keyOf = await readKeys(part, run);
+    const keyOf = await keysOf(part, run);
     const { rows, classes } = part;
     for (let i = 0; i < rows.length; i++) classes[i] = pairs.numberOf(classes[i]!, keyOf(rows[i]!));
     await run.pause();
@@ -166,14 +209,9 @@ async function refine(
       if (part.group === group) isInGroup[number] = 1;
     }
   const isKept = (number: number) => sizes[number]! > 1 && isInGroup[number] === 1;
-  return all.flatMap((part) => {
-    const classes = part.classes.filter(isKept);
-    let end = 0;
-    return byPages({ ...part, rows: part.rows.filter((_, i) => isKept(part.classes[i]!)) }).map((pages) => {
-      end += pages.rows.length;
-      return { ...pages, group: part.group, classes: classes.subarray(end - pages.rows.length, end) };
-    });
-  });
+  return all.flatMap((part) =>
+    inPages({ ...part, rows: part.rows.filter((_, i) => isKept(part.classes[i]!)), classes: part.classes.filter(isKept) }),
+  );
 }
 
 /** Compares the remaining rows exactly. An agent that reads a file again observes its lines at another time. */

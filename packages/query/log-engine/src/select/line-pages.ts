@@ -2,7 +2,7 @@
 // columns from the cache. Lines that are scanned a second time are likely to be asked for again, so they are kept.
 import { countBelow, type RowGroup, type TextPage } from '@signaldb/columns';
 import type { TextValues } from '@signaldb/query-kit';
-import type { Lines } from '../labels/index.ts';
+import { cached, type Lines, readLines } from '../labels/index.ts';
 import type { LogGroup } from './log-group.ts';
 import type { Part, Rows } from './rows.ts';
 import type { Run } from './run.ts';
@@ -12,7 +12,7 @@ const scannedKey = 'lines were scanned';
 const keptBytesMax = 16 << 20;
 
 /** Fetches the pages with the lines of some rows. Undefined if the lines aren't stored as such pages, or are cached. */
-export const readLinePages = async (rows: RowGroup, from: number, to: number, signal: AbortSignal | undefined) =>
+const readLinePages = async (rows: RowGroup, from: number, to: number, signal: AbortSignal | undefined) =>
   rows.leaves.has('body_value') ? undefined : rows.readPages?.('body', from, to, signal);
 
 /** Fetches the pages with the lines of a part. Undefined if its lines should be read as a column. */
@@ -49,3 +49,22 @@ export function portionsOf({ slice, first, rows }: Part, pages: readonly TextPag
     return { rows: rows.subarray(countBelow(rows, from), countBelow(rows, to)), decode };
   });
 }
+
+/** The length of each line. They stay in the cache long after the lines, which take fifty times as much. */
+export function readLengths(rows: RowGroup, run: Run): Promise<Uint32Array> {
+  const { signal } = run;
+  return cached(rows, 'lengths of lines', async () => {
+    const lengths = new Uint32Array(rows.rows);
+    const add = (from: number, { codes, values: { starts, ends } }: Lines) => {
+      for (let i = 0; i < codes.length; i++) lengths[from + i] = ends[codes[i]!]! - starts[codes[i]!]!;
+    };
+    const pages = await readLinePages(rows, 0, rows.rows, signal);
+    if (!pages) add(0, await readLines(rows, signal));
+    for (const page of pages ?? []) {
+      add(page.from, page.decode((size) => run.pageMemory(size)) as Lines);
+      await run.pause();
+    }
+    return { value: lengths, bytes: lengths.byteLength };
+  });
+}
+

@@ -1,6 +1,7 @@
 import type { RowGroup, RowRange } from '@signaldb/columns';
 import type { Needs } from '@signaldb/logql';
 import { type BoundedRange, earliest, latest, type TimeRange } from '@signaldb/query-kit/time';
+import type { LogSummary } from './log-summary.ts';
 
 /** A row group of a file of `logs`, or a batch of recent rows. */
 export interface LogGroup {
@@ -15,21 +16,25 @@ export interface LogGroup {
   readonly hasDistinctRows?: boolean | undefined;
   /** Asks the side file which rows may have what a query needs, in ascending order. Undefined if there is none. */
   readonly rowsWith?: ((needs: Needs) => Promise<readonly RowRange[] | undefined>) | undefined;
+  /** Opens the summary of exactly these rows. Undefined if there is none. */
+  readonly summary?: (() => Promise<LogSummary | undefined>) | undefined;
 }
 
-interface LogGroupOptions extends Pick<LogGroup, 'rowsWith'> {
+interface LogGroupOptions extends Pick<LogGroup, 'rowsWith' | 'summary'> {
   readonly bytes?: number;
   /** Bounds to use if the rows themselves have none. */
   readonly times?: TimeRange;
 }
 
 /** Creates a group of rows. `key` is its unique and permanent name. */
-export function logGroup(key: string, rows: RowGroup, { bytes = 0, times, rowsWith }: LogGroupOptions = {}): LogGroup {
+export function logGroup(key: string, rows: RowGroup, options: LogGroupOptions = {}): LogGroup {
+  const { bytes = 0, times, rowsWith, summary } = options;
   return {
     key,
     rows,
     bytes,
     rowsWith,
+    summary,
     hasDistinctRows: rows.hasDistinctRows,
     times: rows.range('time') ?? { min: times?.min ?? earliest, max: times?.max ?? latest },
   };

@@ -15,8 +15,9 @@ import type { Run } from './run.ts';
 import { matchingParts } from './select-rows.ts';
 import { rowsWithin } from './times.ts';
 
-/** The greatest number of groups that are opened ahead, so that requests to the object store overlap. */
-const aheadMax = 4;
+/** Groups are opened ahead, so that requests to the object store overlap: at least four, and more while they are small. */
+const [aheadMin, aheadMax] = [4, 24];
+const aheadBytesMax = 64 << 20;
 
 /** A part, with the pages of its lines if these are scanned without the cache. */
 type OpenPart = Part & { readonly pages?: readonly TextPage[] | undefined };
@@ -44,6 +45,8 @@ async function openGroup(group: LogGroup, options: SelectOptions, run: Run): Pro
 }
 
 export interface SelectOptions {
+  /** Default: all groups of the query. */
+  readonly groups?: readonly LogGroup[];
   readonly plan: Plan;
   /** The times that are of interest. It is asked again for each part, because a search narrows it. */
   readonly range: () => BoundedRange;
@@ -114,7 +117,7 @@ const needsLines = ({ plan, readsLines }: SelectOptions): boolean => readsLines 
 export async function* selectParts(options: SelectOptions, run: Run): AsyncGenerator<Selected> {
   const { range, direction } = options;
   const isNeeded = ({ times }: LogGroup) => overlaps(times, range());
-  const groups = run.groups
+  const groups = (options.groups ?? run.groups)
     .filter(isNeeded)
     .sort(({ times: a }, { times: b }) => Number(direction === 'backward' ? b.max - a.max : a.min - b.min));
 
@@ -122,7 +125,10 @@ export async function* selectParts(options: SelectOptions, run: Run): AsyncGener
   for (const [i, group] of groups.entries()) {
     if (!isNeeded(group)) continue;
     // Many searches end in the first group, so the number of groups that are opened ahead grows from 0.
-    for (const next of groups.slice(i, i + 1 + Math.min(aheadMax, i))) {
+    let bytes = 0;
+    for (const [distance, next] of groups.slice(i, i + 1 + Math.min(aheadMax, i)).entries()) {
+      bytes += next.bytes;
+      if (distance > aheadMin && bytes > aheadBytesMax) break;
       if (opened.has(next) || !isNeeded(next)) continue;
       const parts = openGroup(next, options, run);
       // If this fails, the query learns it when it comes to the group.

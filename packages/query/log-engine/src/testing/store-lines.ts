@@ -9,14 +9,17 @@ import { textOf } from '@signaldb/query-kit';
 import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
 import { readLines, readRowLabels } from '../labels/index.ts';
 import { type LogGroup, logGroup } from '../select/log-group.ts';
+import { logSummaries } from '../select/log-summary.ts';
+import { buildLogSummary } from '../summary/build-summary.ts';
+import { openSummary } from '@signaldb/side-files/summary';
 import { readTimes } from '../select/times.ts';
 
-type Form = 'batch' | 'file' | 'deleted';
+type Form = 'batch' | 'file' | 'deleted' | 'summarized';
 
 const arrivalMs = Date.UTC(2026, 0, 2);
 let [stored, pushed] = [0, 0];
 
-/** Stores streams as a push does: as a batch in memory, as a file, or as a file from which every fifth row was deleted. */
+/** Stores streams as a push does: as a batch in memory, or as a file: plain, without every fifth row, or with a summary. */
 export const storeLines = (streams: readonly Stream[], form: Form = 'batch'): Promise<LogGroup[]> =>
   storeRequests([streams], form, [++pushed]);
 
@@ -35,10 +38,13 @@ export async function storeRequests(
   const named = (rows: RowGroup) => logGroup(`group ${++stored}`, rows);
   if (form === 'batch') return batches.map((batch) => named(rowGroupOfBatch(batch)));
   const [file] = encode(batches, encodeOptionsOf(signalTableOf('logs')!));
-  const groups = await openRowGroups(bytesReader(file!.bytes), {
-    cache: new ColumnCache({ bytesMax: 64 << 20 }),
-    key: 'file',
-  });
+  const place = { cache: new ColumnCache({ bytesMax: 64 << 20 }), key: 'file' };
+  const groups = await openRowGroups(bytesReader(file!.bytes), place);
+  if (form === 'summarized') {
+    const bytes = await buildLogSummary(bytesReader(file!.bytes));
+    const summaryOf = logSummaries(() => openSummary(async (start, end) => bytes.subarray(start, end), place));
+    return groups.map((rows, i) => ({ ...named(rows), summary: () => summaryOf(i) }));
+  }
   const fifths = ({ rows }: RowGroup) => Uint32Array.from({ length: Math.ceil(rows / 5) }, (_, i) => 5 * i);
   return groups.map((rows) => named(form === 'file' ? rows : new RemainingRows(rows, fifths(rows), 'deleted')));
 }

@@ -26,6 +26,7 @@ import {
 import { QueryError } from '@signaldb/query-kit/errors';
 import { stepsMax } from '@signaldb/query-kit/time';
 import type { Binary, Expression, LabelReplace, MetricQuery, RangeAggregation, VectorAggregation } from '../ast.ts';
+import { templatesOf } from '../pipeline/usage.ts';
 
 /** The times of evaluation, from `startNs` up to and including `endNs`. An instant query has the step 0. */
 export interface Steps {
@@ -272,3 +273,7 @@ export function timesRead(
   bounds.sort((a, b) => Number(a - b));
   return bounds.length === 0 ? undefined : { min: bounds[0]!, max: bounds.at(-1)! };
 }
+
+/** Whether a template of the query may read the current time, so that its result can't be kept. */
+export const readsClock = (query: MetricQuery): boolean =>
+  rangesIn(query).some(({ logs }) => logs.stages.flatMap(templatesOf).some(({ source }) => /\b(?:now|date)\b/.test(source)));

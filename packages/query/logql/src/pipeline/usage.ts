@@ -22,7 +22,8 @@ export function namesInFilter(filter: LabelFilter): string[] {
 const hasIpFilter = (filter: LabelFilter): boolean =>
   filter.type === 'ip' || ('left' in filter && (hasIpFilter(filter.left) || hasIpFilter(filter.right)));
 
-const templatesOf = (stage: Stage) =>
+/** The templates of a stage. */
+export const templatesOf = (stage: Stage) =>
   stage.type === 'line_format'
     ? [stage.template]
     : stage.type === 'label_format'

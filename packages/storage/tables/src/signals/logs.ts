@@ -48,7 +48,7 @@ const records = defineTable({
     ['trace_id', shortValues],
     ['span_id', shortValues],
   ]),
-  sideFiles: { wordIndex: '.words' },
+  sideFiles: { wordIndex: '.words', logSummary: '.summaries' },
 });
 
 export const logs: Signal = {

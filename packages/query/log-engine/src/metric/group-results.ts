@@ -1,0 +1,107 @@
+// Keeps the partial aggregates of each row group. A later query reuses them if its windows cut the group at the same
+// times, which they do for all groups but the first and the last when a range moves by whole steps or has no steps.
+import { hash } from 'node:crypto';
+import type { Labels } from '@signaldb/promql/vector';
+import type { PartialResults } from '@signaldb/query-kit/partial-results';
+import type { LogGroup } from '../select/log-group.ts';
+import type { Run } from '../select/run.ts';
+import type { LineSampler } from './line-sampler.ts';
+import { noSeries } from './line-sampler.ts';
+import type { PartialAggregates } from './partial-aggregates.ts';
+import type { Segments } from './segments.ts';
+
+/** The result of one series in one group. */
+interface Kept {
+  readonly labels: Labels;
+  /** See `PartialAggregates.take`. Segments count from the first one of the group. */
+  readonly cells: Float64Array;
+}
+
+interface GroupResultsOptions {
+  readonly results: PartialResults;
+  /** Identifies the range aggregation. */
+  readonly query: string;
+  readonly segments: Segments;
+  readonly sampler: LineSampler;
+  /** It gets the results of all groups. */
+  readonly total: PartialAggregates;
+  /** Creates the collector of one group. Its memory is free when the next one is created. */
+  readonly create: () => PartialAggregates;
+}
+
+/** With more series, visiting all of them for each group would take too long. */
+const seriesMax = 2000;
+const seriesBytes = 300;
+
+export class GroupResults {
+  readonly #options: GroupResultsOptions;
+  readonly #run: Run;
+  /** The keys of the groups that have yet to be scanned. */
+  readonly #missing = new Map<LogGroup, string>();
+  #current: { readonly group: LogGroup; readonly collector: PartialAggregates } | undefined;
+
+  constructor(options: GroupResultsOptions, run: Run) {
+    this.#options = options;
+    this.#run = run;
+  }
+
+  /** Adds the results that are kept. Returns the groups that have to be scanned. */
+  async addKept(groups: readonly LogGroup[]): Promise<LogGroup[]> {
+    const { results, query, segments } = this.#options;
+    for (const group of groups) {
+      // Which of its lines are duplicates depends on the groups around it.
+      const around = this.#run.overlapping(group).map(({ key }) => key);
+      const key = hash('sha1', JSON.stringify([query, segments.cutsIn(group.times), around]), 'base64');
+      const kept = results.find<readonly Kept[]>(group.key, key);
+      if (kept) this.#add(group, kept);
+      else this.#missing.set(group, key);
+      await this.#run.pause();
+    }
+    return [...this.#missing.keys()];
+  }
+
+  /** The collector for a group's samples. All of them must be added before those of the next group. */
+  collectorOf(group: LogGroup): PartialAggregates {
+    const { sampler, total, create } = this.#options;
+    if (this.#current?.group !== group) {
+      this.endGroup();
+      this.#current = { group, collector: sampler.series.labels.length < seriesMax ? create() : total };
+    }
+    return this.#current.collector;
+  }
+
+  /** Adds the samples of the current group to the total. */
+  endGroup(): void {
+    if (!this.#current) return;
+    const { group, collector } = this.#current;
+    const { sampler, segments, total } = this.#options;
+    this.#current = undefined;
+    if (collector !== total) {
+      const first = segments.firstIn(group.times);
+      const all = sampler.series.labels.map((labels, series) => ({ labels, cells: collector.take(series, first) }));
+      const kept = all.filter(({ cells }) => cells.length > 0);
+      this.#add(group, kept);
+      if (!sampler.isFull && kept.length < seriesMax) this.#keep(group, kept);
+    }
+    this.#missing.delete(group);
+  }
+
+  /** Call it after a complete scan. The groups that had no samples are kept as such. */
+  endScan(): void {
+    for (const group of this.#missing.keys()) this.#keep(group, []);
+  }
+
+  #add({ times }: LogGroup, kept: readonly Kept[]): void {
+    const { sampler, segments, total } = this.#options;
+    for (const { labels, cells } of kept) {
+      const series = sampler.seriesOf(labels);
+      if (series !== noSeries) total.addTaken(series, cells, segments.firstIn(times));
+    }
+  }
+
+  #keep(group: LogGroup, kept: readonly Kept[]): void {
+    const bytesOf = ({ labels, cells }: Kept) => seriesBytes + 2 * labels.join().length + cells.byteLength;
+    const bytes = kept.reduce((sum, series) => sum + bytesOf(series), 0);
+    this.#options.results.keep(group.key, this.#missing.get(group)!, kept, bytes);
+  }
+}

@@ -1,0 +1,172 @@
+// The first step of the search for duplicates: a hash join on a row's service and time, which equal lines share wherever
+// they are stored. Different pairs may get the same key, which only makes more rows candidates.
+import type { BoundedRange } from '@signaldb/query-kit/time';
+import { readServices, type Services } from './line-order.ts';
+import type { Part, Rows } from './rows.ts';
+import type { Run } from './run.ts';
+import type { Times } from './times.ts';
+
+/** Rounding may make two times equal, but never reverses them. */
+interface Bounds {
+  min: number;
+  max: number;
+}
+
+/** The rows from `from` to `to` of a group, with the bounds of the selected ones. */
+interface Block extends Bounds {
+  /** A hash, or `severalServices`. */
+  service: number;
+  readonly from: number;
+  to: number;
+}
+
+const severalServices = 0.5;
+const blockRowsMax = 1024;
+/** A smaller block takes in the next service, so that a batch with many resources doesn't get a block for each row. */
+const blockRowsMin = 32;
+/** A row that is further from its block than this share of the group's times begins a new one. Late lines are such. */
+const gapShare = 1 / 16;
+const blockBytes = 100;
+
+/** Where the selected rows of a group are in time. */
+export class Outline {
+  readonly blocks: readonly Block[];
+  readonly #ofService = new Map<number, Bounds>();
+  readonly #ofAll: Bounds = { min: Infinity, max: -Infinity };
+
+  constructor(blocks: readonly Block[]) {
+    this.blocks = blocks;
+    for (const { service, min, max } of blocks) {
+      if (!this.#ofService.has(service)) this.#ofService.set(service, { min, max });
+      for (const bounds of [this.#ofService.get(service)!, this.#ofAll]) {
+        bounds.min = Math.min(bounds.min, min);
+        bounds.max = Math.max(bounds.max, max);
+      }
+    }
+  }
+
+  get bytes(): number {
+    return blockBytes * (this.blocks.length + this.#ofService.size);
+  }
+
+  /** Whether the group may have a row with the service and the time of a row in the block. */
+  meets(block: Block): boolean {
+    if (block.service === severalServices) return overlap(this.#ofAll, block);
+    return overlap(this.#ofService.get(block.service), block) || overlap(this.#ofService.get(severalServices), block);
+  }
+
+  hasRowsIn(bounds: Bounds): boolean {
+    return this.blocks.some((block) => overlap(block, bounds));
+  }
+}
+
+const overlap = (a: Bounds | undefined, b: Bounds): boolean => a !== undefined && a.min <= b.max && a.max >= b.min;
+
+/** For each row of a group, a key that isn't 0, or 0 if the row isn't selected. */
+export type Keys = Int32Array;
+
+export async function readKeys(
+  { rows, times: { min, max } }: { readonly rows: { readonly rows: number }; readonly times: BoundedRange },
+  parts: readonly Part[],
+  run: Run,
+): Promise<{ keys: Keys; outline: Outline }> {
+  const keys = new Int32Array(parts.length > 0 ? rows.rows : 0);
+  const blocks: Block[] = [];
+  for (const part of parts) {
+    const [times, services] = await Promise.all([run.timesOf(part.slice), readServices(part.slice, run)]);
+    const gap = Number(max - min) * gapShare;
+    for (let i = 0; i < part.rows.length; ) i = addBlock(blocks, keys, part, i, times, services, gap);
+    await run.pause();
+  }
+  return { keys, outline: new Outline(blocks) };
+}
+
+/** Adds a block of rows from a position on, and their keys. Returns the position after them. */
+function addBlock(
+  blocks: Block[],
+  keys: Keys,
+  { first, rows }: Part,
+  from: number,
+  { codes, words }: Times,
+  { codes: serviceCodes, hashes }: Services,
+  gap: number,
+): number {
+  const end = Math.min(rows.length, from + blockRowsMax);
+  const service = hashes[serviceCodes[rows[from]!]!]!;
+  let [min, max, isMixed, i] = [Infinity, -Infinity, false, from];
+  for (; i < end; i++) {
+    const row = rows[i]!;
+    const own = hashes[serviceCodes[row]!]!;
+    const high = words[2 * codes[row]! + 1]!;
+    const low = words[2 * codes[row]!]!;
+    const time = high * 2 ** 32 + (low >>> 0);
+    if (i > from && (time < min - gap || time > max + gap)) break;
+    if (own !== service && !isMixed && i - from >= blockRowsMin) break;
+    if (own !== service) isMixed = true;
+    if (time < min) min = time;
+    if (time > max) max = time;
+    keys[first + row] = Math.imul(low ^ Math.imul(high ^ own, 0x85ebca6b), 0x9e3779b1) || 1;
+  }
+  const range = { from: first + rows[from]!, to: first + rows[i - 1]! + 1 };
+  blocks.push({ service: isMixed ? severalServices : service, ...range, min, max });
+  return i;
+}
+
+/** Some blocks of a group, and the keys of its rows. */
+export interface KeyedRows {
+  readonly keys: Keys;
+  readonly blocks: readonly Block[];
+}
+
+/** A set of keys with linear probing, and for each whether several rows have it. One join uses them at a time. */
+let slots = new Int32Array(0);
+let isShared = new Uint8Array(0);
+
+function slotOf(key: number, shift: number): number {
+  let slot = key >>> shift;
+  while (slots[slot] !== key && slots[slot] !== 0) slot = (slot + 1) & (-1 >>> shift);
+  return slot;
+}
+
+/**
+ * The rows of a group, and of each other one, that have the key of another row of the group.
+ * @param isDistinct whether two rows of the group itself may be ignored if they have one key
+ */
+export function joinKeys(own: KeyedRows, others: readonly KeyedRows[], isDistinct: boolean): Rows[] {
+  // At most a quarter of the slots is used.
+  const shift = Math.clz32(4 * own.blocks.reduce((sum, { from, to }) => sum + to - from, 1));
+  const size = 2 ** (32 - shift);
+  if (slots.length < size) [slots, isShared] = [new Int32Array(size), new Uint8Array(size)];
+  slots.fill(0, 0, size);
+  isShared.fill(0, 0, size);
+  for (const { from, to } of own.blocks) insert(own.keys, from, to, shift, isDistinct ? 0 : 1);
+  const rowsOf = ({ keys, blocks }: KeyedRows, isOwn: boolean): Rows => {
+    const found: number[] = [];
+    for (const { from, to } of blocks) probe(keys, from, to, shift, isOwn, found);
+    return Uint32Array.from(found);
+  };
+  const ofOthers = others.map((other) => rowsOf(other, false));
+  const hasNone = isDistinct && ofOthers.every(({ length }) => length === 0);
+  return [hasNone ? new Uint32Array(0) : rowsOf(own, true), ...ofOthers];
+}
+
+function insert(keys: Keys, from: number, to: number, shift: number, markOfRepeats: number): void {
+  for (let row = from; row < to; row++) {
+    const key = keys[row]!;
+    if (key === 0) continue;
+    const slot = slotOf(key, shift);
+    if (slots[slot] === key) isShared[slot] = markOfRepeats;
+    slots[slot] = key;
+  }
+}
+
+function probe(keys: Keys, from: number, to: number, shift: number, isOwn: boolean, found: number[]): void {
+  for (let row = from; row < to; row++) {
+    const key = keys[row]!;
+    if (key === 0) continue;
+    const slot = slotOf(key, shift);
+    if (isOwn ? isShared[slot] === 0 : slots[slot] === 0) continue;
+    isShared[slot] = 1;
+    found.push(row);
+  }
+}

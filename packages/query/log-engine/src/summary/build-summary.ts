@@ -1,0 +1,120 @@
+// Builds the summary of a file of logs, with a block for each row group. docs/formats/summaries.md describes it.
+import { ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
+import { levelLabel } from '@signaldb/loki-streams';
+import type { ByteReader } from '@signaldb/parquet';
+import { type BlockInput, numberCells, type PartInput, sumByCell, writeSummary } from '@signaldb/side-files/summary';
+import { combinationsOf, readMetadata, readNames, readStreams, streamKey } from '../labels/index.ts';
+import { distinct } from '../labels/label-column.ts';
+import { Duplicates } from '../select/duplicates.ts';
+import { readLengths } from '../select/line-pages.ts';
+import { logGroup } from '../select/log-group.ts';
+import { type SummaryInfo, type Unit, unitsNs } from '../select/log-summary.ts';
+import { planOf } from '../select/plan.ts';
+import { firstRows } from '../select/rows.ts';
+import { Run } from '../select/run.ts';
+import { highOf, lowOf, type Times } from '../select/times.ts';
+
+/** The structured metadata by which a summary groups. Grafana's histogram asks for the first two. */
+const levelNames = [levelLabel, 'level', 'severity_text'];
+/** With fewer rows for each group or cell, reading the summary would save little. */
+const rowsPerGroupMin = 8;
+const rowsPerCellMin = 3;
+/** Times within a row group are exact as numbers up to about 100 days. */
+const spanNsMax = 32n * 24n * unitsNs.hours;
+const slotsMax = 4096;
+/** For the columns of one row group. */
+const cacheBytesMax = 32 << 20;
+
+/** Throws ParquetError. */
+export async function buildLogSummary(file: ByteReader): Promise<Uint8Array> {
+  const cache = new ColumnCache({ bytesMax: cacheBytesMax });
+  const blocks: BlockInput<SummaryInfo>[] = [];
+  for (const [firstRowGroup, rows] of (await openRowGroups(file, { cache, key: '' })).entries()) {
+    const block = await summarize(rows);
+    if (block) blocks.push({ firstRowGroup, rowGroups: 1, ...block });
+    cache.shrink(cache.bytes);
+  }
+  return writeSummary(blocks);
+}
+
+async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 'info' | 'parts'> | undefined> {
+  const group = logGroup('', rows);
+  const { min, max } = group.times;
+  if (rows.leaves.get('time') !== 'long' || min < 0n || max - min > spanNsMax) return undefined;
+  const run = new Run({ groups: [group] });
+  const groups = await groupsOf(rows);
+  if (!groups) return undefined;
+  const baseNs = min - (min % unitsNs.hours);
+  const offsets = offsetsOf(await run.timesOf(rows), rows.rows, baseNs);
+  const lengths = await readLengths(rows, run);
+  const parts: Record<string, PartInput> = { groups: { ...groups.part, ...boundsOf(groups.streams, offsets) } };
+  for (const unit of ['hours', 'minutes'] satisfies Unit[]) {
+    if ((2n * (max - baseNs)) / unitsNs[unit] >= slotsMax) continue;
+    const found = numberCells(groups.ofRows, groups.part.levels.length, slotsOf(offsets, Number(unitsNs[unit])));
+    if (found && found.cells.counts.length * rowsPerCellMin <= rows.rows)
+      parts[unit] = { ...found.cells, bytes: sumByCell(found, lengths) };
+  }
+  const info = {
+    baseNs: String(baseNs),
+    otherNames: (await readNames(rows)).metadata.filter((name) => !levelNames.includes(name)),
+    isDistinct: (await new Duplicates(planOf([], []), run).of(group)).length === 0,
+  };
+  return { info, parts };
+}
+
+/** Numbers the combinations of a stream and levels. Undefined if there are too many. */
+async function groupsOf(rows: RowGroup) {
+  const streams = await readStreams(rows);
+  const columns = await Promise.all(levelNames.map((name) => readMetadata(rows, name)));
+  const levels = columns.flatMap((column, i) => (column ? { name: levelNames[i]!, ...distinct(column).value } : []));
+  const all = [{ codes: streams.codes, count: streams.labels.length }, ...levels];
+  const { numbers, count } = combinationsOf(all, firstRows(rows.rows));
+  const groupOf = new Int32Array(count).fill(-1);
+  const examples: number[] = [];
+  const ofRows = new Uint32Array(rows.rows);
+  for (let row = 0; row < ofRows.length; row++) {
+    if (groupOf[numbers[row]!]! < 0) groupOf[numbers[row]!] = examples.push(row) - 1;
+    ofRows[row] = groupOf[numbers[row]!]!;
+  }
+  if (examples.length * rowsPerGroupMin > rows.rows) return undefined;
+  const levelsOf = (row: number) => levels.flatMap(({ name, codes, text }) => (codes[row] ? [[name, text(codes[row])]] : []));
+  const part = {
+    streams: streams.labels.map(streamKey),
+    streamNumbers: Uint32Array.from(examples, (row) => streams.codes[row]!),
+    levels: examples.map((row) => JSON.stringify(levelsOf(row))),
+  };
+  return { ofRows, streams, part };
+}
+
+/** For each row, its nanoseconds since the base. */
+function offsetsOf({ codes, words }: Times, rows: number, baseNs: bigint): Float64Array {
+  const [high, low] = [highOf(baseNs), lowOf(baseNs)];
+  const offsets = new Float64Array(rows);
+  for (let row = 0; row < rows; row++)
+    offsets[row] = (words[2 * codes[row]! + 1]! - high) * 2 ** 32 + ((words[2 * codes[row]!]! >>> 0) - low);
+  return offsets;
+}
+
+/**
+ * Each unit has two slots: one for the rows exactly at its start, and one for the others. A window of LogQL includes its
+ * end, and a range of Loki's other endpoints includes its start.
+ */
+function slotsOf(offsets: Float64Array, unitNs: number): Uint32Array {
+  const slots = new Uint32Array(offsets.length);
+  for (let row = 0; row < slots.length; row++) {
+    const unit = Math.floor(offsets[row]! / unitNs);
+    slots[row] = 2 * unit + (offsets[row] === unit * unitNs ? 0 : 1);
+  }
+  return slots;
+}
+
+/** For each stream, its first and its last microsecond since the base. */
+function boundsOf({ codes, labels }: Awaited<ReturnType<typeof readStreams>>, offsets: Float64Array) {
+  const [firsts, lasts] = [new Float64Array(labels.length).fill(Infinity), new Float64Array(labels.length)];
+  for (let row = 0; row < offsets.length; row++) {
+    const [stream, offset] = [codes[row]!, Math.floor(offsets[row]! / 1000)];
+    if (offset < firsts[stream]!) firsts[stream] = offset;
+    if (offset > lasts[stream]!) lasts[stream] = offset;
+  }
+  return { firsts, lasts };
+}

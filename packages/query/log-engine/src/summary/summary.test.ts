@@ -1,0 +1,91 @@
+// Each query has the result of a scan, and reads columns only of the groups whose summary can't serve it.
+import { beforeAll, expect, test } from '@jest/globals';
+import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
+import type { Stream } from '@signaldb/loki-streams/testing/push-request';
+import { countLogs, listLabels, listLabelValues, listStreams, measureVolume } from '../explore/index.ts';
+import { evaluateMetric } from '../metric/evaluate-metric.ts';
+import type { LogGroup } from '../select/log-group.ts';
+import { storeLines } from '../testing/store-lines.ts';
+
+const second = 1_000_000_000n;
+const at = (seconds: number) => (1_767_225_600n + BigInt(seconds)) * second;
+
+/** A line every two seconds, so that some are exactly on a minute. */
+const stream = (pod: string, from: number, to: number): Stream => ({
+  labels: { app: pod[0]!, pod },
+  entries: Array.from({ length: (to - from) / 2 }, (_, i) => {
+    const seconds = from + 2 * i;
+    const metadata = { level: seconds % 14 === 0 ? 'ERROR' : 'info', user: `u${seconds % 3}` };
+    return [at(seconds), 'x'.repeat(1 + (seconds % 5)), metadata] as const;
+  }),
+});
+
+/** The first two overlap in time, but not in a stream. The last repeats a minute of the one before it. */
+const files = [
+  [stream('a1', 3000, 3300), stream('a2', 3000, 3400), stream('b1', 3100, 3200)],
+  [stream('a1', 3300, 3700), stream('a2', 3400, 3700)],
+  [stream('b2', 7200, 7500)],
+  [stream('b2', 7440, 7800)],
+];
+let stored: LogGroup[];
+
+beforeAll(async () => {
+  stored = [];
+  for (const streams of files) stored.push(...(await storeLines(streams, 'summarized')));
+});
+
+type Query = (groups: LogGroup[]) => Promise<unknown>;
+
+const metric =
+  (text: string, step: number, start = 2400): Query =>
+  (groups) =>
+    evaluateMetric(parseQuery(text) as MetricQuery, { groups, startNs: at(start), endNs: at(step ? 10_800 : start), stepNs: BigInt(step) * second });
+const all = parseLogQuery('{app=~".+"}');
+const times = { startNs: at(0), endNs: at(9000) };
+const volume = { ...times, aggregateBy: 'series', limit: 10 } as const;
+const levels = 'sum by (level, detected_level) (count_over_time({app=~".+"} | drop __error__ [2m]))';
+
+// The second column names the files whose columns are read. The search for duplicates reads the last two.
+test.each<[string, string, Query]>([
+  ['levels', '2 3', metric(levels, 120)],
+  ['hours', '2 3', metric('sum by (pod) (bytes_over_time({app=~".+"} [1h]))', 3600, 3600)],
+  ['conditions', '3', metric('sum(rate({app="a"} | pod="a1" or detected_level="error" [5m] offset 1m))', 60)],
+  ['formats', '3', metric('sum by (x) (count_over_time({app="a"} | label_format x="{{.pod}}{{.level}}" [1m]))', 60)],
+  ['an instant', '0', metric('sum(count_over_time({app="a"} [1h]))', 0, 6630)],
+  ['steps within minutes', '0 1 2 3', metric(levels, 90)],
+  ['other metadata', '0 1 2 3', metric('sum by (user) (count_over_time({app=~".+"} [1m]))', 60)],
+  ['a line filter', '0 1 2 3', metric('sum(count_over_time({app=~".+"} |= "xx" [1m]))', 60)],
+  ['stats', '2 3', (groups) => countLogs(all, { groups, ...times, startNs: at(3060) })],
+  ['volume', '2 3', (groups) => measureVolume(all, { groups, ...volume, stepNs: 120n * second })],
+  ['volume by label', '2 3', (groups) => measureVolume(all, { groups, ...volume, targetLabels: ['level', 'pod'] })],
+  ['volume of labels', '2 3', (groups) => measureVolume(all, { groups, ...volume, aggregateBy: 'labels' })],
+  ['streams', '', (groups) => listStreams([all], { groups, ...times, startNs: at(3240) })],
+  ['labels', '', (groups) => listLabels(all, { groups, ...times, countsValues: true })],
+  ['values', '0', (groups) => listLabelValues(all, 'pod', { groups, ...times, startNs: at(3199) })],
+])('%s', async (_, expected, query) => {
+  const read = new Set<number>();
+  const watched = stored.map((group, i) => {
+    const watch = <T>(result: T) => {
+ read.add(i);
+ return result;
+ };
+    const { rows } = group;
+    const own: LogGroup['rows'] = {
+      ...{ rows: rows.rows, leaves: rows.leaves, range: (path) => rows.range(path) },
+      read: (paths) => watch(rows.read(paths)),
+      readRows: (paths, from, to) => watch(rows.readRows(paths, from, to)),
+      derived: (_key, make) => make().value,
+      known: () => undefined,
+    };
+    return { ...group, rows: own };
+  });
+  expect(await query(watched)).toEqual(await query(stored.map((group) => ({ ...group, summary: undefined }))));
+  expect([...read].sort().join(' ')).toBe(expected);
+});
+
+test('a group is scanned if its summary is damaged, or if it repeats its own lines', async () => {
+  const count = async (groups: LogGroup[]) => (await countLogs(all, { groups, ...times })).entries;
+  const damaged = { ...(await stored[0]!.summary!())!, read: async () => undefined };
+  expect(await count([{ ...stored[0]!, summary: async () => damaged }])).toBe(400);
+  expect(await count(await storeLines([stream('a1', 0, 300), stream('a1', 200, 300)], 'summarized'))).toBe(150);
+});
