@@ -1,148 +1,150 @@
-// Groups similar lines into patterns, in the manner of Drain (He et al., ICWS 2017).
+// Groups similar lines into patterns.
 //
-// A line is cut into words and the delimiters between them. Words with a digit vary from the start. Lines join a pattern
-// if they have its delimiters and keys, and at least half of its free text. The words that differ then vary too.
-// A varying word has no delimiter and is followed by one, so the filter `|>` finds every line of the pattern.
+// Lines are first collected as variants, which are equal apart from their words with digits and the values of their keys.
+// A further word varies only if there is evidence: several variants that differ in nothing else. A share of equal words,
+// as in Drain, is no evidence, because the host and the program of a syslog line outweigh its message.
+import { isKey, isValue, joinVarying, LineWords, type Parts, varying } from './line-words.ts';
+import { Totals } from './totals.ts';
 
-const varying = '<_>';
-/** What follows this many words, or the first line break, is one varying word. */
-const wordsMax = 64;
-const wordBytesMax = 100;
-const patternsMax = 1000;
-/** The limit for patterns with the same delimiters and keys. It bounds the time, because a line is compared with each. */
-const patternsOfShapeMax = 50;
+/** At this number, variants are merged. If more than half of it are left, lines of further variants aren't counted. */
+const variantsMax = 4000;
 const knownLinesMax = 50_000;
-
-const [wordByte, delimiter, variable, lineBreak] = [0, 1, 2, 3];
-const classOf = new Uint8Array(256).fill(wordByte);
-for (const character of ' \t=",;{}[]()|') classOf[character.charCodeAt(0)] = delimiter;
-// In a pattern, `<name>` would be a capture.
-for (const character of '0123456789<>') classOf[character.charCodeAt(0)] = variable;
-classOf[0x0a] = lineBreak;
-const [quote, colon] = [0x22, 0x3a];
+/** A word varies if it has this many values. Fewer are mostly different events, such as `opened` and `closed`. */
+const valuesMin = 4;
+/** Words that vary together, such as a user and a host, need more values. */
+const valuesTogetherMin = 10;
+/** The greatest number of patterns with one shape that a new variant is compared with. */
+const comparisonsMax = 50;
 
 /** Lines of one level that look alike. */
-export class Pattern<T> {
+export class Pattern {
   readonly level: string;
-  readonly data: T;
-  /** Delimiters and words in turn, beginning with delimiters. */
-  readonly #parts: string[];
+  readonly totals = new Totals();
+  parts: Parts;
+  /** The level, the delimiters and the keys. */
+  shape = '';
+  /** The other words, except for the values of keys. */
+  words: readonly string[] = [];
 
-  constructor(level: string, parts: string[], data: T) {
+  constructor(level: string, parts: Parts) {
     this.level = level;
-    this.#parts = parts;
-    this.data = data;
+    this.parts = parts;
+    this.#describe();
   }
 
   get text(): string {
-    return this.#parts.join('');
+    return this.parts.join('');
   }
 
-  /** The share of equal words in the free text of a line. A word that varies already counts half. */
-  similarity(parts: readonly string[]): number {
-    let [equal, compared] = [0, 0];
-    for (let i = 1; i < parts.length; i += 2) {
-      if (isKey(parts, i) || isValue(parts, i) || (parts[i] === varying && this.#parts[i] === varying)) continue;
-      compared++;
-      if (parts[i] === this.#parts[i]) equal++;
-      else if (this.#parts[i] === varying) equal += 0.5;
-    }
-    return compared === 0 ? 1 : equal / compared;
+  /** Lets the words vary in which another pattern of the same shape differs. */
+  include({ parts }: Pattern): void {
+    if (parts.every((part, i) => part === this.parts[i] || this.parts[i] === varying)) return;
+    this.parts = this.parts.map((part, i) => (part === parts[i] ? part : varying));
+    this.#describe();
   }
 
-  join(parts: readonly string[]): void {
-    for (let i = 1; i < parts.length; i += 2) if (parts[i] !== this.#parts[i]) this.#parts[i] = varying;
+  /** Returns whether the shape has changed. */
+  joinVarying(): boolean {
+    const { length } = this.parts;
+    this.parts = joinVarying(this.parts);
+    if (this.parts.length < length) this.#describe();
+    return this.parts.length < length;
+  }
+
+  #describe(): void {
+    const { parts } = this;
+    this.shape = JSON.stringify([this.level, ...parts.map((part, i) => (i % 2 === 0 || isKey(parts, i) ? part : ''))]);
+    this.words = parts.filter((_, i) => i % 2 === 1 && !isKey(parts, i) && !isValue(parts, i));
   }
 }
 
-const isKey = (parts: readonly string[], i: number): boolean => /^(?:=|":)/.test(parts[i + 1] ?? '');
-/** Whether a word is the whole value of a key other than the message. */
-const isValue = (parts: readonly string[], i: number): boolean =>
-  i > 1 &&
-  isKey(parts, i - 2) &&
-  !/^(?:msg|message)$/i.test(parts[i - 2]!) &&
-  (i + 2 >= parts.length || isKey(parts, i + 2));
+const keyOf = ({ shape, words }: Pattern): string => `${shape}${words.join(' ')}`;
 
-export class PatternMiner<T> {
-  readonly patterns: Pattern<T>[] = [];
-  readonly #newData: () => T;
-  readonly #byShape = new Map<string, Pattern<T>[]>();
+export class PatternMiner {
+  readonly #words = new LineWords();
+  #variants = new Map<string, Pattern>();
+  /** The patterns of the last merge by their shape, the most frequent first. */
+  #merged = new Map<string, Pattern[]>();
+  #isFull = false;
   /** By the hash of a line without its varying words. Most lines are found here, and need no strings. */
-  readonly #known = new Map<number, Pattern<T> | undefined>();
-  /** Where the parts of the current line end. The end of a varying word is negative. */
-  readonly #ends = new Int32Array(2 * wordsMax + 2);
-  #parts = 0;
+  readonly #known = new Map<number, Pattern | undefined>();
 
-  constructor(newData: () => T) {
-    this.#newData = newData;
-  }
-
-  /** The pattern of a line. Undefined if it would be a new one and there are too many. */
-  add(bytes: Buffer, start: number, end: number, level: string): Pattern<T> | undefined {
-    const hash = this.#split(bytes, start, end, level);
+  /** Where a line is counted, until the next call. Undefined if it would be a new variant and there are too many. */
+  add(bytes: Buffer, start: number, end: number, level: string): Totals | undefined {
+    const hash = this.#words.split(bytes, start, end, level);
     const known = this.#known.get(hash);
-    if (known !== undefined || this.#known.has(hash)) return known;
-    const parts: string[] = [];
-    for (let i = 0, from = start; i < this.#parts; from = Math.abs(this.#ends[i++]!))
-      parts.push(this.#ends[i]! < 0 ? varying : bytes.toString('utf8', from, this.#ends[i]));
-    const pattern = this.#place(parts, level);
+    if (known !== undefined || this.#known.has(hash)) return known?.totals;
+    if (this.#variants.size >= variantsMax && !this.#isFull) this.#isFull = this.patterns().length > variantsMax / 2;
+    const pattern = this.#place(new Pattern(level, this.#words.parts(bytes, start)));
     if (this.#known.size >= knownLinesMax) this.#known.clear();
     this.#known.set(hash, pattern);
-    return pattern;
+    return pattern?.totals;
   }
 
-  /** Fills `ends`, and returns a hash of the level and of all that doesn't vary. */
-  #split(bytes: Buffer, start: number, end: number, level: string): number {
-    const ends = this.#ends;
-    let [hash, second, parts, at] = [0x811c9dc5 | 0, 0, 0, start];
-    for (let i = 0; i < level.length; i++) hash = Math.imul(hash ^ level.charCodeAt(i), 0x01000193);
-    while (at < end) {
-      const first = at;
-      let isRest = parts >= 2 * wordsMax;
-      for (; at < end && !isRest; at++) {
-        const byte = bytes[at]!;
-        const kind = classOf[byte];
-        if (kind !== delimiter && kind !== lineBreak && !(byte === colon && at > first && bytes[at - 1] === quote))
-          break;
-        hash = Math.imul(hash ^ byte, 0x01000193);
-        isRest = kind === lineBreak || at - first >= wordBytesMax;
-      }
-      ends[parts++] = at;
-      if (at === end) break;
-      const word = at;
-      const before = hash;
-      let kinds = wordByte;
-      for (; at < end && (classOf[bytes[at]!]! & delimiter) === 0; at++) {
-        kinds |= classOf[bytes[at]!]!;
-        hash = Math.imul(hash ^ bytes[at]!, 0x01000193);
-      }
-      if (isRest || parts >= 2 * wordsMax - 1) at = end;
-      const varies = isRest || parts >= 2 * wordsMax - 1 || kinds === variable || at - word > wordBytesMax;
-      if (varies) hash = Math.imul(before ^ 0x100, 0x01000193);
-      ends[parts++] = varies ? -at : at;
-      second = (Math.imul(second, 31) + (hash >>> 7)) | 0;
-    }
-    this.#parts = parts;
-    return (hash >>> 0) * 0x10_0000 + (second >>> 12);
+  /** Merges the variants. Returns the patterns, the most frequent first. */
+  patterns(): Pattern[] {
+    let patterns = [...this.#variants.values()];
+    do patterns = [...Map.groupBy(patterns, ({ shape }) => shape).values()].flatMap(mergeVariants);
+    while (patterns.filter((pattern) => pattern.joinVarying()).length > 0);
+    patterns.sort((a, b) => b.totals.total - a.totals.total);
+    this.#variants = new Map(patterns.map((pattern) => [keyOf(pattern), pattern]));
+    this.#merged = Map.groupBy(patterns, ({ shape }) => shape);
+    this.#known.clear();
+    return patterns;
   }
 
-  #place(parts: string[], level: string): Pattern<T> | undefined {
-    const shape = JSON.stringify([level, ...parts.map((part, i) => (i % 2 === 0 || isKey(parts, i) ? part : ''))]);
-    const candidates = this.#byShape.get(shape) ?? [];
-    let best: Pattern<T> | undefined;
-    let bestSimilarity = -1;
-    for (const candidate of candidates) {
-      const similarity = candidate.similarity(parts);
-      if (similarity > bestSimilarity) [best, bestSimilarity] = [candidate, similarity];
-    }
-    const isFull = candidates.length >= patternsOfShapeMax || this.patterns.length >= patternsMax;
-    if (bestSimilarity >= 0.5 || isFull) {
-      best?.join(parts);
-      return best;
-    }
-    const pattern = new Pattern(level, parts, this.#newData());
-    this.#byShape.set(shape, [...candidates, pattern]);
-    this.patterns.push(pattern);
-    return pattern;
+  #place(line: Pattern): Pattern | undefined {
+    const covers = ({ words }: Pattern, rank: number) =>
+      rank < comparisonsMax && words.every((word, i) => word === varying || word === line.words[i]);
+    const pattern = this.#variants.get(keyOf(line)) ?? this.#merged.get(line.shape)?.find(covers);
+    pattern?.include(line);
+    if (pattern || this.#variants.size >= variantsMax) return pattern;
+    this.#variants.set(keyOf(line), line);
+    return line;
   }
+}
+
+/** Merges the patterns of one shape, until there is no further evidence. */
+function mergeVariants(variants: Pattern[]): Pattern[] {
+  let patterns = mergeBy(variants, keyOf, () => true);
+  for (let before = Infinity; patterns.length < before && patterns.length > 1; ) {
+    before = patterns.length;
+    for (let i = 0; i < patterns[0]!.words.length; i++)
+      if (patterns.some(({ words }) => words[i] !== patterns[0]!.words[i]))
+        patterns = mergeBy(patterns, ({ words }) => words.with(i, '').join(' '), (own) => isVariable(own, i));
+    if (patterns.length === before) patterns = mergeBy(patterns, withoutRareWords(patterns), (own) => own.length >= valuesTogetherMin);
+  }
+  return patterns;
+}
+
+/** Whether a word varies, given patterns that differ only in it. Numbers, paths and addresses need less evidence. */
+const isVariable = (patterns: readonly Pattern[], i: number): boolean =>
+  patterns.length >= valuesMin ||
+  patterns.some(({ words }) => words[i] === varying) ||
+  patterns.every(({ words }) => /[/\\@]|\w\.\w/.test(words[i]!));
+
+/**
+ * Returns a key that leaves out the words that no other pattern has in their place. Different messages also have such
+ * words, but mostly next to each other, so these stay.
+ */
+function withoutRareWords(patterns: readonly Pattern[]): (pattern: Pattern) => string {
+  const counts = patterns[0]!.words.map((_, i) => Map.groupBy(patterns, ({ words }) => words[i]));
+  return ({ words }) => {
+    const isRare = words.map((word, i) => counts[i]!.get(word)!.length === 1);
+    const kept = words.filter((word, i) => !isRare[i] && word !== varying).length;
+    const isApart = isRare.every((rare, i) => !rare || !isRare[i + 1]) && isRare.filter(Boolean).length <= kept;
+    return words.map((word, i) => (isApart && isRare[i] ? '' : word)).join(' ');
+  };
+}
+
+/** Merges the patterns with one key, if they pass a test. */
+function mergeBy(patterns: Pattern[], key: (pattern: Pattern) => string, test: (own: Pattern[]) => boolean): Pattern[] {
+  return [...Map.groupBy(patterns, key).values()].flatMap((own) => {
+    if (own.length === 1 || !test(own)) return own;
+    for (const other of own.slice(1)) {
+      own[0]!.include(other);
+      own[0]!.totals.addAll(other.totals);
+    }
+    return own[0]!;
+  });
 }

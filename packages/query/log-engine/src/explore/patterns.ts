@@ -4,7 +4,7 @@ import { distinctLabel, readLines } from '../labels/index.ts';
 import { type ScanOptions, scanLogs } from '../search/search-logs.ts';
 import { Run } from '../select/run.ts';
 import { PatternMiner } from './pattern-miner.ts';
-import { stepsOf, Totals } from './totals.ts';
+import { stepsOf } from './totals.ts';
 
 /** How many lines have a pattern, by step. A sample has the time at which its step begins. */
 export interface DetectedPattern {
@@ -23,7 +23,7 @@ export async function detectPatterns(
 ): Promise<DetectedPattern[]> {
   const run = new Run(options);
   const stepMs = 1000 * Math.max(1, Number(options.stepNs / 1_000_000_000n));
-  const miner = new PatternMiner(() => new Totals());
+  const miner = new PatternMiner();
   for await (const { group, rows } of scanLogs(query, options, run)) {
     const [{ codes, values }, levels, times] = await Promise.all([
       readLines(group.rows, run.signal),
@@ -35,13 +35,13 @@ export async function detectPatterns(
       for (const row of rows.subarray(from, to)) {
         const [start, end] = [values.starts[codes[row]!]!, values.ends[codes[row]!]!];
         if (start === end) continue;
-        const pattern = miner.add(values.bytes, start, end, levels!.text(levels!.codes[row]!));
-        if (pattern?.data.add(stepOf(row), 1)) run.addListItem(0);
+        const totals = miner.add(values.bytes, start, end, levels!.text(levels!.codes[row]!));
+        if (totals?.add(stepOf(row), 1)) run.addListItem(0);
       }
     });
   }
-  return miner.patterns
-    .sort((a, b) => b.data.total - a.data.total)
+  return miner
+    .patterns()
     .slice(0, returnedMax)
-    .map(({ text, level, data }) => ({ pattern: text, level, ...data.samples((step) => step * stepMs) }));
+    .map(({ text, level, totals }) => ({ pattern: text, level, ...totals.samples((step) => step * stepMs) }));
 }

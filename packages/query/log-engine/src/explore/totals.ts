@@ -24,6 +24,10 @@ export class Totals {
     return before === undefined;
   }
 
+  addAll(other: Totals): void {
+    for (const [step, amount] of other.#byStep) this.add(step, amount);
+  }
+
   samples(timeMsOf: (step: number) => number): { timesMs: Float64Array; values: Float64Array } {
     const steps = Float64Array.from(this.#byStep.keys()).sort();
     return { timesMs: steps.map(timeMsOf), values: steps.map((step) => this.#byStep.get(step)!) };
