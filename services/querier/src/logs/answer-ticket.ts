@@ -52,7 +52,9 @@ export async function answerLogTicket(
   const { start: startNs, end: endNs } = ticket;
   const answer = prepare(ticket);
   const times = { min: startNs, max: endNs - 1n };
-  return useLogs(context, { ...ticket, times }, run, async ({ open }) => answer({ ...(await open(times)), startNs, endNs }));
+  return useLogs(context, { ...ticket, times }, run, async ({ open }) =>
+    answer({ ...(await open(times)), startNs, endNs }),
+  );
 }
 
 async function answerMetrics(context: LogContext, ticket: TicketOf<'log_metrics'>, run: QueryRun) {
@@ -62,7 +64,15 @@ async function answerMetrics(context: LogContext, ticket: TicketOf<'log_metrics'
   const times = timesRead(query, { startNs, endNs });
   const { results } = context.rowGroups;
   return useLogs(context, { ...ticket, times }, run, async ({ files, open }) => {
-    const options = { results, tenants: tenantsOf(ticket), sources: files.map(sourceOf), startNs, endNs, stepNs, seriesMax };
+    const options = {
+      results,
+      tenants: tenantsOf(ticket),
+      sources: files.map(sourceOf),
+      startNs,
+      endNs,
+      stepNs,
+      seriesMax,
+    };
     const evaluate = async (steps: Steps) =>
       evaluateMetric(query, { ...(await open(timesRead(query, steps))), ...steps, results, seriesMax, partial });
     return metricBatches(await cachedSteps(query, options, evaluate));

@@ -12,7 +12,9 @@ export const logOpener = ({ rowGroups, sideFiles }: ScanContext): GroupOpener<Lo
   async ofFile(file, open) {
     const { key, groups } = await open();
     const summaryOf = logSummaries(() =>
-      sideFiles.getInParts(file, { name: 'logSummary', key }, (read) => openSummary(read, { cache: rowGroups.cache, key })),
+      sideFiles.getInParts(file, { name: 'logSummary', key }, (read) =>
+        openSummary(read, { cache: rowGroups.cache, key }),
+      ),
     );
     // A summary has deleted rows too, and the names that the columns had when it was built.
     const maySummarize = file.source.kind === 'object' && file.rows >= summarizedLinesMin && !file.projection?.revision;

@@ -41,7 +41,9 @@ export function useLogs<T>(
       async open(wanted = {}) {
         const opener = { ...logOpener(context), isWanted: (file: TableFile) => overlaps(file.times, wanted) };
         const opened = await Promise.all(tenants.map(({ open }) => open(opener)));
-        const groups = opened.flatMap((files, i) => allGroups(files).map((group) => labelled(group, requests[i]!.tenant)));
+        const groups = opened.flatMap((files, i) =>
+          allGroups(files).map((group) => labelled(group, requests[i]!.tenant)),
+        );
         return { groups, signal, stats, memoryBytesMax: context.queryBytesMax };
       },
     });

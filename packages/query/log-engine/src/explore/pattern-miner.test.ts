@@ -10,15 +10,25 @@ function patternsOf(lines: readonly string[]): Record<string, number> {
 /** A word without digits for each number. */
 const wordOf = (n: number): string => `w${n}`.replace(/\d/g, (digit) => 'ghijklmnop'[Number(digit)]!);
 const times = (count: number, lineOf: (n: number) => string) => Array.from({ length: count }, (_, n) => lineOf(n));
-const syslog = (messages: readonly string[]) => messages.map((message, i) => `Mar  ${i} 10:00:0${i} web cron[${i}]: ${message}`);
+const syslog = (messages: readonly string[]) =>
+  messages.map((message, i) => `Mar  ${i} 10:00:0${i} web cron[${i}]: ${message}`);
 
 test.each<[string, string[], Record<string, number>]>([
   [
     'a long header does not outweigh the message',
     syslog(['job has started', 'disk is full', 'mail was sent', 'no such user']),
-    Object.fromEntries(['job has started', 'disk is full', 'mail was sent', 'no such user'].map((message) => [`<_> web cron[<_>]: ${message}`, 1])),
+    Object.fromEntries(
+      ['job has started', 'disk is full', 'mail was sent', 'no such user'].map((message) => [
+        `<_> web cron[<_>]: ${message}`,
+        1,
+      ]),
+    ),
   ],
-  ['dates and lists of ids are one word', ['Sun Dec 4 1:00 drop a1 a2', 'Mon Jan  11 2:00 drop a3 '], { '<_> drop <_>': 2 }],
+  [
+    'dates and lists of ids are one word',
+    ['Sun Dec 4 1:00 drop a1 a2', 'Mon Jan  11 2:00 drop a3 '],
+    { '<_> drop <_>': 2 },
+  ],
   ['addresses vary', ['from 00:ab:1c ok', 'from fe:12:dd ok'], { 'from <_> ok': 2 }],
   ['two values are two events', ['session opened', 'session closed'], { 'session opened': 1, 'session closed': 1 }],
   ['four values are a variable', times(4, (n) => `user ${wordOf(n)} left`), { 'user <_> left': 4 }],

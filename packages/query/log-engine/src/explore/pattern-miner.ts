@@ -13,6 +13,8 @@ const knownLinesMax = 50_000;
 const valuesMin = 4;
 /** Words that vary together, such as a user and a host, need more values. */
 const valuesTogetherMin = 10;
+/** With fewer, one word may be the whole message. */
+const constantWordsMin = 3;
 /** The greatest number of patterns with one shape that a new variant is compared with. */
 const comparisonsMax = 50;
 
@@ -86,6 +88,7 @@ export class PatternMiner {
     let patterns = [...this.#variants.values()];
     do patterns = [...Map.groupBy(patterns, ({ shape }) => shape).values()].flatMap(mergeVariants);
     while (patterns.filter((pattern) => pattern.joinVarying()).length > 0);
+    patterns = mergeIntoRuns(patterns);
     patterns.sort((a, b) => b.totals.total - a.totals.total);
     this.#variants = new Map(patterns.map((pattern) => [keyOf(pattern), pattern]));
     this.#merged = Map.groupBy(patterns, ({ shape }) => shape);
@@ -111,10 +114,35 @@ function mergeVariants(variants: Pattern[]): Pattern[] {
     before = patterns.length;
     for (let i = 0; i < patterns[0]!.words.length; i++)
       if (patterns.some(({ words }) => words[i] !== patterns[0]!.words[i]))
-        patterns = mergeBy(patterns, ({ words }) => words.with(i, '').join(' '), (own) => isVariable(own, i));
-    if (patterns.length === before) patterns = mergeBy(patterns, withoutRareWords(patterns), (own) => own.length >= valuesTogetherMin);
+        patterns = mergeBy(
+          patterns,
+          ({ words }) => words.with(i, '').join(' '),
+          (own) => isVariable(own, i),
+        );
+    if (patterns.length === before)
+      patterns = mergeBy(patterns, withoutRareWords(patterns), (own) => own.length >= valuesTogetherMin);
   }
   return patterns;
+}
+
+/** A word with a digit joins the varying words beside it, so lines with another word in its place have another shape. */
+function mergeIntoRuns(patterns: Pattern[]): Pattern[] {
+  const byText = new Map(patterns.map((pattern) => [`${pattern.level} ${pattern.text}`, pattern]));
+  // A pattern is merged into one with fewer words, which has its turn later.
+  return patterns
+    .sort((a, b) => b.parts.length - a.parts.length)
+    .filter(({ level, parts, words, totals }) => {
+      if (words.filter((word) => word !== varying).length < constantWordsMin) return true;
+      for (let i = 1; i < parts.length; i += 2) {
+        if (parts[i] === varying || (parts[i - 2] !== varying && parts[i + 2] !== varying)) continue;
+        const joined = joinVarying(parts.with(i, varying));
+        const other = joined.length < parts.length && byText.get(`${level} ${joined.join('')}`);
+        if (!other || other.totals.total < totals.total) continue;
+        other.totals.addAll(totals);
+        return false;
+      }
+      return true;
+    });
 }
 
 /** Whether a word varies, given patterns that differ only in it. Numbers, paths and addresses need less evidence. */

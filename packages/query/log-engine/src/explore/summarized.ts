@@ -23,6 +23,7 @@ export async function* scanUnsummarized(query: LogQuery, options: Options, run: 
   const plan = planOf(query.matchers, query.stages);
   const duplicates = keepsDuplicates ? undefined : new Duplicates(plan, run);
   const all = run.groups.filter(({ times }) => overlaps(times, range));
-  const groups = plan.stages.length > 0 ? all : await addSummaries(all, { plan, names, duplicates, bucketOf, open }, run);
+  const groups =
+    plan.stages.length > 0 ? all : await addSummaries(all, { plan, names, duplicates, bucketOf, open }, run);
   yield* scanLogs(query, { ...options, groups }, run);
 }

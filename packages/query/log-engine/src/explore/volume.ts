@@ -2,14 +2,21 @@
 
 import type { RowGroup } from '@signaldb/columns';
 import type { LogQuery, MetricResult } from '@signaldb/logql';
-import { combinationsOf, distinctLabel, type LabelColumn, type LabelSet, readStreams, streamKey } from '../labels/index.ts';
+import {
+  combinationsOf,
+  distinctLabel,
+  type LabelColumn,
+  type LabelSet,
+  readStreams,
+  streamKey,
+} from '../labels/index.ts';
 import type { ScanOptions } from '../search/search-logs.ts';
 import { readLengths } from '../select/line-pages.ts';
-import { type AddLines, labelOf, type SummarizedLabels } from '../summary/add-summaries.ts';
-import { scanUnsummarized } from './summarized.ts';
 import { codesIn } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
+import { type AddLines, labelOf, type SummarizedLabels } from '../summary/add-summaries.ts';
 import { addNew } from './streams.ts';
+import { scanUnsummarized } from './summarized.ts';
 import { stepsOf, Totals } from './totals.ts';
 
 /** Counts streams, groups (as `chunks`), lines and their bytes. */
@@ -71,10 +78,17 @@ function seriesOfValues(names: readonly string[], values: readonly string[], opt
   return [names.flatMap((name, i) => (values[i] === '' ? [] : [name, values[i]!]))];
 }
 
-async function groupRows(rows: RowGroup, names: readonly string[] | undefined, options: VolumeOptions): Promise<Grouped> {
+async function groupRows(
+  rows: RowGroup,
+  names: readonly string[] | undefined,
+  options: VolumeOptions,
+): Promise<Grouped> {
   if (!names) {
     const { codes, labels } = await readStreams(rows, options.signal);
-    return { columns: [{ codes, count: labels.length }], seriesOf: (row) => seriesOfStream(labels[codes[row]!]!, options) };
+    return {
+      columns: [{ codes, count: labels.length }],
+      seriesOf: (row) => seriesOfStream(labels[codes[row]!]!, options),
+    };
   }
   const columns = await Promise.all(names.map((name) => distinctLabel(rows, name, options.signal)));
   const valuesOf = (row: number) => columns.map((column) => column?.text(column.codes[row]!) ?? '');
@@ -101,7 +115,9 @@ export async function measureVolume(query: LogQuery, options: VolumeOptions): Pr
   const names = namesOf(query, options);
   const open = (labels: SummarizedLabels): AddLines => {
     const values = names?.map((name) => labelOf(labels, name));
-    const all = (names ? seriesOfValues(names, values!, options) : seriesOfStream(labels.stream, options)).map(totalsOf);
+    const all = (names ? seriesOfValues(names, values!, options) : seriesOfStream(labels.stream, options)).map(
+      totalsOf,
+    );
     return (step, _, bytes) => {
       for (const totals of all) if (totals.add(step, bytes)) run.addListItem(0);
     };

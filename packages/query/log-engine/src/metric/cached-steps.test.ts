@@ -26,12 +26,17 @@ async function run(text: string, names: string, steps: Steps, results?: PartialR
   const query = parseQuery(text) as MetricQuery;
   const own = names.split(' ').map((name) => groups[name]!);
   const stats = new Stats();
-  const evaluate = (some: Steps) => evaluateMetric(query, { ...some, groups: own, results, stats, seriesMax, partial: true });
+  const evaluate = (some: Steps) =>
+    evaluateMetric(query, { ...some, groups: own, results, stats, seriesMax, partial: true });
   const options = results && { ...steps, results, tenants: ['t'], sources: own, seriesMax };
   return { result: await (options ? cachedSteps(query, options, evaluate) : evaluate(steps)), lines: stats.lines };
 }
 
-const stepsFrom = (start: number, step = 10): Steps => ({ startNs: at(start), endNs: at(start + 7 * step), stepNs: BigInt(step) * second });
+const stepsFrom = (start: number, step = 10): Steps => ({
+  startNs: at(start),
+  endNs: at(start + 7 * step),
+  stepNs: BigInt(step) * second,
+});
 const count = 'sum by (pod) (count_over_time({app="shop"} [10s]))';
 
 test.each([
@@ -46,13 +51,20 @@ test.each([
   const listings = ['a b c', 'a b c', 'a b c d', 'a b c d late', 'a b c d resent', 'a c d resent', 'b c d'];
   for (const [i, names] of listings.entries())
     for (const steps of [stepsFrom(10 * (i >> 1)), stepsFrom(3), stepsFrom(60 + 5 * i, 0)])
-      expect((await run(query, names, steps, results, seriesMax)).result).toEqual((await run(query, names, steps, undefined, seriesMax)).result);
+      expect((await run(query, names, steps, results, seriesMax)).result).toEqual(
+        (await run(query, names, steps, undefined, seriesMax)).result,
+      );
 });
 
 test.each([
   ['a new step', count, 10, 10],
   ['the groups at the ends of an instant query', 'sum(count_over_time({app="shop"} [70s]))', 0, 20],
-  ['everything if a template reads the clock', 'sum(count_over_time({app="shop"} | label_format t="{{now}}" [10s]))', 10, 80],
+  [
+    'everything if a template reads the clock',
+    'sum(count_over_time({app="shop"} | label_format t="{{now}}" [10s]))',
+    10,
+    80,
+  ],
 ])('a refresh reads %s', async (_, query, step, lines) => {
   const results = new PartialResults({ bytesMax: 1 << 24 });
   const start = step === 0 ? 80 : 10;

@@ -1,8 +1,9 @@
 // Range queries through the cache of partial results: only steps that are new, or whose files have changed, are evaluated.
+
+import { countBelow } from '@signaldb/columns';
 import { formatQuery, type MetricQuery, type MetricResult, readsClock, type Steps, timesRead } from '@signaldb/logql';
 import { compareLabels } from '@signaldb/promql/vector';
 import type { PartialResults, Source, StepRange, StepsPart } from '@signaldb/query-kit/partial-results';
-import { countBelow } from '@signaldb/columns';
 import { nsPerMs, stepsMax } from '@signaldb/query-kit/time';
 
 interface CachedStepsOptions extends Steps {

@@ -9,19 +9,16 @@ import {
   evaluateQuery,
   formatQuery,
   loadLabels,
-  readsClock,
-  type Sampling,
   type MetricQuery,
   type MetricResult,
   type RangeRequest,
+  readsClock,
+  type Sampling,
   samplingOf,
 } from '@signaldb/logql';
 import type { Vector } from '@signaldb/promql/vector';
 import type { PartialResults } from '@signaldb/query-kit/partial-results';
 import { overlaps } from '@signaldb/query-kit/time';
-import { type AddLines, addSummaries, type SummarizedLabels } from '../summary/add-summaries.ts';
-import { GroupResults } from './group-results.ts';
-import { PartialAggregates } from './partial-aggregates.ts';
 import type { Lines } from '../labels/index.ts';
 import { Duplicates } from '../select/duplicates.ts';
 import { type LineOrder, readOrders } from '../select/line-order.ts';
@@ -31,9 +28,12 @@ import { RowPipeline } from '../select/row-pipeline.ts';
 import type { Rows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
+import { type AddLines, addSummaries, type SummarizedLabels } from '../summary/add-summaries.ts';
 import { addByClass, addEachLine } from './add-samples.ts';
 import type { Collector } from './collector.ts';
+import { GroupResults } from './group-results.ts';
 import { LineSampler, noSeries } from './line-sampler.ts';
+import { PartialAggregates } from './partial-aggregates.ts';
 import { collectorOf } from './range-functions.ts';
 import { outside, Segments, WindowCursor } from './segments.ts';
 
@@ -106,7 +106,10 @@ class RangeEvaluation {
         return collectorOf(range, { segments, reserve: reserveForGroup }) as PartialAggregates;
       };
       const query = formatQuery(range);
-      this.#groupResults = new GroupResults({ results, query, segments: this.#segments, sampler: this.#sampler, total, create }, run);
+      this.#groupResults = new GroupResults(
+        { results, query, segments: this.#segments, sampler: this.#sampler, total, create },
+        run,
+      );
     }
     this.#select = {
       plan,

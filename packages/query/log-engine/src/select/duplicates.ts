@@ -10,14 +10,14 @@ import { hashBytes, PairIndex } from '@signaldb/hash';
 import { textOf } from '@signaldb/query-kit';
 import type { TimeRange } from '@signaldb/query-kit/time';
 import { cached, readLines, readRowLabels, readStreams, streamKey } from '../labels/index.ts';
-import { readStreamBounds, type StreamBounds } from './log-summary.ts';
-import { joinKeys, type Outline, readKeys } from './time-keys.ts';
 import { compareOrders, hashOfString, type LineOrder, readOrders } from './line-order.ts';
 import type { LogGroup } from './log-group.ts';
+import { readStreamBounds, type StreamBounds } from './log-summary.ts';
 import type { Plan } from './plan.ts';
 import { byPages, type Part, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
 import { matchingParts } from './select-rows.ts';
+import { joinKeys, type Outline, readKeys } from './time-keys.ts';
 
 /** Rows that may have an equal row, with the class of each. */
 interface Candidates extends Part {
@@ -101,7 +101,10 @@ export class Duplicates {
   #streamBoundsOf(group: LogGroup): Promise<StreamBounds | undefined> | undefined {
     if (group.summary && !this.#streamBounds.has(group)) {
       if (this.#streamBounds.size >= streamBoundsMax) this.#streamBounds.clear();
-      this.#streamBounds.set(group, group.summary().then((summary) => summary && readStreamBounds(summary)));
+      this.#streamBounds.set(
+        group,
+        group.summary().then((summary) => summary && readStreamBounds(summary)),
+      );
     }
     return this.#streamBounds.get(group);
   }
@@ -116,7 +119,7 @@ export class Duplicates {
       outlines.map(({ blocks }, i) => ({ keys: keys[i + 1]!, blocks: blocks.filter((block) => own!.meets(block)) })),
       isDistinct,
     );
-    if (found[0]!.length === 0) return noRows;
+    if (isDistinct && found.slice(1).every(({ length }) => length === 0)) return noRows;
     let candidates: Candidates[] = found.flatMap((rows, i) => {
       const classes = new Int32Array(rows.length).map((_, at) => keys[i]![rows[at]!]!);
       return inPages({ group: all[i]!, slice: all[i]!.rows, first: 0, rows, classes });
@@ -145,7 +148,10 @@ export class Duplicates {
       return { value, bytes: entryBytes + value.keys.byteLength };
     };
     if (!this.#reading.has(group))
-      this.#reading.set(group, cached(group.rows, `keys ${this.#selection}`, read).finally(() => this.#reading.delete(group)));
+      this.#reading.set(
+        group,
+        cached(group.rows, `keys ${this.#selection}`, read).finally(() => this.#reading.delete(group)),
+      );
     return this.#reading.get(group)!;
   }
 }
@@ -189,12 +195,7 @@ const lineKeys: ReadKeys = async ({ slice }, run) => {
 };
 
 /** Divides the classes by a key. Keeps those that have several rows, at least one of which is in `group`. */
-async function refine(
-  all: readonly Candidates[],
-  group: LogGroup,
-  keysOf: ReadKeys,
-  run: Run,
-): Promise<Candidates[]> {
+async function refine(all: readonly Candidates[], group: LogGroup, keysOf: ReadKeys, run: Run): Promise<Candidates[]> {
   const pairs = new PairIndex();
   for (const part of all) {
     const keyOf = await keysOf(part, run);
@@ -210,7 +211,11 @@ async function refine(
     }
   const isKept = (number: number) => sizes[number]! > 1 && isInGroup[number] === 1;
   return all.flatMap((part) =>
-    inPages({ ...part, rows: part.rows.filter((_, i) => isKept(part.classes[i]!)), classes: part.classes.filter(isKept) }),
+    inPages({
+      ...part,
+      rows: part.rows.filter((_, i) => isKept(part.classes[i]!)),
+      classes: part.classes.filter(isKept),
+    }),
   );
 }
 

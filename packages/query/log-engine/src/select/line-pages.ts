@@ -67,4 +67,3 @@ export function readLengths(rows: RowGroup, run: Run): Promise<Uint32Array> {
     return { value: lengths, bytes: lengths.byteLength };
   });
 }
-

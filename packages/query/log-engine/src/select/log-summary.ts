@@ -53,14 +53,18 @@ export function logSummaries(
     opened ??= open();
     const summary = await opened;
     const block = summary?.blocks.find(({ firstRowGroup }) => firstRowGroup === rowGroup);
-    return block && { info: block.info, has: (part) => part in block.parts, read: (part) => read(summary!, block, part) };
+    return (
+      block && { info: block.info, has: (part) => part in block.parts, read: (part) => read(summary!, block, part) }
+    );
   };
 }
 
 /** The distinct strings of a column of a part, and the number of each element's. */
 export function stringsOf(part: Part, name: string): { strings: string[]; codes: ArrayLike<number> } {
   const { values, codes } = part.column(name)!;
-  const strings = Array.from({ length: values.count + 1 }, (_, code) => (values.kind === 'text' ? textOf(values, code) : ''));
+  const strings = Array.from({ length: values.count + 1 }, (_, code) =>
+    values.kind === 'text' ? textOf(values, code) : '',
+  );
   return { strings, codes };
 }
 

@@ -118,55 +118,65 @@ export interface KeyedRows {
   readonly blocks: readonly Block[];
 }
 
-/** A set of keys with linear probing, and for each whether several rows have it. One join uses them at a time. */
-let slots = new Int32Array(0);
-let isShared = new Uint8Array(0);
+/** A Bloom filter with one bit for each key. It fits into the processor's cache, which an exact set would not. */
+class KeyFilter {
+  readonly #words: Int32Array;
+  readonly #shift: number;
+  readonly #factor: number;
 
-function slotOf(key: number, shift: number): number {
-  let slot = key >>> shift;
-  while (slots[slot] !== key && slots[slot] !== 0) slot = (slot + 1) & (-1 >>> shift);
-  return slot;
+  /** @param factor is odd. Filters with different ones have different false positives */
+  constructor(keys: number, factor: number) {
+    this.#shift = Math.clz32(Math.min(2 ** 30, bitsPerKey * (keys + 2)));
+    this.#words = new Int32Array(2 ** (32 - this.#shift) / 32);
+    this.#factor = factor;
+  }
+
+  /** Returns whether it may have had the key. */
+  add(key: number): boolean {
+    const bit = Math.imul(key, this.#factor) >>> this.#shift;
+    const word = this.#words[bit >>> 5]!;
+    this.#words[bit >>> 5] = word | (1 << bit);
+    return (word & (1 << bit)) !== 0;
+  }
+
+  /** Adds the keys of some rows, and appends those that it may have had to `repeated`. */
+  addAll(keys: Keys, { from, to }: Block, repeated: number[]): void {
+    for (let row = from; row < to; row++) if (keys[row] !== 0 && this.add(keys[row]!)) repeated.push(keys[row]!);
+  }
+
+  /** Appends the rows whose keys it may have. */
+  select(keys: Keys, { from, to }: Block, found: number[]): void {
+    const words = this.#words;
+    const shift = this.#shift;
+    const factor = this.#factor;
+    for (let row = from; row < to; row++) {
+      const bit = Math.imul(keys[row]!, factor) >>> shift;
+      if ((words[bit >>> 5]! & (1 << bit)) !== 0 && keys[row] !== 0) found.push(row);
+    }
+  }
+
+  rowsOf({ keys, blocks }: KeyedRows): Rows {
+    const found: number[] = [];
+    for (const block of blocks) this.select(keys, block, found);
+    return new Uint32Array(found);
+  }
 }
 
+const bitsPerKey = 32;
+
 /**
- * The rows of a group, and of each other one, that have the key of another row of the group.
+ * The rows of a group, and of each other one, that may have the key of another row of the group.
  * @param isDistinct whether two rows of the group itself may be ignored if they have one key
  */
 export function joinKeys(own: KeyedRows, others: readonly KeyedRows[], isDistinct: boolean): Rows[] {
-  // At most a quarter of the slots is used.
-  const shift = Math.clz32(4 * own.blocks.reduce((sum, { from, to }) => sum + to - from, 1));
-  const size = 2 ** (32 - shift);
-  if (slots.length < size) [slots, isShared] = [new Int32Array(size), new Uint8Array(size)];
-  slots.fill(0, 0, size);
-  isShared.fill(0, 0, size);
-  for (const { from, to } of own.blocks) insert(own.keys, from, to, shift, isDistinct ? 0 : 1);
-  const rowsOf = ({ keys, blocks }: KeyedRows, isOwn: boolean): Rows => {
-    const found: number[] = [];
-    for (const { from, to } of blocks) probe(keys, from, to, shift, isOwn, found);
-    return Uint32Array.from(found);
-  };
-  const ofOthers = others.map((other) => rowsOf(other, false));
-  const hasNone = isDistinct && ofOthers.every(({ length }) => length === 0);
-  return [hasNone ? new Uint32Array(0) : rowsOf(own, true), ...ofOthers];
-}
-
-function insert(keys: Keys, from: number, to: number, shift: number, markOfRepeats: number): void {
-  for (let row = from; row < to; row++) {
-    const key = keys[row]!;
-    if (key === 0) continue;
-    const slot = slotOf(key, shift);
-    if (slots[slot] === key) isShared[slot] = markOfRepeats;
-    slots[slot] = key;
-  }
-}
-
-function probe(keys: Keys, from: number, to: number, shift: number, isOwn: boolean, found: number[]): void {
-  for (let row = from; row < to; row++) {
-    const key = keys[row]!;
-    if (key === 0) continue;
-    const slot = slotOf(key, shift);
-    if (isOwn ? isShared[slot] === 0 : slots[slot] === 0) continue;
-    isShared[slot] = 1;
-    found.push(row);
-  }
+  const rows = own.blocks.reduce((sum, { from, to }) => sum + to - from, 0);
+  const [ofOwn, suspects] = [new KeyFilter(rows, 1), new KeyFilter(rows, 0x85ebca6b)];
+  const repeated: number[] = [];
+  for (const block of own.blocks) ofOwn.addAll(own.keys, block, repeated);
+  if (!isDistinct) for (const key of repeated) suspects.add(key);
+  const ofOthers = others.map((other) => ofOwn.rowsOf(other));
+  for (const [i, found] of ofOthers.entries()) for (const row of found) suspects.add(others[i]!.keys[row]!);
+  const candidates = suspects.rowsOf(own);
+  const exact = new Set(Array.from(candidates, (row) => own.keys[row]!));
+  return [candidates, ...ofOthers.map((found, i) => found.filter((row) => exact.has(others[i]!.keys[row]!)))];
 }

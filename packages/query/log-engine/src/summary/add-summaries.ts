@@ -64,7 +64,11 @@ export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery
   return rest;
 }
 
-async function fetchCells(group: LogGroup, names: ReadonlySet<string>, query: SummaryQuery): Promise<Fetched | undefined> {
+async function fetchCells(
+  group: LogGroup,
+  names: ReadonlySet<string>,
+  query: SummaryQuery,
+): Promise<Fetched | undefined> {
   const summary = await group.summary?.();
   if (!summary || summary.info.otherNames.some((name) => names.has(name))) return undefined;
   for (const unit of ['hours', 'minutes'] satisfies Unit[]) {
@@ -77,7 +81,12 @@ async function fetchCells(group: LogGroup, names: ReadonlySet<string>, query: Su
 }
 
 /** Undefined if a slot isn't within one bucket. */
-function bucketsOf(times: BoundedRange, { info }: LogSummary, unitNs: bigint, query: SummaryQuery): number[] | undefined {
+function bucketsOf(
+  times: BoundedRange,
+  { info }: LogSummary,
+  unitNs: bigint,
+  query: SummaryQuery,
+): number[] | undefined {
   const buckets: number[] = [];
   const whole = query.bucketOf(times);
   const add = (first: bigint, last: bigint): boolean => {

@@ -77,7 +77,8 @@ async function groupsOf(rows: RowGroup) {
     ofRows[row] = groupOf[numbers[row]!]!;
   }
   if (examples.length * rowsPerGroupMin > rows.rows) return undefined;
-  const levelsOf = (row: number) => levels.flatMap(({ name, codes, text }) => (codes[row] ? [[name, text(codes[row])]] : []));
+  const levelsOf = (row: number) =>
+    levels.flatMap(({ name, codes, text }) => (codes[row] ? [[name, text(codes[row])]] : []));
   const part = {
     streams: streams.labels.map(streamKey),
     streamNumbers: Uint32Array.from(examples, (row) => streams.codes[row]!),

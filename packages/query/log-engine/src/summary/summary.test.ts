@@ -39,7 +39,12 @@ type Query = (groups: LogGroup[]) => Promise<unknown>;
 const metric =
   (text: string, step: number, start = 2400): Query =>
   (groups) =>
-    evaluateMetric(parseQuery(text) as MetricQuery, { groups, startNs: at(start), endNs: at(step ? 10_800 : start), stepNs: BigInt(step) * second });
+    evaluateMetric(parseQuery(text) as MetricQuery, {
+      groups,
+      startNs: at(start),
+      endNs: at(step ? 10_800 : start),
+      stepNs: BigInt(step) * second,
+    });
 const all = parseLogQuery('{app=~".+"}');
 const times = { startNs: at(0), endNs: at(9000) };
 const volume = { ...times, aggregateBy: 'series', limit: 10 } as const;
@@ -66,9 +71,9 @@ test.each<[string, string, Query]>([
   const read = new Set<number>();
   const watched = stored.map((group, i) => {
     const watch = <T>(result: T) => {
- read.add(i);
- return result;
- };
+      read.add(i);
+      return result;
+    };
     const { rows } = group;
     const own: LogGroup['rows'] = {
       ...{ rows: rows.rows, leaves: rows.leaves, range: (path) => rows.range(path) },

@@ -6,13 +6,13 @@ import { createSignalAppender } from '@signaldb/otlp-rows';
 import { bytesReader } from '@signaldb/parquet';
 import { encode } from '@signaldb/parquet/testing/batches';
 import { textOf } from '@signaldb/query-kit';
+import { openSummary } from '@signaldb/side-files/summary';
 import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
 import { readLines, readRowLabels } from '../labels/index.ts';
 import { type LogGroup, logGroup } from '../select/log-group.ts';
 import { logSummaries } from '../select/log-summary.ts';
-import { buildLogSummary } from '../summary/build-summary.ts';
-import { openSummary } from '@signaldb/side-files/summary';
 import { readTimes } from '../select/times.ts';
+import { buildLogSummary } from '../summary/build-summary.ts';
 
 type Form = 'batch' | 'file' | 'deleted' | 'summarized';
 

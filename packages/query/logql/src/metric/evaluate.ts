@@ -276,4 +276,6 @@ export function timesRead(
 
 /** Whether a template of the query may read the current time, so that its result can't be kept. */
 export const readsClock = (query: MetricQuery): boolean =>
-  rangesIn(query).some(({ logs }) => logs.stages.flatMap(templatesOf).some(({ source }) => /\b(?:now|date)\b/.test(source)));
+  rangesIn(query).some(({ logs }) =>
+    logs.stages.flatMap(templatesOf).some(({ source }) => /\b(?:now|date)\b/.test(source)),
+  );
