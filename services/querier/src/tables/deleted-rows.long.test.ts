@@ -86,6 +86,9 @@ it('are left out, whichever way another engine has deleted them', async () => {
   const range = { start: epochNs - 1_000_000_000n, end: epochNs + 1_000_000_000n };
   const metrics = await querier.get({ kind: 'metrics', q: '{} | count_over_time()', ...range, exemplars: 0 });
   expect(metrics.rows.flatMap(({ samples }) => [...(samples as Iterable<number>)])).toEqual([7]);
+  const inThread = new TestQuerier(world, { engineThreadsMax: 1, engineThreadAfterMs: 0 }, join(world.dir, 'thread'));
+  const found = await inThread.get({ kind: 'search', q: '{}' }).finally(() => inThread.close());
+  expect(found.rows.map((row) => row.trace_id)).toEqual(search.rows.map((row) => row.trace_id));
   const spansOf = async (trace: string) => (await querier.get({ kind: 'trace', traceId: trace })).rows.length;
   expect(await Promise.all(['a1', 'a2', 'a6', 'a7', 'a8'].map(spansOf))).toEqual([1, 0, 0, 1, 1]);
 });

@@ -22,10 +22,10 @@ const MiB = 2 ** 20;
 /** The default has one thread for each this many bytes of the memory budget. */
 const budgetBytesPerThread = 384 * MiB;
 const defaultThreadsMax = 16;
-/** What a thread takes besides its caches: its code and its young generation. */
-const threadBytes = 48 * MiB;
+/** What a thread takes besides its caches: its code, its young generation and its garbage. */
+const threadBytes = 96 * MiB;
 /** The share of the cache of columns that all threads have together, and the least that the main thread keeps. */
-const [threadsShare, mainShareMin] = [3 / 4, 1 / 8];
+const [threadsShare, mainShareMin] = [1 / 2, 1 / 8];
 
 /** Creates the pool of query threads, within the memory budget. No thread starts before a query needs it. */
 export function createThreads(deps: ThreadsDeps): { readonly pool: ThreadPool; readonly placement: QueryPlacement } {

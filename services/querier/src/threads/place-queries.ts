@@ -21,21 +21,20 @@ export interface PlacementOptions {
   readonly onLongQuery: () => void;
 }
 
-/** How long the main thread may be busy during a query before the query moves. Waiting for I/O doesn't count. */
+/**
+ * How long the main thread may be busy during a query before the query moves. Waiting for I/O doesn't count. Threads are
+ * warm if they have run a query of the same kind. Cold ones first compile its code, which takes half a second.
+ */
 const busyMsMax = {
   /** An aggregation of spans or lines, which reads all rows of its range. A shorter query isn't even planned. */
-  scan: 15,
+  scan: { warm: 15, cold: 400 },
   /** A query that may need few of the rows of its range. */
-  selective: 100,
-  /** A query whose results the main thread has cached. */
-  repeated: 200,
-  /** A selective query that is the first of its kind. Compiling its code would take as long again in a thread. */
-  first: 400,
+  selective: { warm: 150, cold: 1000 },
   /** A query that can't be divided, or has few rows. It moves only to leave the main thread to ingest. */
-  whole: 300,
-  /** The same if its thread would have to start. */
-  wholeAndCold: 1000,
+  whole: { warm: 300, cold: 1000 },
 };
+/** A query whose results the main thread has cached stays there at least this long. */
+const repeatedMsMin = 200;
 /** Threads are started this long before a query would move. */
 const threadStartMs = 200;
 /** A range with fewer rows isn't divided. */
@@ -78,7 +77,7 @@ export class QueryPlacement {
     using _ = addAbortListener(run.signal, () => cancel.abort(run.signal.reason));
     const clock = new BusyClock();
     const onMain = answerTicket(answers, ticket, { outcome: run.outcome, signal: cancel.signal });
-    const early = await clock.until(Math.min(afterMs ?? busyMsMax.scan, busyMsMax.scan), onMain);
+    const early = await clock.until(Math.min(afterMs ?? Infinity, busyMsMax.scan.warm), onMain);
     if (early) return early;
 
     try {
@@ -111,16 +110,15 @@ export class QueryPlacement {
   }
 
   #busyMsMax({ kind }: AnsweredTicket, { threads, hasManyRows }: Plan, isRepeated: boolean): number {
-    const isWarm = threads.every((index) => this.#options.pool.isReady(index));
-    if (!hasManyRows) return isWarm ? busyMsMax.whole : busyMsMax.wholeAndCold;
-    if (isRepeated) return busyMsMax.repeated;
-    if (kind === 'metrics' || kind === 'log_metrics') return busyMsMax.scan;
-    return isWarm && this.#kindsInThreads.has(kind) ? busyMsMax.selective : busyMsMax.first;
+    const isWarm = this.#kindsInThreads.has(kind) && threads.every((index) => this.#options.pool.isReady(index));
+    const isScan = kind === 'metrics' || kind === 'log_metrics';
+    const { warm, cold } = !hasManyRows ? busyMsMax.whole : isScan ? busyMsMax.scan : busyMsMax.selective;
+    return Math.max(isWarm ? warm : cold, isRepeated ? repeatedMsMin : 0);
   }
 
   async #inThreads(ticket: AnsweredTicket, plan: Plan, { outcome, signal }: QueryRun): Promise<readonly RecordBatch[]> {
-    const answer = await plan.run(signal);
     this.#kindsInThreads.add(ticket.kind);
+    const answer = await plan.run(signal);
     outcome.replace(answer.outcome);
     return answer.batches;
   }

@@ -1,6 +1,7 @@
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { Status } from '@signaldb/grpc';
+import { GrpcError, Status } from '@signaldb/grpc';
 import { metricsRows, parsePromqlResult } from '@signaldb/protocol';
 import { epochNs, tracesOf } from '../testing/spans.ts';
 import { TestQuerier, type TestTicket } from '../testing/test-querier.ts';
@@ -95,11 +96,21 @@ const tickets: TestTicket[] = [
 
 describe.each([
   ['a local directory', 3],
-  ['another kind of store', 1],
+  ['a store and a writer on other machines', 1],
 ])('threads that read %s', (kind, engineThreadsMax) => {
   let querier: TestQuerier;
   beforeAll(() => {
-    const store = kind === 'a local directory' ? world.store : { ...world.store, uri: () => 's3://bucket/x' };
+    const isLocal = kind === 'a local directory';
+    const store = isLocal ? world.store : { ...world.store, uri: () => 's3://bucket/x' };
+    if (!isLocal)
+      world.cluster.addService('writer', 'writer-1', {
+        hot_files: ({ tenant, tables }) => [
+          { files: world.hotFiles(tenant, tables).map((file) => ({ ...file, path: `/elsewhere/${file.name}` })) },
+        ],
+        fetch_hot_file: async ({ name }) => [
+          await readFile(join(world.dir, 'hot', name)).catch(() => Promise.reject(new GrpcError(Status.NOT_FOUND, name))),
+        ],
+      });
     const config = { engineThreadsMax, engineThreadAfterMs: 0 };
     querier = new TestQuerier(Object.create(world, { store: { value: store } }), config, join(world.dir, kind));
   });

@@ -1,0 +1,56 @@
+import { MessageChannel } from 'node:worker_threads';
+import { afterEach, expect, it } from '@jest/globals';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { ObjectStoreError } from '@signaldb/object-store';
+import { recentBatches } from '@signaldb/protocol';
+import { tableFromArrays } from 'apache-arrow';
+import { isFileGone } from '../files/fetch-file.ts';
+import type { TableFile } from '../files/table-file.ts';
+import { Channel } from './channel.ts';
+import { type MainDeps, mainProcedures } from './main-procedures.ts';
+import type { MainProcedures } from './messages.ts';
+import { RemoteBatches, remoteOrigins } from './remote-data.ts';
+
+let ports: MessageChannel;
+afterEach(() => ports.port1.close());
+
+function connect(origins: object): Channel<MainProcedures> {
+  ports = new MessageChannel();
+  new Channel(ports.port1, mainProcedures({ origins } as MainDeps));
+  return new Channel(ports.port2, {});
+}
+
+const batchesNamed = (...names: string[]) =>
+  names.map((name) => ({ source: { kind: 'batch', name, location: 'inproc://writer' } }) as TableFile);
+
+it('copies each recent batch once for the same columns, and leaves the writer its memory', async () => {
+  const asked: string[] = [];
+  const values = Float64Array.of(1, 2);
+  async function* doGet(ticket: Uint8Array) {
+    const { names } = recentBatches.parse(ticket);
+    asked.push(names.join('+'));
+    for (const name of names)
+      yield { batch: tableFromArrays({ [name]: values }).batches[0], appMetadata: Buffer.from(name) };
+  }
+  const batches = new RemoteBatches(connect({ clients: { get: () => ({ doGet }) } }), 1 << 20);
+  await batches.fetch(batchesNamed('a', 'b'), {});
+  const found = await batches.fetch(batchesNamed('c', 'b'), {});
+  await batches.fetch(batchesNamed('b'), { columns: ['b'] });
+  expect([...found.values()].map((batch) => batch.get(1)!.toJSON())).toEqual([{ c: 2 }, { b: 2 }]);
+  expect([asked, values.length]).toEqual([['a+b', 'c', 'b'], 2]);
+});
+
+it.each([
+  ['a writer that has stopped', new GrpcError(Status.UNAVAILABLE, 'closed'), true],
+  ['a batch that is gone', new GrpcError(Status.NOT_FOUND, 'gone'), true],
+  ['a fault', new TypeError('fault'), false],
+])('tells a thread whether to list the tables again after %s', async (_, error, isGone) => {
+  const doGet = () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(error) }) });
+  const batches = new RemoteBatches(connect({ clients: { get: () => ({ doGet }) } }), 1 << 20);
+  expect(await batches.fetch(batchesNamed('a'), {}).catch(isFileGone)).toBe(isGone);
+});
+
+it('keeps the code of an error of the store', async () => {
+  const store = { keyOf: String, get: () => Promise.reject(new ObjectStoreError('NOT_FOUND', 'no such key')) };
+  expect(await remoteOrigins(connect({ store }), undefined).store.get('a').catch(isFileGone)).toBe(true);
+});
