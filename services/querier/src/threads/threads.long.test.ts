@@ -108,7 +108,9 @@ describe.each([
           { files: world.hotFiles(tenant, tables).map((file) => ({ ...file, path: `/elsewhere/${file.name}` })) },
         ],
         fetch_hot_file: async ({ name }) => [
-          await readFile(join(world.dir, 'hot', name)).catch(() => Promise.reject(new GrpcError(Status.NOT_FOUND, name))),
+          await readFile(join(world.dir, 'hot', name)).catch(() =>
+            Promise.reject(new GrpcError(Status.NOT_FOUND, name)),
+          ),
         ],
       });
     const config = { engineThreadsMax, engineThreadAfterMs: 0 };

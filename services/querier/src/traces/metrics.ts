@@ -28,7 +28,10 @@ export async function queryMetrics(
   return useSpansOf(context, names, options, run, async (tenants) => {
     const { series, isCut, steps, inspected } = await run.outcome.stages.run('measure', () =>
       evaluateMetrics({
-        query,
+        query:
+          ticket.share && query.series.node === 'compare'
+            ? { ...query, series: { ...query.series, share: ticket.share } }
+            : query,
         tenants,
         range,
         seriesMax: ticket.limit,
