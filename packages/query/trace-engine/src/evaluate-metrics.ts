@@ -13,7 +13,8 @@ import {
 } from '@signaldb/traceql';
 import { evaluateCompare } from './compare/evaluate-compare.ts';
 import { startsOfSteps } from './metrics/collect.ts';
-import { evaluateFunction, type FunctionOptions, scanOfAll } from './metrics/evaluate-function.ts';
+import { evaluateFunction, scanOfAll } from './metrics/evaluate-function.ts';
+import type { FunctionOptions } from './metrics/fill-aggregation.ts';
 import { spanNodes } from './run/paths.ts';
 import { type ListedSpans, TenantSpans } from './run/tenant-spans.ts';
 

@@ -79,12 +79,12 @@ export class Aggregation {
     return ofGroups + this.#accumulators.bytes;
   }
 
-  /** Adds the selected spans that start within the steps. */
-  addSpans(spans: Spans, selected: Mask): void {
+  /** Adds the selected spans that start within the steps. `group` is their row group, if they have one. */
+  addSpans(spans: Spans, selected: Mask, group?: { readonly key: string }): void {
     const observed = this.#observe(spans, selected);
     if (observed === undefined) return;
     this.#accumulators.add({ ...observed, series: this.#seriesOfAll(observed.groups, observed.values) });
-    this.#offerExemplars(spans, observed);
+    this.#offerExemplars(spans, observed, group?.key);
   }
 
   /** @param isLast whether nothing more will be added to a step */
@@ -202,10 +202,10 @@ export class Aggregation {
   }
 
   /** If spans are counted, the longest ones are chosen. */
-  #offerExemplars(spans: Spans, observed: Candidates): void {
+  #offerExemplars(spans: Spans, observed: Candidates, source: string | undefined): void {
     if (this.#exemplars.windows === 0) return;
     const values = this.#metrics.field ? observed.values : durationsAt(spans, observed.rows);
-    this.#exemplars.offerRows(spans, { ...observed, values }, this.#groups.labels.length);
+    this.#exemplars.offerRows(spans, { ...observed, values }, this.#groups.labels.length, source);
   }
 
   #seriesOfAll(groups: Uint32Array, values: Float64Array): Uint32Array {

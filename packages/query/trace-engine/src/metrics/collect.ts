@@ -23,6 +23,8 @@ export interface CollectedTenant {
   readonly inspected: readonly SpanGroup[];
   readonly places: () => Promise<PlacesInUse>;
   readonly traceLimit?: TraceLimit | undefined;
+  /** The row groups are added to it, by their keys. */
+  readonly collected?: Map<string, SpanGroup>;
 }
 
 export interface CollectOptions {
@@ -37,7 +39,8 @@ export async function collect(
   { tenants, signal }: CollectOptions,
 ): Promise<void> {
   const { paths, needsWholeTraces: wantsWholeTraces } = collector;
-  for (const { inspected, places, traceLimit: limit } of tenants) {
+  for (const { inspected, places, traceLimit: limit, collected } of tenants) {
+    for (const group of inspected) collected?.set(group.key, group);
     const run = new PipelineRun({ pipeline, paths, wantsWholeTraces, places, limit, signal });
     const cached = (group: SpanGroup) => (run.selection ? collector.cached?.(group, run.selection) : undefined);
     const visits: Visits = {

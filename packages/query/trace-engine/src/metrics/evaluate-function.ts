@@ -1,45 +1,16 @@
 // Evaluates a metrics function such as rate(). Steps come from the cache of partial results if their files are the same.
 // The others are aggregated from summaries where these fit, and from row groups elsewhere. The samples are the same.
-import type { PartialResults } from '@signaldb/query-kit/partial-results';
-import { overlaps } from '@signaldb/query-kit/time';
-import {
-  firstSeries,
-  isOfSpanAlone,
-  type Metrics,
-  planOf,
-  type SparseSeries,
-  samplesMax,
-  type TimeSteps,
-} from '@signaldb/traceql';
-import { pathsOfMetrics } from '../run/paths.ts';
+import { firstSeries, type Metrics, planOf, type SparseSeries, samplesMax, type TimeSteps } from '@signaldb/traceql';
 import { keyOfQuery } from '../run/selections.ts';
-import type { SpanGroup } from '../run/span-group.ts';
-import type { SpanSummary } from '../run/summary-format.ts';
-import type { TenantSpans } from '../run/tenant-spans.ts';
-import { findBlocks, visitBlocks } from '../summary/find-blocks.ts';
-import { type SpanBlock, timesOf } from '../summary/read-summary.ts';
 import { Aggregation, type AggregationOptions, accumulatorsMax } from './aggregation.ts';
 import { bytesOfSeries, joinSeries } from './cached-series.ts';
 import { collect, startsOfSteps } from './collect.ts';
+import { withIds } from './exemplars.ts';
+import { type FunctionOptions, fill, needsOfScan, needsWholeTraces } from './fill-aggregation.ts';
 import { FirstGroups } from './first-groups.ts';
 import { undefinedIfTooMany } from './groups.ts';
-import { cachingCollector } from './partial-results.ts';
 import { exactMax } from './quantiles.ts';
-import { needsOfMetrics, selectInBlock, stepsBetween, useOfBlock } from './use-summaries.ts';
-
-export interface FunctionOptions {
-  readonly tenants: readonly TenantSpans[];
-  readonly steps: TimeSteps;
-  readonly seriesMax: number;
-  readonly exemplarsMax: number;
-  /** Called if groups are left out. */
-  readonly onCut: () => void;
-  /** Default: nothing is kept for later queries. `scope` tells apart the tenants that share the cache. */
-  readonly cache?: { readonly results: PartialResults; readonly scope: string } | undefined;
-  readonly signal?: AbortSignal | undefined;
-}
-
-const needsWholeTraces = ({ field, by }: Metrics): boolean => ![field, ...by].every(isOfSpanAlone);
+import { needsOfMetrics } from './use-summaries.ts';
 
 /** Returns the first `seriesMax` series in the order of their labels. They must not be changed. */
 export async function evaluateFunction(metrics: Metrics, options: FunctionOptions): Promise<readonly SparseSeries[]> {
@@ -50,7 +21,11 @@ export async function evaluateFunction(metrics: Metrics, options: FunctionOption
     options.onCut();
   };
   const evaluate = async (own: TimeSteps) =>
-    firstSeries(await aggregate(metrics, { ...options, steps: own, onCut }), onCut, { seriesMax });
+    withIds(
+      firstSeries(await aggregate(metrics, { ...options, steps: own, onCut }), onCut, { seriesMax }),
+      tenants,
+      options.signal,
+    );
   const key = keyOfQuery({ metrics, seriesMax, exemplarsMax });
   if (cache === undefined || key === undefined) return evaluate(steps);
   let isJoined = false;
@@ -99,7 +74,11 @@ async function aggregate(metrics: Metrics, options: FunctionOptions): Promise<It
     const keep = first.filter(count);
     const own = count > 1 ? limits : { ...limits, accumulatorsMax: Number.POSITIVE_INFINITY };
     const some = await withinLimits(metrics, own, (aggregation) =>
-      collect(metrics, { ...needs, add: (spans, mask) => aggregation.addSpans(spans, keep(spans, mask)) }, scan),
+      collect(
+        metrics,
+        { ...needs, add: (spans, mask, origin) => aggregation.addSpans(spans, keep(spans, mask), origin?.group) },
+        scan,
+      ),
     );
     if (some === undefined) continue;
     if (first.size > count) options.onCut();
@@ -110,11 +89,6 @@ async function aggregate(metrics: Metrics, options: FunctionOptions): Promise<It
 /** Each tenant with all its row groups that may have spans within the steps. */
 export const scanOfAll = ({ tenants, steps }: Pick<FunctionOptions, 'tenants' | 'steps'>) =>
   Promise.all(tenants.map(async (one) => ({ ...one, inspected: await one.groupsIn(startsOfSteps(steps)) })));
-
-function needsOfScan(metrics: Metrics, exemplarsMax: number) {
-  const paths = pathsOfMetrics(metrics, exemplarsMax > 0);
-  return { paths: () => paths, needsWholeTraces: needsWholeTraces(metrics) };
-}
 
 /**
  * A sketch gives a quantile's bucket, not its value. The result must not depend on which files have summaries, so a query
@@ -139,43 +113,4 @@ async function withinLimits(
 ): Promise<Aggregation | undefined> {
   const aggregation = new Aggregation(metrics, limits);
   return add(aggregation).then(() => aggregation, undefinedIfTooMany);
-}
-
-/** Adds the spans that have to be scanned, and then those of summaries. */
-async function fill(
-  aggregation: Aggregation,
-  metrics: Metrics,
-  limits: AggregationOptions,
-  { tenants, steps, exemplarsMax, cache, signal }: FunctionOptions,
-  isExact: Uint8Array | undefined,
-): Promise<void> {
-  const times = startsOfSteps(steps);
-  const needs = needsOfMetrics(metrics);
-  const use = needs && { metrics, needs, steps, hasExemplars: exemplarsMax > 0, isExact };
-  const useOf = use && ((summary: SpanSummary, block: SpanBlock) => useOfBlock(summary, block, use));
-  const found = await Promise.all(tenants.map(({ files }) => findBlocks(files, times, useOf)));
-  const collector = {
-    ...needsOfScan(metrics, exemplarsMax),
-    ...cachingCollector(metrics, aggregation, limits, cache?.results),
-  };
-  const scan = (tenant: TenantSpans, inspected: readonly SpanGroup[]) =>
-    collect(metrics, collector, { tenants: [{ ...tenant, inspected }], signal });
-  for (const [i, tenant] of tenants.entries())
-    await scan(tenant, [...tenant.groups.filter((group) => overlaps(group.times, times)), ...found[i]!.scanned]);
-
-  const blocksLeft = new Uint32Array(steps.count);
-  for (const { block } of found.flatMap(({ summarized }) => summarized.flatMap(({ blocks }) => blocks)))
-    for (let { from, to } = stepsBetween(steps, timesOf(block)); from < to; from++) blocksLeft[from]!++;
-  for (const [i, tenant] of tenants.entries()) {
-    const damaged = await visitBlocks(
-      found[i]!.summarized,
-      (own, parts) => {
-        aggregation.addSummarized(selectInBlock(own, parts, { metrics, steps }), (step) => blocksLeft[step] === 1);
-        for (let { from, to } = stepsBetween(steps, timesOf(own.block)); from < to; from++)
-          if (--blocksLeft[from]! === 0) aggregation.closeStep(from);
-      },
-      signal,
-    );
-    await scan(tenant, damaged);
-  }
 }

@@ -1,6 +1,8 @@
-import type { Exemplar } from '@signaldb/traceql';
+import { Turns } from '@signaldb/runtime/async';
+import type { Exemplar, SparseSeries } from '@signaldb/traceql';
+import type { TenantSpans } from '../run/tenant-spans.ts';
 import { startReader, textReader } from '../spans/column-readers.ts';
-import type { Spans } from '../spans/spans.ts';
+import { Spans } from '../spans/spans.ts';
 
 /** Element i of each array describes one span. */
 export interface Candidates {
@@ -24,24 +26,26 @@ export class Exemplars {
     this.#sign = prefers === 'greatest' ? 1 : -1;
   }
 
-  /** @param groupCount a number greater than all `groups` */
-  offerRows(spans: Spans, { rows, groups, steps, values }: Candidates, groupCount: number): void {
-    // Ids are decoded only for the best candidate of each window.
+  /**
+   * @param groupCount a number greater than all `groups`
+   * @param source the key of the spans' row group, from which `withIds` reads the ids. Without it, `spans` must have them
+   */
+  offerRows(spans: Spans, { rows, groups, steps, values }: Candidates, groupCount: number, source?: string): void {
     const best = new Int32Array(groupCount * this.windows).fill(-1);
     for (let i = 0; i < rows.length; i++) {
       const slot = this.#slotOf(groups[i]!, steps[i]!);
       const known = best[slot]!;
       if (known < 0 || this.#sign * values[i]! > this.#sign * values[known]!) best[slot] = i;
     }
-    const [traceIdOf, spanIdOf] = [textReader(spans, 'trace_id'), textReader(spans, 'span_id')];
+    const idsOf =
+      source === undefined ? idReader(spans) : (row: number) => ({ traceId: '', spanId: '', place: { source, row } });
     const startOf = startReader(spans);
     for (let slot = 0; slot < best.length; slot++) {
       const i = best[slot]!;
       if (i < 0 || !this.#isBetter(slot, values[i]!)) continue;
       const row = rows[i]!;
       this.#best[slot] = {
-        traceId: traceIdOf(row) ?? '',
-        spanId: spanIdOf(row) ?? '',
+        ...idsOf(row),
         startNs: startOf(row),
         value: values[i]!,
       };
@@ -76,4 +80,46 @@ export class Exemplars {
     const known = this.#best[slot];
     return known === undefined || this.#sign * value > this.#sign * known.value;
   }
+}
+
+function idReader(spans: Spans): (row: number) => Pick<Exemplar, 'traceId' | 'spanId'> {
+  const [traceIdOf, spanIdOf] = [textReader(spans, 'trace_id'), textReader(spans, 'span_id')];
+  return (row) => ({ traceId: traceIdOf(row) ?? '', spanId: spanIdOf(row) ?? '' });
+}
+
+/** An exemplar whose ids haven't been read has the place of its span. */
+type Candidate = Exemplar & { readonly place?: { readonly source: string; readonly row: number } };
+
+const idPaths = ['trace_id', 'span_id'];
+/** For more exemplars in a row group, whole columns are read instead of single pages. */
+const singleRowsMax = 4;
+const groupsAtOnce = 8;
+
+/** Reads the ids of the exemplars that remain. Ids are a third of a file, so a scan doesn't read them. */
+export async function withIds(
+  series: readonly SparseSeries[],
+  tenants: readonly TenantSpans[],
+  signal: AbortSignal | undefined,
+): Promise<SparseSeries[]> {
+  const unread = series.flatMap(({ exemplars }): readonly Candidate[] => exemplars).filter(({ place }) => place);
+  const read = new Map<Exemplar, Exemplar>();
+  const readGroup = async (source: string, own: readonly Candidate[]): Promise<void> => {
+    const { rows } = tenants.find(({ collected }) => collected.has(source))!.collected.get(source)!;
+    const whole = own.length > singleRowsMax ? await rows.read(idPaths, signal) : undefined;
+    const readOne = async (candidate: Candidate): Promise<void> => {
+      const { place, ...exemplar } = candidate;
+      const columns = whole ?? (await rows.readRows(idPaths, place!.row, place!.row + 1, signal));
+      const spans = new Spans({
+        rows: 0,
+        epoch: 0n,
+        columns: (path) => (columns.has(path) ? [columns.get(path)!] : []),
+      });
+      read.set(candidate, { ...exemplar, ...idReader(spans)(whole ? place!.row : 0) });
+    };
+    await Promise.all(own.map(readOne));
+  };
+  const turns = new Turns({ atOnce: groupsAtOnce });
+  const bySource = Map.groupBy(unread, ({ place }) => place!.source);
+  await Promise.all(Array.from(bySource, ([source, own]) => turns.run(() => readGroup(source, own))));
+  return series.map((one) => ({ ...one, exemplars: one.exemplars.map((exemplar) => read.get(exemplar) ?? exemplar) }));
 }

@@ -4,6 +4,7 @@ import type { Mask } from '@signaldb/query-kit';
 import type { PartialResults } from '@signaldb/query-kit/partial-results';
 import { type Metrics, timeSteps } from '@signaldb/traceql';
 import { keyOfQuery } from '../run/selections.ts';
+import type { SpanGroup } from '../run/span-group.ts';
 import type { Spans } from '../spans/spans.ts';
 import { Aggregation, type AggregationOptions, accumulatorsMax } from './aggregation.ts';
 import type { Collector } from './collect.ts';
@@ -24,7 +25,8 @@ export function cachingCollector(
   const hasExemplars = exemplarsMax > 0;
   // Steps at multiples of their length recur in the next query. A single step for the whole range can begin at any time.
   const key = first % stepNs === 0n ? keyOfQuery({ ...metrics, pipeline: undefined, stepNs, hasExemplars }) : undefined;
-  if (results === undefined || key === undefined) return { add: (spans, mask) => aggregation.addSpans(spans, mask) };
+  if (results === undefined || key === undefined)
+    return { add: (spans, mask, origin) => aggregation.addSpans(spans, mask, origin?.group) };
   /** Null if it isn't worth keeping. */
   const find = (source: string, selection: string) =>
     results.find<Aggregation | null>(source, `${key} in ${selection}`);
@@ -32,11 +34,11 @@ export function cachingCollector(
     add(spans, mask, { group, selection } = {}) {
       let partial: Aggregation | null | undefined = group && selection ? find(group.key, selection) : null;
       if (partial === undefined) {
-        partial = aggregateRowGroup(metrics, spans, mask, { stepNs, hasExemplars }) ?? null;
+        partial = aggregateRowGroup(metrics, spans, mask, { group: group!, stepNs, hasExemplars }) ?? null;
         results.keep(group!.key, `${key} in ${selection}`, partial, partial ? emptyBytes + partial.bytes : 0);
       }
       if (partial) aggregation.merge(partial);
-      else aggregation.addSpans(spans, mask);
+      else aggregation.addSpans(spans, mask, group);
     },
     cached(group, selection) {
       const partial = find(group.key, selection);
@@ -50,7 +52,11 @@ function aggregateRowGroup(
   metrics: Metrics,
   spans: Spans,
   mask: Mask,
-  { stepNs, hasExemplars }: { readonly stepNs: bigint; readonly hasExemplars: boolean },
+  {
+    group,
+    stepNs,
+    hasExemplars,
+  }: { readonly group: SpanGroup; readonly stepNs: bigint; readonly hasExemplars: boolean },
 ): Aggregation | undefined {
   const { starts, epoch } = spans;
   let earliest = Number.POSITIVE_INFINITY;
@@ -72,7 +78,7 @@ function aggregateRowGroup(
     exemplarsMax: hasExemplars ? steps.count : 0,
   });
   try {
-    partial.addSpans(spans, mask);
+    partial.addSpans(spans, mask, group);
     return partial;
   } catch (error) {
     return undefinedIfTooMany(error);

@@ -1,13 +1,14 @@
 // Decides whether a metrics function gets the samples of a scan from a block of a summary, and prepares the block for it.
 import { type Mask, noRows, type TextValues, textOf } from '@signaldb/query-kit';
-import { nsPerSecond } from '@signaldb/query-kit/time';
+import { type BoundedRange, nsPerSecond } from '@signaldb/query-kit/time';
 import type { Part } from '@signaldb/side-files/summary';
 import { type Exemplar, type Metrics, type MetricsFunction, planOf, stepOf, type TimeSteps } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
+import type { SpanGroup } from '../run/span-group.ts';
 import type { SpanSummary } from '../run/summary-format.ts';
 import { partNames, type SetName } from '../run/summary-format.ts';
 import type { Spans } from '../spans/spans.ts';
-import type { BlockUse } from '../summary/find-blocks.ts';
+import { type BlockUse, type FoundBlocks, isIn } from '../summary/find-blocks.ts';
 import { type Needs, needsOf, type SpanBlock, setsFor, spansOfGroups, timesOf } from '../summary/read-summary.ts';
 import { fitsSteps, type Runs, runsOf, stepsOfIntervals } from '../summary/runs.ts';
 
@@ -29,7 +30,7 @@ export function needsOfMetrics({ function: name, field, by, pipeline }: Metrics)
 }
 
 /** The steps in which the spans of a block or a row group may start. `to` is exclusive. */
-export const stepsBetween = (steps: TimeSteps, { min, max }: { readonly min: bigint; readonly max: bigint }) => ({
+export const stepsBetween = (steps: TimeSteps, { min, max }: BoundedRange) => ({
   from: Math.max(0, stepOf(steps, min)),
   to: Math.min(steps.count, stepOf(steps, max) + 1),
 });
@@ -52,7 +53,7 @@ interface UseOptions {
 export function useOfBlock(summary: SpanSummary, block: SpanBlock, options: UseOptions): MetricsUse | undefined {
   const { metrics, needs, steps, hasExemplars, isExact } = options;
   const { from, to } = stepsBetween(steps, timesOf(block));
-  if (isExact?.subarray(from, to).includes(1)) return undefined;
+  if (isExact?.subarray(from, to).includes(0) === false) return undefined;
   for (const set of setsFor(summary, block, needs)) {
     const durations = metrics.field && durationParts[metrics.function]!(set);
     if (durations && !(durations in block.parts)) continue;
@@ -63,6 +64,23 @@ export function useOfBlock(summary: SpanSummary, block: SpanBlock, options: UseO
     return { set, seconds, parts: [partNames.groups(set), partNames.cells(set, seconds), ...optional] };
   }
   return undefined;
+}
+
+/** The row groups of summarized blocks that have spans in exact steps. These steps are left out of the blocks. */
+export async function groupsInExactSteps(
+  found: readonly FoundBlocks<MetricsUse>[],
+  steps: TimeSteps,
+  isExact: Uint8Array,
+): Promise<SpanGroup[]> {
+  const hasExact = (times: BoundedRange): boolean => {
+    const { from, to } = stepsBetween(steps, times);
+    return from < to && isExact.subarray(from, to).includes(1);
+  };
+  const groups = found.map(async ({ file, blocks: used }) => {
+    const blocks = used.map(({ block }) => block).filter((block) => hasExact(timesOf(block)));
+    return blocks.length === 0 ? [] : (await file.groups()).filter((one) => isIn(blocks, one) && hasExact(one.times));
+  });
+  return (await Promise.all(groups)).flat();
 }
 
 /** The selected spans of a block, within the steps. */
@@ -80,12 +98,14 @@ export interface SummarizedSpans {
 export function selectInBlock(
   { block, set, seconds }: MetricsUse & { readonly block: SpanBlock },
   parts: ReadonlyMap<string, Part>,
-  { metrics, steps }: Pick<UseOptions, 'metrics' | 'steps'>,
+  { metrics, steps, isExact }: Pick<UseOptions, 'metrics' | 'steps' | 'isExact'>,
 ): SummarizedSpans {
   const groups = spansOfGroups(block, set, parts.get(partNames.groups(set))!);
   const selected = selectSpans(groups, planOf(metrics.pipeline).found);
   const sketch = parts.get(partNames.sketch(set));
-  const stepOfInterval = stepsOfIntervals(block, seconds, steps);
+  const stepOfInterval = stepsOfIntervals(block, seconds, steps).map((step) =>
+    step >= 0 && isExact?.[step] ? -1 : step,
+  );
   const runs = runsOf(parts.get(partNames.cells(set, seconds))!, sketch, selected, stepOfInterval);
   const used = noRows(groups.rows);
   for (let run = 0; run < runs.rows.length; run++) used[runs.rows[run]!] = 1;

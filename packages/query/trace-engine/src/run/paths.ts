@@ -71,11 +71,11 @@ export function pathsOfDescription({
   return [...pathsOfPipeline(pipeline), ...selected.flatMap(pathsOfField), ...summary];
 }
 
-/** The columns that a metrics function needs. */
+/** The columns that a metrics function needs. The ids of its exemplars are read afterwards. */
 export function pathsOfMetrics({ pipeline, field, by }: Metrics, hasExemplars = true): readonly string[] {
   const fields = [...fieldsOfPipeline(pipeline), ...fieldsOf(field), ...by];
   const isOfSpansAlone = planOf(pipeline).isOfSpanAlone && fields.every(isOfSpanAlone);
-  const ofExemplars = hasExemplars ? ['trace_id', 'span_id', 'duration_ns'] : [];
+  const ofExemplars = hasExemplars ? ['duration_ns'] : [];
   return [
     ...(isOfSpansAlone ? ['start_time'] : pathsOfPipeline(pipeline)),
     ...fields.flatMap(pathsOfField),
@@ -95,7 +95,9 @@ export const columnsOfSearch = (query: SearchQuery): readonly string[] =>
 export function columnsOfMetrics({ series }: MetricsQuery): readonly string[] | undefined {
   const nodes = spanNodes(series);
   const metrics = nodes.filter((node) => node.node === 'metrics');
-  return metrics.length < nodes.length ? undefined : topLevel(metrics.flatMap((node) => pathsOfMetrics(node)));
+  return metrics.length < nodes.length
+    ? undefined
+    : topLevel(['trace_id', 'span_id', ...metrics.flatMap((node) => pathsOfMetrics(node))]);
 }
 
 /** The parts of an expression whose series are calculated from spans. */

@@ -43,6 +43,8 @@ export interface Visits {
   readonly begin?: (group: SpanGroup) => Next;
   /** Whether a group will be read, as far as is known. Default: it will. */
   readonly isNeeded?: (group: SpanGroup) => boolean;
+  /** Finds groups in which no span meets a condition. It is called once, after a group without a match. */
+  readonly ruleOut?: (groups: readonly SpanGroup[], condition: FieldExpression) => Promise<readonly SpanGroup[]>;
 }
 
 export interface PipelineRunOptions {
@@ -91,10 +93,12 @@ export class PipelineRun {
   }
 
   /** Selects spans of the groups, one group after the other. Traces in several groups are evaluated as a whole. */
-  async *findIn(groups: readonly SpanGroup[], { begin, isNeeded }: Visits = {}): AsyncGenerator<Found> {
+  async *findIn(groups: readonly SpanGroup[], { begin, isNeeded, ruleOut }: Visits = {}): AsyncGenerator<Found> {
     const { paths, signal } = this.#options;
     this.#groups = new Set(groups);
-    const selectsSome = ({ rows }: SpanGroup): boolean => !selectsNothing(rows, this.#foundKey);
+    let ruledOut: ReadonlySet<SpanGroup> | undefined;
+    const selectsSome = (group: SpanGroup): boolean =>
+      !ruledOut?.has(group) && !selectsNothing(group.rows, this.#foundKey);
     const willRead = (group: SpanGroup): boolean => selectsSome(group) && isNeeded?.(group) !== false;
     // The ids of spans are a third of a file. While no span matches, only the columns of the condition are fetched.
     const tested = this.#found && pathsOfExpression(this.#found);
@@ -121,6 +125,7 @@ export class PipelineRun {
       if (hasCandidates && !isMatching) spans = await readSpans(group, paths(group), signal);
       isMatching = hasCandidates || tested === undefined;
       if (hasCandidates) yield* this.#findInGroup(group, spans, candidates);
+      else if (ruleOut && this.#found) ruledOut ??= new Set(await ruleOut(groups.slice(i + 1), this.#found));
     }
   }
 

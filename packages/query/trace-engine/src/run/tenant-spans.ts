@@ -16,6 +16,8 @@ export class TenantSpans {
   readonly groups: readonly SpanGroup[];
   readonly files: readonly SpanFile[];
   readonly traceLimit: TraceLimit | undefined;
+  /** The row groups that the query has scanned or taken from the cache, by their keys. */
+  readonly collected = new Map<string, SpanGroup>();
   readonly #places: TracePlaces;
   #inUse: Promise<PlacesInUse> | undefined;
 

@@ -2,7 +2,7 @@ import { andNot, type Mask, rowsIn } from '@signaldb/query-kit';
 import { isWithin, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { SearchQuery } from '@signaldb/traceql';
 import { pathsOfSearch } from '../run/paths.ts';
-import { type Found, type Next, PipelineRun, type SpansOfTenant } from '../run/pipeline-run.ts';
+import { type Found, type Next, PipelineRun, type SpansOfTenant, type Visits } from '../run/pipeline-run.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import { keepStartsIn } from '../run/times.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
@@ -11,6 +11,7 @@ import { startReader } from '../spans/column-readers.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';
 import { traceDurations, traceEnds, traceFacts } from '../spans/trace-facts.ts';
+import { ruleOut } from '../summary/rule-out.ts';
 import { borderGroups } from './border-groups.ts';
 import { describeTraces, type FoundTrace } from './describe-traces.ts';
 import { TopTraces } from './top-traces.ts';
@@ -68,7 +69,8 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
         inspected.add(group);
         return 'read';
       };
-      for await (const found of run.findIn(ranking.order(groups), { begin })) {
+      const visits: Visits = { begin, ruleOut: (later, condition) => ruleOut(later, condition, signal) };
+      for await (const found of run.findIn(ranking.order(groups), visits)) {
         const countsOwn = query.wantsTotal && found.group !== undefined;
         ranking.add(found, countsOwn ? (await placesOfAll()).sharedIn(found.group) : undefined);
       }

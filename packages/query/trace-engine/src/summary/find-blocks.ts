@@ -47,7 +47,7 @@ export async function findBlocks<Use extends BlockUse>(
   return { summarized, scanned: (await Promise.all(scanned)).flat() };
 }
 
-const isIn = (blocks: readonly SpanBlock[], { ordinal }: SpanGroup): boolean =>
+export const isIn = (blocks: readonly SpanBlock[], { ordinal }: SpanGroup): boolean =>
   blocks.some((block) => covers(block, ordinal!));
 
 /** The parts of this many files are fetched while one is being visited. */

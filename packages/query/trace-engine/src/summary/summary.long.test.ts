@@ -7,6 +7,7 @@ import {
   type Metrics,
   type MetricsRange,
   parseMetricsQuery,
+  parseSearch,
   planOf,
 } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
@@ -18,6 +19,7 @@ import { TracePlaces } from '../run/trace-places.ts';
 import { fieldValues } from '../tags.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { fileOf, summarize } from '../testing/summarize.ts';
+import { ruleOut } from './rule-out.ts';
 import { bucketOfDuration, durationInBucket } from './sketch.ts';
 
 const second = 1_000_000_000n;
@@ -122,6 +124,7 @@ it.each<[string, string, Parameters<typeof rangeOf>]>([
   [p99, '', [840, 7, 1700]],
   [p99, '', [undefined, -9, 9000]],
   [p99, '1', [120]],
+  [p99, '1', [600]],
   ['{} | max_over_time(duration) by (status)', '2', [60]],
   ['{ status = error } | avg_over_time(duration)', '2', [60]],
   ['{} | min_over_time(duration)', '012', [60]],
@@ -141,9 +144,9 @@ it.each([
   ['has columns of another meaning', { isUnchanged: (path: string) => path !== 'service_name' }],
 ])('scans a file whose summary %s', async (_, change) => {
   const changed = { ...files[1]!, summary: async () => ({ ...(await files[1]!.summary())!, ...change }) };
-  const found = await samplesOf(p99, files.with(1, changed), rangeOf(840));
+  const found = await samplesOf(p99, files.with(1, changed), rangeOf(600));
   expect([...scanned]).toEqual([1]);
-  expect(found).toEqual(await samplesOf(p99, withoutSummaries(), rangeOf(840)));
+  expect(found).toEqual(await samplesOf(p99, withoutSummaries(), rangeOf(600)));
 });
 
 it('has exact quantiles in a step with few spans, and rounded ones in the others', async () => {
@@ -159,8 +162,9 @@ it('has exact quantiles in a step with few spans, and rounded ones in the others
   expect([samples[0], samples[7]]).toEqual([roundToBucket(longest(0n)) / 1e9, longest(840n) / 1e9]);
 });
 
-it('has exemplars that are spans of their series and range', async () => {
-  const series = await measure('{ status = error } | rate() by (resource.service.name)', files, rangeOf(60, 900, 2000));
+it.each(['summaries', 'a scan'])('has exemplars from %s that are spans of their series and range', async (source) => {
+  const own = source === 'summaries' ? files : withoutSummaries();
+  const series = await measure('{ status = error } | rate() by (resource.service.name)', own, rangeOf(60, 900, 2000));
   expect(series).toHaveLength(3);
   for (const { labels, exemplars } of series) {
     expect(exemplars.length).toBeGreaterThan(0);
@@ -183,6 +187,17 @@ it.each([
   scanned.clear();
   expect((await fieldValues(by[0]!, { ...options, files })).values).toEqual(expected);
   expect([expected.length > 0, [...scanned].sort().join('')]).toEqual([true, read]);
+});
+
+it.each([
+  ['{ name = "POST" && span.http.route = "/cart" && duration > 1ns }', '1'],
+  ['{ span.http.status_code = 404 }', '012'],
+  ['{ span.http.route = "/odd" }', '12'],
+  ['{ span.user = "nobody" }', ''],
+])('lets a search for %s skip the files "%s"', async (text, expected) => {
+  const groups = (await Promise.all(files.map((file) => file.groups()))).flat();
+  const skipped = await ruleOut(groups, planOf(parseSearch(text).pipeline).found!, undefined);
+  expect([...new Set(skipped.map(({ key }) => key[0]))].sort().join('')).toBe(expected);
 });
 
 it('keeps the rounded value and the power of two of any duration', () => {

@@ -1,0 +1,62 @@
+// Lets a search skip row groups: if no group of a block meets a condition, none of its spans does.
+import { isEmpty, TimeSlice } from '@signaldb/query-kit';
+import type { FieldExpression } from '@signaldb/traceql';
+import { selectSpans } from '../filter/select-spans.ts';
+import type { SpanGroup } from '../run/span-group.ts';
+import { partNames, type SpanSummary } from '../run/summary-format.ts';
+import { isIn } from './find-blocks.ts';
+import { needsOf, type SpanBlock, setsFor, spansOfGroups } from './read-summary.ts';
+
+/** It has the most columns. */
+const set = 'operations';
+
+const conjunctsOf = (condition: FieldExpression): readonly FieldExpression[] =>
+  condition.node === 'logical' && condition.operator === '&&' ? condition.operands.flatMap(conjunctsOf) : [condition];
+
+/** Those of some row groups in which no span meets a condition, according to their summaries. */
+export async function ruleOut(
+  groups: readonly SpanGroup[],
+  condition: FieldExpression,
+  signal: AbortSignal | undefined,
+): Promise<SpanGroup[]> {
+  const conjuncts = conjunctsOf(condition).flatMap((conjunct) => {
+    const needs = needsOf([conjunct]);
+    return needs ? [{ conjunct, needs }] : [];
+  });
+  if (conjuncts.length === 0) return [];
+  const slice = new TimeSlice(signal);
+  const inFile = async (summary: SpanSummary, own: readonly SpanGroup[]): Promise<SpanGroup[]> => {
+    const blocks = summary.blocks.filter((block) => own.some((group) => isIn([block], group)));
+    const parts = await summary.read(partNames.groups(set), blocks);
+    const empty: SpanBlock[] = [];
+    for (const [i, part] of parts?.entries() ?? []) {
+      await slice.pause();
+      const block = blocks[i]!;
+      const operands = conjuncts
+        .filter(({ needs }) => setsFor(summary, block, needs).includes(set))
+        .map(({ conjunct }) => conjunct);
+      if (
+        isEmpty(
+          selectSpans(
+            spansOfGroups(block, set, part),
+            operands.length === 0 ? undefined : { node: 'logical', operator: '&&', operands, at: condition.at },
+          ),
+        )
+      )
+        empty.push(block);
+    }
+    return own.filter((group) => isIn(empty, group));
+  };
+  const found = await Promise.all(groups.map(async (group) => ({ group, summary: await group.summary?.() })));
+  const files = [...Map.groupBy(found, ({ summary }) => summary?.blocks).values()].filter(([first]) => first!.summary);
+  return (
+    await Promise.all(
+      files.map((own) =>
+        inFile(
+          own[0]!.summary!,
+          own.map(({ group }) => group),
+        ),
+      ),
+    )
+  ).flat();
+}
