@@ -22,6 +22,9 @@ export async function startBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath, args });
 }
 
+const desktop = { width: 1440, height: 900 };
+export const phone = { width: 390, height: 844 };
+
 /** A tab with its own storage. It collects the browser's errors. */
 export class Tab {
   readonly page: Page;
@@ -30,7 +33,7 @@ export class Tab {
 
   static async open(browser: Browser, origin: string): Promise<Tab> {
     const context = await browser.newContext({
-      viewport: { width: 1280, height: 800 },
+      viewport: desktop,
       colorScheme: 'dark',
       timezoneId: 'Europe/Berlin',
     });
@@ -76,27 +79,28 @@ export class Tab {
   }
 
   /**
-   * Checks the view in both themes with axe-core, and the browser's log since the last check. A browser logs each
-   * refused request, so `refusal` names the status that the view expects.
+   * Checks the view with axe-core, dark on a desktop and light on a phone, and the browser's log since the last check.
+   * A browser logs each rejected request, so `refusal` names the status that the view expects.
    */
   async check(name: string, refusal?: number): Promise<void> {
     await this.settled();
     if (!(await this.page.evaluate('"axe" in window'))) await this.page.evaluate(axe.source);
     const findings: string[] = [];
-    for (const theme of ['dark', 'light']) {
-      await this.screenshot(`${name}-${theme}`);
-      const options = JSON.stringify({
-        resultTypes: ['violations'],
-        preload: false,
-        ...(theme === 'light' && { runOnly: ['color-contrast'] }),
-      });
-      const { violations } = await this.page.evaluate<axe.AxeResults>(`axe.run(${options})`);
-      for (const { id, impact, nodes } of violations)
-        if (impact === 'serious' || impact === 'critical')
-          findings.push(`${theme}: ${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`);
-      await this.page.evaluate(`document.querySelector('[title="Switch the theme"]')?.click()`);
+    const before = this.page.viewportSize()!;
+    for (const [device, size] of Object.entries({ desktop, phone })) {
+      await this.page.setViewportSize(size);
       await this.settled();
+      await this.screenshot(`${name}-${device}`);
+      const options = JSON.stringify({ resultTypes: ['violations'], preload: false });
+      const { violations } = await this.page.evaluate<axe.AxeResults>(`axe.run(${options})`);
+      for (const { id, nodes } of violations) findings.push(`${device}: ${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`);
+      const isTooWide = "[...document.querySelectorAll('html, main, .panel')].find((e) => e.scrollWidth > e.clientWidth + 1)";
+      const wide = await this.page.evaluate<string | undefined>(`${isTooWide}?.outerHTML.slice(0, 150)`);
+      if (wide) findings.push(`${device}: the content is wider than ${wide}`);
+      await this.page.evaluate(`document.querySelector('[title="Switch the theme"]')?.click()`);
     }
+    await this.page.setViewportSize(before);
+    await this.settled();
     const errors = this.#errors.splice(0).filter((error) => !error.includes(`status of ${refusal}`));
     const failures = refusal ? [] : await this.page.locator('.state.failed').allTextContents();
     assert.deepEqual([...errors, ...failures, ...findings], [], `the view "${name}" has faults`);

@@ -225,6 +225,8 @@ export async function signIn(tab: Tab, send: Send): Promise<void> {
     urls.filter((url) => url.includes(token.slice(0, 16))),
     [],
   );
+  await tab.visit('logs');
+  await page.waitForURL(/tenant=a/);
   await readOnlyRule(tab);
   await tab.click('link', 'System');
   await tab.sees('This page is for operators');

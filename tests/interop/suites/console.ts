@@ -8,12 +8,14 @@ import { type Cluster, type StartClusterOptions, startCluster } from '../../syst
 import { demoAlerts, failingRule, ownRule } from '../console/alert-walks.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { applyPipeline, sender, sendHostileData, sendOddData, storeOddRules } from '../console/data.ts';
+import { sendLongData } from '../console/long-data.ts';
+import { longLogs, longRange, longTraces } from '../console/long-walks.ts';
 import { hostileData, oddData, operations, queries, signIn, sql, tour } from '../console/walks.ts';
 import type { SuiteContext } from '../suite.ts';
 
 /**
  * Uses the console in Chromium: every page in the single process, and the sign-in in a cluster. No view may log an
- * error or have a serious finding of axe-core.
+ * error or have a finding of axe-core.
  */
 export const name = 'console';
 
@@ -44,8 +46,10 @@ export async function run({ log }: SuiteContext): Promise<void> {
       await tab.sees('Service map');
       await sendHostileData(sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'hostile' }));
       await sendOddData(sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'odd' }));
+      // It is sent just before its walks, so that it lies in their time range also on a slow machine.
+      const longData = () => sendLongData(sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'long' }));
       await storeOddRules(originOf(ports.routerHttp));
-      for (const walk of [demoAlerts, tour, queries, sql, operations, hostileData, oddData, ownRule, failingRule]) {
+      for (const walk of [demoAlerts, tour, queries, sql, operations, hostileData, oddData, longData, longLogs, longTraces, longRange, ownRule, failingRule]) {
         await walk(tab).then(
           () => log(`${walk.name} passed`),
           async (error) => {

@@ -9,7 +9,10 @@ interface Term {
   readonly field?: { readonly name: string; readonly value: string };
 }
 
-const token = /(-(?=[^\s-]))?(?:([a-zA-Z_@][\w.@-]*)([:=])(?=\S))?(?:"((?:\\.|[^"\\])+)"(?=\s|$)|(\S+))/g;
+const token = /(-(?=[^\s-]))?(?:([a-zA-Z_@][\w.@-]*|"(?:\\.|[^"\\])+")([:=])(?=\S))?(?:"((?:\\.|[^"\\])+)"(?=\s|$)|(\S+))/g;
+
+const unescaped = (text: string): string => text.replace(/\\(["\\])/g, '$1');
+const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 
 /** A line has to match one term of each group. */
 function groupsOf(search: string): Term[][] {
@@ -21,12 +24,12 @@ function groupsOf(search: string): Term[][] {
       operators.push(whole);
       continue;
     }
-    const value = phrase?.replace(/\\(["\\])/g, '$1') ?? word!;
+    const value = phrase === undefined ? word! : unescaped(phrase);
     const isTraceparent = /^00-[0-9a-f]{32}-/.test(value);
     const term = {
       isExcluded: minus !== undefined || operators.includes('NOT'),
       ...(name
-        ? { text: name + separator + value, field: { name, value } }
+        ? { text: name + separator + value, field: { name: name[0] === '"' ? unescaped(name.slice(1, -1)) : name, value } }
         : { text: isTraceparent ? traceIdIn(value)!.id : value }),
     };
     if (operators.includes('OR') && groups.length > 0) groups.at(-1)!.push(term);
@@ -45,7 +48,7 @@ export const searchedStrings = (search: string): string[] =>
 
 /** The term that finds a field's value. */
 export const fieldTerm = (name: string, value: string): string =>
-  `${name}:${/^[^\s"]+$/.test(value) ? value : `"${value.replace(/["\\]/g, '\\$&')}"`}`;
+  `${/^[a-zA-Z_@][\w.@-]*$/.test(name) ? name : quoted(name)}:${/^[^\s"]+$/.test(value) ? value : quoted(value)}`;
 
 /** A string as it is, and as JSON has it with and without escapes for characters beyond ASCII. */
 function storedForms(text: string): string[] {
@@ -79,8 +82,8 @@ function fieldTests(name: string, value: string): string[] {
   // A dot stands for itself, or for a nested object.
   const key = name.split('.').map(literalPattern).join(String.raw`(\.|"\s*:\s*\{(.*[\s,])?")`);
   const inLine = storedForms(value).map((form) => {
-    const [quoted, bare] = [wild(form, '[^"]*'), wild(form, String.raw`[^\s",}]*`)];
-    return String.raw`("${key}"\s*:\s*|(^|\W)${literalPattern(name)}=)("([^"]*\s)?${quoted}("|[.,:;]?\s)|${bare}([\s,;)}\]]|$))`;
+    const [inString, bare] = [wild(form, '[^"]*'), wild(form, String.raw`[^\s",}]*`)];
+    return String.raw`("${key}"\s*:\s*|(^|\W)${literalPattern(name)}=)("([^"]*\s)?${inString}("|[.,:;]?\s)|${bare}([\s,;)}\]]|$))`;
   });
   return [...labels.map((label) => `label(${quote(label)}, ${inLabel})`), ...inLine.map(anyCase)];
 }

@@ -27,6 +27,7 @@ it.each([
   ['children at once', ['a - 0 100', 'b a 10 90', 'c a 20 50'], [20, 80, 30], 'a 0,10,90,100; b 10,90'],
   ['children that overlap', ['a - 0 100', 'b a 0 60', 'c a 50 100'], [0, 60, 50], 'a ; c 50,100; b 0,50'],
   ['children that outlast', ['a - 0 50', 'b a 40 90', 'c a 70 80'], [40, 50, 10], 'a 0,40; b 40,50'],
+  ['a chain that outlasts', ['a - 1 30', 'b a 15 35', 'c b 20 40'], [14, 5, 20], 'a 0,14; b 14,19; c 19,29'],
   ['two roots', ['a - 0 10', 'b f 5 90'], [10, 85], 'b 5,90'],
 ])('finds self times and the critical path of %s', (_, spans, selfMs, path) => {
   const times = spanTimes(rowsOf(spans));

@@ -90,19 +90,22 @@ export function DataTable<T>({
   label,
   columns,
   rows,
+  wraps,
 }: {
   label: string;
   columns: readonly Column<T>[];
   rows: readonly T[];
+  /** On a phone, the cells of a row wrap and aren't cut. */
+  wraps?: boolean;
 }) {
-  const { ref, onScroll, first, end, above, below } = useVisibleRows(label, rows, tableRowHeight);
   const [sortedBy, setSortedBy] = useState(-1);
   const key = columns[sortedBy]?.sortBy;
   const sorted = key ? rows.toSorted((a, b) => (key(b) || 0) - (key(a) || 0)) : rows;
+  const { ref, onScroll, first, end, above, below } = useVisibleRows(label, sorted, tableRowHeight);
   const spacer = (height: number) => height > 0 && <tr style={{ height: `${height}px` }} />;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex lint/a11y/useSemanticElements: the keyboard has to scroll it
-    <div ref={ref} class="table" role="group" tabIndex={0} aria-label={label} onScroll={onScroll}>
+    <div ref={ref} class={`table ${wraps ? 'wraps' : ''}`} role="group" tabIndex={0} aria-label={label} onScroll={onScroll}>
       <table aria-rowcount={rows.length + 1}>
         <thead>
           <tr>
@@ -123,7 +126,7 @@ export function DataTable<T>({
         <tbody>
           {spacer(above)}
           {sorted.slice(first, end).map((row, i) => (
-            <tr key={first + i} aria-rowindex={first + i + 2}>
+            <tr key={first + i} data-index={wraps ? first + i : undefined} aria-rowindex={first + i + 2}>
               {columns.map(({ cell, isNumber }, column) => (
                 <td key={column} class={isNumber ? 'number' : ''}>
                   {cell(row)}

@@ -120,7 +120,7 @@ function Overview() {
                 <Notice key={warning}>{warning}</Notice>
               ))}
               <Panel title="Alerts" note={`${firing} firing, ${alerts.length - firing} pending`} class="bounded">
-                {alerts.length > 0 && <DataTable label="Alerts" columns={alertColumns} rows={shownAlerts} />}
+                {alerts.length > 0 && <DataTable label="Alerts" wraps columns={alertColumns} rows={shownAlerts} />}
                 {alerts.length + warnings.length === 0 && <Notice tone="good">No alert is pending or firing.</Notice>}
               </Panel>
               <Panel title="Rules" note={`${formatCount(rules.length, 'rule')}, ${failing} failing`} class="fill">

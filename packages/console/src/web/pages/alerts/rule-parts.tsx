@@ -68,7 +68,7 @@ export function Timeline({ periods }: { periods: readonly AlertPeriod[] }) {
       cell: ({ firing }) => (firing.length > 0 ? formatSecond(firing.at(-1)!.fromMs).slice(5) : '–'),
     },
   ];
-  return <DataTable label="Alerts over time" columns={columns} rows={rows} />;
+  return <DataTable wraps label="Alerts over time" columns={columns} rows={rows} />;
 }
 
 export const TimelineLegend = () => (
