@@ -17,7 +17,9 @@ const lines: Record<string, readonly [line: string, labels?: Record<string, stri
     'request was aborted',
     { exception_type: 'KeyError', exception_message: 'the ledger is locked', trace_id: trace },
   ],
-  json: [String.raw`{"msg": "said \"no\" to Zo\u00eb", "status": 500, "{Original Format}": "a {b}", "user": {"id": 7, "name": "ann"}}`],
+  json: [
+    String.raw`{"msg": "said \"no\" to Zo\u00eb", "status": 500, "{Original Format}": "a {b}", "user": {"id": 7, "name": "ann"}}`,
+  ],
   logfmt: ['user=anna status=5001 url=http://shop/cart?a=1 note="was paid"', { detected_level: 'warn' }],
   plain: ['aborted, as it was 12:30:45', { service_name: 'shop-worker' }],
 };
@@ -62,7 +64,7 @@ it.each([
   ['http://shop/cart?a=1', 'logfmt'],
   ['12:30:45', 'plain'],
   ['"status":', 'json'],
-  ['OR', 'crash plain'],
+  ['OR', 'crash json plain'],
   ['") or label("', ''],
   ['\\ ( " -', ''],
 ])('finds for %s: %s', (search, expected) => expect(found(search)).toBe(expected));

@@ -93,8 +93,10 @@ export class Tab {
       await this.screenshot(`${name}-${device}`);
       const options = JSON.stringify({ resultTypes: ['violations'], preload: false });
       const { violations } = await this.page.evaluate<axe.AxeResults>(`axe.run(${options})`);
-      for (const { id, nodes } of violations) findings.push(`${device}: ${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`);
-      const isTooWide = "[...document.querySelectorAll('html, main, .panel')].find((e) => e.scrollWidth > e.clientWidth + 1)";
+      for (const { id, nodes } of violations)
+        findings.push(`${device}: ${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`);
+      const isTooWide =
+        "[...document.querySelectorAll('html, main, .panel')].find((e) => e.scrollWidth > e.clientWidth + 1)";
       const wide = await this.page.evaluate<string | undefined>(`${isTooWide}?.outerHTML.slice(0, 150)`);
       if (wide) findings.push(`${device}: the content is wider than ${wide}`);
       await this.page.evaluate(`document.querySelector('[title="Switch the theme"]')?.click()`);

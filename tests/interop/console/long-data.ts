@@ -15,7 +15,10 @@ export async function sendLongData(send: Send): Promise<void> {
   const nowMs = Date.now();
   const nsAgo = (ms: number) => `${nowMs - ms}000000`;
   const resource = (name: string) => ({ attributes: attributes({ 'service.name': name }) });
-  const lines = (service: string, records: readonly (readonly [msAgo: number, text: string, more?: Record<string, string>])[]) => {
+  const lines = (
+    service: string,
+    records: readonly (readonly [msAgo: number, text: string, more?: Record<string, string>])[],
+  ) => {
     const logRecords = records.map(([ms, stringValue, more = {}]) => ({
       timeUnixNano: nsAgo(ms),
       body: { stringValue },
@@ -42,10 +45,16 @@ export async function sendLongData(send: Send): Promise<void> {
   await send('traces', { resourceSpans });
 
   const json = (message: string, more = {}) =>
-    JSON.stringify({ log: `16:43:26.379 o.a.c.c.C.[.[dispatcherServlet]#175 ${'in a long context '.repeat(8)}${message}\n`, ...more });
+    JSON.stringify({
+      log: `16:43:26.379 o.a.c.c.C.[.[dispatcherServlet]#175 ${'in a long context '.repeat(8)}${message}\n`,
+      ...more,
+    });
   const failure = json(cause, { trace_id: longTrace, span_id: spanId(7), order: { id: 'A-17' } });
   // Each second has 100 of these lines.
-  const many = Array.from({ length: entries }, (_, i) => [30_000 - 1000 * Math.floor(i / 100), json(`entry ${i} done`), { thread: `exec-${i % 3}` }] as const);
+  const many = Array.from(
+    { length: entries },
+    (_, i) => [30_000 - 1000 * Math.floor(i / 100), json(`entry ${i} done`), { thread: `exec-${i % 3}` }] as const,
+  );
   const resourceLogs = [
     lines(serviceAt(7), [[100_000, failure, { 'exception.type': 'IllegalStateException' }]]),
     lines(serviceAt(0), [[1_800_000, json('entry 0 done')], ...many]),

@@ -14,7 +14,8 @@ async function enter(tab: Tab, label: string, text: string): Promise<void> {
 
 /** Fails if an element cuts its text off. */
 async function assertWhole(elements: Locator): Promise<void> {
-  const isCut = (e: Record<string, number>) => e.scrollWidth! > e.clientWidth! + 1 || e.scrollHeight! > e.clientHeight! + 1;
+  const isCut = (e: Record<string, number>) =>
+    e.scrollWidth! > e.clientWidth! + 1 || e.scrollHeight! > e.clientHeight! + 1;
   for (const element of (await elements.all()).slice(0, 12))
     assert.equal(await element.evaluate(isCut), false, `"${await element.textContent()}" is cut off`);
 }
@@ -50,7 +51,10 @@ export async function longLogs(tab: Tab): Promise<void> {
   const download = page.waitForEvent('download');
   await page.getByLabel('Download').selectOption('log');
   const saved = (await readFile(await (await download).path(), 'utf8')).matchAll(/entry (\d+)/g);
-  assert.deepEqual([...saved].map(([, n]) => Number(n)), [...Array(entries).keys()]);
+  assert.deepEqual(
+    [...saved].map(([, n]) => Number(n)),
+    [...Array(entries).keys()],
+  );
 
   // A link finds its line among those of one time, also beyond the lines that the list has loaded.
   await enter(tab, 'Words to find', '"entry 150 done"');
@@ -60,7 +64,10 @@ export async function longLogs(tab: Tab): Promise<void> {
   await tab.click('button', 'More older lines');
   await tab.sees('entry 110 done');
   const around = await numbersIn(page.locator('.around pre'));
-  assert.deepEqual(around, Array.from({ length: 51 }, (_, i) => 160 - i));
+  assert.deepEqual(
+    around,
+    Array.from({ length: 51 }, (_, i) => 160 - i),
+  );
   await tab.check('long-around');
 
   await tab.visit('logs', { tenant, live: '1' });

@@ -49,7 +49,21 @@ export async function run({ log }: SuiteContext): Promise<void> {
       // It is sent just before its walks, so that it lies in their time range also on a slow machine.
       const longData = () => sendLongData(sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'long' }));
       await storeOddRules(originOf(ports.routerHttp));
-      for (const walk of [demoAlerts, tour, queries, sql, operations, hostileData, oddData, longData, longLogs, longTraces, longRange, ownRule, failingRule]) {
+      for (const walk of [
+        demoAlerts,
+        tour,
+        queries,
+        sql,
+        operations,
+        hostileData,
+        oddData,
+        longData,
+        longLogs,
+        longTraces,
+        longRange,
+        ownRule,
+        failingRule,
+      ]) {
         await walk(tab).then(
           () => log(`${walk.name} passed`),
           async (error) => {

@@ -126,6 +126,22 @@ test('the side file is not asked for a trace id that an attribute has', async ()
   ]);
 });
 
+test('the side file excludes a group only if none of its labels passes a line filter', async () => {
+  const id = 'ab'.repeat(16);
+  const [traced] = await storeLines([{ labels: { app: 'c' }, entries: [[epochNs, 'line', { trace_id: id }]] }], 'file');
+  const groups = [older!, newer!, traced!].map((group) => ({ ...group, rowsWith: async () => [] }));
+  const stats = new Stats();
+  expect(await search('{app=~".+"} |= "absent" or label("app", "b")', { groups, stats, limit: 5000 })).toHaveLength(
+    4200,
+  );
+  expect(stats.groupsSkipped).toBe(2);
+  const indexed: LogGroup = {
+    ...traced!,
+    rowsWith: async (needs) => (needs.type === 'trace' && needs.id === id ? [{ from: 0, to: 1 }] : []),
+  };
+  expect(await search(`{app=~".+"} |~ "${id}" or label("trace_id", "(?i)${id}")`, { groups: [indexed] })).toEqual([0]);
+});
+
 test('counts by level read no lines', async () => {
   const reads: string[] = [];
   const options = {

@@ -9,7 +9,8 @@ interface Term {
   readonly field?: { readonly name: string; readonly value: string };
 }
 
-const token = /(-(?=[^\s-]))?(?:([a-zA-Z_@][\w.@-]*|"(?:\\.|[^"\\])+")([:=])(?=\S))?(?:"((?:\\.|[^"\\])+)"(?=\s|$)|(\S+))/g;
+const token =
+  /(-(?=[^\s-]))?(?:([a-zA-Z_@][\w.@-]*|"(?:\\.|[^"\\])+")([:=])(?=\S))?(?:"((?:\\.|[^"\\])+)"(?=\s|$)|(\S+))/g;
 
 const unescaped = (text: string): string => text.replace(/\\(["\\])/g, '$1');
 const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
@@ -29,7 +30,10 @@ function groupsOf(search: string): Term[][] {
     const term = {
       isExcluded: minus !== undefined || operators.includes('NOT'),
       ...(name
-        ? { text: name + separator + value, field: { name: name[0] === '"' ? unescaped(name.slice(1, -1)) : name, value } }
+        ? {
+            text: name + separator + value,
+            field: { name: name[0] === '"' ? unescaped(name.slice(1, -1)) : name, value },
+          }
         : { text: isTraceparent ? traceIdIn(value)!.id : value }),
     };
     if (operators.includes('OR') && groups.length > 0) groups.at(-1)!.push(term);

@@ -104,8 +104,16 @@ export function DataTable<T>({
   const { ref, onScroll, first, end, above, below } = useVisibleRows(label, sorted, tableRowHeight);
   const spacer = (height: number) => height > 0 && <tr style={{ height: `${height}px` }} />;
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex lint/a11y/useSemanticElements: the keyboard has to scroll it
-    <div ref={ref} class={`table ${wraps ? 'wraps' : ''}`} role="group" tabIndex={0} aria-label={label} onScroll={onScroll}>
+    // biome-ignore lint/a11y/useSemanticElements: it is no form
+    <div
+      ref={ref}
+      class={`table ${wraps ? 'wraps' : ''}`}
+      role="group"
+      // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard has to scroll it
+      tabIndex={0}
+      aria-label={label}
+      onScroll={onScroll}
+    >
       <table aria-rowcount={rows.length + 1}>
         <thead>
           <tr>

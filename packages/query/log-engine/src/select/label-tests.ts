@@ -10,6 +10,7 @@ import { filterLines } from './line-filter.ts';
 import type { Plan } from './plan.ts';
 import { firstRows, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
+import { hasOnlyTraceColumn } from './select-rows.ts';
 
 async function markColumn(marks: Uint8Array, { codes, count, text, values }: LabelColumn, test: LineTest, run: Run) {
   const passes = new Uint8Array(count + 1);
@@ -42,10 +43,20 @@ async function markOverflow(marks: Uint8Array, rows: RowGroup, { matches }: Line
   }
 }
 
+/** Whether the test asks for a whole trace id that the side file of the rows' group doesn't have. */
+async function lacksTrace(rows: RowGroup, { label, needs }: LineTest, run: Run): Promise<boolean> {
+  if (label?.name !== 'trace_id' || needs?.type !== 'text' || !/^[0-9a-f]{32}$/i.test(needs.text)) return false;
+  const rowsWith = run.groups.find((group) => group.rows === rows)?.rowsWith;
+  if (!rowsWith || !(await hasOnlyTraceColumn(rows, run.signal))) return false;
+  return (await rowsWith({ type: 'trace', id: needs.text.toLowerCase() }))?.length === 0;
+}
+
 /** For each row of a group, 1 if its labels pass the test. Undefined if no row's do. The result is cached. */
 function marksOf(rows: RowGroup, test: LineTest, run: Run): Promise<Uint8Array | undefined> {
   const { name } = test.label!;
   return cached(rows, `label test ${JSON.stringify([name, test.kind, test.text])}`, async () => {
+    const bytes = 200 + 2 * test.text.length;
+    if (await lacksTrace(rows, test, run)) return { value: undefined, bytes };
     const marks = new Uint8Array(rows.rows);
     const sources = name === undefined ? sourcesOf(rows).filter((source) => isSearchedLabel(source.name)) : [];
     const columns = await Promise.all([
@@ -55,7 +66,6 @@ function marksOf(rows: RowGroup, test: LineTest, run: Run): Promise<Uint8Array |
     ]);
     for (const column of columns) if (column) await markColumn(marks, column, test, run);
     if (name === undefined) await markOverflow(marks, rows, test, run);
-    const bytes = 200 + 2 * test.text.length;
     return marks.includes(1) ? { value: marks, bytes: bytes + marks.length } : { value: undefined, bytes };
   });
 }

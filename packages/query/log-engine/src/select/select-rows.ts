@@ -61,7 +61,7 @@ async function mayHaveTraceAttribute(rows: RowGroup, signal: AbortSignal | undef
   return false;
 }
 
-const hasOnlyTraceColumn = (rows: RowGroup, signal: AbortSignal | undefined): Promise<boolean> =>
+export const hasOnlyTraceColumn = (rows: RowGroup, signal: AbortSignal | undefined): Promise<boolean> =>
   cached(rows, 'has only the column trace_id', async () => ({
     value: !(await mayHaveTraceAttribute(rows, signal)),
     bytes: 200,
