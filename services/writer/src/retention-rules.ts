@@ -74,9 +74,7 @@ function rulesOf(rules: RetentionRules, table: NamedTable): { main: Rule | undef
   const rank = (rule: Rule) => (rule.tenant === undefined ? 0 : 2) + (rule.table === undefined ? 0 : 1);
   const plain = matching.filter(({ condition }) => !condition);
   const main = plain.sort((a, b) => rank(a) - rank(b)).at(-1);
-  // A rule for all tenants never shortens what a rule for this tenant keeps.
-  const applies = (rule: Rule) => rule.tenant !== undefined || main?.tenant === undefined || ageOf(rule) > ageOf(main);
-  return { main, conditional: matching.filter((rule) => rule.condition && table.isSignal && applies(rule)) };
+  return { main, conditional: matching.filter((rule) => rule.condition && table.isSignal) };
 }
 
 const ageOf = (rule: Rule | undefined): number => rule?.limits.ageMsMax ?? Infinity;
@@ -85,13 +83,24 @@ const ageOf = (rule: Rule | undefined): number => rule?.limits.ageMsMax ?? Infin
 export interface RowAges {
   /** For rows that no condition is true for. */
   readonly defaultMs: number;
-  readonly rules: readonly { readonly ageMs: number; readonly condition: Condition }[];
+  readonly rules: readonly {
+    readonly ageMs: number;
+    readonly condition: Condition;
+    /** Set if the rule removes no rows, and only keeps them from rules with a shorter age. */
+    readonly onlyKeeps: boolean;
+  }[];
 }
 
 export function agesOf(rules: RetentionRules, table: NamedTable): RowAges {
   const { main, conditional } = rulesOf(rules, table);
-  const withConditions = conditional.map((rule) => ({ ageMs: ageOf(rule), condition: rule.condition! }));
-  return { defaultMs: ageOf(main), rules: withConditions };
+  const all = conditional.map((rule) => ({
+    ageMs: ageOf(rule),
+    condition: rule.condition!,
+    // A rule for all tenants never shortens what a rule for this tenant keeps.
+    onlyKeeps: rule.tenant === undefined && main?.tenant !== undefined && ageOf(rule) <= ageOf(main),
+  }));
+  const shortestMs = Math.min(...all.filter(({ onlyKeeps }) => !onlyKeeps).map(({ ageMs }) => ageMs));
+  return { defaultMs: ageOf(main), rules: all.filter(({ ageMs, onlyKeeps }) => !onlyKeeps || ageMs > shortestMs) };
 }
 
 /**

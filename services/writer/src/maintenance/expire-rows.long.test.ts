@@ -66,6 +66,11 @@ it.each([
     "*=30d, */logs=3d where severity_number < 9, */logs=forever where log.team IS NOT DISTINCT FROM 'audit'",
     { 4: 'audit info overflow', 31: 'audit overflow', 999: 'audit overflow' },
   ],
+  // A condition for all tenants keeps rows from the tenant's shorter one, and removes none of the tenant's others.
+  [
+    "default/*=90d, default/logs=3d where severity_number < 9, */logs=30d where event_name IN ('audit', 'info')",
+    { 4: 'audit info overflow', 31: 'info overflow' },
+  ],
   // A misspelt attribute, and one of another type.
   ["*=30d, */logs=1y where log.taem IS NOT DISTINCT FROM 'audit'", { 31: all }],
   ['*/logs=3d where log.taem IS NULL OR NOT log.team = 1', { 4: all }],

@@ -42,14 +42,15 @@ interface Stage {
 
 /** A row expires when a rule that is true for it has passed, or the table's own, and all longer ones are false. */
 function stagesOf({ defaultMs, rules }: RowAges, predicateSql: (predicate: Predicate) => string): Stage[] {
-  const tests = rules.map(({ ageMs, condition }) => ({
+  const tests = rules.map(({ ageMs, condition, onlyKeeps }) => ({
     ageMs,
+    onlyKeeps,
     sql: `(${condition.map((part) => (typeof part === 'string' ? part : predicateSql(part))).join(' ')})`,
   }));
   const ages = [...new Set([defaultMs, ...rules.map(({ ageMs }) => ageMs)])].sort((a, b) => a - b);
   // At the greatest age, whole files are removed.
   return ages.slice(0, -1).map((ageMs) => {
-    const passed = tests.filter((test) => test.ageMs <= ageMs).map(({ sql }) => `${sql} IS TRUE`);
+    const passed = tests.filter((test) => test.ageMs <= ageMs && !test.onlyKeeps).map(({ sql }) => `${sql} IS TRUE`);
     const longer = tests.filter((test) => test.ageMs > ageMs).map(({ sql }) => `${sql} IS FALSE`);
     return { ageMs, where: [ageMs >= defaultMs ? 'TRUE' : `(${passed.join(' OR ')})`, ...longer].join(' AND ') };
   });
