@@ -13,6 +13,8 @@ interface Grant {
   readonly current: () => Account | undefined;
   readonly tenants: Set<string>;
   hasWritten: boolean;
+  /** The account as the call began, before a write has reduced its tenants. */
+  readonly admitted: Entry;
 }
 
 const grants = new WeakMap<Account, Grant>();
@@ -23,7 +25,7 @@ export function grant(find: () => Entry | undefined): Account | undefined {
   if (!entry) return undefined;
   const { name, expiresMs } = entry;
   const account = { name, ...permissionsOf(entry), ...(expiresMs !== undefined && { expiresMs }) };
-  grants.set(account, { current: find, tenants: new Set(), hasWritten: false });
+  grants.set(account, { current: find, tenants: new Set(), hasWritten: false, admitted: entry });
   return account;
 }
 
@@ -41,6 +43,10 @@ export function noteTenant(account: Account, tenant: string): void {
 
 /** The tenants that the call has named so far. */
 export const notedTenants = (account: Account): string[] => [...(grants.get(account)?.tenants ?? [])];
+
+/** Whether the account could read a tenant when its call began. */
+export const wasAdmittedTo = (account: Account, tenant: string): boolean =>
+  mayName(grants.get(account)?.admitted ?? account, tenant);
 
 /** From here on, the call's account has only the tenants that it may change. */
 export function noteWrite(account: Account): void {

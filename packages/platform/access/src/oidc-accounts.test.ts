@@ -11,7 +11,7 @@ import { parseAccessFile } from './access-file.ts';
 import { isOperator } from './account.ts';
 import { follow } from './grant.ts';
 import { OidcAccounts } from './oidc-accounts.ts';
-import { checkTenant, checkWrite } from './tenant.ts';
+import { checkTenant, checkWrite, tenantOf } from './tenant.ts';
 import { signingKey, startIssuer } from './testing/token-issuer.ts';
 
 const [key, nextKey] = await Promise.all([signingKey('first'), signingKey('next')]);
@@ -169,6 +169,15 @@ it('lets a reader of all tenants write only to its own, in either order of the c
   expect(isOperator(second)).toBe(false);
   checkTenant(third, 'shop');
   checkWrite(third);
+});
+
+it('does not write to another tenant than it reads, if a request names none', async () => {
+  const token = await key.sign(claims({ groups: ['shop', 'audit'] }));
+  const writer = await admit(token);
+  checkWrite(writer);
+  expect(tenantOf(await admit(token), undefined)).toBe('default');
+  expect(() => tenantOf(writer, undefined)).toThrow('name the tenant in the header X-Scope-OrgID');
+  expect(tenantOf(writer, 'shop')).toBe('shop');
 });
 
 it.each([

@@ -1,7 +1,7 @@
 import { GrpcError, type Metadata, Status } from '@signaldb/grpc';
 import { tenantHeader, tenantPattern } from '@signaldb/protocol';
 import { type Account, mayName } from './account.ts';
-import { notedTenants, noteTenant, noteWrite } from './grant.ts';
+import { notedTenants, noteTenant, noteWrite, wasAdmittedTo } from './grant.ts';
 
 /** The tenant of requests that name none, if the account allows it. */
 export const defaultTenant = 'default';
@@ -90,7 +90,8 @@ function badTenant(text: string): string {
 function tenantWithoutHeader(account: Account): string {
   if (account.tenants === '*' || account.tenants.includes(defaultTenant)) return defaultTenant;
   const [only, ...others] = account.tenants;
-  if (only !== undefined && others.length === 0) return only;
+  // If reads without the header use `default`, a write must not change another tenant.
+  if (only !== undefined && others.length === 0 && !wasAdmittedTo(account, defaultTenant)) return only;
   throw new GrpcError(
     Status.INVALID_ARGUMENT,
     only === undefined
