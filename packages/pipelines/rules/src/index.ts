@@ -4,7 +4,7 @@ export { aliveEveryMs, GroupEvaluator } from './evaluate/group-evaluator.ts';
 export { previewAlerts } from './evaluate/preview.ts';
 export { copyOfState, decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';
 export { sampleAt, samplesOf } from './evaluate/samples.ts';
-export type { RuleQuery, RuleStorage, WrittenSample } from './evaluate/storage.ts';
+export { RejectedSamplesError, type RuleQuery, type RuleStorage, type WrittenSample } from './evaluate/storage.ts';
 export { languageNames, sqlAt } from './files/languages.ts';
 export { type FileGroup, readRuleGroup, readRules } from './files/read-rules.ts';
 export { type GroupDefinition, groupOf, parseDefinition, type Rule, type RuleGroup } from './files/rule-group.ts';

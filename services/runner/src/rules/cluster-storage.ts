@@ -15,7 +15,7 @@ import {
   ticketMessage,
   writeSamples,
 } from '@signaldb/protocol';
-import type { RuleQuery, RuleStorage, Sample, WrittenSample } from '@signaldb/rules';
+import { RejectedSamplesError, type RuleQuery, type RuleStorage, type Sample, type WrittenSample } from '@signaldb/rules';
 import { createBackoff, type Turns } from '@signaldb/runtime/async';
 import type { RecordBatch } from 'apache-arrow';
 import type { RunnerHost } from '../host.ts';
@@ -63,8 +63,16 @@ export class ClusterStorage implements RuleStorage {
   async write(samples: readonly WrittenSample[], timeMs: number): Promise<void> {
     const { tenant, signal } = this.#options;
     const options = { metadata: { [tenantHeader]: tenant }, signal, timeoutMs: writeTimeoutMs };
-    for (const request of writeRequests(samples, timeMs))
-      await this.#call('acceptor', (acceptor) => callAction(acceptor, writeSamples, request, options));
+    let rejection: Error | undefined;
+    for (const request of writeRequests(samples, timeMs)) {
+      try {
+        await this.#call('acceptor', (acceptor) => callAction(acceptor, writeSamples, request, options));
+      } catch (error) {
+        if (((error as Error).cause as GrpcError | undefined)?.code !== Status.INVALID_ARGUMENT) throw error;
+        rejection ??= new RejectedSamplesError((error as Error).message);
+      }
+    }
+    if (rejection) throw rejection;
   }
 
   /** Each attempt goes to a service that hasn't failed yet. The tenant's usual one is first, because of its caches. */

@@ -165,6 +165,14 @@ describe('a failure of SignalDB resolves no alert', () => {
     expect(await world.run(4)).toBe('fffr');
   });
 
+  test('but not a tenant’s limit that rejects some of the results', async () => {
+    const world = simulate([high], ['load 1 1 1 0']);
+    world.failing = /some samples/;
+    expect(await world.run(4)).toBe('fffr');
+    expect(world.evaluator.rules[0]!.error).toBe('cannot write the results: too many series');
+    expect([...world.evaluator.rules[1]!.alerts.values()].map(stateOf)).toEqual(['firing']);
+  });
+
   test.each([
     ['a firing alert', {}, 'f', 'r'],
     ['a pending alert', { for: '9m' }, 'p', '-'],

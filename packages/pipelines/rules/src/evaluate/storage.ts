@@ -14,11 +14,14 @@ export interface WrittenSample {
   readonly value: Sample['value'] | 'stale';
 }
 
+/** SignalDB works and has stored the other samples, but not those that are invalid or beyond a limit. */
+export class RejectedSamplesError extends Error {}
+
 /** The data of one tenant. */
 export interface RuleStorage {
   /** Rejects unless the result is complete. */
   query(query: RuleQuery): Promise<readonly Sample[]>;
-  /** Resolves when later queries see the samples. */
+  /** Resolves when later queries see the samples. @throws RejectedSamplesError, or another error if the write has failed */
   write(samples: readonly WrittenSample[], timeMs: number): Promise<void>;
   /** Lets other work run during a long evaluation. */
   readonly pause?: () => Promise<void>;

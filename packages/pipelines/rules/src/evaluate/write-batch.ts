@@ -1,7 +1,7 @@
 // Collects the results of several rules into one write, with stale markers for the series that have ended.
 import type { Labels } from '@signaldb/promql';
 import type { SeriesMap } from './rule-evaluator.ts';
-import type { RuleStorage, WrittenSample } from './storage.ts';
+import { RejectedSamplesError, type RuleStorage, type WrittenSample } from './storage.ts';
 
 /** A rule, as far as writes concern it. */
 export interface Producer {
@@ -53,12 +53,16 @@ export class WriteBatch {
     }
     try {
       await this.#storage.write(samples, this.#timeMs);
-      this.hasFailed ??= false;
-      for (const [producer, series] of waiting)
-        producer.written = new Map(Array.from(series, ([key, { labels }]) => [key, labels]));
     } catch (error) {
-      this.hasFailed = true;
       for (const producer of waiting.keys()) producer.error = `cannot write the results: ${(error as Error).message}`;
+      // Rejected samples are no outage, which would keep all alerts of the group from resolving.
+      if (!(error instanceof RejectedSamplesError)) {
+        this.hasFailed = true;
+        return;
+      }
     }
+    this.hasFailed ??= false;
+    for (const [producer, series] of waiting)
+      producer.written = new Map(Array.from(series, ([key, { labels }]) => [key, labels]));
   }
 }

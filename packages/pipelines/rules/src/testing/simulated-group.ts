@@ -1,7 +1,7 @@
 import { parseSeries } from '@signaldb/promql/notation';
 import { stateOf } from '../evaluate/alerts.ts';
 import { GroupEvaluator } from '../evaluate/group-evaluator.ts';
-import type { RuleStorage } from '../evaluate/storage.ts';
+import { RejectedSamplesError, type RuleStorage } from '../evaluate/storage.ts';
 import { readRuleGroup } from '../files/read-rules.ts';
 import { groupOf } from '../files/rule-group.ts';
 import { MemoryStorage } from '../unit-tests/memory-storage.ts';
@@ -24,6 +24,7 @@ export function simulate(rules: readonly object[], input: readonly string[], mor
       if (world.failing?.test('write')) throw new Error('no acceptor');
       world.writes++;
       await memory.write(samples, timeMs);
+      if (world.failing?.test('some samples')) throw new RejectedSamplesError('too many series');
     },
   };
   const world = {
@@ -35,7 +36,7 @@ export function simulate(rules: readonly object[], input: readonly string[], mor
     /** The time of the last evaluation. */
     nowMs: startMs - minute,
     writes: 0,
-    /** Matches the queries that fail, or `write`. */
+    /** Matches the queries that fail, `write`, or `some samples`. */
     failing: undefined as RegExp | undefined,
     /** Evaluates several times. Returns a letter for the first alert of a rule after each: pending, firing, resolved or `-`. */
     async run(times: number, rule = 0): Promise<string> {
