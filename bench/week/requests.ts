@@ -24,7 +24,6 @@ export const sparseTenant = 'sparse';
 const sampleSeconds = 15;
 const scrapesPerRequest = 4;
 const spansPerRequest = 500;
-const requestsAtOnce = 24;
 
 /** The requests of a signal for some seconds from a Unix time, at the week's rates. */
 export function* requestsOf(week: Week, signal: Signal, start: number, seconds: number): Generator<Uint8Array> {
@@ -51,6 +50,8 @@ export function* requestsOf(week: Week, signal: Signal, start: number, seconds: 
 /** Sends each request to all URLs, several at a time. */
 export async function send(urls: readonly string[], requests: Generator<Uint8Array>, tenant?: string): Promise<void> {
   const headers = { ...protobufHeaders, ...(tenant && { 'x-scope-orgid': tenant }) };
+  // Spans come in small requests, which would each wait for the disk.
+  const requestsAtOnce = urls[0]!.endsWith('/traces') ? 24 : 2;
   const sendEach = async () => {
     for (const body of requests) await Promise.all(urls.map((url) => postUntilAccepted(url, headers, body)));
   };

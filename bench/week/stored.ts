@@ -1,7 +1,7 @@
 // A directory that keeps the week's data of SignalDB and its peers. Measurements run on copies, which they may write to.
 import { existsSync } from 'node:fs';
 import { cp, link, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { startIn, untilIdle } from '../console/data.ts';
 import { startVictoriaLogs } from '../logs/databases.ts';
 import { startPeer } from '../metrics/databases.ts';
@@ -107,7 +107,7 @@ export async function bytesOfTables(
   const sum = async (files: string[]) => (await Promise.all(files.map(size))).reduce((a, b) => a + b, 0);
   return Promise.all(
     Array.from(byTable, async ([name, all]) => {
-      const data = all.filter((file) => file.endsWith('.parquet'));
+      const data = all.filter((file) => /^[^.]+\.parquet$/.test(basename(file)));
       return { name, files: data.length, data: await sum(data), side: (await sum(all)) - (await sum(data)) };
     }),
   );

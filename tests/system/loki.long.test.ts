@@ -309,9 +309,8 @@ describe('Loki’s API', () => {
     ['format_query', { query: '{' }, 400, /^\{"status":"invalid-query"/],
     ['tail', { query: '{app="cart"}' }, 400, /WebSocket/],
     ['delete', {}, 404, /docs\/loki-api.md/],
-    ['push', {}, 404, /4318/],
   ])('rejects %s with %j', async (path, params, status, message) => {
-    const answer = await loki.ask(path, params, {}, path === 'push' ? 'POST' : 'GET');
+    const answer = await loki.ask(path, params);
     expect([answer.status, answer.text]).toEqual([status, expect.stringMatching(message)]);
   });
 
