@@ -1,7 +1,7 @@
 // Loki's HTTP API, for Grafana's data source, Logs Drilldown and logcli.
 
 import type { Metrics } from '@signaldb/runtime';
-import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import { readForms } from '../http/forms.ts';
 import { buildInfo, noEndpoint, sendText } from '../http/responses.ts';
 import type { QueryRouteOptions } from '../query-call.ts';
@@ -32,12 +32,6 @@ export function addLokiApi(app: FastifyInstance, options: LokiApiOptions): { clo
     help: 'Number of open live tails of logs',
     collect: async (gauge) => gauge.set((await tails)?.count ?? 0),
   });
-  for (const url of ['/loki/api/v1/push', '/otlp/v1/logs']) {
-    const advice = `this is the port for queries. Send lines to ${url} on the acceptor's port for OTLP over HTTP (4318 by default)`;
-    // The hook answers before the body is read, whatever its type and size are.
-    const refuse = async (_: unknown, reply: FastifyReply) => sendText(reply, 404, advice);
-    app.post(url, { onRequest: refuse }, refuse);
-  }
   void app.register(
     async (api) => {
       addQueries(api, options);

@@ -15,7 +15,13 @@ import {
   ticketMessage,
   writeSamples,
 } from '@signaldb/protocol';
-import { RejectedSamplesError, type RuleQuery, type RuleStorage, type Sample, type WrittenSample } from '@signaldb/rules';
+import {
+  RejectedSamplesError,
+  type RuleQuery,
+  type RuleStorage,
+  type Sample,
+  type WrittenSample,
+} from '@signaldb/rules';
 import { createBackoff, type Turns } from '@signaldb/runtime/async';
 import type { RecordBatch } from 'apache-arrow';
 import type { RunnerHost } from '../host.ts';
