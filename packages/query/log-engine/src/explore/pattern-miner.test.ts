@@ -33,6 +33,11 @@ test.each<[string, string[], Record<string, number>]>([
   ['two values are two events', ['session opened', 'session closed'], { 'session opened': 1, 'session closed': 1 }],
   ['four values are a variable', times(4, (n) => `user ${wordOf(n)} left`), { 'user <_> left': 4 }],
   ['so is a word that has digits elsewhere', ['user ann left', 'user u7 left'], { 'user <_> left': 2 }],
+  [
+    'also next to a date',
+    ['10:00 h7 disk is full', '10:01 h8 disk is full', '10:02 web disk is full'],
+    { '<_> disk is full': 3 },
+  ],
   ['and so are paths', ['read /a/b', 'read /c'], { 'read <_>': 2 }],
   ['values of keys vary at once', ['a=x b=y', 'a=z b=y'], { 'a=<_> b=y': 2 }],
   ['words can vary together', times(10, (n) => `user ${wordOf(n)} on ${wordOf(n + 10)}`), { 'user <_> on <_>': 10 }],

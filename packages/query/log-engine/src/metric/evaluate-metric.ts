@@ -170,7 +170,7 @@ class RangeEvaluation {
     const opened = await this.#pipeline.open(part);
     for (let done = 0; done < part.rows.length; ) {
       const classes = this.#pipeline.classesOf(opened, part.rows.subarray(done));
-      const rows = classes?.rows ?? part.rows;
+      const rows = classes?.rows ?? part.rows.subarray(done);
       const sampled = { rows, load: opened.load, orderOf, sampler: this.#sampler, collector };
       const values = classes && this.#sampling.value === 'bytes' ? lengthsOf(part.lines!, rows) : classes?.values;
       const addRun = classes ? addByClass(sampled, { ...classes, values }) : addEachLine(sampled);

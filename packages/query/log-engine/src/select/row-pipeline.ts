@@ -113,9 +113,7 @@ export class RowPipeline {
     const rows = all.subarray(0, ofLines.length);
     const stored = combinationsOf(columns, rows);
     const both = [{ codes: stored.numbers, count: stored.count - 1 }, ...ofLines.columns];
-    const { numbers, count } = combinationsOf(both, firstRows(rows.length));
-    // The codes of the lines may be in memory that other queries use too.
-    return { numbers: numbers.slice(), count, rows, values: ofLines.values };
+    return { ...combinationsOf(both, firstRows(rows.length)), rows, values: ofLines.values };
   }
 
   /** Brings the labels that the query names into the cache. */

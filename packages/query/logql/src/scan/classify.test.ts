@@ -24,8 +24,8 @@ function classesAndResults(query: string, lines: readonly string[]): [string, st
     const first = found.length;
     const { length, columns, values } = classify(
       { codes: rows, values: { bytes, starts, ends } },
-      rows.subarray(first),
-    );
+      rows.subarray(first, first + 500),
+    )!;
     for (let i = 0; i < length; i++) {
       line.reset(bytes, starts[first + i]!, ends[first + i]!);
       const value = sample();
@@ -62,6 +62,7 @@ test.each([
   ['json | drop n="40" | unwrap n', 'b', json],
   ['json n="b.c", a="b.d[1]" | unwrap n', 'a', json],
   ['json n="b_c", n="b.c", a | unwrap n | n >= 7', 'a', json],
+  ['json | logfmt | drop __error__ | n > 5 | unwrap n', 'a', [...json, ...logfmt]],
   ['logfmt | unwrap n', 'a, b', logfmt],
   ['logfmt --keep-empty | t > 1s | unwrap n', 'a', logfmt],
   ['logfmt n, n="b_c", a | unwrap n', 'a', logfmt],

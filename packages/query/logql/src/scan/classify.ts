@@ -3,7 +3,7 @@
 import { ByteCache } from '../pipeline/byte-cache.ts';
 import { converter } from '../pipeline/label-filter.ts';
 import { secondsOf } from '../values/units.ts';
-import type { Measure, Usage } from './fields.ts';
+import { knownParsers, type Measure, measuresOf, type Usage } from './fields.ts';
 import { Signer, type StoredLines } from './signer.ts';
 
 /** A code for each line, from 0 to `count`. */
@@ -12,7 +12,7 @@ interface Codes {
   readonly count: number;
 }
 
-/** The classes of some lines. They are valid until the next `await`. */
+/** The classes of some lines. */
 export interface LineClasses {
   readonly length: number;
   /** Lines with equal codes in all of these, and with equal stored labels, are in one class. */
@@ -21,25 +21,40 @@ export interface LineClasses {
   readonly values: Float64Array | undefined;
 }
 
-/** Classifies the first of some rows: at least one, and at most a few thousand. */
-export type Classify = (lines: StoredLines, rows: Uint32Array) => LineClasses;
+/** Classifies the first of some rows: at least one, and at most a few thousand. Undefined if that wouldn't pay. */
+export type Classify = (lines: StoredLines, rows: Uint32Array) => LineClasses | undefined;
+
+/** If more than half of this many lines are in a class of their own, the next calls classify nothing. */
+const judgedLinesMin = 512;
+const skippedCalls = 15;
 
 /** Undefined if the pipeline has to run on each line. */
 export function compileClassifier(usage: Usage): Classify | undefined {
-  const signer = Signer.of(usage);
-  if (!signer) return undefined;
-  const readers = signer.measures.map(numberReader);
+  const { stages, wanted, unwrap } = usage;
+  const parsers = knownParsers(stages);
+  if (!wanted || parsers.length === 0) return undefined;
+  // Of several parsers, any may give a number, so it is part of their signatures.
+  const signers = parsers.map((parser) => Signer.of(parser, wanted, parsers.length === 1 ? measuresOf(usage) : []));
+  if (!signers.every((signer) => signer !== undefined)) return undefined;
+  const { measures } = signers[0]!;
+  const readers = measures.map(numberReader);
+  let toSkip = 0;
   return (lines, rows) => {
-    const { codes, count, ranges, bytes } = signer.sign(lines, rows);
-    if (codes.length === 0) return { length: 1, columns: [], values: undefined };
-    const columns: Codes[] = [{ codes, count }];
+    if (toSkip-- > 0) return undefined;
+    const columns: Codes[] = [];
     let values: Float64Array | undefined;
-    for (const [i, measure] of signer.measures.entries()) {
-      const numbers = readNumbers(bytes, ranges[i]!, readers[i]!);
-      columns.push(classesOf(numbers, ranges[i]!, measure.thresholds));
-      if (measure.label === usage.unwrap?.name) values = measure.unit === 'duration' ? numbers.map(secondsOf) : numbers;
+    for (const signer of signers) {
+      const { codes, count, ranges, bytes } = signer.sign(lines, rows);
+      if (codes.length === 0) return { length: 1, columns: [], values: undefined };
+      toSkip = Math.max(toSkip, codes.length >= judgedLinesMin && 2 * count > codes.length ? skippedCalls : 0);
+      columns.push({ codes: codes.slice(), count });
+      for (const [i, { label, unit, thresholds }] of measures.entries()) {
+        const numbers = readNumbers(bytes, ranges[i]!, readers[i]!);
+        columns.push(classesOf(numbers, ranges[i]!, thresholds));
+        if (label === unwrap?.name) values = unit === 'duration' ? numbers.map(secondsOf) : numbers;
+      }
     }
-    return { length: codes.length, columns, values };
+    return { length: columns[0]!.codes.length, columns, values };
   };
 }
 

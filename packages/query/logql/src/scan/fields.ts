@@ -29,12 +29,13 @@ export interface Usage {
   readonly unwrap?: Unwrap | undefined;
 }
 
-/** The parser of a pipeline, if nothing else reads the line and the kernel knows it. */
-export function onlyParser(stages: readonly Stage[]): Parser | undefined {
-  const [stage, ...others] = stages.filter(readsLine);
-  if (others.length > 0) return undefined;
-  const isKnown = stage?.type === 'json' || stage?.type === 'pattern' || (stage?.type === 'logfmt' && !stage.strict);
-  return isKnown ? stage : undefined;
+const isKnown = (stage: Stage): stage is Parser =>
+  stage.type === 'json' || stage.type === 'pattern' || (stage.type === 'logfmt' && !stage.strict);
+
+/** The parsers of a pipeline, if nothing else reads the line and the kernel knows all of them. Otherwise none. */
+export function knownParsers(stages: readonly Stage[]): Parser[] {
+  const readers = stages.filter(readsLine);
+  return readers.every(isKnown) ? readers : [];
 }
 
 export function fieldsOf(parser: Exclude<Parser, { type: 'pattern' }>, wanted: ReadonlySet<string>): Field[] {

@@ -2,7 +2,7 @@
 // then runs on one line for each code. It stays the only definition of the stages: a line that the kernel isn't sure
 // about gets a code of its own.
 
-import { type Field, fieldsOf, type Measure, measuresOf, onlyParser, type Parser, type Usage } from './fields.ts';
+import { type Field, fieldsOf, type Measure, type Parser } from './fields.ts';
 import type { Kernel } from './kernel.ts';
 import { encodeNeedle, loadKernel } from './kernel.ts';
 
@@ -56,11 +56,16 @@ function roleOf({ plain }: Kernel, measures: readonly Measure[], label: string):
   return number < 0 ? plain : number;
 }
 
-function setupOf(kernel: Kernel, parser: Parser, usage: Usage, wanted: ReadonlySet<string>): Setup | undefined {
+function setupOf(
+  kernel: Kernel,
+  parser: Parser,
+  wished: readonly Measure[],
+  wanted: ReadonlySet<string>,
+): Setup | undefined {
   if (parser.type !== 'pattern') {
     const fields = fieldsOf(parser, wanted);
     const keys = fields.reduce((sum, { path }) => sum + path.length, 0);
-    return keys > 4 * kernel.fieldsMax ? undefined : setupOfKeys(kernel, fields, measuresOf(usage));
+    return keys > 4 * kernel.fieldsMax ? undefined : setupOfKeys(kernel, fields, wished);
   }
   const captures = ['_', ...parser.pattern.captures];
   const isUsed = (name: string) => name !== '_' && wanted.has(name);
@@ -68,7 +73,7 @@ function setupOf(kernel: Kernel, parser: Parser, usage: Usage, wanted: ReadonlyS
     .slice(0, Math.max(0, captures.findLastIndex(isUsed)) + 1)
     .map((literal) => Buffer.from(literal));
   if (literals.some(({ length }) => length > kernel.needleBytesMax)) return undefined;
-  const measures = measuresOf(usage).slice(0, kernel.measuresMax);
+  const measures = wished.slice(0, kernel.measuresMax);
   const roles = captures.map((name) => (isUsed(name) ? roleOf(kernel, measures, name) : kernel.unused));
   return {
     fields: Int32Array.from(literals.flatMap(({ length }, i) => [length, roles[i]!])),
@@ -100,11 +105,10 @@ export class Signer {
     this.#setup = setup;
   }
 
-  /** Undefined if the pipeline has to run on each line. */
-  static of(usage: Usage): Signer | undefined {
-    const parser = onlyParser(usage.stages);
-    const kernel = parser && usage.wanted && loadKernel();
-    const setup = kernel && setupOf(kernel, parser, usage, usage.wanted);
+  /** Undefined if the kernel can't do it. The signer may have only some of the measures. */
+  static of(parser: Parser, wanted: ReadonlySet<string>, measures: readonly Measure[]): Signer | undefined {
+    const kernel = loadKernel();
+    const setup = kernel && setupOf(kernel, parser, measures, wanted);
     return setup && setup.fields.length <= 2 * kernel.fieldsMax ? new Signer(kernel, parser, setup) : undefined;
   }
 
