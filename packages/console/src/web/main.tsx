@@ -3,6 +3,7 @@ import 'uplot/dist/uPlot.min.css';
 import './styles/theme.css';
 import './styles/parts.css';
 import './styles/pages.css';
+import './styles/causes.css';
 import './styles/phone.css';
 import { App } from './shell/app.tsx';
 

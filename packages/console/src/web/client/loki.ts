@@ -1,9 +1,11 @@
 // The Loki API: docs/loki-api.md.
+
+import { type Matrix, seriesOfMatrix } from '../analysis/source.ts';
 import { idsOf, jsonFields, withoutColors } from '../model/log-text.ts';
 import type { Labels, Series } from '../model/series.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { getJson, request } from './http.ts';
-import { alignedSteps, type Matrix, seriesOfMatrix } from './prometheus.ts';
+import { alignedSteps } from './prometheus.ts';
 import { searchOf, view } from './view.ts';
 
 export interface LogLine {

@@ -1,17 +1,9 @@
 // The Prometheus API: docs/promql.md.
-import type { Labels, Series } from '../model/series.ts';
+import { type Matrix, seriesOfMatrix } from '../analysis/source.ts';
+import type { Labels } from '../model/series.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { getJson } from './http.ts';
 import { type Params, view } from './view.ts';
-
-/** A range of series, as Prometheus and Loki send it. */
-export type Matrix = readonly { readonly metric: Labels; readonly values?: readonly [number, string][] }[];
-
-export const seriesOfMatrix = (matrix: Matrix): Series[] =>
-  matrix.map(({ metric, values = [] }) => ({
-    labels: metric,
-    points: new Map(values.map(([time, value]) => [time, Number(value)])),
-  }));
 
 /** Steps lie on multiples of their length, so that a chart keeps its shape when it is refreshed. */
 export function alignedSteps(step: number): Params {

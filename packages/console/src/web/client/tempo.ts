@@ -1,33 +1,19 @@
 // The Tempo API: docs/traceql.md.
-import { hasHints } from '../model/queries.ts';
-import type { Labels, Series } from '../model/series.ts';
-import { type Attributes, type OtlpTrace, valueText } from '../model/span-tree.ts';
+import { exactSpansMax } from '../analysis/durations.ts';
+import { type FoundTrace, type Source, spanSteps } from '../analysis/source.ts';
+import type { OtlpTrace } from '../model/span-tree.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { getJson } from './http.ts';
-import { view } from './view.ts';
+import { param, view } from './view.ts';
 
-export interface FoundTrace {
-  readonly traceID: string;
-  readonly rootServiceName: string;
-  readonly rootTraceName: string;
-  readonly startTimeUnixNano: string;
-  readonly durationMs?: number;
-  readonly serviceStats?: Readonly<Record<string, { readonly spanCount: number; readonly errorCount?: number }>>;
-}
+/** The current tenant's data in the view's range. */
+export const sourceOf = (signal: AbortSignal): Source => ({
+  fromMs: view.range.fromMs,
+  toMs: view.range.toMs,
+  get: (path, params) => getJson(path, params, signal),
+});
 
-interface SeriesJson {
-  readonly labels?: Attributes;
-  readonly value?: number;
-  readonly samples?: readonly { readonly timestampMs: string; readonly value?: number | string }[];
-}
-
-const labelsOf = ({ labels = [] }: SeriesJson): Labels =>
-  Object.fromEntries(labels.map(({ key, value }) => [key, valueText(value)]));
-
-export async function searchTraces(q: string, limit: number, signal: AbortSignal): Promise<FoundTrace[]> {
-  const params = { q, limit, spss: 1, ...secondsOf(view.range) };
-  return (await getJson<{ traces?: FoundTrace[] }>('api/search', params, signal)).traces ?? [];
-}
+export const shouldEstimate = (spans: number): boolean => spans > exactSpansMax && !param('exact');
 
 /** The ids of the traces whose id begins with these hexadecimal digits, or that have a span with this id. */
 export async function tracesWithShortId(digits: string, signal: AbortSignal): Promise<string[]> {
@@ -49,37 +35,11 @@ export async function tracesWithShortId(digits: string, signal: AbortSignal): Pr
 export const getTrace = (id: string, signal: AbortSignal) =>
   getJson<{ trace: OtlpTrace; message?: string }>(`api/v2/traces/${encodeURIComponent(id)}`, {}, signal);
 
-/** The parameter `exemplars` can't turn them off: 0 means the default. */
-const withoutExemplars = (q: string): string => (hasHints(q) ? q : `${q}\nwith(exemplars=false)`);
-
-/** `message` says why series are missing, if some are. */
-export async function spanMetrics(
-  q: string,
-  signal: AbortSignal,
-  stepSeconds = view.range.stepSeconds,
-): Promise<{ series: Series[]; message?: string }> {
-  const params = { q: withoutExemplars(q), step: `${stepSeconds}s`, ...secondsOf(view.range) };
-  const found = await getJson<{ series?: SeriesJson[]; message?: string }>('api/metrics/query_range', params, signal);
-  const series = (found.series ?? []).map((one) => ({
-    labels: labelsOf(one),
-    points: new Map(one.samples?.map(({ timestampMs, value = 0 }) => [Number(timestampMs) / 1000, Number(value)])),
-  }));
-  return { ...found, series };
-}
+export const spanMetrics = (q: string, signal: AbortSignal, stepSeconds = view.range.stepSeconds) =>
+  spanSteps(sourceOf(signal), q, stepSeconds);
 
 export const spanSeries = async (q: string, signal: AbortSignal, stepSeconds?: number) =>
   (await spanMetrics(q, signal, stepSeconds)).series;
-
-/** Runs a TraceQL metrics query as one step that ends with the time range, so that each series has one value. */
-export async function spanTotals(
-  q: string,
-  signal: AbortSignal,
-  fromMs = view.range.fromMs,
-): Promise<{ labels: Labels; value: number }[]> {
-  const params = { q: withoutExemplars(q), ...secondsOf({ ...view.range, fromMs }) };
-  const { series = [] } = await getJson<{ series?: SeriesJson[] }>('api/metrics/query', params, signal);
-  return series.map((one) => ({ labels: labelsOf(one), value: Number(one.value ?? 0) }));
-}
 
 export async function tagValues(tag: string, q: string, signal?: AbortSignal): Promise<string[]> {
   const path = `api/v2/search/tag/${encodeURIComponent(tag)}/values`;

@@ -21,15 +21,23 @@ export const matcher = (name: string, value: string, operator: '=' | '!=' = '=')
 export const isRequest = '(kind = server || kind = consumer || span:parentID = nil)';
 
 /** The spans that the form of the trace search describes. A duration that can't be read is left out. */
-export function traceQuery(form: { service: string; name: string; status: string; min: string }): string {
+export function traceQuery(
+  form: { service: string; name: string; status: string; min: string },
+  filters: readonly string[] = [],
+): string {
   const conditions = [
     form.service && `resource.service.name = ${quote(form.service)}`,
     form.name && `name = ${quote(form.name)}`,
     form.status && (form.status === 'error' ? 'status = error' : 'status != error'),
     form.min && durationCondition(form.min),
+    ...filters.map((filter) => (withoutStrings(filter).includes('||') ? `(${filter})` : filter)),
   ].filter(Boolean);
   return conditions.length === 0 ? '{}' : `{ ${conditions.join(' && ')} }`;
 }
+
+/** Adds conditions to a search that a user has written. */
+export const withFilters = (query: string, filters: readonly string[]): string =>
+  [query, ...filters.map((filter) => `| { ${filter} }`)].join('\n');
 
 /** Keeps the spans of the traces in which no span at all has failed. */
 export const inUnfailedTraces = (spans: string): string => `{} | ({ status = error } | count()) = 0 | ${spans}`;

@@ -21,7 +21,7 @@ it.each(['now', 'now-1x', '', '9'.repeat(20), '1969-12-31T00:00:00Z', '2100-01-0
 );
 
 it('widens a range to whole seconds', () =>
-  expect(secondsOf({ fromMs: 1999, toMs: 3001, stepSeconds: 1 })).toEqual({ start: 1, end: 4 }));
+  expect(secondsOf({ fromMs: 1999, toMs: 3001 })).toEqual({ start: 1, end: 4 }));
 
 it.each([
   [hourMs, 400, 10],

@@ -31,7 +31,7 @@ export function parseRange(from: string, to: string, nowMs: number, stepsMax = 8
 }
 
 /** The range as the parameters `start` and `end`, in whole seconds. */
-export const secondsOf = ({ fromMs, toMs }: ViewRangeMs): { start: number; end: number } => ({
+export const secondsOf = ({ fromMs, toMs }: Pick<ViewRangeMs, 'fromMs' | 'toMs'>): { start: number; end: number } => ({
   start: Math.floor(fromMs / 1000),
   end: Math.ceil(toMs / 1000),
 });

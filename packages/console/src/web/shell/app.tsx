@@ -5,10 +5,12 @@ import { loadSession, type Session, signOut, tenant } from '../client/http.ts';
 import { useLoad } from '../client/use-load.ts';
 import { change, fixedUrl, linkTo, onViewChange, param, select, view } from '../client/view.ts';
 import { AlertsPage } from '../pages/alerts/alerts-page.tsx';
+import { ExceptionsPage } from '../pages/exceptions/exceptions-page.tsx';
 import { LogsPage } from '../pages/logs/logs-page.tsx';
 import { MetricsPage } from '../pages/metrics/metrics-page.tsx';
 import { PipelinesPage } from '../pages/pipelines/pipelines-page.tsx';
 import { SchemasPage } from '../pages/pipelines/schemas-page.tsx';
+import { ServicePage } from '../pages/service/service-page.tsx';
 import { SqlPage } from '../pages/sql/sql-page.tsx';
 import { StartPage } from '../pages/start/start-page.tsx';
 import { SystemPage } from '../pages/system/system-page.tsx';
@@ -28,12 +30,16 @@ interface Page {
   readonly icon: IconName;
   readonly Content: FunctionComponent;
   readonly hasRange?: boolean;
+  /** If set, the page isn't in the menu, which marks the page with this path instead. */
+  readonly under?: string;
 }
 
 const pages: readonly Page[] = [
   { path: '', title: 'Services', icon: 'services', Content: StartPage, hasRange: true },
+  { path: 'service', title: 'Service', icon: 'services', Content: ServicePage, hasRange: true, under: '' },
   { path: 'traces', title: 'Traces', icon: 'traces', Content: SearchPage, hasRange: true },
   { path: 'logs', title: 'Logs', icon: 'logs', Content: LogsPage, hasRange: true },
+  { path: 'exceptions', title: 'Exceptions', icon: 'alert', Content: ExceptionsPage, hasRange: true },
   { path: 'metrics', title: 'Metrics', icon: 'metrics', Content: MetricsPage, hasRange: true },
   { path: 'sql', title: 'SQL', icon: 'sql', Content: SqlPage, hasRange: true },
   { path: 'alerts', title: 'Alerts', icon: 'bell', Content: AlertsPage, hasRange: true },
@@ -92,16 +98,18 @@ function Shell({ session }: { session: Session }) {
         <a class="brand" href={linkTo('')}>
           <img src="console/icon.svg" alt="" /> SignalDB
         </a>
-        {pages.map((other) => (
-          <a
-            key={other.path}
-            href={linkTo(other.path)}
-            class={other.path === 'pipelines' ? 'apart' : ''}
-            aria-current={other === page ? 'page' : undefined}
-          >
-            <Icon name={other.icon} /> {other.title}
-          </a>
-        ))}
+        {pages
+          .filter(({ under }) => under === undefined)
+          .map((other) => (
+            <a
+              key={other.path}
+              href={linkTo(other.path)}
+              class={other.path === 'pipelines' ? 'apart' : ''}
+              aria-current={other.path === (page?.under ?? path) ? 'page' : undefined}
+            >
+              <Icon name={other.icon} /> {other.title}
+            </a>
+          ))}
         <div class="account">
           <span class="clip">{session.authentication ? session.account?.name : `v${session.version}`}</span>
           <CopyToken />

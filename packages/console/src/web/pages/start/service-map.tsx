@@ -1,6 +1,8 @@
 import { useMemo } from 'preact/hooks';
+import { type Call, callsStartMs, loadCalls, type RequestFigures } from '../../analysis/services.ts';
+import { sourceOf } from '../../client/tempo.ts';
 import { type Load, useLoad } from '../../client/use-load.ts';
-import { linkTo, param, select, view } from '../../client/view.ts';
+import { linkTo, param, select } from '../../client/view.ts';
 import { formatRate, formatSecond, formatShare } from '../../model/format.ts';
 import { edgesThrough } from '../../model/graph-layout.ts';
 import { colorOf } from '../../model/series.ts';
@@ -8,18 +10,18 @@ import { Button, Select } from '../../ui/controls.tsx';
 import { Graph } from '../../ui/graph.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { Loaded } from '../../ui/states.tsx';
-import { type Call, loadCalls, mapStartMs, type ServiceFigures } from './services.ts';
 
 const [servicesMax, callsMax] = [100, 300];
 /** From this share of errors on, a service or a call is marked. */
 const failingShare = 0.02;
 
-export function ServiceMap({ services, after }: { services: readonly ServiceFigures[]; after: Load<unknown> }) {
+export function ServiceMap({ services, after }: { services: readonly RequestFigures[]; after: Load<unknown> }) {
   const isWhole = param('map') !== '';
   const load = useLoad(
     async (signal) => {
-      const sinceMs = isWhole ? undefined : mapStartMs(services);
-      return { sinceMs, calls: await loadCalls(sinceMs ?? view.range.fromMs, signal) };
+      const source = sourceOf(signal);
+      const sinceMs = isWhole ? undefined : callsStartMs(source, services);
+      return { sinceMs, calls: await loadCalls({ ...source, fromMs: sinceMs ?? source.fromMs }) };
     },
     [isWhole],
     { after },
@@ -65,7 +67,7 @@ export function ServiceMap({ services, after }: { services: readonly ServiceFigu
   );
 }
 
-function CallGraph({ services, calls }: { services: readonly ServiceFigures[]; calls: readonly Call[] }) {
+function CallGraph({ services, calls }: { services: readonly RequestFigures[]; calls: readonly Call[] }) {
   const graph = useMemo(() => {
     const shown = calls.toSorted((a, b) => b.count - a.count).slice(0, callsMax);
     const databases = [...new Set(shown.filter(({ isToDatabase }) => isToDatabase).map(({ to }) => to))]
@@ -82,7 +84,7 @@ function CallGraph({ services, calls }: { services: readonly ServiceFigures[]; c
   return <Graph label="Service map" {...graph} />;
 }
 
-function nodeOf({ name, requests, perSecond, errors }: ServiceFigures) {
+function nodeOf({ name, requests, perSecond, errors }: RequestFigures) {
   const isFailing = errors / requests >= failingShare;
   return {
     id: name,
@@ -90,6 +92,6 @@ function nodeOf({ name, requests, perSecond, errors }: ServiceFigures) {
     note: `${formatRate(perSecond)}${errors > 0 ? ` · ${formatShare(errors / requests)} errors` : ''}`,
     color: colorOf(name),
     isFailing,
-    href: linkTo('traces', { service: name, status: isFailing ? 'error' : '' }),
+    href: linkTo('service', { name }),
   };
 }

@@ -1,31 +1,43 @@
 import { useState } from 'preact/hooks';
-import { loadDurations, shouldEstimate } from '../../client/durations.ts';
-import { type FoundTrace, searchTraces, spanMetrics, spanSeries, tagValues } from '../../client/tempo.ts';
+import { durationsBetween, failedSpans } from '../../analysis/differences.ts';
+import { loadDurations } from '../../analysis/durations.ts';
+import { type FoundTrace, findTraces } from '../../analysis/source.ts';
+import { shouldEstimate, sourceOf, spanMetrics, spanSeries, tagValues } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { change, go, linkTo, param, stepOf } from '../../client/view.ts';
+import { change, go, linkTo, param, select, stepOf } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
 import { formatCount, formatMs, formatOfUnit, formatSeconds, formatTime, msOfNs } from '../../model/format.ts';
 import { durationCondition, traceIdIn } from '../../model/pasted.ts';
-import { hasHints, inUnfailedTraces, isTraceMetrics, traceQuery, unitOfCall } from '../../model/queries.ts';
+import {
+  hasHints,
+  inUnfailedTraces,
+  isTraceMetrics,
+  traceQuery,
+  unitOfCall,
+  withFilters,
+} from '../../model/queries.ts';
 import { colorAt, errorColor, sumOf, totalOf } from '../../model/series.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
 import { Chart } from '../../ui/chart.tsx';
-import { Button, Form, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
+import { Button, FilterChips, Form, filters, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
 import { ExactButton } from '../../ui/exact-button.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Badge, Meter, Panel, ServiceName } from '../../ui/panel.tsx';
 import { RecentQueries } from '../../ui/recent-queries.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
 import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
+import { Differences, selectSpans } from './differences.tsx';
+import { Facets } from './facets.tsx';
 
 const tracesMax = 200;
 const modes = [
   ['form', 'Form'],
   ['query', 'TraceQL'],
 ] as const;
-const orders = [
+const views = [
   ['', 'Newest'],
   ['duration', 'Slowest'],
+  ['differences', 'What is different?'],
 ] as const;
 const statuses = [
   ['', 'Any status'],
@@ -43,7 +55,14 @@ const failedServices = ({ serviceStats = {} }: FoundTrace) =>
   Object.keys(serviceStats).filter((name) => serviceStats[name]!.errorCount);
 
 export function SearchPage() {
-  const spans = param('q') || traceQuery(formOf());
+  // Nothing can be appended to a query with hints or with a metrics function.
+  const isClosed = hasHints(param('q')) || isTraceMetrics(param('q'));
+  const spansOf = (form: ReturnType<typeof formOf>) =>
+    param('q') ? withFilters(param('q'), isClosed ? [] : filters()) : traceQuery(form, filters());
+  const spans = spansOf(formOf());
+  const isComparing = !isClosed && param('show') === 'differences';
+  // A comparison needs the spans that haven't failed too, so it ignores the form's status.
+  const shownSpans = isComparing ? spansOf({ ...formOf(), status: '' }) : spans;
   const query = !param('q') && param('status') === 'ok' ? inUnfailedTraces(spans) : spans;
   const isHinted = hasHints(query);
   const order = isHinted ? '' : param('order');
@@ -52,7 +71,9 @@ export function SearchPage() {
       if (!param('q') && param('min') && !durationCondition(param('min')))
         throw new Error(`"${param('min')}" is no duration. Write it as 250ms, 2 min, >1s, <5ms or 1s-2s.`);
       if (isTraceMetrics(query)) return { metrics: await spanMetrics(query, signal) };
-      return { traces: await searchTraces(order ? `${query}\nwith(order="duration")` : query, tracesMax, signal) };
+      return {
+        traces: await findTraces(sourceOf(signal), order ? `${query}\nwith(order="duration")` : query, tracesMax),
+      };
     },
     [query, order, param('min')],
   );
@@ -64,34 +85,53 @@ export function SearchPage() {
         <Tabs
           value={param('q') ? 'query' : 'form'}
           options={modes}
-          onChange={(mode) => change({ q: mode === 'query' ? query : '' })}
+          onChange={(mode) => change(mode === 'query' ? { q: query, filter: [] } : { q: '' })}
         />
         {param('q') ? <QueryForm error={found.error} hasSucceeded={found.data !== undefined} /> : <FieldForm />}
       </div>
-      {traces?.length && !isHinted ? <Charts query={spans} traces={traces} /> : null}
+      {!isClosed && filters().length > 0 && (
+        <div class="row wrap">
+          <FilterChips />
+        </div>
+      )}
+      {traces && (traces.length > 0 || isComparing) && !isHinted && (
+        <Charts query={shownSpans} {...{ traces, isComparing }} />
+      )}
       {found.data?.metrics?.message && <Notice>{found.data.metrics.message}</Notice>}
-      <Panel
-        title="Results"
-        note={note}
-        class="fill"
-        actions={
-          found.data?.metrics ? (
-            <AlertLink language="traceql" query={query} />
-          ) : (
-            traces && !isHinted && <Tabs value={order} options={orders} onChange={(to) => change({ order: to })} />
-          )
-        }
-      >
-        <Loaded load={found}>
-          {({ metrics, traces = [] }) =>
-            metrics ? (
-              <SeriesChart series={metrics.series} format={formatOfUnit(...unitOfCall(query))} />
+      <div class="split">
+        {!isClosed && found.error === undefined && <Facets spans={isComparing ? shownSpans : query} after={found} />}
+        <Panel
+          title="Results"
+          note={isComparing ? undefined : note}
+          class="fill grow"
+          actions={
+            found.data?.metrics ? (
+              <AlertLink language="traceql" query={query} />
             ) : (
-              <TraceTable traces={traces} />
+              traces &&
+              !isHinted && (
+                <Tabs
+                  value={isComparing ? 'differences' : order}
+                  options={views}
+                  onChange={(to) => (to === 'differences' ? select({ show: to }) : change({ order: to, show: '' }))}
+                />
+              )
             )
           }
-        </Loaded>
-      </Panel>
+        >
+          <Loaded load={found}>
+            {({ metrics, traces = [] }) =>
+              metrics ? (
+                <SeriesChart series={metrics.series} format={formatOfUnit(...unitOfCall(query))} />
+              ) : isComparing ? (
+                <Differences spans={shownSpans} />
+              ) : (
+                <TraceTable traces={traces} />
+              )
+            }
+          </Loaded>
+        </Panel>
+      </div>
     </>
   );
 }
@@ -165,7 +205,15 @@ function FieldForm() {
   );
 }
 
-function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[] }) {
+function Charts({
+  query,
+  traces,
+  isComparing,
+}: {
+  isComparing: boolean;
+  query: string;
+  traces: readonly FoundTrace[];
+}) {
   const stepSeconds = stepOf(2);
   const counts = useLoad(
     async (signal) => {
@@ -182,9 +230,9 @@ function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[
   const durations = useLoad(
     async (signal) => {
       const { series, ...about } = await loadDurations(
+        sourceOf(signal),
         { spans: query, charted: [0.5, 0.95, 0.99], stepSeconds },
         estimates,
-        signal,
       );
       const lines = series.map(({ labels, points }, i) => ({
         name: `p${Number(labels.p) * 100}`,
@@ -204,19 +252,37 @@ function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[
     title: `${trace.rootTraceName}: ${formatMs(trace.durationMs ?? 0)}`,
     href: traceLink(trace.traceID),
   }));
+  /** The failed spans of a period, or all of its spans if none has failed. */
+  const selectFailed = (period: { fromMs: number; toMs: number }) => {
+    const isWithin = (time: number) => time * 1000 > period.fromMs && (time - stepSeconds) * 1000 < period.toMs;
+    const hasFailed = [...(counts.data?.[0]?.points ?? [])].some(([time, count]) => count > 0 && isWithin(time));
+    selectSpans(hasFailed ? failedSpans : '', period);
+  };
   const alertOn = (call: string) => <AlertLink language="traceql" query={`${query}\n| ${call}`} isNarrow />;
   return (
     <div class="columns two">
-      <Panel title="Matching spans" note="Drag to zoom" actions={alertOn('count_over_time()')}>
+      <Panel
+        title="Matching spans"
+        note={isComparing ? 'Drag over failed spans to compare them' : 'Drag to zoom'}
+        actions={alertOn('count_over_time()')}
+      >
         <Loaded load={counts}>
           {(lines) => (
-            <Chart label="Matching spans over time" lines={lines} hasBars height={140} stepSeconds={stepSeconds} />
+            <Chart
+              key={isComparing}
+              {...(isComparing && { onSelect: selectFailed })}
+              label="Matching spans over time"
+              lines={lines}
+              hasBars
+              height={140}
+              stepSeconds={stepSeconds}
+            />
           )}
         </Loaded>
       </Panel>
       <Panel
         title="Duration"
-        note={`Lines are ${isEstimated ? 'estimates' : 'matching spans'}, dots are the traces below`}
+        note={`Drag to compare. Lines are ${isEstimated ? 'estimates' : 'spans'}, dots are traces`}
         actions={
           <>
             {isEstimated && <ExactButton />}
@@ -231,6 +297,7 @@ function Charts({ query, traces }: { query: string; traces: readonly FoundTrace[
               stepSeconds={stepSeconds}
               lines={lines}
               marks={marks}
+              onSelect={({ low, high, ...period }) => selectSpans(durationsBetween(low, high), period)}
               format={formatSeconds}
               height={140}
             />

@@ -1,8 +1,8 @@
 // Percentiles of the durations of spans. Exact ones read every span. For many spans, they are estimated from a histogram,
 // which the server can count from the summaries of its files.
 import { quantileOfBuckets, type Series, sumOf } from '../model/series.ts';
-import { spanMetrics, spanSeries, spanTotals } from './tempo.ts';
-import { param } from './view.ts';
+import type { RequestScope } from './services.ts';
+import { type Source, spanSteps, spanTotals } from './source.ts';
 
 interface Durations {
   readonly isEstimated: boolean;
@@ -22,24 +22,34 @@ interface DurationQuery {
   readonly stepSeconds: number;
 }
 
-const exactSpansMax = 100_000;
+/** The percentiles of more spans are estimated. */
+export const exactSpansMax = 100_000;
 
-export const shouldEstimate = (spans: number): boolean => spans > exactSpansMax && !param('exact');
-
-export async function loadDurations(query: DurationQuery, estimates: boolean, signal: AbortSignal): Promise<Durations> {
+export async function loadDurations(source: Source, query: DurationQuery, estimates: boolean): Promise<Durations> {
   const { spans, by, charted, totalled = [], stepSeconds } = query;
   const measured = (call: string) => `${spans}\n| ${call}${by ? ` by(${by})` : ''}`;
   // A histogram has a dozen series for each line. Longer steps keep its response small.
-  const histogram =
-    estimates && (await spanMetrics(measured('histogram_over_time(duration)'), signal, 2 * stepSeconds));
+  const histogram = estimates && (await spanSteps(source, measured('histogram_over_time(duration)'), 2 * stepSeconds));
   if (histogram && !histogram.message)
     return { isEstimated: true, stepSeconds: 2 * stepSeconds, ...estimated(histogram.series, query) };
   const exact = (quantiles: readonly number[]) => measured(`quantile_over_time(duration, ${quantiles})`);
-  const [series, totals] = await Promise.all([
-    spanSeries(exact(charted), signal, stepSeconds),
-    totalled.length > 0 ? spanTotals(exact(totalled), signal) : [],
+  const [{ series }, { totals }] = await Promise.all([
+    charted.length > 0 ? spanSteps(source, exact(charted), stepSeconds) : { series: [] },
+    totalled.length > 0 ? spanTotals(source, exact(totalled)) : { totals: [] },
   ]);
   return { isEstimated: false, stepSeconds, series, totals };
+}
+
+/** The median, p95 and p99 of each group of requests. `charted` are the quantiles over time. */
+export async function loadRequestDurations(
+  source: Source,
+  { condition, by }: RequestScope,
+  { estimates, ...steps }: Pick<DurationQuery, 'charted' | 'stepSeconds'> & { readonly estimates: boolean },
+) {
+  const query = { spans: `{ ${condition} }`, by, totalled: [0.5, 0.95, 0.99], ...steps };
+  const { totals, ...about } = await loadDurations(source, query, estimates);
+  const seconds = new Map(totals.map(({ labels, value }) => [`${labels.p} ${labels[by] ?? ''}`, value]));
+  return { ...about, secondsOf: (name: string, quantile: number) => seconds.get(`${quantile} ${name}`) ?? Number.NaN };
 }
 
 function estimated(histogram: readonly Series[], { by = '', charted, totalled = [] }: DurationQuery) {

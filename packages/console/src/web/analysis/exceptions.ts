@@ -1,0 +1,189 @@
+// Exceptions from the events of spans and from log lines, grouped by service and type. The server counts the groups, so
+// the counts are exact in any range. Messages have too many values for that, so they come from examples.
+import { msOfNs } from '../model/format.ts';
+import { allLogs, quote } from '../model/queries.ts';
+import { type Series, sumOf, totalOf } from '../model/series.ts';
+import { fittedStep } from '../model/time-range.ts';
+import { serviceField } from './services.ts';
+import {
+  activePeriod,
+  findLines,
+  findTraces,
+  labelsOf,
+  type Matrix,
+  type Source,
+  seriesOfMatrix,
+  spanSteps,
+  unixNs,
+} from './source.ts';
+
+export interface ExceptionKey {
+  readonly service: string;
+  /** Empty for errors that name no type. */
+  readonly type: string;
+}
+
+interface Occurrences {
+  readonly count: number;
+  readonly points: Series['points'];
+  readonly stepSeconds: number;
+  /** The start of the first step with one, and the end of the last. */
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+/** An exception is often both in a span and in a log line, so the figures are those of the signal that has more. */
+export interface ExceptionGroup extends ExceptionKey, Occurrences {
+  readonly signal: 'spans' | 'logs';
+  readonly spans: number;
+  readonly lines: number;
+}
+
+export interface ExceptionExample {
+  readonly timeMs: number;
+  readonly message: string;
+  /** These are empty if they are unknown. */
+  readonly stack: string;
+  readonly traceId: string;
+  readonly spanId: string;
+}
+
+const typeField = 'event.exception.type';
+const trendSteps = 120;
+/** A class such as `KeyError` or `java.io.IOException`. In JSON, it may follow an escaped line break. */
+const classInLine = String.raw`(?:\\[nt]|\b)(?P<thrown>(?:[a-z_]\w*\.)*[A-Z]\w*(?:Exception|Error))\b`;
+
+/** The TraceQL query for the spans with an exception. */
+export function exceptionSpans({ service, type }: Partial<ExceptionKey>): string {
+  const conditions = [
+    service !== undefined && `${serviceField} = ${quote(service)}`,
+    'event:name = "exception"',
+    type !== undefined && (type ? `${typeField} = ${quote(type)}` : `(${typeField} = nil || ${typeField} = "")`),
+  ];
+  return `{ ${conditions.filter(Boolean).join(' && ')} }`;
+}
+
+/** The LogQL query for errors. Their type is the attribute `exception.type`, or else the first class in the line. */
+export const exceptionLines = ({ service, type }: Partial<ExceptionKey>): string =>
+  [
+    service === undefined ? allLogs : `{service_name=${quote(service)}}`,
+    'detected_level=~"error|critical|fatal" or exception_type!=""',
+    `regexp \`${classInLine}\``,
+    type && `exception_type=${quote(type)} or (exception_type="" and thrown=${quote(type)})`,
+    type === '' && 'exception_type="" and thrown=""',
+  ]
+    .filter(Boolean)
+    .join('\n| ');
+
+/** The steps divide the range, so that no line outside of it is counted. */
+async function countLines(source: Source, query: string) {
+  const stepMs = Math.ceil(Math.max(1000, (source.toMs - source.fromMs) / trendSteps));
+  const steps = Math.max(1, Math.round((source.toMs - source.fromMs) / stepMs));
+  const exactMs = Math.ceil((source.toMs - source.fromMs) / steps);
+  const { data } = await source.get<{ data: { result: Matrix } }>('loki/api/v1/query_range', {
+    query: `sum by (service_name, exception_type, thrown) (count_over_time(${query} [${exactMs}ms]))`,
+    ...{ start: unixNs(source.fromMs + exactMs), end: unixNs(source.fromMs + steps * exactMs), step: `${exactMs}ms` },
+  });
+  const zeros = Array.from({ length: steps }, (_, i) => [(source.fromMs + (i + 1) * exactMs) / 1000, 0] as const);
+  return { series: seriesOfMatrix(data.result), stepSeconds: exactMs / 1000, zeros: { points: new Map(zeros) } };
+}
+
+/** The most frequent groups come first. `message` says why some are missing, if they are. */
+export async function loadExceptions(source: Source, service?: string) {
+  const scope = service === undefined ? {} : { service };
+  const spanStep = fittedStep(source, trendSteps);
+  const [spans, lines] = await Promise.all([
+    spanSteps(source, `${exceptionSpans(scope)} | count_over_time() by(${serviceField}, ${typeField})`, spanStep),
+    countLines(source, exceptionLines(scope)),
+  ]);
+  const parts = [
+    ...spans.series.flatMap(({ labels, points }) =>
+      typesIn(labels[typeField] ?? '').map((type) => ({
+        points,
+        isSpan: true,
+        service: labels[serviceField] ?? '',
+        type,
+      })),
+    ),
+    ...lines.series.map(({ labels, points }) => ({
+      ...{ points, isSpan: false, service: labels.service_name ?? '' },
+      type: labels.exception_type || labels.thrown || '',
+    })),
+  ];
+  const groups = [...Map.groupBy(parts, ({ service, type }) => JSON.stringify([service, type])).values()]
+    .map((own): ExceptionGroup => {
+      const [ofSpans, ofLines] = [own.filter(({ isSpan }) => isSpan), own.filter(({ isSpan }) => !isSpan)];
+      const counts = { spans: totalOf(ofSpans), lines: totalOf(ofLines) };
+      const signal = counts.spans >= counts.lines ? 'spans' : 'logs';
+      const points = sumOf(signal === 'spans' ? ofSpans : [lines.zeros, ...ofLines]);
+      const stepSeconds = signal === 'spans' ? spanStep : lines.stepSeconds;
+      return {
+        ...{ service: own[0]!.service, type: own[0]!.type, signal, points, stepSeconds, ...counts },
+        count: Math.max(counts.spans, counts.lines),
+        ...activePeriod(source, points, stepSeconds),
+      };
+    })
+    .filter(({ count }) => count > 0)
+    .sort((a, b) => b.count - a.count);
+  return { groups, message: spans.message };
+}
+
+/** A span with several exceptions has all their types as its label. It counts once for each type. */
+export function typesIn(label: string): string[] {
+  if (!/^\[.*\]$/s.test(label)) return [label];
+  try {
+    return [...new Set((JSON.parse(label) as unknown[]).map(String))];
+  } catch {
+    return [...new Set(label.slice(1, -1).split(', '))];
+  }
+}
+
+/** The newest or the oldest occurrences of a group in the source's range. */
+export async function loadExamples(
+  source: Source,
+  group: ExceptionGroup,
+  limit: number,
+  isOldest = false,
+): Promise<ExceptionExample[]> {
+  if (group.signal === 'logs') {
+    const lines = await findLines(source, exceptionLines(group), limit, isOldest ? 'forward' : 'backward');
+    return lines.map(({ timeMs, labels, message, traceId, spanId }) => ({
+      ...{ timeMs, traceId, spanId },
+      message: labels.exception_message || message,
+      stack: labels.exception_stacktrace ?? '',
+    }));
+  }
+  const [message, stack] = ['event.exception.message', 'event.exception.stacktrace'];
+  const query = `${exceptionSpans(group)} | select(${message}, ${stack})${isOldest ? ' with(ascending=true)' : ''}`;
+  return (await findTraces(source, query, limit)).flatMap(({ traceID, spanSets = [] }) =>
+    (spanSets[0]?.spans ?? []).map(({ spanID, startTimeUnixNano, attributes }) => {
+      const labels = labelsOf(attributes);
+      const read = (field: string) => labels[field] ?? labels[field.replace('event.', '')] ?? '';
+      return {
+        timeMs: msOfNs(startTimeUnixNano),
+        message: read(message),
+        stack: read(stack),
+        traceId: traceID.padStart(32, '0'),
+        spanId: spanID,
+      };
+    }),
+  );
+}
+
+/** A recent example. Only the group's last step is read, so that a rare group costs no scan of the range. */
+export async function loadExample(source: Source, group: ExceptionGroup): Promise<ExceptionExample | undefined> {
+  const fromMs = Math.max(source.fromMs, group.lastMs - group.stepSeconds * 1000);
+  return (await loadExamples({ ...source, fromMs, toMs: group.lastMs + 1 }, group, 1))[0];
+}
+
+/** Groups examples whose first lines differ only in numbers, ids and quoted values. The most frequent come first. */
+export function variantsOf(examples: readonly ExceptionExample[]): { example: ExceptionExample; count: number }[] {
+  const formOf = ({ message }: ExceptionExample) =>
+    message
+      .split('\n', 1)[0]!
+      .slice(0, 1000)
+      .replace(/[\w-]+|'[^']*'|"[^"]*"/g, (word) => (/^['"]|\d/.test(word) ? '_' : word));
+  return [...Map.groupBy(examples, formOf).values()]
+    .map((own) => ({ example: own[0]!, count: own.length }))
+    .sort((a, b) => b.count - a.count);
+}

@@ -1,0 +1,36 @@
+// The queries and rankings that the console's pages share with the router's tools for assistants. Nothing here uses a
+// browser's or Node's own APIs.
+export { msOfNs } from '../model/format.ts';
+export { logQuery } from '../model/log-search.ts';
+export { traceIdIn } from '../model/pasted.ts';
+export { hasAllWords, isTraceMetrics } from '../model/queries.ts';
+export { type Series, sumOf } from '../model/series.ts';
+export { spanTimes } from '../model/span-times.ts';
+export { deepestError, type OtlpTrace, type SpanRow, spanTree } from '../model/span-tree.ts';
+export { readSqlAnswer } from '../model/sql-answer.ts';
+export { withRange } from '../model/sql-text.ts';
+export { fittedStep, parseRange, secondsOf } from '../model/time-range.ts';
+export { loadAlerts } from './alerts.ts';
+export { failedSpans, loadDifferences, slowSpans } from './differences.ts';
+export { exactSpansMax, loadRequestDurations } from './durations.ts';
+export { exceptionLines, exceptionSpans, loadExample, loadExceptions } from './exceptions.ts';
+export {
+  loadNeighbours,
+  loadRequests,
+  loadVersions,
+  type Neighbour,
+  type RequestFigures,
+  scopeOf,
+} from './services.ts';
+export {
+  findLines,
+  findTraces,
+  labelsOf,
+  type Matrix,
+  messagesOf,
+  type Source,
+  type Streams,
+  seriesOfMatrix,
+  spanSteps,
+  unixNs,
+} from './source.ts';

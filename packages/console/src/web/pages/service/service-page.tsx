@@ -1,0 +1,269 @@
+import { loadAlerts } from '../../analysis/alerts.ts';
+import {
+  loadNeighbours,
+  loadRequests,
+  loadVersions,
+  type Neighbour,
+  type RequestFigures,
+  scopeOf,
+  serviceField,
+} from '../../analysis/services.ts';
+import { logLines, nsOfMs } from '../../client/loki.ts';
+import { sourceOf } from '../../client/tempo.ts';
+import { type Load, useLoad } from '../../client/use-load.ts';
+import { linkTo, param, select, stepOf, view } from '../../client/view.ts';
+import {
+  formatNumber,
+  formatRate,
+  formatSecond,
+  formatSeconds,
+  formatShare,
+  formatTime,
+  msOfNs,
+} from '../../model/format.ts';
+import { matcher, quote } from '../../model/queries.ts';
+import { colorOf } from '../../model/series.ts';
+import { Sparkline } from '../../ui/chart.tsx';
+import { Button } from '../../ui/controls.tsx';
+import { type Column, DataTable } from '../../ui/lists.tsx';
+import { Level } from '../../ui/log-level.tsx';
+import { Figures, Panel, ServiceName } from '../../ui/panel.tsx';
+import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
+import { labelsText, StateBadge } from '../alerts/rule-parts.tsx';
+import { ExceptionList, useExceptions } from '../exceptions/exception-list.tsx';
+import { messageOf } from '../logs/log-row.tsx';
+import { ErrorShare, Requests, ServiceLink } from '../start/requests.tsx';
+
+interface PartProps {
+  readonly service: string;
+  /** The parts load after the requests, which matter most. */
+  readonly after: Load<unknown>;
+}
+
+const linesMax = 8;
+const None = ({ children }: { children: string }) => <p class="padded muted">{children}</p>;
+
+export function ServicePage() {
+  const service = param('name');
+  const requests = useLoad((signal) => loadRequests(sourceOf(signal), scopeOf(service), stepOf(3)), [service]);
+  const exceptions = useExceptions(service, requests);
+  const total = (of: 'requests' | 'perSecond' | 'errors') =>
+    requests.data?.found.reduce((sum, row) => sum + row[of], 0) ?? Number.NaN;
+  const parts = { service, after: requests };
+  return (
+    <>
+      <div class="trace-head">
+        <h2 class="grow">
+          <ServiceName name={service || '(no name)'} />
+        </h2>
+        <Figures
+          figures={[
+            ['Requests', formatNumber(total('requests'))],
+            ['Rate', formatRate(total('perSecond'))],
+            ['Errors', formatShare(total('errors') / total('requests'))],
+          ]}
+        />
+        <span class="row">
+          <a class="button" href={linkTo('traces', { service })}>
+            Traces
+          </a>
+          <a
+            class="button"
+            href={linkTo('traces', { service, show: 'differences', select: total('errors') > 0 ? '' : 'slow' })}
+          >
+            What is different?
+          </a>
+        </span>
+      </div>
+      <Loaded load={requests}>
+        {({ found, message, stepSeconds }) => (
+          <>
+            {message && <Notice>Some operations are missing: {message}</Notice>}
+            {found.length > 0 ? (
+              <Requests groups={found} stepSeconds={stepSeconds} {...parts} />
+            ) : (
+              <NothingFound what="requests" />
+            )}
+          </>
+        )}
+      </Loaded>
+      <Neighbours {...parts} />
+      <Panel title="Exceptions" note="of spans and log lines" class="bounded">
+        <Loaded load={exceptions}>
+          {({ groups }) =>
+            groups.length > 0 ? (
+              <ExceptionList groups={groups} service={service} />
+            ) : (
+              <None>None in this time range.</None>
+            )
+          }
+        </Loaded>
+      </Panel>
+      <div class="columns two">
+        <Versions {...parts} />
+        <Alerts {...parts} />
+      </div>
+      <Lines {...parts} />
+    </>
+  );
+}
+
+function Neighbours({ service, after }: PartProps) {
+  const isWhole = param('map') !== '';
+  const load = useLoad((signal) => loadNeighbours(sourceOf(signal), service, stepOf(3), isWhole), [service, isWhole], {
+    after,
+  });
+  const period = load.data?.period;
+  const spansOf = ({ from, to, isToDatabase }: Neighbour) =>
+    isToDatabase
+      ? { service: from, filter: `span.db.system.name = ${quote(to)} || span.db.system = ${quote(to)}` }
+      : { service: to, filter: `parent.${serviceField} = ${quote(from)}` };
+  const columns: Column<Neighbour>[] = [
+    {
+      title: 'Service',
+      cell: ({ name, isToDatabase }) => (isToDatabase ? `${name} (database)` : <ServiceLink name={name} />),
+    },
+    {
+      title: 'Rate',
+      isNumber: true,
+      sortBy: ({ count }) => count,
+      cell: (row) => <a href={linkTo('traces', spansOf(row))}>{formatRate(row.perSecond)}</a>,
+    },
+    {
+      title: 'Errors',
+      cell: (row) => (
+        <ErrorShare name={`calls of ${row.to} by ${row.from}`} share={row.errors / row.count} params={spansOf(row)} />
+      ),
+    },
+    { title: 'p95', isNumber: true, sortBy: (row) => row.p95Seconds, cell: (row) => formatSeconds(row.p95Seconds) },
+  ];
+  const panel = (title: string, of: 'callers' | 'dependencies') => (
+    <Panel
+      title={title}
+      class="bounded"
+      note={period && `${formatSecond(period.fromMs).slice(5, 16)} to ${formatSecond(period.toMs).slice(5, 16)}`}
+      actions={period && <Button onClick={() => select({ map: 'all' })}>Read the whole range</Button>}
+    >
+      <Loaded load={load}>
+        {({ [of]: rows }) =>
+          rows.length > 0 ? (
+            <DataTable label={title} columns={columns} rows={rows} />
+          ) : (
+            <None>The traces show none.</None>
+          )
+        }
+      </Loaded>
+    </Panel>
+  );
+  return (
+    <div class="columns two">
+      {panel('Callers', 'callers')}
+      {panel('Dependencies', 'dependencies')}
+    </div>
+  );
+}
+
+function Versions({ service, after }: PartProps) {
+  const load = useLoad((signal) => loadVersions(sourceOf(signal), service, stepOf(3)), [service], { after });
+  const spansOf = (name: string) => ({ service, filter: `resource.service.version = ${name ? quote(name) : 'nil'}` });
+  const columns: Column<RequestFigures>[] = [
+    {
+      title: 'Version',
+      cell: ({ name }) => (
+        <a class="clip narrow" title={name} href={linkTo('traces', spansOf(name))}>
+          {name || '(none)'}
+        </a>
+      ),
+    },
+    {
+      title: 'First request',
+      cell: ({ firstMs }) => (firstMs > view.range.fromMs ? formatSecond(firstMs).slice(5) : 'from the start'),
+    },
+    {
+      title: 'Requests over time',
+      cell: ({ name, counts }) => <Sparkline line={{ name, color: colorOf(name), points: counts }} />,
+    },
+    {
+      title: 'Errors',
+      cell: ({ name, errors, requests }) => (
+        <ErrorShare name={`version ${name}`} share={errors / requests} params={spansOf(name)} />
+      ),
+    },
+  ];
+  return (
+    <Panel title="Versions" class="bounded">
+      <Loaded load={load}>
+        {(rows) =>
+          rows.some(({ name }) => name) ? (
+            <DataTable label="Versions" columns={columns} rows={rows} />
+          ) : (
+            <None>No request has the resource attribute service.version.</None>
+          )
+        }
+      </Loaded>
+    </Panel>
+  );
+}
+
+function Alerts({ service, after }: PartProps) {
+  const load = useLoad(async (signal) => (await loadAlerts(sourceOf(signal), service)).alerts, [service], { after });
+  const columns: Column<NonNullable<typeof load.data>[number]>[] = [
+    { title: 'State', cell: ({ state }) => <StateBadge state={state} /> },
+    {
+      title: 'Alert',
+      cell: ({ name, page, labels, annotations }) => (
+        <a href={linkTo('alerts/rule', page)} title={annotations.summary ?? labelsText(labels)}>
+          {name}
+        </a>
+      ),
+    },
+    { title: 'Since', cell: ({ activeAt }) => formatSecond(Date.parse(activeAt)) },
+  ];
+  return (
+    <Panel title="Alerts" note="at present" class="bounded">
+      <Loaded load={load}>
+        {(rows) =>
+          rows.length > 0 ? (
+            <DataTable label="Alerts" columns={columns} rows={rows} />
+          ) : (
+            <None>No active alert has a label that names this service.</None>
+          )
+        }
+      </Loaded>
+    </Panel>
+  );
+}
+
+function Lines({ service, after }: PartProps) {
+  const filter = matcher('service_name', service);
+  const range = { startNs: nsOfMs(view.range.fromMs), endNs: nsOfMs(view.range.toMs), limit: linesMax };
+  const load = useLoad(async (signal) => (service ? logLines(`{${filter}}`, range, signal) : []), [service], { after });
+  return (
+    <Panel
+      title="Logs"
+      note="the newest lines"
+      actions={
+        <span class="links">
+          <a href={linkTo('logs', { filter, shape: 'patterns' })}>Patterns</a>
+          <a href={linkTo('logs', { filter })}>All lines</a>
+        </span>
+      }
+    >
+      <Loaded load={load}>
+        {(lines) =>
+          lines.length === 0 ? (
+            <None>None in this time range.</None>
+          ) : (
+            lines.map((line, i) => (
+              <a key={i} class="log-row wraps service-line" href={linkTo('logs', { filter, line: line.id })}>
+                <time class="muted">{formatTime(msOfNs(line.timeNs)).slice(5)}</time>
+                <Level name={line.level} />
+                <span class="message">{messageOf(line).slice(0, 600)}</span>
+              </a>
+            ))
+          )
+        }
+      </Loaded>
+    </Panel>
+  );
+}

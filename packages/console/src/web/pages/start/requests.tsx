@@ -1,0 +1,201 @@
+// The rate, errors and duration of requests: of all services, or of one service's operations.
+import { useMemo } from 'preact/hooks';
+import { loadRequestDurations } from '../../analysis/durations.ts';
+import { type RequestFigures, scopeOf } from '../../analysis/services.ts';
+import { shouldEstimate, sourceOf } from '../../client/tempo.ts';
+import { type Load, useLoad } from '../../client/use-load.ts';
+import { linkTo, param, select, view } from '../../client/view.ts';
+import { formatNumber, formatRate, formatSeconds, formatShare } from '../../model/format.ts';
+import { hasAllWords, matcher } from '../../model/queries.ts';
+import { colorOf, errorColor } from '../../model/series.ts';
+import { AlertLink } from '../../ui/alert-link.tsx';
+import { Chart, type ChartLine, Sparkline } from '../../ui/chart.tsx';
+import { TextInput } from '../../ui/controls.tsx';
+import { ExactButton } from '../../ui/exact-button.tsx';
+import { type Column, DataTable } from '../../ui/lists.tsx';
+import { Meter, Panel, ServiceName } from '../../ui/panel.tsx';
+import { Loaded } from '../../ui/states.tsx';
+
+const chartedMax = 12;
+
+const lineOf = (name: string, points: Iterable<[number, number]>): ChartLine => ({
+  name,
+  color: colorOf(name),
+  points: new Map(points),
+});
+
+function rateOf({ name, counts }: RequestFigures, stepSeconds: number): ChartLine {
+  const { fromMs, toMs } = view.range;
+  // The first and the last step are counted only in part.
+  const whole = [...counts].filter(([time]) => time * 1000 <= toMs && (time - stepSeconds) * 1000 >= fromMs);
+  return lineOf(
+    name,
+    whole.map(([time, count]) => [time, count / stepSeconds]),
+  );
+}
+
+const errorShareOf = ({ name, counts, failures }: RequestFigures): ChartLine =>
+  lineOf(
+    name,
+    [...counts].map(([time, count]) => [time, (failures.get(time) ?? 0) / count]),
+  );
+
+/** A share of errors that leads to the failed traces which `params` describe. */
+export const ErrorShare = ({
+  name,
+  share,
+  params,
+}: {
+  name: string;
+  share: number;
+  params: Parameters<typeof linkTo>[1];
+}) =>
+  share === 0 ? (
+    <span class="muted">none</span>
+  ) : (
+    <a
+      class="row bad-text"
+      href={linkTo('traces', { ...params, status: 'error' })}
+      aria-label={`Failed traces of ${name}: ${formatShare(share)}`}
+    >
+      <Meter share={share} color={errorColor} /> {formatShare(share)}
+    </a>
+  );
+
+export const ServiceLink = ({ name }: { name: string }) => (
+  <a href={linkTo('service', { name })}>
+    <ServiceName name={name || '(no name)'} />
+  </a>
+);
+
+export function Requests(props: {
+  /** If set, the groups are its operations. */
+  service?: string;
+  groups: readonly RequestFigures[];
+  stepSeconds: number;
+  after: Load<unknown>;
+}) {
+  const { service, groups, stepSeconds, after } = props;
+  const scope = scopeOf(service);
+  const [noun, title] = service === undefined ? ['service', 'Services'] : ['operation', 'Operations'];
+  const found = groups.filter(({ name }) => hasAllWords(name, param('find')));
+  const estimates = shouldEstimate(groups.reduce((sum, { requests }) => sum + requests, 0));
+  const durations = useLoad(
+    (signal) => loadRequestDurations(sourceOf(signal), scope, { estimates, stepSeconds, charted: [0.95] }),
+    [estimates, service],
+    { after },
+  );
+  const isEstimated = durations.data?.isEstimated;
+  const charted = useMemo(() => {
+    const busiest = found.toSorted((a, b) => b.requests - a.requests).slice(0, chartedMax);
+    const failing = found.slice(0, chartedMax).filter(({ errors }, i) => errors > 0 || i === 0);
+    return { rates: busiest.map((group) => rateOf(group, stepSeconds)), errors: failing.map(errorShareOf) };
+  }, [groups, param('find')]);
+  const slowest = useMemo(() => {
+    const byName = new Map(durations.data?.series.map(({ labels, points }) => [labels[scope.by] ?? '', points]));
+    return charted.rates.flatMap(({ name }) => (byName.has(name) ? lineOf(name, byName.get(name)!) : []));
+  }, [charted, durations.data]);
+  const quantile = (p: number): Column<RequestFigures> => {
+    const sortBy = ({ name }: RequestFigures) => durations.data?.secondsOf(name, p) ?? Number.NaN;
+    return {
+      title: `${isEstimated ? '≈ ' : ''}p${p * 100}`,
+      isNumber: true,
+      sortBy,
+      cell: (row) => formatSeconds(sortBy(row)),
+    };
+  };
+  const formOf = (name: string) => (service === undefined ? { service: name } : { service, name });
+  const columns: Column<RequestFigures>[] = [
+    service === undefined
+      ? { title: 'Service', cell: ({ name }) => <ServiceLink name={name} /> }
+      : {
+          title: 'Operation',
+          cell: ({ name }) => (
+            <a href={linkTo('traces', formOf(name))}>
+              <ServiceName name={name || '(no name)'} />
+            </a>
+          ),
+        },
+    { title: 'Requests', isNumber: true, sortBy: (row) => row.requests, cell: (row) => formatNumber(row.requests) },
+    { title: 'Rate', isNumber: true, sortBy: (row) => row.requests, cell: (row) => formatRate(row.perSecond) },
+    { title: 'Rate over time', cell: (row) => <Sparkline line={rateOf(row, stepSeconds)} /> },
+    {
+      title: 'Errors',
+      sortBy: ({ errors, requests }) => errors / requests,
+      cell: ({ name, errors, requests }) => <ErrorShare name={name} share={errors / requests} params={formOf(name)} />,
+    },
+    ...[0.5, 0.95, 0.99].map(quantile),
+    {
+      title: 'Open',
+      isNumber: true,
+      cell: ({ name }) => (
+        <span class="links">
+          {service === undefined ? (
+            <>
+              <a href={linkTo('traces', formOf(name))}>Traces</a>
+              <a href={linkTo('logs', { filter: matcher('service_name', name) })}>Logs</a>
+            </>
+          ) : (
+            <a href={linkTo('traces', { ...formOf(name), order: 'duration' })}>Slowest</a>
+          )}
+        </span>
+      ),
+    },
+  ];
+  const note = found.length > chartedMax ? `top ${chartedMax}` : '';
+  const measured = (call: string, more = '') => `{ ${scope.condition}${more} } | ${call} by(${scope.by})`;
+  const alertOn = (query: string) => <AlertLink language="traceql" query={query} isNarrow />;
+  const size = { height: 150, stepSeconds };
+  return (
+    <>
+      <div class="columns three">
+        <Panel title="Requests" note={note} actions={alertOn(measured('rate()'))}>
+          <Chart label={`Requests a second by ${noun}`} lines={charted.rates} format={formatRate} {...size} />
+        </Panel>
+        <Panel
+          title="Error rate"
+          note={note}
+          actions={alertOn(`(${measured('rate()', ' && status = error')})\n/ (${measured('rate()')})`)}
+        >
+          <Chart label={`Share of failed requests by ${noun}`} lines={charted.errors} format={formatShare} {...size} />
+        </Panel>
+        <Panel
+          title="Duration"
+          note={isEstimated ? 'p95, estimated' : '95th percentile'}
+          actions={
+            <>
+              {isEstimated && <ExactButton />}
+              {alertOn(measured('quantile_over_time(duration, .95)'))}
+            </>
+          }
+        >
+          <Loaded load={durations}>
+            {({ stepSeconds }) => (
+              <Chart
+                label={`Duration by ${noun}`}
+                lines={slowest}
+                format={formatSeconds}
+                {...size}
+                stepSeconds={stepSeconds}
+              />
+            )}
+          </Loaded>
+        </Panel>
+      </div>
+      <Panel
+        title={title}
+        note={param('find') ? `${found.length} of ${groups.length}` : 'Click an error rate to see the failed traces'}
+        class="bounded"
+        actions={
+          <TextInput
+            label={service === undefined ? 'Find a service' : 'Find an operation'}
+            value={param('find')}
+            onInput={(find) => select({ find })}
+          />
+        }
+      >
+        <DataTable label={title} columns={columns} rows={found} />
+      </Panel>
+    </>
+  );
+}

@@ -1,0 +1,42 @@
+// From a symptom of the demo to its cause.
+import type { Tab } from './browser.ts';
+
+export async function causes(tab: Tab): Promise<void> {
+  const { page } = tab;
+  await tab.visit('');
+  await tab.click('link', 'checkout');
+  await page.getByRole('group', { name: 'Dependencies' }).getByRole('link', { name: 'payment', exact: true }).click();
+  await tab.sees('postgresql (database)');
+  await tab.sees('1.4.2');
+  await page.getByRole('link', { name: 'PaymentsFail' }).waitFor();
+  await tab.check('service');
+
+  await tab.click('link', /no database connection after 800 ms/);
+  await tab.sees(/at .*shop\.ts/);
+  await tab.check('exceptions');
+  await tab.click('link', 'Example trace');
+  await tab.sees(/connection pool exhausted/);
+
+  // The upper part of the chart has the slow spans.
+  await tab.visit('traces', { service: 'payment' });
+  const chart = page.getByRole('img', { name: 'Duration over time' }).locator('.u-over');
+  await chart.waitFor();
+  await tab.settled();
+  const { x, y, width, height } = (await chart.boundingBox())!;
+  await page.mouse.move(x + 5, y + 0.6 * height);
+  await page.mouse.down();
+  await page.mouse.move(x + width + 5, y - 5, { steps: 3 });
+  await page.mouse.up();
+  await tab.sees(/spans with duration >= \d/);
+  await tab.check('differences');
+  await tab.click('button', /^Filter by statusMessage = no database connection/);
+  await page.getByRole('link', { name: 'POST /checkout', exact: true }).first().waitFor();
+  await tab.click('button', /^Remove the filter statusMessage/);
+
+  await page.getByLabel('Find an attribute, or filter by it').fill('shop.card=visa');
+  await page.keyboard.press('Enter');
+  await tab.sees('.shop.card = "visa"');
+  await tab.click('button', 'Exclude unset');
+  await page.getByRole('button', { name: 'Exclude error' }).waitFor();
+  await page.getByRole('button', { name: 'Exclude unset' }).waitFor({ state: 'detached' });
+}
