@@ -15,6 +15,7 @@ import { createPublicFlight } from './flight/public-flight.ts';
 import { parameterBytesMax } from './http/forms.ts';
 import { createHttpServer } from './http/http-server.ts';
 import { addLokiApi } from './loki/http-api.ts';
+import { addMcpApi } from './mcp/http-api.ts';
 import { addPipelineApi } from './pipelines/http-api.ts';
 import { addPrometheusApi } from './prometheus/http-api.ts';
 import { type QuerierSource, runAction } from './querier-pool.ts';
@@ -75,6 +76,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   await addPipelineApi(api, cluster);
   await addRulesApi(api, rules);
   addUsageApi(api, { config, source });
+  addMcpApi(api, programVersion);
   addConsolePages(api);
   addConsoleApi(api, { access, controlPlane, cluster, source, version: programVersion });
   await api.ready();

@@ -2,6 +2,7 @@
 import { type Access, type Account, admitRequest, tenantHeader, tenantOf } from '@signaldb/access';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Caller } from '../query-call.ts';
+import { admitInnerRequest } from './inner-requests.ts';
 import { one, type QueryString } from './params.ts';
 
 const accounts = new WeakMap<FastifyRequest, Account>();
@@ -29,7 +30,7 @@ const openAddresses: readonly (string | undefined)[] = [
 export function admitAccounts(app: FastifyInstance, access: Access): void {
   app.addHook('onRequest', async (request, reply) => {
     if (openAddresses.includes(request.routeOptions.url)) return;
-    accounts.set(request, await admitRequest(access, reply.raw));
+    accounts.set(request, admitInnerRequest(reply) ?? (await admitRequest(access, reply.raw)));
   });
 }
 

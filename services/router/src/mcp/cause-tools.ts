@@ -1,0 +1,176 @@
+// The tools that stand for the console's pages Services, Exceptions, "What is different?" and Alerts.
+import {
+  exactSpansMax,
+  exceptionLines,
+  exceptionSpans,
+  failedSpans,
+  hasAllWords,
+  loadAlerts,
+  loadDifferences,
+  loadExample,
+  loadExceptions,
+  loadNeighbours,
+  loadRequestDurations,
+  loadRequests,
+  loadVersions,
+  type Neighbour,
+  type RequestFigures,
+  scopeOf,
+  slowSpans,
+  sumOf,
+} from '@signaldb/console/analysis';
+import { z } from 'zod';
+import { cut, rounded, seriesResult, timeOf } from './results.ts';
+import { defineTool, limitInput, rangeInputs } from './tool.ts';
+import type { ToolCall } from './tool-call.ts';
+
+const serviceInput = z.string().describe('The exact value of service.name');
+
+async function requestsOf(call: ToolCall, service?: string) {
+  const { stepSeconds } = call;
+  const { found, message } = await loadRequests(call, scopeOf(service), stepSeconds);
+  const estimates = found.reduce((sum, { requests }) => sum + requests, 0) > exactSpansMax;
+  const { secondsOf, isEstimated } = await loadRequestDurations(call, scopeOf(service), {
+    estimates,
+    stepSeconds,
+    charted: [],
+  });
+  const rows = found.map(({ name, requests, errors }) => ({
+    ...{ name, requests, errors },
+    ...Object.fromEntries([50, 95, 99].map((p) => [`p${p}Ms`, rounded(secondsOf(name, p / 100) * 1000)])),
+  }));
+  const notes = [message, isEstimated && 'percentiles are estimates, within a factor of two'].filter(Boolean);
+  return { found, rows, note: notes.join('; ') || undefined };
+}
+
+const services = defineTool(
+  'services',
+  'Start here. Lists the services with their requests, errors and durations, those with the greatest share of errors first.',
+  { search: z.string().default('').describe('Words in the name'), ...rangeInputs },
+  async (call, { search }) => {
+    const { rows, note } = await requestsOf(call);
+    return {
+      link: call.link('', { find: search }),
+      note,
+      services: rows.filter(({ name }) => hasAllWords(name, search)),
+    };
+  },
+);
+
+const neighbourOf = ({ name, isToDatabase, count, errors, p95Seconds }: Neighbour) => ({
+  ...{ name, isDatabase: isToDatabase || undefined, calls: count, errors },
+  p95Ms: rounded(p95Seconds * 1000),
+});
+
+const versionOf = ({ name, requests, errors, firstMs, lastMs }: RequestFigures) => ({
+  ...{ version: name, requests, errors },
+  ...{ from: timeOf(firstMs), to: timeOf(lastMs) },
+});
+
+const service = defineTool(
+  'service',
+  'One service: its requests and errors over time, operations, callers, dependencies, and versions with their times.',
+  { service: serviceInput, ...rangeInputs },
+  async (call, { service }) => {
+    const [{ found, rows, note }, { callers, dependencies, period }, versions] = await Promise.all([
+      requestsOf(call, service),
+      loadNeighbours(call, service, call.stepSeconds),
+      loadVersions(call, service, call.stepSeconds),
+    ]);
+    if (found.length + callers.length + dependencies.length === 0)
+      throw new Error(
+        `the service ${JSON.stringify(service)} has no requests in this time range; "services" lists those that have`,
+      );
+    const total = (count: string, of: 'counts' | 'failures') => ({
+      labels: { count },
+      points: sumOf(found.map((operation) => ({ points: operation[of] }))),
+    });
+    return {
+      ...{ link: call.link('service', { name: service }), note },
+      overTime: seriesResult([total('requests', 'counts'), total('errors', 'failures')], call.stepSeconds),
+      operations: rows,
+      callsReadIn: period && { from: timeOf(period.fromMs), to: timeOf(period.toMs) },
+      callers: callers.map(neighbourOf),
+      dependencies: dependencies.map(neighbourOf),
+      versions: versions.filter(({ name }) => name).map(versionOf),
+    };
+  },
+);
+
+const exceptions = defineTool(
+  'exceptions',
+  'Exceptions of spans, and log lines of level error or above, grouped by service and type. The most frequent come first, each with an example and a query for more.',
+  { service: serviceInput.optional(), limit: limitInput(10, 25), ...rangeInputs },
+  async (call, { service, limit }) => {
+    const { groups, message } = await loadExceptions(call, service);
+    const listed = groups.slice(0, limit).map(async (group) => {
+      const example = await loadExample(call, group);
+      return {
+        ...{ service: group.service, type: group.type || undefined, spans: group.spans, logLines: group.lines },
+        ...{ firstSeen: timeOf(group.firstMs), lastSeen: timeOf(group.lastMs) },
+        example: example && {
+          message: cut(example.message, 500),
+          stack: cut(example.stack, 700) || undefined,
+          traceId: example.traceId || undefined,
+        },
+        ...(group.signal === 'spans' ? { traceql: exceptionSpans(group) } : { logql: exceptionLines(group) }),
+      };
+    });
+    return {
+      ...{ link: call.link('exceptions', { service }), note: message },
+      exceptions: await Promise.all(listed),
+      omitted: { exceptions: groups.length - limit },
+    };
+  },
+);
+
+const differences = defineTool(
+  'differences',
+  'Ranks the attribute values that set failed, slow or other selected spans apart from the rest. Each has the shares of both groups that have it, and a TraceQL condition to filter by.',
+  {
+    spans: z
+      .string()
+      .default('{}')
+      .describe('A TraceQL query for all spans to look at, such as { resource.service.name = "cart" }'),
+    selection: z
+      .string()
+      .default('failed')
+      .describe('"failed", "slow" for the slowest 5 %, or a TraceQL condition such as duration > 2s'),
+    ...rangeInputs,
+  },
+  async (call, { spans, selection }) => {
+    const own = selection === 'failed' ? failedSpans : selection.replace(/^\s*\{(.*)\}\s*$/s, '$1').trim();
+    const condition = selection === 'slow' ? await slowSpans(call, spans) : own;
+    const { selected, others, differences, message } = await loadDifferences(call, spans, { condition });
+    return {
+      ...{ link: call.link('traces', { q: spans, show: 'differences', select: condition }), note: message },
+      ...{ selection: condition, selectedSpans: selected, otherSpans: others },
+      differences: differences.slice(0, 30).map(({ filter, selectedShare, otherShare, isBound }) => ({
+        ...{ filter, selectedShare: rounded(selectedShare) },
+        [isBound ? 'otherShareAtMost' : 'otherShare']: rounded(otherShare),
+      })),
+      omitted: { differences: differences.length - 30 },
+    };
+  },
+);
+
+const alerts = defineTool(
+  'alerts',
+  'The alerts that are firing or pending now, and the rules that fail. For past alerts, query the metric ALERTS with "promql".',
+  { service: serviceInput.optional() },
+  async (call, { service }) => {
+    const { alerts, failingRules } = await loadAlerts(call, service);
+    return {
+      link: call.link('alerts'),
+      alerts: alerts.map(
+        ({ name, state, activeAt, value, labels: { alertname: _, ...labels }, annotations, query }) => ({
+          ...{ name, state, since: activeAt, value: rounded(Number(value)), labels, annotations },
+          query: cut(query, 500),
+        }),
+      ),
+      failingRules: failingRules.map(({ name, lastError }) => ({ name, error: lastError })),
+    };
+  },
+);
+
+export const causeTools = [services, service, exceptions, differences, alerts];

@@ -1,0 +1,34 @@
+import { expect, it } from '@jest/globals';
+import { boundedJson, resultCharsMax, seriesResult } from './results.ts';
+
+it('drops the last items of the largest list, and counts them', () => {
+  const large = Array.from({ length: 1000 }, (_, i) => `${i} ${'x'.repeat(100)}`);
+  const text = boundedJson({ small: [1, 2, 3], large, omitted: { large: 5, small: -2 } });
+  const result = JSON.parse(text);
+  expect(text.length).toBeGreaterThan(0.9 * resultCharsMax);
+  expect(text.length).toBeLessThanOrEqual(resultCharsMax);
+  const kept = result.large.length;
+  expect(result).toEqual({ small: [1, 2, 3], large: large.slice(0, kept), omitted: { large: 1005 - kept } });
+});
+
+it('cuts long strings, and drops a link that leaves no room', () => {
+  const result = JSON.parse(boundedJson({ link: 'x'.repeat(resultCharsMax), rows: [['y'.repeat(1e6)]] }));
+  expect(result).toEqual({ rows: [[`${'y'.repeat(2000)}… (1000000 characters)`]] });
+});
+
+it('puts series on one grid, the highest first', () => {
+  const series = (name: string, points: Record<number, number>) => ({
+    labels: { name },
+    points: new Map(Object.entries(points).map(([time, value]) => [Number(time), value])),
+  });
+  expect(seriesResult([series('low', { 60: 1 / 3, 180: Number.NaN }), series('high', { 120: 123_456.7 })], 60)).toEqual(
+    {
+      firstTime: '1970-01-01T00:01:00Z',
+      stepSeconds: 60,
+      series: [
+        { labels: { name: 'high' }, values: [null, 123_457, null] },
+        { labels: { name: 'low' }, values: [0.3333, null, 'NaN'] },
+      ],
+    },
+  );
+});

@@ -1,0 +1,61 @@
+// Results for a language model, whose context is small: short numbers, no empty members, and a bounded size.
+import type { Series } from '@signaldb/console/analysis';
+
+export const resultCharsMax = 20_000;
+const stringCharsMax = 2000;
+
+export const timeOf = (ms: number): string => new Date(ms).toISOString().replace('.000Z', 'Z');
+
+/** Keeps four significant digits of a fraction. Undefined for NaN, which stands for a missing figure. */
+export const rounded = (value: number): number | undefined =>
+  Number.isNaN(value) ? undefined : Math.abs(value) >= 1000 ? Math.round(value) : +value.toPrecision(4);
+
+export const cut = (text: string, charsMax: number): string =>
+  text.length > charsMax ? `${text.slice(0, charsMax).toWellFormed()}… (${text.length} characters)` : text;
+
+/** Series as values on one grid of times, the highest first. A step without a value is null. */
+export function seriesResult(series: readonly Series[], stepSeconds: number) {
+  const first = series.reduce((least, { points }) => Math.min(least, ...points.keys()), Infinity);
+  const last = series.reduce((most, { points }) => Math.max(most, ...points.keys()), -Infinity);
+  if (first > last) return { series: [] };
+  const rows = series.map(({ labels, points }) => {
+    const values: (number | string | null)[] = Array(Math.round((last - first) / stepSeconds) + 1).fill(null);
+    for (const [time, value] of points)
+      values[Math.round((time - first) / stepSeconds)] = Number.isFinite(value) ? rounded(value)! : String(value);
+    return { labels, values, peak: Math.max(-Number.MAX_VALUE, ...[...points.values()].filter(Number.isFinite)) };
+  });
+  const sorted = rows.sort((a, b) => b.peak - a.peak).map(({ labels, values }) => ({ labels, values }));
+  return { firstTime: timeOf(first * 1000), stepSeconds, series: sorted };
+}
+
+/**
+ * JSON of at most `resultCharsMax` characters. Long strings are cut. The result's lists have their most important items
+ * first, so the largest list loses its last ones until all fits, and `omitted` counts them.
+ */
+export function boundedJson(result: object): string {
+  const json = (value: unknown, charsMax = stringCharsMax) =>
+    JSON.stringify(value, (key, member) =>
+      typeof member === 'string' && key !== 'link' ? cut(member, charsMax) : member,
+    );
+  const kept: Record<string, unknown> = { ...result };
+  const omitted: Record<string, number> = { ...(kept.omitted as object) };
+  const lists = Object.entries(kept).flatMap(([name, items]) => {
+    if (!Array.isArray(items)) return [];
+    const sizes = items.map((item) => json(item).length + 1);
+    return { name, items, sizes, chars: sizes.reduce((a, b) => a + b, 0) };
+  });
+  for (const { name } of lists) kept[name] = [];
+  const room = resultCharsMax - json(kept).length - 50 * (lists.length + 1);
+  while (lists.reduce((sum, { chars }) => sum + chars, 0) > Math.max(0, room)) {
+    const largest = lists.reduce((a, b) => (b.chars > a.chars ? b : a));
+    largest.chars -= largest.sizes.pop()!;
+    omitted[largest.name] = (omitted[largest.name] ?? 0) + 1;
+  }
+  for (const { name, items, sizes } of lists) kept[name] = items.slice(0, sizes.length);
+  const counted = Object.entries(omitted).filter(([, count]) => count > 0);
+  const text = json({ ...kept, omitted: counted.length > 0 ? Object.fromEntries(counted) : undefined });
+  // Only a very long query, which a link repeats, gets here.
+  return text.length > resultCharsMax && 'link' in result && result.link
+    ? boundedJson({ ...result, link: undefined })
+    : text;
+}

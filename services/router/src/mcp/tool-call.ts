@@ -1,0 +1,80 @@
+import { setMaxListeners } from 'node:events';
+import { tenantHeader } from '@signaldb/access';
+import { fittedStep, parseRange, type Source } from '@signaldb/console/analysis';
+import type { FastifyRequest } from 'fastify';
+import { sendInnerRequest } from '../http/inner-requests.ts';
+import { one, shown } from '../http/params.ts';
+import { accountOf, singleTenant } from '../http/request.ts';
+
+type Params = Parameters<Source['get']>[1];
+
+const responseCharsMax = 32 << 20;
+/** A series over time has at most this many values. */
+const stepsMax = 30;
+
+const searchOf = (params: Params) =>
+  new URLSearchParams(
+    Object.entries(params).flatMap(([name, value = '']): [string, string][] => (value === '' ? [] : [[name, String(value)]])),
+  );
+
+/** What one call of a tool can do: read the caller's tenant through the router's APIs, and link to the console. */
+export class ToolCall implements Source {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly stepSeconds: number;
+  readonly #request: FastifyRequest;
+  readonly #signal: AbortSignal;
+  readonly #tenant: string;
+
+  /** Throws if the range is invalid, or if the caller may not read the tenant. */
+  constructor(request: FastifyRequest, signal: AbortSignal, { from = 'now-1h', to = 'now' }: Record<string, unknown>) {
+    const range = parseRange(String(from), String(to), Date.now());
+    if (!range)
+      throw new Error(
+        `invalid time range from ${shown(String(from))} to ${shown(String(to))}: "from" must be before "to", and each is "now", a time such as now-15m, now-6h or now-7d, RFC 3339, or Unix time in milliseconds`,
+      );
+    this.fromMs = range.fromMs;
+    this.toMs = range.toMs;
+    this.stepSeconds = fittedStep(range, stepsMax);
+    this.#request = request;
+    this.#signal = signal;
+    this.#tenant = singleTenant(request);
+    setMaxListeners(0, signal);
+  }
+
+  /** A property, so that a copy with another range has it too. */
+  readonly get = async <T>(path: string, params: Params): Promise<T> =>
+    JSON.parse(await textOf(await this.send(`${path}?${searchOf(params)}`)));
+
+  /** Sends a GET request, or a POST request if there is a body. The caller's permission to write is left behind. */
+  async send(path: string, body?: object): Promise<AsyncIterable<string>> {
+    const account = { ...accountOf(this.#request), write: false, writeTenants: undefined };
+    const response = await sendInnerRequest(
+      this.#request.server,
+      { account, signal: this.#signal },
+      { url: `/${path}`, headers: { [tenantHeader]: this.#tenant }, ...(body && { method: 'POST', payload: body }) },
+    );
+    if (response.status === 200) return response.body;
+    const text = await textOf(response.body);
+    throw new Error(text.startsWith('{"') ? (JSON.parse(text).error ?? text) : text.trim());
+  }
+
+  /** The URL of a page of the console, at the address by which the caller has reached the router. */
+  link(page: string, params: Params = {}): string {
+    const { headers, protocol, host } = this.#request;
+    const forwarded = (name: string) => one(headers, `x-forwarded-${name}`)?.split(',')[0]?.trim();
+    const base = `${forwarded('proto') ?? protocol}://${forwarded('host') ?? host}${forwarded('prefix') ?? ''}`;
+    const search = searchOf({ from: this.fromMs, to: this.toMs, tenant: this.#tenant, ...params });
+    return `${base.replace(/\/$/, '')}/#/${page}?${search}`;
+  }
+}
+
+export async function textOf(chunks: AsyncIterable<string>): Promise<string> {
+  let text = '';
+  for await (const chunk of chunks) {
+    text += chunk;
+    if (text.length > responseCharsMax)
+      throw new Error('the result is larger than 32 MiB: narrow the query or its time range');
+  }
+  return text;
+}

@@ -1,0 +1,190 @@
+// The official MCP client, as an assistant that knows nothing about the demo's shop.
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/client';
+import { type Cluster, startCluster } from './cluster.ts';
+import { sendDemo } from './demo.ts';
+
+const dir = mkdtempSync(join(tmpdir(), 'signaldb-mcp-'));
+const clients: Client[] = [];
+let cluster: Cluster;
+let origin: string;
+let assistant: Client;
+
+async function connect(headers: Record<string, string>, mode: 'legacy' | 'auto' = 'auto'): Promise<Client> {
+  const client = new Client({ name: 'test', version: '1' }, { versionNegotiation: { mode } });
+  clients.push(client);
+  await client.connect(new StreamableHTTPClientTransport(new URL(`${origin}/api/mcp`), { requestInit: { headers } }));
+  return client;
+}
+
+/** The result's JSON. Rejects with the message of a result that is an error. */
+async function call(name: string, input: Record<string, unknown> = {}, client = assistant) {
+  const { content, isError } = await client.callTool({ name, arguments: input });
+  const { text } = content[0] as { text: string };
+  if (isError) throw new Error(text);
+  expect(text.length).toBeLessThanOrEqual(20_000);
+  return JSON.parse(text);
+}
+
+const post = (path: string, body: string, headers: object = {}) =>
+  fetch(`${origin}${path}`, { method: 'POST', body, headers: { authorization: 'Bearer shop-token', ...headers } });
+
+beforeAll(async () => {
+  const tokens = [
+    { name: 'shop', token: 'shop-token', tenants: ['shop'], write: true },
+    { name: 'other', token: 'other-token', tenants: ['other'] },
+  ];
+  cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth: { tokens } });
+  await cluster.ready(180_000);
+  origin = `http://127.0.0.1:${cluster.ports.routerHttp}`;
+  await sendDemo(cluster.ports, { OTEL_EXPORTER_OTLP_HEADERS: 'authorization=Bearer shop-token' }, [
+    '--visits-per-second',
+    '2',
+  ]);
+  const rules = readFileSync(join(import.meta.dirname, '../../deploy/demo/rules.yaml'), 'utf8');
+  expect((await post('/api/rules?namespace=demo', rules.replace('interval: 10s', 'interval: 1s'))).ok).toBe(true);
+  assistant = await connect({ authorization: 'Bearer shop-token' });
+}, 300_000);
+
+afterAll(async () => {
+  await Promise.all(clients.map((client) => client.close()));
+  await cluster.stop();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+it("finds the demo's fault, with each input taken from an earlier result", async () => {
+  const { services } = await call('services');
+  const failing = services.filter(({ errors }: { errors: number }) => errors > 0);
+  expect(failing).toHaveLength(3);
+
+  // From the failing service that users call, follow the failing dependencies to the last.
+  let service = failing.at(-1).name;
+  const path = [service];
+  for (;;) {
+    const [worst] = (await call('service', { service })).dependencies;
+    if (!worst?.errors) break;
+    service = worst.name;
+    path.push(service);
+  }
+  expect(path).toEqual(['web', 'checkout', 'payment']);
+
+  const { differences } = await call('differences', { spans: `{ resource.service.name = "${service}" }` });
+  expect(differences[0]).toMatchObject({
+    filter: expect.stringContaining('no database connection'),
+    selectedShare: 1,
+    otherShare: 0,
+  });
+
+  const { exceptions } = await call('exceptions', { service });
+  const thrown = exceptions.find(({ spans }: { spans: number }) => spans > 0);
+  expect(thrown.spans).toBe(failing.find(({ name }: { name: string }) => name === service).errors);
+  expect(thrown.example).toMatchObject({
+    message: 'no database connection after 800 ms',
+    stack: expect.stringContaining('shop.ts'),
+  });
+
+  const trace = await call('trace', { traceId: thrown.example.traceId });
+  expect(trace.span).toMatchObject({ service, name: 'payment/Charge' });
+  expect(trace.link).toContain(`${origin}/#/traces/${thrown.example.traceId}?`);
+  expect(trace.link).toContain('tenant=shop');
+  const [, setting] = /\((\S+)=\d+\)/.exec(
+    trace.logs.find(({ level }: { level: string }) => level === 'error').message,
+  )!;
+
+  const { lines } = await call('logql', {
+    query: `{service_name="${service}"} |= "${setting}"`,
+    oldest: true,
+    limit: 1,
+  });
+  expect(lines[0].line).toBe('configuration reloaded: db.pool.size changed from 50 to 5');
+}, 120_000);
+
+it('lists the alerts of a service', async () => {
+  let alerts = [];
+  while (alerts.length === 0) ({ alerts } = await call('alerts', { service: 'payment' }));
+  expect(alerts).toMatchObject([{ name: 'PaymentsFail', labels: { severity: 'critical' } }]);
+  expect((await call('alerts', { service: 'cart' })).alerts).toEqual([]);
+}, 120_000);
+
+it('gives the same count in three languages, and finds metrics for the fourth', async () => {
+  const sum = ({ series }: { series: { values: number[] }[] }) => series[0]!.values.reduce((a, b) => a + b, 0);
+  const errors = sum(
+    await call('traceql', { query: '{ name = "payment/Charge" && status = error } | count_over_time()' }),
+  );
+  expect(errors).toBeGreaterThan(10);
+  const query =
+    "SELECT count(*) FROM spans WHERE start_time BETWEEN $from AND $to AND name = 'payment/Charge' AND duration_ms > 800";
+  expect((await call('sql', { query })).rows).toEqual([[errors]]);
+  const logged = await call('logql', {
+    query: 'sum(count_over_time({service_name="payment"} |= "exhausted" [2h]))',
+    from: new Date(Date.now() + 1000).toISOString(),
+    to: String(Date.now() + 5000),
+  });
+  expect(logged.series[0].values[0]).toBe(errors);
+  const { exceptions } = await call('exceptions');
+  expect(exceptions).toContainEqual(expect.objectContaining({ service: 'payment', spans: 0, logLines: errors }));
+
+  const { names } = await call('names', { of: 'metrics', search: 'requests total' });
+  const { series } = await call('promql', { query: `sum by (http_response_status_code) (${names[0]})` });
+  expect(series.map(({ labels }: { labels: object }) => Object.values(labels)[0])).toEqual(['200', '502']);
+}, 120_000);
+
+it('has filters and queries in its results that find their spans and lines', async () => {
+  const { differences } = await call('differences', { selection: 'slow' });
+  expect(differences.length).toBeGreaterThan(5);
+  for (const { filter } of differences)
+    expect((await call('traceql', { query: `{ ${filter} }`, limit: 1 })).traces).toHaveLength(1);
+  for (const { traceql, logql } of (await call('exceptions')).exceptions)
+    expect(await call(traceql ? 'traceql' : 'logql', { query: traceql ?? logql, limit: 1 })).toMatchObject({
+      mayHaveMore: true,
+    });
+}, 120_000);
+
+it.each([
+  ['logql', { query: '{service_name=~".+"}', limit: 200 }, { omitted: { lines: expect.any(Number) } }],
+  ['sql', { query: 'SELECT * FROM range(100000000)', limit: 2 }, { rows: [[0], [1]], hasMore: true }],
+  ['names', { of: 'span_attributes', search: 'shop.card' }, { names: ['span.shop.card'] }],
+  ['names', { of: 'log_labels', search: 'service_name' }, { names: ['service_name', 'service_namespace'] }],
+  ['names', { of: 'tables', search: 'span' }, { names: expect.arrayContaining(['spans']) }],
+  [
+    'service',
+    { service: 'cart' },
+    { versions: [{ version: '1.4.2' }], dependencies: [{ name: 'redis', isDatabase: true }] },
+  ],
+])('%s with %j', async (name, input, result) => expect(await call(name, input)).toMatchObject(result), 120_000);
+
+it.each([
+  ['traceql', { query: '{ status = }' }, /line 1, col 12/],
+  ['promql', { query: 'sum(' }, /^[^{]*parse error/],
+  ['promql', { query: 'up', stepSeconds: 1 }, /set stepSeconds to 8/],
+  ['services', { from: 'last week' }, /invalid time range/],
+  ['services', { start: 'now-1h' }, /start/],
+  ['service', { service: 'nobody' }, /has no requests/],
+  ['trace', { traceId: '../../api/tables' }, /invalid traceId/],
+  ['trace', { traceId: 'ab'.repeat(16) }, /no trace has the id/],
+  ['sql', { query: 'CREATE TABLE notes (a INT)' }, /only read/],
+  ['sql', { query: 'SELECT 1; CREATE TABLE notes (a INT)' }, /only queries/],
+])('rejects %s with %j', (name, input, message) => expect(call(name, input)).rejects.toThrow(message), 120_000);
+
+it("reads only the caller's tenant, also for a client with the handshake of 2025", async () => {
+  const other = await connect({ authorization: 'Bearer other-token' }, 'legacy');
+  const { tools } = await other.listTools();
+  expect(tools.map(({ annotations }) => annotations?.readOnlyHint)).toEqual(Array(11).fill(true));
+  expect((await call('services', {}, other)).services).toEqual([]);
+  expect((await call('exceptions', {}, other)).exceptions).toEqual([]);
+  const foreign = await connect({ authorization: 'Bearer other-token', 'x-scope-orgid': 'shop' });
+  await expect(call('services', {}, foreign)).rejects.toThrow(/"other".*shop/);
+  expect((await post('/api/mcp', '{}', { authorization: '' })).status).toBe(401);
+  expect(
+    (await post('/api/sql', 'SELECT 1', { authorization: '', 'x-signaldb-inner-request': 'undefined' })).status,
+  ).toBe(401);
+}, 120_000);
+
+it("links to the proxy's address", async () => {
+  const proxy = { 'x-forwarded-proto': 'https', 'x-forwarded-host': 'example.com', 'x-forwarded-prefix': '/signaldb/' };
+  const { link } = await call('alerts', {}, await connect({ authorization: 'Bearer shop-token', ...proxy }));
+  expect(link).toMatch(/^https:\/\/example.com\/signaldb\/#\/alerts\?from=\d+&to=\d+&tenant=shop$/);
+});
