@@ -14,6 +14,9 @@ const [row, option] = ['.fill tbody tr', '[role=option]'];
 /** The views in the order in which they are opened. Their time range has all the data. */
 export const viewsOf = ({ traceId, largeTraceId }: StoredData): View[] => [
   { name: 'services, with the map', path: '', content: 'tbody tr' },
+  { name: 'a service', path: 'service', params: { name: 'checkout' }, content: 'tbody tr' },
+  { name: 'exceptions', path: 'exceptions', content: '.exception, .state' },
+  { name: 'what is different', path: 'traces', params: { service: 'checkout', show: 'differences' }, content: '.differences, .state' },
   { name: 'traces', path: 'traces', content: row },
   {
     name: 'failed traces of a service',

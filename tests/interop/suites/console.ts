@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cluster, type StartClusterOptions, startCluster } from '../../system/cluster.ts';
+import { sendDemo } from '../../system/demo.ts';
 import { demoAlerts, failingRule, ownRule } from '../console/alert-walks.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
+import { causes } from '../console/cause-walks.ts';
 import { applyPipeline, sender, sendHostileData, sendOddData, storeOddRules } from '../console/data.ts';
 import { sendLongData } from '../console/long-data.ts';
 import { longLogs, longRange, longTraces } from '../console/long-walks.ts';
@@ -51,7 +51,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
       await storeOddRules(originOf(ports.routerHttp));
       for (const walk of [
         demoAlerts,
-        tour,
+        tour, causes,
         queries,
         sql,
         operations,
@@ -97,20 +97,4 @@ async function withCluster(
     await cluster.stop();
     await rm(dir, { recursive: true, force: true });
   }
-}
-
-/** Runs the demo until it has sent the past. */
-async function sendDemo({ otlpGrpc, routerHttp }: Cluster['ports']): Promise<void> {
-  const env = { ...process.env, OTEL_EXPORTER_OTLP_ENDPOINT: originOf(otlpGrpc), SIGNALDB_HTTP: originOf(routerHttp) };
-  const demo = spawn(process.execPath, [join(import.meta.dirname, '../../../deploy/demo/main.ts')], {
-    env,
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  let output = '';
-  demo.stdout.on('data', (chunk) => {
-    output += chunk;
-    if (/The shop is open|did not take/.test(output)) demo.kill();
-  });
-  await once(demo, 'close');
-  if (!output.includes('The shop is open')) throw new Error(`the demo failed: ${output}`);
 }
