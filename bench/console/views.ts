@@ -16,7 +16,12 @@ export const viewsOf = ({ traceId, largeTraceId }: StoredData): View[] => [
   { name: 'services, with the map', path: '', content: 'tbody tr' },
   { name: 'a service', path: 'service', params: { name: 'checkout' }, content: 'tbody tr' },
   { name: 'exceptions', path: 'exceptions', content: '.exception, .state' },
-  { name: 'what is different', path: 'traces', params: { service: 'checkout', show: 'differences' }, content: '.differences, .state' },
+  {
+    name: 'what is different',
+    path: 'traces',
+    params: { service: 'checkout', show: 'differences' },
+    content: '.differences, .state',
+  },
   { name: 'traces', path: 'traces', content: row },
   {
     name: 'failed traces of a service',

@@ -25,7 +25,7 @@ export async function causes(tab: Tab): Promise<void> {
   const { x, y, width, height } = (await chart.boundingBox())!;
   await page.mouse.move(x + 5, y + 0.6 * height);
   await page.mouse.down();
-  await page.mouse.move(x + width + 5, y - 5, { steps: 3 });
+  await page.mouse.move(x + width - 2, y + 1, { steps: 3 });
   await page.mouse.up();
   await tab.sees(/spans with duration >= \d/);
   await tab.check('differences');

@@ -51,7 +51,8 @@ export async function run({ log }: SuiteContext): Promise<void> {
       await storeOddRules(originOf(ports.routerHttp));
       for (const walk of [
         demoAlerts,
-        tour, causes,
+        tour,
+        causes,
         queries,
         sql,
         operations,

@@ -14,7 +14,9 @@ const stepsMax = 30;
 
 const searchOf = (params: Params) =>
   new URLSearchParams(
-    Object.entries(params).flatMap(([name, value = '']): [string, string][] => (value === '' ? [] : [[name, String(value)]])),
+    Object.entries(params).flatMap(([name, value = '']): [string, string][] =>
+      value === '' ? [] : [[name, String(value)]],
+    ),
   );
 
 /** What one call of a tool can do: read the caller's tenant through the router's APIs, and link to the console. */

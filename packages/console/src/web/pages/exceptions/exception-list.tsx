@@ -46,7 +46,9 @@ function Row({ group, isLink }: { group: ExceptionGroup; isLink: boolean }) {
           <strong>{titleOf(group)}</strong>
           {!isLink && <ServiceName name={service || '(no name)'} />}
         </span>
-        <span class="wrapped mono muted">{example.error ?? (example.isLoading ? '…' : example.data?.message.slice(0, 600))}</span>
+        <span class="wrapped mono muted">
+          {example.error ?? (example.isLoading ? '…' : example.data?.message.slice(0, 600))}
+        </span>
       </span>
       <Sparkline line={{ name: key, color: errorColor, points }} />
       <span class="figure">
