@@ -13,6 +13,7 @@ port.on('message', ({ type, id, name, request }) => {
   }
   const q = queries.get(id);
   if (q === 'wait' && type !== 'abort') return;
+  if (q === 'held' && type === 'abort') return;
   while (q === 'loop');
   if (q === 'crash') process.exit(1);
   port.postMessage({ type: 'result', id, result: { buffers: [], outcome: { reasons: [String(threadId)] } } });

@@ -29,6 +29,11 @@ export class Channel<Remote extends Procedures<Remote>> {
     port.on('message', (message: Message) => this.#receive(message));
   }
 
+  /** Whether the other end waits for one of this end's functions. */
+  get isServing(): boolean {
+    return this.#incoming.size > 0;
+  }
+
   /** The signal aborts that of the remote function. The call still lasts until that function has ended. */
   async call<Name extends keyof Remote & string>(
     name: Name,

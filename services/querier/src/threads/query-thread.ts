@@ -54,6 +54,8 @@ export class QueryThread {
   #worker: Worker | undefined;
   #channel: Channel<ThreadProcedures> | undefined;
   #ended: ThreadEndedError | undefined;
+  /** How often the thread has reported its usage. */
+  #responses = 0;
 
   constructor(options: QueryThreadOptions) {
     this.#options = options;
@@ -89,22 +91,42 @@ export class QueryThread {
 
   async #run(ticket: AnsweredTicket, signal: AbortSignal) {
     this.running++;
-    let overrun: NodeJS.Timeout | undefined;
+    let overrun: Disposable | undefined;
     let listener: Disposable | undefined;
     try {
       await this.ready;
       signal.throwIfAborted();
       listener = addAbortListener(signal, () => {
-        overrun = setTimeout(() => void this.end('overrun'), this.#options.stopMsMax);
+        overrun = this.#endAtOverrun();
       });
       return await this.#channel!.call('answer', ticket, signal);
     } finally {
       listener?.[Symbol.dispose]();
-      clearTimeout(overrun);
+      overrun?.[Symbol.dispose]();
       this.running--;
       this.usedAtMs = performance.now();
       this.#measure();
     }
+  }
+
+  /**
+   * Ends the thread unless the result is disposed of in time. A cancelled query can't stop while it waits for the object
+   * store or a writer, so a thread that has such a call and still responds gets more time.
+   */
+  #endAtOverrun(): Disposable {
+    const channel = this.#channel!;
+    let timer: NodeJS.Timeout;
+    const wait = () => {
+      const wasWaiting = channel.isServing;
+      const responses = this.#responses;
+      this.#measure();
+      timer = setTimeout(() => {
+        if ((wasWaiting || channel.isServing) && this.#responses > responses) wait();
+        else void this.end('overrun');
+      }, this.#options.stopMsMax);
+    };
+    wait();
+    return { [Symbol.dispose]: () => clearTimeout(timer) };
   }
 
   shrink(bytes: number): void {
@@ -120,6 +142,7 @@ export class QueryThread {
   #measure(): void {
     const note = (usage: BytesByPart) => {
       this.usage = usage;
+      this.#responses++;
       this.#options.onUsage();
     };
     // A call fails only if the thread has ended, which `onEnd` reports.

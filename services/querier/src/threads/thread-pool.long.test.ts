@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { afterEach, expect, it } from '@jest/globals';
+import { afterEach, expect, it, jest } from '@jest/globals';
 import type { AnsweredTicket } from '../query/answers.ts';
 import { ThreadPool, type ThreadPoolOptions } from './thread-pool.ts';
 
@@ -8,7 +8,10 @@ let pool: ThreadPool;
 let ends: string[];
 /** The queries that have reached a thread. */
 let begun: string[];
-afterEach(() => pool.close());
+afterEach(() => {
+  jest.useRealTimers();
+  return pool.close();
+});
 
 /** The query `held` ends only after a thread has ended. */
 function open(options: Partial<ThreadPoolOptions> = {}): void {
@@ -60,6 +63,26 @@ it('keeps the thread of a query that stops when it is cancelled', async () => {
   await expect(waiting).rejects.toThrow();
   await until(() => pool.leastBusy() === 0);
   expect([await ask('quick'), ends]).toEqual([first, []]);
+});
+
+it('keeps the thread of a cancelled query that waits for the object store', async () => {
+  const read = Promise.withResolvers<void>();
+  let reports = 0;
+  const list = (q: string) => begun.push(q) && read.promise;
+  open({ procedures: { list } as never, onUsage: () => reports++ });
+  const cancel = new AbortController();
+  const held = ask('held', cancel.signal);
+  await until(() => begun.includes('held'));
+  jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask'] });
+  cancel.abort();
+  await expect(held).rejects.toThrow();
+  for (let round = 1; round <= 3 && ends.length === 0; round++) {
+    await until(() => reports >= round);
+    jest.advanceTimersByTime(50);
+  }
+  read.resolve();
+  await until(() => pool.leastBusy() === 0);
+  expect([pool.count, ends]).toEqual([1, []]);
 });
 
 it('fails only the query that crashes its thread', async () => {
