@@ -6,11 +6,16 @@ import { type FileRun, runsOf, worthJoining } from './choose-runs.ts';
 /** The first and the last hour of some rows, in hours of Unix time. */
 export type Hours = readonly [first: number, last: number];
 
+export interface Retention extends RetentionLimits {
+  /** The ages at which rules with conditions remove some of the rows. */
+  readonly agesOfRowsMs?: readonly number[];
+}
+
 export interface MergePolicy {
   readonly nowMs: number;
   readonly bytesMax: number;
   readonly rowsMax: number;
-  readonly retention: RetentionLimits;
+  readonly retention: Retention;
   readonly hoursOf: (file: DataFile) => Hours;
 }
 
@@ -47,10 +52,13 @@ export function* chooseMerges(files: readonly DataFile[], policy: MergePolicy): 
   const dated = spans.filter(({ first }) => first > 0).sort((a, b) => a.first - b.first);
   for (const length of windowHours) {
     if (length * hourMs > (retention.ageMsMax ?? Infinity) * retentionShareMax) continue;
+    // Rows expire by a condition only when their whole file has the age, so the merge waits until they are gone.
+    const shortAgesMs = retention.agesOfRowsMs?.filter((ageMs) => length * hourMs > ageMs * retentionShareMax) ?? [];
+    const waitMs = Math.max(settledMs, ...shortAgesMs);
     const windowOf = (hour: number) => Math.floor(hour / length);
     const inside = dated.filter(({ first, last }) => windowOf(first) === windowOf(last));
     for (const [window, own] of [...Map.groupBy(inside, ({ first }) => windowOf(first))].reverse()) {
-      if (own.length < 2 || (window + 1) * length * hourMs + settledMs > nowMs) continue;
+      if (own.length < 2 || (window + 1) * length * hourMs + waitMs > nowMs) continue;
       const all = own.map(({ run }) => run);
       const wanted = new Set(
         worthJoining(

@@ -11,18 +11,18 @@ import {
   totalRows,
 } from '@signaldb/iceberg';
 import { ParquetError } from '@signaldb/parquet';
-import { isSortedFile, type RetentionLimits, retentionProperty } from '@signaldb/tables';
+import { isSortedFile, retentionProperty } from '@signaldb/tables';
 import { daySpecOf, isOfFormerSpec, isOfMergedHours, partitioningOf } from '../../columns/partitioning.ts';
 import { discardColdFiles, storeSources } from '../../commit/cold-files.ts';
 import type { Source } from '../../commit/sources.ts';
 import { expectRewritable, NotRewritableError } from '../../files/foreign-files.ts';
 import { ScratchFiles } from '../../files/scratch-files.ts';
-import { limitsOf, parseRetentionRules } from '../../retention-rules.ts';
+import { agesOf, limitsOf, parseRetentionRules } from '../../retention-rules.ts';
 import { isBuiltFromFile } from '../../side-files/kinds.ts';
 import { commitTo, type MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitReplacement } from '../rewrite/commit-replacement.ts';
-import { chooseMerges, filesOf, type Hours, hourMs, hoursPerDay, type Merge } from './choose-hours.ts';
+import { chooseMerges, filesOf, type Hours, hourMs, hoursPerDay, type Merge, type Retention } from './choose-hours.ts';
 import { download, localSource } from './combine-files.ts';
 import { seriesOrderOf, sortSeries } from './sort-series.ts';
 
@@ -57,10 +57,12 @@ export function findMerges(
 }
 
 /** Undefined if the table's property is invalid, which retention reports. */
-function retentionOf(rules: string, { tenant, name, state }: MaintainedTable): RetentionLimits | undefined {
+function retentionOf(setting: string, { tenant, name, state }: MaintainedTable): Retention | undefined {
   try {
     const property = state.metadata.properties[retentionProperty];
-    return limitsOf(parseRetentionRules(rules), { tenant, name, isSignal: true }, property);
+    const [rules, table] = [parseRetentionRules(setting), { tenant, name, isSignal: true }];
+    const { defaultMs, rules: conditional } = agesOf(rules, table);
+    return { ...limitsOf(rules, table, property), agesOfRowsMs: [defaultMs, ...conditional.map(({ ageMs }) => ageMs)] };
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;
