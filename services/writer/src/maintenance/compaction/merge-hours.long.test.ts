@@ -141,3 +141,10 @@ it.each([{ mergedHoursBytesMax: 0 }, { retention: '*=2d' }])('leaves hours apart
   await write(0, 1);
   expect(await maintainAfter(3)).toEqual(['hour=20-00', 'hour=20-01']);
 });
+
+it('merges hours only when their rows have reached the age of a condition', async () => {
+  const { write, maintainAfter } = await start('logs', { retention: "*=30d, */logs=1d where body = 'a'" });
+  await write(0, 1);
+  expect(await maintainAfter(3)).toEqual(['hour=20-00', 'hour=20-01']);
+  expect(await maintainAfter(24 * 60)).toEqual(['day=20']);
+});
