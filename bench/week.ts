@@ -13,7 +13,7 @@ import { type System, type SystemOptions, startSystem } from './system.ts';
 import { askAll, firstAndRefreshed, scanTimes, spansOfTime } from './week/measure.ts';
 import { panels as allPanels } from './week/panels.ts';
 import { type Signal, sparseTenant } from './week/requests.ts';
-import { bytesOfTables, copyData, maintain, type PeerName, peers, storedWeek, storePeer } from './week/stored.ts';
+import { copyData, maintain, type PeerName, peers, storedWeek, storePeer } from './week/stored.ts';
 
 export async function main(args: string[]): Promise<void> {
   const text = (value: string) => ({ type: 'string', default: value }) as const;
@@ -56,9 +56,8 @@ export async function main(args: string[]): Promise<void> {
   for (const [name, program] of programs) await storePeer(dir, name, program, week);
 
   if (parts.has('maintain')) {
-    await maintain(dir);
-    const rows = (await bytesOfTables(dir)).map(({ name, files, data, side }) => [
-      name,
+    const rows = (await maintain(dir)).map(({ table, files, data, side }) => [
+      table,
       ...[files, data / 1e6, (100 * side) / data].map(figure),
     ]);
     report('After maintenance', [['table', 'data files', 'their MB', 'side files, %'], ...rows]);

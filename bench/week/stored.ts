@@ -2,6 +2,8 @@
 import { existsSync } from 'node:fs';
 import { cp, link, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
+import { planFiles, type TableMetadata } from '@signaldb/iceberg';
+import { openStore } from '@signaldb/object-store';
 import { startIn, untilIdle } from '../console/data.ts';
 import { startVictoriaLogs } from '../logs/databases.ts';
 import { startPeer } from '../metrics/databases.ts';
@@ -55,12 +57,20 @@ export async function storedWeek(
   return week;
 }
 
-/** Brings the files into this version's long-term form, and deletes those that they replace. */
-export async function maintain(dir: string): Promise<void> {
+export type TableSize = { readonly table: string } & Record<'files' | 'data' | 'side', number>;
+const tables = ['traces', 'logs', 'metrics_gauge', 'metrics_sum', 'metrics_histogram'];
+
+/** Brings the files into this version's long-term form. */
+export async function maintain(dir: string): Promise<TableSize[]> {
   console.error('maintaining …');
   const soon = ['MAINTENANCE_INTERVAL_MS', 'ALL_TABLES_INTERVAL_MS', 'DELETE_GRACE_MS', 'SNAPSHOT_AGE_MS_MAX'];
   const system = await startIn(dir, Object.fromEntries(soon.map((name) => [`SIGNALDB_WRITER_${name}`, '2000'])));
-  await untilIdle(system, 8000).finally(system.stop);
+  try {
+    await untilIdle(system, 8000);
+    return await Promise.all(tables.map((table) => sizeOf(table, system.catalogUrl, join(dir, 'data', 'warehouse'))));
+  } finally {
+    await system.stop();
+  }
 }
 
 export async function storePeer(dir: string, name: PeerName, program: string, week: Week): Promise<void> {
@@ -95,20 +105,19 @@ export async function copyData(dir: string, to: string, warehouse = join(to, 'da
   }
 }
 
-/** For each table, the number of its data files, their bytes, and those of the files beside them. */
-export async function bytesOfTables(
-  dir: string,
-): Promise<{ name: string; files: number; data: number; side: number }[]> {
-  const size = async (file: string) => (await stat(file)).size;
-  const byTable = Map.groupBy(
-    (await filesBelow(join(dir, 'data', 'warehouse', 'default'))).filter((file) => !file.includes('/metadata/')),
-    (file) => /\/default\/([a-z_]+?)(?:[-/]|$)/.exec(file.slice(dir.length))![1]!,
-  );
-  const sum = async (files: string[]) => (await Promise.all(files.map(size))).reduce((a, b) => a + b, 0);
-  return Promise.all(
-    Array.from(byTable, async ([name, all]) => {
-      const data = all.filter((file) => /^[^.]+\.parquet$/.test(basename(file)));
-      return { name, files: data.length, data: await sum(data), side: (await sum(all)) - (await sum(data)) };
-    }),
-  );
+/** The number of a table's data files, their bytes, and those of their side files. */
+async function sizeOf(table: string, catalogUrl: string, warehouse: string): Promise<TableSize> {
+  const store = openStore(warehouse);
+  const response = await fetch(`${catalogUrl}/v1/namespaces/default/tables/${table}`);
+  const { metadata } = (await response.json()) as { metadata: TableMetadata };
+  const { files } = await planFiles({ metadata, store });
+  const size = { table, files: files.length, data: 0, side: 0 };
+  for (const { file } of files) {
+    const path = join(warehouse, store.keyOf(file['file-path']));
+    for (const name of await readdir(dirname(path))) {
+      if (name === basename(path)) size.data += file['file-size-in-bytes'];
+      else if (name.startsWith(basename(path))) size.side += (await stat(join(dirname(path), name))).size;
+    }
+  }
+  return size;
 }
