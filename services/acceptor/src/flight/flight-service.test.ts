@@ -9,7 +9,7 @@ it('takes copies of write-ahead logs from services of the cluster alone', async 
   async function* serve(): AsyncGenerator<FlightMessage> {
     yield { appMetadata: Buffer.from('served') };
   }
-  const service = createAcceptorFlight({ copies: { serve } } as unknown as AcceptorFlightOptions);
+  const service = createAcceptorFlight({ copies: { serve }, limitActions: [] } as unknown as AcceptorFlightOptions);
   const metadata = new Metadata();
   metadata.set(logCopyHeader, 'a log');
   const answer = (principal: Account) => {
