@@ -49,6 +49,9 @@ export async function execute(statement: Pointer, execution: Execution): Promise
 
 async function workUntilReady(pending: Pointer, { calls, lease, sql }: Execution): Promise<void> {
   const lib = library();
+  // The start of a query clears an earlier interruption. DuckDB's threads would then run it to its end, and
+  // disconnecting would wait for them.
+  if (lease.stopCause() !== undefined) lease.interrupt();
   for (let idle = 0; ; ) {
     lease.throwIfStopped();
     const state = await calls.call<number>(lib.pending_execute_task, pending);
