@@ -1,6 +1,9 @@
 // Each request to an object store takes tens of milliseconds, so these tests count what queries with empty caches fetch.
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { bytesReader } from '@signaldb/parquet';
+import { sideFileOf } from '@signaldb/tables';
+import { buildSummary } from '@signaldb/trace-engine/build-summary';
 import { epochNs, tracesOf } from '../testing/spans.ts';
 import { TestQuerier, type TestTicket } from '../testing/test-querier.ts';
 import { TestWorld } from '../testing/test-world.ts';
@@ -32,6 +35,12 @@ beforeAll(async () => {
     await world.commit();
   }
   await world.forgetHot();
+  // Maintenance adds these.
+  for await (const { key } of world.store.list('')) {
+    if (!/\/traces[^/]*\/data\/[^.]+\.parquet$/.test(key)) continue;
+    const summary = await buildSummary(bytesReader(await world.store.get(key)));
+    await world.store.put(sideFileOf(key, 'spanSummary'), summary);
+  }
 });
 afterAll(() => world.close());
 

@@ -11,7 +11,7 @@ import { startReader } from '../spans/column-readers.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';
 import { traceDurations, traceEnds, traceFacts } from '../spans/trace-facts.ts';
-import { ruleOut } from '../summary/rule-out.ts';
+import { ofLargeFiles, ruleOut } from '../summary/rule-out.ts';
 import { borderGroups } from './border-groups.ts';
 import { describeTraces, type FoundTrace } from './describe-traces.ts';
 import { TopTraces } from './top-traces.ts';
@@ -69,7 +69,7 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
         inspected.add(group);
         return 'read';
       };
-      const visits: Visits = { begin, ruleOut: (later, condition) => ruleOut(later, condition, signal) };
+      const visits: Visits = { begin, ruleOut: (later, condition) => ruleOut(ofLargeFiles(later), condition, signal) };
       for await (const found of run.findIn(ranking.order(groups), visits)) {
         const countsOwn = query.wantsTotal && found.group !== undefined;
         ranking.add(found, countsOwn ? (await placesOfAll()).sharedIn(found.group) : undefined);

@@ -13,6 +13,10 @@ const set = 'operations';
 const conjunctsOf = (condition: FieldExpression): readonly FieldExpression[] =>
   condition.node === 'logical' && condition.operator === '&&' ? condition.operands.flatMap(conjunctsOf) : [condition];
 
+/** A summary takes two requests to the store, and a row group one. So it pays only for more than two of a file's. */
+export const ofLargeFiles = (groups: readonly SpanGroup[]): SpanGroup[] =>
+  [...Map.groupBy(groups, ({ summary }) => summary).values()].filter((own) => own.length > 2).flat();
+
 /** Those of some row groups in which no span meets a condition, according to their summaries. */
 export async function ruleOut(
   groups: readonly SpanGroup[],
