@@ -37,7 +37,12 @@ export interface TableDefinition {
   /** Columns in which most values differ, each with the parameters of zstd's level 1 and the size of pages that suit it. */
   readonly variedColumns?: ReadonlyMap<
     string,
-    { readonly minMatch: number; readonly hashLog: number; readonly pageRows?: number }
+    {
+      readonly minMatch: number;
+      readonly hashLog: number;
+      readonly pageRows?: number;
+      readonly hasPagesByKey?: boolean;
+    }
   >;
   /**
    * The files that are stored with each data file. Each has a name and a suffix that is added to the data file's name.

@@ -53,6 +53,7 @@ export function encodeChunk(
   rows: number,
   dictionary: Dictionary | undefined,
   compression: Compression,
+  borders?: readonly number[],
 ): EncodedChunk {
   const { positions, column } = values;
   const nulls = values.count - positions.length;
@@ -76,7 +77,7 @@ export function encodeChunk(
   }
   const levelBytes = values.definition ? values.count / 8 : 0;
   const pageRows = compression.variedColumns?.get(leaf.path[0]!)?.pageRows ?? compression.pageRows;
-  for (const part of pageParts(values, rows, valueBytes + levelBytes, leaf.maxDefinition, pageRows))
+  for (const part of pageParts(values, rows, valueBytes + levelBytes, leaf.maxDefinition, pageRows, borders))
     pages.push(dataPage(leaf, values, part, encoding, put));
   const chunk = assemble(leaf, values.count, pages, statistics, levelFor(leaf, compression));
   if (used) {
@@ -101,6 +102,11 @@ function plainBytes(leaf: LeafColumn, { column, positions }: LeafValues): number
 export interface VariedColumn extends MatchSearch {
   /** The greatest number of rows in its data pages, a power of two. Default: as in other columns. */
   readonly pageRows?: number;
+  /**
+   * Whether its pages also end where the first column of the order changes. A query for one value of that column then
+   * decompresses few other rows.
+   */
+  readonly hasPagesByKey?: boolean;
 }
 
 export interface Compression {

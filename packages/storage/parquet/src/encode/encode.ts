@@ -12,6 +12,7 @@ import { type Compression, type EncodedChunk, encodeChunk, nullChunk, type Varie
 import { buildDictionary, type Dictionary, releaseDictionary } from './dictionary.ts';
 import { distinctRowsTest, type RowIdentity } from './distinct-rows.ts';
 import type { PackedColumn, PackedRows } from './pack.ts';
+import { bordersOf } from './page-parts.ts';
 import { createShredder, isAllNull, leafCount } from './shred.ts';
 import { columnNamed, orderRows, type RowOrder } from './sort.ts';
 
@@ -106,13 +107,13 @@ export function encodePacked(
 ): EncodedFile[] {
   if (packed.rows === 0) return [];
   const order = options.order ?? [];
-  const { rows, groups, dictionaries = new Map() } = orderRows(packed, order);
+  const { rows, groups, ranks, dictionaries = new Map() } = orderRows(packed, order);
   const plans = split(packed, rows, options).map(
     ({ rows: fileRows, ...key }): FilePlan => ({ ...key, rowGroups: cutRowGroups(fileRows, options) }),
   );
   const { zstdLevel = zstdLevelDefault, randomColumns = [], variedColumns } = options;
   const compression = { zstdLevel, randomColumns, variedColumns };
-  const chunks = encodeColumns(packed, plans, compression, dictionaries);
+  const chunks = encodeColumns(packed, plans, compression, dictionaries, ranks);
   if (options.rowIdentity) markDistinctRows(packed, plans, chunks, options.rowIdentity);
   const files = plans.map(
     (plan, i): EncodedFile => ({
@@ -229,6 +230,7 @@ function encodeColumns(
   plans: readonly FilePlan[],
   compression: Compression,
   known: ReadonlyMap<PackedColumn, Dictionary>,
+  ranks: Int32Array | undefined,
 ): EncodedChunk[][][] {
   const chunks: EncodedChunk[][][] = plans.map((plan) => plan.rowGroups.map(() => []));
   const shredders = plans.map((plan) => plan.rowGroups.map(createShredder));
@@ -248,6 +250,7 @@ function encodeColumns(
     }
     const isRandom = compression.randomColumns.includes(node.name);
     const probation = compression.variedColumns?.has(node.name) ? variedProbationValues : undefined;
+    const keys = compression.variedColumns?.get(node.name)?.hasPagesByKey ? ranks : undefined;
     const buffers = leafData(column, node.kind === 'leaf');
     const dictionaries = buffers.map(
       (data, i) =>
@@ -256,8 +259,9 @@ function encodeColumns(
     );
     plans.forEach((plan, f) => {
       plan.rowGroups.forEach((rows, g) => {
+        const borders = keys && bordersOf(rows, keys);
         shredders[f]![g]!(node, column).forEach((values, i) => {
-          chunks[f]![g]!.push(encodeChunk(own[i]!, values, rows.length, dictionaries[i], compression));
+          chunks[f]![g]!.push(encodeChunk(own[i]!, values, rows.length, dictionaries[i], compression, borders));
         });
       });
     });

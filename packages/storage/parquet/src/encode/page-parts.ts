@@ -24,37 +24,63 @@ export interface PagePart {
 /** Columns that are null in the same rows share their definition levels and therefore their parts. */
 const knownParts = new WeakMap<Uint8Array, { readonly rowsMax: number; readonly parts: readonly PagePart[] }>();
 
-/** The data pages for values that take about `bytes` before compression. */
+/** Shorter pages compress badly, so a border that would end one is ignored. */
+const borderRowsMin = 256;
+
+/** The positions in `rows` at which the key of the rows changes. */
+export function bordersOf(rows: Int32Array, keys: Int32Array): number[] {
+  const borders: number[] = [];
+  for (let i = 1; i < rows.length; i++) if (keys[rows[i]!] !== keys[rows[i - 1]!]) borders.push(i);
+  return borders;
+}
+
+/** The row after each page. Pages always end at the multiples of the default size, where those of other columns do. */
+function pageEnds(rows: number, rowsMax: number, borders: readonly number[]): number[] {
+  const blockRows = Math.max(rowsMax, pageRowsDefault);
+  const ends: number[] = [];
+  for (let row = 0, next = 0; row < rows; row = ends.at(-1)!) {
+    while (next < borders.length && borders[next]! < row + borderRowsMin) next++;
+    ends.push(Math.min(row + rowsMax, borders[next] ?? rows, row - (row % blockRows) + blockRows));
+  }
+  return ends;
+}
+
+/**
+ * The data pages for values that take about `bytes` before compression.
+ * @param borders further rows at which a page should begin, in ascending order
+ */
 export function pageParts(
   values: LeafValues,
   rows: number,
   bytes: number,
   maxDefinition: number,
   pageRows = pageRowsDefault,
+  borders?: readonly number[],
 ): readonly PagePart[] {
   let rowsMax = pageRows;
   while (rowsMax > 1 && (bytes / rows) * rowsMax > pageBytesMax) rowsMax /= 2;
   const { count, positions, definition } = values;
   if (rows <= rowsMax || bytes < dividedBytesMin)
     return [{ from: 0, to: count, firstValue: 0, endValue: positions.length, firstRow: 0 }];
+  if (borders) return divide(values, pageEnds(rows, rowsMax, borders), maxDefinition);
   const known = definition && knownParts.get(definition);
   if (known?.rowsMax === rowsMax) return known.parts;
-  const parts = divide(values, rows, rowsMax, maxDefinition);
+  const parts = divide(values, pageEnds(rows, rowsMax, []), maxDefinition);
   if (definition) knownParts.set(definition, { rowsMax, parts });
   return parts;
 }
 
 function divide(
   { count, definition, repetition }: LeafValues,
-  rows: number,
-  rowsMax: number,
+  ends: readonly number[],
   maxDefinition: number,
 ): PagePart[] {
   const parts: PagePart[] = [];
   let from = 0;
   let value = 0;
-  for (let row = 0; row < rows; row += rowsMax) {
-    const to = repetition ? endOfRows(repetition, from, rowsMax) : Math.min(count, from + rowsMax);
+  for (const [page, end] of ends.entries()) {
+    const row = ends[page - 1] ?? 0;
+    const to = repetition ? endOfRows(repetition, from, end - row) : Math.min(count, end);
     let present = to - from;
     if (definition) for (let i = from; i < to; i++) present += (definition[i]! - maxDefinition) >> 31; // -1 for a null
     parts.push({ from, to, firstValue: value, endValue: value + present, firstRow: row });

@@ -31,6 +31,8 @@ export function columnNamed(packed: PackedRows, name: string): { column: PackedC
 }
 
 export interface OrderedRows {
+  /** For each row, a number for its value in the first column of the order, if that has few values. */
+  readonly ranks?: Int32Array;
   /** The row numbers in order. */
   readonly rows: Int32Array;
   /** If rows are grouped, the dictionary of the grouping column. */
@@ -56,7 +58,7 @@ export function orderRows(packed: PackedRows, order: RowOrder): OrderedRows {
   if (keys.length === 1 || !isRank(first)) return { rows: sorted(identity, compare) };
   const isByTime = keys.length === 2 && columnNamed(packed, order[1]!).physical === PhysicalType.INT64;
   const sort = (rows: Int32Array) => (isByTime ? mergeSort(rows, keys[1] as Float64Array) : sorted(rows, compare));
-  return { rows: sortBuckets(identity, first, sort) };
+  return { rows: sortBuckets(identity, first, sort), ranks: first };
 }
 
 const isRank = (key: Float64Array | Int32Array): key is Int32Array => key instanceof Int32Array;

@@ -4,7 +4,10 @@ import { int32, int64, ns, optional, originColumns, overflow, required, text } f
 import type { Signal } from '../signal.ts';
 import { defineTable } from '../signal-table.ts';
 
-const shortValues: { minMatch: number; hashLog: number; pageRows?: number } = { minMatch: 4, hashLog: 6 };
+const shortValues: { minMatch: number; hashLog: number; pageRows?: number; hasPagesByKey?: boolean } = {
+  minMatch: 4,
+  hashLog: 6,
+};
 
 const records = defineTable({
   name: 'logs',
@@ -42,7 +45,7 @@ const records = defineTable({
   // With these, the columns are within 3 % of their size at level 3, in a third of its time or less.
   variedColumns: new Map([
     // One line costs the decompression of its page. Still smaller pages would make real logs a tenth larger.
-    ['body', { minMatch: 6, hashLog: 12, pageRows: 2048 }],
+    ['body', { minMatch: 6, hashLog: 12, pageRows: 2048, hasPagesByKey: true }],
     ['time', shortValues],
     ['observed_time', shortValues],
     ['trace_id', shortValues],
