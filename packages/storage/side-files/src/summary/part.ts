@@ -1,7 +1,8 @@
 // A part of a summary: named arrays of integers, and named columns of values. Integers are split into byte planes, as in
 // Parquet's BYTE_STREAM_SPLIT, because the higher bytes compress well and the lowest often doesn't.
-import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { constants, zstdCompressSync } from 'node:zlib';
 import { type Column, columnOf, type Values } from '@signaldb/columns';
+import { decompressZstdFrame } from '@signaldb/parquet/scan';
 
 /** Integers from 0 to 2^53 - 1. A reader gets the narrowest type that holds them. */
 export type Numbers = Uint8Array | Uint16Array | Uint32Array | Float64Array;
@@ -98,7 +99,7 @@ export class Part {
   /** @param charge is told the memory that the part takes, and again whenever it grows */
   constructor(bytes: Uint8Array, charge: (bytes: number) => void = () => {}) {
     const separate = piecesOf(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
-    const head = zstdDecompressSync(separate.next().value!);
+    const head = decompressZstdFrame(separate.next().value!);
     const shared = piecesOf(head);
     for (const [name, length, count, type] of JSON.parse(shared.next().value!.toString()) as Entry[]) {
       const dictionary = type === undefined ? undefined : { type, json: shared.next().value! };
@@ -124,6 +125,11 @@ export class Part {
     return numbers;
   }
 
+  /** The distinct strings of a column that the part has, by the codes of `numbers`. Code 0 is null. They aren't kept. */
+  strings(name: string): string[] {
+    return ['', ...JSON.parse(this.#stored.get(name)!.dictionary!.json.toString())];
+  }
+
   column(name: string): Column | undefined {
     const dictionary = this.#stored.get(name)?.dictionary;
     if (dictionary !== undefined && !this.#columns.has(name)) {
@@ -136,9 +142,7 @@ export class Part {
 }
 
 function joinPlanes({ length, planes: stored }: StoredArray): Numbers {
-  const planes = stored.map((plane) =>
-    plane.length === length ? plane : zstdDecompressSync(plane, { chunkSize: length + 1 }),
-  );
+  const planes = stored.map((plane) => (plane.length === length ? plane : decompressZstdFrame(plane)));
   const [low, high] = planes;
   if (low === undefined) return new Uint8Array(length);
   if (high === undefined) return new Uint8Array(low.buffer, low.byteOffset, length);
