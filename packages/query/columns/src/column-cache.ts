@@ -106,6 +106,11 @@ export class ColumnCache {
     return before - this.#bytes;
   }
 
+  delete(key: string): void {
+    const entry = this.#entries.get(key);
+    if (entry) this.#remove(entry);
+  }
+
   deleteWhere(matches: (key: string) => boolean): void {
     for (const entry of this.#list.filter(({ key }) => matches(key))) this.#remove(entry);
   }

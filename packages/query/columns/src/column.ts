@@ -99,10 +99,15 @@ export interface RowGroup {
    */
   readRows(paths: readonly string[], from: number, to: number, signal?: AbortSignal): Promise<Columns>;
   /**
-   * Fetches the pages of a column of text that have the rows from `from` to `to`. Nothing of them enters the cache.
-   * Undefined if the column is in the cache, or has a dictionary or no offset index.
+   * Fetches the pages of a column of text that have any of some rows, which ascend and count from `first`. Nothing of
+   * them enters the cache. Undefined if the column is in the cache, or has a dictionary or no offset index.
    */
-  readPages?(path: string, from: number, to: number, signal?: AbortSignal): Promise<readonly TextPage[] | undefined>;
+  readPages?(
+    path: string,
+    first: number,
+    rows: ArrayLike<number>,
+    signal?: AbortSignal,
+  ): Promise<readonly TextPage[] | undefined>;
   /**
    * Keeps a value that is derived from the group's columns in the same cache. `bytes` counts against the cache's limit.
    */

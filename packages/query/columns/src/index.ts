@@ -4,6 +4,7 @@ export { ColumnCache } from './column-cache.ts';
 export { type Constant, withConstants } from './constant-columns.ts';
 export { bytesOfColumn, columnOf, gatherColumn } from './gather.ts';
 export { openRowGroups } from './parquet-row-groups.ts';
+export { coalescingReader } from './read-ranges.ts';
 export { bytesInBatch, toRecordBatch } from './record-batch.ts';
 export { countBelow, RemainingRows, type RowRange } from './remaining-rows.ts';
 export { createSharedValues } from './shared-values.ts';

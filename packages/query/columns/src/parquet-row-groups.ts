@@ -10,15 +10,15 @@ import {
 } from '@signaldb/parquet/scan';
 import { orAborted } from '@signaldb/runtime/async';
 import { ChunkColumn, type SharedDictionary } from './chunk-column.ts';
-import type { Column, Columns, RowGroup, TextPage, Values } from './column.ts';
+import type { Column, Columns, RowGroup, Values } from './column.ts';
 import type { Charge, ColumnCache } from './column-cache.ts';
 import { ColumnChunks } from './column-chunks.ts';
 import { sliceColumn } from './decoded-column.ts';
 import { type FileLayout, layoutOf } from './file-layout.ts';
 import { unsupportedType } from './leaf.ts';
-import { type ByteRange, readRanges } from './read-ranges.ts';
+import { type ByteRange, readInBlocks, readRanges } from './read-ranges.ts';
 
-import { textPagesOf } from './text-pages.ts';
+import { runsOfPages, textPagesOf } from './text-pages.ts';
 
 export interface OpenOptions {
   readonly cache: ColumnCache;
@@ -152,18 +152,22 @@ class FileRowGroup implements RowGroup {
     return new Map(pathsOf.map((path) => [path, some.get(path) ?? sliceColumn(all.get(path)!, from, to)]));
   }
 
-  async readPages(path: string, from: number, to: number, signal?: AbortSignal): Promise<TextPage[] | undefined> {
+  async readPages(path: string, first: number, rows: ArrayLike<number>, signal?: AbortSignal) {
     signal?.throwIfAborted();
     const [place] = this.leaves.get(path) === 'text' ? this.#places([path]) : [];
     if (place === undefined || !this.#chunks.indexRange(place) || this.#isDecoded(place)) return undefined;
     const leaf = this.#layout.leaves[place]!;
     const [all] = (await orAborted(this.#pagesOf([place]), signal)) as [readonly PageLocation[]];
-    const { start, end, first, fromRow, toRow } = cutPages(all, from, to, this.rows);
     const chunk = this.#rangeOfChunk(place);
-    if (leaf.maxRepetition > 0 || first !== chunk.start || end > chunk.end) return undefined;
-    const locations = all.filter(({ first_row_index: row }) => row >= fromRow && row < toRow);
-    const bytes = await orAborted(this.#file.read(start, end), signal);
-    return textPagesOf({ leaf, codec: this.#chunks.codec(place), locations, bytes, endRow: toRow });
+    const whole = cutPages(all, 0, this.rows, this.rows);
+    if (leaf.maxRepetition > 0 || whole.first !== chunk.start || whole.end > chunk.end) return undefined;
+    const codec = this.#chunks.codec(place);
+    const runs = runsOfPages(all, this.rows, first, rows).map(async ({ locations, endRow }) => {
+      const last = locations.at(-1)!;
+      const bytes = await this.#file.read(locations[0]!.offset, last.offset + last.compressed_page_size);
+      return textPagesOf({ leaf, codec, locations, bytes, endRow });
+    });
+    return (await orAborted(Promise.all(runs), signal)).flat();
   }
 
   derived<T>(key: string, make: () => { readonly value: T; readonly bytes: number }): T {
@@ -264,9 +268,15 @@ class FileRowGroup implements RowGroup {
     const ranges = missing.map((place) => this.#chunks.indexRange(place)!);
     if (ranges.some(({ end }) => end > this.#file.size))
       throw new ParquetError('an offset index reaches beyond the file');
-    const bytes = await readRanges(this.#file, ranges, this.#gapBytesMax);
+    const bytes = await this.#readIndexes(ranges);
     const read = new Map(missing.map((place, i) => [place, this.#keepPages(place, parseOffsetIndex(bytes[i]!))]));
     return places.map((place, i) => known[i] ?? read.get(place)!);
+  }
+
+  /** The offset indexes of all row groups lie together, so a scan gets those of many groups with one read. */
+  #readIndexes(ranges: readonly ByteRange[]): Promise<Uint8Array[]> {
+    const fileKey = this.#key.slice(0, this.#key.lastIndexOf('\0'));
+    return readInBlocks(this.#file, ranges, { cache: this.#cache, key: `${fileKey}\0indexes` });
   }
 
   #keepPages(place: number, pages: readonly PageLocation[]): readonly PageLocation[] {

@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { readRanges } from './read-ranges.ts';
+import { ColumnCache } from './column-cache.ts';
+import { coalescingReader, readInBlocks, readRanges } from './read-ranges.ts';
 
 it.each([
   ['a Buffer', (bytes: Uint8Array) => Buffer.from(bytes)],
@@ -28,4 +29,40 @@ it.each([
     [50_000 % 251, 50_001 % 251],
   ]);
   expect(parts.map(({ buffer }) => buffer.byteLength)).toEqual([10, 10_000]);
+});
+
+/** A file whose bytes are their positions modulo 251. Its first `failures` reads fail. */
+function countedFile(failures = 0) {
+  const reads: string[] = [];
+  async function read(start: number, end: number) {
+    if (reads.push(`${start}-${end}`) <= failures) throw new Error('unavailable');
+    return Uint8Array.from({ length: end - start }, (_, i) => (start + i) % 251);
+  }
+  return { reads, file: { size: 20_000, read } };
+}
+
+it('coalesces the reads that begin together, and fails only those of a failed request', async () => {
+  const { reads, file } = countedFile(1);
+  const { read } = coalescingReader(file, 100);
+  const later = Promise.resolve().then(() => read(1050, 1052));
+  const results = await Promise.allSettled([read(1000, 1002), later, read(1001, 1003), read(0, 2), read(7, 7)]);
+  expect(results.map((result) => (result.status === 'fulfilled' ? [...result.value] : 'failed'))).toEqual([
+    [247, 248],
+    [46, 47],
+    [248, 249],
+    'failed',
+    [],
+  ]);
+  await read(0, 2);
+  expect(reads).toEqual(['0-2', '1000-1052', '0-2']);
+});
+
+it('keeps the blocks around small ranges, but not a failure', async () => {
+  const { reads, file } = countedFile(1);
+  const place = { cache: new ColumnCache({ bytesMax: 1 << 20 }), key: 'file' };
+  const read = async (start: number) => [...(await readInBlocks(file, [{ start, end: start + 2 }], place))[0]!];
+  await expect(read(10)).rejects.toThrow('unavailable');
+  for (const start of [10, 300, 16_383, 19_000, 19_998])
+    expect(await read(start)).toEqual([start % 251, (start + 1) % 251]);
+  expect(reads).toEqual(['0-4096', '0-4096', '12288-20000', '16384-20000']);
 });

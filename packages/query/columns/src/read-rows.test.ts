@@ -66,15 +66,17 @@ describe('some rows of a row group', () => {
   it('can be decoded page by page into one buffer, if they are text without a dictionary', async () => {
     const { groups } = await openCounted(file);
     const memory = Buffer.alloc(1 << 17);
-    const pages = (await groups[1]!.readPages!('id', 4097, 9000))!;
+    const pages = (await groups[1]!.readPages!('id', 4000, [97, 5000]))!;
     expect(pages.map(({ from, to }) => `${from}-${to}`)).toEqual(['4096-8192', '8192-10000']);
     for (const { from, to, decode } of pages) {
       const batch = toRecordBatch(new Map([['id', decode(() => memory)]]), to - from);
       expect(batch.getChild('id')!.toArray()).toEqual(values.id.slice(10_000 + from, 10_000 + to));
       expect(memory.includes(values.id[10_000 + from]!)).toBe(true);
     }
+    const apart = (await groups[1]!.readPages!('id', 0, [4095, 8192]))!;
+    expect(apart.map(({ from, to }) => `${from}-${to}`)).toEqual(['0-4096', '8192-10000']);
     for (const path of ['service', 'time', 'tags', 'absent'])
-      expect(await groups[1]!.readPages!(path, 0, 10_000)).toBeUndefined();
+      expect(await groups[1]!.readPages!(path, 0, [0, 9999])).toBeUndefined();
   });
 
   it('cost few and small reads', async () => {

@@ -6,6 +6,7 @@ import type { Column, TextPage } from './column.ts';
 import { DecodedColumn } from './decoded-column.ts';
 import { decodeElements, valuesInPages } from './elements.ts';
 import type { Leaf } from './leaf.ts';
+import { countBelow } from './remaining-rows.ts';
 
 /** Consecutive data pages of a column chunk that has no dictionary and isn't within a list. */
 export interface StoredPages {
@@ -16,6 +17,19 @@ export interface StoredPages {
   readonly bytes: Uint8Array;
   /** The row after the last page. */
   readonly endRow: number;
+}
+
+/** The runs of consecutive pages that have any of some rows, which ascend and count from `first`. */
+export function runsOfPages(all: readonly PageLocation[], groupRows: number, first: number, rows: ArrayLike<number>) {
+  const runs: { locations: PageLocation[]; endRow: number }[] = [];
+  for (const [i, page] of all.entries()) {
+    const endRow = all[i + 1]?.first_row_index ?? groupRows;
+    if (countBelow(rows, page.first_row_index - first) === countBelow(rows, endRow - first)) continue;
+    if (runs.at(-1)?.endRow !== page.first_row_index) runs.push({ locations: [], endRow });
+    runs.at(-1)!.locations.push(page);
+    runs.at(-1)!.endRow = endRow;
+  }
+  return runs;
 }
 
 export function textPagesOf({ leaf, codec, locations, bytes, endRow }: StoredPages): TextPage[] {

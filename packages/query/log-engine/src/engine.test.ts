@@ -100,6 +100,16 @@ test('the first scan of lines keeps none of them, and later ones give the same a
   expect(await search('{app=~".+"} | logfmt | n < 4098', { groups })).toEqual([4097, 4096, 4095]);
 });
 
+test('pages of lines end with their service, unless they would be short', async () => {
+  const streams = [linesOf('a', 1, 3000), linesOf('b', 1, 100), linesOf('c', 1, 1500), linesOf('d', 1, 700)];
+  const [{ rows }] = (await storeLines(streams, 'file')) as [LogGroup];
+  const pages = await rows.readPages!('body', 0, [...Array(rows.rows).keys()]);
+  expect(pages!.map(({ to }) => to)).toEqual([2048, 3000, 4096, 4600, 5300]);
+  const groups = [{ ...older!, rows }];
+  const { series } = await metric('sum by (app) (sum_over_time({app=~"a|d"} | logfmt | unwrap n [1m]))', { groups });
+  expect(series.map(({ values }) => values[0])).toEqual([(3000 * 3001) / 2, (700 * 701) / 2]);
+});
+
 test('statistics count the bytes of all pages', async () => {
   const [group] = await storeLines([linesOf('a', 1000, 9000)], 'file');
   const totals = await countLogs(parseLogQuery('{app="a"}'), { groups: [group!], ...range });

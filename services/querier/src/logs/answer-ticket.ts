@@ -1,6 +1,7 @@
 // Answers the tickets of Loki's API, except for tails.
 
 import {
+  cachedSearch,
   cachedSteps,
   countLogs,
   detectFields,
@@ -49,12 +50,26 @@ export async function answerLogTicket(
   run: QueryRun,
 ): Promise<RecordBatch[]> {
   if (ticket.kind === 'log_metrics') return answerMetrics(context, ticket, run);
+  if (ticket.kind === 'log_search') return answerSearch(context, ticket, run);
   const { start: startNs, end: endNs } = ticket;
   const answer = prepare(ticket);
   const times = { min: startNs, max: endNs - 1n };
   return useLogs(context, { ...ticket, times }, run, async ({ open }) =>
     answer({ ...(await open(times)), startNs, endNs }),
   );
+}
+
+function answerSearch(context: LogContext, ticket: TicketOf<'log_search'>, run: QueryRun) {
+  const query = parseLogQuery(ticket.q);
+  const { start: startNs, end: endNs } = ticket;
+  const { rowGroups, queryBytesMax: memoryBytesMax } = context;
+  return useLogs(context, { ...ticket, times: { min: startNs, max: endNs - 1n } }, run, async ({ files, open }) => {
+    const cache = { results: rowGroups.results, tenants: tenantsOf(ticket), sources: files.map(sourceOf) };
+    const entries = await cachedSearch(query, { ...ticket, ...cache, startNs, endNs, memoryBytesMax }, async (part) =>
+      searchLogs(query, { ...ticket, ...(await open({ min: part.startNs, max: part.endNs - 1n })), ...part }),
+    );
+    return entryBatches(entries);
+  });
 }
 
 async function answerMetrics(context: LogContext, ticket: TicketOf<'log_metrics'>, run: QueryRun) {
@@ -80,7 +95,9 @@ async function answerMetrics(context: LogContext, ticket: TicketOf<'log_metrics'
 }
 
 /** Parses the ticket's query, so that an invalid one opens no table. */
-function prepare(ticket: TicketOf<Exclude<LogKind, 'log_metrics'>>): (options: ScanOptions) => Promise<RecordBatch[]> {
+function prepare(
+  ticket: TicketOf<Exclude<LogKind, 'log_metrics' | 'log_search'>>,
+): (options: ScanOptions) => Promise<RecordBatch[]> {
   if (ticket.kind === 'log_streams') {
     const queries = ticket.match.map(selectorOf);
     return async (options) => {
@@ -88,12 +105,10 @@ function prepare(ticket: TicketOf<Exclude<LogKind, 'log_metrics'>>): (options: S
       return inBatches(logStreamRows, rows, ({ labels }) => lengthOfPairs(labels));
     };
   }
-  const hasPipeline = ['log_search', 'log_fields', 'log_field_values', 'log_patterns'].includes(ticket.kind);
+  const hasPipeline = ['log_fields', 'log_field_values', 'log_patterns'].includes(ticket.kind);
   const query = hasPipeline ? parseLogQuery(ticket.q) : selectorOf(ticket.q);
   return async (options) => {
     switch (ticket.kind) {
-      case 'log_search':
-        return entryBatches(await searchLogs(query, { ...ticket, ...options }));
       case 'log_labels':
         return inBatches(logLabelRows, await listLabels(query, { ...ticket, ...options }), ({ label }) => label.length);
       case 'log_label_values':

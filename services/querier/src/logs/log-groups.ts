@@ -3,6 +3,7 @@ import { type LogGroup, logGroup } from '@signaldb/log-engine';
 import { logSummaries, summarizedLinesMin } from '@signaldb/log-engine/log-summary';
 import { openSummary } from '@signaldb/side-files/summary';
 import { wordIndexKind } from '@signaldb/side-files/word-index';
+import { localPathOf } from '../files/fetch-file.ts';
 import { fileId } from '../files/table-file.ts';
 import { bytesOfRows, type GroupOpener, type ScanContext } from '../row-groups/scan-tables.ts';
 
@@ -18,10 +19,12 @@ export const logOpener = ({ rowGroups, sideFiles }: ScanContext): GroupOpener<Lo
     );
     // A summary has deleted rows too, and the names that the columns had when it was built.
     const maySummarize = file.source.kind === 'object' && file.rows >= summarizedLinesMin && !file.projection?.revision;
+    const isRemote = file.source.kind === 'object' && localPathOf(file.source) === undefined;
     const all = groups.map((rows, i) =>
       logGroup(`${key} ${i}`, rows, {
         times: file.times,
         bytes: bytesOfRows(file, rows.rows),
+        isRemote,
         summary: maySummarize && !(rows instanceof RemainingRows) ? () => summaryOf(i) : undefined,
         async rowsWith(needs) {
           const ranges = (await sideFiles.get(file, wordIndexKind))?.rowsOf(i, needs);

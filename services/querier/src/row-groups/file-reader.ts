@@ -1,5 +1,6 @@
 // Reads ranges of a table's file, wherever it is: in the object store, or on the disk of a writer.
 import { basename } from 'node:path';
+import { coalescingReader } from '@signaldb/columns';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type ByteReader, bytesReader } from '@signaldb/parquet';
 import { blockingReader } from '@signaldb/parquet/thread';
@@ -26,13 +27,11 @@ export async function fileReader(
     return { size, read: async (start, end) => new Uint8Array(await read(start, end)), bytesInMemory: size };
   }
   const { store } = origins;
-  return {
-    size: file.bytes,
-    read(start, end) {
-      noteBytesRead(end - start);
-      return store.get(store.keyOf(source.uri), { range: { offset: start, length: end - start } });
-    },
+  const read = (start: number, end: number) => {
+    noteBytesRead(end - start);
+    return store.get(store.keyOf(source.uri), { range: { offset: start, length: end - start } });
   };
+  return coalescingReader({ size: file.bytes, read }, gapOf(source));
 }
 
 /** The greatest distance between two ranges of a file that are read together. */

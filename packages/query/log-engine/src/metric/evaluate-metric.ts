@@ -154,7 +154,7 @@ class RangeEvaluation {
     };
     const { plan, duplicates } = this.#select;
     const bucketOf = this.#segments.ofRange.bind(this.#segments);
-    return addSummaries(groups, { plan, names, duplicates, bucketOf, open }, this.#run);
+    return addSummaries(groups, { plan, names, duplicates, bucketOf, open, needsBytes: value === 'bytes' }, this.#run);
   }
 
   async #addPart(part: Selected): Promise<void> {

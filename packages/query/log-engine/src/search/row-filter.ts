@@ -1,3 +1,4 @@
+import type { RowGroup } from '@signaldb/columns';
 import { compileStages, namesUsed, type Stage } from '@signaldb/logql';
 import { type RowClasses, RowPipeline } from '../select/row-pipeline.ts';
 import type { Run } from '../select/run.ts';
@@ -24,6 +25,11 @@ export class RowFilter {
     this.#passes = this.#pipeline ? compileStages(this.#pipeline.line, stages) : () => true;
     this.readsLines = this.#pipeline?.readsLines ?? false;
     this.chunkMax = this.#pipeline?.chunkMax ?? 1 << 16;
+  }
+
+  /** Brings the labels that the filters use into the cache. */
+  async readAhead(slice: RowGroup): Promise<void> {
+    await this.#pipeline?.readAhead(slice);
   }
 
   /** Returns a test of the part's rows, by their position in `part.rows`. It is valid until the next call. */

@@ -1,13 +1,15 @@
 // Log queries. The first pass finds the rows, with as few columns and fields as it can. The second pass reads all labels
 // of these rows, and runs the whole pipeline on them.
 
+import type { RowGroup } from '@signaldb/columns';
 import { compileEntries, type LogEntry, type LogQuery } from '@signaldb/logql';
 import { textOf } from '@signaldb/query-kit';
 import type { BoundedRange } from '@signaldb/query-kit/time';
 import { type Lines, readRowLabels } from '../labels/index.ts';
 import { Duplicates } from '../select/duplicates.ts';
-import { readOrders } from '../select/line-order.ts';
+import { orderColumns, readOrders } from '../select/line-order.ts';
 import type { LogGroup, RunOptions } from '../select/log-group.ts';
+import { openAhead } from '../select/open-ahead.ts';
 import { type Plan, planOf } from '../select/plan.ts';
 import { byPages, type Part, rowsMarked, sliceOf } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
@@ -35,6 +37,8 @@ type Search = Pick<SearchOptions, 'limit' | 'direction'> & { readonly range: Bou
 
 /** The memory of an entry or a label, besides its texts. */
 const objectBytes = 100;
+/** The pages of a result are decoded when they are read ahead. */
+const decodedPerStoredByte = 8;
 /** With an interval, this many rows are searched at a time. */
 const intervalBatch = 5000;
 
@@ -83,7 +87,9 @@ async function findFirstRows(
   const bound = () => found.cutoffNs ?? (isBackward ? range.min : range.max);
   const remaining = () => (isBackward ? { ...range, min: bound() } : { ...range, max: bound() });
   let part: (Hit['part'] & { readonly orderOf: (row: number) => Hit['order'] }) | undefined;
-  const select = { plan, range: remaining, direction, readsLines: filter.readsLines, duplicates };
+  const readAhead = async ({ isRemote }: LogGroup, slice: RowGroup) =>
+    isRemote && Promise.all([slice.read(orderColumns, run.signal), filter.readAhead(slice)]);
+  const select = { plan, range: remaining, direction, readsLines: filter.readsLines, duplicates, readAhead };
   for await (const selected of selectParts(select, run)) {
     const { group, slice, first, rows, lines } = selected;
     if (part?.slice !== slice) part = { slice, first, orderOf: await readOrders(group, selected, run) };
@@ -124,7 +130,8 @@ async function findSpacedRows(query: LogQuery, search: Search, intervalNs: bigin
   return kept.slice(0, search.limit);
 }
 
-function bytesOf({ line, stream, metadata, parsed }: LogEntry): number {
+/** The memory of an entry. */
+export function bytesOfEntry({ line, stream, metadata, parsed }: LogEntry): number {
   let bytes = objectBytes + 2 * line.length;
   // Entries share their stream here, but an answer repeats its labels for each of them.
   for (const [name, value] of stream) bytes += name.length + value.length;
@@ -133,31 +140,43 @@ function bytesOf({ line, stream, metadata, parsed }: LogEntry): number {
   return bytes;
 }
 
+/** The hits in some consecutive pages, in the order of the part's rows. */
+interface HitPages extends Part {
+  readonly hits: readonly Hit[];
+}
+
+function inPages(all: readonly Hit[]): HitPages[] {
+  return [...Map.groupBy(all, ({ part }) => part)].flatMap(([found, hits]) => {
+    hits.sort((a, b) => a.row - b.row);
+    const parts = byPages({ ...found, rows: Uint32Array.from(hits, ({ row }) => row) });
+    return parts.map((part) => ({ ...part, hits: hits.splice(0, part.rows.length) }));
+  });
+}
+
 /** Reads all labels of the rows, and runs the whole pipeline. @throws QueryError if they exceed the query's memory */
 export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Run): Promise<LogEntry[]> {
   const entryOf = compileEntries(query.stages, run.nowNs);
   const entries = new Map<Hit, LogEntry | undefined>();
+  const open = (part: HitPages) =>
+    Promise.all([
+      part.hits.every(({ line }) => line !== undefined) ? undefined : lineReader(part, run),
+      readRowLabels(part.slice, run.signal, part.rows[0], part.rows.at(-1)! + 1),
+    ]);
+  const costOf = ({ slice, hits }: HitPages) => {
+    const { isRemote, bytes, rows } = hits[0]!.group;
+    return { isRemote, bytes: (decodedPerStoredByte * bytes * slice.rows) / rows.rows };
+  };
   let bytes = 0;
-  for (const [found, own] of Map.groupBy(hits, ({ part }) => part)) {
-    own.sort((a, b) => a.row - b.row);
-    let done = 0;
-    for (const part of byPages({ ...found, rows: Uint32Array.from(own, ({ row }) => row) })) {
-      const hasLines = own.slice(done, done + part.rows.length).every(({ line }) => line !== undefined);
-      const [lineOf, labelsOf] = await Promise.all([
-        hasLines ? undefined : lineReader(part, run),
-        readRowLabels(part.slice, run.signal, part.rows[0], part.rows.at(-1)! + 1),
-      ]);
-      await run.inChunks(part.rows.length, 64, (from, to) => {
-        for (let i = from; i < to; i++) {
-          const hit = own[done++]!;
-          const entry = entryOf({ timeNs: hit.timeNs, line: hit.line ?? lineOf!(i), ...labelsOf(part.rows[i]!) });
-          bytes += entry ? bytesOf(entry) : 0;
-          run.checkMemory(bytes, 'ask for fewer lines');
-          entries.set(hit, entry);
-        }
-      });
-    }
-  }
+  for await (const [part, [lineOf, labelsOf]] of openAhead(inPages(hits), { open, costOf }))
+    await run.inChunks(part.rows.length, 64, (from, to) => {
+      for (let i = from; i < to; i++) {
+        const hit = part.hits[i]!;
+        const entry = entryOf({ timeNs: hit.timeNs, line: hit.line ?? lineOf!(i), ...labelsOf(part.rows[i]!) });
+        bytes += entry ? bytesOfEntry(entry) : 0;
+        run.checkMemory(bytes, 'ask for fewer lines');
+        entries.set(hit, entry);
+      }
+    });
   return hits.flatMap((hit) => entries.get(hit) ?? []);
 }
 

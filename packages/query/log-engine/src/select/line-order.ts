@@ -15,6 +15,8 @@ import type { Run } from './run.ts';
  */
 export type LineOrder = number[];
 export const orderWidth = 6;
+/** The columns that it comes from. */
+export const orderColumns = ['time', 'received_time', 'service_name'];
 
 /** Compares the orders that begin at `a[i]` and at `b[j]`. */
 export function compareOrders(a: ArrayLike<number>, b: ArrayLike<number>, i = 0, j = 0): number {

@@ -4,7 +4,7 @@ import { countBelow, type RowGroup, type TextPage } from '@signaldb/columns';
 import type { TextValues } from '@signaldb/query-kit';
 import { cached, type Lines, readLines } from '../labels/index.ts';
 import type { LogGroup } from './log-group.ts';
-import type { Part, Rows } from './rows.ts';
+import { firstRows, type Part, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
 
 const scannedKey = 'lines were scanned';
@@ -12,19 +12,19 @@ const scannedKey = 'lines were scanned';
 const keptBytesMax = 16 << 20;
 
 /** Fetches the pages with the lines of some rows. Undefined if the lines aren't stored as such pages, or are cached. */
-const readLinePages = async (rows: RowGroup, from: number, to: number, signal: AbortSignal | undefined) =>
-  rows.leaves.has('body_value') ? undefined : rows.readPages?.('body', from, to, signal);
+const readLinePages = async (group: RowGroup, first: number, rows: Rows, signal: AbortSignal | undefined) =>
+  group.leaves.has('body_value') ? undefined : group.readPages?.('body', first, rows, signal);
 
 /** Fetches the pages with the lines of a part. Undefined if its lines should be read as a column. */
 export async function fetchLinePages(
   { rows, bytes }: LogGroup,
-  { slice, first }: Part,
+  { slice, first, rows: selected }: Part,
   run: Run,
 ): Promise<readonly TextPage[] | undefined> {
   run.scannedBytes += (bytes * slice.rows) / rows.rows;
   const mayKeep = run.scannedBytes <= keptBytesMax;
   if (mayKeep && slice.known(scannedKey)) return undefined;
-  const pages = await readLinePages(rows, first, first + slice.rows, run.signal);
+  const pages = await readLinePages(rows, first, selected, run.signal);
   if (pages && mayKeep) slice.derived(scannedKey, () => ({ value: true, bytes: 200 }));
   return pages;
 }
@@ -58,7 +58,7 @@ export function readLengths(rows: RowGroup, run: Run): Promise<Uint32Array> {
     const add = (from: number, { codes, values: { starts, ends } }: Lines) => {
       for (let i = 0; i < codes.length; i++) lengths[from + i] = ends[codes[i]!]! - starts[codes[i]!]!;
     };
-    const pages = await readLinePages(rows, 0, rows.rows, signal);
+    const pages = await readLinePages(rows, 0, firstRows(rows.rows), signal);
     if (!pages) add(0, await readLines(rows, signal));
     for (const page of pages ?? []) {
       add(page.from, page.decode((size) => run.pageMemory(size)) as Lines);

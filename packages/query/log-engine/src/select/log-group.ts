@@ -10,6 +10,8 @@ export interface LogGroup {
   readonly rows: RowGroup;
   /** Its approximate size in storage or memory. */
   readonly bytes: number;
+  /** Whether each read is a request over the network. */
+  readonly isRemote?: boolean | undefined;
   /** Bounds of the rows' times. They may be wider. */
   readonly times: BoundedRange;
   /** Whether it is known that no row repeats another row of the group. */
@@ -20,7 +22,7 @@ export interface LogGroup {
   readonly summary?: (() => Promise<LogSummary | undefined>) | undefined;
 }
 
-interface LogGroupOptions extends Pick<LogGroup, 'rowsWith' | 'summary'> {
+interface LogGroupOptions extends Pick<LogGroup, 'isRemote' | 'rowsWith' | 'summary'> {
   readonly bytes?: number;
   /** Bounds to use if the rows themselves have none. */
   readonly times?: TimeRange;
@@ -28,11 +30,12 @@ interface LogGroupOptions extends Pick<LogGroup, 'rowsWith' | 'summary'> {
 
 /** Creates a group of rows. `key` is its unique and permanent name. */
 export function logGroup(key: string, rows: RowGroup, options: LogGroupOptions = {}): LogGroup {
-  const { bytes = 0, times, rowsWith, summary } = options;
+  const { bytes = 0, times, isRemote, rowsWith, summary } = options;
   return {
     key,
     rows,
     bytes,
+    isRemote,
     rowsWith,
     summary,
     hasDistinctRows: rows.hasDistinctRows,

@@ -1,6 +1,5 @@
 // Reads the summary of a row group: its lines and their bytes by stream, level and minute or hour.
 // docs/formats/summaries.md describes the parts.
-import { textOf } from '@signaldb/query-kit';
 import type { Block, Part, Summary } from '@signaldb/side-files/summary';
 
 export interface SummaryInfo {
@@ -61,11 +60,7 @@ export function logSummaries(
 
 /** The distinct strings of a column of a part, and the number of each element's. */
 export function stringsOf(part: Part, name: string): { strings: string[]; codes: ArrayLike<number> } {
-  const { values, codes } = part.column(name)!;
-  const strings = Array.from({ length: values.count + 1 }, (_, code) =>
-    values.kind === 'text' ? textOf(values, code) : '',
-  );
-  return { strings, codes };
+  return { strings: part.strings(name), codes: part.numbers(name) };
 }
 
 /** For each stream, the bounds of its times in microseconds of Unix time, rounded down. */

@@ -9,15 +9,12 @@ import { markByLabels, planForGroup } from './label-tests.ts';
 import { filterLines } from './line-filter.ts';
 import { fetchLinePages, portionsOf } from './line-pages.ts';
 import type { LogGroup } from './log-group.ts';
+import { openAhead } from './open-ahead.ts';
 import type { Plan } from './plan.ts';
 import type { Part, Rows } from './rows.ts';
 import type { Run } from './run.ts';
 import { matchingParts } from './select-rows.ts';
 import { rowsWithin } from './times.ts';
-
-/** Groups are opened ahead, so that requests to the object store overlap: at least four, and more while they are small. */
-const [aheadMin, aheadMax] = [4, 24];
-const aheadBytesMax = 64 << 20;
 
 /** A part, with the pages of its lines if these are scanned without the cache. */
 type OpenPart = Part & { readonly pages?: readonly TextPage[] | undefined };
@@ -34,8 +31,8 @@ async function openGroup(group: LogGroup, options: SelectOptions, run: Run): Pro
     if (!pages) await part.slice.read(['body'], run.signal);
     return { ...part, pages };
   };
-  // Line filters may leave no row of a part.
-  const isUsed = plan.lineFilters.length === 0;
+  // Line filters may leave no row of a part. But waiting for a remote store later costs more than a needless read.
+  const isUsed = plan.lineFilters.length === 0 || group.isRemote === true;
   const [opened] = await Promise.all([
     needsLines(options) ? Promise.all(parts.map(withLines)) : parts,
     isUsed && duplicates?.of(group),
@@ -120,23 +117,9 @@ export async function* selectParts(options: SelectOptions, run: Run): AsyncGener
   const groups = (options.groups ?? run.groups)
     .filter(isNeeded)
     .sort(({ times: a }, { times: b }) => Number(direction === 'backward' ? b.max - a.max : a.min - b.min));
-
-  const opened = new Map<LogGroup, Promise<OpenPart[]>>();
-  for (const [i, group] of groups.entries()) {
-    if (!isNeeded(group)) continue;
-    // Many searches end in the first group, so the number of groups that are opened ahead grows from 0.
-    let bytes = 0;
-    for (const [distance, next] of groups.slice(i, i + 1 + Math.min(aheadMax, i)).entries()) {
-      bytes += next.bytes;
-      if (distance > aheadMin && bytes > aheadBytesMax) break;
-      if (opened.has(next) || !isNeeded(next)) continue;
-      const parts = openGroup(next, options, run);
-      // If this fails, the query learns it when it comes to the group.
-      parts.catch(() => {});
-      opened.set(next, parts);
-    }
-    const parts = await opened.get(group)!;
-    opened.delete(group);
+  const open = (group: LogGroup) => openGroup(group, options, run);
+  const isEmpty = (parts: OpenPart[]) => parts.length === 0;
+  const ahead = { open, isEmpty, isNeeded, costOf: (group: LogGroup) => group, startsSlowly: true };
+  for await (const [group, parts] of openAhead(groups, ahead))
     for (const part of direction === 'backward' ? parts.reverse() : parts) yield* narrow(group, part, options, run);
-  }
 }

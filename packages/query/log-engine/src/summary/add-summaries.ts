@@ -2,11 +2,12 @@
 // query uses, if a step or an end of the range cuts one of its minutes, or if it has duplicates.
 import { namesInFilter } from '@signaldb/logql';
 import type { BoundedRange } from '@signaldb/query-kit/time';
-import type { Part } from '@signaldb/side-files/summary';
+import type { Numbers, Part } from '@signaldb/side-files/summary';
 import type { LabelSet } from '../labels/index.ts';
 import type { Duplicates } from '../select/duplicates.ts';
 import type { LogGroup } from '../select/log-group.ts';
 import { type LogSummary, stringsOf, type Unit, unitsNs } from '../select/log-summary.ts';
+import { openAhead } from '../select/open-ahead.ts';
 import type { Condition, Plan } from '../select/plan.ts';
 import type { Run } from '../select/run.ts';
 
@@ -24,6 +25,8 @@ export interface SummaryQuery {
   readonly plan: Plan;
   /** The labels that it reads, besides those of the plan's conditions and of streams. */
   readonly names: Iterable<string>;
+  /** If false, the bytes of lines aren't decoded, and count as 0. */
+  readonly needsBytes?: boolean;
   /** Without it, duplicates count too. */
   readonly duplicates: Duplicates | undefined;
   /** The number of the step or segment that has all of a range, or -1 if none has any of it. Otherwise undefined. */
@@ -34,14 +37,12 @@ export interface SummaryQuery {
 
 /** Summaries are fetched for this many row groups at a time. */
 const groupsAtOnce = 96;
-/** The search for duplicates may read columns, so it begins this many groups ahead. */
-const searchesAhead = 8;
 
 interface Fetched {
   readonly groups: Part;
   readonly cells: Part;
   /** For each slot of time, its bucket or -1. */
-  readonly buckets: readonly number[];
+  readonly buckets: Int32Array;
 }
 
 /** Adds what the summaries of some groups have. Returns the groups that have to be scanned. */
@@ -52,12 +53,14 @@ export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery
   const rest: LogGroup[] = [];
   for (let from = 0; from < all.length; from += groupsAtOnce) {
     const groups = all.slice(from, from + groupsAtOnce);
-    const fetched = await Promise.all(groups.map((group) => fetchCells(group, names, query)));
-    for (const [i, group] of groups.entries()) {
-      // If a search fails, the query learns it when it comes to the group.
-      if (fetched[i + searchesAhead]) query.duplicates?.of(groups[i + searchesAhead]!).catch(() => {});
-      if (!fetched[i] || (await query.duplicates?.of(group))?.length) rest.push(group);
-      else adder.add(group, fetched[i]);
+    const cells = new Map(
+      await Promise.all(groups.map(async (own) => [own, await fetchCells(own, names, query)] as const)),
+    );
+    const open = async (group: LogGroup) => cells.get(group) && query.duplicates?.of(group);
+    for await (const [group, duplicates] of openAhead(groups, { open, costOf: (group) => group })) {
+      const fetched = cells.get(group);
+      if (!fetched || duplicates?.length) rest.push(group);
+      else adder.add(group, fetched);
       await run.pause();
     }
   }
@@ -75,7 +78,7 @@ async function fetchCells(
     const buckets = summary.has(unit) && bucketsOf(group.times, summary, unitsNs[unit], query);
     if (!buckets) continue;
     const [groups, cells] = await Promise.all([summary.read('groups'), summary.read(unit)]);
-    return groups && cells && { groups, cells, buckets };
+    return groups && cells && { groups, cells, buckets: Int32Array.from(buckets) };
   }
   return undefined;
 }
@@ -111,6 +114,47 @@ export const labelOf = ({ stream, levels }: SummarizedLabels, name: string): str
 /** Remembered streams are forgotten beyond this number. */
 const streamsMax = 20_000;
 
+/** The cells of a row group. The slot of a cell is the sum of its distance and those before it in its stream and level. */
+interface Cells {
+  readonly group: LogGroup;
+  readonly buckets: Int32Array;
+  readonly distances: Numbers;
+  readonly counts: Numbers;
+  readonly sizes: Numbers | undefined;
+}
+
+function hasBucket(buckets: Int32Array, distances: Numbers, from: number, to: number): boolean {
+  for (let cell = from, slot = 0; cell < to; cell++) {
+    slot += distances[cell]!;
+    if (buckets[slot]! >= 0) return true;
+  }
+  return false;
+}
+
+/** Adds the cells of one stream and level, with one call for consecutive cells of a bucket. Returns their lines. */
+function addCells(
+  { group, buckets, distances, counts, sizes }: Cells,
+  from: number,
+  to: number,
+  add: AddLines,
+): number {
+  let total = 0;
+  for (let cell = from, slot = distances[from]!; cell < to; ) {
+    const bucket = buckets[slot]!;
+    let lines = 0;
+    let bytes = 0;
+    do {
+      lines += counts[cell]!;
+      if (sizes) bytes += sizes[cell]!;
+      if (++cell < to) slot += distances[cell]!;
+    } while (cell < to && buckets[slot] === bucket);
+    if (bucket < 0) continue;
+    add(bucket, lines, bytes, group);
+    total += lines;
+  }
+  return total;
+}
+
 class CellAdder {
   readonly #query: SummaryQuery;
   readonly #run: Run;
@@ -126,26 +170,14 @@ class CellAdder {
     const [streams, levels] = [stringsOf(groups, 'streams'), stringsOf(groups, 'levels')];
     const streamNumbers = groups.numbers('streamNumbers');
     const [lengths, distances] = [cells.numbers('lengths'), cells.numbers('distances')];
-    const [counts, sizes] = [cells.numbers('counts'), cells.numbers('bytes')];
+    const counts = cells.numbers('counts');
+    const sizes = this.#query.needsBytes === false ? undefined : cells.numbers('bytes');
     let total = 0;
-    for (let i = 0, cell = 0; i < lengths.length; i++) {
-      const end = cell + lengths[i]!;
-      let add: AddLines | undefined;
-      // The cells of one bucket follow each other, apart from gaps.
-      for (let slot = distances[cell]!; cell < end; ) {
-        const bucket = buckets[slot]!;
-        let [lines, bytes] = [0, 0];
-        for (; cell < end && buckets[slot] === bucket; slot += distances[++cell] ?? 0) {
-          lines += counts[cell]!;
-          bytes += sizes[cell]!;
-        }
-        if (bucket < 0) continue;
-        add ??= this.#adderOf(streams.strings[streams.codes[streamNumbers[i]!]!]!, levels.strings[levels.codes[i]!]!);
-        if (!add) break;
-        add(bucket, lines, bytes, group);
-        total += lines;
-      }
-      cell = end;
+    for (let i = 0, from = 0; i < lengths.length; from += lengths[i++]!) {
+      const to = from + lengths[i]!;
+      if (!hasBucket(buckets, distances, from, to)) continue;
+      const add = this.#adderOf(streams.strings[streams.codes[streamNumbers[i]!]!]!, levels.strings[levels.codes[i]!]!);
+      if (add) total += addCells({ group, buckets, distances, counts, sizes }, from, to, add);
     }
     this.#run.stats.lines += total;
     this.#run.stats.groupsRead++;
@@ -153,8 +185,11 @@ class CellAdder {
 
   #adderOf(stream: string, levels: string): AddLines | undefined {
     if (this.#known.size > streamsMax) this.#known.clear();
-    if (!this.#known.has(stream)) this.#known.set(stream, new Map());
-    const ofStream = this.#known.get(stream)!;
+    let ofStream = this.#known.get(stream);
+    if (!ofStream) {
+      ofStream = new Map();
+      this.#known.set(stream, ofStream);
+    }
     if (!ofStream.has(levels)) {
       const labels = { stream: new Map(JSON.parse(stream)), levels: new Map(JSON.parse(levels)) } as SummarizedLabels;
       const isSelected = this.#query.plan.conditions.every((condition) => meets(labels, condition));

@@ -25,7 +25,15 @@ import {
 } from '@signaldb/promql/vector';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { stepsMax } from '@signaldb/query-kit/time';
-import type { Binary, Expression, LabelReplace, MetricQuery, RangeAggregation, VectorAggregation } from '../ast.ts';
+import type {
+  Binary,
+  Expression,
+  LabelReplace,
+  LogQuery,
+  MetricQuery,
+  RangeAggregation,
+  VectorAggregation,
+} from '../ast.ts';
 import { templatesOf } from '../pipeline/usage.ts';
 
 /** The times of evaluation, from `startNs` up to and including `endNs`. An instant query has the step 0. */
@@ -275,7 +283,7 @@ export function timesRead(
 }
 
 /** Whether a template of the query may read the current time, so that its result can't be kept. */
-export const readsClock = (query: MetricQuery): boolean =>
-  rangesIn(query).some(({ logs }) =>
-    logs.stages.flatMap(templatesOf).some(({ source }) => /\b(?:now|date)\b/.test(source)),
+export const readsClock = (query: LogQuery | MetricQuery): boolean =>
+  (query.type === 'logs' ? [query] : rangesIn(query).map(({ logs }) => logs)).some(({ stages }) =>
+    stages.flatMap(templatesOf).some(({ source }) => /\b(?:now|date)\b/.test(source)),
   );

@@ -1,0 +1,85 @@
+// Searches through the cache of partial results. A result is kept with the times that it covers and the list of its files.
+// A refresh takes the lines of the longest interval in which no file has changed, and searches only before and after it.
+// Dividing by time is exact, because only lines with equal times can be duplicates of each other.
+import { formatQuery, type LogEntry, type LogQuery, readsClock } from '@signaldb/logql';
+import type { PartialResults, Source } from '@signaldb/query-kit/partial-results';
+import { type BoundedRange, earliest, intersection, latest } from '@signaldb/query-kit/time';
+import { Run } from '../select/run.ts';
+import { bytesOfEntry, type SearchOptions } from './search-logs.ts';
+
+/** The part of a search that is left to do. */
+export type SearchPart = Pick<SearchOptions, 'startNs' | 'endNs' | 'limit'>;
+
+interface CachedSearchOptions extends SearchPart, Pick<SearchOptions, 'direction' | 'intervalNs' | 'memoryBytesMax'> {
+  readonly results: PartialResults;
+  readonly tenants: readonly string[];
+  /** All files and batches that the query may read. */
+  readonly sources: readonly Source[];
+}
+
+interface Kept {
+  /** `entries` has all matching lines of these times. */
+  readonly covered: BoundedRange;
+  readonly entries: readonly LogEntry[];
+  readonly sources: readonly Source[];
+}
+
+const sourceBytes = 256;
+
+/** The result of a log query. Its entries are shared with later queries, so they must not be changed. */
+export async function cachedSearch(
+  query: LogQuery,
+  options: CachedSearchOptions,
+  search: (part: SearchPart) => Promise<readonly LogEntry[]>,
+): Promise<readonly LogEntry[]> {
+  const { results, tenants, startNs, endNs, limit, direction, intervalNs, memoryBytesMax } = options;
+  if (intervalNs || limit <= 0 || endNs <= startNs || readsClock(query)) return search({ startNs, endNs, limit });
+  const range = { min: startNs, max: endNs - 1n };
+  const sources = options.sources.map(({ key, times }) => ({ key, times }));
+  // Panels with one query and different ranges must not displace each other's results.
+  const key = JSON.stringify([tenants, formatQuery(query), direction, Math.round(Math.log2(Number(endNs - startNs)))]);
+  const kept = results.find<Kept>('log search', key);
+  const valid = kept && unchangedTimes(kept, sources, range);
+  const parts = valid ? [{ ...range, max: valid.min - 1n }, valid, { ...range, min: valid.max + 1n }] : [range];
+
+  let entries: readonly LogEntry[] = [];
+  for (const part of direction === 'backward' ? parts.reverse() : parts) {
+    const { min, max } = part;
+    if (min > max || entries.length >= limit) continue;
+    const found =
+      part === valid
+        ? kept!.entries.filter(({ timeNs }) => timeNs >= min && timeNs <= max)
+        : await search({ startNs: min, endNs: max + 1n, limit: limit - entries.length });
+    entries = entries.concat(found).slice(0, limit);
+  }
+  const bytes = entries.reduce((sum, entry) => sum + bytesOfEntry(entry), 0);
+  new Run({ groups: [], memoryBytesMax }).checkMemory(bytes, 'ask for fewer lines');
+
+  // The limit may have cut off further lines with the time of the last one.
+  const lastNs = entries[limit - 1]?.timeNs;
+  const reached = lastNs === undefined ? {} : direction === 'backward' ? { min: lastNs + 1n } : { max: lastNs - 1n };
+  const value: Kept = { covered: { ...range, ...reached }, entries, sources };
+  results.keep('log search', key, value, bytes + sourceBytes * sources.length);
+  return entries;
+}
+
+/** The longest interval of a range that a result covers, and that no added or removed source overlaps. */
+function unchangedTimes(kept: Kept, sources: readonly Source[], range: BoundedRange): BoundedRange | undefined {
+  const { min, max } = intersection(kept.covered, range) as BoundedRange;
+  const changed = [...missingIn(kept.sources, sources), ...missingIn(sources, kept.sources)]
+    .map(({ times }) => ({ min: times.min ?? earliest, max: times.max ?? latest }))
+    .sort((a, b) => Number(a.min - b.min));
+  let longest: BoundedRange | undefined;
+  let from = min;
+  for (const next of [...changed, { min: max + 1n, max }]) {
+    const to = next.min <= max ? next.min - 1n : max;
+    if (to - from > (longest ? longest.max - longest.min : -1n)) longest = { min: from, max: to };
+    if (next.max >= from) from = next.max + 1n;
+  }
+  return longest;
+}
+
+function missingIn(list: readonly Source[], all: readonly Source[]): Source[] {
+  const keys = new Set(list.map(({ key }) => key));
+  return all.filter(({ key }) => !keys.has(key));
+}
