@@ -7,10 +7,12 @@ import { cached, type LabelColumn, readLabel } from '../labels/index.ts';
 import { readOverflow } from '../labels/overflow.ts';
 import { readSource, scopes, sourcesOf } from '../labels/sources.ts';
 import { filterLines } from './line-filter.ts';
+import type { LogGroup } from './log-group.ts';
 import type { Plan } from './plan.ts';
 import { firstRows, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
 import { hasOnlyTraceColumn } from './select-rows.ts';
+import { ruledOutLabels } from './summarized-labels.ts';
 
 async function markColumn(marks: Uint8Array, { codes, count, text, values }: LabelColumn, test: LineTest, run: Run) {
   const passes = new Uint8Array(count + 1);
@@ -44,24 +46,28 @@ async function markOverflow(marks: Uint8Array, rows: RowGroup, { matches }: Line
 }
 
 /** Whether the test asks for a whole trace id that the side file of the rows' group doesn't have. */
-async function lacksTrace(rows: RowGroup, { label, needs }: LineTest, run: Run): Promise<boolean> {
+async function lacksTrace({ rows, rowsWith }: LogGroup, { label, needs }: LineTest, run: Run): Promise<boolean> {
   if (label?.name !== 'trace_id' || needs?.type !== 'text' || !/^[0-9a-f]{32}$/i.test(needs.text)) return false;
-  const rowsWith = run.groups.find((group) => group.rows === rows)?.rowsWith;
   if (!rowsWith || !(await hasOnlyTraceColumn(rows, run.signal))) return false;
   return (await rowsWith({ type: 'trace', id: needs.text.toLowerCase() }))?.length === 0;
 }
 
 /** For each row of a group, 1 if its labels pass the test. Undefined if no row's do. The result is cached. */
-function marksOf(rows: RowGroup, test: LineTest, run: Run): Promise<Uint8Array | undefined> {
+function marksOf(group: LogGroup, test: LineTest, run: Run): Promise<Uint8Array | undefined> {
+  const { rows } = group;
   const { name } = test.label!;
   return cached(rows, `label test ${JSON.stringify([name, test.kind, test.text])}`, async () => {
     const bytes = 200 + 2 * test.text.length;
-    if (await lacksTrace(rows, test, run)) return { value: undefined, bytes };
+    if (await lacksTrace(group, test, run)) return { value: undefined, bytes };
+    const isRuledOut = await ruledOutLabels(group, test);
+    const isTested = (one: string) => (name === undefined ? isSearchedLabel(one) : one === name) && !isRuledOut(one);
+    const sources = name === undefined ? sourcesOf(rows).filter((source) => isTested(source.name)) : [];
+    // These two have a value also in rows that were sent without one.
+    const names = (name === undefined ? [levelLabel, 'service_name'] : [name]).filter(isTested);
+    if (names.length + sources.length === 0) return { value: undefined, bytes };
     const marks = new Uint8Array(rows.rows);
-    const sources = name === undefined ? sourcesOf(rows).filter((source) => isSearchedLabel(source.name)) : [];
     const columns = await Promise.all([
-      // These two have a value also in rows that were sent without one.
-      ...(name === undefined ? [levelLabel, 'service_name'] : [name]).map((one) => readLabel(rows, one, run.signal)),
+      ...names.map((one) => readLabel(rows, one, run.signal)),
       ...sources.map((source) => readSource(rows, source, run.signal)),
     ]);
     for (const column of columns) if (column) await markColumn(marks, column, test, run);
@@ -70,17 +76,17 @@ function marksOf(rows: RowGroup, test: LineTest, run: Run): Promise<Uint8Array |
   });
 }
 
-async function marksOfFilter(rows: RowGroup, { tests }: LineFilter, run: Run): Promise<Uint8Array[]> {
+async function marksOfFilter(group: LogGroup, { tests }: LineFilter, run: Run): Promise<Uint8Array[]> {
   const found: Uint8Array[] = [];
   for (const test of tests) {
-    const marks = test.label && (await marksOf(rows, test, run));
+    const marks = test.label && (await marksOf(group, test, run));
     if (marks) found.push(marks);
   }
   return found;
 }
 
 /** For each of the rows, which count from `first` in their group, 1 if its labels pass an alternative of the filter. */
-export async function markByLabels(group: RowGroup, first: number, rows: Rows, filter: LineFilter, run: Run) {
+export async function markByLabels(group: LogGroup, first: number, rows: Rows, filter: LineFilter, run: Run) {
   const matched = new Uint8Array(rows.length);
   for (const marks of await marksOfFilter(group, filter, run))
     for (let i = 0; i < rows.length; i++) matched[i]! |= marks[first + rows[i]!]!;
@@ -88,12 +94,12 @@ export async function markByLabels(group: RowGroup, first: number, rows: Rows, f
 }
 
 /** Adds what the lines of a group need to pass the filters that none of its labels pass. */
-export async function planForGroup(plan: Plan, rows: RowGroup, run: Run): Promise<Plan> {
+export async function planForGroup(plan: Plan, group: LogGroup, run: Run): Promise<Plan> {
   let { textNeeds } = plan;
   for (const filter of plan.lineFilters) {
     const ofLine = filter.tests.filter(({ label }) => !label);
     if (filter.operator[0] === '!' || ofLine.length === filter.tests.length) continue;
-    if ((await marksOfFilter(rows, filter, run)).length > 0) continue;
+    if ((await marksOfFilter(group, filter, run)).length > 0) continue;
     const needs = ofLine.map((test) => test.needs);
     textNeeds = joinNeeds('and', [textNeeds, joinNeeds('or', needs)]);
   }

@@ -43,7 +43,8 @@ export function portionsOf({ slice, first, rows }: Part, pages: readonly TextPag
     const [from, to] = [Math.max(0, page.from - first), Math.min(slice.rows, page.to - first)];
     const decode = () => {
       const column = page.decode((size) => run.pageMemory(size));
-      codes.set(column.codes.subarray(first + from - page.from, first + to - page.from), from);
+      const own = column.isIdentity ? firstRows(column.length + 1).subarray(1) : column.codes;
+      codes.set(own.subarray(first + from - page.from, first + to - page.from), from);
       return { codes, values: column.values as TextValues };
     };
     return { rows: rows.subarray(countBelow(rows, from), countBelow(rows, to)), decode };

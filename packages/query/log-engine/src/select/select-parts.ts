@@ -22,7 +22,7 @@ type OpenPart = Part & { readonly pages?: readonly TextPage[] | undefined };
 /** The parts of a group whose labels match. */
 async function openGroup(group: LogGroup, options: SelectOptions, run: Run): Promise<OpenPart[]> {
   const { plan, readAhead, duplicates } = options;
-  const parts = await matchingParts(group, await planForGroup(plan, group.rows, run), run);
+  const parts = await matchingParts(group, await planForGroup(plan, group, run), run);
   if (parts) run.stats.groupsRead++;
   else run.stats.groupsSkipped++;
   if (!parts?.length) return [];
@@ -100,7 +100,7 @@ async function* narrow(
           rows,
           filter,
           run,
-          await markByLabels(group.rows, part.first, rows, filter, run),
+          await markByLabels(group, part.first, rows, filter, run),
         );
     if (rows.length > 0 && duplicates) rows = await duplicates.removeFrom(rows, group, part.first);
     if (rows.length > 0) yield { ...part, group, rows, lines };

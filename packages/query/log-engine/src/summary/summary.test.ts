@@ -4,6 +4,7 @@ import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
 import type { Stream } from '@signaldb/loki-streams/testing/push-request';
 import { countLogs, listLabels, listLabelValues, listStreams, measureVolume } from '../explore/index.ts';
 import { evaluateMetric } from '../metric/evaluate-metric.ts';
+import { searchLogs } from '../search/search-logs.ts';
 import type { LogGroup } from '../select/log-group.ts';
 import { storeLines } from '../testing/store-lines.ts';
 
@@ -48,6 +49,13 @@ const metric =
 const all = parseLogQuery('{app=~".+"}');
 const times = { startNs: at(0), endNs: at(9000) };
 const volume = { ...times, aggregateBy: 'series', limit: 10 } as const;
+const search =
+  (filter: string): Query =>
+  (groups) =>
+    searchLogs(parseLogQuery(`{service_name=~".+"} |~ "absent" or ${filter}`), {
+      ...{ ...times, limit: 5, direction: 'forward' },
+      groups: groups.map((group) => ({ ...group, rowsWith: async () => [] })),
+    });
 const levels = 'sum by (level, detected_level) (count_over_time({app=~".+"} | drop __error__ [2m]))';
 
 // The second column names the files whose columns are read. The search for duplicates reads the last two.
@@ -60,6 +68,10 @@ test.each<[string, string, Query]>([
   ['steps within minutes', '0 1 2 3', metric(levels, 90)],
   ['other metadata', '0 1 2 3', metric('sum by (user) (count_over_time({app=~".+"} [1m]))', 60)],
   ['a line filter', '0 1 2 3', metric('sum(count_over_time({app=~".+"} |= "xx" [1m]))', 60)],
+  ['a label that no line has', '', search('label("pod", "c") or label("level", "info ") or label("app", "a1")')],
+  ['a label of one stream', '0', search('label("pod", "b1")')],
+  ['a level', '0 1 2 3', search('label("ERR")')],
+  ['a label that is not summarized', '0 1 2 3', search('label("user", "u1")')],
   ['stats', '2 3', (groups) => countLogs(all, { groups, ...times, startNs: at(3060) })],
   ['volume', '2 3', (groups) => measureVolume(all, { groups, ...volume, stepNs: 120n * second })],
   ['volume by label', '2 3', (groups) => measureVolume(all, { groups, ...volume, targetLabels: ['level', 'pod'] })],
