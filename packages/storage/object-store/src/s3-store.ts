@@ -1,6 +1,7 @@
 import { createWriteStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
+import { arrayBuffer } from 'node:stream/consumers';
 import { finished, pipeline } from 'node:stream/promises';
 import { checkKey, checkPrefix, isValidKey, staysInStore } from './keys.ts';
 import {
@@ -319,11 +320,14 @@ function asBuffer(bytes: Uint8Array): Buffer {
 }
 
 async function readBody(response: IncomingMessage): Promise<Uint8Array> {
-  const parts: Buffer[] = [];
-  for await (const part of response) parts.push(part as Buffer);
-  const bytes = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
-  checkLength(response, bytes.length);
-  return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const announced = response.headers['content-length'];
+  if (announced === undefined) return new Uint8Array(await arrayBuffer(response));
+  // Each chunk is copied when it arrives, so that it doesn't survive until a full garbage collection.
+  const bytes = Buffer.allocUnsafeSlow(Number(announced));
+  let received = 0;
+  for await (const chunk of response) received += (chunk as Buffer).copy(bytes, received);
+  checkLength(response, received);
+  return new Uint8Array(bytes.buffer, 0, received);
 }
 
 /** An answer that was cut short is an error, even if the connection was closed properly. */

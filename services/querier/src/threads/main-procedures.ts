@@ -22,7 +22,10 @@ export function mainProcedures({ reader, origins: { store, clients }, deletedRow
       return { buffers: files.map((file) => encodeBatch(batches.get(file)!)) };
     },
     deletedRows: ({ tenant, file, metadata }) => deletedRows(tenant, decodeFile(file, metadata)),
-    getObject: async ({ uri, range }) => ({ buffers: [transferable([await store.get(store.keyOf(uri), { range })])] }),
+    async getObject({ uri, range }) {
+      const bytes = await store.get(store.keyOf(uri), { range });
+      return { buffers: [bytes.length === bytes.buffer.byteLength ? bytes : transferable([bytes])] };
+    },
     async askWriter({ location, type, body, ...options }) {
       const buffers: Uint8Array[] = [];
       for await (const bytes of clients.get(location).doAction({ type, body }, options))
