@@ -27,7 +27,7 @@ import { planOf } from '../select/plan.ts';
 import { RowPipeline } from '../select/row-pipeline.ts';
 import type { Rows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
-import { type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
+import { needsLines, type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
 import { type AddLines, addSummaries, type SummarizedLabels } from '../summary/add-summaries.ts';
 import { addByClass, addEachLine } from './add-samples.ts';
 import type { Collector } from './collector.ts';
@@ -35,6 +35,7 @@ import { GroupResults } from './group-results.ts';
 import { LineSampler, noSeries } from './line-sampler.ts';
 import { PartialAggregates } from './partial-aggregates.ts';
 import { collectorOf } from './range-functions.ts';
+import { scanEstimator } from './scan-estimate.ts';
 import { outside, Segments, WindowCursor } from './segments.ts';
 
 export interface MetricOptions extends RunOptions, Omit<EvaluateOptions, 'samplesMax' | 'pause'> {
@@ -131,7 +132,10 @@ class RangeEvaluation {
     const unsummarized = await this.#addSummaries(inRange);
     const groups = (await this.#groupResults?.addKept(unsummarized)) ?? unsummarized;
     const isCut = () => this.#sampler.series.labels.length > seriesMax;
-    for await (const part of selectParts({ ...this.#select, groups }, this.#run)) {
+    const { readsLines, hasClassifier } = this.#pipeline;
+    const stages = hasClassifier ? 'classified' : readsLines ? 'staged' : undefined;
+    const afterGroup = scanEstimator(groups, { readsLines: needsLines(this.#select), stages }, this.#run);
+    for await (const part of selectParts({ ...this.#select, groups, afterGroup }, this.#run)) {
       await this.#addPart(part);
       if (isCut()) break;
     }

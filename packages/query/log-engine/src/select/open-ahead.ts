@@ -3,7 +3,7 @@ import type { LogGroup } from './log-group.ts';
 
 /** What is read ahead survives in memory until the next full garbage collection, so local files get little of it. */
 const [aheadMin, remoteAheadMax] = [3, 48];
-const aheadBytesMax = 96 << 20;
+const aheadBytesMax = 64 << 20;
 
 export interface AheadOptions<Item, Opened> {
   open(item: Item): Promise<Opened>;

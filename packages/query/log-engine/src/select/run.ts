@@ -14,6 +14,7 @@ export class Run {
   readonly signal: AbortSignal | undefined;
   readonly stats: Stats;
   readonly memoryBytesMax: number;
+  readonly onPlanned: RunOptions['onPlanned'];
   /** The result of the template function `now`. */
   readonly nowNs = BigInt(Date.now()) * 1_000_000n;
   /** The stored size of the parts whose lines the query has asked for. */
@@ -26,11 +27,12 @@ export class Run {
   #page = Buffer.alloc(0);
   #times: { readonly of: RowGroup; readonly times: Promise<Times> } | undefined;
 
-  constructor({ groups, signal, stats = new Stats(), memoryBytesMax = 256 << 20 }: RunOptions) {
+  constructor({ groups, signal, stats = new Stats(), memoryBytesMax = 256 << 20, onPlanned }: RunOptions) {
     this.groups = groups;
     this.signal = signal;
     this.stats = stats;
     this.memoryBytesMax = memoryBytesMax;
+    this.onPlanned = onPlanned;
     this.#slice = new TimeSlice(signal);
   }
 

@@ -54,6 +54,8 @@ export interface SelectOptions {
   readonly duplicates: Duplicates | undefined;
   /** Brings the other columns that the caller will read of a slice into the cache. */
   readonly readAhead?: (group: LogGroup, slice: RowGroup) => Promise<unknown>;
+  /** Called after each group, with the number of its rows that were yielded. */
+  readonly afterGroup?: (group: LogGroup, rows: number) => void;
 }
 
 /** Reads the lines of a part, and counts their bytes. */
@@ -95,20 +97,15 @@ async function* narrow(
       lines = decode ? counted(decode(), rows, run) : await readLinesOf({ ...part, rows }, run);
     for (const filter of plan.lineFilters)
       if (rows.length > 0)
-        rows = await filterLines(
-          lines!,
-          rows,
-          filter,
-          run,
-          await markByLabels(group, part.first, rows, filter, run),
-        );
+        rows = await filterLines(lines!, rows, filter, run, await markByLabels(group, part.first, rows, filter, run));
     if (rows.length > 0 && duplicates) rows = await duplicates.removeFrom(rows, group, part.first);
     if (rows.length > 0) yield { ...part, group, rows, lines };
     await run.pause();
   }
 }
 
-const needsLines = ({ plan, readsLines }: SelectOptions): boolean => readsLines || plan.lineFilters.length > 0;
+/** Whether a selection reads the lines of its rows. */
+export const needsLines = ({ plan, readsLines }: SelectOptions): boolean => readsLines || plan.lineFilters.length > 0;
 
 /** Yields the rows that pass the conditions and line filters of a plan, group by group in the order of the direction. */
 export async function* selectParts(options: SelectOptions, run: Run): AsyncGenerator<Selected> {
@@ -120,6 +117,13 @@ export async function* selectParts(options: SelectOptions, run: Run): AsyncGener
   const open = (group: LogGroup) => openGroup(group, options, run);
   const isEmpty = (parts: OpenPart[]) => parts.length === 0;
   const ahead = { open, isEmpty, isNeeded, costOf: (group: LogGroup) => group, startsSlowly: true };
-  for await (const [group, parts] of openAhead(groups, ahead))
-    for (const part of direction === 'backward' ? parts.reverse() : parts) yield* narrow(group, part, options, run);
+  for await (const [group, parts] of openAhead(groups, ahead)) {
+    let passed = 0;
+    for (const part of direction === 'backward' ? parts.reverse() : parts)
+      for await (const selected of narrow(group, part, options, run)) {
+        passed += selected.rows.length;
+        yield selected;
+      }
+    options.afterGroup?.(group, passed);
+  }
 }

@@ -10,10 +10,15 @@ const known = new WeakMap<LineTest, Map<string, boolean>>();
 const knownMax = 20_000;
 
 /** Returns a function that says whether no value with this label's name can pass the test, as far as the summary shows. */
-export async function ruledOutLabels({ rows, summary: open }: LogGroup, test: LineTest): Promise<(name: string) => boolean> {
+export async function ruledOutLabels(
+  { rows, summary: open }: LogGroup,
+  test: LineTest,
+): Promise<(name: string) => boolean> {
   const summary = await open?.();
   // If several columns give one label, a summary has only the value that counts.
-  const hasOverflow = [...rows.leaves.keys()].some((path) => scopes.some((scope) => path.startsWith(`${scope}_overflow`)));
+  const hasOverflow = [...rows.leaves.keys()].some((path) =>
+    scopes.some((scope) => path.startsWith(`${scope}_overflow`)),
+  );
   const part = hasOverflow ? undefined : await summary?.read('groups');
   if (!part || [...part.strings('streams'), ...part.strings('levels')].some((json) => json && passes(json, test)))
     return () => false;
@@ -30,7 +35,10 @@ function passes(json: string, test: LineTest): boolean {
     const { name: wanted } = test.label!;
     const isTested = (name: string) => (wanted === undefined ? isSearchedLabel(name) : name === wanted);
     const labels = JSON.parse(json) as [string, string][];
-    results.set(json, labels.some(([name, value]) => isTested(name) && test.matches(value)));
+    results.set(
+      json,
+      labels.some(([name, value]) => isTested(name) && test.matches(value)),
+    );
   }
   return results.get(json)!;
 }
