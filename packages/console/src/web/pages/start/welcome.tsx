@@ -2,12 +2,16 @@ import { session, tenant } from '../../client/http.ts';
 import { Command } from '../../ui/controls.tsx';
 import { Panel } from '../../ui/panel.tsx';
 
-/** How to send data. The page can't know the acceptor's address, so it shows the default ports on its own host. */
+/** How to send data. The console's own address takes every write over HTTP, also behind a proxy with a path. */
 export function Welcome() {
-  const origin = `${location.protocol}//${location.hostname}:4318`;
+  // The path comes from the URL, and ends up in a shell.
+  const path = location.pathname
+    .replace(/\/[^/]*$/, '')
+    .replace(/[^\w/.%~-]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`);
+  const origin = location.origin + path;
   const headers = [
     ...(session?.authentication ? [['Authorization', 'Bearer TOKEN']] : []),
-    // The name comes from the URL, and ends up in a shell.
+    // So does the tenant's name.
     ...(tenant() === 'default' ? [] : [['X-Scope-OrgID', tenant().replace(/[^\w.-]/g, '')]]),
   ];
   const record = '{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"body":{"stringValue":"Hello"}}]}]}]}';
@@ -59,7 +63,9 @@ export function Welcome() {
           </Panel>
         ))}
       </div>
-      <p class="muted">The commands use the default port for OTLP over HTTP, 4318. OTLP over gRPC is on 4317.</p>
+      <p class="muted">
+        This address also takes Prometheus remote write and Loki's push. By default, OTLP over gRPC is on port 4317.
+      </p>
     </div>
   );
 }
