@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/client';
 import { type Cluster, startCluster } from './cluster.ts';
 import { sendDemo } from './demo.ts';
+import { callingService, type Fault, faultyService, faultyServices } from './faulty-services.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-mcp-'));
 const clients: Client[] = [];
@@ -56,7 +57,8 @@ afterAll(async () => {
 });
 
 it("finds the demo's fault, with each input taken from an earlier result", async () => {
-  const { services } = await call('services');
+  const { services, changed } = await call('services');
+  expect(changed[0].service).toBe('payment');
   const failing = services.filter(({ errors }: { errors: number }) => errors > 0);
   expect(failing).toHaveLength(3);
 
@@ -165,9 +167,43 @@ it.each([
   ['service', { service: 'nobody' }, /has no requests/],
   ['trace', { traceId: '../../api/tables' }, /invalid traceId/],
   ['trace', { traceId: 'ab'.repeat(16) }, /no trace has the id/],
+  ['sql', { query: "SELECT repeat('x', 100000)::INT" }, /^.{2000}… \(\d+ characters\)$/s],
   ['sql', { query: 'CREATE TABLE notes (a INT)' }, /only read/],
   ['sql', { query: 'SELECT 1; CREATE TABLE notes (a INT)' }, /only queries/],
 ])('rejects %s with %j', (name, input, message) => expect(call(name, input)).rejects.toThrow(message), 120_000);
+
+it('rejects a batch of calls', async () => {
+  const response = await post('/api/mcp', ' [{"jsonrpc":"2.0","id":1,"method":"tools/list"}]');
+  expect([response.status, await response.text()]).toEqual([400, expect.stringContaining('batches are not supported')]);
+});
+
+const startedMs = Math.floor(Date.now() / 60_000) * 60_000;
+let hoursAgo = 2;
+
+it.each<[Fault, number, string | undefined, RegExp]>([
+  ['none', 300, undefined, /^$/],
+  ['slow', 300, faultyService, /^Own time$/],
+  ['network', 300, faultyService, /^Time in transit from ts-inside/],
+  ['network', 7000, faultyService, /^Time in transit from ts-inside/],
+  ['throws', 300, faultyService, /Exception java.lang.IllegalStateException/],
+  ['skips', 300, faultyService, /^Spans "VerifyCodeRepository/],
+  ['unused', 300, callingService, /^Spans "HTTP GET"/],
+])(
+  'ranks the cause of the fault %j first, in %d traces',
+  async (fault, traces, service, what) => {
+    const toMs = startedMs - hoursAgo++ * 3_600_000;
+    const body = JSON.stringify(faultyServices(fault, toMs, traces));
+    expect((await post('/v1/traces', body, { 'content-type': 'application/json' })).status).toBe(200);
+    // Unix time in seconds, and a date without a zone.
+    const range = { from: String(toMs / 1000 - 600), to: new Date(toMs).toISOString().slice(0, -1) };
+    const { changed, note } = await call('services', range);
+    expect([changed[0]?.service, note]).toEqual([service, undefined]);
+    const { changes } = await call('service', { service: service ?? faultyService, ...range });
+    expect(changes.map((change: { what: string }) => change.what).join()).toMatch(what);
+    for (const { since } of changes) expect(Date.parse(since)).toBe(toMs - 240_000);
+  },
+  120_000,
+);
 
 it("reads only the caller's tenant, also for a client with the handshake of 2025", async () => {
   const other = await connect({ authorization: 'Bearer other-token' }, 'legacy');

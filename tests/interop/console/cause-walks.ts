@@ -1,9 +1,15 @@
-// From a symptom of the demo to its cause.
+// From a symptom to its cause.
+import assert from 'node:assert/strict';
+import { faultyService, faultyServices } from '../../system/faulty-services.ts';
 import type { Tab } from './browser.ts';
+import type { Send } from './data.ts';
 
 export async function causes(tab: Tab): Promise<void> {
   const { page } = tab;
   await tab.visit('');
+  // The panel What changed moves the table when it has loaded.
+  await tab.sees('Service map');
+  await tab.settled();
   await tab.click('link', 'checkout');
   await page.getByRole('group', { name: 'Dependencies' }).getByRole('link', { name: 'payment', exact: true }).click();
   await tab.sees('postgresql (database)');
@@ -39,4 +45,19 @@ export async function causes(tab: Tab): Promise<void> {
   await tab.click('button', 'Exclude unset');
   await page.getByRole('button', { name: 'Exclude error' }).waitFor();
   await page.getByRole('button', { name: 'Exclude unset' }).waitFor({ state: 'detached' });
+}
+
+/** A slow network, in which no request fails. `send` writes to the tenant `changes`. */
+export async function whatChanged(tab: Tab, send: Send): Promise<void> {
+  const toMs = Math.floor(Date.now() / 60_000) * 60_000;
+  await send('traces', faultyServices('network', toMs));
+  await tab.visit('', { tenant: 'changes', from: String(toMs - 900_000), to: String(toMs) });
+  await tab.sees('· follows ts-verification-code-service');
+  const first = tab.page.locator('.changed > a').first();
+  assert.equal(await first.textContent(), faultyService);
+  await tab.check('changes');
+  await first.click();
+  await tab.sees('Dependencies');
+  await tab.click('link', /^Time in transit from ts-inside-payment-service 2 ms → 300 ms since/);
+  await tab.sees('120 traces');
 }

@@ -1,11 +1,13 @@
 // The tools that stand for the console's pages Services, Exceptions, "What is different?" and Alerts.
 import {
+  changeKinds,
   exactSpansMax,
   exceptionLines,
   exceptionSpans,
   failedSpans,
   hasAllWords,
   loadAlerts,
+  loadChangedServices,
   loadDifferences,
   loadExample,
   loadExceptions,
@@ -14,6 +16,7 @@ import {
   loadRequests,
   loadVersions,
   type Neighbour,
+  type RankedChange,
   type RequestFigures,
   scopeOf,
   slowSpans,
@@ -43,16 +46,35 @@ async function requestsOf(call: ToolCall, service?: string) {
   return { found, rows, note: notes.join('; ') || undefined };
 }
 
+const changeOf = (change: RankedChange) => {
+  const { title, format } = changeKinds[change.kind];
+  return {
+    ...{ what: cut(title(change), 300), before: format(change.before), after: format(change.after) },
+    ...{ since: timeOf(change.fromMs), until: change.toMs && timeOf(change.toMs), explainedBy: change.explainedBy },
+  };
+};
+
+const changesMax = { services: 10, ofEach: 3, ofOne: 15 };
+
 const services = defineTool(
   'services',
-  'Start here. Lists the services with their requests, errors and durations, those with the greatest share of errors first.',
+  'Start here. "changed" has the services whose errors, durations, calls, log lines or traffic have changed against the time before, the likeliest cause first. "services" has all with their requests, errors and durations, those with the greatest share of errors first.',
   { search: z.string().default('').describe('Words in the name'), ...rangeInputs },
   async (call, { search }) => {
-    const { rows, note } = await requestsOf(call);
+    const [{ rows, note }, found] = await Promise.all([requestsOf(call), loadChangedServices(call)]);
+    const changed = found.services.filter(({ service }) => hasAllWords(service, search));
     return {
       link: call.link('', { find: search }),
-      note,
+      note:
+        [note, found.message, !found.hasHistory && 'too few steps have data to find changes']
+          .filter(Boolean)
+          .join('; ') || undefined,
+      changed: changed.slice(0, changesMax.services).map(({ service, changes }) => ({
+        service,
+        changes: changes.slice(0, changesMax.ofEach).map(changeOf),
+      })),
       services: rows.filter(({ name }) => hasAllWords(name, search)),
+      omitted: { changed: Math.max(0, changed.length - changesMax.services) },
     };
   },
 );
@@ -69,15 +91,17 @@ const versionOf = ({ name, requests, errors, firstMs, lastMs }: RequestFigures) 
 
 const service = defineTool(
   'service',
-  'One service: its requests and errors over time, operations, callers, dependencies, and versions with their times.',
+  'One service: what has changed in it, its requests and errors over time, operations, callers, dependencies, and versions with their times.',
   { service: serviceInput, ...rangeInputs },
   async (call, { service }) => {
-    const [{ found, rows, note }, { callers, dependencies, period }, versions] = await Promise.all([
+    const [{ found, rows, note }, { callers, dependencies, period }, versions, changed] = await Promise.all([
       requestsOf(call, service),
       loadNeighbours(call, service, call.stepSeconds),
       loadVersions(call, service, call.stepSeconds),
+      loadChangedServices(call),
     ]);
-    if (found.length + callers.length + dependencies.length === 0)
+    const changes = changed.services.find((one) => one.service === service)?.changes ?? [];
+    if (found.length + callers.length + dependencies.length + changes.length === 0)
       throw new Error(
         `the service ${JSON.stringify(service)} has no requests in this time range; "services" lists those that have`,
       );
@@ -87,6 +111,7 @@ const service = defineTool(
     });
     return {
       ...{ link: call.link('service', { name: service }), note },
+      changes: changes.slice(0, changesMax.ofOne).map(changeOf),
       overTime: seriesResult([total('requests', 'counts'), total('errors', 'failures')], call.stepSeconds),
       operations: rows,
       callsReadIn: period && { from: timeOf(period.fromMs), to: timeOf(period.toMs) },

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { tenantHeader } from '@signaldb/access';
-import { fittedStep, parseRange, type Source } from '@signaldb/console/analysis';
+import { fittedStep, parseRange, type Source, timeParameter } from '@signaldb/console/analysis';
 import type { FastifyRequest } from 'fastify';
 import { sendInnerRequest } from '../http/inner-requests.ts';
 import { one, shown } from '../http/params.ts';
@@ -30,10 +30,12 @@ export class ToolCall implements Source {
 
   /** Throws if the range is invalid, or if the caller may not read the tenant. */
   constructor(request: FastifyRequest, signal: AbortSignal, { from = 'now-1h', to = 'now' }: Record<string, unknown>) {
-    const range = parseRange(String(from), String(to), Date.now());
+    // Assistants also give Unix time in seconds, and dates without a zone.
+    const timeOf = (given: unknown) => timeParameter(String(given), 'Z') || String(given);
+    const range = parseRange(timeOf(from), timeOf(to), Date.now());
     if (!range)
       throw new Error(
-        `invalid time range from ${shown(String(from))} to ${shown(String(to))}: "from" must be before "to", and each is "now", a time such as now-15m, now-6h or now-7d, RFC 3339, or Unix time in milliseconds`,
+        `invalid time range from ${shown(String(from))} to ${shown(String(to))}: "from" must be before "to", and each is "now", a time such as now-15m, now-6h or now-7d, RFC 3339, or Unix time`,
       );
     this.fromMs = range.fromMs;
     this.toMs = range.toMs;

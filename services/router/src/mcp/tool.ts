@@ -10,7 +10,7 @@ export interface Tool {
 
 /** The inputs of a tool that reads a time range. */
 export const rangeInputs = {
-  from: z.string().optional().describe('now-15m, now-6h, now-7d, RFC 3339, or Unix time in ms. Default: now-1h'),
+  from: z.string().optional().describe('now-15m, now-6h, now-7d, RFC 3339, or Unix time. Default: now-1h'),
   to: z.string().optional().describe('Like from. Default: now'),
 };
 

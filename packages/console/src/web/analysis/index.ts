@@ -2,7 +2,7 @@
 // browser's or Node's own APIs.
 export { msOfNs } from '../model/format.ts';
 export { logQuery } from '../model/log-search.ts';
-export { traceIdIn } from '../model/pasted.ts';
+export { timeParameter, traceIdIn } from '../model/pasted.ts';
 export { hasAllWords, isTraceMetrics } from '../model/queries.ts';
 export { type Series, sumOf } from '../model/series.ts';
 export { spanTimes } from '../model/span-times.ts';
@@ -11,6 +11,8 @@ export { readSqlAnswer } from '../model/sql-answer.ts';
 export { withRange } from '../model/sql-text.ts';
 export { fittedStep, parseRange, secondsOf } from '../model/time-range.ts';
 export { loadAlerts } from './alerts.ts';
+export { changeKinds } from './change-kinds.ts';
+export { loadChangedServices, type RankedChange } from './change-ranking.ts';
 export { failedSpans, loadDifferences, slowSpans } from './differences.ts';
 export { exactSpansMax, loadRequestDurations } from './durations.ts';
 export { exceptionLines, exceptionSpans, loadExample, loadExceptions } from './exceptions.ts';

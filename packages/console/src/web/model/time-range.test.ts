@@ -8,6 +8,7 @@ it.each([
   ['now-30s', 'now', nowMs - 30_000, nowMs, 1],
   ['now-1h', 'now', nowMs - hourMs, nowMs, 60],
   ['now-2d', 'now-1d', nowMs - 2 * dayMs, nowMs - dayMs, 1800],
+  ['now-1w', 'now', nowMs - 7 * dayMs, nowMs, 10_800],
   ['now-9999d', 'now', 0, nowMs, 5 * 86_400],
   ['1000', '1970-01-01T00:00:02Z', 1000, 2000, 1],
   ['1970-01-01T02:00:00+01:00', String(2 * hourMs), hourMs, 2 * hourMs, 60],
@@ -15,9 +16,9 @@ it.each([
   expect(parseRange(from, to, nowMs)).toEqual({ fromMs, toMs, stepSeconds }),
 );
 
-it.each(['now', 'now-1x', '', '9'.repeat(20), '1969-12-31T00:00:00Z', '2100-01-01T00:00:00Z'])(
+it.each(['now', 'now-1x', 'now-1', 'last 5', '', '9'.repeat(20), '1969-12-31T00:00:00Z', '2100-01-01T00:00:00Z'])(
   'rejects a range from %j until now',
-  (from) => expect(parseRange(from, 'now', nowMs)).toBeUndefined(),
+  (from) => expect(parseRange(from, 'now', 2e12)).toBeUndefined(),
 );
 
 it('widens a range to whole seconds', () =>

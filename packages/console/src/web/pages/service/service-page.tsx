@@ -32,6 +32,7 @@ import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
 import { labelsText, StateBadge } from '../alerts/rule-parts.tsx';
 import { ExceptionList, useExceptions } from '../exceptions/exception-list.tsx';
 import { messageOf } from '../logs/log-row.tsx';
+import { Changes } from '../start/changes.tsx';
 import { ErrorShare, Requests, ServiceLink } from '../start/requests.tsx';
 
 interface PartProps {
@@ -75,6 +76,7 @@ export function ServicePage() {
           </a>
         </span>
       </div>
+      <Changes {...parts} />
       <Loaded load={requests}>
         {({ found, message, stepSeconds }) => (
           <>

@@ -5,6 +5,7 @@ import { useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select, stepOf } from '../../client/view.ts';
 import { Panel } from '../../ui/panel.tsx';
 import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
+import { Changes } from './changes.tsx';
 import { Requests } from './requests.tsx';
 import { ServiceMap } from './service-map.tsx';
 import { Welcome } from './welcome.tsx';
@@ -24,6 +25,7 @@ export function StartPage() {
           return (
             <>
               {message && <Notice>Some services are missing: {message}</Notice>}
+              <Changes after={services} />
               <Requests groups={found} stepSeconds={stepSeconds} after={services} />
               <ServiceMap services={found} after={services} />
             </>

@@ -1,0 +1,96 @@
+// Change-point detection: finds the run of steps in which a mean differs most from that of the other steps, by Student's
+// t. The noise is estimated from the steps themselves, so a series that always fluctuates needs a greater change.
+
+/** A step's value is `sum / weight`, such as seconds per request. */
+export interface Step {
+  /** Unix time in seconds. */
+  readonly start: number;
+  readonly end: number;
+  readonly sum: number;
+  readonly weight: number;
+}
+
+export interface ChangeRule {
+  readonly direction: 'up' | 'down';
+  /** Durations are compared on a logarithmic scale, so that a few slow requests are no change. */
+  readonly scale: 'count' | 'seconds';
+  /** The least ratio of the greater mean to the lesser one, after `offset` is added to both. */
+  readonly ratioMin: number;
+  /** Values far below this are as good as zero. */
+  readonly offset: number;
+  /** A few events count as a change if there were none before. */
+  readonly reportsNew?: boolean;
+}
+
+export interface ChangePoint {
+  readonly fromMs: number;
+  /** Undefined if the change lasts until the last step. */
+  readonly toMs: number | undefined;
+  /** The means of the earlier steps, and of the changed ones. */
+  readonly before: number;
+  readonly after: number;
+  /** The binary logarithm of their ratio, with the rule's offset. It is positive in both directions. */
+  readonly size: number;
+  /** From 0 to 1: how clearly it stands out from the noise. */
+  readonly certainty: number;
+}
+
+export const earlierStepsMin = 3;
+const changedStepsMin = 2;
+const newEventsMin = 3;
+/** Thousands of runs are tried in each series, so this is far above the usual 2. */
+const tMin = 4.5;
+/** Even equal requests differ by this much, as a variance of the natural logarithms of their durations. */
+const logVarianceMin = 0.1;
+
+function runningTotals(values: readonly number[]): number[] {
+  const totals = [0];
+  for (const value of values) totals.push(totals.at(-1)! + value);
+  return totals;
+}
+
+/** The clearest change, if it lasts beyond `earliestMs`. Steps are in order; those without weight are ignored. */
+export function findChange(all: readonly Step[], rule: ChangeRule, earliestMs: number): ChangePoint | undefined {
+  const steps = all.filter(({ weight }) => weight > 0);
+  const count = steps.length;
+  const sign = rule.direction === 'up' ? 1 : -1;
+  const scaled = ({ sum, weight }: Step) =>
+    rule.scale === 'seconds' ? Math.log(Math.max(0, sum / weight) + rule.offset) : sum / weight;
+  const weights = runningTotals(steps.map(({ weight }) => weight));
+  const sums = runningTotals(steps.map(({ sum }) => sum));
+  const values = runningTotals(steps.map((step) => scaled(step) * step.weight));
+  const totalWeight = weights[count]!;
+  const mean = values[count]! / totalWeight;
+  const squares = steps.reduce((total, step) => total + step.weight * (scaled(step) - mean) ** 2, 0);
+  // Counts vary at least as a Poisson process does.
+  const varianceMin = rule.scale === 'seconds' ? logVarianceMin : mean;
+
+  let best: { t: number; endMs: number; change: ChangePoint } | undefined;
+  for (let first = earlierStepsMin; first < count; first++) {
+    const before = Math.max(0, sums[first]! / weights[first]!);
+    for (let end = first + changedStepsMin; end <= count; end++) {
+      // One good step at the end is no recovery.
+      if (end === count - 1) continue;
+      const weight = weights[end]! - weights[first]!;
+      const value = values[end]! - values[first]!;
+      const difference = value / weight - (values[count]! - value) / (totalWeight - weight);
+      const explained = difference ** 2 / (1 / weight + 1 / (totalWeight - weight));
+      const variance = Math.max(varianceMin, (squares - explained) / (count - 2));
+      if (!(sign * difference > 0)) continue;
+      const t = Math.sqrt(explained / variance);
+      // A change has ended only if that fits clearly better.
+      const fit = end === count ? t : t / 1.25;
+      if (best && fit <= best.t) continue;
+      const sum = sums[end]! - sums[first]!;
+      const after = Math.max(0, sum / weight);
+      const size = sign * Math.log2((after + rule.offset) / (before + rule.offset));
+      const isNew = rule.reportsNew && before === 0 && sum >= newEventsMin;
+      if (!isNew && (fit < tMin || size < Math.log2(rule.ratioMin))) continue;
+      const endMs = steps[end - 1]!.end * 1000;
+      const toMs = end === count ? undefined : endMs;
+      const certainty = Math.min(1, fit / (2 * tMin));
+      best = { t: fit, endMs, change: { fromMs: steps[first]!.start * 1000, toMs, before, after, size, certainty } };
+    }
+  }
+  return best && best.endMs > earliestMs ? best.change : undefined;
+}

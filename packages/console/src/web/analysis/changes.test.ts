@@ -1,0 +1,83 @@
+import { expect, it } from '@jest/globals';
+import { type ChangeKind, changeKinds } from './change-kinds.ts';
+import { findChange } from './change-point.ts';
+import { rankChanges } from './change-ranking.ts';
+import { type Change, sampledPeriods } from './changes.ts';
+
+/** Each value is the mean of a step of one second. `-` is a step without requests. */
+const stepsOf = (values: string, weight: number) =>
+  values.split(' ').map((value, start) => ({
+    ...{ start, end: start + 1 },
+    ...(value === '-' ? { sum: 0, weight: 0 } : { sum: Number(value) * weight, weight }),
+  }));
+
+it.each<[string, ChangeKind, number, string, number[] | undefined]>([
+  ['a lasting slowdown', 'ownTime', 50, '1 1.1 .9 1 1 4 4 4', [5000, Infinity, 1, 4]],
+  ['one that has ended', 'ownTime', 50, '1 1 1 1 4 4 4 1 1 1', [4000, 7000, 1, 4]],
+  ['one that began before the range', 'ownTime', 50, '1 1 1 4 4 4 4 4', [3000, Infinity, 1, 4]],
+  ['one between idle steps', 'ownTime', 50, '1 - 1 - 1 - 4 - 4 -', [6000, Infinity, 1, 4]],
+  ['one slow step', 'ownTime', 50, '1 1 1 1 1 1 90 1 1 1', undefined],
+  ['a slight slowdown', 'ownTime', 5000, '1 1 1 1 1 1.3 1.3 1.3', undefined],
+  ['microseconds', 'ownTime', 5000, '.0001 .0001 .0001 .0001 .0004 .0004 .0004', undefined],
+  ['a speed-up', 'ownTime', 50, '4 4 4 4 4 1 1 1', undefined],
+  ['fluctuation', 'ownTime', 50, '1 5 1 1 6 2 1 5 4 6', undefined],
+  ['calls in parallel, which exceed the duration', 'ownTime', 50, '-1 -1 -1 -1 -9 -9 -9', undefined],
+  ['too few earlier steps', 'ownTime', 50, '- - - - 1 4', undefined],
+  ['more errors', 'errors', 1000, '.01 .01 .01 .01 .2 .2 .2', [4000, Infinity, 0.01, 0.2]],
+  ['a few new errors', 'errors', 4, '0 0 0 0 0 .5 .5', [5000, Infinity, 0, 0.5]],
+  ['a few more errors', 'errors', 4, '0 .25 0 0 0 .5 .5', undefined],
+  ['no errors', 'errors', 100, '0 0 0 0 0 0 0', undefined],
+  ['traffic that stops', 'fewerRequests', 60, '5 5 5 5 5 0 0', [5000, Infinity, 5, 0]],
+  ['a pause in rare requests', 'fewerRequests', 1, '1 2 1 1 1 0 0', undefined],
+  ['no steps', 'errors', 1, '-', undefined],
+])('judges %s', (_, kind, weight, values, expected) => {
+  const change = findChange(stepsOf(values, weight), changeKinds[kind].rule, 4000);
+  const found = change && [change.fromMs, change.toMs ?? Infinity, change.before, change.after];
+  expect(found).toEqual(expected?.map((value) => (Number.isFinite(value) ? expect.closeTo(value) : value)));
+});
+
+it('leaves out a change that ended before the range', () =>
+  expect(findChange(stepsOf('1 1 1 4 4 1 1 1 1', 50), changeKinds.ownTime.rule, 6000)).toBeUndefined());
+
+const changed = (service: string, kind: ChangeKind, more: Partial<Change> = {}): Change => ({
+  ...{ service, kind, fromMs: 10, toMs: undefined, before: 1, after: 16, size: 4, certainty: 1, points: new Map() },
+  ...more,
+});
+const calls = ['ab', 'bc', 'bd'].map(([from, to]) => ({ from: from!, to: to! }));
+
+it.each<[string, Change[], string]>([
+  ['the last failing service', ['a', 'b', 'c'].map((name) => changed(name, 'errors')), 'c a<b b<c'],
+  ['own time above inherited time', [changed('b', 'duration'), changed('c', 'ownTime')], 'c b<c'],
+  ['errors above a slight change below them', [changed('b', 'errors'), changed('c', 'errors', { size: 1 })], 'b c'],
+  ['errors at other times apart', [changed('c', 'errors', { fromMs: 0, toMs: 10 }), changed('b', 'errors')], 'b c'],
+  ['the caller that sends less', [changed('c', 'fewerRequests'), changed('b', 'skipped')], 'b c<b'],
+  ['the called end of one slow connection', [changed('c', 'transit', { parent: 'b' })], 'c'],
+  ['the common end of several', ['c', 'd'].map((name) => changed(name, 'transit', { parent: 'b' })), 'b'],
+  ['a clear change above a doubtful one', [changed('c', 'errors', { certainty: 0.2 }), changed('d', 'ownTime')], 'd c'],
+])('ranks %s', (_, changes, expected) => {
+  const ranked = rankChanges(changes, calls).map(({ service, changes }) => [service, changes[0]!.explainedBy]);
+  expect(ranked.map((names) => names.filter(Boolean).join('<')).join(' ')).toBe(expected);
+});
+
+it.each([
+  [100, [[0, 360_000, 3600]]],
+  [
+    50_000,
+    [
+      [175_440, 176_400, 120],
+      [183_600, 184_560, 120],
+    ],
+  ],
+  [
+    1e9,
+    [
+      [176_392, 176_400, 1],
+      [183_600, 183_608, 1],
+    ],
+  ],
+])('samples 100 hours of %d requests each', (requests, expected) => {
+  const allRequests = new Map(Array.from({ length: 100 }, (_, i) => [(i + 1) * 3600, requests]));
+  const period = { start: 0, end: 360_000, step: 3600 };
+  const periods = sampledPeriods({ period, allRequests }, { fromMs: 180e6, toMs: 360e6 });
+  expect(periods.map(({ start, end, step }) => [start, end, step])).toEqual(expected);
+});

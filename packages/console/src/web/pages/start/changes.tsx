@@ -1,0 +1,133 @@
+// The panel "What changed": the services that differ from the time before, or all changes of one service.
+import { useState } from 'preact/hooks';
+import { changeKinds } from '../../analysis/change-kinds.ts';
+import { loadChangedServices, type RankedChange } from '../../analysis/change-ranking.ts';
+import { serviceField } from '../../analysis/services.ts';
+import { sourceOf } from '../../client/tempo.ts';
+import { type Load, useLoad } from '../../client/use-load.ts';
+import { linkTo, view } from '../../client/view.ts';
+import { formatSecond } from '../../model/format.ts';
+import { matcher, quote } from '../../model/queries.ts';
+import { colorOf } from '../../model/series.ts';
+import { Sparkline } from '../../ui/chart.tsx';
+import { Button } from '../../ui/controls.tsx';
+import { Panel } from '../../ui/panel.tsx';
+import { Loaded, Notice } from '../../ui/states.tsx';
+import { ServiceLink } from './requests.tsx';
+
+const [servicesAtFirst, changesOfEach, changesOfOne] = [4, 2, 5];
+
+const periodOf = ({ fromMs, toMs }: RankedChange) => ({ from: fromMs, to: toMs ?? view.params.get('to') ?? '' });
+
+/** The traces or log lines that show a change. */
+function evidenceOf(change: RankedChange): string {
+  const { kind, service, parent = '', name = '' } = change;
+  const period = periodOf(change);
+  const filter = matcher('service_name', service);
+  const traces = (params: Parameters<typeof linkTo>[1]) => linkTo('traces', { ...period, service, ...params });
+  const callsBy = (caller: string) => ({ filter: `parent.${serviceField} = ${quote(caller)}`, order: 'duration' });
+  switch (kind) {
+    case 'errors':
+      return traces({ status: 'error' });
+    case 'errorLines':
+      return linkTo('logs', { ...period, filter: [filter, 'detected_level=~"error|critical|fatal"'] });
+    case 'exceptions':
+      return linkTo('exceptions', { service, group: JSON.stringify([service, name]) });
+    case 'ownTime':
+    case 'duration':
+      return traces({ order: 'duration' });
+    case 'transit':
+      return traces(callsBy(parent));
+    case 'transitOut':
+      return traces({ service: name, ...callsBy(service) });
+    case 'skipped':
+      return traces({ name: parent });
+    case 'fewerLines':
+      return linkTo('logs', { filter, shape: 'patterns' });
+    case 'fewerRequests':
+    case 'moreRequests':
+      return linkTo('traces', { service });
+  }
+}
+
+function timesOf({ fromMs, toMs }: RankedChange): string {
+  const isToday = view.nowMs - view.range.fromMs < 43_200_000;
+  const time = (ms: number) => formatSecond(ms).slice(...(isToday ? [11] : [5, 16]));
+  return toMs === undefined ? `since ${time(fromMs)}` : `${time(fromMs)} to ${time(toMs)}`;
+}
+
+function ChangeRow({ change }: { change: RankedChange }) {
+  const { title, format } = changeKinds[change.kind];
+  const { service, before, after, explainedBy } = change;
+  const points = new Map([...change.points].filter(([time]) => time * 1000 > view.range.fromMs));
+  return (
+    <a class="change" href={evidenceOf(change)}>
+      <span class="what">
+        {title(change)} {explainedBy !== undefined && <span class="muted">· follows {explainedBy}</span>}
+      </span>
+      <span class="values">
+        {format(before, 2)} → <strong>{format(after, 2)}</strong>
+      </span>
+      <span class="muted">{timesOf(change)}</span>
+      <Sparkline line={{ name: service, color: colorOf(service), points }} />
+    </a>
+  );
+}
+
+export function Changes({ service, after }: { service?: string; after: Load<unknown> }) {
+  const load = useLoad((signal) => loadChangedServices(sourceOf(signal)), [], { after });
+  const [showsAll, setShowsAll] = useState(false);
+  const services = load.data?.services ?? [];
+  const own = services.find((one) => one.service === service)?.changes ?? [];
+  const [count, atFirst] = service === undefined ? [services.length, servicesAtFirst] : [own.length, changesOfOne];
+  const shown = showsAll ? count : atFirst;
+  const rows = (changes: readonly RankedChange[]) => changes.map((change, i) => <ChangeRow key={i} change={change} />);
+  return (
+    <Panel
+      title="What changed"
+      note={`against the time before${service === undefined ? ', the likeliest cause first' : ''}`}
+      class="changes"
+      actions={
+        <>
+          {own[0] && (
+            <a
+              href={linkTo('logs', {
+                ...periodOf(own[0]),
+                filter: matcher('service_name', own[0].service),
+                shape: 'patterns',
+              })}
+            >
+              New log patterns
+            </a>
+          )}
+          {count > atFirst && (
+            <Button onClick={() => setShowsAll(!showsAll)}>{showsAll ? 'Show fewer' : `Show all ${count}`}</Button>
+          )}
+        </>
+      }
+    >
+      <Loaded load={load}>
+        {({ hasHistory, message }) => (
+          <>
+            {message && <Notice>Some changes may be missing: {message}</Notice>}
+            {count === 0 && (
+              <p class="padded muted">
+                {hasHistory
+                  ? 'No clear change in this time range.'
+                  : 'The data covers too little of this time range to show a change. Choose a shorter one, or wait.'}
+              </p>
+            )}
+            {service === undefined
+              ? services.slice(0, shown).map(({ service, changes }) => (
+                  <div key={service} class="changed">
+                    <ServiceLink name={service} />
+                    <div>{rows(changes.slice(0, changesOfEach))}</div>
+                  </div>
+                ))
+              : rows(own.slice(0, shown))}
+          </>
+        )}
+      </Loaded>
+    </Panel>
+  );
+}
