@@ -75,6 +75,24 @@ describe('close', () => {
     await closed;
   });
 
+  it('cancels no call before `graceAfter` has settled', async () => {
+    const steps: string[] = [];
+    test = await startServer({
+      async *chat(_requests, call) {
+        yield Buffer.from('one');
+        await once(call.signal, 'abort');
+        steps.push('cancelled');
+      },
+    });
+    const stream = test.client().chat();
+    const ended = collect(stream).catch(() => {});
+    await once(stream, 'data');
+    const graceAfter = new Promise((resolve) => setTimeout(resolve, 100)).then(() => steps.push('settled'));
+    await test.server.close({ graceMs: 0, graceAfter });
+    await ended;
+    expect(steps).toEqual(['settled', 'cancelled']);
+  });
+
   it('cancels what does not end in time', async () => {
     let reason: unknown;
     test = await startServer({

@@ -94,9 +94,9 @@ export interface GrpcServer {
   listen(address: UnixAddress): Promise<{ path: string }>;
   /**
    * Stops accepting connections and calls, and waits up to `graceMs` (default 5000) for running calls. Then cancels
-   * them. May be called again.
+   * them. With `graceAfter`, this time begins when that promise has settled. May be called again.
    */
-  close(options?: { readonly graceMs?: number }): Promise<void>;
+  close(options?: { readonly graceMs?: number; readonly graceAfter?: Promise<unknown> | undefined }): Promise<void>;
   /** Aborted when the server begins to close. Streams that have no end of their own should end then. */
   readonly closing: AbortSignal;
   /** Sets new certificates for future connections. */
@@ -196,15 +196,16 @@ class Http2GrpcServer implements GrpcServer {
     this.#listener.updateTls(tls);
   }
 
-  close(options: { readonly graceMs?: number } = {}): Promise<void> {
-    this.#closed ??= this.#close(options.graceMs ?? 5000);
+  close(options: Parameters<GrpcServer['close']>[0] = {}): Promise<void> {
+    this.#closed ??= this.#close(options.graceMs ?? 5000, options.graceAfter);
     return this.#closed;
   }
 
-  async #close(graceMs: number): Promise<void> {
+  async #close(graceMs: number, graceAfter: Promise<unknown> | undefined): Promise<void> {
     this.#closing.abort(new GrpcError(Status.UNAVAILABLE, 'The server is closing'));
     this.#health?.close();
     const done = this.#listener.close();
+    if (graceAfter) await Promise.race([done, graceAfter.catch(() => {})]);
     const timer = setTimeout(() => {
       for (const call of this.#calls) call.cancel(new GrpcError(Status.UNAVAILABLE, 'The server is closing'));
       // Writing the statuses takes one or two turns of the event loop.

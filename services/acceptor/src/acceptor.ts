@@ -61,6 +61,8 @@ export interface Acceptor {
 
 /** How long starting waits until writes are accepted. */
 const admissionWaitMs = 1000;
+/** How long write streams have for their last acknowledgements, after the WAL is drained. */
+const lastAcksMs = 200;
 
 /**
  * Starts an acceptor: recovers its WAL, listens on its ports and joins the cluster. Rejects with an error that the
@@ -248,18 +250,20 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     await orAfter(opening, admissionWaitMs);
     logger.info({ ...ports, logId: log.id }, 'the acceptor is listening');
 
-    const isDrained = async () => {
-      const last = log.nextLsn - 1;
+    const isCommitted = () => progress.reached('iceberg_committed') >= log.nextLsn - 1;
+    const drain = async () => {
       // No stream is open while the WAL moves from one writer to another.
       const hasWriter = sender.connected || membership.services('writer').length > 0;
-      if (!hasWriter) return progress.reached('iceberg_committed') >= last;
-      return succeeds(progress.committed(last, AbortSignal.timeout(config.drainMsMax)));
+      if (!hasWriter) return isCommitted();
+      return succeeds(progress.committed(log.nextLsn - 1, AbortSignal.timeout(config.drainMsMax)));
     };
     const close = async () => {
-      await listeners.close();
+      // In a cluster, the Flight port stays open until the WAL is drained, because queries need its read barrier.
+      await Promise.all([listeners.closeOtlp(), inproc && listeners.closeFlight()]);
       intake.close();
       live.flush();
-      const drained = await isDrained();
+      await listeners.closeFlight((await drain()) ? lastAcksMs : undefined);
+      const drained = isCommitted();
       coverage?.close(); // from now on, only the control plane changes the record
       await sender.close({ drained });
       live.close();

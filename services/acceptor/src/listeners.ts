@@ -39,8 +39,10 @@ export interface Listeners {
   readonly httpHandler: HttpHandler;
   /** The memory of the requests on all ports. */
   requestBytes(): number;
-  /** Accepts no more calls, and waits a moment for running ones. */
-  close(): Promise<void>;
+  /** Accepts no more OTLP requests, and waits a moment for running ones. */
+  closeOtlp(): Promise<void>;
+  /** The same for Flight. Streams that are still open after `graceMs` are cancelled. */
+  closeFlight(graceMs?: number): Promise<void>;
 }
 
 /** Opens the ports for OTLP and Flight. */
@@ -122,8 +124,9 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
     ports,
     httpHandler,
     requestBytes: () => otlpGrpc.requestBytes + otlpHttp.requestBytes + flight.requestBytes,
-    async close() {
-      await Promise.all([otlpGrpc, otlpHttp, flight].map((server) => server.close({ graceMs })));
+    async closeOtlp() {
+      await Promise.all([otlpGrpc, otlpHttp].map((server) => server.close({ graceMs })));
     },
+    closeFlight: (ms = graceMs) => flight.close({ graceMs: ms }),
   };
 }

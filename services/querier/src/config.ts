@@ -85,7 +85,7 @@ export const querierConfig = defineConfig({
     'How long a writer may take to list its newest files, in milliseconds',
   ),
   logMoveWaitMsMax: milliseconds(5000).describe(
-    'If a writer fails, how long queries wait until another writer has its rows, or for the control plane that says which one, in milliseconds',
+    'How long queries wait for rows whose writer or acceptor is being replaced, or for the control plane that says where they are, in milliseconds',
   ),
   searchLimitMax: count(10_000).describe(
     'Largest number of traces that the querier returns for a search, whatever its limit is',

@@ -6,6 +6,7 @@ import type { FlightService } from '@signaldb/flight';
 import type { Catalog } from '@signaldb/iceberg';
 import { localFolders, type ObjectStore } from '@signaldb/object-store';
 import { hideFolders, type Logger, type MemoryBudget, type Metrics } from '@signaldb/runtime';
+import { InFlight } from '@signaldb/runtime/async';
 import { Sandboxes } from '@signaldb/sql-sandbox';
 import type { Peers } from './barrier/peers.ts';
 import { type QuerierSettings, withMemory } from './config.ts';
@@ -43,6 +44,8 @@ export interface Engine {
   readonly service: Partial<FlightService>;
   readonly probes: QuerierProbes;
   readonly arrow: ArrowMeter;
+  /** The running queries, without live tails. */
+  readonly queries: InFlight;
   close(): Promise<void>;
 }
 
@@ -138,12 +141,15 @@ export function createEngine(
   const forClients = hideFolders([dataDir, ...localFolders(store)], (reason) =>
     logger.warn({ reason }, 'a query could not read everything'),
   );
+  const queries = new InFlight();
   return {
     probes,
     arrow,
+    queries,
     service: createFlightService({
       config,
       guard,
+      inFlight: queries,
       answer: (ticket, run) => threads.placement.answer(ticket, run),
       tail: engines.tail,
       divide: async (request) => (await divide({ ...request, partsOf: () => request.parts })).borders,

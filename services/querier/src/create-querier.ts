@@ -1,5 +1,5 @@
 import type { Access } from '@signaldb/access';
-import { joinAsService, type ServiceDeps, serveFlight, signalEvents } from '@signaldb/cluster';
+import { prepareService, type ServiceDeps, serveFlight, signalEvents } from '@signaldb/cluster';
 import type { Catalog } from '@signaldb/iceberg';
 import { createStoredCatalog } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
@@ -29,8 +29,12 @@ export interface Querier {
   close(): Promise<void>;
 }
 
-/** How long running calls may continue when the querier stops. */
+/** How long other calls than queries, such as live tails, may continue when the querier stops. */
 const graceMs = 3000;
+
+/** How long a querier may need to stop: its running queries may use all of their time. */
+export const querierStopMs = ({ queryTimeoutMs }: Pick<QuerierSettings, 'queryTimeoutMs'>): number =>
+  queryTimeoutMs + 9000;
 
 /** Starts a querier. Rejects with a StartupError if it can't open the port or the data folder. */
 export async function createQuerier(deps: QuerierDeps): Promise<Querier> {
@@ -40,19 +44,23 @@ export async function createQuerier(deps: QuerierDeps): Promise<Querier> {
   const catalog = inproc
     ? deps.catalog
     : createReachableCatalog({ catalog: deps.catalog, stored: createStoredCatalog(store), logger });
-  const opened = createShutdown({ logger });
+  const opened = createShutdown({ logger, timeoutMs: querierStopMs(config) });
   try {
     const peers = new Peers();
     const engine = opened.add('engine', createEngine({ ...deps, catalog, memory }, peers));
     const service = sealedService(measuredService(engine.service, engine.arrow), access);
-    const flightPort = await serveFlight(deps, opened, { role: 'querier', config, service, graceMs });
+    // The querier leaves the cluster after its last query, which needs the writers. Meanwhile its port is closed, so
+    // routers use other queriers.
+    const cluster = opened.add(
+      'cluster',
+      prepareService('querier', { ...deps, memory, clusterKey: access.clusterKey }),
+    );
+    const drain = () => engine.queries.drained(config.queryTimeoutMs);
+    const flightPort = await serveFlight(deps, opened, { role: 'querier', config, service, graceMs, drain });
 
     const events = signalEvents();
-    const cluster = joinAsService({
-      ...deps,
+    cluster.register({
       arrow: engine.arrow,
-      memory,
-      clusterKey: access.clusterKey,
       flight: { ...config, port: flightPort },
       info: {
         type: 'processor',
@@ -62,7 +70,6 @@ export async function createQuerier(deps: QuerierDeps): Promise<Querier> {
         outputEventTypes: ['arrow_data.ArrowBatch'],
       },
     });
-    opened.add('cluster', cluster);
     peers.join(cluster, controlPlane);
     const checks = Object.entries(engine.probes).map(([name, probe]) =>
       readiness.add(`querier.${name}`, () => probe.check()),

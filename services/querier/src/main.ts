@@ -2,7 +2,7 @@ import { clusterConfig, enterCluster } from '@signaldb/access/enter-cluster';
 import { openWarehouse, storeConfig } from '@signaldb/object-store';
 import { defineConfig, openDataDir, path, runService } from '@signaldb/runtime';
 import { querierConfig } from './config.ts';
-import { createQuerier } from './create-querier.ts';
+import { createQuerier, querierStopMs } from './create-querier.ts';
 
 await runService({
   name: 'querier',
@@ -13,6 +13,7 @@ await runService({
     store: storeConfig,
     querier: querierConfig,
   }),
+  shutdownMs: ({ querier }) => querierStopMs(querier),
   async start(context) {
     const deps = { ...openDataDir(context), ...openWarehouse(context), ...enterCluster(context) };
     context.shutdown.add('querier', await createQuerier({ ...deps, config: context.config.querier }));

@@ -2,6 +2,7 @@ import type { ClusterKey, JoinedService } from '@signaldb/cluster';
 import type { MemoryGuard } from '@signaldb/runtime';
 import type { AcceptorFor } from './flight/writes.ts';
 import type { Querier, QuerierSource } from './querier-pool.ts';
+import { type ReachableQueriers, watchQueriers } from './reachable-queriers.ts';
 import { sealedQuerier } from './sealed-querier.ts';
 
 /** The queriers take turns. If one fails, the next ones are tried. */
@@ -22,6 +23,23 @@ export function queriersOf(
     },
   };
 }
+
+/** The same for queriers in other processes, which come and go. */
+export function remoteQueriersOf(
+  cluster: JoinedService,
+  clusterKey: ClusterKey,
+  memory: MemoryGuard,
+): ReachableQueriers {
+  return watchQueriers({
+    membership: cluster.membership,
+    listed: queriersOf(cluster, clusterKey, memory),
+    async ping(location) {
+      for await (const _ of cluster.clients.get(location).listActions({ timeoutMs: pingMsMax }));
+    },
+  });
+}
+
+const pingMsMax = 2000;
 
 /** The router collects and converts answers, so it asks for none while its memory is short. */
 function waitingForMemory(querier: Querier, memory: MemoryGuard): Querier {

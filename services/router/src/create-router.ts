@@ -6,7 +6,7 @@ import { writePathOf } from '@signaldb/http-writes';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { checkReady } from '@signaldb/protocol';
 import { createProbe, keepAliveOf, MemoryBudget, programVersion, toStartupError } from '@signaldb/runtime';
-import { acceptorsOf, queriersOf } from './cluster-view.ts';
+import { acceptorsOf, queriersOf, remoteQueriersOf } from './cluster-view.ts';
 import type { RouterConfig } from './config.ts';
 import { addConsoleApi } from './console/http-api.ts';
 import { addConsolePages } from './console/pages.ts';
@@ -39,6 +39,8 @@ export interface RouterDeps extends ServiceDeps {
 export interface Router {
   readonly httpPort: number;
   readonly flightPort: number;
+  /** Closes each HTTP/1.1 connection after its next response, so that its client connects to another router. */
+  endKeepAlive(): void;
   /** Accepts no more calls, waits for running ones, and leaves the cluster. May be called twice. */
   close(): Promise<void>;
 }
@@ -53,10 +55,8 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   memory.part('router.requests', largestMessages * config.flightMessageBytesMax);
   const cluster = joinAsService({ ...deps, memory, clusterKey, info: { type: 'processor', role: 'router' } });
   // In the single process, the querier lets queries wait for the same memory.
-  const source = {
-    ...queriersOf(cluster, clusterKey, inproc ? undefined : memory.guard),
-    splitAfterMs: config.splitAfterMs,
-  };
+  const remote = inproc ? undefined : remoteQueriersOf(cluster, clusterKey, memory.guard);
+  const source: QuerierSource = { ...(remote ?? queriersOf(cluster, clusterKey)), splitAfterMs: config.splitAfterMs };
   const queries = createProbe(() => queryProblem(source), { intervalMs: 2000, timeoutMs: 10_000 });
   const removeCheck = readiness.add('router.queries', () => queries.check());
 
@@ -99,6 +99,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     keepAlive: keepAliveOf(config),
     ...(tls && { tls }),
   };
+  let keepsAlive = true;
   const httpServer = createGrpcServer({
     ...common,
     limits: {
@@ -108,8 +109,10 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     },
     browserGuard: { ...access.browserGuard, originsFor },
     webSockets: true,
-    http1: (request, response) =>
-      writePathOf(request.url) ? writes.handle(request, response) : api.routing(request, response),
+    http1(request, response) {
+      if (!keepsAlive && request.httpVersionMajor === 1) response.setHeader('connection', 'close');
+      return writePathOf(request.url) ? writes.handle(request, response) : api.routing(request, response);
+    },
   });
   addStreamingQuerier(httpServer, { config, source, access });
   const flightServer = createGrpcServer({
@@ -137,7 +140,9 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   const close = async () => {
     removeCheck();
     await loki.close();
-    await Promise.all([httpServer.close(), flightServer.close()]);
+    const graceAfter = remote?.inFlight.drained(config.queryTimeoutMs);
+    await Promise.all([httpServer.close({ graceAfter }), flightServer.close({ graceAfter })]);
+    remote?.close();
     writes.close?.();
     await cluster.close();
     await api.close();
@@ -146,7 +151,10 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     const { port: httpPort } = await httpServer.listen({ host: config.host, port: config.httpPort });
     const { port: flightPort } = await flightServer.listen({ host: config.host, port: config.flightPort });
     logger.info({ httpPort, flightPort }, 'the router is listening');
-    return { httpPort, flightPort, close };
+    const endKeepAlive = () => {
+      keepsAlive = false;
+    };
+    return { httpPort, flightPort, endKeepAlive, close };
   } catch (error) {
     await close();
     throw toStartupError(error);
@@ -154,9 +162,9 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
 }
 
 /** Asks the queriers why the next query would fail. Undefined if one of them could answer it. */
-async function queryProblem(source: QuerierSource): Promise<string | undefined> {
+async function queryProblem({ queriers }: QuerierSource): Promise<string | undefined> {
   try {
-    await runAction(source, checkReady, {});
+    await runAction({ queriers }, checkReady, {});
     return undefined;
   } catch (error) {
     return error instanceof GrpcError ? error.details : String(error);

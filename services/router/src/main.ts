@@ -7,9 +7,12 @@ await runService({
   name: 'router',
   description: 'the endpoint for clients: Tempo API, Flight and Flight SQL',
   config: defineConfig({ ...clusterConfig, router: routerConfig }),
+  // Running queries may use all of their time.
+  shutdownMs: ({ router }) => router.stopDelayMs + router.queryTimeoutMs + 9000,
   async start(context) {
-    const cluster = enterCluster(context);
-    context.shutdown.add('router', await createRouter({ ...cluster, config: context.config.router }));
-    context.shutdown.addDelay(context.config.router.stopDelayMs);
+    const { shutdown, config } = context;
+    const router = shutdown.add('router', await createRouter({ ...enterCluster(context), config: config.router }));
+    shutdown.addDelay(config.router.stopDelayMs);
+    shutdown.add('keep-alive', { close: router.endKeepAlive });
   },
 });

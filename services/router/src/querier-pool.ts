@@ -20,25 +20,33 @@ export type Querier = Pick<FlightClient, 'location' | 'doGet' | 'doAction'>;
 export interface QuerierSource {
   /** In the order in which to try them. Empty if there are none. */
   queriers(): readonly Querier[];
+  /**
+   * Called when none of these can be reached. Waits at most `msMax` for a querier that can, and returns the queriers to
+   * try next. Default: requests don't wait.
+   */
+  readonly replacements?: (msMax: number, signal?: AbortSignal) => Promise<readonly Querier[]>;
   /** After this time, `askQueriers` divides a query among the queriers. Default: never. */
   readonly splitAfterMs?: number;
 }
 
+interface Limits {
+  readonly signal?: AbortSignal;
+  readonly timeoutMs?: number;
+  /** The part of `timeoutMs` that has passed already. */
+  readonly spentMs?: number;
+}
+
 /**
  * Runs a ticket and returns the messages of the answer. If a querier can't be reached or has no room for another query,
- * the next one is tried, as long as no message has arrived. `spentMs` is the part of `timeoutMs` that has passed already.
+ * the next one is tried, as long as no message has arrived. If none can be reached, this waits for one.
  * @throws GrpcError UNAVAILABLE if there is no querier
  */
-export async function* runTicket(
-  source: QuerierSource,
-  ticket: Ticket,
-  { spentMs = 0, ...limits }: { readonly signal?: AbortSignal; readonly timeoutMs?: number; readonly spentMs?: number },
-): AsyncGenerator<FlightMessage> {
+export async function* runTicket(source: QuerierSource, ticket: Ticket, limits: Limits): AsyncGenerator<FlightMessage> {
   const { timeoutMs } = limits;
-  const options = { ...limits, ...(timeoutMs !== undefined && { timeoutMs: Math.max(1, timeoutMs - spentMs) }) };
   const body = ticketMessage.encode(ticket);
-  const tried = new Tried();
-  for (const querier of source.queriers()) {
+  const attempts = new Attempts(source, limits);
+  for (let querier = await attempts.next(); querier; querier = await attempts.next()) {
+    const options = attempts.callOptions();
     let started = false;
     try {
       for await (const message of querier.doGet(body, options)) {
@@ -49,10 +57,10 @@ export async function* runTicket(
     } catch (error) {
       if (isOwnDeadline(error, options.timeoutMs)) throw tooLong(timeoutMs);
       if (started) throw error;
-      tried.failed(querier, error);
+      attempts.failed(querier, error);
     }
   }
-  throw tried.error;
+  throw attempts.error;
 }
 
 const isOwnDeadline = (error: unknown, timeoutMs: number | undefined): boolean =>
@@ -66,29 +74,70 @@ export async function runAction<Request, Result>(
   source: QuerierSource,
   action: Action<Request, Result>,
   request: Request,
-  options: { readonly signal?: AbortSignal; readonly timeoutMs?: number } = {},
+  limits: Limits = {},
 ): Promise<Result[]> {
-  const tried = new Tried();
-  for (const querier of source.queriers()) {
+  const attempts = new Attempts(source, limits);
+  for (let querier = await attempts.next(); querier; querier = await attempts.next()) {
     try {
-      return await callAction(querier, action, request, options);
+      return await callAction(querier, action, request, attempts.callOptions());
     } catch (error) {
-      tried.failed(querier, error);
+      attempts.failed(querier, error);
     }
   }
-  throw tried.error;
+  throw attempts.error;
 }
 
-/** Collects why the queriers didn't accept a request. */
-class Tried {
+/** Whether a querier has stopped, is stopping or can't be reached. Errors that it sends about a request don't count. */
+export const isGone = (error: unknown): boolean =>
+  connectionFailure(error) !== undefined ||
+  (error instanceof GrpcError && error.code === Status.UNAVAILABLE && error.details === 'The server is closing');
+
+/** A request that crashes its querier must not crash each one that replaces it. */
+const waitsMax = 2;
+
+/** The queriers to which one request is sent in turn, and why they didn't accept it. */
+class Attempts {
+  readonly #source: QuerierSource;
+  readonly #limits: Limits;
+  readonly #beganMs = performance.now();
+  #untried: Querier[];
+  #waits = 0;
+  #areAllGone = true;
   #error: GrpcError | undefined;
+
+  constructor(source: QuerierSource, limits: Limits) {
+    this.#source = source;
+    this.#limits = limits;
+    this.#untried = [...source.queriers()];
+  }
+
+  /** Undefined if the request has failed with `error`. */
+  async next(): Promise<Querier | undefined> {
+    const { replacements } = this.#source;
+    if (this.#untried.length === 0 && this.#areAllGone && replacements && this.#waits++ < waitsMax) {
+      const { signal, timeoutMs = Number.POSITIVE_INFINITY } = this.callOptions();
+      this.#untried = [...(await replacements(timeoutMs, signal))];
+    }
+    return this.#untried.shift();
+  }
+
+  /** The limits with the time that is left. */
+  callOptions(): Omit<Limits, 'spentMs'> {
+    const { spentMs = 0, ...options } = this.#limits;
+    if (options.timeoutMs === undefined) return options;
+    const elapsedMs = spentMs + Math.floor(performance.now() - this.#beganMs);
+    return { ...options, timeoutMs: Math.max(1, options.timeoutMs - elapsedMs) };
+  }
 
   /** Throws an error that every other querier would return too. */
   failed({ location }: Querier, error: unknown): void {
     if (!(error instanceof GrpcError)) throw error;
-    if (error.code === Status.RESOURCE_EXHAUSTED && error.metadata?.has(busyHeader)) this.#error = error;
-    else if (error.code === Status.UNAVAILABLE) this.#error = asUnreachable(error, location);
-    else throw error;
+    const isBusy = error.code === Status.RESOURCE_EXHAUSTED && error.metadata?.has(busyHeader);
+    if (!isBusy && error.code !== Status.UNAVAILABLE) throw error;
+    // What a querier has said is more useful than that another one is gone.
+    if (!isGone(error)) this.#areAllGone = false;
+    else if (!this.#areAllGone) return;
+    this.#error = asUnreachable(error, location);
   }
 
   get error(): GrpcError {

@@ -254,6 +254,15 @@ describe('connectControlPlane', () => {
     expect(() => connectControlPlane(address)).toThrow(/use grpc:\/\/host:port/);
   });
 
+  it('unregisters a service although the first node fails, as when the leader changes', async () => {
+    const fake = createFakeControlPlane();
+    const address = `grpc://127.0.0.1:${await relay(0, ['closed'])},grpc://127.0.0.1:${(await serve(fake)).port}`;
+    const controlPlane = connectControlPlane(address);
+    open.push(controlPlane);
+    await controlPlane.unregister('a');
+    expect(fake.unregistered).toEqual(['a']);
+  });
+
   it('ends its watches when it is closed', async () => {
     const controlPlane = connect((await serve(createFakeControlPlane())).port);
     const seen: number[] = [];

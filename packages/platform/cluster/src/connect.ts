@@ -15,6 +15,9 @@ import { type ChannelOptions, openChannel } from './control-plane-channel.ts';
 
 const methods = pb.ControlPlaneService;
 
+/** How long the control plane may be unavailable while its leader hands over to another node. */
+const handOverMsMax = 2000;
+
 /**
  * Creates a client of `flowctl.ControlPlane`. It connects again whenever the connection is lost. Meanwhile, single
  * calls fail with UNAVAILABLE or DEADLINE_EXCEEDED, and watches wait.
@@ -47,7 +50,7 @@ export function connectControlPlane(
       return timeMs > 0 ? { timeMs } : {};
     },
     async unregister(serviceId) {
-      await channel.unary(methods.unregister, { serviceId }, Math.min(timeoutMs, 2000));
+      await overHandOver(() => channel.unary(methods.unregister, { serviceId }, Math.min(timeoutMs, 2000)));
     },
     async serviceStatus(serviceId) {
       return wire.statusFromWire(
@@ -81,7 +84,7 @@ export function connectControlPlane(
       await channel.unary(methods.reportLog, request);
     },
     async drainLog({ logId, epoch, onlyInSync = false }) {
-      await channel.unary(methods.drainLog, { logId, epoch: BigInt(epoch), onlyInSync });
+      await overHandOver(() => channel.unary(methods.drainLog, { logId, epoch: BigInt(epoch), onlyInSync }));
     },
     async giveUpLog({ logId, epoch }) {
       await channel.unary(methods.giveUpLog, { logId, epoch: BigInt(epoch) });
@@ -127,6 +130,21 @@ export function connectControlPlane(
       channel.close();
     },
   };
+
+  /** Repeats an idempotent call of a service that is stopping, which can't try again later. */
+  async function overHandOver(call: () => Promise<unknown>): Promise<unknown> {
+    const deadlineMs = performance.now() + Math.min(timeoutMs, handOverMsMax);
+    const backoff = createBackoff({ maxMs: 250 });
+    for (;;) {
+      try {
+        return await call();
+      } catch (error) {
+        const mayPass = (error as GrpcError).code === Status.UNAVAILABLE && !closed.signal.aborted;
+        if (!mayPass || performance.now() > deadlineMs) throw error;
+      }
+      await backoff.wait(closed.signal);
+    }
+  }
 
   async function* watchForever(signal: AbortSignal): AsyncIterable<ClusterState> {
     const backoff = createBackoff();

@@ -1,8 +1,10 @@
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { addFlightService, createInprocNetwork } from '@signaldb/flight';
-import { createGrpcServer } from '@signaldb/grpc';
+import { createGrpcServer, Status } from '@signaldb/grpc';
 import type { ClusterState } from '@signaldb/protocol';
+import { connectionFailure } from './connection-failure.ts';
 import { createFlightClients, type FlightClients } from './flight-clients.ts';
 import { exampleEntry } from './testing/fake-control-plane.ts';
 
@@ -55,6 +57,28 @@ describe('createFlightClients', () => {
     await expect(actionOf(gone)).rejects.toMatchObject({ name: 'GrpcError' });
     expect(await actionOf(stays)).toBe('other');
     expect(await actionOf(clients.get('inproc://writer'))).toBe('writer');
+  });
+
+  it('fails the running and later calls of a service that has left with UNAVAILABLE', async () => {
+    const { clients, publish } = setUp();
+    const server = createGrpcServer();
+    const called = Promise.withResolvers<void>();
+    addFlightService(server, {
+      async *listActions({ signal }) {
+        called.resolve();
+        await once(signal, 'abort');
+        yield* [];
+      },
+    });
+    const location = `grpc://127.0.0.1:${(await server.listen({ host: '127.0.0.1', port: 0 })).port}`;
+    publish(location);
+    const client = clients.get(location);
+    const running = actionOf(client);
+    await called.promise;
+    publish();
+    await expect(running).rejects.toMatchObject({ code: Status.UNAVAILABLE });
+    expect(connectionFailure(await actionOf(client).catch((error) => error))).toBe('no connection');
+    await server.close({ graceMs: 0 });
   });
 
   it('keeps a client of a location that the state didn’t have yet', async () => {

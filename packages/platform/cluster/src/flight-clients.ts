@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
-import { type ClientTls, connectFlight, type FlightClient } from '@signaldb/flight';
-import { youngGarbageCollector } from '@signaldb/grpc';
+import { type ClientTls, connectFlight, type FlightClient, wrapClient } from '@signaldb/flight';
+import { GrpcError, Status, youngGarbageCollector } from '@signaldb/grpc';
 import type { ClusterState } from '@signaldb/protocol';
 import { authorizedClient } from './authorized-client.ts';
 import type { ClusterKey } from './cluster-key.ts';
@@ -23,6 +23,7 @@ export interface FlightClients {
 export function createFlightClients({ membership, clusterKey, ...options }: FlightClientsOptions): FlightClients {
   const clients = new Map<string, FlightClient>();
   const known = new Set<string>();
+  const left = new WeakSet<FlightClient>();
   let runners = new Set<string>();
   const collectGarbage = youngGarbageCollector();
   let closed = false;
@@ -34,10 +35,10 @@ export function createFlightClients({ membership, clusterKey, ...options }: Flig
     for (const location of known) {
       if (present.has(location)) continue;
       known.delete(location);
-      clients
-        .get(location)
-        ?.close()
-        .catch(() => {});
+      const client = clients.get(location);
+      if (!client) continue;
+      left.add(client);
+      client.close().catch(() => {});
       clients.delete(location);
     }
     for (const location of present) known.add(location);
@@ -51,7 +52,9 @@ export function createFlightClients({ membership, clusterKey, ...options }: Flig
       if (!client) {
         const tls = options.tls && runners.has(location) && { tls: forRunner(options.tls) };
         const plain = connectFlight(location, { collectGarbage, ...options, ...tls });
-        client = clusterKey && !location.startsWith('inproc:') ? authorizedClient(plain, clusterKey) : plain;
+        const hasLeft = () => left.has(client!);
+        if (location.startsWith('inproc:')) client = plain;
+        else client = unavailableIf(hasLeft, clusterKey ? authorizedClient(plain, clusterKey) : plain);
         clients.set(location, client);
       }
       return client;
@@ -64,6 +67,31 @@ export function createFlightClients({ membership, clusterKey, ...options }: Flig
       await Promise.all(open.map((client) => client.close()));
     },
   };
+}
+
+/**
+ * Closing a client cancels its calls. If the reason is that the service has left, queries and actions fail with
+ * UNAVAILABLE instead, so that their callers try another service.
+ */
+function unavailableIf(hasLeft: () => boolean, client: FlightClient): FlightClient {
+  return wrapClient(client, {
+    unary: ({ context }, next) => next(context),
+    stream({ context, requests }, next) {
+      if (requests) return next(context);
+      const responses = next(context)[Symbol.asyncIterator]();
+      const explain = (error: unknown): never => {
+        const isCancelled = error instanceof GrpcError && error.code === Status.CANCELLED;
+        if (!isCancelled || !hasLeft() || context.signal?.aborted) throw error;
+        throw new GrpcError(Status.UNAVAILABLE, 'Connection dropped: the service has left the cluster');
+      };
+      return {
+        [Symbol.asyncIterator]: () => ({
+          next: () => responses.next().catch(explain),
+          return: async (value) => (await responses.return?.(value)) ?? { done: true, value },
+        }),
+      };
+    },
+  });
 }
 
 /**

@@ -25,6 +25,8 @@ interface FlightListener {
   readonly guard?: (service: Partial<FlightService>) => Partial<FlightService>;
   /** How long running calls may continue when the service stops. */
   readonly graceMs: number;
+  /** Waits for the calls that may take longer than that. The port is already closed. */
+  readonly drain?: () => Promise<void>;
   readonly receiveMessageBytesMax?: number;
 }
 
@@ -32,7 +34,7 @@ interface FlightListener {
 export async function serveFlight(
   { logger, metrics, inproc, tls }: ServiceDeps,
   opened: Shutdown,
-  { role, config, service, guard, graceMs, receiveMessageBytesMax }: FlightListener,
+  { role, config, service, guard, graceMs, drain, receiveMessageBytesMax }: FlightListener,
 ): Promise<number | undefined> {
   if (inproc) {
     opened.add('inproc', inproc.serve(role, service));
@@ -48,6 +50,6 @@ export async function serveFlight(
   addFlightService(server, guard?.(service) ?? service, { isOpen: guard === undefined });
   server.addHealth();
   const { port } = await server.listen({ host: config.host, port: config.flightPort });
-  opened.add('flight', { close: () => server.close({ graceMs }) });
+  opened.add('flight', { close: () => server.close({ graceMs, graceAfter: drain?.() }) });
   return port;
 }

@@ -275,6 +275,29 @@ describe('askLogs', () => {
     expect(tail.gaps).toEqual(Array(gaps).fill({ reason: expect.stringContaining('the cluster has changed') }));
   });
 
+  it.each<[string, LogBehind, number]>([
+    ['any table', behindInAnyTable, 2],
+    ['the query’s table', { tables: [{ tenant: 't1', table: 'traces' }], sinceMs: 1 }, 2],
+    ['other tables', { tables: [orders('t1'), { tenant: 't2', table: 'traces' }], sinceMs: 1 }, 1],
+  ])('waits for an acceptor only if it may have the query’s rows: behind in %s', async (_name, behind, expected) => {
+    const [before, after] = [scene({ acceptors: [], behind }), scene()];
+    let rounds = 0;
+    const tail = await askLogs(
+      {
+        currentState: () => (++rounds === 1 ? before : after).currentState(),
+        clients: { get: (location) => (rounds === 1 ? before : after).get(location) },
+        barrierTimeoutMs: 60_000,
+        hotFilesTimeoutMs: 60_000,
+        logMoveWaitMsMax: 60_000,
+        silentAcceptors: new RecentFailures(60_000),
+        movingLogs: new RecentFailures(60_000),
+        findSetAside: async () => [],
+      },
+      request,
+    );
+    expect([rounds, tail.gaps.length]).toEqual([expected, 2 - expected]);
+  });
+
   it('waits for the control plane if an acceptor was replaced while that restarts', async () => {
     const [before, after] = [scene({ barrier: refuse, behind: null }), scene()];
     let rounds = 0;

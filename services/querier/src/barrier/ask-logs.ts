@@ -73,8 +73,8 @@ const controlPlaneKey = 'control plane';
 /**
  * The read barrier: asks the acceptor of each WAL for its last acknowledged row, and then the writer for the files up
  * to that row. An acceptor that doesn't answer isn't needed if its WAL is in sync, because the writer has received
- * everything that was acknowledged. If a WAL is moving to another writer, this waits for it. Whatever can't be found
- * out becomes a gap in the result, not an error.
+ * everything that was acknowledged. If a WAL is moving to another writer, or is behind while its acceptor is being
+ * replaced, this waits for it. Whatever can't be found out becomes a gap in the result, not an error.
  */
 export async function askLogs(options: AskOptions, request: TailRequest): Promise<Tail> {
   const { movingLogs, logMoveWaitMsMax } = options;
@@ -91,10 +91,34 @@ export async function askLogs(options: AskOptions, request: TailRequest): Promis
     const needsState = !known.isCurrent && asked.gaps.length > 0;
     if (needsState) movingLogs.add(controlPlaneKey);
     else if (known.isCurrent) movingLogs.delete(controlPlaneKey);
-    const awaited = needsState ? [...asked.moving, controlPlaneKey] : asked.moving;
+    const replaced = noteMissingAcceptors(movingLogs, known.state, asked, request);
+    const awaited = [...asked.moving, ...replaced, ...(needsState ? [controlPlaneKey] : [])];
     if (awaited.every((key) => movingLogs.ageMs(key) >= logMoveWaitMsMax)) return withSetAside(options, request, asked);
     await backoff.wait();
   }
+}
+
+/**
+ * Notes the WALs that are behind in the request's tables while their acceptor doesn't respond, and returns their keys
+ * in `failures`. The acceptor may be starting again, or a holder may be about to recover the WAL.
+ */
+function noteMissingAcceptors(
+  failures: RecentFailures,
+  { logs }: ClusterState,
+  { gaps }: Asked,
+  { tenant, tables }: TailRequest,
+): string[] {
+  const keys: string[] = [];
+  for (const { logId } of logs) {
+    const key = `acceptor of ${logId}`;
+    const behind = gaps.find((gap) => gap.behind && gap.log?.logId === logId)?.behind;
+    if (behind === undefined) failures.delete(key);
+    else if (behind.tables?.some((each) => each.tenant === tenant && tables.includes(each.table)) ?? true) {
+      failures.add(key);
+      keys.push(key);
+    }
+  }
+  return keys;
 }
 
 /**

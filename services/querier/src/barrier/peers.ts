@@ -34,6 +34,8 @@ export class Peers {
    */
   async currentState(): Promise<KnownState> {
     const membership = this.#membership;
+    // A router may know of this querier before the querier has received its first state.
+    if (membership?.state.revision === 0) await orAfter(membership.ready, stateWaitMsMax);
     const known = membership?.state ?? emptyClusterState;
     if (!membership?.registered || known.revision === 0) return { state: known, isCurrent: false };
     const current = this.#controlPlane!.currentState(known).catch(() => undefined);

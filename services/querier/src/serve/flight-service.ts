@@ -18,6 +18,7 @@ import {
 } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { Logger } from '@signaldb/runtime';
+import type { InFlight } from '@signaldb/runtime/async';
 import type { RecordBatch } from 'apache-arrow';
 import type { QuerierConfig } from '../config.ts';
 import type { QuerierMetrics, QueryEnd } from '../metrics.ts';
@@ -37,6 +38,8 @@ export interface FlightServiceOptions {
   readonly sql: SqlService;
   readonly divide: (request: DivideRequest) => Promise<bigint[]>;
   readonly guard: QueryGuard;
+  /** Counts the running queries, without live tails. */
+  readonly inFlight?: InFlight;
   readonly metrics: QuerierMetrics;
   readonly logger: Logger;
   readonly probes: QuerierProbes;
@@ -95,6 +98,7 @@ async function* answer(
 ): AsyncGenerator<FlightMessage> {
   const { config, sql, metrics } = options;
   const { sqlTimeoutMs, queryTimeoutMs } = config;
+  using _ = options.inFlight?.enter();
   const limit =
     ticket.kind === 'sql' || ticket.kind === 'step' || ticket.kind === 'share' || ticket.kind === 'write'
       ? { ms: sqlTimeoutMs, setting: 'querier.sqlTimeoutMs' }

@@ -28,7 +28,7 @@ export async function askQueriers(
   const run: Run = (candidates, query, ...signals) => {
     const spentMs = Math.floor(performance.now() - beganMs);
     const options = { timeoutMs, spentMs, signal: signals.length > 0 ? AbortSignal.any([signal, ...signals]) : signal };
-    return abandonable(collect(runTicket({ queriers: () => candidates }, query, options)));
+    return abandonable(collect(runTicket({ ...source, queriers: () => candidates }, query, options)));
   };
   if (queriers.length < 2 || splitAfterMs === undefined) return run(queriers, ticket);
 
@@ -81,7 +81,7 @@ async function runSubquery(
   for (;;) {
     const sorted = source.queriers().toSorted((a, b) => (a.location < b.location ? -1 : 1));
     const queriers = rotate(sorted, index % sorted.length);
-    const isStillMember = () => source.queriers().some(({ location }) => location === queriers[0]!.location);
+    const isStillMember = () => source.queriers().some(({ location }) => location === queriers[0]?.location);
     const cancel = new AbortController();
     const pending = run(queriers, cancel.signal);
     do {

@@ -137,7 +137,8 @@ describe('the read barrier', () => {
     await stream.acknowledged(1, 'memory');
     const { files, missing } = await hotFiles(client, { logs });
     expect(files).toEqual([]);
-    expect(missing).toMatchObject([{ logId: Object.keys(logs)[0], reason: expect.stringContaining(reason) }]);
+    const logId = Object.keys(logs)[0];
+    expect(missing).toMatchObject([{ logId, reason: expect.stringContaining(reason), moved: true }]);
   });
 
   it('names as missing what can not be written to disk in time', async () => {
@@ -148,7 +149,7 @@ describe('the read barrier', () => {
     await stream.acknowledged(1, 'memory');
     await rm(join(dataDir, 'hot'), { recursive: true });
     const ask = () => hotFiles(client, { logs: { a: { epoch: 1, lsn: 1 } } });
-    expect((await ask()).missing).toEqual([{ logId: 'a', reason: 'its rows are not on disk yet', moved: false }]);
+    expect((await ask()).missing).toEqual([{ logId: 'a', reason: 'its rows are not on disk yet', moved: true }]);
     await mkdir(join(dataDir, 'hot'));
     while ((await ask()).missing.length > 0);
     expect(await lsnsOf((await ask()).files)).toEqual([1]);

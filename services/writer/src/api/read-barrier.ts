@@ -37,13 +37,16 @@ export async function listHotFiles(
 ): Promise<HotFilesAnswer> {
   const wanted = Object.entries(request.logs).map(([logId, log]): WantedLog => ({ logId, ...log }));
   const reasons = new Map<string, string>();
+  // The querier asks for these WALs again. They include those that are only late: after a move, a writer has to catch up
+  // with all uncommitted rows.
+  const moved = new Set<string>();
   const { config, probes, hotFiles } = barrier.context;
   const bounded = async (uses: readonly Probe[], wait: (until: BoundedWait) => Promise<void>) => {
     const until = new BoundedWait(call.signal, config.barrierTimeoutMs, uses);
     await wait(until).finally(() => until.end());
   };
   if (!wanted.every((log) => hasCome(barrier, log)))
-    await bounded([probes.disk, probes.store], (until) => awaitLogs(barrier, wanted, until, reasons));
+    await bounded([probes.disk, probes.store], (until) => awaitLogs(barrier, wanted, until, reasons, moved));
   const received = new Map(wanted.map(({ logId }) => [logId, barrier.logs.get(logId)?.received ?? 0]));
   await barrier.tables.followRenames(request.tenant, request.tables);
   const tables = barrier.tables.of(request.tenant, request.tables);
@@ -53,7 +56,7 @@ export async function listHotFiles(
     // If the table of some rows isn't open yet, they also wait for the object store.
     const areOpen = tables.every(({ parts }) => parts.every(({ state }) => state === 'open'));
     const uses = areOpen ? [probes.disk] : [probes.disk, probes.store];
-    await bounded(uses, (until) => awaitReadable(reading, tables, request, until, reasons));
+    await bounded(uses, (until) => awaitReadable(reading, tables, request, until, reasons, moved));
   }
   const unlisted = wanted.flatMap(({ logId }) => {
     const log = barrier.logs.get(logId);
@@ -63,7 +66,6 @@ export async function listHotFiles(
 
   // From here on, nothing is awaited, so that each row is listed in one place.
   const epochs = new Map<string, number>();
-  const moved = new Set<string>();
   for (const { logId, epoch } of wanted) {
     const stream = barrier.logs.get(logId);
     if (!(stream?.isLive && stream.epoch === epoch)) {
@@ -108,14 +110,17 @@ async function awaitLogs(
   wanted: readonly WantedLog[],
   until: BoundedWait,
   missing: Map<string, string>,
+  moved: Set<string>,
 ): Promise<void> {
   await Promise.all(
     wanted.map(async ({ logId, epoch, lsn }) => {
       const log = await logs.waitFor(logId, epoch, until.signal);
       if (!log?.isLive) missing.set(logId, 'this writer does not receive it');
       else if (log.epoch !== epoch) missing.set(logId, `this writer has epoch ${log.epoch} of it`);
-      else if (!(await log.waitFor(lsn, until.signal)))
+      else if (!(await log.waitFor(lsn, until.signal))) {
         missing.set(logId, `received through LSN ${log.received} only${until.because}`);
+        if (until.because === '') moved.add(logId);
+      }
     }),
   );
 }
@@ -146,6 +151,7 @@ async function awaitReadable(
   range: RowTimeBounds,
   until: BoundedWait,
   missing: Map<string, string>,
+  moved: Set<string>,
 ): Promise<void> {
   const late = Promise.withResolvers<void>();
   until.signal.addEventListener('abort', () => late.resolve(), { once: true });
@@ -153,8 +159,10 @@ async function awaitReadable(
   if (!until.signal.aborted) return;
   for (const table of tables) {
     for (const part of table.parts) {
-      if (!reading.isReadable(table, part, range) && !missing.has(part.log.logId))
-        missing.set(part.log.logId, `its rows are not on disk yet${until.because}`);
+      const { logId } = part.log;
+      if (reading.isReadable(table, part, range) || missing.has(logId)) continue;
+      missing.set(logId, `its rows are not on disk yet${until.because}`);
+      if (until.because === '') moved.add(logId);
     }
   }
 }

@@ -1,0 +1,94 @@
+import { setImmediate } from 'node:timers/promises';
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { cancelQuery, type ServiceEntry } from '@signaldb/protocol';
+import { type Querier, runAction } from './querier-pool.ts';
+import { type ReachableQueriers, watchQueriers } from './reachable-queriers.ts';
+
+const refused = new GrpcError(Status.UNAVAILABLE, 'No connection established. Last error: connect ECONNREFUSED');
+const closing = new GrpcError(Status.UNAVAILABLE, 'The server is closing');
+const noStore = new GrpcError(Status.UNAVAILABLE, 'the tables can’t be read now');
+
+let source: ReachableQueriers;
+afterEach(() => source.close());
+
+/** `failures` has the error of each listed querier's requests. Those that refuse connections fail their pings too. */
+async function setUp(first: Record<string, GrpcError | undefined>, waitMsMax = 60_000) {
+  let failures = first;
+  let notify = () => {};
+  const asked: string[] = [];
+  const querierAt = (location: string): Querier => ({
+    location,
+    async *doGet() {},
+    async *doAction() {
+      asked.push(location);
+      if (failures[location]) throw failures[location];
+      yield cancelQuery.result.encode({ cancelled: 1 });
+    },
+  });
+  source = watchQueriers({
+    membership: {
+      services: () => Object.keys(failures).map((location) => ({ location }) as ServiceEntry),
+      onChange(listener) {
+        notify = listener as () => void;
+        return () => {};
+      },
+    },
+    listed: { queriers: () => Object.keys(failures).map(querierAt) },
+    ping: async (location) => (failures[location] === refused ? Promise.reject(refused) : undefined),
+    waitMsMax,
+  });
+  await setImmediate();
+  return {
+    asked,
+    ask: (limits = {}) => runAction(source, cancelQuery, { tenant: 'a', queryId: 'q' }, limits),
+    change(next: typeof failures) {
+      failures = next;
+      notify();
+    },
+  };
+}
+
+describe('the queriers of a router', () => {
+  it('get no request before they can be reached, and none after they have closed their port', async () => {
+    const { asked, ask, change } = await setUp({ starting: refused, stopping: undefined, other: undefined });
+    change({ starting: refused, stopping: refused, other: undefined });
+    await ask();
+    await ask();
+    expect(asked).toEqual(['stopping', 'other', 'other']);
+  });
+
+  it.each([
+    ['none is listed', {}],
+    ['none can be reached', { old: refused }],
+  ])('are awaited if %s, and a shutdown waits for that', async (_, failures) => {
+    const { asked, ask, change } = await setUp(failures);
+    const result = ask();
+    await setImmediate();
+    const drained = source.inFlight.drained(60_000).then(() => asked.at(-1));
+    change({ replacement: undefined });
+    expect(await result).toEqual([{ cancelled: 1 }]);
+    expect(await drained).toBe('replacement');
+  });
+
+  it.each([
+    ['they have been unavailable for long', 0, {}],
+    ['the request’s time is over', 60_000, { timeoutMs: 1 }],
+    ['its client has left', 60_000, { signal: AbortSignal.abort() }],
+  ])('are not awaited if %s', async (_, waitMsMax, limits) => {
+    const { ask } = await setUp({ old: refused }, waitMsMax);
+    await expect(ask(limits)).rejects.toThrow('connection refused');
+  });
+
+  it('are not awaited if one of them has given a reason', async () => {
+    const { asked, ask } = await setUp({ a: noStore, b: closing });
+    await expect(ask()).rejects.toBe(noStore);
+    expect(asked).toEqual(['a', 'b']);
+  });
+
+  it('get a request that ends them only a few times', async () => {
+    const { asked, ask } = await setUp({ a: closing });
+    await expect(ask()).rejects.toBe(closing);
+    expect(asked).toEqual(['a', 'a', 'a']);
+  });
+});

@@ -1,0 +1,103 @@
+// The control plane lists a querier before every router can reach it, because DNS and network policies lag, and while
+// it finishes its last queries. So each router checks the listed queriers, and sends queries to those that respond.
+import type { Membership } from '@signaldb/cluster';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { createBackoff, InFlight, pause } from '@signaldb/runtime/async';
+import { isGone, type Querier, type QuerierSource } from './querier-pool.ts';
+
+export interface ReachableQueriersOptions {
+  readonly membership: Pick<Membership, 'services' | 'onChange'>;
+  /** The listed queriers, in the order in which to try them. */
+  readonly listed: Pick<QuerierSource, 'queriers'>;
+  /** Makes a call that costs a querier nothing. */
+  readonly ping: (location: string) => Promise<unknown>;
+  /** Requests wait for a querier until none has been reachable for this long. Afterwards they fail at once. */
+  readonly waitMsMax?: number;
+}
+
+export interface ReachableQueriers extends QuerierSource {
+  /** The queries that run or wait for a querier. */
+  readonly inFlight: InFlight;
+  close(): void;
+}
+
+const pollMs = 50;
+
+/** Leaves out the queriers that don't respond, unless none does. */
+export function watchQueriers(options: ReachableQueriersOptions): ReachableQueriers {
+  const { membership, listed, ping, waitMsMax = 30_000 } = options;
+  const inFlight = new InFlight();
+  const closed = new AbortController();
+  const reachable = new Set<string>();
+  const pinged = new Set<string>();
+  let lastLostMs = performance.now();
+  const locations = () => membership.services('querier').map(({ location }) => location);
+
+  async function pingUntilReachable(location: string): Promise<void> {
+    if (pinged.has(location)) return;
+    pinged.add(location);
+    const backoff = createBackoff({ maxMs: 500 });
+    while (!closed.signal.aborted && locations().includes(location)) {
+      const hasResponded = await ping(location).then(() => true, isResponse);
+      if (hasResponded && locations().includes(location)) {
+        reachable.add(location);
+        break;
+      }
+      await backoff.wait(closed.signal);
+    }
+    pinged.delete(location);
+  }
+
+  function lose(location: string): void {
+    if (reachable.delete(location)) lastLostMs = performance.now();
+    void pingUntilReachable(location);
+  }
+
+  function update(): void {
+    const current = locations();
+    for (const location of reachable) if (!current.includes(location)) lose(location);
+    for (const location of current) if (!reachable.has(location)) void pingUntilReachable(location);
+  }
+
+  function watched(querier: Querier): Querier {
+    async function* watch<T>(call: () => AsyncIterable<T>): AsyncGenerator<T> {
+      using _ = inFlight.enter();
+      try {
+        yield* call();
+      } catch (error) {
+        if (isGone(error)) lose(querier.location);
+        throw error;
+      }
+    }
+    return {
+      location: querier.location,
+      doGet: (ticket, call) => watch(() => querier.doGet(ticket, call)),
+      doAction: (action, call) => watch(() => querier.doAction(action, call)),
+    };
+  }
+
+  function queriers(): Querier[] {
+    const all = listed.queriers();
+    return (reachable.size > 0 ? all.filter(({ location }) => reachable.has(location)) : all).map(watched);
+  }
+
+  const stopWatching = membership.onChange(update);
+  update();
+  return {
+    inFlight,
+    queriers,
+    async replacements(msMax, signal) {
+      using _ = inFlight.enter();
+      const deadlineMs = Math.min(performance.now() + msMax, lastLostMs + waitMsMax);
+      while (reachable.size === 0 && performance.now() < deadlineMs && !signal?.aborted) await pause(pollMs, signal);
+      return reachable.size > 0 ? queriers() : [];
+    },
+    close() {
+      stopWatching();
+      closed.abort();
+    },
+  };
+}
+
+const isResponse = (error: unknown): boolean =>
+  error instanceof GrpcError && error.code !== Status.UNAVAILABLE && error.code !== Status.DEADLINE_EXCEEDED;
