@@ -35,8 +35,8 @@ metadata:
 spec:
   type: {{ .type | default "ClusterIP" }}
   selector: {{- include "signaldb.selector" (dict "root" .root "component" $target) | nindent 4 }}
-  {{- if eq .component "flowctl" }}
-  # Services look for the control plane also while it waits for the object store.
+  {{- if and (eq .component "flowctl") (or (eq $target "single") (le (int .root.Values.flowctl.replicas) 1)) }}
+  # Services look for the control plane also while it waits for the object store. Of several pods, they need a ready one.
   publishNotReadyAddresses: true
   {{- end }}
   ports:

@@ -90,8 +90,10 @@ spec:
   {{- end }}
   {{- $acceptor := $config.acceptor }}
   {{- $acceptorSeconds := div (add $acceptor.stopDelayMs ($acceptor.drainMsMax | default 60000)) 1000 | add 25 }}
-  # An acceptor waits until its rows are committed.
-  terminationGracePeriodSeconds: {{ has .component (list "acceptor" "single") | ternary $acceptorSeconds 30 }}
+  {{- $routerSeconds := div (add $config.router.stopDelayMs ($config.router.queryTimeoutMs | default 60000)) 1000 | add 15 }}
+  {{- $querierSeconds := div (dig "querier" "queryTimeoutMs" 60000 $config) 1000 | add 15 }}
+  # An acceptor waits until its rows are committed. Routers and queriers finish their queries.
+  terminationGracePeriodSeconds: {{ dig .component 30 (dict "acceptor" $acceptorSeconds "single" $acceptorSeconds "router" $routerSeconds "querier" $querierSeconds) }}
   securityContext: {{- include "signaldb.podSecurity" $root | nindent 4 }}
   {{- if and (eq .component "flowctl") $values.restore }}
   initContainers:
@@ -116,6 +118,10 @@ spec:
         {{- range $name, $port := include "signaldb.podPorts" .component | fromYaml }}
         - { name: {{ $name }}, containerPort: {{ $port }} }
         {{- end }}
+      {{- if and (eq .component "flowctl") (gt (int $values.replicas) 1) }}
+      # The pod accepts connections until its Service sends new ones to the other pods.
+      lifecycle: { preStop: { exec: { command: [node, --eval, "setTimeout(() => {}, 3000)"] } } }
+      {{- end }}
       # /healthz answers while a long write-ahead log is read. Before that, a busy node may take minutes to start the process,
       # and a restart would only begin again.
       startupProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 300 }

@@ -102,6 +102,18 @@ const platforms: readonly Platform[] = [
     ],
   },
   {
+    name: 'three nodes of the control plane, and pods that finish long queries when they stop',
+    set: [
+      'minio.enabled=true',
+      'flowctl.replicas=3',
+      'config.router.queryTimeoutMs=2m',
+      'config.querier.queryTimeoutMs=3m',
+    ],
+    has: ['preStop:', 'terminationGracePeriodSeconds: 140\n', 'terminationGracePeriodSeconds: 195\n'],
+    // Only headless Services lead to pods that aren't ready.
+    lacks: /type: ClusterIP\n( .*\n)*? {2}publishNotReadyAddresses/,
+  },
+  {
     name: 'the Gateway API',
     set: gateway,
     has: ['kind: GRPCRoute\n', 'kind: HTTPRoute\n', 'timeouts: { request: 0s }\n'],
