@@ -4,7 +4,7 @@ import { GrpcError, Metadata, Status } from '@signaldb/grpc';
 import type { Attempt } from './retry.ts';
 
 /**
- * Sends OTLP requests over gRPC, each exactly once. It uses no library that might repeat a request when a connection
+ * Sends OTLP requests, each exactly once. It uses no library that might repeat a request when a connection
  * breaks.
  */
 export interface OtlpCaller {
@@ -19,7 +19,7 @@ const path = '/opentelemetry.proto.collector.trace.v1.TraceService/Export';
 const timeoutMs = 10_000;
 
 /**
- * A client with one connection, which it opens again after it broke. `headers` are sent with each request.
+ * A gRPC client with one connection, which it opens again after it broke. `headers` are sent with each request.
  * @param origin for example `http://127.0.0.1:4317`
  */
 export function createOtlpCaller(origin: string, headers: Readonly<Record<string, string>> = {}): OtlpCaller {
@@ -42,6 +42,28 @@ export function createOtlpCaller(origin: string, headers: Readonly<Record<string
       return outcome;
     },
     close: () => session?.destroy(),
+  };
+}
+
+/** A client of OTLP over HTTP. Its attempts have the gRPC statuses after which a client would act in the same way. */
+export function createOtlpHttpCaller(origin: string, headers: Readonly<Record<string, string>> = {}): OtlpCaller {
+  return {
+    async export(body) {
+      try {
+        const response = await fetch(`${origin}/v1/traces`, {
+          method: 'POST',
+          headers: { 'content-type': 'application/x-protobuf', ...headers },
+          body: new Uint8Array(body),
+          signal: AbortSignal.timeout(timeoutMs),
+        });
+        await response.arrayBuffer();
+        if (response.ok) return { isAcknowledged: true };
+        return failed([429, 502, 503, 504].includes(response.status) ? Status.UNAVAILABLE : Status.UNKNOWN);
+      } catch (error) {
+        return failed((error as Error).name === 'TimeoutError' ? Status.DEADLINE_EXCEEDED : Status.UNAVAILABLE);
+      }
+    },
+    close() {},
   };
 }
 

@@ -17,6 +17,8 @@ export interface RetryOptions {
   readonly random: Random;
   /** Called after each failed attempt. */
   readonly onFailure: (status: number) => void;
+  /** Whether a few clients end after their first attempt. Default: true. */
+  readonly hasLostClients?: boolean;
 }
 
 /**
@@ -50,10 +52,10 @@ const requestsPerLostClient = 50;
  */
 export async function sendWithRetries(
   attempt: () => Promise<Attempt>,
-  { random, onFailure }: RetryOptions,
+  { random, onFailure, hasLostClients = true }: RetryOptions,
 ): Promise<boolean> {
   const deadline = performance.now() + elapsedMsMax;
-  const isLost = random.chance(1 / requestsPerLostClient);
+  const isLost = hasLostClients && random.chance(1 / requestsPerLostClient);
   for (let delayMs = backoff.firstMs; ; delayMs = Math.min(backoff.msMax, delayMs * backoff.factor)) {
     const outcome = await attempt();
     if (outcome.isAcknowledged) return true;

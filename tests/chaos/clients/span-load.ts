@@ -1,13 +1,14 @@
 import { makeTraceRequests } from '../../../bench/spans.ts';
 import type { Ledger } from '../checks/ledger.ts';
 import { spansOf } from '../checks/span-ids.ts';
-import { createOtlpCaller } from './otlp-call.ts';
+import { createOtlpCaller, createOtlpHttpCaller } from './otlp-call.ts';
 import { type RetryOptions, sendWithRetries } from './retry.ts';
 import { type Load, startSteadyLoad } from './steady.ts';
 
 export interface SpanLoadOptions extends RetryOptions {
-  /** The port for OTLP over gRPC. */
   readonly port: number;
+  /** Default: grpc. */
+  readonly protocol?: 'grpc' | 'http';
   /** Default 127.0.0.1. */
   readonly host?: string;
   readonly tls?: boolean;
@@ -25,7 +26,8 @@ const connections = 6;
 export function startSpanLoad(options: SpanLoadOptions): Load {
   const { host = '127.0.0.1', port, tls = false, headers, spansPerSecond, seed, ledger } = options;
   const origin = `${tls ? 'https' : 'http'}://${host}:${port}`;
-  const callers = Array.from({ length: connections }, () => createOtlpCaller(origin, headers));
+  const createCaller = options.protocol === 'http' ? createOtlpHttpCaller : createOtlpCaller;
+  const callers = Array.from({ length: connections }, () => createCaller(origin, headers));
   const bodies = makeTraceRequests({
     requests: Number.MAX_SAFE_INTEGER,
     spansPerRequest,

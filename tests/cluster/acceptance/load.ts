@@ -8,14 +8,19 @@ import { describeOutages, startOutageMeter, tooLong } from '../../chaos/checks/o
 import { noRepeats, type Repeats } from '../../chaos/checks/repeats.ts';
 import { findViolations } from '../../chaos/checks/violations.ts';
 import { createOtlpCaller } from '../../chaos/clients/otlp-call.ts';
+import { startQueryLoad } from '../../chaos/clients/query-load.ts';
 import { startSpanLoad } from '../../chaos/clients/span-load.ts';
 import { until } from '../../system/until.ts';
+import { type Impact, noticedFailures } from './impact.ts';
 import type { Mode } from './modes.ts';
+import { ingressUrl } from './network.ts';
 import type { Release } from './release.ts';
 
 const spansPerSecond = 200;
 
 const queryPauseMs = 200;
+/** The pause of each of the clients that query all the time. */
+const clientPauseMs = 1000;
 
 /** Longer than the writers need to commit. Until then, a query may see a repeated write twice. */
 const committedMs = 12_000;
@@ -27,12 +32,12 @@ const answerMsMax = 120_000;
 const outageMsMax = 60_000;
 
 /**
- * Clients that send spans through the acceptor's Service and retry like OpenTelemetry SDKs, and another client that
- * counts the spans all the time.
+ * Clients that send spans and retry like OpenTelemetry SDKs, and clients that query them all the time and never retry.
+ * OTLP over gRPC and Flight SQL use the Services. All HTTP uses the router's port, through the Ingress if there is one.
  */
 export interface ClusterLoad {
-  /** Measures how long queries fail meanwhile. */
-  during(fault: string, run: () => Promise<void>): Promise<void>;
+  /** Measures what clients notice meanwhile. */
+  during(change: string, run: () => Promise<void>): Promise<Impact>;
   /** Runs SQL and searches on a new connection meanwhile. Returns the messages of those that failed. */
   failedQueries(run: () => Promise<unknown>): Promise<string[]>;
   /** Fails unless a request on a new connection is acknowledged at the first attempt. */
@@ -40,30 +45,35 @@ export interface ClusterLoad {
   /** Requests that were sent until now may be stored twice if they were repeated: older writers don't tell others of them. */
   excuseRepeats(): void;
   /**
-   * Ends the load. Fails if an acknowledged span is missing, now or in an earlier answer, if one is stored twice, or if
-   * queries failed for long. Returns a summary.
+   * Ends the load. Fails if an acknowledged span is missing, now or in an earlier answer, if one is stored twice, if
+   * queries failed for long, or if the mode allows no failure and there was one. Returns a summary.
    */
   verify(): Promise<string>;
 }
 
-export async function startLoad(release: Release, { tls }: Mode): Promise<ClusterLoad> {
+export async function startLoad(release: Release, { tls, hasRoutes, allowsNoFailure }: Mode): Promise<ClusterLoad> {
   const host = (service: string) => `signaldb-${service}.${release.namespace}.svc.cluster.local`;
   // It has its own tenant, because `helm test` writes too.
   const headers = { authorization: `Bearer ${await release.token()}`, 'x-scope-orgid': 'load' };
   const ledger = createLedger();
   const failures = new Map<string, number>();
   const seed = Math.floor(Math.random() * 2 ** 31);
-  const load = startSpanLoad({
-    host: host('acceptor'),
-    port: 4317,
-    tls,
-    headers,
-    spansPerSecond,
-    seed,
-    random: createRandom(seed),
-    ledger,
-    onFailure: (status) => failures.set(statusName(status), (failures.get(statusName(status)) ?? 0) + 1),
-  });
+  const url = new URL(hasRoutes ? ingressUrl('tempo') : `${tls ? 'https' : 'http'}://${host('router')}:3200`);
+  const senders = [
+    { host: host('acceptor'), port: 4317, tls },
+    { host: url.hostname, port: Number(url.port), tls: url.protocol === 'https:', protocol: 'http' as const },
+  ].map((target, i, all) =>
+    startSpanLoad({
+      ...target,
+      headers,
+      spansPerSecond: spansPerSecond / all.length,
+      seed: seed + i,
+      random: createRandom(seed + i),
+      ledger,
+      hasLostClients: false,
+      onFailure: (status) => failures.set(statusName(status), (failures.get(statusName(status)) ?? 0) + 1),
+    }),
+  );
   const table = { name: 'traces', idColumn: 'span_id' };
   const router = { host: host('router'), flightPort: 8082, httpPort: 3200, tls, headers };
   const database = openDatabase(router);
@@ -75,6 +85,8 @@ export async function startLoad(release: Release, { tls }: Mode): Promise<Cluste
     return found;
   };
   const meter = startOutageMeter({ ...database, count }, table);
+  const queries = startQueryLoad({ url: url.origin, headers, database, ledger, pauseMs: clientPauseMs });
+  const impacts: Impact[] = [];
   let excusedUntil = 0;
   const repeats: Repeats = {
     ...noRepeats,
@@ -113,14 +125,24 @@ export async function startLoad(release: Release, { tls }: Mode): Promise<Cluste
     excuseRepeats() {
       excusedUntil = Date.now();
     },
-    async during(fault, run) {
-      const end = meter.begin(fault);
-      await run();
-      await end(outageMsMax);
+    async during(change, run) {
+      const end = meter.begin(change);
+      const first = ledger.requests.length;
+      const outcomes = await queries.during(() => run().then(() => end(outageMsMax)));
+      const sent = ledger.requests.slice(first);
+      while (sent.some(({ state }) => state === 'under way')) await sleep(queryPauseMs);
+      impacts.push({
+        change,
+        queries: outcomes,
+        requests: sent.length,
+        repeated: sent.filter(({ attempts }) => attempts > 1).length,
+        givenUp: sent.filter(({ state }) => state === 'given up').length,
+        cpuPressure: meter.outages.at(-1)!.cpuPressure,
+      });
+      return impacts.at(-1)!;
     },
     async verify() {
-      await load.stop();
-      await meter.stop();
+      await Promise.all([...senders, queries, meter].map((load) => load.stop()));
       await sleep(committedMs);
       try {
         const ask = () => database.ids(table).catch((error: Error) => error);
@@ -128,6 +150,8 @@ export async function startLoad(release: Release, { tls }: Mode): Promise<Cluste
         const violations = [
           ...findViolations(ledger, stored as Map<string, number>, repeats),
           ...incomplete,
+          ...impacts.flatMap(({ queries }) => queries.flatMap((query) => (query.isIncomplete ? [query.failure] : []))),
+          ...(allowsNoFailure ? impacts.flatMap(noticedFailures) : []),
           ...tooLong(meter.outages),
         ];
         const failed = [...failures].map(([status, count]) => `${count} × ${status}`).join(', ') || 'none';
@@ -137,7 +161,9 @@ export async function startLoad(release: Release, { tls }: Mode): Promise<Cluste
           throw new Error(
             `${violations.length} violations, seed ${seed}. ${summary}\n${violations.slice(0, 20).join('\n')}`,
           );
-        return [summary, 'Queries failed for at most:', ...describeOutages(meter.outages)].join('\n  ');
+        return [summary, 'The longest times without a response to SQL:', ...describeOutages(meter.outages)].join(
+          '\n  ',
+        );
       } finally {
         await database.close();
       }

@@ -1,5 +1,5 @@
 import { images } from '../images/images.ts';
-import { gatewayName, routedHosts } from '../kubernetes/addresses.ts';
+import { externalStore, gatewayName, routedHosts } from '../kubernetes/addresses.ts';
 
 /** What is done to the pods under load. */
 export const trials = [
@@ -23,8 +23,10 @@ export interface Mode {
   readonly hasRoutes?: boolean;
   /** Whether older charts take these values too, so that an upgrade from one can be tried. */
   readonly fitsOlder?: boolean;
-  /** The object store inside the cluster. */
-  readonly store?: 'minio' | 'seaweedfs';
+  /** The object store: in a pod of the release, or beside the cluster. */
+  readonly store?: 'minio' | 'seaweedfs' | 'external';
+  /** Whether the run fails if a query fails or a sender gives up during any of its trials. */
+  readonly allowsNoFailure?: boolean;
   /** Command-line flags of Helm. */
   readonly values: readonly string[];
   readonly controlPlanePod: string;
@@ -70,6 +72,13 @@ const seaweedfs = [
   `seaweedfs.enabled=true,seaweedfs.image=${images.seaweedfs},seaweedfs.resources.requests.cpu=10m`,
 ];
 
+const tlsWithRoutes = [
+  ...['--set', `tls.enabled=true,tls.extraNames={${Object.values(routedHosts)}}`],
+  // Traefik 3.7 connects to the Services of GRPCRoutes without TLS.
+  ...['--set', 'gateway.grpcRoutes=false'],
+  ...routes,
+];
+
 const pod = (component: string, workload = `statefulset/signaldb-${component}`) => ({
   pod: `app.kubernetes.io/component=${component}`,
   workload,
@@ -103,14 +112,7 @@ export const modes: Readonly<Record<string, Mode>> = {
     hasRoutes: true,
     fitsOlder: true,
     store: 'minio',
-    values: [
-      ...['--set', `minio.enabled=true,minio.image=${images.minio}`],
-      ...['--set', `tls.enabled=true,tls.extraNames={${Object.values(routedHosts)}}`],
-      // Traefik 3.7 connects to the Services of GRPCRoutes without TLS.
-      ...['--set', 'gateway.grpcRoutes=false'],
-      ...smallRequests,
-      ...routes,
-    ],
+    values: [...['--set', `minio.enabled=true,minio.image=${images.minio}`], ...tlsWithRoutes, ...smallRequests],
     controlPlanePod: 'signaldb-flowctl-0',
     services: { acceptor: 2, querier: 2, router: 2, runner: 1, writer: 2 },
     pods: [
@@ -149,6 +151,28 @@ export const modes: Readonly<Record<string, Mode>> = {
     controlPlanePod: 'signaldb-flowctl-0',
     services: { acceptor: 3, querier: 1, router: 1, runner: 1, writer: 1 },
     pods: [pod('flowctl')],
+    changes: [],
+    tls: true,
+  },
+  // Two pods of each service and three of the control plane. Clients must not notice a planned change.
+  redundant: {
+    trials: ['nodes', 'upgrade'],
+    hasRoutes: true,
+    allowsNoFailure: true,
+    store: 'external',
+    values: [
+      ...['--set', 'flowctl.replicas=3,runner.replicas=2'],
+      ...['--set', `store.url=s3://signaldb,store.endpoint=http://${externalStore.address}`],
+      ...['--set', `store.existingSecret=${externalStore.secret}`],
+      ...tlsWithRoutes,
+      ...smallRequests,
+    ],
+    controlPlanePod: 'signaldb-flowctl-0',
+    services: { acceptor: 2, querier: 2, router: 2, runner: 2, writer: 2 },
+    pods: [
+      ...['acceptor', 'writer', 'querier', 'runner', 'flowctl'].map((component) => pod(component)),
+      pod('router', 'deployment/signaldb-router'),
+    ],
     changes: [],
     tls: true,
   },

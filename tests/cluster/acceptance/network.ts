@@ -52,11 +52,13 @@ Promise.all(endpoints.map(accepts)).then((answers) =>
   console.log(JSON.stringify(endpoints.filter((_, i) => answers[i]).map(({ name }) => name))));
 `;
 
-/** Runs `signaldb check` through the Ingresses, as a client outside of the cluster. */
-export async function checkIngress(release: Release): Promise<void> {
-  const port = addresses.ingress.split(':')[1];
-  const { otlpHttp, tempo, flightSql } = routedHosts;
-  const urls = [`--otlp-url=http://${otlpHttp}:${port}`, `--tempo-url=http://${tempo}:${port}`];
-  const command = ['node', '/app/main.js', 'check', ...urls, `--flight-url=grpc://${flightSql}:${port}`];
+/** The URL of a host of the Ingresses. */
+export const ingressUrl = (name: keyof typeof routedHosts, scheme = 'http'): string =>
+  `${scheme}://${routedHosts[name]}:${addresses.ingress.split(':')[1]}`;
+
+/** Runs `signaldb check` through the Ingresses, as a client outside of the cluster. It writes to the host `writeTo`. */
+export async function checkIngress(release: Release, writeTo: 'otlpHttp' | 'tempo'): Promise<void> {
+  const urls = [`--otlp-url=${ingressUrl(writeTo)}`, `--tempo-url=${ingressUrl('tempo')}`];
+  const command = ['node', '/app/main.js', 'check', ...urls, `--flight-url=${ingressUrl('flightSql', 'grpc')}`];
   await runOutside(command, { SIGNALDB_TOKEN: await release.token(), SIGNALDB_DATA_DIR: '/tmp/data' });
 }

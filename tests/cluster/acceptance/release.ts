@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Version } from '../images/versions.ts';
+import { externalStore } from '../kubernetes/addresses.ts';
 import { helm, kubectl } from '../kubernetes/cluster.ts';
 
 /** The chart, installed as `signaldb` in its own namespace. */
@@ -42,10 +43,18 @@ export interface InstallOptions {
   /** Command-line flags of Helm. */
   readonly values: readonly string[];
   readonly version: Version;
+  /** `external` gets a Secret with its keys. */
+  readonly store?: string;
 }
 
 /** Installs the chart as docs/operations/install.md says, and waits until all pods are ready. */
-export async function install({ namespace, controlPlanePod, values, version }: InstallOptions): Promise<Release> {
+export async function install({
+  namespace,
+  controlPlanePod,
+  values,
+  version,
+  store,
+}: InstallOptions): Promise<Release> {
   const inNamespace = ['--namespace', namespace];
   const image = ['--set', `image.registry=docker.io,image.tag=${version.tag}`];
   const pause = version.isOlder ? [] : ['--set', shortPause];
@@ -53,6 +62,9 @@ export async function install({ namespace, controlPlanePod, values, version }: I
   await kubectl('create', 'namespace', namespace);
   // The API server refuses pods that don't meet the standard.
   await kubectl('label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=restricted');
+  const { secret: keysName, accessKey, secretKey } = externalStore;
+  const keys = [`--from-literal=access-key=${accessKey}`, `--from-literal=secret-key=${secretKey}`];
+  if (store === 'external') await kubectl('create', 'secret', 'generic', keysName, ...inNamespace, ...keys);
   await helm('install', 'signaldb', chartOf(version), ...inNamespace, ...image, ...pause, ...values, ...wait);
   const inRelease: typeof kubectl = (...args) => kubectl(...inNamespace, ...args);
   const secret = async (name: string, key: string) => {
@@ -88,6 +100,7 @@ export async function install({ namespace, controlPlanePod, values, version }: I
     async uninstall() {
       await helm('uninstall', 'signaldb', ...inNamespace, ...wait);
       await inRelease('wait', 'pod', '--all', '--for=delete', `--timeout=${readyWithin}`);
+      await inRelease('delete', 'secret', keysName, '--ignore-not-found');
       const kinds =
         'all,configmap,secret,serviceaccount,ingress,networkpolicy,poddisruptionbudget,horizontalpodautoscaler,httproute,grpcroute,backendtlspolicy';
       const left = (await inRelease('get', kinds, '--output', 'name'))

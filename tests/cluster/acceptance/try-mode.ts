@@ -5,6 +5,7 @@ import { nextVersion, thisVersion, type Version } from '../images/versions.ts';
 import { nodes } from '../kubernetes/addresses.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
 import { checkGateway } from './gateway.ts';
+import { describeImpact } from './impact.ts';
 import { startLoad } from './load.ts';
 import type { Mode, Trial } from './modes.ts';
 import { checkIngress, checkNetworkPolicies } from './network.ts';
@@ -47,13 +48,15 @@ export async function tryMode(name: string, mode: Mode, options: TryOptions): Pr
   await showsStatus();
   await step("pods of other namespaces reach the clients' ports only", () => checkNetworkPolicies(release));
   if (mode.hasRoutes) {
-    await step('signaldb check works through the Ingresses', () => checkIngress(release));
+    await step('signaldb check works through the Ingresses', () => checkIngress(release, 'otlpHttp'));
+    if (!older)
+      await step('writes and queries work at one address of the Ingress', () => checkIngress(release, 'tempo'));
     await step('clients reach everything through a Gateway', () => checkGateway(release, mode));
   }
   const load = await startLoad(release, mode);
   await sleep(calmMs);
-  const underLoad = (what: string, run: () => Promise<void>) =>
-    step(`under load, ${what}`, () => load.during(what, run));
+  const underLoad = async (what: string, run: () => Promise<void>) =>
+    console.log(describeImpact(await step(`under load, ${what}`, () => load.during(what, run))));
 
   const upgradeTo = async (newer: Version) => {
     version = newer;

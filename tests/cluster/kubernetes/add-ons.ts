@@ -1,11 +1,15 @@
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { addresses } from './addresses.ts';
+import { addresses, externalStore } from './addresses.ts';
 import type { ControlPlane } from './control-plane.ts';
 import type { StartDaemon } from './daemon.ts';
 
 const metricsPort = 10_300;
 
-/** Starts metrics-server, which measures pods for autoscalers, and a controller for Ingresses and Gateways. Returns the objects that they need. */
+/**
+ * Starts metrics-server, which measures pods for autoscalers, a controller for Ingresses and Gateways, and an object
+ * store. Returns the objects that they need.
+ */
 export function startAddOns(dir: string, { adminConfig }: ControlPlane, startDaemon: StartDaemon): object[] {
   const configFlags = ['--kubeconfig', '--authentication-kubeconfig', '--authorization-kubeconfig'];
   startDaemon('metrics-server', [
@@ -25,6 +29,11 @@ export function startAddOns(dir: string, { adminConfig }: ControlPlane, startDae
     '--providers.kubernetesgateway=true',
     '--global.checknewversion=false',
   ]);
+  const { address, accessKey, secretKey } = externalStore;
+  mkdirSync(join(dir, 'store', 'signaldb'), { recursive: true }); // Each directory is a bucket.
+  const keys = [`MINIO_ROOT_USER=${accessKey}`, `MINIO_ROOT_PASSWORD=${secretKey}`];
+  const server = ['server', join(dir, 'store'), '--address', address, '--certs-dir', join(dir, 'store-certs')];
+  startDaemon('minio', [...keys, 'MINIO_BROWSER=off', 'MINIO_UPDATE=off', 'minio', ...server], 'env');
   return [...metricsApi, ingressClass, gatewayClass];
 }
 

@@ -27,6 +27,15 @@ export const addresses = {
   gateway: `${nodes[0]!.address}:8001`,
 } as const;
 
+/** An object store beside the cluster, which a drain doesn't stop. It has the bucket `signaldb`. */
+export const externalStore = {
+  address: `${nodes[0]!.address}:9000`,
+  accessKey: 'signaldb',
+  secretKey: 'a-secret-of-this-test',
+  /** The name of the Secret with the keys, in the namespace of a release. */
+  secret: 'external-store',
+} as const;
+
 /** Names that lead to the ingress controller, by their names in the chart's values `ingress.hosts` and `gateway.hosts`. */
 export const routedHosts = {
   tempo: 'tempo.signaldb.test',
