@@ -5,7 +5,7 @@ auth.bearerLifetimeMs: { unit: milliseconds, default: 43200000, isInteger: true,
 acceptor.otlpGrpcPort: { default: 4317, isInteger: true, minimum: 0, maximum: 65535 }
 acceptor.otlpHttpPort: { default: 4318, isInteger: true, minimum: 0, maximum: 65535 }
 acceptor.flightPort: { default: 8815, isInteger: true, minimum: 0, maximum: 65535 }
-acceptor.stopDelayMs: { unit: milliseconds, default: 1000, isInteger: true, minimum: 0, maximum: 5000 }
+acceptor.stopDelayMs: { unit: milliseconds, default: 1000, isInteger: true, minimum: 0, maximum: 120000 }
 acceptor.connectionAgeMsMax: { unit: milliseconds, default: 0, isInteger: true, minimum: 0 }
 acceptor.requestBytesMax: { unit: bytes, isInteger: true, minimum: 1 }
 acceptor.flightMessageBytesMax: { unit: bytes, isInteger: true, minimum: 1 }
@@ -104,7 +104,7 @@ querier.promqlSeriesMax: { isInteger: true, minimum: 1 }
 querier.promqlStepsMax: { default: 11000, isInteger: true, minimum: 1 }
 router.httpPort: { default: 3200, isInteger: true, minimum: 0, maximum: 65535 }
 router.flightPort: { default: 8082, isInteger: true, minimum: 0, maximum: 65535 }
-router.stopDelayMs: { unit: milliseconds, default: 3000, isInteger: true, minimum: 0, maximum: 5000 }
+router.stopDelayMs: { unit: milliseconds, default: 3000, isInteger: true, minimum: 0, maximum: 120000 }
 router.connectionAgeMsMax: { unit: milliseconds, default: 0, isInteger: true, minimum: 0 }
 router.queryTimeoutMs: { unit: milliseconds, default: 60000, isInteger: true, minimum: 1 }
 router.splitAfterMs: { unit: milliseconds, default: 100, isInteger: true, minimum: 0 }

@@ -106,10 +106,11 @@ const platforms: readonly Platform[] = [
     set: [
       'minio.enabled=true',
       'flowctl.replicas=3',
+      'config.router.stopDelayMs=30s',
       'config.router.queryTimeoutMs=2m',
       'config.querier.queryTimeoutMs=3m',
     ],
-    has: ['preStop:', 'terminationGracePeriodSeconds: 140\n', 'terminationGracePeriodSeconds: 195\n'],
+    has: ['preStop:', 'terminationGracePeriodSeconds: 165\n', 'terminationGracePeriodSeconds: 195\n'],
     // Only headless Services lead to pods that aren't ready.
     lacks: /type: ClusterIP\n( .*\n)*? {2}publishNotReadyAddresses/,
   },
