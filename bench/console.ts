@@ -1,22 +1,26 @@
 // `npm run bench console [-- --dir FOLDER --spans 1000000 --lines 2000000 --series 50000]`: measures how long Chromium
 // takes to draw each page of the console. With `--dir`, the data stays in that folder, and later runs use it again.
-import { mkdtemp, rm } from 'node:fs/promises';
+// With `--week DIRECTORY`, it measures over a copy of the data of `npm run bench week`, with all days as the range.
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startBrowser, Tab } from '../tests/interop/console/browser.ts';
-import { type StoredData, startIn, storedIn, untilIdle } from './console/data.ts';
+import { firstTraceId, startIn, storedIn, untilIdle } from './console/data.ts';
 import { draw } from './console/draw.ts';
-import { type View, viewsOf } from './console/views.ts';
+import { type ShownData, type View, viewsOf } from './console/views.ts';
 import { cpuOf } from './process-usage.ts';
 import { figure, hardware, printTable } from './report.ts';
 import type { System } from './system.ts';
+import { onCopy } from './week/on-copy.ts';
+import { requestsOf, secondsOf, type Week } from './week/requests.ts';
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,
     options: {
       dir: { type: 'string' },
+      week: { type: 'string' },
       spans: { type: 'string', default: '1000000' },
       lines: { type: 'string', default: '2000000' },
       series: { type: 'string', default: '50000' },
@@ -26,18 +30,22 @@ export async function main(args: string[]): Promise<void> {
       requests: { type: 'boolean', default: false },
     },
   });
+  const report = async (when: string, system: System, data: ShownData) => {
+    const views = viewsOf(data).filter(({ name }) => new RegExp(values.views).test(name));
+    const table = await measure(system, data, views, values.requests);
+    const [spans, lines, series] = [data.spans, data.lines, data.series].map(figure);
+    console.log(`\n${when}: ${spans} spans, ${lines} log lines, ${series} series; ${hardware()}. Times are in ms.`);
+    printTable(table);
+  };
   // npm runs scripts in the root folder, and names the user's folder in INIT_CWD.
-  const kept = values.dir && resolve(process.env.INIT_CWD ?? '.', values.dir);
+  const [kept, week] = [values.dir, values.week].map((path) => path && resolve(process.env.INIT_CWD ?? '.', path));
+  if (week) {
+    const data = await weekIn(week);
+    return onCopy(week, {}, (system) => report('A week', system, data));
+  }
   const folder = kept || (await mkdtemp(join(tmpdir(), 'signaldb-bench-console-')));
   try {
     const sizes = { spans: Number(values.spans), lines: Number(values.lines), series: Number(values.series) };
-    const report = async (when: string, system: System, data: StoredData) => {
-      const views = viewsOf(data).filter(({ name }) => new RegExp(values.views).test(name));
-      const table = await measure(system, data, views, values.requests);
-      const [spans, lines, series] = [data.spans, data.lines, data.series].map(figure);
-      console.log(`\n${when}: ${spans} spans, ${lines} log lines, ${series} series; ${hardware()}. Times are in ms.`);
-      printTable(table);
-    };
     const data = await storedIn(folder, sizes, (system, stored) => report('After ingest', system, stored));
     const system = await startIn(folder);
     await report('After a restart', system, data).finally(system.stop);
@@ -46,8 +54,15 @@ export async function main(args: string[]): Promise<void> {
   }
 }
 
+async function weekIn(dir: string): Promise<ShownData> {
+  const week: Week = JSON.parse(await readFile(join(dir, 'week.json'), 'utf8'));
+  const start = week.end - secondsOf.traces;
+  const [first] = requestsOf(week, 'traces', start, secondsOf.traces);
+  return { ...week, fromMs: 1000 * start, toMs: 1000 * week.end, traceId: firstTraceId(first!) };
+}
+
 /** Opens each view for the first time, and then each again. */
-async function measure(system: System, data: StoredData, views: readonly View[], printsRequests: boolean) {
+async function measure(system: System, data: ShownData, views: readonly View[], printsRequests: boolean) {
   await using browser = await startBrowser();
   const tab = await Tab.open(browser, system.tempoUrl);
   const frame = ['loading the console'];

@@ -1,6 +1,6 @@
 // `npm run bench week [-- --victoria-metrics PATH --victoria-logs PATH]`: measures the panels of a dashboard over an hour,
 // a day and a week, beside the peers. The first run stores the data in `--dir`, and later runs use it again.
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { cp } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -8,12 +8,11 @@ import { untilIdle } from './console/data.ts';
 import { peakMemoryOf } from './process-usage.ts';
 import { type PeerProcess, programAt } from './program.ts';
 import { figure, hardware, printTable } from './report.ts';
-import { startSlowStore } from './slow-store.ts';
-import { type System, type SystemOptions, startSystem } from './system.ts';
 import { askAll, firstAndRefreshed, scanTimes, spansOfTime } from './week/measure.ts';
+import { onCopy } from './week/on-copy.ts';
 import { panels as allPanels } from './week/panels.ts';
 import { type Signal, sparseTenant } from './week/requests.ts';
-import { copyData, maintain, type PeerName, peers, storedWeek, storePeer } from './week/stored.ts';
+import { maintain, type PeerName, peers, storedWeek, storePeer } from './week/stored.ts';
 
 export async function main(args: string[]): Promise<void> {
   const text = (value: string) => ({ type: 'string', default: value }) as const;
@@ -98,22 +97,4 @@ export async function main(args: string[]): Promise<void> {
     }
     report('A count after `logfmt` over all lines', rows);
   }
-}
-
-/** Starts SignalDB on a copy of the data. With `latencyMs`, the tables are in an S3 server that is so much slower. */
-async function onCopy<T>(
-  dir: string,
-  { latencyMs, ...options }: Pick<SystemOptions, 'launcher'> & { readonly latencyMs?: number },
-  use: (system: System, copy: string) => Promise<T>,
-): Promise<T> {
-  await using cleanUp = new AsyncDisposableStack();
-  const copy = cleanUp.adopt(await mkdtemp(join(dir, 'copy-')), (path) => rm(path, { recursive: true }));
-  const store = latencyMs === undefined ? undefined : cleanUp.use(await startSlowStore(copy, latencyMs));
-  await copyData(dir, copy, store?.folder);
-  const env = { ...store?.env, SIGNALDB_DATA_DIR: join(copy, 'data') };
-  // The first start after a move writes the tables' metadata anew.
-  const system = await (await startSystem({ ...options, env })).restart();
-  cleanUp.defer(system.stop);
-  await untilIdle(system);
-  return await use(system, copy);
 }

@@ -92,8 +92,12 @@ export async function store(system: Addresses, sizes: Sizes): Promise<StoredData
     rows;
   await waitFor('the commits', isCommitted, 1000);
   const [first] = makeTraceRequests(traces);
-  const { traceId } = ExportTraceServiceRequest.decode(first!).resourceSpans[0]!.scopeSpans[0]!.spans[0]!;
-  return { ...sizes, fromMs: toMs - 3_600_000, toMs, traceId: Buffer.from(traceId).toString('hex'), largeTraceId };
+  return { ...sizes, fromMs: toMs - 3_600_000, toMs, traceId: firstTraceId(first!), largeTraceId };
+}
+
+export function firstTraceId(request: Uint8Array): string {
+  const { traceId } = ExportTraceServiceRequest.decode(request).resourceSpans[0]!.scopeSpans[0]!.spans[0]!;
+  return Buffer.from(traceId).toString('hex');
 }
 
 /** Waits until the process has had almost nothing to do for this long. */

@@ -9,10 +9,12 @@ export interface View {
   readonly content: string;
 }
 
+export type ShownData = Omit<StoredData, 'largeTraceId'> & { readonly largeTraceId?: string };
+
 const [row, option] = ['.fill tbody tr', '[role=option]'];
 
 /** The views in the order in which they are opened. Their time range has all the data. */
-export const viewsOf = ({ traceId, largeTraceId }: StoredData): View[] => [
+export const viewsOf = ({ traceId, largeTraceId }: ShownData): View[] => [
   { name: 'services, with the map', path: '', content: 'tbody tr' },
   { name: 'a service', path: 'service', params: { name: 'checkout' }, content: 'tbody tr' },
   { name: 'exceptions', path: 'exceptions', content: '.exception, .state' },
@@ -20,6 +22,12 @@ export const viewsOf = ({ traceId, largeTraceId }: StoredData): View[] => [
     name: 'what is different',
     path: 'traces',
     params: { service: 'checkout', show: 'differences' },
+    content: '.differences, .state',
+  },
+  {
+    name: 'what is different in slow spans',
+    path: 'traces',
+    params: { show: 'differences', select: 'slow' },
     content: '.differences, .state',
   },
   { name: 'traces', path: 'traces', content: row },
@@ -30,10 +38,11 @@ export const viewsOf = ({ traceId, largeTraceId }: StoredData): View[] => [
     content: row,
   },
   { name: 'a trace', path: `traces/${traceId}`, content: option },
-  { name: 'a trace of 10,000 spans', path: `traces/${largeTraceId}`, content: option },
+  ...(largeTraceId ? [{ name: 'a trace of 10,000 spans', path: `traces/${largeTraceId}`, content: option }] : []),
   { name: 'logs', path: 'logs', content: option },
   { name: 'logs of a service', path: 'logs', params: { filter: 'service_name="payment"' }, content: option },
   { name: 'logs with a rare word', path: 'logs', params: { text: rare.word }, content: option },
+  { name: 'log patterns', path: 'logs', params: { shape: 'patterns' }, content: 'tbody tr' },
   { name: 'metrics', path: 'metrics', content: option },
   {
     name: 'a counter by service',
@@ -56,5 +65,6 @@ export const viewsOf = ({ traceId, largeTraceId }: StoredData): View[] => [
   },
   { name: 'pipelines', path: 'pipelines', content: '.state' },
   { name: 'schemas', path: 'schemas', content: '.panel' },
+  { name: 'usage', path: 'usage', content: 'tbody tr' },
   { name: 'system', path: 'system', content: 'tbody tr' },
 ];
