@@ -78,7 +78,7 @@ function makeGroups(count: number, rows: number, requestsPerBatch: number): Reco
 
 function* variants(dir: string): Generator<Variant> {
   const traces = { ...encodeOptionsOf(signalTableOf('traces')!), hourColumn };
-  yield own('signaldb, sorted, with trace index and filter', traces);
+  yield own('signaldb, sorted, with trace-id filter', traces);
   yield own('signaldb, sorted', { ...traces, sideFiles: false });
   yield own('signaldb, as it comes', { randomColumns: traces.randomColumns });
   yield {

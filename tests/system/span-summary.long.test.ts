@@ -90,7 +90,7 @@ it('builds summaries right after an import, and at light load writes one hot fil
     ({ length }) => length >= 2,
   );
   // The rows of the next commit may have their file too.
-  const hot = filesIn('writer', '**', '*.parquet').filter((path) => !path.includes('trace-index'));
+  const hot = filesIn('writer', '**', '*.parquet');
   expect(hot.length).toBeLessThanOrEqual((await committed()).length + 1);
 
   for (let i = 0; i < 10; i++) await send(26_000);

@@ -83,7 +83,7 @@ const hotFilesAnswer = answerMessage(
         ...uncommittedRows,
         /** Where the file is on the writer's machine. */
         path: z.string(),
-        /** The file has a trace-id filter and index beside it. */
+        /** The file has a trace-id filter beside it. */
         traceIndex: z.boolean().default(false),
       }),
     ),
@@ -122,7 +122,7 @@ const hotFileName = requestMessage('fetch_hot_file request', fields({ name: text
 /** Fetches a hot file, or one of the files beside it, from a writer. The results are its bytes, in order. */
 export const fetchHotFile: Action<Content<typeof hotFileName>, Uint8Array> = {
   type: 'fetch_hot_file',
-  description: 'returns the bytes of a hot file, or of <name>.trace-filter or <name>.trace-index.parquet: {"name"}',
+  description: 'returns the bytes of a hot file, or of <name>.trace-filter: {"name"}',
   request: hotFileName,
   result: bytesMessage,
 };

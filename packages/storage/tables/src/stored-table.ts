@@ -53,7 +53,10 @@ export function sideFileOf(file: string, sideFile: string): string {
 }
 
 /** The suffixes of the side files of earlier versions, by the name of the side file that replaces them. */
-const formerSuffixes: Readonly<Record<string, readonly string[]>> = { spanSummary: ['.summary'] };
+const formerSuffixes: Readonly<Record<string, readonly string[]>> = {
+  traceFilter: ['.trace-index.parquet'],
+  spanSummary: ['.summary'],
+};
 
 /** What earlier versions may have stored in place of a side file. Nothing reads it. */
 export const formerSideFilesOf = (file: string, sideFile: string): string[] =>

@@ -139,7 +139,7 @@ export class TestWorld {
   }
 
   /**
-   * Writes spans as another engine would: with any values, and without a trace index.
+   * Writes spans as another engine would: with any values, and without a trace-id filter.
    * @param rows the number of rows that the file's metadata claims
    */
   async writeForeignSpans(batch: RecordBatch, { tenant = 'default', rows = batch.numRows } = {}): Promise<void> {
@@ -181,7 +181,7 @@ export class TestWorld {
       maxTime: encoded.maxTime,
       path,
       name,
-      traceIndex: encoded.sideFiles?.traceIndex !== undefined,
+      traceIndex: encoded.sideFiles?.traceFilter !== undefined,
     };
     this.#hot.push({ listed, encoded, batchSchema });
   }

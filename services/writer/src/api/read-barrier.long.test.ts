@@ -226,7 +226,6 @@ describe('fetching a hot file', () => {
     expect(await fetched(client, file!.name)).toEqual(await readFile(file!.path));
     const filter = openTraceFilter(await fetched(client, `${file!.name}.trace-filter`));
     expect(filter.lookup(`${'7'.padStart(16, '0')}${'1'.padStart(16, '0')}`)).toHaveLength(1);
-    expect((await fetched(client, `${file!.name}.trace-index.parquet`)).length).toBeGreaterThan(100);
   });
 
   it.each(['nothing.parquet', '../identity', '.trace-filter'])('says NOT_FOUND for %j', async (name) => {

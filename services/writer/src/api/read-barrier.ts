@@ -200,5 +200,5 @@ const listedFile = (file: HotFile): HotFilesAnswer['files'][number] => ({
   maxTime: file.maxTime,
   path: file.path,
   name: file.name,
-  traceIndex: file.sideFiles.includes('traceIndex'),
+  traceIndex: file.sideFiles.includes('traceFilter'),
 });

@@ -64,9 +64,6 @@ describe('files of a commit', () => {
     for (const file of files) {
       expect((await readFooter(await readFile(file))).row_groups).toHaveLength(1);
       expect(openTraceFilter(await readFile(`${file}.trace-filter`)).entries).toBe(file.includes('-16/') ? 8 : 4);
-      expect(await duckdb.query([`${file}.trace-index.parquet`], 'select count(*) from FILES')).toEqual([
-        [file.includes('-16/') ? '8' : '4'],
-      ]);
     }
     expect(await lsns()).toEqual(twoEach(5, 9, 10, 11, 12, 13));
   });

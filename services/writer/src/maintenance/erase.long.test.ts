@@ -58,7 +58,7 @@ it('writes files with such rows anew, and leaves no older file', async () => {
     if (key.includes('/data/')) stored.push(harness.store.uri(key).replace('file://', ''));
   expect(stored.sort()).toEqual(
     (await harness.files('default', 'traces'))
-      .flatMap((file) => [file, sideFileOf(file, 'traceFilter'), sideFileOf(file, 'traceIndex')])
+      .flatMap((file) => [file, sideFileOf(file, 'traceFilter')])
       .sort(),
   );
 });

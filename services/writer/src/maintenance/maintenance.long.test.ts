@@ -43,7 +43,7 @@ const content = async () =>
   );
 const dataFiles = async () => {
   const all = await readdir(join(harness.dir, 'warehouse'), { recursive: true });
-  return all.filter((path) => path.includes('/data/') && path.endsWith('.parquet') && !path.includes('trace-index'));
+  return all.filter((path) => path.includes('/data/') && path.endsWith('.parquet'));
 };
 
 describe('compaction', () => {

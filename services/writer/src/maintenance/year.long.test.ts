@@ -47,7 +47,7 @@ async function measure(): Promise<Size> {
   return { objects, bytes, snapshots: metadata.snapshots.length, manifests: manifests.length, metadataBytes };
 }
 
-const withTraceFiles = (uri: string) => [uri, sideFileOf(uri, 'traceIndex'), sideFileOf(uri, 'traceFilter')];
+const withTraceFiles = (uri: string) => [uri, sideFileOf(uri, 'traceFilter')];
 
 /** The keys of all files that the table refers to. */
 async function referenced(): Promise<Set<string>> {

@@ -43,6 +43,6 @@ export const kinds: Readonly<Record<string, Builder>> = {
   },
 };
 
-/** Whether a side file is built from a stored data file with so many rows. Indexes of traces are built only from rows in memory. */
+/** Whether a side file is built from a stored data file with so many rows. Trace-id filters are built only from rows in memory. */
 export const isBuiltFromFile = (name: string, rows = Number.POSITIVE_INFINITY): boolean =>
   name in kinds && rows >= (kinds[name]!.rowsMin ?? 0);

@@ -1,5 +1,5 @@
-export { mergeSideFiles, type SideFilesPart } from './merge.ts';
 export {
+  mergeTraceFilters,
   openTraceFilter,
   type TraceFilter,
   type TraceMatch,

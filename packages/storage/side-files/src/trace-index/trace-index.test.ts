@@ -1,17 +1,10 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { createEncoder, type EncodedFile } from '@signaldb/parquet';
+import { describe, expect, it } from '@jest/globals';
+import { createEncoder } from '@signaldb/parquet';
 import { batchOf } from '@signaldb/parquet/testing/batches';
-import { type DuckDbReader, openDuckDbReader } from '@signaldb/parquet/testing/duckdb-reader';
-import { Binary, Int32, Int64, Utf8 } from 'apache-arrow';
+import { Int32, Int64, Utf8 } from 'apache-arrow';
 import { buildSideFiles } from './build.ts';
-import { mergeSideFiles, openTraceFilter } from './index.ts';
+import { mergeTraceFilters, openTraceFilter } from './index.ts';
 import { traceFingerprint, writeTraceFilter } from './trace-filter.ts';
-
-let reader: DuckDbReader;
-beforeAll(async () => {
-  reader = await openDuckDbReader();
-});
-afterAll(() => reader.close());
 
 type Span = readonly [
   trace: string | null,
@@ -43,58 +36,6 @@ async function encodeSpans(rows: readonly Span[], rowGroupRowsMax = 1000) {
   const [file] = await encoder.encode([spans(rows)], { order, sideFiles: true, rowGroupRowsMax });
   return file!.sideFiles!;
 }
-
-describe('the trace index', () => {
-  it('has a row a trace: times, root, counts', async () => {
-    const { traceIndex } = await encodeSpans([
-      ['bb', 'x', t0 + 5n, 100n, 2, 'cart', 'child'],
-      ['bb', null, t0, 50n, 0, 'shop', 'GET /'],
-      ['aa', 'y', t0 + 3n, -9n, 2, 'mail', 'orphan'],
-      ['aa', 'y', t0 + 7n, 0n, 2, 'mail', 'orphan'],
-      [null, null, t0, 0n, 0, 'x', 'no trace'],
-    ]);
-    expect(await reader.query(traceIndex!)).toEqual([
-      ['aa', String(t0 + 3n), String(t0 + 7n), null, null, 2, 2, null],
-      ['bb', String(t0), String(t0 + 105n), 'shop', 'GET /', 2, 1, null],
-    ]);
-    expect((await reader.query(traceIndex!, 'describe from FILE')).map(([name]) => name)).toEqual([
-      'trace_id',
-      'first_time',
-      'last_time',
-      'root_service_name',
-      'root_name',
-      'span_count',
-      'error_count',
-      'root_time',
-    ]);
-  });
-});
-
-it('loses a column that only older builds wrote when files are joined', async () => {
-  const older = batchOf({
-    trace_id: [new Utf8(), ['aa']],
-    span_count: [new Int32(), [7]],
-    parent_distances: [new Binary(), [new Uint8Array([0, 1])]],
-  });
-  const [{ bytes }] = (await encoder.encode([older])) as [EncodedFile];
-  const newer = await encodeSpans([['bb', null, t0, 1n, 0, 'shop', 'root']]);
-  const { traceIndex } = await mergeSideFiles([
-    { sideFiles: { ...newer, traceIndex: bytes }, firstRowGroup: 0 },
-    { sideFiles: newer, firstRowGroup: 1 },
-  ]);
-  expect(await reader.query(traceIndex!)).toEqual([
-    ['aa', null, null, null, null, 7, null, null],
-    ['bb', String(t0), String(t0 + 1n), 'shop', 'root', 1, 0, null],
-  ]);
-});
-
-it('tells when a root starts that is not the first span', async () => {
-  const { traceIndex } = await encodeSpans([
-    ['aa', 'y', t0, 1n, 0, 'shop', 'early child'],
-    ['aa', null, t0 + 5n, 1n, 0, 'shop', 'root'],
-  ]);
-  expect(await reader.query(traceIndex!, 'select root_name, root_time from FILE')).toEqual([['root', String(t0 + 5n)]]);
-});
 
 /** A filter as version 0.1.0 wrote it: one entry, for the trace `aa` in row group 3. */
 const version1Filter = new Uint8Array(42);
@@ -139,14 +80,12 @@ describe('the trace-id filter', () => {
       { length: 500 },
       (_, i): Span => [id(i % 50), null, t0 + BigInt(i * 77), 5n, 0, 's', 'n'],
     );
-    const { traceFilter, traceIndex } = await encodeSpans([[id(999), null, odd, 1n, 0, 's', 'odd'], ...normal]);
+    const { traceFilter } = await encodeSpans([[id(999), null, odd, 1n, 0, 's', 'odd'], ...normal]);
     const filter = openTraceFilter(traceFilter!);
-    const index = new Map((await reader.query(traceIndex!)).map(([trace, first, last]) => [trace, [first, last]]));
     for (let trace = 0; trace < 50; trace++) {
       const starts = normal.filter(([own]) => own === id(trace)).map(([, , start]) => start);
       for (const start of starts)
         expect(filter.lookup(id(trace)).some((m) => m.minTime <= start && start <= m.maxTime)).toBe(true);
-      expect(index.get(id(trace))).toEqual([String(starts[0]), String(starts.at(-1)! + 5n)]);
     }
     expect(filter.lookup(id(999)).some((m) => m.minTime <= odd && odd <= m.maxTime)).toBe(true);
   });
@@ -156,14 +95,14 @@ describe('the trace-id filter', () => {
     const matches = Array.from({ length: 200 }, (_, i) => openTraceFilter(traceFilter!).lookup(id(i))[0]!);
     for (const match of matches) expect(match.rows!.to - match.rows!.from).toBe(4);
     expect(new Set(matches.map((match) => match.rowGroups[0]! * 400 + match.rows!.from)).size).toBe(200);
-    const merged = await mergeSideFiles([
-      { sideFiles: { traceFilter: version1Filter, traceIndex: new Uint8Array(0) }, firstRowGroup: 0 },
-      { sideFiles: { traceFilter: traceFilter!, traceIndex: new Uint8Array(0) }, firstRowGroup: 1 },
+    const merged = mergeTraceFilters([
+      { bytes: version1Filter, firstRowGroup: 0 },
+      { bytes: traceFilter!, firstRowGroup: 1 },
     ]);
     expect(openTraceFilter(version1Filter).lookup('aa')).toEqual([
       { rowGroups: [3], minTime: t0 - 2048n, maxTime: t0 + 2048n },
     ]);
-    const filter = openTraceFilter(merged.traceFilter!);
+    const filter = openTraceFilter(merged);
     expect(filter.lookup('aa').map(({ rows: own }) => own)).toEqual([undefined]);
     expect(filter.lookup(id(7)).map(({ rows: own }) => own)).toEqual([matches[7]!.rows]);
   });
@@ -181,6 +120,11 @@ describe('the trace-id filter', () => {
     };
     const [match] = openTraceFilter(writeTraceFilter([entry])).lookup('aa');
     expect(match!.minTime <= t0 && t0 <= match!.maxTime).toBe(true);
+  });
+
+  it('leaves out spans without a trace id', async () => {
+    const { traceFilter } = await encodeSpans([[null, null, t0, 0n, 0, 'x', 'no trace'], rows[0]!]);
+    expect(openTraceFilter(traceFilter!).entries).toBe(1);
   });
 
   it('names all row groups that a trace lies in', async () => {
@@ -205,12 +149,12 @@ describe('the trace-id filter', () => {
   it('of several files becomes that of the file put together from them', async () => {
     const one = await encodeSpans(rows.slice(0, 2000), 1000);
     const two = await encodeSpans(rows.slice(2000), 1000);
-    const { traceFilter, traceIndex } = await mergeSideFiles([
-      { sideFiles: one, firstRowGroup: 0 },
-      { sideFiles: two, firstRowGroup: 2 },
-    ]);
-    const merged = openTraceFilter(traceFilter!);
-    expect(await reader.query(traceIndex!, 'select count(*), sum(span_count) from FILE')).toEqual([['1000', '4000']]);
+    const merged = openTraceFilter(
+      mergeTraceFilters([
+        { bytes: one.traceFilter!, firstRowGroup: 0 },
+        { bytes: two.traceFilter!, firstRowGroup: 2 },
+      ]),
+    );
     for (let i = 0; i < 1000; i++) {
       const groups = (i < 500 ? openTraceFilter(one.traceFilter!) : openTraceFilter(two.traceFilter!))
         .lookup(id(i))

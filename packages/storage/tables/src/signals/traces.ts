@@ -64,7 +64,6 @@ const spans = defineTable({
   alwaysSet: ['name', 'kind', 'duration_ns', 'status_code', 'flags'],
   randomColumns: ['trace_id', 'span_id', 'parent_span_id'],
   sideFiles: {
-    traceIndex: '.trace-index.parquet',
     traceFilter: '.trace-filter',
     spanSummary: '.summaries',
     spanValues: '.values',

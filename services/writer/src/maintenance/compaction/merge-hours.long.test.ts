@@ -33,7 +33,7 @@ const lines = (timeUnixNano: string) => ['a', 'b'].map((stringValue) => ({ timeU
 const signals = {
   traces: {
     time: 'start_time',
-    sideFiles: ['traceFilter', 'traceIndex'],
+    sideFiles: ['traceFilter'],
     rowsOf: (hour: number, lsn: number) => spansOf([lsn], { hour: firstHour + hour }),
   },
   logs: {
@@ -120,12 +120,12 @@ it.each(tables)('does not bring back rows of %s that are deleted during a merge'
   expect(after.map((file) => file['record-count'])).toEqual([3]);
 });
 
-it('keeps the trace index of other hours if one file lacks its own', async () => {
+it('keeps the trace-id filter of other hours if one file lacks its own', async () => {
   const { write, maintainAfter, files } = await start('traces');
   await write(0, 1, 2);
-  await rm(sideFileOf((await files())[1]!, 'traceIndex'));
+  await rm(sideFileOf((await files())[1]!, 'traceFilter'));
   expect(await maintainAfter(3)).toEqual(['day=20', 'hour=20-01']);
-  expect(existsSync(sideFileOf((await files())[0]!, 'traceIndex'))).toBe(true);
+  expect(existsSync(sideFileOf((await files())[0]!, 'traceFilter'))).toBe(true);
 });
 
 it('removes merged hours when the last of them is beyond the retention', async () => {
