@@ -1,6 +1,7 @@
 // `npm run bench ingest [-- --spans 1000000 --concurrency 32 --tempo PATH]`: a second process sends OTLP over gRPC to the
 // single process, and then the same requests to each peer. Measures until the spans are in the long-term store.
 import { parseArgs } from 'node:util';
+import { untilIdle } from './console/data.ts';
 import { type LoadReport, startLoad } from './load.ts';
 import type { LoadOptions } from './load-process.ts';
 import { type CpuUsage, cpuOf, peakMemoryOf } from './process-usage.ts';
@@ -19,6 +20,8 @@ interface Result {
   /** From the first request until everything was stored. */
   readonly seconds: number;
   readonly cpu: CpuUsage;
+  /** The same until the system is idle. */
+  readonly maintainedCpu: CpuUsage;
   readonly storedBytes: number;
   readonly peakBytes: number;
 }
@@ -62,8 +65,10 @@ async function measure(start: StartSubject, load: Load): Promise<Result> {
     const seconds = (performance.now() - began) / 1000;
     const cpu = difference(before, cpuOf(subject.pid));
     const peakBytes = peakMemoryOf(subject.pid);
+    await untilIdle(subject, 3000);
+    const maintainedCpu = difference(before, cpuOf(subject.pid));
     await expectSpans(subject, spans);
-    return { name: subject.name, report, seconds, cpu, storedBytes, peakBytes };
+    return { name: subject.name, report, seconds, cpu, maintainedCpu, storedBytes, peakBytes };
   } finally {
     await subject.stop();
   }
@@ -90,6 +95,7 @@ function print(results: readonly Result[], load: Load): void {
   printTable([
     row('what', ({ name }) => name),
     row('spans per CPU-second, until they are stored', ({ cpu }) => figure(spans / cpu.total)),
+    row('the same, with the maintenance that follows', ({ maintainedCpu }) => figure(spans / maintainedCpu.total)),
     row('spans acknowledged per second', ({ report }) => figure(spans / report.seconds)),
     row('duration of a call, p50 and p99', ({ report }) => `${figure(report.p50)} ms, ${figure(report.p99)} ms`),
     row('stored bytes per span, with indexes and metadata', ({ storedBytes }) => figure(storedBytes / spans)),
