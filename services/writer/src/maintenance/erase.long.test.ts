@@ -57,9 +57,7 @@ it('writes files with such rows anew, and leaves no older file', async () => {
   for await (const { key } of harness.store.list('default/'))
     if (key.includes('/data/')) stored.push(harness.store.uri(key).replace('file://', ''));
   expect(stored.sort()).toEqual(
-    (await harness.files('default', 'traces'))
-      .flatMap((file) => [file, sideFileOf(file, 'traceFilter')])
-      .sort(),
+    (await harness.files('default', 'traces')).flatMap((file) => [file, sideFileOf(file, 'traceFilter')]).sort(),
   );
 });
 
