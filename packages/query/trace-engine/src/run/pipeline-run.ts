@@ -136,7 +136,8 @@ export class PipelineRun {
       return;
     }
     const { traces } = spans;
-    const shared = [...(await places()).sharedIn(group)].flatMap((fingerprint) => traces.withFingerprint(fingerprint));
+    const fingerprints = await (await places()).sharedIn(group);
+    const shared = [...fingerprints].flatMap((fingerprint) => traces.withFingerprint(fingerprint));
     shared.sort((a, b) => a - b);
     const rowsOf = (trace: number) => traces.rows.subarray(traces.starts[trace], traces.starts[trace + 1]);
     const numbers = shared.filter((trace) => rowsOf(trace).some((row) => candidates[row] === 1));

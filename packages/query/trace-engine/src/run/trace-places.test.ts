@@ -13,9 +13,27 @@ it('has room for the same traces again after a compaction has replaced their fil
   (await places.use([group('old 1', 1, 2), group('old 2', 3)])).release();
   const [large, small] = [group('new 1', 1, 2), group('new 2', 2)];
   const inUse = await places.use([large, small]);
-  expect([...inUse.sharedIn(large)]).toEqual([2]);
+  expect([...(await inUse.sharedIn(large))]).toEqual([2]);
   expect(inUse.groupsOf(2)).toEqual([large, small]);
   inUse.release();
+});
+
+it('gives the same places before and after it has indexed many traces', async () => {
+  // Each group has its last trace in common with the next one.
+  const fingerprint = (trace: number) => Math.imul(trace, 0x9e3779b1) >>> 0;
+  const tracesOf = (i: number) => Array.from({ length: 5501 }, (_, trace) => fingerprint(5500 * i + trace));
+  const groups = Array.from({ length: 20 }, (_, i) => group(`${i}`, ...tracesOf(i)));
+  const places = new TracePlaces();
+  (await places.use(groups.slice(0, 1))).release();
+  const inUse = await places.use(groups);
+  for (let i = 1; i < 19; i++) {
+    expect(await inUse.sharedIn(groups[i]!)).toEqual(new Set([fingerprint(5500 * i), fingerprint(5500 * (i + 1))]));
+    expect(inUse.groupsOf(fingerprint(5500 * i))).toEqual(groups.slice(i - 1, i + 1));
+    expect(new Set(await inUse.neighboursOf(groups[i]!))).toEqual(new Set(groups.slice(i - 1, i + 2)));
+  }
+  inUse.release();
+  places.clear();
+  expect(places.bytes).toBe(new TracePlaces().bytes);
 });
 
 it('rejects a query of too many traces, and answers a smaller one afterwards', async () => {

@@ -1,5 +1,6 @@
 import { TimeSlice } from '@signaldb/query-kit';
 import { QueryError } from '@signaldb/query-kit/errors';
+import { has, inCommon, sorted } from './sorted-fingerprints.ts';
 import type { SpanGroup } from './span-group.ts';
 import { TraceDirectory } from './trace-directory.ts';
 
@@ -8,6 +9,7 @@ export class TooManyTracesError extends QueryError {}
 
 interface Known {
   readonly number: number;
+  /** Sorted. */
   readonly fingerprints: Uint32Array;
   users: number;
   /** The groups with which it had a trace in common when that was first asked. */
@@ -17,11 +19,11 @@ interface Known {
 /** The places of the traces in some groups, valid until `release` is called. */
 export interface PlacesInUse {
   /** The traces of one of these groups that have spans in several groups. Some of them may have all in this one. */
-  sharedIn(group: SpanGroup): ReadonlySet<number>;
+  sharedIn(group: SpanGroup): Promise<ReadonlySet<number>>;
   /** The groups that may contain spans of a trace. */
   groupsOf(fingerprint: number): readonly SpanGroup[];
   /** Groups that may have a trace in common with one of these groups. Of two such groups, at least one names the other. */
-  neighboursOf(group: SpanGroup): readonly SpanGroup[];
+  neighboursOf(group: SpanGroup): Promise<readonly SpanGroup[]>;
   /** May be called twice. */
   release(): void;
 }
@@ -34,8 +36,16 @@ export interface TracePlacesOptions {
 /** The memory of a group's entry, beside the fingerprints. */
 const groupBytes = 256;
 
+/** More new traces than this enter the directory only when a query needs it. That takes 0.4 s for a million. */
+const indexedAtOnceMax = 100_000;
+/** Until then, a query compares this many groups with all others, which takes 3 ms each for a million. */
+const comparisonsMax = 16;
+
 /** After a refused query, callers should name fewer groups for this time. Later, more may fit, because compaction has replaced files. */
 const tooSmallMs = 600_000;
+
+const tracesIn = (groups: readonly Known[]): number =>
+  groups.reduce((sum, known) => sum + known.fingerprints.length, 0);
 
 /**
  * Remembers which groups contain spans of which traces. Files are added and removed all the time, so each query names
@@ -46,6 +56,9 @@ export class TracePlaces {
   readonly #hasRoomFor: (bytes: number) => boolean;
   #directory = new TraceDirectory();
   readonly #known = new Map<string, Known>();
+  /** The groups that aren't in the directory yet. */
+  readonly #pending = new Set<Known>();
+  #pendingTraces = 0;
   #last: ReadonlySet<string> = new Set();
   #traces = 0;
   #numbers = 0;
@@ -92,30 +105,56 @@ export class TracePlaces {
       this.#last = new Set(groups.map(({ key }) => key));
       const slice = new TimeSlice(undefined);
       for (const _ of this.#forgetUnused()) await slice.pause();
-      const traces = fingerprints.reduce((sum, { length }) => sum + length, 0);
-      // A directory that grows again and again copies its entries each time, the last time for longest.
-      if (traces > 0 && this.#hasRoomFor(this.#bytesWith(traces) + groupBytes * missing.length))
-        this.#directory.reserve(traces);
+      const added: Known[] = [];
       for (const [i, group] of missing.entries()) {
         // Another query may have added it since.
-        take(group, this.#known.get(group.key) ?? this.#add(group, fingerprints[i]!));
+        if (!this.#known.has(group.key)) added.push(this.#add(group, fingerprints[i]!));
+        take(group, this.#known.get(group.key)!);
         await slice.pause();
       }
+      if (tracesIn(added) <= indexedAtOnceMax) await this.#index(added);
     } catch (error) {
       release();
       throw error;
     }
     const own = new Map([...used].map(([group, { number }]) => [number, group]));
-    return {
-      sharedIn: (group) => this.#directory.sharedIn(used.get(group)!.number),
-      groupsOf: (fingerprint) =>
-        this.#directory
-          .groupsOf(fingerprint)
-          .map((number) => own.get(number))
-          .filter((group) => group !== undefined),
-      neighboursOf: (group) => this.#neighboursOf(used.get(group)!).flatMap((number) => own.get(number) ?? []),
-      release,
+    const groupsOf = (fingerprint: number): SpanGroup[] => {
+      const numbers = [...this.#directory.groupsOf(fingerprint)];
+      for (const { number, fingerprints } of this.#pending) if (has(fingerprints, fingerprint)) numbers.push(number);
+      return numbers.flatMap((number) => own.get(number) ?? []);
     };
+    let comparisons = 0;
+    const sharedIn = async (group: SpanGroup): Promise<ReadonlySet<number>> => {
+      const known = used.get(group)!;
+      if (this.#pending.size > 0 && comparisons++ < comparisonsMax) {
+        const others = [...used.values()].flatMap((other) => (other === known ? [] : [other.fingerprints]));
+        return inCommon(known.fingerprints, others);
+      }
+      if (this.#pending.size > 0) await this.#index([...this.#pending]);
+      return this.#directory.sharedIn(known.number);
+    };
+    const neighboursOf = async (group: SpanGroup): Promise<readonly SpanGroup[]> =>
+      this.#pending.size > 0
+        ? [...new Set([...(await sharedIn(group))].flatMap(groupsOf))]
+        : this.#neighboursOf(used.get(group)!).flatMap((number) => own.get(number) ?? []);
+    return { sharedIn, groupsOf, neighboursOf, release };
+  }
+
+  /** Adds groups to the directory, unless another query does so first. */
+  async #index(groups: readonly Known[]): Promise<void> {
+    // A directory that grows again and again copies its entries each time, the last time for longest.
+    this.#directory.reserve(tracesIn(groups));
+    const slice = new TimeSlice(undefined);
+    for (const known of groups) {
+      if (this.#removePending(known)) this.#directory.add(known.number, known.fingerprints);
+      await slice.pause();
+    }
+  }
+
+  #removePending(known: Known): boolean {
+    const wasPending = this.#pending.delete(known);
+    if (wasPending) this.#pendingTraces -= known.fingerprints.length;
+    return wasPending;
   }
 
   /** Returns a function that calls `use` when it is first needed. Call its `release` at the end of the query. */
@@ -142,7 +181,9 @@ export class TracePlaces {
   }
 
   #bytesWith(more: number): number {
-    return this.#directory.bytesWith(more) + 4 * (this.#traces + more) + groupBytes * this.#known.size;
+    return (
+      this.#directory.bytesWith(this.#pendingTraces + more) + 4 * (this.#traces + more) + groupBytes * this.#known.size
+    );
   }
 
   #add(group: SpanGroup, fingerprints: Uint32Array): Known {
@@ -154,9 +195,10 @@ export class TracePlaces {
         'traceFilterBytesMax',
       );
     }
-    const known = { number: this.#numbers++, fingerprints, users: 0 };
+    const known = { number: this.#numbers++, fingerprints: sorted(fingerprints), users: 0 };
     this.#known.set(group.key, known);
-    this.#directory.add(known.number, fingerprints);
+    this.#pending.add(known);
+    this.#pendingTraces += fingerprints.length;
     this.#traces += fingerprints.length;
     return known;
   }
@@ -167,13 +209,14 @@ export class TracePlaces {
     if (![...this.#known].some(([key, known]) => isNeeded(key, known))) {
       this.#known.clear();
       this.#directory = new TraceDirectory();
-      this.#traces = 0;
+      this.#pending.clear();
+      this.#traces = this.#pendingTraces = 0;
     }
     for (const [key, known] of this.#known) {
       if (isNeeded(key, known)) continue;
       this.#known.delete(key);
       this.#traces -= known.fingerprints.length;
-      this.#directory.remove(known.number, known.fingerprints);
+      if (!this.#removePending(known)) this.#directory.remove(known.number, known.fingerprints);
       yield;
     }
   }

@@ -72,7 +72,7 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
       const visits: Visits = { begin, ruleOut: (later, condition) => ruleOut(ofLargeFiles(later), condition, signal) };
       for await (const found of run.findIn(ranking.order(groups), visits)) {
         const countsOwn = query.wantsTotal && found.group !== undefined;
-        ranking.add(found, countsOwn ? (await placesOfAll()).sharedIn(found.group) : undefined);
+        ranking.add(found, countsOwn ? await (await placesOfAll()).sharedIn(found.group) : undefined);
       }
       if (ranking.isFull || options.part?.min !== undefined) return;
       const border = await borderGroups(groups, options.times, placesOfAll, signal);
