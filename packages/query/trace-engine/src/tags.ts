@@ -204,7 +204,7 @@ async function addSummarizedValues(
     },
     signal,
   );
-  return [...scanned, ...damaged];
+  return [...scanned, ...damaged.keys()];
 }
 
 /** Of a row group with more different values than this, the list isn't kept. */

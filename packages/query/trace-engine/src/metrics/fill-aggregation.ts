@@ -1,5 +1,4 @@
 // Adds the spans of some steps to an aggregation: from summaries where these fit, and from row groups elsewhere.
-import { maskOf } from '@signaldb/query-kit';
 import type { PartialResults } from '@signaldb/query-kit/partial-results';
 import { overlaps } from '@signaldb/query-kit/time';
 import { isOfSpanAlone, type Metrics, type TimeSteps } from '@signaldb/traceql';
@@ -12,8 +11,15 @@ import { type SpanBlock, timesOf } from '../summary/read-summary.ts';
 import type { Aggregation, AggregationOptions } from './aggregation.ts';
 import { type Collector, collect, startsOfSteps } from './collect.ts';
 import { cachingCollector } from './partial-results.ts';
-import { stepsOfRows } from './steps-of-rows.ts';
-import { groupsInExactSteps, needsOfMetrics, selectInBlock, stepsBetween, useOfBlock } from './use-summaries.ts';
+import {
+  groupsToScan,
+  inIntervals,
+  needsOfMetrics,
+  selectInBlock,
+  stepsBetween,
+  type UsedBlock,
+  useOfBlock,
+} from './use-summaries.ts';
 
 export interface FunctionOptions {
   readonly tenants: readonly TenantSpans[];
@@ -54,18 +60,17 @@ export async function fill(
       { tenants: [{ ...tenant, inspected }], signal },
     );
   const inAllSteps = cachingCollector(metrics, aggregation, limits, cache?.results);
-  const inStepsWith = (exactness: 0 | 1): Pick<Collector, 'add'> => ({
-    add(spans, selected, origin) {
-      const stepped = stepsOfRows(spans, selected, steps);
-      if (stepped === undefined) return;
-      const mask = maskOf(spans.rows, (row) => (isExact![stepped.steps[row]!] === exactness ? stepped.mask[row]! : 0));
-      aggregation.addSpans(spans, mask, origin?.group);
-    },
-  });
+  const scanBlocks = (tenant: TenantSpans, blocks: ReadonlyMap<SpanGroup, UsedBlock>, areScanned: boolean) =>
+    scan(tenant, [...blocks.keys()], {
+      add(spans, selected, origin) {
+        const group = origin!.group!;
+        aggregation.addSpans(spans, inIntervals(spans, selected, blocks.get(group)!, areScanned), group);
+      },
+    });
   for (const [i, tenant] of tenants.entries()) {
     const { scanned, summarized } = found[i]!;
     await scan(tenant, [...tenant.groups.filter((group) => overlaps(group.times, times)), ...scanned], inAllSteps);
-    if (isExact) await scan(tenant, await groupsInExactSteps(summarized, steps, isExact), inStepsWith(1));
+    await scanBlocks(tenant, await groupsToScan(summarized), true);
   }
 
   // Summaries come last, so that a step is complete with its last block.
@@ -76,13 +81,13 @@ export async function fill(
     const damaged = await visitBlocks(
       found[i]!.summarized,
       (own, parts) => {
-        const spans = selectInBlock(own, parts, { metrics, steps, isExact });
+        const spans = selectInBlock(own, parts, metrics);
         aggregation.addSummarized(spans, (step) => blocksLeft[step] === 1);
         for (let { from, to } = stepsBetween(steps, timesOf(own.block)); from < to; from++)
           if (--blocksLeft[from]! === 0) aggregation.closeStep(from);
       },
       signal,
     );
-    await scan(tenant, damaged, isExact ? inStepsWith(0) : inAllSteps);
+    await scanBlocks(tenant, damaged, false);
   }
 }

@@ -1,5 +1,5 @@
 // Decides whether a metrics function gets the samples of a scan from a block of a summary, and prepares the block for it.
-import { type Mask, noRows, type TextValues, textOf } from '@signaldb/query-kit';
+import { type Mask, maskOf, noRows, type TextValues, textOf } from '@signaldb/query-kit';
 import { type BoundedRange, nsPerSecond } from '@signaldb/query-kit/time';
 import type { Part } from '@signaldb/side-files/summary';
 import { type Exemplar, type Metrics, type MetricsFunction, planOf, stepOf, type TimeSteps } from '@signaldb/traceql';
@@ -10,7 +10,8 @@ import { partNames, type SetName } from '../run/summary-format.ts';
 import type { Spans } from '../spans/spans.ts';
 import { type BlockUse, type FoundBlocks, isIn } from '../summary/find-blocks.ts';
 import { type Needs, needsOf, type SpanBlock, setsFor, spansOfGroups, timesOf } from '../summary/read-summary.ts';
-import { fitsSteps, type Runs, runsOf, stepsOfIntervals } from '../summary/runs.ts';
+import { fitsSteps, type Runs, runsOf, scanned, stepsOfIntervals } from '../summary/runs.ts';
+import { secondOf, secondsOfRows } from '../summary/seconds.ts';
 
 /** The part with what a function needs to know of durations. */
 const durationParts: Partial<Record<MetricsFunction, (set: SetName) => string>> = {
@@ -38,6 +39,8 @@ export const stepsBetween = (steps: TimeSteps, { min, max }: BoundedRange) => ({
 export interface MetricsUse extends BlockUse {
   readonly set: SetName;
   readonly seconds: number;
+  /** See `stepsOfIntervals`. Those of exact steps are `scanned` too. */
+  readonly stepOfInterval: Int32Array;
 }
 
 interface UseOptions {
@@ -54,33 +57,52 @@ export function useOfBlock(summary: SpanSummary, block: SpanBlock, options: UseO
   const { metrics, needs, steps, hasExemplars, isExact } = options;
   const { from, to } = stepsBetween(steps, timesOf(block));
   if (isExact?.subarray(from, to).includes(0) === false) return undefined;
+  // Where a step ends within a cell, the row groups with this interval are scanned. That pays if they are few.
+  const { min, max } = timesOf(block);
+  const stepEnds = Math.min(steps.count, stepOf(steps, max)) - Math.max(-1, stepOf(steps, min));
+  const mayDivideCells = 2 * stepEnds <= block.rowGroups;
   for (const set of setsFor(summary, block, needs)) {
     const durations = metrics.field && durationParts[metrics.function]!(set);
     if (durations && !(durations in block.parts)) continue;
     const lengths = block.info.sets[set]!.seconds.slice(0, durations ? 1 : undefined);
-    const seconds = lengths.findLast((length) => fitsSteps(block, length, steps));
+    const seconds =
+      lengths.findLast((length) => fitsSteps(block, length, steps)) ?? (mayDivideCells ? lengths[0] : undefined);
     if (seconds === undefined) continue;
     const optional = [...(durations ? [durations] : []), ...(hasExemplars ? [partNames.exemplars] : [])];
-    return { set, seconds, parts: [partNames.groups(set), partNames.cells(set, seconds), ...optional] };
+    const parts = [partNames.groups(set), partNames.cells(set, seconds), ...optional];
+    const stepOfInterval = stepsOfIntervals(block, seconds, steps);
+    if (isExact)
+      for (const [i, step] of stepOfInterval.entries()) if (step >= 0 && isExact[step]) stepOfInterval[i] = scanned;
+    return { set, seconds, stepOfInterval, parts };
   }
   return undefined;
 }
 
-/** The row groups of summarized blocks that have spans in exact steps. These steps are left out of the blocks. */
-export async function groupsInExactSteps(
-  found: readonly FoundBlocks<MetricsUse>[],
-  steps: TimeSteps,
-  isExact: Uint8Array,
-): Promise<SpanGroup[]> {
-  const hasExact = (times: BoundedRange): boolean => {
-    const { from, to } = stepsBetween(steps, times);
-    return from < to && isExact.subarray(from, to).includes(1);
+export type UsedBlock = MetricsUse & { readonly block: SpanBlock };
+
+/** The row groups of summarized blocks that may have spans in `scanned` intervals, each with its block. */
+export async function groupsToScan(found: readonly FoundBlocks<MetricsUse>[]): Promise<Map<SpanGroup, UsedBlock>> {
+  const hasScanned = ({ block, seconds, stepOfInterval }: UsedBlock, { min, max }: BoundedRange): boolean => {
+    const intervalOf = (ns: bigint) => Math.ceil((Number(secondOf(ns)) - block.info.base) / seconds);
+    return stepOfInterval.subarray(Math.max(0, intervalOf(min)), intervalOf(max) + 1).includes(scanned);
   };
-  const groups = found.map(async ({ file, blocks: used }) => {
-    const blocks = used.map(({ block }) => block).filter((block) => hasExact(timesOf(block)));
-    return blocks.length === 0 ? [] : (await file.groups()).filter((one) => isIn(blocks, one) && hasExact(one.times));
+  const entries = found.map(async ({ file, blocks: all }) => {
+    const blocks = all.filter(({ stepOfInterval }) => stepOfInterval.includes(scanned));
+    return (blocks.length === 0 ? [] : await file.groups()).flatMap((group) => {
+      const used = blocks.find(({ block }) => isIn([block], group));
+      return used && hasScanned(used, group.times) ? [[group, used] as const] : [];
+    });
   });
-  return (await Promise.all(groups)).flat();
+  return new Map((await Promise.all(entries)).flat());
+}
+
+/** The selected spans of a block's row group that are in its `scanned` intervals, or those in the others. */
+export function inIntervals(spans: Spans, selected: Mask, used: UsedBlock, areScanned: boolean): Mask {
+  const { block, seconds, stepOfInterval } = used;
+  const starts = secondsOfRows(spans, block.info.base);
+  return maskOf(spans.rows, (row) =>
+    (stepOfInterval[Math.ceil(starts[row]! / seconds)] === scanned) === areScanned ? selected[row]! : 0,
+  );
 }
 
 /** The selected spans of a block, within the steps. */
@@ -96,16 +118,13 @@ export interface SummarizedSpans {
 }
 
 export function selectInBlock(
-  { block, set, seconds }: MetricsUse & { readonly block: SpanBlock },
+  { block, set, seconds, stepOfInterval }: UsedBlock,
   parts: ReadonlyMap<string, Part>,
-  { metrics, steps, isExact }: Pick<UseOptions, 'metrics' | 'steps' | 'isExact'>,
+  metrics: Metrics,
 ): SummarizedSpans {
   const groups = spansOfGroups(block, set, parts.get(partNames.groups(set))!);
   const selected = selectSpans(groups, planOf(metrics.pipeline).found);
   const sketch = parts.get(partNames.sketch(set));
-  const stepOfInterval = stepsOfIntervals(block, seconds, steps).map((step) =>
-    step >= 0 && isExact?.[step] ? -1 : step,
-  );
   const runs = runsOf(parts.get(partNames.cells(set, seconds))!, sketch, selected, stepOfInterval);
   const used = noRows(groups.rows);
   for (let run = 0; run < runs.rows.length; run++) used[runs.rows[run]!] = 1;

@@ -26,7 +26,9 @@ import type { Spans } from '../spans/spans.ts';
 import { durationsOf } from '../spans/trace-facts.ts';
 import { chooseExemplars } from './choose-exemplars.ts';
 import { chooseGroups } from './choose-groups.ts';
+import { withEventLists } from './event-columns.ts';
 import type { Grouping } from './grouping.ts';
+import { secondOf, secondsOfRows } from './seconds.ts';
 import { sketchOf } from './sketch.ts';
 
 /** Building takes about 50 bytes of memory for each row of a block. */
@@ -52,7 +54,7 @@ export async function buildSummary(file: ByteReader): Promise<Uint8Array> {
   return writeSummary(blocks);
 }
 
-export const canBeSummarized = ({ times, rows }: SpanGroup): boolean =>
+const canBeSummarized = ({ times, rows }: SpanGroup): boolean =>
   times.max - times.min <= extentNsMax &&
   ['trace_id', 'span_id', 'start_time', 'duration_ns'].every((path) => rows.leaves.has(path));
 
@@ -104,11 +106,14 @@ async function summarize(groups: readonly RowGroup[], { min, max }: BoundedRange
       if (lengths.length === 0 && set === 'operations') add(partNames.sketch(set), sketchOf(found, durations));
       lengths.push(length);
     }
-    add(partNames.groups(set), grouping.values);
+    add(partNames.groups(set), withEventLists(grouping.values));
     sets[set] = { groups: grouping.count, columns: grouping.paths, seconds: lengths };
   }
   add(partNames.exemplars, await chooseExemplars(groups, groupings, { durations, base }));
-  const paths = groups.flatMap(({ leaves }) => [...leaves.keys()].filter((path) => !path.includes('\0')));
+  const leafPaths = groups.flatMap(({ leaves }) =>
+    [...leaves.keys()].map((path) => (path.startsWith('events\0') ? 'events' : path)),
+  );
+  const paths = leafPaths.filter((path) => !path.includes('\0'));
   const columns = Object.fromEntries(paths.map((path) => [path, groups[0]!.fieldIds?.get(path) ?? null]));
   const info: BlockInfo = {
     rows,
@@ -155,24 +160,8 @@ async function overflowOf(groups: readonly RowGroup[]): Promise<BlockInfo['overf
 }
 
 /** Whether every span has a start and a duration. Other engines may write rows without. */
-export const hasTimes = (spans: Spans): boolean =>
+const hasTimes = (spans: Spans): boolean =>
   ['start_time', 'duration_ns'].every((path) => {
     const column = spans.required(path);
     return column.values.kind === 'long' && (column.isIdentity || !column.codes.includes(0));
   });
-
-/** The first whole second that isn't before a time. Steps include their end, so all spans of a second share their step. */
-const secondOf = (ns: bigint): bigint => ns / nsPerSecond + (ns % nsPerSecond > 0n ? 1n : 0n);
-
-/** For each span, the result of `secondOf` minus `base`. */
-export function secondsOfRows({ epoch, starts }: Spans, base = 0): Float64Array {
-  const [first, beforeNs] = [Number(secondOf(epoch)) - base, Number(secondOf(epoch) * nsPerSecond - epoch)];
-  const seconds = new Float64Array(starts.length);
-  for (let row = 0; row < seconds.length; row++) {
-    const afterNs = starts[row]! - beforeNs;
-    // The quotient may be rounded to a whole number, but the product is exact.
-    const whole = Math.floor(afterNs / 1e9);
-    seconds[row] = first + (whole * 1e9 < afterNs ? whole + 1 : whole);
-  }
-  return seconds;
-}

@@ -3,6 +3,7 @@
 import type { RowGroup } from '@signaldb/columns';
 import type { SetName } from '../run/summary-format.ts';
 import { readCodedColumn, readParentColumn } from './coded-column.ts';
+import { eventColumns, readEventColumn } from './event-columns.ts';
 import { Grouping } from './grouping.ts';
 
 const groupsMax = 8192;
@@ -23,6 +24,8 @@ const preferredPaths = [
 ];
 /** By this factor, any other column may increase the groups of `operations`. */
 const growthMax = 1.1;
+/** The same for a field of events. */
+const eventGrowthMax = 2;
 
 const isOptional = (path: string): boolean =>
   /^((span|resource|scope)\.[^\0]*|name|status_message|scope_name|scope_version)$/s.test(path);
@@ -50,6 +53,10 @@ export async function chooseGroups(
     if (!path.startsWith('resource.')) continue;
     services.divide(column, services.count);
     resources.divide(column, limit);
+  }
+  for (const path of eventColumns) {
+    const column = await readEventColumn(groups, path, codes);
+    if (column) operations.divide(column, Math.min(limit, eventGrowthMax * operations.count));
   }
   for (const grouping of [services, resources, operations]) grouping.sort();
   return { services, resources, operations };

@@ -56,7 +56,8 @@ function translate(codes: Codes, byCode: Uint16Array, out: Uint16Array): void {
   for (let row = 0; row < out.length; row++) out[row] = byCode[codes[row]!]!;
 }
 
-class Dictionary {
+/** Numbers a bounded number of values. */
+export class Dictionary {
   readonly values: StoredValue[] = [undefined];
   readonly #codes = new Map<StoredValue, number>();
   #characters = 0;
@@ -66,17 +67,25 @@ class Dictionary {
     const byCode = new Uint16Array(values.count + 1);
     for (let code = 1; code <= values.count; code++) {
       const key = keyAt(values, code);
-      byCode[code] = this.#codes.get(key) ?? 0;
-      if (byCode[code] !== 0) continue;
-      const value = valueAt(values, code);
-      if (typeof value === 'string') this.#characters += value.length;
-      // Bytes that aren't UTF-8 would be stored as other ones.
-      const isLossy = typeof value === 'string' && value.includes('\ufffd');
-      if (isLossy || this.values.length > valuesMax || this.#characters > charactersMax) return undefined;
-      byCode[code] = this.values.push(value) - 1;
-      this.#codes.set(key, byCode[code]!);
+      const own = this.#codes.get(key) ?? this.#insert(key, valueAt(values, code));
+      if (own === undefined) return undefined;
+      byCode[code] = own;
     }
     return byCode;
+  }
+
+  /** Undefined if a limit is exceeded. */
+  codeOf(value: string): number | undefined {
+    return this.#codes.get(value) ?? this.#insert(value, value);
+  }
+
+  #insert(key: StoredValue, value: StoredValue): number | undefined {
+    if (typeof value === 'string') this.#characters += value.length;
+    // Bytes that aren't UTF-8 would be stored as other ones.
+    const isLossy = typeof value === 'string' && value.includes('\ufffd');
+    if (isLossy || this.values.length > valuesMax || this.#characters > charactersMax) return undefined;
+    this.#codes.set(key, this.values.length);
+    return this.values.push(value) - 1;
   }
 }
 

@@ -53,15 +53,15 @@ export const isIn = (blocks: readonly SpanBlock[], { ordinal }: SpanGroup): bool
 /** The parts of this many files are fetched while one is being visited. */
 const filesAhead = 12;
 
-/** Visits each block with its parts. Returns the row groups of blocks that are damaged or gone, which have to be scanned. */
+/** Visits each block with its parts. Returns the row groups of blocks that are damaged or gone, each with its block. */
 export async function visitBlocks<Use extends BlockUse>(
   found: readonly FoundBlocks<Use>[],
   visit: (use: Use & { readonly block: SpanBlock }, parts: ReadonlyMap<string, Part>) => void,
   signal: AbortSignal | undefined,
-): Promise<SpanGroup[]> {
+): Promise<Map<SpanGroup, Use & { readonly block: SpanBlock }>> {
   const slice = new TimeSlice(signal);
   const fetching: ReturnType<typeof fetchParts>[] = [];
-  const scanned: SpanGroup[] = [];
+  const scanned = new Map<SpanGroup, Use & { readonly block: SpanBlock }>();
   for (const [i, { file, blocks }] of found.entries()) {
     for (const next of found.slice(i + fetching.length, i + filesAhead)) {
       fetching.push(fetchParts(next));
@@ -70,8 +70,8 @@ export async function visitBlocks<Use extends BlockUse>(
     }
     const parts = await fetching.shift()!;
     if (parts === undefined) {
-      const damaged = blocks.map(({ block }) => block);
-      scanned.push(...(await file.groups()).filter((group) => isIn(damaged, group)));
+      for (const group of await file.groups())
+        for (const use of blocks) if (isIn([use.block], group)) scanned.set(group, use);
       continue;
     }
     for (const use of blocks) {

@@ -6,6 +6,7 @@ import { type FieldExpression, isField } from '@signaldb/traceql';
 import { type BlockInfo, overflowColumns, type SetName, type SpanSummary, setNames } from '../run/summary-format.ts';
 import { type Source, sourcesOf } from '../spans/sources.ts';
 import { Spans } from '../spans/spans.ts';
+import { eventColumnOf, eventsOfGroups } from './event-columns.ts';
 
 export type SpanBlock = Block<BlockInfo>;
 
@@ -18,11 +19,14 @@ const ungrouped = ['trace_id', 'span_id', 'parent_span_id', 'duration_ns'];
 /** Undefined if no summary has the fields of these expressions. */
 export function needsOf(expressions: readonly (FieldExpression | undefined)[]): Needs | undefined {
   const sources = expressions.flatMap(sourcesIn);
-  const canBeGrouped = (source: Source | undefined): source is Needs[number] =>
-    source?.place === 'column'
-      ? !source.path.includes('\0') && !ungrouped.includes(source.path)
-      : source?.place === 'list' && overflowColumns.includes(listOf(source.keys));
   return sources.every(canBeGrouped) ? sources : undefined;
+}
+
+function canBeGrouped(source: Source | undefined): source is Needs[number] {
+  if (source === undefined || source.place === 'computed') return false;
+  if (eventColumnOf(source) !== undefined) return true;
+  if (source.place === 'list') return overflowColumns.includes(listOf(source.keys));
+  return !source.path.includes('\0') && !ungrouped.includes(source.path);
 }
 
 const listOf = (keys: string): string => keys.slice(0, keys.indexOf('\0'));
@@ -43,6 +47,12 @@ function sourcesIn(expression: FieldExpression | undefined): readonly (Source | 
 export function setsFor({ isUnchanged }: SpanSummary, { info }: SpanBlock, needs: Needs): SetName[] {
   const paths: string[] = [];
   for (const source of needs) {
+    const ofEvents = eventColumnOf(source);
+    if (ofEvents !== undefined) {
+      if (isUnchanged?.('events', info.columns) === false) return [];
+      paths.push(ofEvents);
+      continue;
+    }
     if (source.place === 'column') {
       if (isUnchanged?.(source.path, info.columns) === false) return [];
       if (Object.hasOwn(info.columns, source.path)) paths.push(source.path);
@@ -69,7 +79,7 @@ export function spansOfGroups({ info }: SpanBlock, set: SetName, groups: Part): 
     rows: info.sets[set]!.groups,
     epoch: 0n,
     columns(path) {
-      const column = groups.column(path);
+      const column = path.includes('\0') ? eventsOfGroups(groups, path) : groups.column(path);
       return column === undefined || column.values.count === 0 ? [] : [column];
     },
   });

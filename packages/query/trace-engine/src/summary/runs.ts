@@ -25,17 +25,22 @@ export function fitsSteps(block: SpanBlock, seconds: number, steps: TimeSteps): 
   return (steps.first % lengthNs === 0n && steps.stepNs % lengthNs === 0n) || stepOf(steps, min) === stepOf(steps, max);
 }
 
-/** The step of each interval of a length that fits the steps. It is -1 outside of them. */
+/** In place of the step of an interval: it has no spans of the steps, or they have to be scanned. */
+export const [outside, scanned] = [-1, -2];
+
+/** The step of each interval of a length. An interval within which a step ends is `scanned`. */
 export function stepsOfIntervals(block: SpanBlock, seconds: number, steps: TimeSteps): Int32Array {
-  const { base } = block.info;
+  const [baseNs, lengthNs] = [BigInt(block.info.base) * nsPerSecond, BigInt(seconds) * nsPerSecond];
   const { min, max } = timesOf(block);
-  const found = new Int32Array(Math.ceil((Number(max / nsPerSecond) + 1 - base) / seconds) + 1);
-  const first = stepOf(steps, min);
-  if (first === stepOf(steps, max)) return found.fill(first < steps.count ? Math.max(first, -1) : -1);
-  const [offset, stepSeconds] = [base - Number(steps.first / nsPerSecond), Number(steps.stepNs / nsPerSecond)];
-  for (let interval = 0; interval < found.length; interval++) {
-    const step = Math.ceil((offset + interval * seconds) / stepSeconds);
-    found[interval] = step >= 0 && step < steps.count ? step : -1;
+  const found = new Int32Array(Number((max - baseNs) / lengthNs) + 2).fill(outside);
+  let from = 0;
+  for (let step = Math.max(-1, stepOf(steps, min)); step < steps.count; step++) {
+    const end = steps.first + BigInt(step) * steps.stepNs;
+    if (end >= max) return found.fill(step, from);
+    const to = Number((end - baseNs) / lengthNs) + 1;
+    found.fill(step, from, to);
+    from = (end - baseNs) % lengthNs === 0n ? to : to + 1;
+    found.fill(scanned, to, from);
   }
   return found;
 }

@@ -28,6 +28,16 @@ const startNs = 1_700_017_200n * second;
 const random = seededRandom(29);
 const pick = <T>(...values: T[]) => values[random(values.length)]!;
 
+const attribute = (key: string, value: string) => ({ key, value: JSON.stringify({ stringValue: value }) });
+const retry = { name: 'retry', attributes: null };
+const thrown = (...types: string[]) => ({
+  name: 'exception',
+  attributes: [
+    attribute('exception.message', `${random(1e6)}`),
+    ...types.map((one) => attribute('exception.type', one)),
+  ],
+});
+
 // File 0 is dense. File 1 has half an hour, and file 2 overlaps it, with ids in its names and negative durations.
 const [rowsPerFile, secondsOfFiles] = [
   4000,
@@ -40,19 +50,24 @@ const [rowsPerFile, secondsOfFiles] = [
 const spans = Array.from({ length: 3 * rowsPerFile }, (_, i) => {
   const file = Math.floor(i / rowsPerFile);
   const [from, seconds] = secondsOfFiles[file]!;
-  const name = pick('GET', 'POST');
+  const code = pick(200n, 500n);
+  const [name, parent, isCanary] = [pick('GET', 'POST'), pick(null, 'aa', 'bb'), pick(true, false)];
   return {
     id: i.toString(16).padStart(16, '0'),
-    parent: pick(null, 'aa', 'bb'),
+    parent,
     service: pick('cart', 'shöp', null),
     name: file === 2 ? `GET /${i}` : name,
     status: pick(0, 0, 2),
     start: startNs + BigInt(from + random(seconds)) * second + pick(1n, second, second - 1n, 12_345n),
     duration: pick(0n, 1024n, 1025n, file === 2 ? -300n : 7n, BigInt(random(1e4)), BigInt(random(1e9))),
     route: name === 'GET' ? '/cart' : null,
-    code: pick(200n, 500n),
+    code,
     user: `user ${random(3000)}`,
-    isCanary: pick(true, false),
+    isCanary,
+    events:
+      file === 0 || name === 'POST' || parent !== null || isCanary || code === 200n
+        ? null
+        : pick([retry], [thrown('A')], [thrown('B'), retry, thrown('A')], [thrown()], []),
     overflow: i === 5 ? [{ key: 'http.route', value: '{"stringValue":"/odd"}' }] : null,
   };
 });
@@ -66,6 +81,8 @@ beforeAll(async () => {
     const column = (key: keyof (typeof spans)[0], type: DataType) =>
       vectorFromArray(own.map((span) => span[key]) as unknown[], type);
     const pair = new Struct([new Field('key', new Utf8()), new Field('value', new Utf8())]);
+    const listOf = (type: DataType) => new List(new Field('element', type, true));
+    const event = new Struct([new Field('name', new Utf8()), new Field('attributes', listOf(pair), true)]);
     const { batches } = new Table({
       trace_id: column('id', new Utf8()),
       span_id: column('id', new Utf8()),
@@ -79,7 +96,8 @@ beforeAll(async () => {
       'span.http.status_code': column('code', new Int64()),
       'span.user': column('user', new Utf8()),
       'resource.canary': column('isCanary', new Bool()),
-      span_overflow: column('overflow', new List(new Field('element', pair, true))),
+      span_overflow: column('overflow', listOf(pair)),
+      events: column('events', listOf(event)),
     });
     const { bytes } = (await createEncoder({ workers: 0 }).encode(batches, { rowGroupRowsMax: 2500 }))[0]!;
     const summary = await summarize(bytes);
@@ -127,6 +145,12 @@ it.each<[string, string, Parameters<typeof rangeOf>]>([
   [p99, '1', [600]],
   ['{} | max_over_time(duration) by (status)', '2', [60]],
   ['{ status = error } | avg_over_time(duration)', '2', [60]],
+  ['{ event:name = "exception" } | rate() by (resource.service.name, event.exception.type)', '', [120]],
+  ['{ event.exception.type = "A" && event:name != "retry" } | rate() by (event:name)', '', [120]],
+  ['{ event.exception.type = nil } | count_over_time() by (event:name)', '', [120]],
+  ['{ event.exception.message != nil } | rate()', '012', [120]],
+  ['{} | histogram_over_time(duration) by (status)', '12', [undefined, -0.5, 1700.25]],
+  [p99, '01', [undefined, 7.5, 2000.25]],
   ['{} | min_over_time(duration)', '012', [60]],
   ['{ span.user = "user 1" || status = error } | rate()', '012', [60]],
   ['{ duration > 800ns } | rate()', '012', [60]],
@@ -147,6 +171,18 @@ it.each([
   const found = await samplesOf(p99, files.with(1, changed), rangeOf(600));
   expect([...scanned]).toEqual([1]);
   expect(found).toEqual(await samplesOf(p99, withoutSummaries(), rangeOf(600)));
+});
+
+it('scans only the row groups in which a range ends', async () => {
+  const read = new Set<string>();
+  const groups = (await files[1]!.groups()).map((group, i) => ({
+    ...group,
+    // The test's spans aren't ordered by time, so this narrows the bounds of a row group.
+    times: i === 0 ? { ...group.times, max: startNs + 1500n * second } : group.times,
+    onRead: () => read.add(group.key),
+  }));
+  await measure('{} | count_over_time()', [fileOf(groups)], rangeOf(undefined, 0, 2000.25));
+  expect([...read]).toEqual(['1 1']);
 });
 
 it('has exact quantiles in a step with few spans, and rounded ones in the others', async () => {
@@ -194,6 +230,7 @@ it.each([
   ['{ span.http.status_code = 404 }', '012'],
   ['{ span.http.route = "/odd" }', '12'],
   ['{ span.user = "nobody" }', ''],
+  ['{ event.exception.type = "B" }', '0'],
 ])('lets a search for %s skip the files "%s"', async (text, expected) => {
   const groups = (await Promise.all(files.map((file) => file.groups()))).flat();
   const skipped = await ruleOut(groups, planOf(parseSearch(text).pipeline).found!, undefined);
