@@ -5,6 +5,7 @@ import { isOfService } from './web/analysis/alerts.ts';
 import { conditionOf, typedCondition } from './web/analysis/conditions.ts';
 import { durationsBetween, rankDifferences } from './web/analysis/differences.ts';
 import { typesIn, variantsOf } from './web/analysis/exceptions.ts';
+import { samplePeriod } from './web/analysis/samples.ts';
 import { callsStartMs, type RequestFigures } from './web/analysis/services.ts';
 import type { Source } from './web/analysis/source.ts';
 import type { AnyValue } from './web/model/span-tree.ts';
@@ -129,4 +130,18 @@ it.each([
 ])('reads the calls of about 20,000 requests before %d ms', (toMs, fromMs) => {
   const counts = new Map([10, 20, 30, 40].map((time) => [time, 10_000]));
   expect(callsStartMs({ fromMs: 0, toMs } as Source, [{ counts } as unknown as RequestFigures])).toBe(fromMs);
+});
+
+it.each<[string, number[], number[], [number, number] | undefined]>([
+  ['nothing of a small range', [50, 50, 50, 50], [], undefined],
+  ['the newest steps with rows', [50, 50, 50, 50, 50, 0], [], [30, 50]],
+  ['the steps with most wanted rows', [50, 50, 50, 50, 50], [0, 50, 40, 0, 9], [10, 30]],
+  ['more steps for few wanted rows', [100, 100, 100, 100, 100], [0, 2, 0, 1, 0], [0, 40]],
+  ['nothing if that takes all steps', [100, 100, 100], [2, 0, 1], undefined],
+  ['the end of a very large step', [4000, 4000], [], [18, 20]],
+])('samples %s', (_, rows, wanted, seconds) => {
+  const byTime = (counts: number[]) => new Map(counts.map((count, i) => [10 * (i + 1), count]));
+  const options = { rows: byTime(rows), wanted: byTime(wanted), stepSeconds: 10, rowsMax: 100 };
+  const period = samplePeriod({ fromMs: 0, toMs: 10_000 * rows.length }, options);
+  expect(period && [period.fromMs / 1000, period.toMs / 1000]).toEqual(seconds);
 });

@@ -1,14 +1,17 @@
 // "What is different?": ranks the values that TraceQL's compare() counts in a selection of spans and in the others.
 import { withoutStrings } from '../model/queries.ts';
+import { sumOf as sumByTime } from '../model/series.ts';
 import { type AnyValue, type Attributes, valueText } from '../model/span-tree.ts';
+import { fittedStep } from '../model/time-range.ts';
 import { conditionOf } from './conditions.ts';
-import { type Source, spanTotals, unixNs } from './source.ts';
+import { type Period, samplePeriod } from './samples.ts';
+import { type Source, spanSteps, spanTotals, unixNs } from './source.ts';
 
 export interface Selection {
   /** A condition of TraceQL, without braces. Empty for all spans. */
   readonly condition: string;
   /** If set, only spans that start in it are selected. */
-  readonly period?: { readonly fromMs: number; readonly toMs: number } | undefined;
+  readonly period?: Period | undefined;
 }
 
 export interface Difference {
@@ -94,12 +97,58 @@ export function rankDifferences(totals: readonly { typed: Attributes; value: num
   return { selected, others, differences };
 }
 
-/** Compares a selection of the spans that a query finds with the rest of them. */
-export async function loadDifferences(source: Source, spans: string, { condition, period }: Selection) {
+/** compare() takes about 3 s of CPU time for a million spans. */
+const sampledSpansMax = 80_000;
+const sampleSteps = 360;
+
+/** The spans that meet a condition, by step. Durations come from a histogram, which needs no scan. */
+async function countSelected(source: Source, spans: string, condition: string, stepSeconds: number) {
+  const bounds = /^(?:duration >=? ([\d.]+)ms)?(?: && )?(?:duration <= ([\d.]+)ms)?$/.exec(condition);
+  const [lowMs, highMs] = [Number(bounds?.[1] ?? 0), Number(bounds?.[2] ?? Infinity)];
+  const call = bounds ? 'histogram_over_time(duration)' : `{ ${condition} }\n| count_over_time()`;
+  const { series } = await spanSteps(source, `${spans}\n| ${call}`, stepSeconds);
+  const overlaps = (boundMs: number) => boundMs >= lowMs && boundMs / 2 <= highMs;
+  return sumByTime(series.filter(({ labels }) => !bounds || overlaps(1000 * Number(labels.__bucket))));
+}
+
+/**
+ * If the range has many spans, the period with most of the selected ones. If it has no other spans, because all of a
+ * dragged period are selected, a second period is for those.
+ */
+async function sampleOf(source: Source, spans: string, { condition, period }: Selection): Promise<Period[]> {
+  const stepSeconds = fittedStep(source, sampleSteps);
+  const rows = sumByTime((await spanSteps(source, '{} | count_over_time()', stepSeconds)).series);
+  const options = { rows, wanted: rows, stepSeconds, rowsMax: sampledSpansMax };
+  if (samplePeriod(source, options) === undefined) return [];
+  const wanted = await countSelected(source, spans, condition, stepSeconds);
+  if (period === undefined) return [samplePeriod(source, { ...options, wanted }) ?? []].flat();
+  const within = (from: number, to: number) => {
+    const range = { fromMs: Math.max(from, source.fromMs), toMs: Math.min(to, source.toMs) };
+    return range.fromMs < range.toMs ? [samplePeriod(range, { ...options, wanted }) ?? range] : [];
+  };
+  const selected = within(period.fromMs, period.toMs);
+  if (selected.length === 0 || !/^(true)?$/.test(condition)) return selected;
+  const hasEarlier = [...wanted].some(([time, count]) => count > 0 && time * 1000 <= period.fromMs);
+  return [...selected, ...(hasEarlier ? within(0, period.fromMs) : within(period.toMs, Infinity))];
+}
+
+/**
+ * Compares a selection of the spans that a query finds with the rest of them. Unless `isWhole`, a range with many spans
+ * is read only in the periods of `sample`.
+ */
+export async function loadDifferences(source: Source, spans: string, selection: Selection, isWhole = true) {
+  const { condition, period } = selection;
+  const sample = isWhole ? [] : await sampleOf(source, spans, selection);
   const times = period ? `, ${unixNs(period.fromMs)}, ${unixNs(period.toMs)}` : '';
-  const { totals, message } = await spanTotals(source, `${spans}\n| compare({ ${condition} }, ${listedMax}${times})`);
+  const query = `${spans}\n| compare({ ${condition} }, ${listedMax}${times})`;
+  const [first, second] = await Promise.all(
+    (sample.length > 0 ? sample : [{}]).map((own) => spanTotals({ ...source, ...own }, query)),
+  );
+  const cohort = ({ totals }: typeof first & {}, name: string) =>
+    totals.filter(({ labels }) => labels.__meta_type?.startsWith(name));
+  const totals = [...cohort(first!, 'selection'), ...cohort(second ?? first!, 'baseline')];
   const ignored = withoutStrings(condition).match(/[\w.]+/g) ?? [];
-  return { ...rankDifferences(totals, ignored), message };
+  return { ...rankDifferences(totals, ignored), message: first!.message ?? second?.message, sample };
 }
 
 export const failedSpans = 'status = error';

@@ -1,9 +1,10 @@
 // Exceptions from the events of spans and from log lines, grouped by service and type. The server counts the groups, so
-// the counts are exact in any range. Messages have too many values for that, so they come from examples.
+// the counts are exact in the period that is read. Messages have too many values for that, so they come from examples.
 import { msOfNs } from '../model/format.ts';
 import { allLogs, quote } from '../model/queries.ts';
 import { type Series, sumOf, totalOf } from '../model/series.ts';
 import { fittedStep } from '../model/time-range.ts';
+import { type Period, samplePeriod } from './samples.ts';
 import { serviceField } from './services.ts';
 import {
   activePeriod,
@@ -37,6 +38,8 @@ export interface ExceptionGroup extends ExceptionKey, Occurrences {
   readonly signal: 'spans' | 'logs';
   readonly spans: number;
   readonly lines: number;
+  /** Whether the figures are those of a sample of log lines. */
+  readonly isSampled: boolean;
 }
 
 export interface ExceptionExample {
@@ -63,10 +66,12 @@ export function exceptionSpans({ service, type }: Partial<ExceptionKey>): string
   return `{ ${conditions.filter(Boolean).join(' && ')} }`;
 }
 
+const linesOf = (service: string | undefined) => (service === undefined ? allLogs : `{service_name=${quote(service)}}`);
+
 /** The LogQL query for errors. Their type is the attribute `exception.type`, or else the first class in the line. */
 export const exceptionLines = ({ service, type }: Partial<ExceptionKey>): string =>
   [
-    service === undefined ? allLogs : `{service_name=${quote(service)}}`,
+    linesOf(service),
     'detected_level=~"error|critical|fatal" or exception_type!=""',
     `regexp \`${classInLine}\``,
     type && `exception_type=${quote(type)} or (exception_type="" and thrown=${quote(type)})`,
@@ -88,13 +93,35 @@ async function countLines(source: Source, query: string) {
   return { series: seriesOfMatrix(data.result), stepSeconds: exactMs / 1000, zeros: { points: new Map(zeros) } };
 }
 
-/** The most frequent groups come first. `message` says why some are missing, if they are. */
-export async function loadExceptions(source: Source, service?: string) {
+/** Finding the types of exceptions reads the lines themselves, which takes about 1 s for a million. */
+const sampledLinesMax = 100_000;
+
+/** The period with the newest lines, if the range has many. The server counts them from its summaries. */
+async function sampleOfLines(source: Source, service: string | undefined): Promise<Period | undefined> {
+  const stepSeconds = fittedStep(source, trendSteps);
+  const [start, end] = [source.fromMs, source.toMs].map((ms) => Math.ceil(ms / 1000 / stepSeconds) * stepSeconds);
+  const { data } = await source.get<{ data: { result: Matrix } }>('loki/api/v1/query_range', {
+    query: `sum(count_over_time(${linesOf(service)} [${stepSeconds}s]))`,
+    ...{ start: unixNs(1000 * start!), end: unixNs(1000 * end!), step: `${stepSeconds}s` },
+  });
+  const rows = sumOf(seriesOfMatrix(data.result));
+  return samplePeriod(source, { rows, wanted: new Map(), stepSeconds, rowsMax: sampledLinesMax });
+}
+
+/**
+ * The most frequent groups come first. `message` says why some are missing, if they are. Unless `isWhole`, a range with
+ * many log lines has only those of the period in `sample`.
+ */
+export async function loadExceptions(source: Source, service?: string, isWhole = true) {
   const scope = service === undefined ? {} : { service };
   const spanStep = fittedStep(source, trendSteps);
+  const loadLines = async () => {
+    const period = isWhole ? undefined : await sampleOfLines(source, service);
+    return { period, ...(await countLines({ ...source, ...period }, exceptionLines(scope))) };
+  };
   const [spans, lines] = await Promise.all([
     spanSteps(source, `${exceptionSpans(scope)} | count_over_time() by(${serviceField}, ${typeField})`, spanStep),
-    countLines(source, exceptionLines(scope)),
+    loadLines(),
   ]);
   const parts = [
     ...spans.series.flatMap(({ labels, points }) =>
@@ -119,13 +146,14 @@ export async function loadExceptions(source: Source, service?: string) {
       const stepSeconds = signal === 'spans' ? spanStep : lines.stepSeconds;
       return {
         ...{ service: own[0]!.service, type: own[0]!.type, signal, points, stepSeconds, ...counts },
+        isSampled: signal === 'logs' && lines.period !== undefined,
         count: Math.max(counts.spans, counts.lines),
         ...activePeriod(source, points, stepSeconds),
       };
     })
     .filter(({ count }) => count > 0)
     .sort((a, b) => b.count - a.count);
-  return { groups, message: spans.message };
+  return { groups, message: spans.message, sample: lines.period ? [lines.period] : [] };
 }
 
 /** A span with several exceptions has all their types as its label. It counts once for each type. */

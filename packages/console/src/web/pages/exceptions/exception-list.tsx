@@ -12,8 +12,14 @@ import { ServiceName } from '../../ui/panel.tsx';
 /** Each row loads its example, so more are shown only on request. */
 const rowsAtOnce = 20;
 
-export const useExceptions = (service: string | undefined, after?: Load<unknown>) =>
-  useLoad((signal) => loadExceptions(sourceOf(signal), service), [service], after && { after });
+/** Unless `isWhole`, the caller has to show a `SampleNotice`. */
+export function useExceptions(service: string | undefined, after?: Load<unknown>, isWhole = true) {
+  return useLoad(
+    (signal) => loadExceptions(sourceOf(signal), service, isWhole),
+    [service, isWhole],
+    after && { after },
+  );
+}
 
 export const keyOf = ({ service, type }: ExceptionGroup): string => JSON.stringify([service, type]);
 export const titleOf = ({ type }: ExceptionGroup): string => type || 'Errors without a type';
@@ -39,6 +45,7 @@ function Row({ group, isLink }: { group: ExceptionGroup; isLink: boolean }) {
   const { service, count, points, firstMs, lastMs } = group;
   const key = keyOf(group);
   const example = useLoad((signal) => loadExample(sourceOf(signal), group), [key, lastMs], { isTimeless: true });
+  const since = firstMs > view.range.fromMs ? `since ${formatSecond(firstMs).slice(5, 16)}` : 'from the start';
   const content = (
     <>
       <span class="what">
@@ -53,7 +60,7 @@ function Row({ group, isLink }: { group: ExceptionGroup; isLink: boolean }) {
       <Sparkline line={{ name: key, color: errorColor, points }} />
       <span class="figure">
         <strong>{formatNumber(count)}</strong>
-        <small>{firstMs > view.range.fromMs ? `since ${formatSecond(firstMs).slice(5, 16)}` : 'from the start'}</small>
+        <small>{group.isSampled ? 'in the sample' : since}</small>
       </span>
     </>
   );

@@ -15,6 +15,7 @@ import { errorColor } from '../../model/series.ts';
 import { Chart } from '../../ui/chart.tsx';
 import { Button, LongText, Select } from '../../ui/controls.tsx';
 import { Figures, Panel } from '../../ui/panel.tsx';
+import { SampleNotice } from '../../ui/sample-notice.tsx';
 import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
 import { ServiceLink } from '../start/requests.tsx';
 import { ExceptionList, keyOf, titleOf, useExceptions } from './exception-list.tsx';
@@ -23,7 +24,7 @@ const [examplesMax, variantsMax] = [100, 10];
 
 export function ExceptionsPage() {
   const service = param('service');
-  const load = useExceptions(service || undefined);
+  const load = useExceptions(service || undefined, undefined, param('whole') !== '');
   const groups = load.data?.groups ?? [];
   const traced = useLoad((signal) => tagValues(serviceField, '', signal), [], { after: load }).data ?? [];
   const services = [...new Set([...traced, ...groups.map((group) => group.service)])].filter(Boolean).sort();
@@ -41,6 +42,7 @@ export function ExceptionsPage() {
       {load.data?.message && <Notice>Some exceptions are missing: {load.data.message}</Notice>}
       <div class="split covered">
         <Panel title="By service and type" note="from spans, and from log lines of level error" class="grow">
+          <SampleNotice what="the log lines" periods={load.data?.sample ?? []} />
           <Loaded load={load}>
             {() => (groups.length > 0 ? <ExceptionList groups={groups} /> : <NothingFound what="exceptions" />)}
           </Loaded>
@@ -88,7 +90,7 @@ function Details({ group }: { group: ExceptionGroup }) {
         </span>
         <Figures
           figures={[
-            ['First seen in this range', seen(load.data?.firstMs)],
+            [`First seen in ${group.isSampled ? 'the sample' : 'this range'}`, seen(load.data?.firstMs)],
             ['Last seen', seen(load.data?.newest[0]?.timeMs)],
           ]}
         />

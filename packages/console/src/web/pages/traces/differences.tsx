@@ -7,6 +7,7 @@ import { formatCount, formatSecond, formatShare } from '../../model/format.ts';
 import { colorAt, errorColor } from '../../model/series.ts';
 import { Button, filters, Tabs } from '../../ui/controls.tsx';
 import { Meter } from '../../ui/panel.tsx';
+import { SampleNotice } from '../../ui/sample-notice.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
 
 const differencesMax = 50;
@@ -26,13 +27,14 @@ function periodOf(text: string) {
 
 export function Differences({ spans }: { spans: string }) {
   const [chosen, period] = [param('select'), periodOf(param('during'))];
+  const isWhole = param('whole') !== '';
   const load = useLoad(
     async (signal) => {
       const source = sourceOf(signal);
       const condition = chosen === 'slow' ? await slowSpans(source, spans) : chosen || failedSpans;
-      return { condition, ...(await loadDifferences(source, spans, { condition, period })) };
+      return { condition, ...(await loadDifferences(source, spans, { condition, period }, isWhole)) };
     },
-    [spans, chosen, period],
+    [spans, chosen, period, isWhole],
   );
   const { condition, selected = 0, others = 0 } = load.data ?? {};
   return (
@@ -63,8 +65,9 @@ export function Differences({ spans }: { spans: string }) {
         </span>
       </div>
       <Loaded load={load}>
-        {({ differences, message }) => (
+        {({ differences, message, sample }) => (
           <>
+            <SampleNotice what="the spans" periods={sample} />
             {message && <Notice>Some attributes are missing: {message}</Notice>}
             {differences.length > 0 ? (
               <ul class="differences" aria-label="Differences">
