@@ -9,6 +9,51 @@ interface GroupColumn extends Omit<CodedColumn, 'codes'> {
   readonly codes: number[];
 }
 
+/** Up to this many pairs of a group and a code, a matrix finds their new groups. It is faster than a hash index. */
+const matrixMax = 1 << 18;
+
+interface Moves {
+  /** For each group, the code of its first row, or -1. */
+  readonly kept: Int32Array;
+  /** The new groups, by their former group and their code. */
+  readonly added: PairIndex;
+  /** The number of codes. */
+  readonly width: number;
+  readonly addedMax: number;
+}
+
+/** Moves rows to new groups. Returns false as soon as these are too many. */
+function moveRows(ofRow: Uint32Array, codes: Uint16Array, { kept, added, width, addedMax }: Moves): boolean {
+  // Most columns add no group, and need only this loop.
+  let row = 0;
+  for (; row < ofRow.length; row++) {
+    const group = ofRow[row]!;
+    if (kept[group] === codes[row]) continue;
+    if (kept[group] !== -1) break;
+    kept[group] = codes[row]!;
+  }
+  if (row === ofRow.length) return true;
+  const hasMatrix = kept.length * width <= matrixMax;
+  /** The new group of each pair, plus 1. */
+  const matrix = new Uint16Array(hasMatrix ? kept.length * width : 0);
+  for (; row < ofRow.length; row++) {
+    const group = ofRow[row]!;
+    const code = codes[row]!;
+    const known = hasMatrix ? matrix[group * width + code]! : 0;
+    if (known > 0) {
+      ofRow[row] = known - 1;
+      continue;
+    }
+    if (kept[group] === -1) kept[group] = code;
+    if (kept[group] !== code) {
+      ofRow[row] = kept.length + added.numberOf(group, code);
+      if (added.size > addedMax) return false;
+    }
+    if (hasMatrix) matrix[group * width + code] = ofRow[row]! + 1;
+  }
+  return true;
+}
+
 export class Grouping {
   /** The group of each row. */
   ofRow: Uint32Array;
@@ -42,16 +87,10 @@ export class Grouping {
     // A group keeps the rows with the code of its first row. The others move to new groups.
     const kept = new Int32Array(count).fill(-1);
     const added = new PairIndex();
-    for (let row = 0; row < ofRow.length; row++) {
-      const group = ofRow[row]!;
-      if (kept[group] === codes[row]) continue;
-      if (kept[group] === -1) kept[group] = codes[row]!;
-      else {
-        ofRow[row] = count + added.numberOf(group, codes[row]!);
-        if (count + added.size <= groupsMax) continue;
-        for (; row >= 0; row--) if (ofRow[row]! >= count) ofRow[row] = added.firstOf(ofRow[row]! - count);
-        return false;
-      }
+    if (!moveRows(ofRow, codes, { kept, added, width: values.length, addedMax: groupsMax - count })) {
+      for (let row = 0; added.size > 0 && row < ofRow.length; row++)
+        if (ofRow[row]! >= count) ofRow[row] = added.firstOf(ofRow[row]! - count);
+      return false;
     }
     const own = Array.from(kept);
     for (let i = 0; i < added.size; i++) {
