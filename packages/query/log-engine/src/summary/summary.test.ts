@@ -53,7 +53,7 @@ const search =
   (filter: string): Query =>
   (groups) =>
     searchLogs(parseLogQuery(`{service_name=~".+"} |~ "absent" or ${filter}`), {
-      ...{ ...times, limit: 5, direction: 'forward' },
+      ...{ ...times, limit: 5000, direction: 'forward' },
       groups: groups.map((group) => ({ ...group, rowsWith: async () => [] })),
     });
 const levels = 'sum by (level, detected_level) (count_over_time({app=~".+"} | drop __error__ [2m]))';
