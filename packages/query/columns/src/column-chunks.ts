@@ -16,18 +16,25 @@ export class ColumnChunks {
   constructor(chunks: readonly ColumnChunk[]) {
     this.#numbers = new Float64Array(width * chunks.length);
     this.#bounds = new BigInt64Array(2 * chunks.length);
+    const words = new Int32Array(this.#bounds.buffer);
     chunks.forEach((chunk, i) => {
       const { codec, total_compressed_size: bytes, num_values: values, statistics } = chunk.meta_data;
       const start = chunkStart(chunk.meta_data);
       const index = offsetIndexRange(chunk);
       const isPresent = values > 0 && statistics?.null_count !== values;
-      this.#numbers.set(
-        [codec, start, start + bytes, index?.start ?? 0, index?.end ?? 0, Number(isPresent)],
-        width * i,
-      );
-      const min = longOf(statistics?.min_value ?? statistics?.min);
-      const max = longOf(statistics?.max_value ?? statistics?.max);
-      this.#bounds.set(min === undefined || max === undefined ? [1n, 0n] : [min, max], 2 * i);
+      const at = width * i;
+      this.#numbers[at + codecAt] = codec;
+      this.#numbers[at + startAt] = start;
+      this.#numbers[at + endAt] = start + bytes;
+      this.#numbers[at + indexStartAt] = index?.start ?? 0;
+      this.#numbers[at + indexEndAt] = index?.end ?? 0;
+      this.#numbers[at + presentAt] = Number(isPresent);
+      const min = statistics?.min_value ?? statistics?.min;
+      const max = statistics?.max_value ?? statistics?.max;
+      if (isInteger(min) && isInteger(max)) {
+        putInteger(min, words, 4 * i);
+        putInteger(max, words, 4 * i + 2);
+      } else words[4 * i] = 1;
     });
   }
 
@@ -58,8 +65,12 @@ export class ColumnChunks {
 }
 
 /** The bound of an integer column, which is stored as 4 or 8 little-endian bytes. */
-function longOf(bytes: Uint8Array | undefined): bigint | undefined {
-  if (bytes?.length !== 4 && bytes?.length !== 8) return undefined;
-  const buffer = Buffer.from(bytes);
-  return bytes.length === 8 ? buffer.readBigInt64LE() : BigInt(buffer.readInt32LE());
+const isInteger = (bytes: Uint8Array | undefined): bytes is Uint8Array => bytes?.length === 4 || bytes?.length === 8;
+
+const wordAt = (bytes: Uint8Array, at: number): number =>
+  bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+
+function putInteger(bytes: Uint8Array, words: Int32Array, at: number): void {
+  words[at] = wordAt(bytes, 0);
+  words[at + 1] = bytes.length === 8 ? wordAt(bytes, 4) : words[at] >> 31;
 }

@@ -7,6 +7,7 @@ import {
   parseOffsetIndex,
   readFooter,
   type SchemaElement,
+  scannedFooterType,
 } from '@signaldb/parquet/scan';
 import { orAborted } from '@signaldb/runtime/async';
 import { ChunkColumn, type SharedDictionary } from './chunk-column.ts';
@@ -41,7 +42,7 @@ const rowsMax = 2 ** 31 - 1;
 
 /** Opens the row groups of a Parquet file. Only the footer is read. Throws ParquetError if the file is damaged. */
 export async function openRowGroups(file: ByteReader, options: OpenOptions): Promise<readonly RowGroup[]> {
-  const { schema, row_groups: groups } = await readFooter(file);
+  const { schema, row_groups: groups } = await readFooter(file, scannedFooterType);
   const layout = layoutOf(options.rename?.(schema) ?? schema);
   return groups.map((group, ordinal) => {
     if (group.columns?.length !== layout.leaves.length)

@@ -38,6 +38,7 @@ export {
   PhysicalType,
   type RowGroup,
   type SchemaElement,
+  scannedFooterType,
 } from './format/format.ts';
 export { isLess } from './format/longs.ts';
 export { offsetIndexRange, parseOffsetIndex } from './format/offset-index.ts';

@@ -1,5 +1,5 @@
 import { type FileMetaData, fileMetaDataType } from './format.ts';
-import { readThrift, ThriftError, writeThrift } from './thrift.ts';
+import { readThrift, ThriftError, type ThriftStruct, writeThrift } from './thrift.ts';
 
 /** A source of a file's bytes. `read(start, end)` returns exactly this range or throws. */
 export interface ByteReader {
@@ -25,8 +25,9 @@ export function bytesReader(bytes: Uint8Array): ByteReader {
 /**
  * Reads a file's metadata (https://parquet.apache.org/docs/file-format/). Throws ParquetError if it isn't a Parquet
  * file.
+ * @param type `scannedFooterType` leaves out most fields
  */
-export async function readFooter(source: Uint8Array | ByteReader): Promise<FileMetaData> {
+export async function readFooter(source: Uint8Array | ByteReader, type = fileMetaDataType): Promise<FileMetaData> {
   const reader = source instanceof Uint8Array ? bytesReader(source) : source;
   if (reader.size < tailBytes + 4) throw new ParquetError(`not a Parquet file: ${reader.size} bytes`);
   let start = Math.max(0, reader.size - footerGuessBytes);
@@ -38,7 +39,7 @@ export async function readFooter(source: Uint8Array | ByteReader): Promise<FileM
     tail = await reader.read(start, reader.size);
   }
   // Copied, because statistics refer to these bytes, and would keep all that was read in memory.
-  return parseFooter(new Uint8Array(tail.subarray(tail.length - tailBytes - length, tail.length - tailBytes)));
+  return parseFooter(new Uint8Array(tail.subarray(tail.length - tailBytes - length, tail.length - tailBytes)), type);
 }
 
 function footerLength(tail: Uint8Array): number {
@@ -48,9 +49,9 @@ function footerLength(tail: Uint8Array): number {
   return view.getUint32(0, true);
 }
 
-function parseFooter(bytes: Uint8Array): FileMetaData {
+function parseFooter(bytes: Uint8Array, type: ThriftStruct): FileMetaData {
   try {
-    const footer = readThrift<FileMetaData>(fileMetaDataType, bytes).value;
+    const footer = readThrift<FileMetaData>(type, bytes).value;
     if (!Array.isArray(footer.schema) || !Array.isArray(footer.row_groups) || footer.schema.length === 0)
       throw new ParquetError('the footer lacks its schema or row groups');
     return footer;

@@ -291,6 +291,19 @@ export const fileMetaDataType: ThriftStruct = {
     7: ['column_orders', { list: { fields: { 1: ['TYPE_ORDER', empty] } } }],
   },
 };
+
+const withFields = ({ fields }: ThriftStruct, ids: readonly number[], others: ThriftStruct['fields'] = {}) => ({
+  fields: { ...Object.fromEntries(ids.map((id) => [id, fields[id]!])), ...others },
+});
+const scannedMetaData = withFields(columnMetaData, [4, 5, 7, 8, 9, 11], {
+  12: ['statistics', withFields(statistics, [1, 2, 3, 5, 6])],
+});
+const scannedChunk = withFields(columnChunk, [4, 5], { 3: ['meta_data', scannedMetaData] });
+/** The fields of a footer that are needed to read columns. The others take most of the time to decode. */
+export const scannedFooterType: ThriftStruct = withFields(fileMetaDataType, [2], {
+  4: ['row_groups', { list: withFields(rowGroup, [3], { 1: ['columns', { list: scannedChunk }] }) }],
+});
+
 const dataPageHeader: ThriftStruct = {
   fields: {
     1: ['num_values', 'i32'],

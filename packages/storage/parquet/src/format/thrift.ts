@@ -102,9 +102,13 @@ function skip(wireType: number, c: ByteCursor, depth: number): void {
   if (wireType === wire.i8) c.skip(1);
   else if (wireType === wire.double) c.skip(8);
   else if (wireType >= wire.i16 && wireType <= wire.i64) c.varint();
-  else if (wireType === wire.binary) readBinary(c);
-  else if (wireType === wire.struct) readStruct({ fields: {} }, c, depth + 1);
-  else if (wireType === wire.list || wireType === wire.set) {
+  else if (wireType === wire.binary) c.skip(c.varint());
+  else if (wireType === wire.struct) {
+    for (let header = c.byte(); header !== 0; header = c.byte()) {
+      if (header >> 4 === 0) c.varint();
+      skip(header & 15, c, depth + 1);
+    }
+  } else if (wireType === wire.list || wireType === wire.set) {
     const { size, element } = readListHeader(c);
     for (let i = 0; i < size; i++) element <= wire.false ? c.byte() : skip(element, c, depth + 1);
   } else if (wireType === wire.map) {
