@@ -1,12 +1,13 @@
 import {
+  countOf,
   openDictionaryPage,
   PageType,
   ParquetError,
-  type PlacedPage,
+  type SchemaLeaf,
   placePages,
   ThriftError,
 } from '@signaldb/parquet/scan';
-import { bytesOf, type Codes, type Column, truthValues, type Values } from './column.ts';
+import { bytesOf, type Codes, type Column, type EncodedPages, truthValues, type Values } from './column.ts';
 import type { Charge } from './column-cache.ts';
 import { decodeElements, type Elements, identityCodes, valuesInPages } from './elements.ts';
 import { depthsOf, type Leaf } from './leaf.ts';
@@ -30,18 +31,13 @@ export interface SharedDictionary {
   readonly charge: Charge;
 }
 
-interface Placed {
-  readonly dictionary: PlacedPage | undefined;
-  readonly data: readonly PlacedPage[];
-}
-
 /** A column of a Parquet file, decoded on first use. */
 export class ChunkColumn implements Column {
   readonly #leaf: Leaf;
   readonly #charge: Charge;
   /** Undefined once everything is decoded. */
   #pages: ChunkPages | undefined;
-  #placed: Placed | undefined;
+  #placed: EncodedPages | undefined;
   #values: Values | undefined;
   #elements: Elements | undefined;
   #identity: Codes | undefined;
@@ -89,6 +85,11 @@ export class ChunkColumn implements Column {
   get values(): Values {
     if (!this.#values) this.#guard(() => this.#decodeValues());
     return this.#values!;
+  }
+
+  encodedPages(): EncodedPages | undefined {
+    if (!this.#elements) this.#guard(() => this.#place());
+    return this.#placed;
   }
 
   #decoded(): Elements {
@@ -145,11 +146,14 @@ export class ChunkColumn implements Column {
     return sink;
   }
 
-  #place(): Placed {
+  #place(): EncodedPages {
     if (this.#placed) return this.#placed;
     const pages = this.#pages!.bytes.flatMap((bytes) => placePages(bytes));
-    const isDictionary = ({ header }: PlacedPage) => header.type === PageType.DICTIONARY_PAGE;
-    this.#placed = { dictionary: pages.find(isDictionary), data: pages.filter((page) => !isDictionary(page)) };
+    const dictionary = pages.find(({ header }) => header.type === PageType.DICTIONARY_PAGE);
+    const data = pages.filter(({ header }) => header.type !== PageType.DICTIONARY_PAGE);
+    const firstRows = [0];
+    if (this.#leaf.maxRepetition === 0) for (const { header } of data) firstRows.push(firstRows.at(-1)! + countOf(header));
+    this.#placed = { leaf: this.#leaf, codec: this.#pages!.codec, dictionary, data, firstRows };
     return this.#placed;
   }
 
@@ -163,7 +167,7 @@ export class ChunkColumn implements Column {
 }
 
 /** Adds the column's name to an error. A read beyond the end of a damaged page is reported the same way. */
-export const errorInColumn = ({ names }: Leaf, error: unknown): unknown =>
+export const errorInColumn = ({ names }: SchemaLeaf, error: unknown): unknown =>
   error instanceof ParquetError || error instanceof ThriftError || error instanceof RangeError
     ? new ParquetError(`column ${names.join('.')}: ${error.message}`)
     : error;

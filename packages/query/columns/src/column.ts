@@ -1,3 +1,5 @@
+import type { PlacedPage, SchemaLeaf } from '@signaldb/parquet/scan';
+
 /** For each element, the number of its value in `Values`; 0 is null. */
 export type Codes = Uint8Array | Uint16Array | Uint32Array;
 
@@ -56,6 +58,18 @@ export interface Column {
   readonly isIdentity: boolean;
   /** For each element, the number of its value in `values`; 0 is null. */
   readonly codes: Codes;
+  /** Its pages, if it is a column of a file and isn't decoded yet. */
+  encodedPages?(): EncodedPages | undefined;
+}
+
+/** The pages of a column, for `NumberReader`. */
+export interface EncodedPages {
+  readonly leaf: SchemaLeaf & { readonly type: { readonly kind: Values['kind'] } | undefined };
+  readonly codec: number;
+  readonly dictionary: PlacedPage | undefined;
+  readonly data: readonly PlacedPage[];
+  /** The first row of each data page, as far as it is known. Readers append to it. */
+  readonly firstRows: number[];
 }
 
 /** The key of a column: the names that lead to it, without the extra levels that Parquet has for lists and maps. */

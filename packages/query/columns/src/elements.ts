@@ -26,7 +26,7 @@ export interface Elements {
 }
 
 /** Whether values are given as numbers in the dictionary. */
-const isCoded = (encoding: number): boolean =>
+export const isCoded = (encoding: number): boolean =>
   encoding === Encoding.RLE_DICTIONARY || encoding === Encoding.PLAIN_DICTIONARY;
 
 /** The greatest number of values that the pages contain themselves. */
@@ -34,7 +34,7 @@ export const valuesInPages = (pages: readonly PlacedPage[]): number =>
   pages.reduce((sum, { header }) => sum + (isCoded(encodingOf(header)) ? 0 : countOf(header)), 0);
 
 /** Far more than any row group has. The header of a damaged file may claim more. */
-const elementsMax = 1 << 26;
+export const elementsMax = 1 << 26;
 
 /**
  * Decodes data pages. Codes for the dictionary are at most `distinct`. Values that the pages contain themselves are
@@ -109,7 +109,7 @@ function numbersFrom(first: number, count: number): Int32Array {
 }
 
 /** Reads a page's codes and converts them to start at 1. */
-function readCodes({ bytes, encoding, present }: DataPage, distinct: number): Int32Array {
+export function readCodes({ bytes, encoding, present }: DataPage, distinct: number): Int32Array {
   const end = bytes.bytes.length;
   const codes = presentCodes.take(present);
   if (present === 0) return codes;
@@ -168,7 +168,7 @@ function decodeLists({ leaf, codec, pages, distinct, sink, codeMax, total }: Enc
 }
 
 /** Writes the first element of each row that begins in a page. Returns the number of rows so far. */
-function addRowStarts(page: DataPage, inList: number, offsets: Int32Array, rows: number, element: number): number {
+export function addRowStarts(page: DataPage, inList: number, offsets: Int32Array, rows: number, element: number): number {
   const { definition } = page;
   const starts = page.repetition!;
   // A row whose list is null or empty has one level, and no element.

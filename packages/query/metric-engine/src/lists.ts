@@ -7,6 +7,7 @@ import { FoundSeries } from './select/found-series.ts';
 import {
   fetchAhead,
   indexOf,
+  knownSummary,
   type MetricStore,
   type PointGroup,
   type Times,
@@ -15,6 +16,7 @@ import {
 import type { SelectedMetric } from './select/selected-metric.ts';
 import { Selector } from './select/selector.ts';
 import { LabelLookup, labelsOf, withRequiredReplicas } from './select/stream-labels.ts';
+import { possibleValues } from './series-index/column-values.ts';
 import { type FileLabels, type GroupIndex, type GroupSummary, noLabel } from './series-index/group-index.ts';
 import { labelKeyOf, mayHaveLabel } from './series-index/label-filter.ts';
 
@@ -42,12 +44,13 @@ export async function visitListed(
   { startMs, endMs }: Times,
   needsIndex: (summary: GroupSummary) => boolean,
   visit: (index: GroupIndex, hasPoints?: (stream: number) => boolean) => void,
+  names?: ReadonlySet<string>,
 ): Promise<void> {
   const enclosing: PointGroup[] = [];
   await visitIndexes(store, { startMs, endMs }, needsIndex, (index, group) => {
     if (index.summary.minTimeMs < startMs && index.summary.maxTimeMs > endMs) enclosing.push(group);
     else visit(index);
-  });
+  }, names);
   const fetch = (group: PointGroup) =>
     Promise.all([indexOf(group, store.signal), group.open().then((rows) => rows.read(['time'], store.signal))]);
   await fetchAhead(store, enclosing, fetch, (_, [index, columns]) => {
@@ -139,7 +142,7 @@ async function collect(
         takeStream?.(stream, selected);
       });
     checkSize(entries.size, listing, 'entries');
-  });
+  }, selectors.length === 1 ? selectors[0]!.names : undefined);
   return [...entries].sort();
 }
 
@@ -199,7 +202,22 @@ export async function listLabelValues(store: MetricStore, listing: Listing, labe
     missing.set(fileLabels, left);
     return left.some(([, key]) => mayHaveLabel(labelFilter, key));
   };
-  return collect(store, listing, entries, { ofMetric, dependsOn, ...(label !== '__name__' && { mayAdd, ofStreams }) });
+  if (label === '__name__') return collect(store, listing, entries, { ofMetric, dependsOn });
+  const collectFrom = (groups: readonly PointGroup[]) =>
+    collect({ ...store, groups: async () => groups }, listing, entries, { ofMetric, dependsOn, mayAdd, ofStreams });
+  const { indexed = [], others = [] } = Object.groupBy(await store.groups(listing), (group) =>
+    knownSummary(group) ? 'indexed' : 'others',
+  );
+  await collectFrom(indexed);
+  // New rows rarely have new values, and one column shows that sooner than an index.
+  const needed: PointGroup[] = [];
+  await fetchAhead(
+    store,
+    others,
+    async (group) => possibleValues(await group.open(), label, store.signal),
+    (group, values) => void (values?.every((value) => entries.has(value)) || needed.push(group)),
+  );
+  return collectFrom(needed);
 }
 
 /** The description of a metric family. */

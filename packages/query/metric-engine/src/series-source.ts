@@ -6,8 +6,9 @@ import { mergeParts, orderOf, sortSamples } from './merge/merge-samples.ts';
 import { alternates, zerosAtStarts } from './merge/start-times.ts';
 import { contextMs } from './merge/times.ts';
 import { type Batch, divide } from './select/batches.ts';
+import { PageCopier } from './select/copy-pages.ts';
 import { firstOutputSection, RunCopier, StreamSamples, samplePaths, timesSection } from './select/copy-samples.ts';
-import { fetchRows, type Plan, planReads } from './select/plan.ts';
+import { fetchRows, type Plan, type PlannedRead, planReads } from './select/plan.ts';
 import { fetchAhead, type MetricStore, type Times } from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
 import { Selector } from './select/selector.ts';
@@ -18,9 +19,12 @@ import { mergeSpans } from './series-index/spans.ts';
 /** `target_info` has a sample at each multiple of this, while its resource has points. */
 const targetIntervalMs = 60_000;
 const streamsPerPause = 256;
+/** Measured for `sum(rate(…))` over sorted files, where a sample is a time and a value. */
+const [cpuMsPerNumber, cpuMsPerSeries] = [12e-6, 3e-3];
 
 /** The state of one selector while its batches are read. */
 interface Scan extends Plan {
+  readonly number: number;
   readonly store: MetricStore;
   readonly times: Times;
   readonly warn: Selection['warn'];
@@ -30,6 +34,7 @@ interface Scan extends Plan {
   readonly numbers: Float64Array;
   /** The buffer of `numbers`, whose getter is too slow to call for each series. */
   readonly buffer: ArrayBuffer;
+  readonly pages: PageCopier;
 }
 
 /** Creates the streams of a plan, each with room for all its samples. */
@@ -67,7 +72,16 @@ function needsStarts({ streams, startKeys }: Plan['found'], stream: number): boo
   return metric.isDelta || (!metric.isVerbatim && startKeys[stream] === severalStarts);
 }
 
-function readBatch({ store, found, streams, numbers, times }: Scan, batch: Batch): Promise<void> {
+let scans = 0;
+
+/** Whether a read is copied from its pages. Rows that a second selector reads are decoded into the cache instead. */
+function isPaged({ number }: Scan, { group, starts, isWhole, isIndirect, isAscending }: PlannedRead): boolean {
+  if (!group.stored || !isWhole || isIndirect || !isAscending) return false;
+  return number === group.cache.derived(`first scan from ${starts[0]}`, () => ({ value: number, bytes: 256 }));
+}
+
+function readBatch(scan: Scan, batch: Batch): Promise<void> {
+  const { store, found, streams, numbers, times, pages } = scan;
   const metrics = new Set<SelectedMetric>();
   for (const stream of batch.streams) metrics.add(streams[stream]!.selected);
   const hasStarts = store.usesStartTimes || batch.streams.some((stream) => needsStarts(found, stream));
@@ -76,26 +90,38 @@ function readBatch({ store, found, streams, numbers, times }: Scan, batch: Batch
     store,
     batch.reads,
     ({ read }) => fetchRows(read, pathsIn, store.signal),
-    ({ read, runs }, fetched) => {
-      const copier = new RunCopier(read, fetched, numbers, times);
-      for (let i = 0; i < runs.length; i++) copier.copy(runs[i]!, streams[read.streams[runs[i]!]!]!);
+    ({ read, runs, hasLongVisits }, fetched) => {
+      const usesPages = hasLongVisits && isPaged(scan, read);
+      if (usesPages) pages.open(fetched.columns);
+      let copier: RunCopier | undefined;
+      for (let i = 0; i < runs.length; i++) {
+        const stream = streams[read.streams[runs[i]!]!]!;
+        if (usesPages && pages.copy(read, runs[i]!, stream)) continue;
+        copier ??= new RunCopier(read, fetched, numbers, times);
+        copier.copy(runs[i]!, stream);
+      }
     },
   );
 }
 
 /** The start time of each sample of a stream. That of a delta is its own time if it is unknown or later. */
-function startsOf({ startsMs, firstStartMs, selected }: StreamSamples, timesMs: Float64Array): Float64Array {
-  const starts = startsMs?.subarray(0, timesMs.length) ?? new Float64Array(timesMs.length).fill(firstStartMs);
-  return selected.metric.isDelta ? timesMs.map((timeMs, i) => Math.min(starts[i] || timeMs, timeMs)) : starts;
+function startsOf(stream: StreamSamples, timesMs: Float64Array): Float64Array {
+  const starts = stream.startsMs();
+  return stream.selected.metric.isDelta ? timesMs.map((timeMs, i) => Math.min(starts[i] || timeMs, timeMs)) : starts;
 }
 
 /** Sorts the series of a stream that has late samples or start times, and warns if these show several senders. */
 function refine({ store, warn }: Scan, stream: StreamSamples, outputs: readonly StoredSeries[]): StoredSeries[] {
   const { metric } = stream.selected;
   const { labels, timesMs } = outputs[0]!;
+  const onConflict = () => warn(mixedSenders(labels));
+  if (stream.isOrdered && !store.usesStartTimes) {
+    const senders = [stream.firstStartMs, ...(stream.startChanges?.startsMs ?? [])];
+    if (!metric.isVerbatim && new Set(senders).size < senders.length) onConflict();
+    return [...outputs];
+  }
   const order = orderOf(timesMs);
   const startsMs = metric.isDelta ? undefined : startsOf(stream, timesMs);
-  const onConflict = () => warn(mixedSenders(labels));
   if (startsMs && !metric.isVerbatim && alternates(startsMs, order)) onConflict();
   return outputs.map((copied) => {
     const sorted = stream.isOrdered ? copied : sortSamples(copied, order, onConflict);
@@ -116,7 +142,7 @@ function addOutputs(scan: Scan, number: number, timesMs: Float64Array, into: Sto
     const values = stream.section(buffer, firstOutputSection + output);
     into.push({ labels: found.labels[series[output]!]!, timesMs, values, histograms, stale, deltaStartsMs });
   }
-  const hasStarts = !deltaStartsMs && (stream.startsMs || store.usesStartTimes);
+  const hasStarts = !deltaStartsMs && (stream.startChanges || store.usesStartTimes);
   if (hasStarts || !stream.isOrdered) into.push(...refine(scan, stream, into.splice(-series.length)));
 }
 
@@ -137,7 +163,7 @@ async function seriesOf(scan: Scan, batch: Batch): Promise<StoredSeries[]> {
     if (!samples.hasTimes(numbers, timesMs)) timesMs = samples.section(buffer, timesSection);
     addOutputs(scan, number, timesMs, complete);
     if (stream.isShared) for (const series of complete.splice(-stream.series.length)) shared.push({ stream, series });
-    samples.histograms = samples.stale = samples.startsMs = undefined;
+    samples.histograms = samples.stale = samples.startChanges = undefined;
   }
   return complete.concat(await mergeFamilies(shared, scan.warn, () => store.slice.pause()));
 }
@@ -160,8 +186,10 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
   const plan = await planSelection(store, selection);
   const streams = streamsOf(plan, plan.times);
   const batches = divide(plan, streams, store.samplesMax);
+  store.onPlanned?.(batches.reduce((ms, { size }) => ms + size * cpuMsPerNumber, plan.found.labels.length * cpuMsPerSeries));
   const numbers = new Float64Array(batches.reduce((size, batch) => Math.max(size, batch.size), 0));
-  const scan = { ...plan, store, streams, numbers, buffer: numbers.buffer, warn: selection.warn };
+  const pages = new PageCopier(numbers, plan.times);
+  const scan = { ...plan, number: ++scans, store, streams, numbers, buffer: numbers.buffer, pages, warn: selection.warn };
   for (const batch of batches) {
     await readBatch(scan, batch);
     yield await seriesOf(scan, batch);

@@ -88,8 +88,7 @@ export function metricColumns(table: string, columns: Columns): Column[] {
 }
 
 /** Columns that are equal in two rows only if their metrics have the same name. */
-export const namingColumns = (columns: Columns): Column[] =>
-  ['name', 'unit', 'scope_name', 'is_monotonic'].flatMap((path) => columns.get(path) ?? []);
+export const namingPaths = ['name', 'unit', 'scope_name', 'is_monotonic'];
 
 const isRemoteWrite = (scope: string): boolean => Object.values<string>(remoteWriteScopes).includes(scope);
 

@@ -8,6 +8,10 @@ import { type Plan, type PlannedRead, tooManySamples } from './plan.ts';
 const batchSizeMin = 1 << 17;
 /** A row group that isn't sorted by series is visited by every batch, so there should be few of them. */
 const batchesMax = 16;
+/** Long series are copied from pages, and those at the border of two batches are decoded twice. So they get larger ones. */
+const longSeries = { samplesMin: 2048, batchSizeMin: 1 << 22 };
+/** Nearly the rows of a page. */
+const longVisitRowsMin = 12_000;
 /** The numbers that a native histogram counts for, before its buckets are known. */
 const histogramSize = 64;
 
@@ -17,7 +21,12 @@ export interface Batch {
   /** The length of the array that they need. */
   size: number;
   /** The reads with rows of these streams, each with the numbers of their runs. */
-  readonly reads: { readonly read: PlannedRead; readonly runs: Uint32Array }[];
+  readonly reads: {
+    readonly read: PlannedRead;
+    readonly runs: Uint32Array;
+    /** Whether few batches share each page of the read. */
+    readonly hasLongVisits: boolean;
+  }[];
 }
 
 const weightOf = (stream: StreamSamples): number =>
@@ -30,7 +39,8 @@ export function divide({ found, reads }: Plan, streams: readonly StreamSamples[]
   for (let stream = 0; stream < streams.length; stream++)
     familyWeights[families[stream]!]! += weightOf(streams[stream]!);
   const total = familyWeights.reduce((sum, weight) => sum + weight, 0);
-  const weightMax = Math.min(samplesMax / 4, Math.max(batchSizeMin, total / batchesMax));
+  const areLong = streams.reduce((sum, { capacity }) => sum + capacity, 0) >= longSeries.samplesMin * streams.length;
+  const weightMax = Math.min(samplesMax / 4, Math.max(areLong ? longSeries.batchSizeMin : batchSizeMin, total / batchesMax));
   const batches: Batch[] = [];
   const batchOf = new Uint32Array(streams.length);
   let weight = Infinity;
@@ -53,8 +63,10 @@ export function divide({ found, reads }: Plan, streams: readonly StreamSamples[]
     const batchOfRun = new Uint32Array(read.streams.length);
     for (let run = 0; run < batchOfRun.length; run++) batchOfRun[run] = batchOf[read.streams[run]!]!;
     const { rows, starts } = rowsByKey(batchOfRun, batches.length);
-    for (const [i, batch] of batches.entries())
-      if (starts[i]! < starts[i + 1]!) batch.reads.push({ read, runs: rows.subarray(starts[i], starts[i + 1]) });
+    const visiting = [...batches.keys()].filter((i) => starts[i]! < starts[i + 1]!);
+    const hasLongVisits = read.toRow - read.fromRow >= longVisitRowsMin * visiting.length;
+    for (const i of visiting)
+      batches[i]!.reads.push({ read, runs: rows.subarray(starts[i], starts[i + 1]), hasLongVisits });
   }
   return batches;
 }

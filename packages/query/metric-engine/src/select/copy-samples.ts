@@ -14,6 +14,9 @@ const quantileValuePath = pathOf('quantiles', 'value');
 const staleFlag = 1;
 const nullCode = 0;
 
+export const isStaleCode = (flags: Values, code: number): boolean =>
+  flags.kind === 'long' && (flags.words[2 * code]! & staleFlag) !== 0;
+
 export const isNative = ({ kind }: Metric): boolean => kind === 'exponential' || kind === 'custom';
 
 function pathsOf({ metric: { kind }, outputs }: SelectedMetric): string[] {
@@ -49,8 +52,8 @@ export class StreamSamples {
   histograms: (Histogram | undefined)[] | undefined;
   /** The start time of the first sample, or 0 if it has none. */
   firstStartMs = 0;
-  /** The start time of each sample. Absent while they are equal, as they are until the sender restarts. */
-  startsMs: Float64Array | undefined;
+  /** The samples whose start time differs from the previous one's, as it does after a restart of the sender. */
+  startChanges: { readonly positions: number[]; readonly startsMs: number[] } | undefined;
 
   constructor(selected: SelectedMetric) {
     this.selected = selected;
@@ -78,6 +81,26 @@ export class StreamSamples {
     return true;
   }
 
+  /** Sets the start time from the sample on that is `offset` after the next one. */
+  noteStart(offset: number, startMs: number): void {
+    if (this.length + offset === 0) this.firstStartMs = startMs;
+    if (startMs === (this.startChanges?.startsMs.at(-1) ?? this.firstStartMs)) return;
+    this.startChanges ??= { positions: [], startsMs: [] };
+    this.startChanges.positions.push(this.length + offset);
+    this.startChanges.startsMs.push(startMs);
+  }
+
+  /** The start time of each sample. */
+  startsMs(): Float64Array {
+    const all = new Float64Array(this.length);
+    const { positions = [], startsMs = [] } = this.startChanges ?? {};
+    for (let i = 0, change = 0, startMs = this.firstStartMs; i < all.length; i++) {
+      if (change < positions.length && positions[change] === i) startMs = startsMs[change++]!;
+      all[i] = startMs;
+    }
+    return all;
+  }
+
   /** Marks the sample that is `offset` after the next one. */
   markStale(offset: number): void {
     this.stale ??= new Uint8Array(this.capacity);
@@ -102,15 +125,6 @@ function convertTimes(values: Values): Float64Array | undefined {
   for (let code = 1; code < timesMs.length; code++) timesMs[code] = millisecondsOf(values.words, code);
   convertedTimes.set(values, timesMs);
   return timesMs;
-}
-
-/** Whether the first `count` selected rows have the same code. */
-function isConstant(column: Column | undefined, count: number): boolean {
-  if (!column) return true;
-  const { codes } = column;
-  const first = codes[selectedRows[0]!];
-  for (let i = 1; i < count; i++) if (codes[selectedRows[i]!] !== first) return false;
-  return true;
 }
 
 /** For each selected row, the position of its first bucket, and the sum of its buckets so far. */
@@ -180,7 +194,7 @@ export class RunCopier {
     for (; from < to; from += selectedRows.length) {
       const count = this.#copyTimes(stream, from, Math.min(from + selectedRows.length, to));
       if (this.#flags) this.#copyFlags(this.#flags, stream, count);
-      if (count > 0 && (this.#starts || stream.startsMs || stream.firstStartMs !== 0)) this.#copyStarts(stream, count);
+      if (count > 0 && (this.#starts || stream.startChanges || stream.firstStartMs !== 0)) this.#copyStarts(stream, count);
       if (metric.kind === 'float') this.#copyNumbers(this.#value, stream, firstOutputSection, count);
       else if (isNative(metric)) this.#copyHistograms(stream, count);
       else this.#copyOutputs(stream, count);
@@ -231,17 +245,17 @@ export class RunCopier {
   }
 
   #copyFlags({ codes, values }: Column, stream: StreamSamples, count: number): void {
-    if (values.kind !== 'long') return;
-    for (let i = 0; i < count; i++) if (values.words[2 * codes[selectedRows[i]!]!]! & staleFlag) stream.markStale(i);
+    for (let i = 0; i < count; i++) if (isStaleCode(values, codes[selectedRows[i]!]!)) stream.markStale(i);
   }
 
   #copyStarts(stream: StreamSamples, count: number): void {
     const column = this.#starts;
-    const firstMs = timeMsAt(column, selectedRows[0]!) ?? 0;
-    if (stream.length === 0) stream.firstStartMs = firstMs;
-    if (!stream.startsMs && firstMs === stream.firstStartMs && isConstant(column, count)) return;
-    stream.startsMs ??= new Float64Array(stream.capacity).fill(stream.firstStartMs);
-    for (let i = 0; i < count; i++) stream.startsMs[stream.length + i] = timeMsAt(column, selectedRows[i]!) ?? 0;
+    stream.noteStart(0, timeMsAt(column, selectedRows[0]!) ?? 0);
+    if (!column) return;
+    const { codes } = column;
+    for (let i = 1; i < count; i++)
+      if (codes[selectedRows[i]!] !== codes[selectedRows[i - 1]!])
+        stream.noteStart(i, timeMsAt(column, selectedRows[i]!) ?? 0);
   }
 
   /** A gauge or sum without a value is a stale marker. Other nulls are 0. */

@@ -1,10 +1,11 @@
 // The row groups that a query reads, and their indexes.
 import type { RowGroup } from '@signaldb/columns';
 import type { TimeSlice } from '@signaldb/query-kit';
+import { namingPaths } from '../rows/metric.ts';
 import { buildIndex, sourcePaths } from '../series-index/build-index.ts';
 import { bytesOfSummary, type GroupIndex, type GroupSummary } from '../series-index/group-index.ts';
 import type { StoredIndex } from '../series-index/index-file.ts';
-import { buildPartialIndex } from '../series-index/partial-index.ts';
+import { buildPartialIndex, type RowNames, rowNamesOf } from '../series-index/partial-index.ts';
 
 /** Rows of a table of metrics. */
 export interface PointGroup {
@@ -47,15 +48,18 @@ export interface MetricStore {
   readonly samplesMax: number;
   readonly slice: TimeSlice;
   readonly signal?: AbortSignal | undefined;
+  /** Called before a selector reads its samples, with an estimate of the CPU time for reading and evaluating them. */
+  readonly onPlanned?: ((cpuMs: number) => void) | undefined;
 }
 
 const indexKey = 'series index';
+const namesKey = 'metric names';
 const summaryKey = 'series summary';
 /** The number of groups that are fetched ahead, so that requests to the object store overlap. */
 const aheadMax = 16;
 
 /** The summary of a group, if it is known without reading. It usually stays in the cache longer than the index. */
-const knownSummary = ({ stored, cache }: PointGroup): GroupSummary | undefined =>
+export const knownSummary = ({ stored, cache }: PointGroup): GroupSummary | undefined =>
   stored?.summary ?? cache.known<GroupSummary>(summaryKey)?.value;
 
 /** Fetches what the index of a group needs. The returned function builds it, unless another query has done that. */
@@ -76,13 +80,23 @@ async function fetchIndex(group: PointGroup, signal?: AbortSignal): Promise<() =
 }
 
 /** A smaller group is indexed as a whole at once, because several partial indexes would soon cost more. */
-const partialRowsMin = 32_768;
+const partialRowsMin = 4096;
 /** A group gets its whole index when selectors have asked for this many different sets of names. */
 const partialIndexesMax = 2;
 
+async function fetchRowNames({ table, cache }: PointGroup, rows: RowGroup, signal?: AbortSignal): Promise<RowNames> {
+  const known = cache.known<RowNames>(namesKey);
+  if (known) return known.value;
+  const columns = await rows.read(namingPaths, signal);
+  return cache.derived(namesKey, () => {
+    const value = rowNamesOf(table, columns, rows.rows);
+    return { value, bytes: value.names.reduce((sum, name) => sum + 40 + name.length, value.numbers.byteLength) };
+  });
+}
+
 /**
  * Like `fetchIndex`. If a large group has no index yet, only the rows of some metrics are indexed: the first query after
- * a burst of samples would otherwise index all of them.
+ * a burst of samples would otherwise index all of them. Returns nothing if the group has none of the metrics.
  */
 async function fetchIndexOf(group: PointGroup, names: ReadonlySet<string>, signal?: AbortSignal) {
   const { table, cache, stored } = group;
@@ -91,12 +105,15 @@ async function fetchIndexOf(group: PointGroup, names: ReadonlySet<string>, signa
   const known = cache.known<GroupIndex>(key);
   if (known) return () => known.value;
   const rows = await group.open();
+  if (rows.rows < partialRowsMin) return fetchIndex(group, signal);
+  const rowNames = await fetchRowNames(group, rows, signal);
+  if (!rowNames.names.some((name) => names.has(name))) return undefined;
   const partial = cache.derived('partial indexes', () => ({ value: { count: 0 }, bytes: 64 }));
-  if (rows.rows < partialRowsMin || partial.count++ >= partialIndexesMax) return fetchIndex(group, signal);
+  if (partial.count++ >= partialIndexesMax) return fetchIndex(group, signal);
   const columns = await rows.read(sourcePaths(table, rows), signal);
   return () =>
     cache.derived(key, () => {
-      const value = buildPartialIndex(table, columns, rows.rows, names);
+      const value = buildPartialIndex(table, columns, rowNames, names);
       return { value, bytes: value.bytes };
     });
 }
@@ -154,8 +171,8 @@ export async function visitIndexes(
     needed(),
     (group) => (names ? fetchIndexOf(group, names, signal) : fetchIndex(group, signal)),
     (group, build) => {
-      const index = build();
-      if (isNeeded(index.summary)) visit(index, group);
+      const index = build?.();
+      if (index && isNeeded(index.summary)) visit(index, group);
     },
   );
 }

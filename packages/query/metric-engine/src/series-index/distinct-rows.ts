@@ -12,8 +12,33 @@ export interface DistinctRows {
   readonly firstRows: readonly number[];
 }
 
+/** Recent batches have a string for each row, so four bytes are hashed at a time. */
+function hashStrings({ count, bytes, starts, ends }: Extract<Values, { kind: 'text' }>, seed: number): Int32Array {
+  const hashes = new Int32Array(2 * count + 2);
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const seedLow = mix(seed + 1);
+  const seedHigh = mix(~seed);
+  for (let code = 1; code <= count; code++) {
+    const end = ends[code]!;
+    let at = starts[code]!;
+    let low = stepLow(seedLow, end - at);
+    let high = stepHigh(seedHigh, end - at);
+    for (; at + 4 <= end; at += 4) {
+      const word = view.getInt32(at, true);
+      low = stepLow(low, word);
+      high = stepHigh(high, word);
+    }
+    let rest = 0;
+    for (; at < end; at++) rest = (rest << 8) | bytes[at]!;
+    hashes[2 * code] = mix(stepLow(low, rest));
+    hashes[2 * code + 1] = mix(stepHigh(high, rest) ^ low);
+  }
+  return hashes;
+}
+
 /** The hash of each value, at twice its code. Null has the hash 0. `seed` distinguishes the columns. */
 function hashValues(values: Values, seed: number): Int32Array {
+  if (values.kind === 'text') return hashStrings(values, seed);
   const hashes = new Int32Array(2 * values.count + 2);
   const doubles = values.kind === 'double' ? values.doubles : undefined;
   const words =
@@ -22,20 +47,10 @@ function hashValues(values: Values, seed: number): Int32Array {
       : doubles && new Int32Array(doubles.buffer, doubles.byteOffset, 2 * doubles.length);
   const [seedLow, seedHigh] = [mix(seed + 1), mix(~seed)];
   for (let code = 1; code <= values.count; code++) {
-    let low = seedLow;
-    let high = seedHigh;
-    if (values.kind === 'text') {
-      const { bytes } = values;
-      for (let i = values.starts[code]!, end = values.ends[code]!; i < end; i++) {
-        low = stepLow(low, bytes[i]!);
-        high = stepHigh(high, bytes[i]!);
-      }
-    } else {
-      const first = words ? words[2 * code]! : code;
-      const second = words ? words[2 * code + 1]! : 0;
-      low = stepLow(stepLow(low, first), second);
-      high = stepHigh(stepHigh(high, second), first);
-    }
+    const first = words ? words[2 * code]! : code;
+    const second = words ? words[2 * code + 1]! : 0;
+    const low = stepLow(stepLow(seedLow, first), second);
+    const high = stepHigh(stepHigh(seedHigh, second), first);
     hashes[2 * code] = mix(low);
     hashes[2 * code + 1] = mix(high ^ low);
   }

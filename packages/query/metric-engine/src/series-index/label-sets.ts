@@ -11,7 +11,7 @@ type Entry = [key: string, value: string];
 const overflowPaths = { metric: entryPaths('metric_overflow'), resource: entryPaths('resource_overflow') };
 
 /** The attribute that a column holds, if it is one of this scope. */
-function keyOf(scope: Scope, path: string): string | undefined {
+export function keyOf(scope: Scope, path: string): string | undefined {
   if (scope === 'resource' && path === 'service_name') return 'service.name';
   return path.startsWith(`${scope}.`) && !path.includes('\0') ? path.slice(scope.length + 1) : undefined;
 }

@@ -1,17 +1,29 @@
 // The index of only some metrics of a row group.
-import { type Columns, gatherColumn } from '@signaldb/columns';
-import { metricNameAt, namingColumns } from '../rows/metric.ts';
+import { type Codes, type Columns, gatherColumn } from '@signaldb/columns';
+import { metricNameAt } from '../rows/metric.ts';
 import { buildIndex } from './build-index.ts';
 import { distinctRows } from './distinct-rows.ts';
 import { GroupIndex, narrow } from './group-index.ts';
 
-/** The rows of the metrics with these names. */
-function rowsOf(table: string, columns: Columns, rows: number, names: ReadonlySet<string>): Uint32Array {
-  const { numbers, firstRows } = distinctRows(namingColumns(columns), rows);
-  const isWanted = Uint8Array.from(firstRows, (row) => Number(names.has(metricNameAt(table, columns, row))));
+/** The name of each row's metric is `names[numbers[row]]`. */
+export interface RowNames {
+  readonly names: readonly string[];
+  readonly numbers: Codes;
+}
+
+/** @param columns those of `namingPaths` */
+export function rowNamesOf(table: string, columns: Columns, rows: number): RowNames {
+  const { numbers, firstRows } = distinctRows([...columns.values()], rows);
+  return { names: firstRows.map((row) => metricNameAt(table, columns, row)), numbers: narrow(numbers) };
+}
+
+/** The rows of the metrics with some names. */
+function rowsOf({ names, numbers }: RowNames, wanted: ReadonlySet<string>): Uint32Array {
+  const isWanted = Uint8Array.from(names, (name) => Number(wanted.has(name)));
+  const rows = new Uint32Array(numbers.length);
   let count = 0;
-  for (let row = 0; row < rows; row++) if (isWanted[numbers[row]!] === 1) numbers[count++] = row;
-  return numbers.subarray(0, count);
+  for (let row = 0; row < numbers.length; row++) if (isWanted[numbers[row]!] === 1) rows[count++] = row;
+  return rows.subarray(0, count);
 }
 
 /**
@@ -21,13 +33,11 @@ function rowsOf(table: string, columns: Columns, rows: number, names: ReadonlySe
 export function buildPartialIndex(
   table: string,
   columns: Columns,
-  rows: number,
+  rowNames: RowNames,
   names: ReadonlySet<string>,
 ): GroupIndex {
-  const wanted = rowsOf(table, columns, rows, names);
-  // Without rows, no further column has to be decoded.
-  const some = wanted.length === 0 ? [] : [...columns];
-  const gathered = new Map(some.map(([path, column]) => [path, gatherColumn([{ column, rows: wanted }])!]));
+  const wanted = rowsOf(rowNames, names);
+  const gathered = new Map([...columns].map(([path, column]) => [path, gatherColumn([{ column, rows: wanted }])!]));
   const { summary, data } = buildIndex(table, gathered, wanted.length);
   const order = data.order.length === 0 ? wanted : Uint32Array.from(data.order, (row) => wanted[row]!);
   return new GroupIndex(summary, { ...data, order: narrow(order) }, { isPartial: true });

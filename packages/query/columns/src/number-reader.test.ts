@@ -1,0 +1,65 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { bytesReader } from '@signaldb/parquet';
+import { batchOf, encode } from '@signaldb/parquet/testing/batches';
+import { Field, Float64, Int64, List, Utf8 } from 'apache-arrow';
+import { type Column, ColumnCache, NumberReader, openRowGroups } from './index.ts';
+
+const rows = Array.from({ length: 10_000 }, (_, i) => i);
+const listOf = (i: number) => Array.from({ length: i % 4 }, (_, k) => (i % 7 === k ? null : BigInt(i % 90)));
+const ownFile = encode([
+  batchOf({
+    plain: [new Int64(), rows.map((i) => BigInt(i) * -1_000_003n)],
+    coded: [new Float64(), rows.map((i) => (i % 11) / 3)],
+    sparse: [new Float64(), rows.map((i) => (i % 3 === 0 && i > 5000 ? i / 7 : null))],
+    lists: [new List(new Field('element', new Int64(), true)), rows.map((i) => (i % 5 === 0 ? null : listOf(i)))],
+    text: [new Utf8(), rows.map(String)],
+  }),
+])[0]!.bytes;
+
+const signed = () =>
+  new NumberReader((words, numbers, count) => {
+    for (let i = 0; i < count; i++) numbers[i] = words[2 * i + 1]! * 2 ** 32 + (words[2 * i]! >>> 0);
+  });
+
+function decodedRow({ lists: [offsets], codes, values }: Column, row: number): (number | null)[] {
+  const numbers = values.kind === 'long' ? values.longs : values.kind === 'double' ? values.doubles : [];
+  const own = codes.subarray(offsets?.[row] ?? row, offsets?.[row + 1] ?? row + 1);
+  return Array.from(own, (code) => (code === 0 ? null : Number(numbers[code])));
+}
+
+function pagedRow(reader: NumberReader, row: number): (number | null)[] {
+  reader.seek(row);
+  const at = row - reader.from;
+  const [start, end] = reader.isList ? [reader.offsets[at]!, reader.offsets[at + 1]!] : [at, at + 1];
+  return Array.from(reader.numbers.subarray(start, end), (number, i) => (reader.nulls.includes(start + i) ? null : number));
+}
+
+/** Compares some rows of each column that can be read by pages, the last rows first. Returns these columns. */
+async function compare(bytes: Uint8Array): Promise<string[]> {
+  const [group] = await openRowGroups(bytesReader(bytes), { cache: new ColumnCache({ bytesMax: 1 << 30 }), key: '' });
+  const some = rows.filter((row) => row < group!.rows && row % 4096 < 400).reverse();
+  const reader = signed();
+  const readable: string[] = [];
+  for (const [path, column] of await group!.read([...group!.leaves.keys()])) {
+    if (!reader.open(column)) continue;
+    readable.push(path);
+    expect(some.map((row) => pagedRow(reader, row))).toEqual(some.map((row) => decodedRow(column, row)));
+    expect(() => reader.seek(group!.rows)).toThrow(`it has only ${group!.rows} rows`);
+    expect(reader.open(column)).toBe(false);
+  }
+  return readable;
+}
+
+it('reads the numbers of the decoded columns, with nulls and lists, in any order of pages', async () => {
+  expect(await compare(ownFile)).toEqual(['plain', 'coded', 'sparse', 'lists']);
+});
+
+it('does so for files of pyarrow, and leaves other types and encodings to the decoder', async () => {
+  const dir = join(import.meta.dirname, 'testdata');
+  const readable = new Set<string>();
+  for (const name of readdirSync(dir).filter((one) => one.endsWith('.parquet')))
+    for (const path of await compare(readFileSync(join(dir, name)))) readable.add(path);
+  expect(['time', 'double', 'decimal', 'small'].map((path) => readable.has(path))).toEqual([true, true, false, false]);
+});

@@ -1,0 +1,75 @@
+import { beforeAll, expect, it } from '@jest/globals';
+import { RandomOtlp } from '@signaldb/otlp-rows/testing/random-otlp';
+import { rangeQuery } from '@signaldb/promql';
+import { seriesSourceOf } from '../series-source.ts';
+import { otlpMetric, otlpRequest } from '../testing/otlp-points.ts';
+import { inBatches, inFiles, storeOf, textOf } from '../testing/test-store.ts';
+import type { MetricStore, PointGroup } from './point-groups.ts';
+
+const t0 = Date.UTC(2026, 0, 1);
+const points = 6500;
+const random = new RandomOtlp(Number(process.env.SEED ?? 1));
+
+/** Restarts and stale markers. Pod `b` also has repeated times, and pod `c` two senders that take turns. */
+function requestOf(pod: string): object {
+  let [timeMs, startMs, total] = [t0, t0 - 1, 0];
+  const all = Array.from({ length: points }, (_, i) => {
+    timeMs += pod === 'b' && i % 1000 === 999 ? 0 : random.pick([1000, 1000, 1001]);
+    if (random.next() < 0.002) [startMs, total] = [timeMs - 1, 0];
+    total += random.pick([0, 1, 9]);
+    const ownStartMs = pod === 'c' && i % 500 === 7 ? t0 - 5 : startMs;
+    return { timeMs, startMs: ownStartMs, total, flags: Number(random.next() < 0.003) };
+  });
+  const floats = all.map(({ total, ...point }) => (random.next() < 0.003 ? point : { ...point, asDouble: total / 8 }));
+  const deltas = floats.map((point) => ({ ...point, startMs: point.timeMs - 1000 }));
+  const histograms = all.map(({ total, ...point }) => ({
+    ...point,
+    explicitBounds: [1, 2],
+    bucketCounts: point.flags ? [] : [total, 2 * total, 3],
+    count: 3 * total + 3,
+    sum: total / 3,
+  }));
+  return otlpRequest(
+    { 'service.name': pod },
+    otlpMetric('counter', 'c', floats),
+    otlpMetric('deltaCounter', 'd', deltas),
+    otlpMetric('histogram', 'h', histograms),
+  );
+}
+
+const requests = ['a', 'b', 'c'].map(requestOf);
+const sorted = { order: ['name', 'service_name', 'time'], rowGroupRowsMax: 19_500, sideFile: (bytes: Uint8Array) => bytes };
+let inMemory: PointGroup[];
+beforeAll(() => {
+  inMemory = inBatches(...requests);
+});
+
+async function run(groups: readonly PointGroup[], query: string, options: Partial<MetricStore>) {
+  const range = { startMs: t0 + 300_000, endMs: t0 + 6_000_000, stepMs: 37_000 };
+  const result = await rangeQuery(query, range, { source: seriesSourceOf(storeOf(groups, options)) });
+  const series = 'series' in result ? result.series : [];
+  const samples = series.map(({ labels, timesMs, values }) => `${textOf(labels)} ${timesMs} ${values}`);
+  return { samples: samples.sort(), warnings: result.warnings.toSorted() };
+}
+
+async function countDecoded(groups: readonly PointGroup[]): Promise<number> {
+  const times = await Promise.all(groups.map(async ({ open }) => (await (await open()).read(['time'])).get('time')!));
+  return times.filter((column) => !column.encodedPages!()).length;
+}
+
+it.each([
+  ['rate(c_total[1m])', {}],
+  ['increase(c_total[1m])', { usesStartTimes: true }],
+  ['c_total', {}],
+  ['rate(d_total[1m])', {}],
+  ['sum_over_time(h_bucket{le!="1"}[1m])', {}],
+  ['{__name__=~"h_.*"}', {}],
+])('%s has the same result from pages, from decoded columns and from memory', async (query, options) => {
+  const expected = await run(inMemory, query, options);
+  expect(expected.samples.length).toBeGreaterThan(2);
+  const groups = await inFiles(requests, sorted);
+  expect(await run(groups, query, options)).toEqual(expected);
+  expect(await countDecoded(groups)).toBe(0);
+  expect(await run(groups, query, options)).toEqual(expected);
+  expect(await countDecoded(groups)).toBe(1);
+});
