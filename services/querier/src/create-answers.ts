@@ -26,6 +26,7 @@ export interface AnswersDeps
 export interface Engines {
   readonly answers: Answers;
   readonly tail: Tail;
+  readonly scan: ScanContext;
   /** The parts of the memory budget that the caches use. */
   readonly parts: ReadonlySet<MemoryPart>;
   /** Shrinks the cache of columns to this size, once. */
@@ -73,6 +74,7 @@ export function createAnswers(deps: AnswersDeps): Engines {
       ...metricAnswers({ ...scan, config }),
     },
     tail: logTail(logs),
+    scan,
     parts,
     trim(bytesMax) {
       if (rowGroups.cachedBytes > bytesMax) rowGroups.shrink(rowGroups.cachedBytes - bytesMax);

@@ -5,7 +5,7 @@ import { openDatabase } from '@signaldb/duckdb';
 import type { FlightService } from '@signaldb/flight';
 import type { Catalog } from '@signaldb/iceberg';
 import { localFolders, type ObjectStore } from '@signaldb/object-store';
-import { hideFolders, type Logger, type MemoryBudget, type Metrics } from '@signaldb/runtime';
+import { hideFolders, type Logger, type MemoryBudget, type MemoryPart, type Metrics } from '@signaldb/runtime';
 import { InFlight } from '@signaldb/runtime/async';
 import { Sandboxes } from '@signaldb/sql-sandbox';
 import type { Peers } from './barrier/peers.ts';
@@ -15,6 +15,7 @@ import { DuckPool } from './duckdb/duck-pool.ts';
 import { FileAccess } from './files/file-access.ts';
 import { LocalFiles } from './files/local-files.ts';
 import { countSqlProcessEnds, createQuerierMetrics } from './metrics.ts';
+import { preload } from './preload.ts';
 import { deletedRows } from './row-groups/deleted-rows.ts';
 import { createFlightService } from './serve/flight-service.ts';
 import { createQuerierProbes, type QuerierProbes } from './serve/health.ts';
@@ -46,6 +47,8 @@ export interface Engine {
   readonly arrow: ArrowMeter;
   /** The running queries, without live tails. */
   readonly queries: InFlight;
+  /** Loads the engines and the metadata of active tables. Returns the signals that have recent rows. */
+  preload(signal: AbortSignal): Promise<ReadonlySet<string>>;
   close(): Promise<void>;
 }
 
@@ -142,7 +145,12 @@ export function createEngine(
     logger.warn({ reason }, 'a query could not read everything'),
   );
   const queries = new InFlight();
+  const untracked = { part: (name: MemoryPart) => memory.part(name), track() {} };
+  const scratchAnswers = () =>
+    createAnswers({ ...data, config, memory: untracked, sideFiles: access.sideFiles }).answers;
+  const onError = (err: unknown) => logger.debug({ err }, 'a step of preloading has failed');
   return {
+    preload: (signal) => preload({ catalog, engines, scratchAnswers, onError }, signal),
     probes,
     arrow,
     queries,

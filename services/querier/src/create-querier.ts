@@ -6,7 +6,7 @@ import type { ObjectStore } from '@signaldb/object-store';
 import { createShutdown, MemoryBudget, toStartupError } from '@signaldb/runtime';
 import { Peers } from './barrier/peers.ts';
 import type { QuerierSettings } from './config.ts';
-import { createEngine } from './create-engine.ts';
+import { createEngine, type Engine } from './create-engine.ts';
 import { measuredService } from './serve/measured-service.ts';
 import { sealedService } from './serve/sealed-service.ts';
 import { createReachableCatalog } from './tables/reachable-catalog.ts';
@@ -22,7 +22,7 @@ export interface QuerierDeps extends ServiceDeps {
 }
 
 /** A querier that accepts queries. */
-export interface Querier {
+export interface Querier extends Pick<Engine, 'preload'> {
   /** Undefined in the single process, which reaches the querier without a port. */
   readonly flightPort: number | undefined;
   /** Waits for running calls, then leaves the cluster. May be called twice. */
@@ -80,7 +80,7 @@ export async function createQuerier(deps: QuerierDeps): Promise<Querier> {
       },
     });
     logger.info({ flightPort }, 'the querier is listening');
-    return { flightPort, close: () => opened.run() };
+    return { flightPort, preload: engine.preload, close: () => opened.run() };
   } catch (error) {
     await opened.run();
     throw toStartupError(error);

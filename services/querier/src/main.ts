@@ -16,6 +16,7 @@ await runService({
   shutdownMs: ({ querier }) => querierStopMs(querier),
   async start(context) {
     const deps = { ...openDataDir(context), ...openWarehouse(context), ...enterCluster(context) };
-    context.shutdown.add('querier', await createQuerier({ ...deps, config: context.config.querier }));
+    const querier = context.shutdown.add('querier', await createQuerier({ ...deps, config: context.config.querier }));
+    context.whenIdle(querier.preload);
   },
 });

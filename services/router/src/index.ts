@@ -1,2 +1,3 @@
 export { routerConfig } from './config.ts';
 export { createRouter, type Router } from './create-router.ts';
+export { preloadRouter } from './preload.ts';

@@ -2,6 +2,7 @@ import { clusterConfig, enterCluster } from '@signaldb/access/enter-cluster';
 import { defineConfig, runService } from '@signaldb/runtime';
 import { routerConfig } from './config.ts';
 import { createRouter } from './create-router.ts';
+import { preloadRouter } from './preload.ts';
 
 await runService({
   name: 'router',
@@ -14,5 +15,6 @@ await runService({
     const router = shutdown.add('router', await createRouter({ ...enterCluster(context), config: config.router }));
     shutdown.addDelay(config.router.stopDelayMs);
     shutdown.add('keep-alive', { close: router.endKeepAlive });
+    context.whenIdle(() => preloadRouter());
   },
 });

@@ -7,7 +7,7 @@ import { createFlowctl, type Flowctl, restoreCommandLine } from '@signaldb/flowc
 import { localFolders, openConfiguredStore } from '@signaldb/object-store';
 import { ownClusterKey } from '@signaldb/operations';
 import { createQuerier } from '@signaldb/querier';
-import { createRouter, type Router } from '@signaldb/router';
+import { createRouter, preloadRouter, type Router } from '@signaldb/router';
 import { createRunner, type Runner } from '@signaldb/runner';
 import {
   createShutdown,
@@ -43,6 +43,8 @@ export interface Signaldb {
   readonly flowctl: Flowctl;
   /** The URL of the object store. */
   readonly storeUrl: string;
+  /** Loads what the first queries would otherwise wait for. */
+  preload(signal: AbortSignal): Promise<void>;
   /** Closes the services, public ones first: runner, router, acceptor, writer, querier, flowctl. May be called twice. */
   close(): Promise<void>;
 }
@@ -80,7 +82,7 @@ export async function createSignaldb({ config, ...common }: SignaldbDeps): Promi
     );
     const { controlPlane, catalog } = flowctl;
     const cluster = { controlPlane, catalog, store, inproc };
-    opened.add(
+    const querier = opened.add(
       'querier',
       await createQuerier({ ...common, access, ...cluster, config: config.querier, dataDir: folder.path('querier') }),
     );
@@ -117,7 +119,8 @@ export async function createSignaldb({ config, ...common }: SignaldbDeps): Promi
       'runner',
       await createRunner({ ...listening, ...cluster, config: config.runner, rules, dataDir: folder.path('runner') }),
     );
-    return { acceptor, writer, router, runner, flowctl, storeUrl, close: () => opened.run() };
+    const preload = (signal: AbortSignal) => querier.preload(signal).then(preloadRouter);
+    return { acceptor, writer, router, runner, flowctl, storeUrl, preload, close: () => opened.run() };
   } catch (error) {
     await opened.run();
     throw error;

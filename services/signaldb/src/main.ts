@@ -54,9 +54,10 @@ await runService({
     restore,
     ...tableBackupCommands((dataDir) => join(dataDir, 'warehouse')),
   ],
-  async start({ config, opsPort, shutdown, ...deps }) {
+  async start({ config, opsPort, shutdown, whenIdle, ...deps }) {
     const signaldb = shutdown.add('services', await createSignaldb({ ...deps, config }));
     const { acceptor, router, flowctl, storeUrl } = signaldb;
+    whenIdle(signaldb.preload);
     process.stdout.write(
       greeting({
         version: programVersion,

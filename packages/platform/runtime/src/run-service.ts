@@ -1,5 +1,6 @@
 import { flushCompileCache } from 'node:module';
 import type { z } from 'zod';
+import { type Preload, preloadWhenIdle } from './after-start.ts';
 import { browserGuardOf } from './browser-guard.ts';
 import { type Command, runCommand } from './commands.ts';
 import type { AuthConfig } from './config/common.ts';
@@ -9,6 +10,7 @@ import { loadConfig } from './config/load.ts';
 import { credentialNames } from './config/other-services.ts';
 import { createLogger, type Logger, type LoggerOptions } from './logging/logger.ts';
 import type { MemoryBudget } from './memory/budget.ts';
+import { freeGarbage } from './memory/process-memory.ts';
 import { watchMemory } from './memory/watch-memory.ts';
 import { addDataFolderMetrics } from './monitoring/data-folder-metrics.ts';
 import { createMetrics, type Metrics } from './monitoring/metrics.ts';
@@ -32,6 +34,8 @@ export interface ServiceContext<Config> {
   readonly opsPort: number;
   /** Shuts the service down with exit code 1, after an error from which it can't recover, such as a failed fsync. */
   fail(error: unknown): void;
+  /** Sets work that runs once, when the service is idle for the first time. A shutdown aborts it. */
+  whenIdle(preload: Preload): void;
 }
 
 export interface ServiceDefinition<S extends ConfigSchema> {
@@ -106,10 +110,22 @@ export async function runService<S extends ConfigSchema>(definition: ServiceDefi
       await createOpsServer({ ...ops, browserGuard: browserGuardOf(auth), metrics, readiness, logger }),
     );
     const fail = (error: unknown) => end(1, { err: error });
-    await definition.start({ config, logger, metrics, readiness, memory, shutdown, opsPort: opsServer.port, fail });
+    let preload: Preload | undefined;
+    const whenIdle = (work: Preload) => {
+      preload = work;
+    };
+    const opsPort = opsServer.port;
+    await definition.start({ config, logger, metrics, readiness, memory, shutdown, opsPort, fail, whenIdle });
     started();
     // Node would do this only at the exit, which a process that is killed doesn't reach.
     flushCompileCache();
+    if (preload) {
+      const stop = new AbortController();
+      shutdown.add('preloading', { close: () => stop.abort() });
+      preloadWhenIdle(preload, freeGarbage, stop.signal).catch((err) =>
+        logger.debug({ err }, 'preloading has ended early'),
+      );
+    }
     shutdown.add('readiness', { close: () => readiness.add('shutdown', () => 'shutting down') });
   } catch (error) {
     const settingOf = (port: number) => portSetting(definition.config, config, port);

@@ -3,8 +3,8 @@ import {
   openDictionaryPage,
   PageType,
   ParquetError,
-  type SchemaLeaf,
   placePages,
+  type SchemaLeaf,
   ThriftError,
 } from '@signaldb/parquet/scan';
 import { bytesOf, type Codes, type Column, type EncodedPages, truthValues, type Values } from './column.ts';
@@ -152,7 +152,8 @@ export class ChunkColumn implements Column {
     const dictionary = pages.find(({ header }) => header.type === PageType.DICTIONARY_PAGE);
     const data = pages.filter(({ header }) => header.type !== PageType.DICTIONARY_PAGE);
     const firstRows = [0];
-    if (this.#leaf.maxRepetition === 0) for (const { header } of data) firstRows.push(firstRows.at(-1)! + countOf(header));
+    if (this.#leaf.maxRepetition === 0)
+      for (const { header } of data) firstRows.push(firstRows.at(-1)! + countOf(header));
     this.#placed = { leaf: this.#leaf, codec: this.#pages!.codec, dictionary, data, firstRows };
     return this.#placed;
   }

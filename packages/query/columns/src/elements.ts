@@ -168,7 +168,13 @@ function decodeLists({ leaf, codec, pages, distinct, sink, codeMax, total }: Enc
 }
 
 /** Writes the first element of each row that begins in a page. Returns the number of rows so far. */
-export function addRowStarts(page: DataPage, inList: number, offsets: Int32Array, rows: number, element: number): number {
+export function addRowStarts(
+  page: DataPage,
+  inList: number,
+  offsets: Int32Array,
+  rows: number,
+  element: number,
+): number {
   const { definition } = page;
   const starts = page.repetition!;
   // A row whose list is null or empty has one level, and no element.

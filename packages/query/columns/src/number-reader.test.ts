@@ -33,7 +33,9 @@ function pagedRow(reader: NumberReader, row: number): (number | null)[] {
   reader.seek(row);
   const at = row - reader.from;
   const [start, end] = reader.isList ? [reader.offsets[at]!, reader.offsets[at + 1]!] : [at, at + 1];
-  return Array.from(reader.numbers.subarray(start, end), (number, i) => (reader.nulls.includes(start + i) ? null : number));
+  return Array.from(reader.numbers.subarray(start, end), (number, i) =>
+    reader.nulls.includes(start + i) ? null : number,
+  );
 }
 
 /** Compares some rows of each column that can be read by pages, the last rows first. Returns these columns. */

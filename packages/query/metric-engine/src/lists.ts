@@ -47,10 +47,16 @@ export async function visitListed(
   names?: ReadonlySet<string>,
 ): Promise<void> {
   const enclosing: PointGroup[] = [];
-  await visitIndexes(store, { startMs, endMs }, needsIndex, (index, group) => {
-    if (index.summary.minTimeMs < startMs && index.summary.maxTimeMs > endMs) enclosing.push(group);
-    else visit(index);
-  }, names);
+  await visitIndexes(
+    store,
+    { startMs, endMs },
+    needsIndex,
+    (index, group) => {
+      if (index.summary.minTimeMs < startMs && index.summary.maxTimeMs > endMs) enclosing.push(group);
+      else visit(index);
+    },
+    names,
+  );
   const fetch = (group: PointGroup) =>
     Promise.all([indexOf(group, store.signal), group.open().then((rows) => rows.read(['time'], store.signal))]);
   await fetchAhead(store, enclosing, fetch, (_, [index, columns]) => {
@@ -131,18 +137,24 @@ async function collect(
       }
     return isUndecided;
   };
-  await visitListed(store, listing, needsIndex, (index, hasPoints) => {
-    const takeStream = collector.ofStreams?.(index);
-    let last: SelectedMetric | undefined;
-    for (const selector of selectors)
-      selector.visitStreams(index, listing, (stream, selected) => {
-        if (hasPoints?.(stream) === false) return;
-        if (selected !== last) takeMetric(selected);
-        last = selected;
-        takeStream?.(stream, selected);
-      });
-    checkSize(entries.size, listing, 'entries');
-  }, selectors.length === 1 ? selectors[0]!.names : undefined);
+  await visitListed(
+    store,
+    listing,
+    needsIndex,
+    (index, hasPoints) => {
+      const takeStream = collector.ofStreams?.(index);
+      let last: SelectedMetric | undefined;
+      for (const selector of selectors)
+        selector.visitStreams(index, listing, (stream, selected) => {
+          if (hasPoints?.(stream) === false) return;
+          if (selected !== last) takeMetric(selected);
+          last = selected;
+          takeStream?.(stream, selected);
+        });
+      checkSize(entries.size, listing, 'entries');
+    },
+    selectors.length === 1 ? selectors[0]!.names : undefined,
+  );
   return [...entries].sort();
 }
 

@@ -186,10 +186,21 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
   const plan = await planSelection(store, selection);
   const streams = streamsOf(plan, plan.times);
   const batches = divide(plan, streams, store.samplesMax);
-  store.onPlanned?.(batches.reduce((ms, { size }) => ms + size * cpuMsPerNumber, plan.found.labels.length * cpuMsPerSeries));
+  store.onPlanned?.(
+    batches.reduce((ms, { size }) => ms + size * cpuMsPerNumber, plan.found.labels.length * cpuMsPerSeries),
+  );
   const numbers = new Float64Array(batches.reduce((size, batch) => Math.max(size, batch.size), 0));
   const pages = new PageCopier(numbers, plan.times);
-  const scan = { ...plan, number: ++scans, store, streams, numbers, buffer: numbers.buffer, pages, warn: selection.warn };
+  const scan = {
+    ...plan,
+    number: ++scans,
+    store,
+    streams,
+    numbers,
+    buffer: numbers.buffer,
+    pages,
+    warn: selection.warn,
+  };
   for (const batch of batches) {
     await readBatch(scan, batch);
     yield await seriesOf(scan, batch);

@@ -40,13 +40,13 @@ export function useMetrics<T>(
     promqlStartTimes: usesStartTimes,
   } = context.config;
   const options = { resourceLabels, hasScopeLabel, replicaLabels, usesStartTimes, samplesMax };
-  const { signal } = run;
+  const { signal, onPlanned } = run;
   const requests = tenantsOf(tenants).map((tenant) => ({ tenant, tables: metricTables, times: rangeOf(times) }));
   return scanTables(context, requests, run, (listed) => {
     const slice = new TimeSlice(signal);
     const storeOf = (tables: TenantTables): MetricStore => {
       const groupsAt = pointGroups(context, tables);
-      return { ...options, groups: (wanted) => groupsAt(rangeOf(wanted)), slice, signal };
+      return { ...options, groups: (wanted) => groupsAt(rangeOf(wanted)), slice, signal, onPlanned };
     };
     const stores = new Map(listed.map((tables) => [tables.tenant, storeOf(tables)]));
     return work(stores.get(tenants.tenant)!, listed[0]!, stores);

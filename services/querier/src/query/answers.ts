@@ -7,6 +7,8 @@ import type { Outcome } from './outcome.ts';
 export interface QueryRun {
   readonly outcome: Outcome;
   readonly signal: AbortSignal;
+  /** Takes the CPU time that a part of the query is about to need, if its plan shows that. */
+  readonly onPlanned?: ((cpuMs: number) => void) | undefined;
 }
 
 /** The kinds of tickets whose answers are complete before they are sent. SQL and tails stream their rows. */

@@ -38,6 +38,7 @@ export interface Answer {
 export class TestQuerier {
   readonly engine: Engine;
   readonly metrics = createMetrics();
+  readonly logger = createLogger({ name: 'test', level: 'silent' });
 
   constructor(world: TestWorld, config: Partial<QuerierConfig> = {}, dataDir = join(world.dir, 'querier')) {
     this.engine = createEngine(
@@ -45,7 +46,7 @@ export class TestQuerier {
         config: { ...querierConfig.parse({}), ...config },
         memory: new MemoryBudget({ services: ['querier'] }),
         dataDir,
-        logger: createLogger({ name: 'test', level: 'silent' }),
+        logger: this.logger,
         metrics: this.metrics,
         catalog: world.catalog,
         store: world.store,

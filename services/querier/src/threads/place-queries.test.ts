@@ -1,4 +1,4 @@
-import { setImmediate } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import type { AnsweredTicket, Answers, QueryRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
@@ -54,4 +54,38 @@ it('moves a long query to a thread, and sends its refresh there at once', async 
 it('continues on the main thread if no thread can start', async () => {
   const { events, ask } = open({ canStart: false });
   expect([await ask('long'), events]).toEqual([[], ['main long', 'no thread']]);
+});
+
+it.each([
+  [1100, ['main']],
+  [1300, ['main', 'thread']],
+])('runs PromQL whose plan shows %d ms in %j', async (plannedMs, expected) => {
+  const places: string[] = [];
+  const planned = Promise.withResolvers<void>();
+  async function promql(_: unknown, { signal, onPlanned }: QueryRun) {
+    places.push('main');
+    onPlanned!(plannedMs);
+    // The plan counts once the query has been placed, for which it has to use some CPU time.
+    const isPlaced = planned.promise.then(() => setTimeout(60, true));
+    while (plannedMs > 1200 || !(await Promise.race([isPlaced, false]))) await setImmediate(undefined, { signal });
+    return [];
+  }
+  const pool: PlacementOptions['pool'] = {
+    size: 2,
+    isReady: () => false,
+    leastBusy() {
+      planned.resolve();
+      return 0;
+    },
+    start: async () => {},
+    async answer() {
+      places.push('thread');
+      return { batches: [], outcome: new Outcome().summary };
+    },
+  };
+  const answers = { promql } as unknown as Answers;
+  const placement = new QueryPlacement({ answers, pool, divide: Promise.reject, afterMs: undefined, onLongQuery() {} });
+  const ticket: AnsweredTicket = { kind: 'promql', tenant: 'a', q: 'up', startMs: 0, endMs: 0 };
+  await placement.answer(ticket, { outcome: new Outcome(), signal: new AbortController().signal });
+  expect(places).toEqual(expected);
 });

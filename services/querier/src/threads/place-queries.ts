@@ -22,7 +22,7 @@ export interface PlacementOptions {
 }
 
 /**
- * How long the main thread may be busy during a query before the query moves. Waiting for I/O doesn't count. Threads are
+ * How much CPU time the main thread may use during a query before the query moves. Waiting for I/O doesn't count. Threads are
  * warm if they have run a query of the same kind. Cold ones first compile its code, which takes half a second.
  */
 const busyMsMax = {
@@ -30,9 +30,17 @@ const busyMsMax = {
   scan: { warm: 15, cold: 400 },
   /** A query that may need few of the rows of its range. */
   selective: { warm: 150, cold: 1000 },
+  /** A range query of PromQL. Most long ones move earlier, because of their plan. */
+  planned: { warm: 600, cold: 2000 },
+  /** PromQL that can't be divided, or has few rows. Rules run many at once, and a thread would index their rows again. */
+  recent: { warm: 3000, cold: 3000 },
   /** A query that can't be divided, or has few rows. It moves only to leave the main thread to ingest. */
   whole: { warm: 300, cold: 1000 },
 };
+/** A query whose plan shows this much CPU time moves at once, before it has done work that would be lost. */
+const plannedMsMax = { warm: 400, cold: 1200 };
+/** How often a query's plan is looked at. */
+const checkMsMax = 50;
 /** A query whose results the main thread has cached stays there at least this long. */
 const repeatedMsMin = 200;
 /** Threads are started this long before a query would move. */
@@ -76,13 +84,17 @@ export class QueryPlacement {
     const cancel = new AbortController();
     using _ = addAbortListener(run.signal, () => cancel.abort(run.signal.reason));
     const clock = new BusyClock();
-    const onMain = answerTicket(answers, ticket, { outcome: run.outcome, signal: cancel.signal });
+    const onPlanned = (ms: number) => clock.expect(ms);
+    const onMain = answerTicket(answers, ticket, { outcome: run.outcome, signal: cancel.signal, onPlanned });
     const early = await clock.until(Math.min(afterMs ?? Infinity, busyMsMax.scan.warm), onMain);
     if (early) return early;
 
     try {
       const plan = await this.#plan(ticket, thread);
-      const limitMs = afterMs ?? this.#busyMsMax(ticket, plan, place === 'main');
+      const isWarm = this.#kindsInThreads.has(ticket.kind) && plan.threads.every((index) => pool.isReady(index));
+      const limitMs =
+        afterMs ?? Math.max(limitsOf(ticket, plan)[isWarm ? 'warm' : 'cold'], place === 'main' ? repeatedMsMin : 0);
+      if (afterMs === undefined) clock.expectedMsMax = plannedMsMax[isWarm && plan.hasManyRows ? 'warm' : 'cold'];
       const late = (await clock.until(limitMs - threadStartMs, onMain)) ?? (await this.#start(plan, onMain));
       const batches = late ?? (await clock.until(limitMs, onMain));
       if (batches) {
@@ -107,13 +119,6 @@ export class QueryPlacement {
         () => onMain,
       ),
     ]);
-  }
-
-  #busyMsMax({ kind }: AnsweredTicket, { threads, hasManyRows }: Plan, isRepeated: boolean): number {
-    const isWarm = this.#kindsInThreads.has(kind) && threads.every((index) => this.#options.pool.isReady(index));
-    const isScan = kind === 'metrics' || kind === 'log_metrics';
-    const { warm, cold } = !hasManyRows ? busyMsMax.whole : isScan ? busyMsMax.scan : busyMsMax.selective;
-    return Math.max(isWarm ? warm : cold, isRepeated ? repeatedMsMin : 0);
   }
 
   async #inThreads(ticket: AnsweredTicket, plan: Plan, { outcome, signal }: QueryRun): Promise<readonly RecordBatch[]> {
@@ -153,6 +158,12 @@ export class QueryPlacement {
   }
 }
 
+function limitsOf({ kind }: AnsweredTicket, { hasManyRows }: Plan): { warm: number; cold: number } {
+  if (kind === 'promql') return hasManyRows ? busyMsMax.planned : busyMsMax.recent;
+  if (!hasManyRows) return busyMsMax.whole;
+  return kind === 'metrics' || kind === 'log_metrics' ? busyMsMax.scan : busyMsMax.selective;
+}
+
 /** The same for all refreshes of a panel. Of its times, only the length of the range counts, as a power of two. */
 function keyOf(ticket: AnsweredTicket): string {
   const { start, end, startMs, endMs, q, match, tag, label } = ticket as Record<string, unknown>;
@@ -160,15 +171,28 @@ function keyOf(ticket: AnsweredTicket): string {
   return `${ticket.kind} ${ticket.tenant} ${length} ${tag ?? label} ${q ?? match}`;
 }
 
-/** The time for which the main thread has been busy, with anything, since this object was created. */
+function threadCpuMs(): number {
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1000;
+}
+
+/** The CPU time that the main thread has used, for anything, since this object was created. */
 class BusyClock {
-  readonly #beganMs = performance.eventLoopUtilization().active;
+  /** Once this much work is expected, every time counts as reached. */
+  expectedMsMax = Infinity;
+  #expectedMs = 0;
+  readonly #beganMs = threadCpuMs();
+
+  expect(ms: number): void {
+    this.#expectedMs += ms;
+  }
 
   /** The result of `work`, or undefined if the clock reaches `ms` first. */
   async until<T>(ms: number, work: Promise<T>): Promise<T | undefined> {
     for (;;) {
-      const leftMs = ms - (performance.eventLoopUtilization().active - this.#beganMs);
-      const result = await (leftMs > 0 ? orAfter(work, Math.max(5, leftMs)) : Promise.race([work, undefined]));
+      const leftMs = this.#expectedMs >= this.expectedMsMax ? 0 : ms - (threadCpuMs() - this.#beganMs);
+      const waitMs = Math.min(checkMsMax, Math.max(5, leftMs));
+      const result = await (leftMs > 0 ? orAfter(work, waitMs) : Promise.race([work, undefined]));
       if (result !== undefined || leftMs <= 0) return result;
     }
   }

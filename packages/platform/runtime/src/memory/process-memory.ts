@@ -33,6 +33,13 @@ export function processMemory(): ProcessMemory {
   };
 }
 
+/** Collects all garbage, and returns its memory to the operating system. */
+export function freeGarbage(): void {
+  const own = processMemory();
+  own.collectGarbage();
+  own.releaseFreed();
+}
+
 /** Koffi's settings can't change once a library is loaded. `@signaldb/duckdb` needs stacks of this size. */
 const stackBytes = 8 << 20;
 

@@ -40,7 +40,10 @@ export function divide({ found, reads }: Plan, streams: readonly StreamSamples[]
     familyWeights[families[stream]!]! += weightOf(streams[stream]!);
   const total = familyWeights.reduce((sum, weight) => sum + weight, 0);
   const areLong = streams.reduce((sum, { capacity }) => sum + capacity, 0) >= longSeries.samplesMin * streams.length;
-  const weightMax = Math.min(samplesMax / 4, Math.max(areLong ? longSeries.batchSizeMin : batchSizeMin, total / batchesMax));
+  const weightMax = Math.min(
+    samplesMax / 4,
+    Math.max(areLong ? longSeries.batchSizeMin : batchSizeMin, total / batchesMax),
+  );
   const batches: Batch[] = [];
   const batchOf = new Uint32Array(streams.length);
   let weight = Infinity;

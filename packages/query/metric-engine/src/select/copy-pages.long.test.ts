@@ -38,7 +38,11 @@ function requestOf(pod: string): object {
 }
 
 const requests = ['a', 'b', 'c'].map(requestOf);
-const sorted = { order: ['name', 'service_name', 'time'], rowGroupRowsMax: 19_500, sideFile: (bytes: Uint8Array) => bytes };
+const sorted = {
+  order: ['name', 'service_name', 'time'],
+  rowGroupRowsMax: 19_500,
+  sideFile: (bytes: Uint8Array) => bytes,
+};
 let inMemory: PointGroup[];
 beforeAll(() => {
   inMemory = inBatches(...requests);

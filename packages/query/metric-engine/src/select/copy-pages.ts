@@ -40,7 +40,14 @@ function endOfCode({ codes }: Column, from: number, to: number): number {
 }
 
 /** Writes the prefix sums of the lists of some rows of a page, for each bucket to its section. */
-function copyBuckets(page: NumberReader, from: number, to: number, stream: StreamSamples, into: Float64Array, at: number) {
+function copyBuckets(
+  page: NumberReader,
+  from: number,
+  to: number,
+  stream: StreamSamples,
+  into: Float64Array,
+  at: number,
+) {
   const { numbers, offsets } = page;
   const { capacity } = stream;
   const { listPositions } = stream.selected;

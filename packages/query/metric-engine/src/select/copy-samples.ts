@@ -194,7 +194,8 @@ export class RunCopier {
     for (; from < to; from += selectedRows.length) {
       const count = this.#copyTimes(stream, from, Math.min(from + selectedRows.length, to));
       if (this.#flags) this.#copyFlags(this.#flags, stream, count);
-      if (count > 0 && (this.#starts || stream.startChanges || stream.firstStartMs !== 0)) this.#copyStarts(stream, count);
+      if (count > 0 && (this.#starts || stream.startChanges || stream.firstStartMs !== 0))
+        this.#copyStarts(stream, count);
       if (metric.kind === 'float') this.#copyNumbers(this.#value, stream, firstOutputSection, count);
       else if (isNative(metric)) this.#copyHistograms(stream, count);
       else this.#copyOutputs(stream, count);

@@ -20,10 +20,13 @@ it.each([
   ['instance', { 'service.instance.id': 'b' }, {}, ['a', 'b'], true],
   ['exported_job', {}, { job: 'b' }, ['b'], true],
   ['n', {}, { n: { arrayValue: { values: [{ stringValue: '1' }] } } }, ['1', '["1"]'], true],
-])('lists %s with new rows of %j and %j as %j, and indexes them: %s', async (label, resource, attributes, values, isIndexed) => {
-  const files = await inFiles([stored], { order: ['time'], rowGroupRowsMax: 10, sideFile: (bytes) => bytes });
-  const [batch] = inBatches(requestOf(resource, attributes));
-  const listing = { selectors: [], startMs: t0, endMs: t0, seriesMax: 10 };
-  expect(await listLabelValues(storeOf([...files, batch!]), listing, label)).toEqual(values);
-  expect(batch!.cache.known('series index') !== undefined).toBe(isIndexed);
-});
+])(
+  'lists %s with new rows of %j and %j as %j, and indexes them: %s',
+  async (label, resource, attributes, values, isIndexed) => {
+    const files = await inFiles([stored], { order: ['time'], rowGroupRowsMax: 10, sideFile: (bytes) => bytes });
+    const [batch] = inBatches(requestOf(resource, attributes));
+    const listing = { selectors: [], startMs: t0, endMs: t0, seriesMax: 10 };
+    expect(await listLabelValues(storeOf([...files, batch!]), listing, label)).toEqual(values);
+    expect(batch!.cache.known('series index') !== undefined).toBe(isIndexed);
+  },
+);

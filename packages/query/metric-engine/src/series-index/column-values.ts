@@ -41,7 +41,9 @@ export async function possibleValues(rows: RowGroup, label: string, signal?: Abo
   if (!columns || columns.some(({ lists }) => lists.length > 0)) return undefined;
   return rows.derived<readonly string[]>(key, () => {
     const value = columns
-      .flatMap((column) => distinctRows([column], rows.rows).firstRows.map((row) => textOfValue(column.values, column.codes[row]!)))
+      .flatMap((column) =>
+        distinctRows([column], rows.rows).firstRows.map((row) => textOfValue(column.values, column.codes[row]!)),
+      )
       .filter((text) => text !== '');
     return { value, bytes: value.reduce((sum, text) => sum + 40 + text.length, 256) };
   });

@@ -1,0 +1,133 @@
+// Prepares a querier that has just started, so that the first query doesn't pay for loading and compiling an engine, or
+// for reading the metadata of the newest files. docs/design/read-path.md#after-a-start has the limits.
+import type { Catalog } from '@signaldb/iceberg';
+import { metricLabelRows } from '@signaldb/protocol';
+import { nsPerMs } from '@signaldb/query-kit/time';
+import { splitOf } from '@signaldb/split';
+import { type SignalName, signalNames, signals } from '@signaldb/tables';
+import type { Engines } from './create-answers.ts';
+import type { TableFile } from './files/table-file.ts';
+import { type AnsweredTicket, type Answers, answerTicket, type QueryRun } from './query/answers.ts';
+import { Outcome } from './query/outcome.ts';
+import { scanTables } from './row-groups/scan-tables.ts';
+
+export interface PreloadDeps {
+  readonly catalog: Pick<Catalog, 'listNamespaces'>;
+  readonly engines: Pick<Engines, 'answers' | 'scan'>;
+  /** Creates engines whose caches are dropped afterwards. They run the queries that make V8 compile the code. */
+  readonly scratchAnswers: () => Answers;
+  /** A step has failed. Queries that need the same data report that to their clients. */
+  readonly onError: (error: unknown) => void;
+}
+
+const tenantsMax = 4;
+/** Tables without rows of this time are inactive. */
+const activeNs = 8n * 86_400_000n * nsPerMs;
+/** For each signal of a tenant. */
+const filesMax = 48;
+/** How long reading metadata may take, and a sample query. */
+const [metadataMsMax, sampleMsMax] = [10_000, 1000];
+/** The sample queries read about this many of the newest rows. Those of metrics select few of them. */
+const sampleRows = { traces: 50_000, logs: 50_000, metrics: 6_000_000 };
+
+interface Range {
+  readonly tenant: string;
+  readonly start: bigint;
+  readonly end: bigint;
+}
+
+/** The times of the newest rows, if those of each file are spread evenly. */
+function rangeOf(tenant: string, newestFirst: readonly TableFile[], rows = Infinity): Range {
+  const end = newestFirst[0]!.times.max!;
+  const start = newestFirst.reduce((least, { times }) => (times.min! < least ? times.min! : least), end);
+  const share = Math.min(1, rows / newestFirst.reduce((sum, file) => sum + file.rows, 0));
+  return { tenant, start: end - BigInt(Math.floor(Number(end - start) * share)), end };
+}
+
+const inMs = ({ tenant, start, end }: Range) => ({
+  tenant,
+  startMs: Number(start / nsPerMs),
+  endMs: Number(end / nsPerMs),
+});
+const valuesOf = (range: Range, label: string) => ({
+  kind: 'metric_label_values' as const,
+  ...inMs(range),
+  match: [],
+  label,
+});
+
+function sampleTickets(signal: SignalName, range: Range, metricNames: readonly string[]): AnsweredTicket[] {
+  const stepMs = 1000 * Math.max(1, Math.ceil(Number(range.end - range.start) / 500e9));
+  const step = BigInt(stepMs) * nsPerMs;
+  if (signal === 'traces')
+    return [
+      { kind: 'metrics', ...range, q: '{} | rate() by (resource.service.name)', step, limit: 1000, exemplars: 0 },
+      { kind: 'search', ...range, q: '{ status = error }', limit: 20, spss: 3 },
+    ];
+  if (signal === 'logs') {
+    const q = `sum by (detected_level) (count_over_time({service_name=~".+"}[${stepMs}ms]))`;
+    return [
+      { kind: 'log_metrics', ...range, q, stepNs: step, seriesMax: 1000, isPartialAllowed: true },
+      { kind: 'log_search', ...range, q: '{service_name=~".+"} |= "error"', limit: 100, direction: 'backward' },
+    ];
+  }
+  const selectorOf = (pattern: RegExp) => `{${JSON.stringify(metricNames.find((name) => pattern.test(name)) ?? 'up')}}`;
+  const queries = [
+    `sum by (job) (rate(${selectorOf(/_total$/)}[5m]))`,
+    `histogram_quantile(0.9, sum by (le) (rate(${selectorOf(/_bucket$/)}[5m])))`,
+    `max(${selectorOf(/(?<!_total|_bucket|_count|_sum)$/)})`,
+  ];
+  return [...queries.map((q) => ({ kind: 'promql' as const, ...inMs(range), q, stepMs })), valuesOf(range, 'job')];
+}
+
+/** Returns the signals that have recent rows. Rejects only if it is aborted. */
+export async function preload(deps: PreloadDeps, abort: AbortSignal): Promise<Set<SignalName>> {
+  const { catalog, engines, scratchAnswers, onError } = deps;
+
+  async function attempt<T>(work: (run: QueryRun) => Promise<T>, msMax = metadataMsMax) {
+    abort.throwIfAborted();
+    const signal = AbortSignal.any([abort, AbortSignal.timeout(msMax)]);
+    return work({ outcome: new Outcome(), signal }).catch((error) => void (signal.aborted || onError(error)));
+  }
+
+  /** Lists the newest committed files, and reads their footers. */
+  async function openNewest(tenant: string, signal: SignalName): Promise<TableFile[]> {
+    const tables = signals[signal].tables.map(({ name }) => name);
+    const now = BigInt(Date.now()) * nsPerMs;
+    let newest: TableFile[] = [];
+    await attempt((run) =>
+      scanTables(engines.scan, [{ tenant, tables, times: { min: now - activeNs } }], run, async ([listed]) => {
+        newest = [...listed!.tables.values()]
+          .flatMap(({ files }) => files)
+          .filter(({ source, times }) => source.kind === 'object' && times.min !== undefined && times.max !== undefined)
+          .sort((a, b) => Number(b.times.max! - a.times.max!))
+          .slice(0, filesMax);
+        const wanted = new Set(newest);
+        await listed!.open({
+          isWanted: (file) => wanted.has(file),
+          ofBatch: () => [],
+          ofFile: (_, open) => open().then(() => []),
+        });
+      }),
+    );
+    return newest;
+  }
+
+  const all = (await attempt(() => catalog.listNamespaces())) ?? [];
+  const tenants = all.toSorted((a, b) => Number(b === 'default') - Number(a === 'default')).slice(0, tenantsMax);
+  const found = new Set<SignalName>();
+  for (const tenant of tenants)
+    for (const signal of signalNames) {
+      const files = await openNewest(tenant, signal);
+      if (files.length === 0) continue;
+      // This list reads the directories of the series indexes.
+      const names = valuesOf(rangeOf(tenant, files), '__name__');
+      const batches = signal === 'metrics' ? await attempt((run) => answerTicket(engines.answers, names, run)) : [];
+      if (found.has(signal)) continue;
+      found.add(signal);
+      const metricNames = (batches ?? []).flatMap((batch) => metricLabelRows.parse(batch).map(({ text }) => text));
+      for (const ticket of sampleTickets(signal, rangeOf(tenant, files, sampleRows[signal]), metricNames))
+        await attempt((run) => splitOf(ticket).then(() => answerTicket(scratchAnswers(), ticket, run)), sampleMsMax);
+    }
+  return found;
+}
