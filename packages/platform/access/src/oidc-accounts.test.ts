@@ -163,7 +163,7 @@ it('lets a reader of all tenants write only to its own, in either order of the c
   const token = await key.sign(claims({ groups: ['shop', 'audit'] }));
   const [first, second, third] = await Promise.all([admit(token), admit(token), admit(token)]);
   checkTenant(first, 'billing');
-  expect(() => checkWrite(first)).toThrow('can only read the tenant "billing"');
+  expect(() => checkWrite(first)).toThrow(/can only read the tenant "billing".* mappings in the section "oidc"/);
   checkWrite(second);
   expect(() => checkTenant(second, 'billing')).toThrow('may not use');
   expect(isOperator(second)).toBe(false);

@@ -40,9 +40,10 @@ export function checkWrite(account: Account): void {
     noteWrite(account);
     return;
   }
+  const entry = account.expiresMs === undefined ? 'it' : 'one of its mappings in the section "oidc"';
   throw new GrpcError(
     Status.PERMISSION_DENIED,
-    `the account "${account.name}" can only read${readOnly ? ` the tenant "${readOnly}"` : ''}; set "write: true" for it in the authentication file`,
+    `the account "${account.name}" can only read${readOnly ? ` the tenant "${readOnly}"` : ''}; set "write: true" for ${entry} in the authentication file`,
   );
 }
 

@@ -76,7 +76,7 @@ test('Slack gets one message for many alerts, in which values stay text', () => 
   const alert = { labels: ['a', '<!here>'], annotations: { summary: '<http://x|y> & z' } };
   const [message, ...others] = bodies('slack', Array(25).fill(alert)) as { attachments: unknown[] }[];
   expect([others, message!.attachments.length]).toEqual([[], 20]);
-  expect(message).toMatchObject({ text: '[FIRING:25] Down (the first 20 are shown)', mrkdwn: false });
+  expect(message).toMatchObject({ text: '[FIRING:25] Down (the first 20 are shown)', mrkdwn: false, parse: 'none' });
   expect(JSON.stringify(message)).not.toMatch(/[<>]/);
 });
 

@@ -97,7 +97,7 @@ function toWebhook(rule: Rule, alert: Alert, occasion: Occasion): Notification {
   return { body, alerts: [alert] };
 }
 
-/** With these three characters escaped and formatting off, no value can become a link or a mention. */
+/** With these three characters escaped and formatting off, no value can become a mention, or a link that hides its address. */
 const slackText = (text: string): string =>
   text.slice(0, slackCharsMax).toWellFormed().replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
@@ -114,7 +114,8 @@ function toSlack({ rule, alerts }: RuleAlerts, occasion: Occasion): Notification
     });
     const more = group.length > slackAlertsMax ? ` (the first ${slackAlertsMax} are shown)` : '';
     const text = slackText(`[${state.toUpperCase()}:${group.length}] ${rule.name}${more}`);
-    return { body: { text, mrkdwn: false, link_names: false, unfurl_links: false, attachments }, alerts: group };
+    const plain = { mrkdwn: false, parse: 'none', link_names: false, unfurl_links: false, unfurl_media: false };
+    return { body: { text, ...plain, attachments }, alerts: group };
   });
 }
 

@@ -10,7 +10,8 @@ function expander() {
     if (expr === 'broken') throw new Error('no querier');
     return expr === 'none' ? [] : ['b', 'a'].map((job, i) => ({ labels: ['job', job], value: i + 0.5 }));
   }
-  const own = new Expander({ timeMs: 1500, externalUrl: 'https://a.org/db', externalLabels: ['site', 'north'], query });
+  const site = { externalUrl: 'https://a.org/db', externalLabels: ['site', 'north'], tenant: 'shop' };
+  const own = new Expander({ ...site, timeMs: 1500, query });
   return { queries, expand: (source: string) => own.expand(parseAlertTemplate('A', source), sample) };
 }
 
@@ -33,7 +34,7 @@ test.each([
   ['{{ reReplaceAll "(a)b" "x$1" "ab" }} {{ match "^a" "ab" }} {{ title "it\'s a DB" }}', "xa true It's A DB"],
   [
     '{{ toUpper "a" }}{{ toLower "B" }} {{ urlQueryEscape "a&b c" }} {{ graphLink "a#b" }}',
-    'Ab a%26b+c /#/metrics?q=a%23b',
+    'Ab a%26b+c /#/metrics?q=a%23b&tenant=shop',
   ],
   ['{{ define "x" }}{{ .arg1 }}{{ end }}{{ template "x" (args 1 2) }}', '2'],
   ['{{ with query "x" }}{{ . | first | value }} {{ . | first | label "job" }}{{ end }}', '0.5 b'],

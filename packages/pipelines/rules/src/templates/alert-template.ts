@@ -22,6 +22,8 @@ export interface Sample {
 export interface TemplateScope {
   readonly timeMs: number;
   readonly externalUrl: string;
+  /** Undefined for the default tenant. */
+  readonly tenant?: string | undefined;
   readonly externalLabels: Labels;
   query(expr: string): Promise<readonly Sample[]>;
 }
@@ -116,6 +118,7 @@ export class Expander {
       timeNs: () => nowNs,
       nowNs,
       externalUrl: scope.externalUrl,
+      tenant: scope.tenant,
       check,
       spend: (length) => {
         this.#work += length;

@@ -18,6 +18,8 @@ import { humanizeFunctions } from './humanize.ts';
 /** What the functions need besides their arguments. */
 export interface AlertContext extends Context {
   readonly externalUrl: string;
+  /** Undefined for the default tenant. */
+  readonly tenant: string | undefined;
   /** The result of a query: a list of maps with `Labels` and `Value`. */
   query(expr: string): Value[];
 }
@@ -56,7 +58,10 @@ const shared = (name: string, context: Context, ...values: string[]) =>
   textFunctions[name]!.call(context, ...(values as never[]));
 const externalUrl = (context: Context) => (context as AlertContext).externalUrl;
 /** The console shows a query's chart and its table on one page. */
-const link = ofString((expr) => `/#/metrics?${new URLSearchParams({ q: expr })}`);
+const link = define('s', (context, q: string) => {
+  const { tenant } = context as AlertContext;
+  return `/#/metrics?${new URLSearchParams({ q, ...(tenant && { tenant }) })}`;
+});
 
 export const alertFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
   Object.entries({
