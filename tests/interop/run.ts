@@ -44,17 +44,18 @@ async function loadSuites(): Promise<Suite[]> {
   return Promise.all(files.map((file) => import(join(folder, file)) as Promise<Suite>));
 }
 
-async function runSuite(suite: Suite): Promise<boolean> {
+/** The errors of the suites that have failed, by their names. */
+const errors = new Map<string, unknown>();
+
+async function runSuite(suite: Suite): Promise<void> {
   const began = performance.now();
   console.log(`${suite.name} …`);
   try {
     await suite.run({ cacheDir, log: (line) => console.log(`  ${line}`) });
     console.log(`${suite.name}: passed in ${((performance.now() - began) / 1000).toFixed(1)} s`);
-    return true;
   } catch (error) {
-    console.error(error);
+    errors.set(suite.name, error);
     console.log(`${suite.name}: FAILED`);
-    return false;
   }
 }
 
@@ -74,14 +75,16 @@ if (process.argv.includes('--list')) {
   process.exit(0);
 }
 await mkdir(cacheDir, { recursive: true });
-const failed: string[] = [];
 const notRun: string[] = [];
 for (const suite of chosen) {
   const missing = Object.entries(suite.needs ?? {}).filter(([variable]) => !process.env[variable]);
   for (const [variable, what] of missing) console.log(`${suite.name}: not run; set ${variable} to the path of ${what}`);
   if (missing.length > 0) notRun.push(suite.name);
-  else if (!(await runSuite(suite))) failed.push(suite.name);
+  else await runSuite(suite);
 }
+// The causes come last, because the end of a long log is what gets read.
+for (const [name, error] of errors) console.log(`${name} has failed:`, error);
+const failed = [...errors.keys()];
 console.log(`${chosen.length - failed.length - notRun.length} of ${chosen.length} suites passed`);
 if (failed.length > 0) console.log(`FAILED: ${failed.join(', ')}`);
 if (notRun.length > 0) console.log(`NOT RUN: ${notRun.join(', ')}`);
