@@ -5,6 +5,7 @@ import { startCluster } from '../../system/cluster.ts';
 import { mavenJar } from '../java-tool.ts';
 import { pythonVenv } from '../python-venv.ts';
 import type { SuiteContext } from '../suite.ts';
+import { sendMergedDay } from './pyiceberg/merged-day.ts';
 
 /**
  * Tests Spark with the tables of a running SignalDB. Spark has to read the same rows as SignalDB, also from primary-key
@@ -25,6 +26,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
   const cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
   try {
     await cluster.ready();
+    await sendMergedDay(cluster);
     const { routerFlight, flowctlHttp } = cluster.ports;
     const script = join(import.meta.dirname, 'spark/run.py');
     const args = [String(routerFlight), String(flowctlHttp), iceberg];

@@ -7,7 +7,7 @@ import { pythonVenv } from '../python-venv.ts';
 import type { SuiteContext } from '../suite.ts';
 import { installTrino } from '../trino/install-trino.ts';
 import { startTrino, type TrinoServer } from '../trino/trino-server.ts';
-import { sendSignals } from './pyiceberg/signals.ts';
+import { sendMergedDay } from './pyiceberg/merged-day.ts';
 
 /**
  * Tests Trino with the tables of a running SignalDB. Trino has to read the same rows as SignalDB from traces, logs,
@@ -61,7 +61,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
     };
     trino = await startTrino(programs, { dir: join(dir, 'trino'), catalog: 'signaldb', properties });
     await cluster.ready(startMsMax);
-    await sendSignals(cluster, { authorization });
+    await sendMergedDay(cluster, { authorization });
     await trino.process.ready(startMsMax);
     log(`Trino started in ${((performance.now() - began) / 1000).toFixed(0)} s`);
     const script = join(import.meta.dirname, 'trino/run.py');

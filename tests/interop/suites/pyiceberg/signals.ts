@@ -17,7 +17,7 @@ interface Facts {
 }
 
 /** A numeric column of each table that is written here, so that values can be compared and not only counted. */
-const tables = { traces: 'duration_ns', logs: 'severity_number', metrics_gauge: 'value', metrics_sum: 'value' };
+export const tables = { traces: 'duration_ns', logs: 'severity_number', metrics_gauge: 'value', metrics_sum: 'value' };
 
 /**
  * Reads the tables of a running SignalDB from their metadata files. The rows and values have to be the same as over
@@ -72,7 +72,7 @@ async function checkDeletedSpans(cluster: Cluster, user: SystemClient, python: R
   }
 }
 
-async function whenCommitted(cluster: Cluster, table: string, rows: number): Promise<LoadTableResult> {
+export async function whenCommitted(cluster: Cluster, table: string, rows: number): Promise<LoadTableResult> {
   const catalog = createRestCatalogClient({ uri: `http://127.0.0.1:${cluster.ports.flowctlHttp}` });
   return until(
     () => catalog.loadTable('default', table),
@@ -81,17 +81,18 @@ async function whenCommitted(cluster: Cluster, table: string, rows: number): Pro
   );
 }
 
-type Headers = Readonly<Record<string, string>>;
+export type Headers = Readonly<Record<string, string>>;
 
 /** Sends 2,000 spans, 500 log records and 1,000 data points. Resolves when they are acknowledged. */
-export async function sendSignals(cluster: Cluster, headers: Headers = {}): Promise<void> {
+export async function sendSignals(cluster: Cluster, headers: Headers = {}, nowMs = Date.now()): Promise<void> {
   const post = async (signal: string, type: string, body: string | Uint8Array<ArrayBuffer>) => {
     const url = `http://127.0.0.1:${cluster.ports.otlpHttp}/v1/${signal}`;
     const response = await fetch(url, { method: 'POST', headers: { ...headers, 'content-type': type }, body });
     assert.equal(response.status, 200, `${url}: ${await response.text()}`);
   };
-  const nowNs = BigInt(Date.now()) * 1_000_000n;
+  const nowNs = BigInt(nowMs) * 1_000_000n;
   const bodies = makeTraceRequests({
+    seed: Math.floor(nowMs / 3_600_000),
     requests: 8,
     spansPerRequest: 250,
     startTimeNs: nowNs - 7_200_000_000_000n,

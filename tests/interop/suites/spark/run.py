@@ -3,4 +3,4 @@
 from engines import spark
 from beside_signaldb import run_checks
 
-run_checks(("altered_table", "nested_columns", "primary_keys", "format_version_3"), spark.stop)
+run_checks(("merged_hours", "altered_table", "nested_columns", "primary_keys", "format_version_3"), spark.stop)

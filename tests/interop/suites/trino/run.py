@@ -3,4 +3,4 @@
 from engines import connection
 from beside_signaldb import run_checks
 
-run_checks(("signals", "nested_columns", "primary_keys", "own_table"), connection.close)
+run_checks(("signals", "merged_hours", "nested_columns", "primary_keys", "own_table"), connection.close)
