@@ -130,7 +130,8 @@ spec:
         httpGet: { path: {{ include "signaldb.readinessPath" .component | quote }}, port: http-ops }
         periodSeconds: 3
         timeoutSeconds: 3
-        failureThreshold: 2
+        {{- /* A router that runs fails this check only if it is slow. While the other one is replaced, a slow router is better than none. */}}
+        failureThreshold: {{ eq .component "router" | ternary 8 2 }}
         {{- if has .component (list "writer" "querier") }}
         {{- /* These pods are used before they are ready, so this only paces an upgrade. Not every version of Kubernetes applies minReadySeconds to StatefulSets whose pods start in parallel. */}}
         initialDelaySeconds: {{ include "signaldb.rolloutPauseSeconds" $root }}

@@ -23,11 +23,14 @@ export interface OutageMeter {
   stop(): Promise<void>;
 }
 
-/** How often a query is sent, whether or not the earlier ones were answered. */
-const intervalMs = 300;
+export interface MeterOptions {
+  /** How often a query is sent, whether or not the earlier ones were answered. */
+  readonly intervalMs?: number;
+  readonly timeoutMs?: number;
+}
+
 /** Few enough queries not to keep a busy database busy. */
 const questionsMax = 3;
-const timeoutMs = 5_000;
 
 /** After this time, the end of an outage isn't awaited any more. */
 const endMsMax = 120_000;
@@ -36,7 +39,8 @@ const endMsMax = 120_000;
 export const cpuPressureMax = 0.7;
 
 /** Sends `count(*)` continuously, and measures how long there is no answer. */
-export function startOutageMeter(database: Database, table: CheckedTable): OutageMeter {
+export function startOutageMeter(database: Database, table: CheckedTable, options: MeterOptions = {}): OutageMeter {
+  const { intervalMs = 300, timeoutMs = 5_000 } = options;
   const outages: Outage[] = [];
   /** When queries were answered, and when those had been sent. */
   const answers: { readonly askedAt: number; readonly at: number }[] = [];

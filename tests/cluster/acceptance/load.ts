@@ -19,8 +19,8 @@ import type { Release } from './release.ts';
 const spansPerSecond = 200;
 
 const queryPauseMs = 200;
-/** The pause of each of the clients that query all the time. */
-const clientPauseMs = 1000;
+/** The pause of each of the clients that query all the time. Two cores have to serve them beside Kubernetes. */
+const clientPauseMs = 2000;
 
 /** Longer than the writers need to commit. Until then, a query may see a repeated write twice. */
 const committedMs = 12_000;
@@ -84,7 +84,7 @@ export async function startLoad(release: Release, { tls, hasRoutes, allowsNoFail
     if (found < acknowledged) incomplete.push(`a query found ${found} spans after ${acknowledged} were acknowledged`);
     return found;
   };
-  const meter = startOutageMeter({ ...database, count }, table);
+  const meter = startOutageMeter({ ...database, count }, table, { intervalMs: clientPauseMs, timeoutMs: 15_000 });
   const queries = startQueryLoad({ url: url.origin, headers, database, ledger, pauseMs: clientPauseMs });
   const impacts: Impact[] = [];
   let excusedUntil = 0;

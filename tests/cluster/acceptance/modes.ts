@@ -166,6 +166,9 @@ export const modes: Readonly<Record<string, Mode>> = {
       ...['--set', `store.existingSecret=${externalStore.secret}`],
       ...tlsWithRoutes,
       ...smallRequests,
+      // Requests are also CPU weights. Pods that have to respond at once must not starve while others start.
+      ...['--set', 'runner.resources.requests.cpu=10m,acceptor.resources.requests.cpu=30m'],
+      ...['--set', 'router.resources.requests.cpu=50m,flowctl.resources.requests.cpu=50m'],
     ],
     controlPlanePod: 'signaldb-flowctl-0',
     services: { acceptor: 2, querier: 2, router: 2, runner: 2, writer: 2 },

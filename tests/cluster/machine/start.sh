@@ -18,6 +18,8 @@ for line in "${hierarchies[@]}"; do
   if [[ $hierarchy == cpuset ]]; then
     for file in cpuset.cpus cpuset.mems; do cat "$parent/$file" >"$group/$file"; done
   fi
+  # By default, a whole node with all its pods would get no more CPU time than one process beside it.
+  if [[ -e $group/cpu.shares ]]; then echo $((6 * 1024)) >"$group/cpu.shares"; fi
   echo $$ >"$group/cgroup.procs"
 done
 
