@@ -85,6 +85,31 @@ const pod = (component: string, workload = `statefulset/signaldb-${component}`) 
 });
 
 export const modes: Readonly<Record<string, Mode>> = {
+  // Two pods of each service and three of the control plane. Clients must not notice a planned change.
+  redundant: {
+    trials: ['nodes', 'upgrade'],
+    hasRoutes: true,
+    allowsNoFailure: true,
+    store: 'external',
+    values: [
+      ...['--set', 'flowctl.replicas=3,runner.replicas=2'],
+      ...['--set', `store.url=s3://signaldb,store.endpoint=http://${externalStore.address}`],
+      ...['--set', `store.existingSecret=${externalStore.secret}`],
+      ...tlsWithRoutes,
+      ...smallRequests,
+      // Requests are also CPU weights. Pods that have to respond at once must not starve while others start.
+      ...['--set', 'runner.resources.requests.cpu=10m,acceptor.resources.requests.cpu=30m'],
+      ...['--set', 'router.resources.requests.cpu=50m,flowctl.resources.requests.cpu=50m'],
+    ],
+    controlPlanePod: 'signaldb-flowctl-0',
+    services: { acceptor: 2, querier: 2, router: 2, runner: 2, writer: 2 },
+    pods: [
+      ...['acceptor', 'writer', 'querier', 'runner', 'flowctl'].map((component) => pod(component)),
+      pod('router', 'deployment/signaldb-router'),
+    ],
+    changes: [],
+    tls: true,
+  },
   single: {
     trials: ['pods', 'nodes', 'upgrade'],
     hasRoutes: true,
@@ -151,31 +176,6 @@ export const modes: Readonly<Record<string, Mode>> = {
     controlPlanePod: 'signaldb-flowctl-0',
     services: { acceptor: 3, querier: 1, router: 1, runner: 1, writer: 1 },
     pods: [pod('flowctl')],
-    changes: [],
-    tls: true,
-  },
-  // Two pods of each service and three of the control plane. Clients must not notice a planned change.
-  redundant: {
-    trials: ['nodes', 'upgrade'],
-    hasRoutes: true,
-    allowsNoFailure: true,
-    store: 'external',
-    values: [
-      ...['--set', 'flowctl.replicas=3,runner.replicas=2'],
-      ...['--set', `store.url=s3://signaldb,store.endpoint=http://${externalStore.address}`],
-      ...['--set', `store.existingSecret=${externalStore.secret}`],
-      ...tlsWithRoutes,
-      ...smallRequests,
-      // Requests are also CPU weights. Pods that have to respond at once must not starve while others start.
-      ...['--set', 'runner.resources.requests.cpu=10m,acceptor.resources.requests.cpu=30m'],
-      ...['--set', 'router.resources.requests.cpu=50m,flowctl.resources.requests.cpu=50m'],
-    ],
-    controlPlanePod: 'signaldb-flowctl-0',
-    services: { acceptor: 2, querier: 2, router: 2, runner: 2, writer: 2 },
-    pods: [
-      ...['acceptor', 'writer', 'querier', 'runner', 'flowctl'].map((component) => pod(component)),
-      pod('router', 'deployment/signaldb-router'),
-    ],
     changes: [],
     tls: true,
   },
