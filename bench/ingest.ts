@@ -102,12 +102,14 @@ function print(results: readonly Result[], load: Load): void {
     row('peak memory', ({ peakBytes }) => `${figure(peakBytes / 2 ** 20)} MiB`),
   ]);
   const perSpan = (seconds: number) => `${((seconds / spans) * 1e6).toFixed(2)} µs`;
-  const threads = [...own.cpu.byThread]
-    .filter(([, seconds]) => seconds >= 0.02)
-    .sort((a, b) => b[1] - a[1])
-    .map(([name, seconds]) => `${name} ${perSpan(seconds)}`);
   console.log(`SignalDB commits ${figure(spans / own.seconds)} spans per second.`);
-  console.log(`A span costs it ${perSpan(own.cpu.total)} of CPU. By thread: ${threads.join(', ')}.`);
+  for (const { name, maintainedCpu: cpu } of results) {
+    const threads = [...cpu.byThread]
+      .filter(([, seconds]) => seconds >= 0.02)
+      .sort((a, b) => b[1] - a[1])
+      .map(([thread, seconds]) => `${thread} ${perSpan(seconds)}`);
+    console.log(`A span costs ${name} ${perSpan(cpu.total)} of CPU, with maintenance. By thread: ${threads.join(', ')}.`);
+  }
 }
 
 function difference(before: CpuUsage, after: CpuUsage): CpuUsage {
