@@ -122,12 +122,16 @@ const service = defineTool(
   },
 );
 
+/** Undefined if the whole range was read. */
+const periodsOf = (sample: readonly { fromMs: number; toMs: number }[]) =>
+  sample.length === 0 ? undefined : sample.map(({ fromMs, toMs }) => ({ from: timeOf(fromMs), to: timeOf(toMs) }));
+
 const exceptions = defineTool(
   'exceptions',
   'Exceptions of spans, and log lines of level error or above, grouped by service and type. The most frequent come first, each with an example and a query for more.',
   { service: serviceInput.optional(), limit: limitInput(10, 25), ...rangeInputs },
   async (call, { service, limit }) => {
-    const { groups, message } = await loadExceptions(call, service);
+    const { groups, message, sample } = await loadExceptions(call, service, false);
     const listed = groups.slice(0, limit).map(async (group) => {
       const example = await loadExample(call, group);
       return {
@@ -143,6 +147,7 @@ const exceptions = defineTool(
     });
     return {
       ...{ link: call.link('exceptions', { service }), note: message },
+      logLinesSampledIn: periodsOf(sample),
       exceptions: await Promise.all(listed),
       omitted: { exceptions: groups.length - limit },
     };
@@ -166,10 +171,10 @@ const differences = defineTool(
   async (call, { spans, selection }) => {
     const own = selection === 'failed' ? failedSpans : selection.replace(/^\s*\{(.*)\}\s*$/s, '$1').trim();
     const condition = selection === 'slow' ? await slowSpans(call, spans) : own;
-    const { selected, others, differences, message } = await loadDifferences(call, spans, { condition });
+    const { selected, others, differences, message, sample } = await loadDifferences(call, spans, { condition }, false);
     return {
       ...{ link: call.link('traces', { q: spans, show: 'differences', select: condition }), note: message },
-      ...{ selection: condition, selectedSpans: selected, otherSpans: others },
+      ...{ selection: condition, selectedSpans: selected, otherSpans: others, sampledIn: periodsOf(sample) },
       differences: differences.slice(0, 30).map(({ filter, selectedShare, otherShare, isBound }) => ({
         ...{ filter, selectedShare: rounded(selectedShare) },
         [isBound ? 'otherShareAtMost' : 'otherShare']: rounded(otherShare),

@@ -12,8 +12,9 @@ import { ServiceName } from '../../ui/panel.tsx';
 /** Each row loads its example, so more are shown only on request. */
 const rowsAtOnce = 20;
 
-/** Unless `isWhole`, the caller has to show a `SampleNotice`. */
-export function useExceptions(service: string | undefined, after?: Load<unknown>, isWhole = true) {
+/** The caller has to show the result's `sample` in a `SampleNotice`. */
+export function useExceptions(service: string | undefined, after?: Load<unknown>) {
+  const isWhole = param('whole') !== '';
   return useLoad(
     (signal) => loadExceptions(sourceOf(signal), service, isWhole),
     [service, isWhole],
@@ -41,6 +42,9 @@ export function ExceptionList({ groups, service }: { groups: readonly ExceptionG
   );
 }
 
+/** A log line often has a long prefix before the exception. */
+const fromType = (message: string, type: string): string => message.slice(Math.max(0, message.indexOf(type)));
+
 function Row({ group, isLink }: { group: ExceptionGroup; isLink: boolean }) {
   const { service, count, points, firstMs, lastMs } = group;
   const key = keyOf(group);
@@ -54,7 +58,7 @@ function Row({ group, isLink }: { group: ExceptionGroup; isLink: boolean }) {
           {!isLink && <ServiceName name={service || '(no name)'} />}
         </span>
         <span class="wrapped mono muted">
-          {example.error ?? (example.isLoading ? '…' : example.data?.message.slice(0, 600))}
+          {example.error ?? (example.isLoading ? '…' : fromType(example.data?.message ?? '', group.type).slice(0, 600))}
         </span>
       </span>
       <Sparkline line={{ name: key, color: errorColor, points }} />

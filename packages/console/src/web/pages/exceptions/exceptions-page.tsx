@@ -24,7 +24,7 @@ const [examplesMax, variantsMax] = [100, 10];
 
 export function ExceptionsPage() {
   const service = param('service');
-  const load = useExceptions(service || undefined, undefined, param('whole') !== '');
+  const load = useExceptions(service || undefined);
   const groups = load.data?.groups ?? [];
   const traced = useLoad((signal) => tagValues(serviceField, '', signal), [], { after: load }).data ?? [];
   const services = [...new Set([...traced, ...groups.map((group) => group.service)])].filter(Boolean).sort();

@@ -28,6 +28,7 @@ import { Button } from '../../ui/controls.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Level } from '../../ui/log-level.tsx';
 import { Figures, Panel, ServiceName } from '../../ui/panel.tsx';
+import { SampleNotice } from '../../ui/sample-notice.tsx';
 import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
 import { labelsText, StateBadge } from '../alerts/rule-parts.tsx';
 import { ExceptionList, useExceptions } from '../exceptions/exception-list.tsx';
@@ -91,12 +92,13 @@ export function ServicePage() {
       </Loaded>
       <Neighbours {...parts} />
       <Panel title="Exceptions" note="of spans and log lines" class="bounded">
+        <SampleNotice what="the log lines" periods={exceptions.data?.sample ?? []} />
         <Loaded load={exceptions}>
           {({ groups }) =>
             groups.length > 0 ? (
               <ExceptionList groups={groups} service={service} />
             ) : (
-              <None>None in this time range.</None>
+              <None>None were found.</None>
             )
           }
         </Loaded>
