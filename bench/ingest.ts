@@ -108,7 +108,9 @@ function print(results: readonly Result[], load: Load): void {
       .filter(([, seconds]) => seconds >= 0.02)
       .sort((a, b) => b[1] - a[1])
       .map(([thread, seconds]) => `${thread} ${perSpan(seconds)}`);
-    console.log(`A span costs ${name} ${perSpan(cpu.total)} of CPU, with maintenance. By thread: ${threads.join(', ')}.`);
+    console.log(
+      `A span costs ${name} ${perSpan(cpu.total)} of CPU, with maintenance. By thread: ${threads.join(', ')}.`,
+    );
   }
 }
 

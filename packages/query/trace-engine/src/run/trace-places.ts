@@ -12,8 +12,6 @@ interface Known {
   /** Sorted. */
   readonly fingerprints: Uint32Array;
   users: number;
-  /** The groups with which it had a trace in common when that was first asked. */
-  neighbours?: readonly number[];
 }
 
 /** The places of the traces in some groups, valid until `release` is called. */
@@ -22,7 +20,7 @@ export interface PlacesInUse {
   sharedIn(group: SpanGroup): Promise<ReadonlySet<number>>;
   /** The groups that may contain spans of a trace. */
   groupsOf(fingerprint: number): readonly SpanGroup[];
-  /** Groups that may have a trace in common with one of these groups. Of two such groups, at least one names the other. */
+  /** Groups that may have a trace in common with one of these groups. */
   neighboursOf(group: SpanGroup): Promise<readonly SpanGroup[]>;
   /** May be called twice. */
   release(): void;
@@ -133,10 +131,7 @@ export class TracePlaces {
       if (this.#pending.size > 0) await this.#index([...this.#pending]);
       return this.#directory.sharedIn(known.number);
     };
-    const neighboursOf = async (group: SpanGroup): Promise<readonly SpanGroup[]> =>
-      this.#pending.size > 0
-        ? [...new Set([...(await sharedIn(group))].flatMap(groupsOf))]
-        : this.#neighboursOf(used.get(group)!).flatMap((number) => own.get(number) ?? []);
+    const neighboursOf = async (group: SpanGroup) => [...new Set([...(await sharedIn(group))].flatMap(groupsOf))];
     return { sharedIn, groupsOf, neighboursOf, release };
   }
 
@@ -162,16 +157,6 @@ export class TracePlaces {
     let inUse: Promise<PlacesInUse> | undefined;
     const release = async () => (await inUse?.catch(() => undefined))?.release();
     return Object.assign(() => (inUse ??= this.use(groups)), { release });
-  }
-
-  /** The result can be kept, because a group that is added later finds this one among its own neighbours. */
-  #neighboursOf(known: Known): readonly number[] {
-    if (known.neighbours !== undefined) return known.neighbours;
-    const found = new Set<number>();
-    for (const fingerprint of this.#directory.sharedIn(known.number))
-      for (const number of this.#directory.groupsOf(fingerprint)) found.add(number);
-    known.neighbours = [...found];
-    return known.neighbours;
   }
 
   /** Forgets everything that no query uses at the moment. */

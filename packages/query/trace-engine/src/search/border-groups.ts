@@ -32,6 +32,7 @@ export async function borderGroups(
   if (eligible.size > found.size) {
     const [places, slice] = [await placesOfAll(), new TimeSlice(signal)];
     for (const group of eligible) {
+      if (isWithin(group.times, times)) continue;
       for (const other of await places.neighboursOf(group)) {
         if (!eligible.has(other) || !isPlausible(group, other)) continue;
         if (overlaps(hull(extentOf(group), extentOf(other)), times)) found.add(group).add(other);

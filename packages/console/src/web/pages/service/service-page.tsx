@@ -95,11 +95,7 @@ export function ServicePage() {
         <SampleNotice what="the log lines" periods={exceptions.data?.sample ?? []} />
         <Loaded load={exceptions}>
           {({ groups }) =>
-            groups.length > 0 ? (
-              <ExceptionList groups={groups} service={service} />
-            ) : (
-              <None>None were found.</None>
-            )
+            groups.length > 0 ? <ExceptionList groups={groups} service={service} /> : <None>None were found.</None>
           }
         </Loaded>
       </Panel>
