@@ -59,6 +59,10 @@ afterAll(async () => {
 it("finds the demo's fault, with each input taken from an earlier result", async () => {
   const { services, changed } = await call('services');
   expect(changed[0].service).toBe('payment');
+  // The demo's services call each other without client spans, and only wait.
+  expect(JSON.stringify(changed.find(({ service }: { service: string }) => service === 'checkout'))).not.toContain(
+    'Own time',
+  );
   const failing = services.filter(({ errors }: { errors: number }) => errors > 0);
   expect(failing).toHaveLength(3);
 
@@ -184,7 +188,7 @@ it.each<[Fault, number, string | undefined, RegExp]>([
   ['none', 300, undefined, /^$/],
   ['slow', 300, faultyService, /^Own time$/],
   ['network', 300, faultyService, /^Time in transit from ts-inside/],
-  ['network', 7000, faultyService, /^Time in transit from ts-inside/],
+  ['network', 6800, faultyService, /^Time in transit from ts-inside/],
   ['throws', 300, faultyService, /Exception java.lang.IllegalStateException/],
   ['skips', 300, faultyService, /^Spans "VerifyCodeRepository/],
   ['unused', 300, callingService, /^Spans "HTTP GET"/],

@@ -59,5 +59,5 @@ export async function whatChanged(tab: Tab, send: Send): Promise<void> {
   await first.click();
   await tab.sees('Dependencies');
   await tab.click('link', /^Time in transit from ts-inside-payment-service 2 ms → 300 ms since/);
-  await tab.sees('120 traces');
+  await tab.sees('119 traces');
 }

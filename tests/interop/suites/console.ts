@@ -6,7 +6,7 @@ import { type Cluster, type StartClusterOptions, startCluster } from '../../syst
 import { sendDemo } from '../../system/demo.ts';
 import { demoAlerts, failingRule, ownRule } from '../console/alert-walks.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
-import { causes } from '../console/cause-walks.ts';
+import { causes, whatChanged } from '../console/cause-walks.ts';
 import { applyPipeline, sender, sendHostileData, sendOddData, storeOddRules } from '../console/data.ts';
 import { sendLongData } from '../console/long-data.ts';
 import { longLogs, longRange, longTraces } from '../console/long-walks.ts';
@@ -35,6 +35,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
       const tab = await Tab.open(browser, originOf(ports.routerHttp));
       await tab.visit('');
       await tab.sees('SignalDB is ready for your data');
+      await tab.sees(`curl ${originOf(ports.routerHttp)}/v1/logs`);
       await tab.check('welcome');
       const loadedBytes = await tab.page.evaluate<number>(
         'performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0)',
@@ -48,6 +49,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
       await sendOddData(sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'odd' }));
       // It is sent just before its walks, so that it lies in their time range also on a slow machine.
       const longData = () => sendLongData(sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'long' }));
+      const changes = () => whatChanged(tab, sender(originOf(ports.routerHttp), { 'x-scope-orgid': 'changes' }));
       await storeOddRules(originOf(ports.routerHttp));
       for (const walk of [
         demoAlerts,
@@ -62,6 +64,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
         longLogs,
         longTraces,
         longRange,
+        changes,
         ownRule,
         failingRule,
       ]) {

@@ -69,6 +69,7 @@ const services = defineTool(
         [note, found.message, !found.hasHistory && 'too few steps have data to find changes']
           .filter(Boolean)
           .join('; ') || undefined,
+      noDataSince: found.silentSinceMs && timeOf(found.silentSinceMs),
       changed: changed.slice(0, changesMax.services).map(({ service, changes }) => ({
         service,
         changes: changes.slice(0, changesMax.ofEach).map(changeOf),

@@ -21,6 +21,8 @@ const kinds = {
     format: formatShare,
     title: () => 'Failed requests',
   },
+  // It is never listed, but it explains why the spans and log lines of error handling have gone.
+  recovery: { rule: fewer, weight: 0, format: formatShare, title: () => 'Failed requests' },
   errorLines: { rule: { ...more, reportsNew: true }, weight: 1, format: formatRate, title: () => 'Error log lines' },
   exceptions: {
     rule: { ...more, reportsNew: true },

@@ -1,6 +1,7 @@
 // Ranks the services that have changed. A fault spreads along calls, so a change that a neighbour explains weighs less.
 import { type ChangeKind, changeKinds } from './change-kinds.ts';
-import { type Change, loadCallChanges, loadServiceChanges } from './changes.ts';
+import { loadCallChanges, loadServiceChanges } from './changes.ts';
+import type { Change } from './measures.ts';
 import type { Source } from './source.ts';
 
 export interface RankedChange extends Change {
@@ -18,6 +19,8 @@ interface ChangedService {
 interface Edge {
   readonly from: string;
   readonly to: string;
+  /** The kind of the caller's span. */
+  readonly parentKind: string;
 }
 
 /** A hundredfold change says no more about the cause than a thirtyfold one. */
@@ -25,7 +28,9 @@ const sizeMax = 5;
 const [explainedWeight, endedWeight, furtherWeight] = [0.2, 0.5, 0.25];
 
 const failing: readonly ChangeKind[] = ['errors', 'errorLines', 'exceptions'];
-const behaving: readonly ChangeKind[] = [...failing, 'skipped', 'fewerLines'];
+const omitting: readonly ChangeKind[] = ['skipped', 'fewerLines'];
+const slowing: readonly ChangeKind[] = ['duration', 'ownTime', 'transit', 'transitOut'];
+const behaving = [...failing, ...omitting];
 
 /** Failures and delays travel to callers, and changes in traffic to dependencies. */
 const explanations: Partial<Record<ChangeKind, { of: 'callers' | 'dependencies'; kinds: readonly ChangeKind[] }>> = {
@@ -34,7 +39,7 @@ const explanations: Partial<Record<ChangeKind, { of: 'callers' | 'dependencies';
   exceptions: { of: 'dependencies', kinds: behaving },
   skipped: { of: 'dependencies', kinds: behaving },
   fewerLines: { of: 'dependencies', kinds: behaving },
-  duration: { of: 'dependencies', kinds: ['duration', 'ownTime', 'transit', 'transitOut'] },
+  duration: { of: 'dependencies', kinds: slowing },
   fewerRequests: { of: 'callers', kinds: ['fewerRequests', 'skipped', ...failing] },
   moreRequests: { of: 'callers', kinds: ['moreRequests'] },
 };
@@ -42,9 +47,24 @@ const explanations: Partial<Record<ChangeKind, { of: 'callers' | 'dependencies';
 const weightOf = ({ kind, size, certainty, toMs }: Change): number =>
   changeKinds[kind].weight * Math.min(sizeMax, size) * certainty * (toMs === undefined ? 1 : endedWeight);
 
+const overlap = (a: Change, b: Change): boolean => a.fromMs < (b.toMs ?? Infinity) && b.fromMs < (a.toMs ?? Infinity);
+
 /** Whether a change overlaps another one in time, and is not much smaller. */
-const goesWith = (a: Change, b: Change): boolean =>
-  a.fromMs < (b.toMs ?? Infinity) && b.fromMs < (a.toMs ?? Infinity) && weightOf(a) >= weightOf(b) / 2;
+const goesWith = (a: Change, b: Change): boolean => overlap(a, b) && weightOf(a) >= weightOf(b) / 2;
+
+/** If a service omits spans or log lines, the change of this kind that it has at the same time. */
+const besideOmission = (change: Change, kind: ChangeKind, all: readonly Change[]): Change | undefined =>
+  omitting.includes(change.kind)
+    ? all.find((one) => one.kind === kind && one.service === change.service && overlap(one, change))
+    : undefined;
+
+/** Whether a rise in own time is that of a dependency, which the service calls without a client span. */
+const isWaiting = (change: Change, all: readonly Change[], calls: readonly Edge[]): boolean =>
+  change.kind === 'ownTime' &&
+  calls
+    .filter(({ from, parentKind }) => from === change.service && parentKind !== 'client' && parentKind !== 'producer')
+    .flatMap(({ to }) => all.filter((one) => one.service === to && slowing.includes(one.kind)))
+    .some((one) => overlap(one, change) && one.after - one.before >= (change.after - change.before) / 4);
 
 /** A slow connection belongs to the end that has more of them. If both have as many, it belongs to the called service. */
 function withTransitPlaced(changes: readonly Change[]): Change[] {
@@ -60,17 +80,27 @@ function withTransitPlaced(changes: readonly Change[]): Change[] {
 
 /** The likeliest cause comes first. Without `calls`, no change explains another. */
 export function rankChanges(found: readonly Change[], calls: readonly Edge[] = []): ChangedService[] {
+  const worse = found.filter(
+    (change) =>
+      change.kind !== 'recovery' && !besideOmission(change, 'recovery', found) && !isWaiting(change, found, calls),
+  );
+  // If a service has lost many of its requests, the rest may need other work than before.
+  const lossBeside = (change: Change) => besideOmission(change, 'fewerRequests', found);
   const byService = Map.groupBy(
-    withTransitPlaced(found).sort((a, b) => weightOf(b) - weightOf(a)),
+    withTransitPlaced(worse).sort((a, b) => weightOf(b) - weightOf(a)),
     ({ service }) => service,
   );
   const explain = (change: Change): string | undefined => {
+    const loss = lossBeside(change);
+    const caller = loss && explain(loss);
+    if (caller !== undefined) return caller;
     const { of, kinds = [] } = explanations[change.kind] ?? {};
     const [own, other] = of === 'callers' ? (['to', 'from'] as const) : (['from', 'to'] as const);
     return calls
       .filter((call) => call[own] === change.service)
       .flatMap((call) => byService.get(call[other]) ?? [])
       .filter((one) => kinds.includes(one.kind) && goesWith(one, change))
+      .filter((one) => of === 'callers' || !lossBeside(one))
       .sort((a, b) => weightOf(b) - weightOf(a))[0]?.service;
   };
   const scoreOf = ({ changes }: ChangedService) => changes[0]!.score + furtherWeight * (changes[1]?.score ?? 0);
@@ -97,12 +127,13 @@ export function rankChanges(found: readonly Change[], calls: readonly Edge[] = [
 /** The services that have changed in the source's range. `message` says why some may be missing. */
 export async function loadChangedServices(source: Source) {
   const found = await loadServiceChanges(source);
-  const { hasHistory } = found;
-  if (!hasHistory) return { services: [], hasHistory, message: found.message };
+  const { hasHistory, silentSinceMs } = found;
+  if (!hasHistory) return { services: [], hasHistory, silentSinceMs, message: found.message };
   const { changes, calls, message } = await loadCallChanges(source, found, rankChanges(found.changes)[0]?.changes[0]);
   return {
     services: rankChanges([...found.changes, ...changes], calls),
     hasHistory,
+    silentSinceMs,
     message: found.message ?? message,
   };
 }

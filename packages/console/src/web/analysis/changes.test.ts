@@ -2,7 +2,8 @@ import { expect, it } from '@jest/globals';
 import { type ChangeKind, changeKinds } from './change-kinds.ts';
 import { findChange } from './change-point.ts';
 import { rankChanges } from './change-ranking.ts';
-import { type Change, sampledPeriods } from './changes.ts';
+import { periodWithData, sampledPeriods } from './changes.ts';
+import type { Change } from './measures.ts';
 
 /** Each value is the mean of a step of one second. `-` is a step without requests. */
 const stepsOf = (values: string, weight: number) =>
@@ -43,14 +44,34 @@ const changed = (service: string, kind: ChangeKind, more: Partial<Change> = {}):
   ...{ service, kind, fromMs: 10, toMs: undefined, before: 1, after: 16, size: 4, certainty: 1, points: new Map() },
   ...more,
 });
-const calls = ['ab', 'bc', 'bd'].map(([from, to]) => ({ from: from!, to: to! }));
+const calls = ['ab', 'bc', 'bd'].map(([from, to]) => ({
+  from: from!,
+  to: to!,
+  parentKind: from === 'a' ? 'server' : 'client',
+}));
 
 it.each<[string, Change[], string]>([
   ['the last failing service', ['a', 'b', 'c'].map((name) => changed(name, 'errors')), 'c a<b b<c'],
   ['own time above inherited time', [changed('b', 'duration'), changed('c', 'ownTime')], 'c b<c'],
+  ['own time beside a slow dependency', [changed('b', 'ownTime', { size: 5 }), changed('c', 'ownTime')], 'b c'],
+  [
+    'no own time for a call without a client span',
+    [changed('a', 'ownTime', { size: 5 }), changed('a', 'duration'), changed('b', 'ownTime')],
+    'b a<b',
+  ],
   ['errors above a slight change below them', [changed('b', 'errors'), changed('c', 'errors', { size: 1 })], 'b c'],
   ['errors at other times apart', [changed('c', 'errors', { fromMs: 0, toMs: 10 }), changed('b', 'errors')], 'b c'],
   ['the caller that sends less', [changed('c', 'fewerRequests'), changed('b', 'skipped')], 'b c<b'],
+  [
+    'that caller, also if the remaining requests need less work',
+    [changed('c', 'fewerRequests'), changed('c', 'skipped', { size: 5 }), changed('b', 'skipped')],
+    'b c<b',
+  ],
+  [
+    'no error handling that has ended',
+    [changed('c', 'recovery'), changed('c', 'skipped'), changed('d', 'errors')],
+    'd',
+  ],
   ['the called end of one slow connection', [changed('c', 'transit', { parent: 'b' })], 'c'],
   ['the common end of several', ['c', 'd'].map((name) => changed(name, 'transit', { parent: 'b' })), 'b'],
   ['a clear change above a doubtful one', [changed('c', 'errors', { certainty: 0.2 }), changed('d', 'ownTime')], 'd c'],
@@ -80,4 +101,16 @@ it.each([
   const period = { start: 0, end: 360_000, step: 3600 };
   const periods = sampledPeriods({ period, allRequests }, { fromMs: 180e6, toMs: 360e6 });
   expect(periods.map(({ start, end, step }) => [start, end, step])).toEqual(expected);
+});
+
+it.each([
+  ['0 0 50 50 50 50', 2, 6, undefined],
+  ['50 50 50 50 50 0', 0, 5, undefined],
+  ['50 50 50 50 0 0', 0, 4, 4000],
+  ['1 0 2 0 0 0', 0, 3, undefined],
+  ['0 0 0 0 0 0', 5, 6, undefined],
+])('finds the steps with data among %s', (counts, start, end, silentSinceMs) => {
+  const points = new Map(stepsOf(counts, 1).map((step) => [step.end, step.sum]));
+  const found = periodWithData({ start: 0, end: 6, step: 1 }, [points], 6000);
+  expect(found).toEqual({ period: { start, end, step: 1 }, silentSinceMs });
 });

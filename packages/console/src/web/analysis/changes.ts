@@ -1,118 +1,32 @@
 // Finds the measures of services that have changed in a time range, against the time before.
 import { allLogs, isRequest } from '../model/queries.ts';
-import { type Series, sumOf } from '../model/series.ts';
+import { sumOf, totalOf } from '../model/series.ts';
 import { fittedStep } from '../model/time-range.ts';
-import { type ChangeKind, changeKinds } from './change-kinds.ts';
-import { type ChangePoint, earlierStepsMin, findChange, type Step } from './change-point.ts';
+import { type ChangePoint, earlierStepsMin } from './change-point.ts';
 import { exceptionLines } from './exceptions.ts';
+import { type Change, endsOf, keyOf, Measures, minus, type Period, type Points, valuesOf } from './measures.ts';
 import { serviceField } from './services.ts';
-import { type Matrix, type Source, seriesOfMatrix, spanSteps, unixNs } from './source.ts';
-
-export interface Change extends ChangePoint {
-  readonly kind: ChangeKind;
-  readonly service: string;
-  /** The caller of a call in transit, or the name of a skipped span's parent. */
-  readonly parent?: string;
-  /** The called service of `transitOut`, the name of a skipped span, or the type of an exception. */
-  readonly name?: string;
-  /** The measure, by the end of each step. */
-  readonly points: Series['points'];
-}
-
-type Points = Series['points'];
-type Subject = Pick<Change, 'kind' | 'service' | 'parent' | 'name'>;
-
-/** Whole steps. Times are Unix time in seconds. */
-interface Period {
-  readonly start: number;
-  readonly end: number;
-  readonly step: number;
-}
+import type { Source } from './source.ts';
 
 const stepsMax = 120;
 /** Spans are matched with their parents by a scan, which reads about this many requests on each side of a change. */
 const sampledRequests = 10_000;
 const sampledSteps = 8;
 const parentField = `parent.${serviceField}`;
-const none: Points = new Map();
 
-const endsOf = ({ start, end, step }: Period): number[] =>
-  Array.from({ length: Math.max(0, (end - start) / step) }, (_, i) => start + (i + 1) * step);
-
-const keyOf = (...values: string[]): string => JSON.stringify(values);
-const valuesOf = (key: string) => JSON.parse(key) as [string, string, string];
-const minus = (a: Points = none, b: Points = none): Points =>
-  new Map([...a].map(([time, value]) => [time, value - (b.get(time) ?? 0)]));
-
-/** Reads series in some periods, and finds the changes in their ratios. */
-class Measures {
-  readonly changes: Change[] = [];
-  /** Why some series are missing. */
-  message: string | undefined;
-  readonly #source: Source;
-  readonly #periods: readonly Period[];
-
-  constructor(source: Source, periods: readonly Period[]) {
-    this.#source = source;
-    this.#periods = periods;
-  }
-
-  /** The series of a TraceQL function, by the values of the fields. */
-  spans(condition: string, call: string, ...fields: string[]): Promise<Map<string, Points>> {
-    return this.#read(fields, async ({ start, end, step }) => {
-      const source = { ...this.#source, fromMs: start * 1000, toMs: end * 1000 };
-      const { series, message } = await spanSteps(source, `{ ${condition} } | ${call} by(${fields})`, step);
-      this.message ??= message;
-      return series;
-    });
-  }
-
-  /** The counts of log lines, by the values of the labels. If LogQL rejects the query, spans are still compared. */
-  lines(query: string, ...labels: string[]): Promise<Map<string, Points>> {
-    return this.#read(labels, async ({ start, end, step }) => {
-      const { data } = await this.#source.get<{ data: { result: Matrix } }>('loki/api/v1/query_range', {
-        query: `sum by (${labels}) (count_over_time(${query} [${step}s]))`,
-        ...{ start: unixNs((start + step) * 1000), end: unixNs(end * 1000), step: `${step}s` },
-      });
-      return seriesOfMatrix(data.result);
-    }).catch((error: Error) => {
-      this.message ??= `log lines are left out: ${error.message}`;
-      return new Map();
-    });
-  }
-
-  async #read(fields: readonly string[], load: (period: Period) => Promise<Series[]>) {
-    const parts = this.#periods.map(async (period) =>
-      (await load(period)).map(({ labels, points }) => ({
-        key: keyOf(...fields.map((field) => labels[field] ?? '')),
-        points: new Map([...points].filter(([time]) => time > period.start && time <= period.end)),
-      })),
-    );
-    const groups = Map.groupBy((await Promise.all(parts)).flat(), ({ key }) => key);
-    return new Map([...groups].map(([key, own]) => [key, sumOf(own)]));
-  }
-
-  /** The seconds of each step that has ended, and that begins at `start` or later. */
-  lengths(start: number): Points {
-    const steps = this.#periods.flatMap((period) => endsOf(period).map((end) => [end, period.step] as const));
-    return new Map(steps.filter(([end, step]) => end - step >= start && end * 1000 <= this.#source.toMs));
-  }
-
-  /** Adds the change of `sums / weights`, if it has one. */
-  compare(subject: Subject, sums: Points = none, weights: Points = none): void {
-    const steps = this.#periods.flatMap((period) =>
-      endsOf(period).map(
-        (end): Step => ({ start: end - period.step, end, sum: sums.get(end) ?? 0, weight: weights.get(end) ?? 0 }),
-      ),
-    );
-    const { rule } = changeKinds[subject.kind];
-    // What a sample lacks may have occurred at another time.
-    const reportsNew = rule.reportsNew === true && this.#periods.length === 1;
-    const change = findChange(steps, { ...rule, reportsNew }, this.#source.fromMs);
-    if (!change) return;
-    const points = steps.filter(({ weight }) => weight > 0).map(({ end, sum, weight }) => [end, sum / weight] as const);
-    this.changes.push({ ...subject, ...change, points: new Map(points) });
-  }
+/**
+ * Leaves out the steps before the tenant's first data and after its last, which are no fall in any service's traffic.
+ * `silentSinceMs` is set if data that would be expected is missing at the end.
+ */
+export function periodWithData(whole: Period, counts: readonly Points[], toMs: number) {
+  const { step } = whole;
+  const rows = sumOf(counts.map((points) => ({ points })));
+  const ends = endsOf(whole).filter((time) => rows.get(time));
+  const period = { start: (ends[0] ?? whole.end) - step, end: ends.at(-1) ?? whole.end, step };
+  const silentSteps = Math.floor((toMs / 1000 - period.end) / step);
+  const expected = (silentSteps * totalOf([{ points: rows }])) / endsOf(period).length;
+  // A single step may be empty only because its data is still on the way.
+  return { period, silentSinceMs: silentSteps >= 2 && expected >= 20 ? period.end * 1000 : undefined };
 }
 
 /** The changes that summaries can show: those of each service's requests and log lines. */
@@ -130,13 +44,12 @@ export async function loadServiceChanges(source: Source) {
     measures.lines(`${allLogs} | detected_level=~"error|critical|fatal"`, 'service_name'),
   ]);
   const allRequests = sumOf([...requests.values()].map((points) => ({ points })));
-  // The time before the tenant's first data is no fall in traffic, and neither is a step that hasn't ended.
-  const ends = endsOf({ start, end, step });
-  const first = ends.find((time) => allRequests.get(time) || [...lines.values()].some((own) => own.has(time))) ?? end;
-  const lengths = measures.lengths(first);
+  const { period, silentSinceMs } = periodWithData({ start, end, step }, [allRequests, ...lines.values()], source.toMs);
+  const lengths = measures.lengths(period);
   for (const [key, counts] of requests) {
     const [service] = valuesOf(key);
     measures.compare({ kind: 'errors', service }, failures.get(key), counts);
+    measures.compare({ kind: 'recovery', service }, failures.get(key), counts);
     measures.compare({ kind: 'duration', service }, seconds.get(key), counts);
     measures.compare({ kind: 'ownTime', service }, minus(seconds.get(key), waited.get(key)), counts);
     measures.compare({ kind: 'fewerRequests', service }, counts, lengths);
@@ -147,7 +60,7 @@ export async function loadServiceChanges(source: Source) {
     measures.compare({ kind: 'errorLines', service: valuesOf(key)[0] }, counts, lengths);
   const { changes, message } = measures;
   const hasHistory = lengths.size > earlierStepsMin + 1;
-  return { changes, message, hasHistory, allRequests, period: { start: first - step, end, step } };
+  return { changes, message, hasHistory, allRequests, period, silentSinceMs };
 }
 
 type ServiceChanges = Awaited<ReturnType<typeof loadServiceChanges>>;
@@ -175,24 +88,29 @@ export function sampledPeriods(
 
 /** The changes between spans and their parents, around the time of a change. `calls` has who calls whom. */
 export async function loadCallChanges(source: Source, found: ServiceChanges, around?: ChangePoint) {
-  const { step } = found.period;
-  const fromMs = around?.fromMs ?? (source.fromMs + source.toMs) / 2;
-  const periods = sampledPeriods(found, { fromMs, toMs: around?.toMs ?? source.toMs });
+  // Without a time to look at, two small samples of a long range would hardly find a change.
+  if (!around && totalOf([{ points: found.allRequests }]) > 20 * sampledRequests)
+    return { changes: [], calls: [], message: undefined };
+  const { start, end, step } = found.period;
+  const lastMs = Math.min(source.toMs, end * 1000);
+  const fromMs = around?.fromMs ?? (Math.max(source.fromMs, start * 1000) + lastMs) / 2;
+  const periods = sampledPeriods(found, { fromMs, toMs: around?.toMs ?? lastMs });
   const measures = new Measures(source, periods);
   const isCall = `${parentField} != ${serviceField}`;
-  const isAwaited = `${isCall} && parent.kind = client`;
-  const [calls, awaited, sent, served, runs, children, thrown, logged] = await Promise.all([
-    measures.spans(isCall, 'count_over_time()', serviceField, parentField),
-    measures.spans(isAwaited, 'count_over_time()', serviceField, parentField),
-    measures.spans(isAwaited, 'sum_over_time(parent.duration)', serviceField, parentField),
-    measures.spans(isAwaited, 'sum_over_time(duration)', serviceField, parentField),
+  const callFields = [serviceField, parentField, 'parent.kind'];
+  const [calls, sent, served, runs, children, thrown, logged] = await Promise.all([
+    measures.spans(isCall, 'count_over_time()', ...callFields),
+    measures.spans(isCall, 'sum_over_time(parent.duration)', ...callFields),
+    measures.spans(isCall, 'sum_over_time(duration)', ...callFields),
     measures.spans('', 'count_over_time()', serviceField, 'name'),
     measures.spans(`${parentField} = ${serviceField}`, 'count_over_time()', serviceField, 'parent.name', 'name'),
     measures.spans('event:name = "exception"', 'count_over_time()', serviceField, 'event.exception.type'),
     measures.lines(exceptionLines({}), 'service_name', 'exception_type', 'thrown'),
   ]);
-  for (const [key, counts] of awaited) {
-    const [service, parent] = valuesOf(key);
+  for (const [key, counts] of calls) {
+    const [service, parent, parentKind] = valuesOf(key);
+    // Only a client span lasts as long as its call.
+    if (parentKind !== 'client') continue;
     measures.compare({ kind: 'transit', service, parent }, minus(sent.get(key), served.get(key)), counts);
   }
   for (const [key, counts] of children) {
@@ -204,7 +122,7 @@ export async function loadCallChanges(source: Source, found: ServiceChanges, aro
     ...[...logged].map(([key, counts]) => [keyOf(...valuesOf(key).filter(Boolean).slice(0, 2)), counts] as const),
     ...thrown,
   ];
-  const lengths = measures.lengths(found.period.start + step);
+  const lengths = measures.lengths(found.period);
   for (const [key, counts] of new Map(exceptions)) {
     const [service, name] = valuesOf(key);
     if (name) measures.compare({ kind: 'exceptions', service, name }, counts, lengths);
@@ -214,6 +132,6 @@ export async function loadCallChanges(source: Source, found: ServiceChanges, aro
   return {
     changes: measures.changes.map((change) => (around && isBetween(change) ? { ...change, fromMs } : change)),
     message: measures.message,
-    calls: [...calls.keys()].map(valuesOf).map(([to, from]) => ({ from, to })),
+    calls: [...calls.keys()].map(valuesOf).map(([to, from, parentKind]) => ({ from, to, parentKind })),
   };
 }

@@ -28,6 +28,7 @@ function evidenceOf(change: RankedChange): string {
   const callsBy = (caller: string) => ({ filter: `parent.${serviceField} = ${quote(caller)}`, order: 'duration' });
   switch (kind) {
     case 'errors':
+    case 'recovery':
       return traces({ status: 'error' });
     case 'errorLines':
       return linkTo('logs', { ...period, filter: [filter, 'detected_level=~"error|critical|fatal"'] });
@@ -107,8 +108,11 @@ export function Changes({ service, after }: { service?: string; after: Load<unkn
       }
     >
       <Loaded load={load}>
-        {({ hasHistory, message }) => (
+        {({ hasHistory, silentSinceMs, message }) => (
           <>
+            {silentSinceMs && (
+              <Notice>No requests or log lines have a time after {formatSecond(silentSinceMs)}.</Notice>
+            )}
             {message && <Notice>Some changes may be missing: {message}</Notice>}
             {count === 0 && (
               <p class="padded muted">

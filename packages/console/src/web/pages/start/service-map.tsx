@@ -88,7 +88,7 @@ function nodeOf({ name, requests, perSecond, errors }: RequestFigures) {
   const isFailing = errors / requests >= failingShare;
   return {
     id: name,
-    title: name,
+    title: name || '(no name)',
     note: `${formatRate(perSecond)}${errors > 0 ? ` · ${formatShare(errors / requests)} errors` : ''}`,
     color: colorOf(name),
     isFailing,

@@ -1,0 +1,110 @@
+// Counts and sums of spans and log lines by step, and the changes in their ratios.
+import { type Series, sumOf } from '../model/series.ts';
+import { type ChangeKind, changeKinds } from './change-kinds.ts';
+import { type ChangePoint, findChange, type Step } from './change-point.ts';
+import { type Matrix, type Source, seriesOfMatrix, spanSteps, unixNs } from './source.ts';
+
+export interface Change extends ChangePoint {
+  readonly kind: ChangeKind;
+  readonly service: string;
+  /** The caller of a call in transit, or the name of a skipped span's parent. */
+  readonly parent?: string;
+  /** The called service of `transitOut`, the name of a skipped span, or the type of an exception. */
+  readonly name?: string;
+  /** The measure, by the end of each step. */
+  readonly points: Series['points'];
+}
+
+export type Points = Series['points'];
+type Subject = Pick<Change, 'kind' | 'service' | 'parent' | 'name'>;
+
+/** Whole steps. Times are Unix time in seconds. */
+export interface Period {
+  readonly start: number;
+  readonly end: number;
+  readonly step: number;
+}
+
+const none: Points = new Map();
+
+export const endsOf = ({ start, end, step }: Period): number[] =>
+  Array.from({ length: Math.max(0, (end - start) / step) }, (_, i) => start + (i + 1) * step);
+
+/** Series are kept by the values of their labels. */
+export const keyOf = (...values: string[]): string => JSON.stringify(values);
+export const valuesOf = (key: string) => JSON.parse(key) as [string, string, string];
+
+/** Reads series in some periods, and finds the changes in their ratios. */
+export class Measures {
+  readonly changes: Change[] = [];
+  /** Why some series are missing. */
+  message: string | undefined;
+  readonly #source: Source;
+  readonly #periods: readonly Period[];
+
+  constructor(source: Source, periods: readonly Period[]) {
+    this.#source = source;
+    this.#periods = periods;
+  }
+
+  /** The series of a TraceQL function, by the values of the fields. */
+  spans(condition: string, call: string, ...fields: string[]): Promise<Map<string, Points>> {
+    return this.#read(fields, async ({ start, end, step }) => {
+      const source = { ...this.#source, fromMs: start * 1000, toMs: end * 1000 };
+      const { series, message } = await spanSteps(source, `{ ${condition} } | ${call} by(${fields})`, step);
+      this.message ??= message;
+      return series;
+    });
+  }
+
+  /** The counts of log lines, by the values of the labels. If LogQL rejects the query, spans are still compared. */
+  lines(query: string, ...labels: string[]): Promise<Map<string, Points>> {
+    return this.#read(labels, async ({ start, end, step }) => {
+      const { data } = await this.#source.get<{ data: { result: Matrix } }>('loki/api/v1/query_range', {
+        query: `sum by (${labels}) (count_over_time(${query} [${step}s]))`,
+        ...{ start: unixNs((start + step) * 1000), end: unixNs(end * 1000), step: `${step}s` },
+      });
+      return seriesOfMatrix(data.result);
+    }).catch((error: Error) => {
+      this.message ??= `log lines are left out: ${error.message}`;
+      return new Map();
+    });
+  }
+
+  async #read(fields: readonly string[], load: (period: Period) => Promise<Series[]>) {
+    const parts = this.#periods.map(async (period) =>
+      (await load(period)).map(({ labels, points }) => ({
+        key: keyOf(...fields.map((field) => labels[field] ?? '')),
+        points: new Map([...points].filter(([time]) => time > period.start && time <= period.end)),
+      })),
+    );
+    const groups = Map.groupBy((await Promise.all(parts)).flat(), ({ key }) => key);
+    return new Map([...groups].map(([key, own]) => [key, sumOf(own)]));
+  }
+
+  /** The seconds of each step that has data all along: the first one of `within` may have it only in part. */
+  lengths(within: Period): Points {
+    const [first, last] = [within.start + within.step, Math.min(within.end, this.#source.toMs / 1000)];
+    const steps = this.#periods.flatMap((period) => endsOf(period).map((end) => [end, period.step] as const));
+    return new Map(steps.filter(([end, step]) => end - step >= first && end <= last));
+  }
+
+  /** Adds the change of `sums / weights`, if it has one. */
+  compare(subject: Subject, sums: Points = none, weights: Points = none): void {
+    const steps = this.#periods.flatMap((period) =>
+      endsOf(period).map(
+        (end): Step => ({ start: end - period.step, end, sum: sums.get(end) ?? 0, weight: weights.get(end) ?? 0 }),
+      ),
+    );
+    const { rule } = changeKinds[subject.kind];
+    // What a sample lacks may have occurred at another time.
+    const reportsNew = rule.reportsNew === true && this.#periods.length === 1;
+    const change = findChange(steps, { ...rule, reportsNew }, this.#source.fromMs);
+    if (!change) return;
+    const points = steps.filter(({ weight }) => weight > 0).map(({ end, sum, weight }) => [end, sum / weight] as const);
+    this.changes.push({ ...subject, ...change, points: new Map(points) });
+  }
+}
+
+export const minus = (a: Points = none, b: Points = none): Points =>
+  new Map([...a].map(([time, value]) => [time, value - (b.get(time) ?? 0)]));
