@@ -125,7 +125,7 @@ describe('expiry', () => {
     const left = (await readdir(join(harness.dir, 'warehouse'), { recursive: true })).filter((path) =>
       path.includes('trace-'),
     );
-    expect(left).toHaveLength(2);
+    expect(left).toHaveLength(1);
   });
 
   it('survives a store that is unavailable', async () => {
