@@ -1,10 +1,11 @@
 // The patterns of log lines, and which of them are new.
+import { type Period, samplePeriod } from '../analysis/samples.ts';
 import { hasPattern } from '../model/log-text.ts';
 import { quote } from '../model/queries.ts';
-import { totalOf } from '../model/series.ts';
+import { sumOf, totalOf } from '../model/series.ts';
 import { fittedStep, secondsOf } from '../model/time-range.ts';
 import { getJson } from './http.ts';
-import { logLines, nsOfMs } from './loki.ts';
+import { logLines, logSeries, nsOfMs, volumeQuery } from './loki.ts';
 import { view } from './view.ts';
 
 export interface LogPattern {
@@ -17,10 +18,20 @@ export interface LogPattern {
 
 const [trendSteps, sampledLines, roundsMax] = [40, 1000, 12];
 
-export async function logPatterns(query: string, signal: AbortSignal): Promise<LogPattern[]> {
+/** The server takes about 1.5 s for the patterns of a million lines. */
+const minedLinesMax = 150_000;
+
+/** The period with the newest lines of a query, if the range has many. */
+export async function sampleForPatterns(query: string, signal: AbortSignal): Promise<Period | undefined> {
+  const { stepSeconds } = view.range;
+  const rows = sumOf(await logSeries(volumeQuery(query), signal));
+  return samplePeriod(view.range, { rows, wanted: new Map(), stepSeconds, rowsMax: minedLinesMax });
+}
+
+export async function logPatterns(query: string, period: Period, signal: AbortSignal): Promise<LogPattern[]> {
   type Found = { data: { pattern: string; level: string; samples: [number, number][] }[] };
-  const { start, end } = secondsOf(view.range);
-  const step = fittedStep(view.range, trendSteps);
+  const { start, end } = secondsOf(period);
+  const step = fittedStep(period, trendSteps);
   const { data } = await getJson<Found>('loki/api/v1/patterns', { query, start, end, step }, signal);
   const zeros: [number, number][] = [];
   for (let time = start - (start % step); time < end; time += step) zeros.push([time, 0]);

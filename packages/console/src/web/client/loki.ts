@@ -91,6 +91,10 @@ export async function logLines(
 export const linesAt = (query: string, timeNs: bigint, signal: AbortSignal): Promise<LogLine[]> =>
   logLines(query, { startNs: timeNs, endNs: timeNs + 1n, limit: requestLinesMax }, signal);
 
+/** The number of a query's lines in each step of the range, by level. */
+export const volumeQuery = (query: string): string =>
+  `sum by (detected_level) (count_over_time(${query}\n| drop __error__ [${view.range.stepSeconds}s]))`;
+
 export async function logSeries(query: string, signal: AbortSignal, step = view.range.stepSeconds): Promise<Series[]> {
   const params = { query, ...alignedSteps(step) };
   return seriesOfMatrix(

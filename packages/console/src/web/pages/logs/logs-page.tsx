@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'preact/hooks';
 import { noPages, withOlderLines } from '../../client/log-pages.ts';
-import { type LogLine, logSeries } from '../../client/loki.ts';
+import { type LogLine, logSeries, volumeQuery } from '../../client/loki.ts';
 import { withPeaks } from '../../client/peaks.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, param, view } from '../../client/view.ts';
@@ -115,7 +115,7 @@ function Volume({ query }: { query: string }) {
   const volume = useLoad(
     async (signal) => {
       const series = await logSeries(
-        `sum by (detected_level) (count_over_time(${query}\n| drop __error__ [${view.range.stepSeconds}s]))`,
+        volumeQuery(query),
         signal,
       );
       const byLevel = Map.groupBy(series, ({ labels: { detected_level: level = '' } }) =>

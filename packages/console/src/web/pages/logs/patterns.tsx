@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'preact/hooks';
-import { baselineMs, type LogPattern, logPatterns, newPatterns } from '../../client/log-patterns.ts';
+import { baselineMs, type LogPattern, logPatterns, newPatterns, sampleForPatterns } from '../../client/log-patterns.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { change } from '../../client/view.ts';
+import { change, param, view } from '../../client/view.ts';
 import { formatCount, formatMs } from '../../model/format.ts';
 import { withoutColors } from '../../model/log-text.ts';
 import { matcher, quote } from '../../model/queries.ts';
@@ -10,6 +10,7 @@ import { filters } from '../../ui/controls.tsx';
 import { ChoiceList } from '../../ui/lists.tsx';
 import { Level, levelColors } from '../../ui/log-level.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';
+import { SampleNotice } from '../../ui/sample-notice.tsx';
 import { Loaded, NothingFound, Notice, Progress } from '../../ui/states.tsx';
 import { ShapeTabs } from './lines.tsx';
 
@@ -21,15 +22,22 @@ const showLines = ({ pattern, level }: LogPattern) =>
 
 /** The patterns of the lines that a query finds: the new ones, and then the others, each by their count. */
 export function Patterns({ query }: { query: string }) {
-  const found = useLoad((signal) => logPatterns(query, signal), [query]);
+  const isWhole = param('whole') !== '';
+  const found = useLoad(
+    async (signal) => {
+      const sample = isWhole ? undefined : await sampleForPatterns(query, signal);
+      return { sample, patterns: await logPatterns(query, sample ?? view.range, signal) };
+    },
+    [query, isWhole],
+  );
   const fresh = useLoad(
-    async (signal) => ({ patterns: await newPatterns(query, found.data?.map(({ pattern }) => pattern) ?? [], signal) }),
-    [query],
+    async (signal) => ({ patterns: await newPatterns(query, found.data?.patterns.map(({ pattern }) => pattern) ?? [], signal) }),
+    [query, isWhole],
     { after: found },
   );
   const isNew = ({ pattern }: LogPattern) => fresh.data?.patterns?.has(pattern) ?? false;
   const sorted = useMemo(
-    () => found.data?.toSorted((a, b) => Number(isNew(b)) - Number(isNew(a)) || b.count - a.count) ?? [],
+    () => found.data?.patterns.toSorted((a, b) => Number(isNew(b)) - Number(isNew(a)) || b.count - a.count) ?? [],
     [found.data, fresh.data],
   );
   const [chosen, setChosen] = useState<LogPattern>();
@@ -44,6 +52,7 @@ export function Patterns({ query }: { query: string }) {
       class="fill"
       actions={<ShapeTabs />}
     >
+      <SampleNotice what="the lines" periods={found.data?.sample ? [found.data.sample] : []} />
       {fresh.error && <Notice>It is unknown which patterns are new: {fresh.error}</Notice>}
       {fresh.isLoading && !found.isLoading && <Progress onCancel={fresh.cancel} />}
       <Loaded load={found}>
