@@ -34,7 +34,7 @@ export function useLogs<T>(
       ? { ...group, key: `${group.key} with tenant`, rows: withTenantLabel(group.rows, tenant), summary: undefined }
       : group;
   return scanTables(context, requests, run, async (tenants) => {
-    const { outcome, signal } = run;
+    const { outcome, signal, onPlanned } = run;
     const stats = new Stats();
     const result = await work({
       files: tenants.flatMap(({ tables }) => [...tables.values()].flatMap(({ files }) => files)),
@@ -44,7 +44,7 @@ export function useLogs<T>(
         const groups = opened.flatMap((files, i) =>
           allGroups(files).map((group) => labelled(group, requests[i]!.tenant)),
         );
-        return { groups, signal, stats, memoryBytesMax: context.queryBytesMax };
+        return { groups, signal, stats, onPlanned, memoryBytesMax: context.queryBytesMax };
       },
     });
     outcome.inspectedBytes = stats.bytes;
