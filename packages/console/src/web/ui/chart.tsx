@@ -1,5 +1,6 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
+import type { Period } from '../analysis/samples.ts';
 import { change, view } from '../client/view.ts';
 import {
   clock,
@@ -132,9 +133,9 @@ function timeTicks(_plot: uPlot, ticks: number[], _axis: number, _space: number,
   return ticks.map((seconds) => formatTime(seconds * 1000).slice(from, to));
 }
 
-/** The shape of a line, without axes, for a cell of a table. */
-export function Sparkline({ line: { points, color } }: { line: ChartLine }) {
-  const { fromMs, toMs } = view.range;
+/** The shape of a line, without axes, for a cell of a table. It spans the period, by default the view's range. */
+export function Sparkline({ line: { points, color }, period }: { line: ChartLine; period?: Period | undefined }) {
+  const { fromMs, toMs } = period ?? view.range;
   const greatest = Math.max(...points.values()) || 1;
   const places = [...points]
     .sort(([a], [b]) => a - b)

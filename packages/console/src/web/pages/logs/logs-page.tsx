@@ -3,7 +3,7 @@ import { noPages, withOlderLines } from '../../client/log-pages.ts';
 import { type LogLine, logSeries, volumeQuery } from '../../client/loki.ts';
 import { withPeaks } from '../../client/peaks.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { change, param, view } from '../../client/view.ts';
+import { change, param } from '../../client/view.ts';
 import { formatCount, formatOfUnit } from '../../model/format.ts';
 import { logQuery, searchProblem } from '../../model/log-search.ts';
 import { unitOfCall, withoutStrings } from '../../model/queries.ts';
@@ -114,10 +114,7 @@ export function LogsPage() {
 function Volume({ query }: { query: string }) {
   const volume = useLoad(
     async (signal) => {
-      const series = await logSeries(
-        volumeQuery(query),
-        signal,
-      );
+      const series = await logSeries(volumeQuery(query), signal);
       const byLevel = Map.groupBy(series, ({ labels: { detected_level: level = '' } }) =>
         levelColors.has(level) ? level : 'unknown',
       );

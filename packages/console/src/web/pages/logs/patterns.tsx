@@ -31,7 +31,9 @@ export function Patterns({ query }: { query: string }) {
     [query, isWhole],
   );
   const fresh = useLoad(
-    async (signal) => ({ patterns: await newPatterns(query, found.data?.patterns.map(({ pattern }) => pattern) ?? [], signal) }),
+    async (signal) => ({
+      patterns: await newPatterns(query, found.data?.patterns.map(({ pattern }) => pattern) ?? [], signal),
+    }),
     [query, isWhole],
     { after: found },
   );
@@ -73,6 +75,7 @@ export function Patterns({ query }: { query: string }) {
                   <b class="number">{row.count.toLocaleString('en')}</b>
                   <Sparkline
                     line={{ name: '', color: levelColors.get(row.level) ?? 'var(--muted)', points: row.points }}
+                    period={found.data?.sample}
                   />
                   <Level name={row.level} />
                   <span class="message">
