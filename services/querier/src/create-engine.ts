@@ -150,7 +150,7 @@ export function createEngine(
     createAnswers({ ...data, config, memory: untracked, sideFiles: access.sideFiles }).answers;
   const onError = (err: unknown) => logger.debug({ err }, 'a step of preloading has failed');
   return {
-    preload: (signal) => preload({ catalog, engines, scratchAnswers, onError }, signal),
+    preload: (signal) => preload({ catalog, engines, queries, scratchAnswers, onError }, signal),
     probes,
     arrow,
     queries,

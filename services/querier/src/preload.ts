@@ -3,6 +3,7 @@
 import type { Catalog } from '@signaldb/iceberg';
 import { metricLabelRows } from '@signaldb/protocol';
 import { nsPerMs } from '@signaldb/query-kit/time';
+import type { InFlight } from '@signaldb/runtime/async';
 import { splitOf } from '@signaldb/split';
 import { type SignalName, signalNames, signals } from '@signaldb/tables';
 import type { Engines } from './create-answers.ts';
@@ -14,6 +15,8 @@ import { scanTables } from './row-groups/scan-tables.ts';
 export interface PreloadDeps {
   readonly catalog: Pick<Catalog, 'listNamespaces'>;
   readonly engines: Pick<Engines, 'answers' | 'scan'>;
+  /** Clients' queries go first. */
+  readonly queries: Pick<InFlight, 'drained'>;
   /** Creates engines whose caches are dropped afterwards. They run the queries that make V8 compile the code. */
   readonly scratchAnswers: () => Answers;
   /** A step has failed. Queries that need the same data report that to their clients. */
@@ -21,6 +24,7 @@ export interface PreloadDeps {
 }
 
 const tenantsMax = 4;
+const queryWaitMsMax = 10_000;
 /** Tables without rows of this time are inactive. */
 const activeNs = 8n * 86_400_000n * nsPerMs;
 /** For each signal of a tenant. */
@@ -82,9 +86,10 @@ function sampleTickets(signal: SignalName, range: Range, metricNames: readonly s
 
 /** Returns the signals that have recent rows. Rejects only if it is aborted. */
 export async function preload(deps: PreloadDeps, abort: AbortSignal): Promise<Set<SignalName>> {
-  const { catalog, engines, scratchAnswers, onError } = deps;
+  const { catalog, engines, queries, scratchAnswers, onError } = deps;
 
   async function attempt<T>(work: (run: QueryRun) => Promise<T>, msMax = metadataMsMax) {
+    await queries.drained(queryWaitMsMax);
     abort.throwIfAborted();
     const signal = AbortSignal.any([abort, AbortSignal.timeout(msMax)]);
     return work({ outcome: new Outcome(), signal }).catch((error) => void (signal.aborted || onError(error)));

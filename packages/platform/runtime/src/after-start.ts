@@ -11,9 +11,10 @@ const idleShareMax = 0.5;
 /** Runs `preload` once the main thread is idle. `tidy` frees the garbage of the start, and later that of `preload`. */
 export async function preloadWhenIdle(preload: Preload, tidy: () => void, signal: AbortSignal): Promise<void> {
   for (let share = 1; share > idleShareMax; ) {
-    const before = performance.eventLoopUtilization();
+    const before = process.threadCpuUsage();
     await pause(checkMs, undefined, { signal, ref: false });
-    share = performance.eventLoopUtilization(before).utilization;
+    const { user, system } = process.threadCpuUsage(before);
+    share = (user + system) / 1000 / checkMs;
   }
   tidy();
   await preload(signal);

@@ -72,6 +72,8 @@ function joinOffsets(parts: readonly Uint32Array[]): Uint32Array {
 
 /** If there are this many times fewer elements than values, looking for repeated values costs more than it saves. */
 const fewElements = 8;
+/** A loop copies this many bytes sooner than a native call does. */
+const loopBytesMax = 48;
 
 /**
  * Collects the values of some elements. A value is added several times if it occurs in several columns, or if there are
@@ -160,7 +162,10 @@ class ValuesBuilder {
     let end = 0;
     for (const [values, code] of this.#usedValues('text')) {
       starts[++at] = end;
-      end += values.bytes.copy(bytes, end, values.starts[code], values.ends[code]);
+      const from = values.starts[code]!;
+      const to = values.ends[code]!;
+      if (to - from > loopBytesMax) end += values.bytes.copy(bytes, end, from, to);
+      else for (let i = from; i < to; i++) bytes[end++] = values.bytes[i]!;
       ends[at] = end;
     }
     return { kind: 'text', count: this.#count, bytes, starts, ends };
