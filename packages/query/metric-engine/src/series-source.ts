@@ -6,7 +6,7 @@ import { mergeParts, orderOf, sortSamples } from './merge/merge-samples.ts';
 import { alternates, zerosAtStarts } from './merge/start-times.ts';
 import { contextMs } from './merge/times.ts';
 import { type Batch, divide } from './select/batches.ts';
-import { PageCopier } from './select/copy-pages.ts';
+import { PageCopiers } from './select/copy-pages.ts';
 import { firstOutputSection, RunCopier, StreamSamples, samplePaths, timesSection } from './select/copy-samples.ts';
 import { fetchRows, type Plan, type PlannedRead, planReads } from './select/plan.ts';
 import { fetchAhead, type MetricStore, type Times } from './select/point-groups.ts';
@@ -34,7 +34,7 @@ interface Scan extends Plan {
   readonly numbers: Float64Array;
   /** The buffer of `numbers`, whose getter is too slow to call for each series. */
   readonly buffer: ArrayBuffer;
-  readonly pages: PageCopier;
+  readonly pages: PageCopiers;
 }
 
 /** Creates the streams of a plan, each with room for all its samples. */
@@ -90,16 +90,16 @@ function readBatch(scan: Scan, batch: Batch): Promise<void> {
     store,
     batch.reads,
     ({ read }) => fetchRows(read, pathsIn, store.signal),
-    ({ read, runs, hasLongVisits }, fetched) => {
-      const usesPages = hasLongVisits && isPaged(scan, read);
-      if (usesPages) pages.open(fetched.columns);
+    ({ read, runs, hasLongVisits, isContinued }, fetched) => {
+      const paged = hasLongVisits && isPaged(scan, read) ? pages.take(read, fetched.columns) : undefined;
       let copier: RunCopier | undefined;
       for (let i = 0; i < runs.length; i++) {
         const stream = streams[read.streams[runs[i]!]!]!;
-        if (usesPages && pages.copy(read, runs[i]!, stream)) continue;
+        if (paged?.copy(read, runs[i]!, stream)) continue;
         copier ??= new RunCopier(read, fetched, numbers, times);
         copier.copy(runs[i]!, stream);
       }
+      if (paged) pages.giveBack(read, paged, isContinued);
     },
   );
 }
@@ -190,7 +190,7 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
     batches.reduce((ms, { size }) => ms + size * cpuMsPerNumber, plan.found.labels.length * cpuMsPerSeries),
   );
   const numbers = new Float64Array(batches.reduce((size, batch) => Math.max(size, batch.size), 0));
-  const pages = new PageCopier(numbers, plan.times);
+  const pages = new PageCopiers(numbers, plan.times);
   const scan = {
     ...plan,
     number: ++scans,

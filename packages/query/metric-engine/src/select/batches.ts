@@ -8,7 +8,7 @@ import { type Plan, type PlannedRead, tooManySamples } from './plan.ts';
 const batchSizeMin = 1 << 17;
 /** A row group that isn't sorted by series is visited by every batch, so there should be few of them. */
 const batchesMax = 16;
-/** Long series are copied from pages, and those at the border of two batches are decoded twice. So they get larger ones. */
+/** Long series are copied from pages, and those at the border of two batches may be decoded twice. So they get larger ones. */
 const longSeries = { samplesMin: 2048, batchSizeMin: 1 << 22 };
 /** Nearly the rows of a page. */
 const longVisitRowsMin = 12_000;
@@ -26,6 +26,8 @@ export interface Batch {
     readonly runs: Uint32Array;
     /** Whether few batches share each page of the read. */
     readonly hasLongVisits: boolean;
+    /** Whether a later batch has rows of the read too. */
+    readonly isContinued: boolean;
   }[];
 }
 
@@ -69,7 +71,12 @@ export function divide({ found, reads }: Plan, streams: readonly StreamSamples[]
     const visiting = [...batches.keys()].filter((i) => starts[i]! < starts[i + 1]!);
     const hasLongVisits = read.toRow - read.fromRow >= longVisitRowsMin * visiting.length;
     for (const i of visiting)
-      batches[i]!.reads.push({ read, runs: rows.subarray(starts[i], starts[i + 1]), hasLongVisits });
+      batches[i]!.reads.push({
+        read,
+        runs: rows.subarray(starts[i], starts[i + 1]),
+        hasLongVisits,
+        isContinued: i !== visiting.at(-1),
+      });
   }
   return batches;
 }

@@ -7,7 +7,7 @@ import { inBatches, inFiles, storeOf, textOf } from '../testing/test-store.ts';
 import type { MetricStore, PointGroup } from './point-groups.ts';
 
 const t0 = Date.UTC(2026, 0, 1);
-const points = 6500;
+const points = 8200;
 const random = new RandomOtlp(Number(process.env.SEED ?? 1));
 
 /** Restarts and stale markers. Pod `b` also has repeated times, and pod `c` two senders that take turns. */
@@ -40,7 +40,7 @@ function requestOf(pod: string): object {
 const requests = ['a', 'b', 'c'].map(requestOf);
 const sorted = {
   order: ['name', 'service_name', 'time'],
-  rowGroupRowsMax: 19_500,
+  rowGroupRowsMax: 24_600,
   sideFile: (bytes: Uint8Array) => bytes,
 };
 let inMemory: PointGroup[];
@@ -64,9 +64,10 @@ async function countDecoded(groups: readonly PointGroup[]): Promise<number> {
 it.each([
   ['rate(c_total[1m])', {}],
   ['increase(c_total[1m])', { usesStartTimes: true }],
-  ['c_total', {}],
+  // These limits make two batches share a page.
+  ['c_total', { samplesMax: 140_000 }],
   ['rate(d_total[1m])', {}],
-  ['sum_over_time(h_bucket{le!="1"}[1m])', {}],
+  ['sum_over_time(h_bucket{le!="1"}[1m])', { samplesMax: 200_000 }],
   ['{__name__=~"h_.*"}', {}],
 ])('%s has the same result from pages, from decoded columns and from memory', async (query, options) => {
   const expected = await run(inMemory, query, options);

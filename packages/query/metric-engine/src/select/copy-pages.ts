@@ -71,8 +71,8 @@ function copyBuckets(
   }
 }
 
-/** Copies the runs of one read after the other. Its memory serves a whole selector. */
-export class PageCopier {
+/** Copies the runs of one read at a time. */
+class PageCopier {
   readonly #numbers: Float64Array;
   readonly #times: Times;
   readonly #readers = new Map<string, NumberReader>();
@@ -89,6 +89,12 @@ export class PageCopier {
   open(columns: Columns): void {
     this.#columns = columns;
     this.#opened.clear();
+  }
+
+  /** Continues with the same rows and their decoded pages. Another batch may have other columns of them. */
+  resume(columns: Columns): void {
+    this.#columns = columns;
+    for (const [path, reader] of this.#opened) if (!reader) this.#opened.delete(path);
   }
 
   /** Appends the rows of a run that are within the query's times. Returns false if it can't, and then does nothing. */
@@ -171,5 +177,31 @@ export class PageCopier {
       if (stream.selected.metric.kind === 'float')
         for (const one of page.nulls) if (one >= start && one < end) stream.markStale(page.from + one - from);
     }
+  }
+}
+
+/** A copier has a decoded page of each column: 2 MB for histograms of 15 buckets. */
+const keptCopiersMax = 16;
+
+/** The copiers of a selector. A read that the next batch continues keeps its own, and so its last pages. */
+export class PageCopiers {
+  readonly #create: () => PageCopier;
+  readonly #kept = new Map<PlannedRead, PageCopier>();
+  readonly #free: PageCopier[] = [];
+
+  constructor(numbers: Float64Array, times: Times) {
+    this.#create = () => new PageCopier(numbers, times);
+  }
+
+  take(read: PlannedRead, columns: Columns): PageCopier {
+    const copier = this.#kept.get(read) ?? this.#free.pop() ?? this.#create();
+    if (this.#kept.delete(read)) copier.resume(columns);
+    else copier.open(columns);
+    return copier;
+  }
+
+  giveBack(read: PlannedRead, copier: PageCopier, isContinued: boolean): void {
+    if (isContinued && this.#kept.size < keptCopiersMax) this.#kept.set(read, copier);
+    else this.#free.push(copier);
   }
 }
