@@ -42,7 +42,7 @@ export const viewsOf = ({ traceId, largeTraceId }: ShownData): View[] => [
   { name: 'logs', path: 'logs', content: option },
   { name: 'logs of a service', path: 'logs', params: { filter: 'service_name="payment"' }, content: option },
   { name: 'logs with a rare word', path: 'logs', params: { text: rare.word }, content: option },
-  { name: 'log patterns', path: 'logs', params: { shape: 'patterns' }, content: 'tbody tr' },
+  { name: 'log patterns', path: 'logs', params: { shape: 'patterns' }, content: option },
   { name: 'metrics', path: 'metrics', content: option },
   {
     name: 'a counter by service',

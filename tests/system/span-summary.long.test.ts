@@ -15,7 +15,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-it('counts spans from the summary that maintenance builds, and scans if it is damaged', async () => {
+it('counts spans and values from the side files that maintenance builds, and scans if these are damaged', async () => {
   const flags = { signaldb: ['--writer-maintenance-interval-ms', '500', '--writer-commit-interval-ms', '500'] };
   cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
   await cluster.ready();
@@ -45,28 +45,27 @@ it('counts spans from the summary that maintenance builds, and scans if it is da
   );
   expect(sums).toEqual([1000, 6000]);
 
-  const findSummaries = async () => globSync(join(dir, 'warehouse', '**', '*.summaries'));
-  const [summary] = await until(findSummaries, ({ length }) => length > 0);
-  const data = summary!.replace(/\.summaries$/, '');
+  const findCounts = async () => globSync(join(dir, 'warehouse', '**', '*.values'));
+  const [values] = await until(findCounts, ({ length }) => length > 0);
+  const data = values!.replace(/\.values$/, '');
   /** Asks after a restart, while a file has zeros between its first bytes and its last tenth. */
   const askWithout = async (file: string) => {
     const bytes = readFileSync(file);
     await cluster.process('signaldb').kill('SIGTERM');
     writeFileSync(file, Buffer.from(bytes).fill(0, 4, Math.floor(bytes.length * 0.9)));
     await cluster.process('signaldb').restart();
-    return seriesOf(counts).finally(() => writeFileSync(file, bytes));
+    return Promise.all([counts, comparison].map(seriesOf)).finally(() => writeFileSync(file, bytes));
   };
-  for (const file of [data, summary!]) expect(await askWithout(file)).toEqual(scanned);
+  for (const file of [data, `${data}.summaries`, values!]) expect(await askWithout(file)).toEqual([scanned, compared]);
 
-  // Version 0.3 has other side files in place of the summary.
+  // Version 0.3 has another side file in place of the summary.
   await cluster.process('signaldb').kill('SIGTERM');
   rmSync(`${data}.summaries`);
-  const former = [`${data}.summary`, `${data}.values`];
-  for (const file of former) writeFileSync(file, 'SDBS');
+  writeFileSync(`${data}.summary`, 'SDBS');
   await cluster.process('signaldb').restart();
-  expect([await seriesOf(counts), await seriesOf(comparison)]).toEqual([scanned, compared]);
+  expect(await seriesOf(counts)).toEqual(scanned);
   await until(async () => existsSync(`${data}.summaries`), Boolean);
-  expect(former.filter(existsSync)).toEqual([]);
+  expect(existsSync(`${data}.summary`)).toBe(false);
   await user.close();
 });
 

@@ -11,8 +11,8 @@ import {
   type TimeSteps,
   timeSteps,
 } from '@signaldb/traceql';
-import { SpanComparer } from './compare/compare-spans.ts';
-import { collect, startsOfSteps } from './metrics/collect.ts';
+import { evaluateCompare } from './compare/evaluate-compare.ts';
+import { startsOfSteps } from './metrics/collect.ts';
 import { evaluateFunction, scanOfAll } from './metrics/evaluate-function.ts';
 import type { FunctionOptions } from './metrics/fill-aggregation.ts';
 import { spanNodes } from './run/paths.ts';
@@ -89,17 +89,10 @@ async function seriesOf(
   options: FunctionOptions,
   hasSpans: boolean,
 ): Promise<readonly SparseSeries[]> {
-  if (node.node === 'compare') return evaluateCompare(node, options);
+  if (node.node === 'compare') return evaluateCompare(node, { ...options, tenants: await scanOfAll(options) });
   const series = await evaluateFunction(node, options);
   // A count without `by()` is 0 if no span matches, as in Tempo. Tenants without any spans have no series.
   const isTotalCount = node.field === undefined && node.by.length === 0;
   if (series.length > 0 || !isTotalCount || !hasSpans) return series;
   return [{ labels: [], samples: new SampleRuns().fillTo(options.steps.count, 0), exemplars: [] }];
-}
-
-async function evaluateCompare(node: Compare, options: FunctionOptions): Promise<SparseSeries[]> {
-  const tenants = await scanOfAll(options);
-  const comparer = new SpanComparer(node, { ...options, valueBytesMax: tenants[0]?.traceLimit?.sideBytesMax });
-  for (const pass of comparer.passes) await collect(node, pass, { tenants, signal: options.signal });
-  return comparer.finish(options.onCut);
 }

@@ -1,3 +1,4 @@
+export { valueCountsKind } from './compare/values-format.ts';
 export { evaluateMetrics } from './evaluate-metrics.ts';
 export { readTrace } from './read-trace.ts';
 export { columnsOfMetrics, columnsOfSearch, spanNodes } from './run/paths.ts';
@@ -6,7 +7,7 @@ export { PlacesOfTenants } from './run/places-of-tenants.ts';
 export type { SpanFile } from './run/span-file.ts';
 export { type SpanGroup, spanGroup } from './run/span-group.ts';
 export type { SpanSummary } from './run/summary-format.ts';
-export { type BlockInfo, summarizedRowsMin } from './run/summary-format.ts';
+export { type BlockInfo, countedRowsMin, summarizedRowsMin } from './run/summary-format.ts';
 export type { ListedSpans } from './run/tenant-spans.ts';
 export { TraceLimit } from './run/trace-limit.ts';
 export { TooManyTracesError, type TracePlaces } from './run/trace-places.ts';

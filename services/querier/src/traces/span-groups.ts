@@ -1,7 +1,15 @@
 import { RemainingRows, type RowRange, rowGroupOfBatch } from '@signaldb/columns';
 import type { MemoryConsumer } from '@signaldb/runtime';
 import { type TraceFilter, type TraceMatch, traceFilterKind } from '@signaldb/side-files/trace-index';
-import { PlacesOfTenants, type SpanFile, type SpanGroup, spanGroup, type TracePlaces } from '@signaldb/trace-engine';
+import {
+  countedRowsMin,
+  PlacesOfTenants,
+  type SpanFile,
+  type SpanGroup,
+  spanGroup,
+  type TracePlaces,
+  valueCountsKind,
+} from '@signaldb/trace-engine';
 import type { RecordBatch } from 'apache-arrow';
 import { fileId, type TableFile } from '../files/table-file.ts';
 import { noteRowsRead } from '../query/query-stages.ts';
@@ -141,10 +149,17 @@ export class SpanGroups {
       onRead: () => noteRowsRead({ file: key, key: `${key} ${i}` }),
       // Side files count deleted rows too.
       ...(!(rows instanceof RemainingRows) && {
+        valueCounts: async () => (await this.#countsOf(file))?.get(i),
         rowsOfTraces: async (fingerprints: readonly number[]) =>
           rowsOfTraces(await this.#filterOf(file), i, fingerprints),
       }),
     });
+  }
+
+  /** Only large committed files have counts of values. */
+  async #countsOf(file: TableFile): Promise<ReadonlyMap<number, Uint8Array> | undefined> {
+    const mayHave = file.source.kind === 'object' && file.rows >= countedRowsMin;
+    return mayHave ? this.#options.sideFiles.get(file, valueCountsKind) : undefined;
   }
 
   /** The fingerprints by row group. Queries ask for all row groups at once, which then share one pass over the filter. */

@@ -3,7 +3,7 @@
 import { summarizedLinesMin } from '@signaldb/log-engine/log-summary';
 import type { ByteReader } from '@signaldb/parquet';
 import type { SideFilePart } from '@signaldb/side-files';
-import { summarizedRowsMin } from '@signaldb/trace-engine/summary-format';
+import { countedRowsMin, summarizedRowsMin } from '@signaldb/trace-engine/summary-format';
 
 interface Builder {
   /** Builds the side file of a Parquet file whose columns have the table's names. Throws ParquetError. */
@@ -24,6 +24,11 @@ export const kinds: Readonly<Record<string, Builder>> = {
     build: async (file) => (await import('@signaldb/trace-engine/build-summary')).buildSummary(file),
     merge: async (parts) => (await import('@signaldb/side-files/summary')).mergeSummaries(parts),
     rowsMin: summarizedRowsMin,
+  },
+  spanValues: {
+    build: async (file) => (await import('@signaldb/trace-engine/build-values')).buildValueCounts(file),
+    merge: async (parts) => (await import('@signaldb/trace-engine/values-format')).mergeValueCounts(parts),
+    rowsMin: countedRowsMin,
   },
   logSummary: {
     build: async (file) => (await import('@signaldb/log-engine/build-summary')).buildLogSummary(file),

@@ -29,6 +29,7 @@ import {
   rootFields,
   spanFields,
 } from './count-attributes.ts';
+import { addStored, type MappedCounts } from './stored-counts.ts';
 import { binOf, cohortNames, cohorts, ValueCounts } from './value-counts.ts';
 
 const valueBytesDefault = 128 << 20;
@@ -56,6 +57,8 @@ export class SpanComparer {
   readonly #counts = new Map<string, ValueCounts>();
   /** The attributes that have a column in any row group, by their labels. */
   readonly #inColumns = new Map<string, Field>();
+  /** If only some attributes are counted: their labels. */
+  #only: ReadonlySet<string> | undefined;
   readonly #timeSlice: TimeSlice;
   readonly #valueBytesMax: number;
 
@@ -72,13 +75,16 @@ export class SpanComparer {
    */
   get passes(): readonly Collector[] {
     const { pipeline, selection } = this.#compare;
-    if (!planOf(pipeline).isOfSpanAlone || !isOfSpanAlone(selection)) return [this.#pass({ spans: true, roots: true })];
-    const hasRoots = rootLabels.some((label) => this.#wants(label));
-    return [this.#pass({ spans: true }), ...(hasRoots ? [this.#pass({ roots: true })] : [])];
+    if (!planOf(pipeline).isOfSpanAlone || !isOfSpanAlone(selection)) return [this.pass({ spans: true, roots: true })];
+    const passes: Collector[] = [];
+    if (this.#only === undefined || [...this.#only].some((label) => !rootLabels.includes(label)))
+      passes.push(this.pass({ spans: true }));
+    if (rootLabels.some((label) => this.#wants(label))) passes.push(this.pass({ roots: true }));
+    return passes;
   }
 
-  /** Counts the spans' own fields and attributes, the fields of their roots, or both. */
-  #pass({ spans: ofSpans = false, roots = false }): Collector {
+  /** Counts the spans' own fields and attributes, the fields of their roots, or both. A weight of -1 subtracts. */
+  pass({ spans: ofSpans = false, roots = false, weight = 1 as 1 | -1 }): Collector {
     const { pipeline, selection } = this.#compare;
     const fields = () =>
       [...(ofSpans ? [...spanFields, ...this.#inColumns.values()] : []), ...(roots ? rootFields : [])].filter((field) =>
@@ -96,7 +102,7 @@ export class SpanComparer {
         return ofSpans ? [...paths, ...overflowPaths] : paths;
       },
       add: async (spans, mask) => {
-        const rows = this.#binRows(spans, mask);
+        const rows = this.#binRows(spans, mask, weight);
         if (rows === undefined) return;
         for (const field of fields()) {
           await this.#timeSlice.pause();
@@ -109,6 +115,27 @@ export class SpanComparer {
         this.#forgetRareValues();
       },
     };
+  }
+
+  /** Adds the stored counts of a row group. @throws QueryError */
+  async addStored(stored: MappedCounts, { withRoots }: { readonly withRoots: boolean }): Promise<void> {
+    await this.#timeSlice.pause();
+    for (const attribute of stored.attributes)
+      if (this.#wants(attribute.label) && (withRoots || !rootLabels.includes(attribute.label)))
+        addStored(attribute, stored, () => this.#countsOf(attribute.label));
+    this.#forgetRareValues();
+  }
+
+  /**
+   * Stored counts omit rare values. Forgets the attributes whose result may depend on these, and returns whether there
+   * are any. From then on, the passes count only them.
+   */
+  forgetUncertain(): boolean {
+    const { top } = this.#compare;
+    const uncertain = [...this.#counts].filter(([, counts]) => cohorts.some((one) => !counts.isCertain(one, top)));
+    this.#only = new Set(uncertain.map(([label]) => label));
+    for (const label of this.#only) this.#counts.delete(label);
+    return uncertain.length > 0;
   }
 
   /** If the series have too many samples, those of the last attributes are left out, and `onCut` is called. */
@@ -139,10 +166,10 @@ export class SpanComparer {
   }
 
   #wants(label: string): boolean {
-    return isInShare(label, this.#compare.share);
+    return (this.#only?.has(label) ?? true) && isInShare(label, this.#compare.share);
   }
 
-  #binRows(spans: Spans, found: Mask): BinnedRows | undefined {
+  #binRows(spans: Spans, found: Mask, weight: 1 | -1): BinnedRows | undefined {
     const { selection, within } = this.#compare;
     const stepped = stepsOfRows(spans, found, this.#steps);
     if (stepped === undefined) return undefined;
@@ -151,7 +178,7 @@ export class SpanComparer {
     if (within !== undefined) keepStartsIn(spans, { min: within.from + 1n, max: within.to }, selected);
     const bins = new Uint32Array(mask.length);
     for (let row = 0; row < bins.length; row++) bins[row] = binOf(steps[row]! - first, selected[row]!);
-    return { mask, rows: rowsIn(mask), bins, firstBin: binOf(first, 0), binCount: binOf(count, 0) };
+    return { mask, rows: rowsIn(mask), bins, firstBin: binOf(first, 0), binCount: binOf(count, 0), weight };
   }
 
   #countsOf(label: string): ValueCounts {

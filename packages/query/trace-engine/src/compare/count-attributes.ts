@@ -1,4 +1,4 @@
-// Counts the values of attributes by bin. Rows are counted by their
+// Counts the values of attributes by bin, for a query or for the stored counts of a file. Rows are counted by their
 // dictionary codes, so each distinct value is looked up once.
 import { pathOf, type RowGroup } from '@signaldb/columns';
 import { ScratchInts } from '@signaldb/parquet/scan';
@@ -9,7 +9,7 @@ import { visitOverflow } from '../fields/overflow.ts';
 import { codesOfRows } from '../pipeline/group-rows.ts';
 import { isUnsent } from '../spans/sources.ts';
 import type { Spans } from '../spans/spans.ts';
-import type { ValueCounts } from './value-counts.ts';
+import type { ValueDictionary } from './value-dictionary.ts';
 
 const at = { line: 1, column: 1 };
 const intrinsicsOf = (...names: Intrinsic[]) => names.map((intrinsic): Field => ({ node: 'intrinsic', intrinsic, at }));
@@ -39,7 +39,7 @@ export function checkAttributeCount(count: number): void {
   throw new QueryError('LIMIT', message);
 }
 
-/** The rows to count, and the bin of each. */
+/** The rows to count, and the bin of each. The caller decides what a bin means. */
 export interface BinnedRows {
   readonly mask: Mask;
   /** The rows in the mask. */
@@ -48,6 +48,14 @@ export interface BinnedRows {
   readonly bins: Uint32Array;
   readonly firstBin: number;
   readonly binCount: number;
+  /** -1 subtracts rows that were counted before. */
+  readonly weight: 1 | -1;
+}
+
+/** Receives the counts of one attribute. */
+export interface Counter {
+  readonly values: ValueDictionary;
+  add(value: number, bin: number, count: number): void;
 }
 
 // In place of the number of a code's value.
@@ -58,13 +66,13 @@ const absent = -1;
 const wideCodes = new ScratchInts();
 
 /** Counts the values of a field. `counterOf` is called only if a row has a value. */
-export function countField(spans: Spans, field: Field, binned: BinnedRows, counterOf: () => ValueCounts): void {
-  const { mask, rows, bins, firstBin, binCount } = binned;
+export function countField(spans: Spans, field: Field, binned: BinnedRows, counterOf: () => Counter): void {
+  const { mask, rows, bins, firstBin, binCount, weight } = binned;
   const { codes: narrowCodes, codeMax, valueAt, texts } = codesOfRows(spans, field, mask);
   if (narrowCodes === undefined) return;
   const codes = wideCodes.take(narrowCodes.length);
   codes.set(narrowCodes);
-  let counter: ValueCounts | undefined;
+  let counter: Counter | undefined;
   const dictionary = () => {
     counter ??= counterOf();
     return counter.values;
@@ -78,7 +86,7 @@ export function countField(spans: Spans, field: Field, binned: BinnedRows, count
   const valueOfCode = new Int32Array(codeMax + 1);
   const add = (code: number, bin: number, count: number): void => {
     if (valueOfCode[code] === notLookedUp) valueOfCode[code] = lookUp(code);
-    if (valueOfCode[code] !== absent) counter!.add(valueOfCode[code]!, firstBin + bin, count);
+    if (valueOfCode[code] !== absent) counter!.add(valueOfCode[code]!, firstBin + bin, weight * count);
   };
   const pairCount = valueOfCode.length * binCount;
   if (pairCount > rows.length) {
@@ -104,8 +112,8 @@ function countPairs(codes: Int32Array, { rows, bins, binCount }: BinnedRows, cou
 /** Counts the attributes in the overflow columns, except for those for whose label `counterOf` returns undefined. */
 export function countOverflow(
   spans: Spans,
-  { mask, bins, firstBin }: BinnedRows,
-  counterOf: (label: string) => ValueCounts | undefined,
+  { mask, bins, firstBin, weight }: BinnedRows,
+  counterOf: (label: string) => Counter | undefined,
 ): void {
   for (const scope of scopes)
     visitOverflow(spans, `${scope}_overflow`, mask, (name) => {
@@ -116,7 +124,7 @@ export function countOverflow(
         const known = code === undefined ? undefined : valueOfCode.get(code);
         const number = known ?? counter.values.numberOf(value());
         if (code !== undefined) valueOfCode.set(code, number);
-        counter.add(number, firstBin + bins[row]!, 1);
+        counter.add(number, firstBin + bins[row]!, weight);
       };
     });
 }

@@ -1,7 +1,9 @@
-// The most frequent values of one attribute. Counts are exact, unless `forgetRare` has to bound the memory.
+// The most frequent values of one attribute. Counts are exact, with two exceptions: `forgetRare` bounds the memory, and
+// stored counts omit rare values. For the latter, `isCertain` checks upper bounds, as the threshold algorithm for
+// distributed top-k queries does.
 import { withCapacity } from '@signaldb/hash';
 import { StepCells } from '@signaldb/query-kit/series';
-import { listedCountMin, SampleRuns } from '@signaldb/traceql';
+import { listedCountMin, SampleRuns, type Value } from '@signaldb/traceql';
 import { otherValues, ValueDictionary } from './value-dictionary.ts';
 
 /** The two sets of spans that are compared: an index into `cohortNames`. */
@@ -18,6 +20,14 @@ const seriesOf = (value: number, cohort: number): number => 2 * value + cohort;
 /** Candidates are sorted and trimmed when there are this many more than needed. */
 const spareMin = 1000;
 
+/** Upper bounds for what stored counts have omitted in one cohort. */
+interface Omissions {
+  /** How many spans with any one value may have been omitted. */
+  countMax: number;
+  /** By the number of a value: the part of `countMax` that is from row groups in which this value wasn't omitted. */
+  ruledOut: Map<number, number>;
+}
+
 /** How often each value of one attribute occurs in each bin. */
 export class ValueCounts {
   /** `forgetRare` replaces it, and with it the numbers of the values. */
@@ -27,6 +37,7 @@ export class ValueCounts {
   #counts: StepCells;
   /** The sum of each series. */
   #sums = new Float64Array(0);
+  readonly #omissions: readonly Omissions[] = cohorts.map(() => ({ countMax: 0, ruledOut: new Map() }));
 
   constructor(steps: number) {
     this.#steps = steps;
@@ -41,6 +52,31 @@ export class ValueCounts {
     this.#sums[series]! += count;
   }
 
+  /** Notes that a row group has omitted up to `countMax` spans with each value, except for the values `complete`. */
+  noteOmitted(cohort: Cohort, countMax: number, complete: readonly Value[]): void {
+    const omissions = this.#omissions[cohort]!;
+    omissions.countMax += countMax;
+    for (const value of complete) {
+      const number = this.values.numberOf(value);
+      omissions.ruledOut.set(number, (omissions.ruledOut.get(number) ?? 0) + countMax);
+    }
+  }
+
+  /** Whether the `top` values and their counts are the same, whatever the omitted values are. */
+  isCertain(cohort: Cohort, top: number): boolean {
+    const { countMax, ruledOut } = this.#omissions[cohort]!;
+    if (countMax === 0) return true;
+    const frequencies = this.#frequencies(cohort);
+    const listed = this.#mostFrequent(frequencies, top);
+    const threshold = listed.length === top ? frequencies[listed.at(-1)!]! : listedCountMin(sumOf(frequencies));
+    const isSettled = (count: number, value: number): boolean => {
+      if (value === otherValues || count + countMax < threshold) return true;
+      const omittedMax = countMax - (ruledOut.get(value) ?? 0);
+      return omittedMax === 0 || count + omittedMax < threshold;
+    };
+    return countMax < threshold && frequencies.every(isSettled);
+  }
+
   /** Forgets at least half of the values, the rarest of each cohort. They still count in the totals. */
   forgetRare(): void {
     const [values, counts] = [this.values, this.#counts];
@@ -50,6 +86,8 @@ export class ValueCounts {
     this.#sums = new Float64Array(0);
     const renumbered = new Uint32Array(values.size).fill(otherValues);
     for (const value of kept) renumbered[value] = this.values.numberFrom(values, value);
+    for (const omissions of this.#omissions)
+      omissions.ruledOut = new Map([...omissions.ruledOut].map(([value, count]) => [renumbered[value]!, count]));
     for (const [value, number] of renumbered.entries())
       for (const cohort of cohorts)
         counts.forEach(seriesOf(value, cohort), (step, at) =>

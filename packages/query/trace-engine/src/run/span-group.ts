@@ -23,6 +23,8 @@ export interface SpanGroup {
   readonly ordinal?: number | undefined;
   /** The summary of its file, if there is one. */
   readonly summary?: (() => Promise<SpanSummary | undefined>) | undefined;
+  /** The group's part of its file's counts of values, if there is one. It is for `unpackCounts`. */
+  readonly valueCounts?: (() => Promise<Uint8Array | undefined>) | undefined;
   /** Ranges that have all rows of the traces with these fingerprints. Undefined if they aren't known. */
   readonly rowsOfTraces?: ((fingerprints: readonly number[]) => Promise<readonly RowRange[] | undefined>) | undefined;
 }

@@ -91,7 +91,7 @@ export function durationsOf(spans: Spans): Float64Array {
 }
 
 /** Returns a function that tells whether a row's span names a parent. */
-function parentIdTest(spans: Spans): (row: number) => boolean {
+export function parentIdTest(spans: Spans): (row: number) => boolean {
   const [column] = spans.columns('parent_span_id');
   return column === undefined ? () => false : hasValue(column);
 }

@@ -54,7 +54,7 @@ export async function buildSummary(file: ByteReader): Promise<Uint8Array> {
   return writeSummary(blocks);
 }
 
-const canBeSummarized = ({ times, rows }: SpanGroup): boolean =>
+export const canBeSummarized = ({ times, rows }: SpanGroup): boolean =>
   times.max - times.min <= extentNsMax &&
   ['trace_id', 'span_id', 'start_time', 'duration_ns'].every((path) => rows.leaves.has(path));
 
@@ -160,7 +160,7 @@ async function overflowOf(groups: readonly RowGroup[]): Promise<BlockInfo['overf
 }
 
 /** Whether every span has a start and a duration. Other engines may write rows without. */
-const hasTimes = (spans: Spans): boolean =>
+export const hasTimes = (spans: Spans): boolean =>
   ['start_time', 'duration_ns'].every((path) => {
     const column = spans.required(path);
     return column.values.kind === 'long' && (column.isIdentity || !column.codes.includes(0));

@@ -3,6 +3,8 @@ import { createSignalAppender } from '@signaldb/otlp-rows';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { type PlainTrace, type Random, resourceSpansOf } from '@signaldb/traceql/reference';
 import type { RecordBatch } from 'apache-arrow';
+import { buildValueCounts } from '../compare/build-values.ts';
+import { openValueCounts } from '../compare/values-format.ts';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { summarize } from './summarize.ts';
 
@@ -37,8 +39,9 @@ export async function storeFiles(
     const [encoded] = await createEncoder({ workers: 0 }).encode([batch], { rowGroupRowsMax, order });
     const file = bytesReader(encoded!.bytes);
     const summary = withSideFiles && (await summarize(encoded!.bytes));
+    const counts = withSideFiles && openValueCounts(await buildValueCounts(file));
     for (const [i, rows] of (await openRowGroups(file, { cache, key: `${key}` })).entries()) {
-      const sideFiles = { ordinal: i, summary: async () => summary };
+      const sideFiles = { ordinal: i, summary: async () => summary, valueCounts: async () => counts?.get(i) };
       groups.push(spanGroup(`file ${key} ${i}`, rows, sideFiles));
     }
   }

@@ -66,6 +66,7 @@ const spans = defineTable({
   sideFiles: {
     traceFilter: '.trace-filter',
     spanSummary: '.summaries',
+    spanValues: '.values',
   },
 });
 
