@@ -8,8 +8,11 @@ metadata:
   labels: {{- include "signaldb.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
-  # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
-  unhealthyPodEvictionPolicy: AlwaysAllow
+  {{- $values := index .root.Values .component }}
+  {{- $pods := dig "autoscaling" "enabled" false $values | ternary (dig "autoscaling" "minReplicas" 1 $values) ($values.replicas | default 1) }}
+  # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
+  # A single pod that isn't ready doesn't keep a node from being drained.
+  unhealthyPodEvictionPolicy: {{ gt (int $pods) 1 | ternary "IfHealthyBudget" "AlwaysAllow" }}
   selector:
     matchLabels: {{- include "signaldb.selector" . | nindent 6 }}
 {{- end }}
