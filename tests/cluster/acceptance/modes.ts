@@ -25,7 +25,7 @@ export interface Mode {
   readonly fitsOlder?: boolean;
   /** The object store: in a pod of the release, or beside the cluster. */
   readonly store?: 'minio' | 'seaweedfs' | 'external';
-  /** Whether the run fails if a query fails or a sender gives up during any of its trials. */
+  /** Whether the run fails if a query fails or a sender gives up during a trial, unless the machine is overloaded. */
   readonly allowsNoFailure?: boolean;
   /** Command-line flags of Helm. */
   readonly values: readonly string[];
@@ -97,9 +97,10 @@ export const modes: Readonly<Record<string, Mode>> = {
       ...['--set', `store.existingSecret=${externalStore.secret}`],
       ...tlsWithRoutes,
       ...smallRequests,
-      // Requests are also CPU weights. Pods that have to respond at once must not starve while others start.
-      ...['--set', 'runner.resources.requests.cpu=10m,acceptor.resources.requests.cpu=30m'],
-      ...['--set', 'router.resources.requests.cpu=50m,flowctl.resources.requests.cpu=50m'],
+      // Requests are also CPU weights. The pods that do the work must not starve while others start.
+      ...Object.entries({ querier: 150, writer: 80, acceptor: 50, router: 40, flowctl: 40, runner: 10 }).flatMap(
+        ([component, cpu]) => ['--set', `${component}.resources.requests.cpu=${cpu}m`],
+      ),
     ],
     controlPlanePod: 'signaldb-flowctl-0',
     services: { acceptor: 2, querier: 2, router: 2, runner: 2, writer: 2 },

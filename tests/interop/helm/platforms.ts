@@ -110,7 +110,12 @@ const platforms: readonly Platform[] = [
       'config.router.queryTimeoutMs=2m',
       'config.querier.queryTimeoutMs=3m',
     ],
-    has: ['preStop:', 'unhealthyPodEvictionPolicy: IfHealthyBudget\n', 'terminationGracePeriodSeconds: 165\n', 'terminationGracePeriodSeconds: 195\n'],
+    has: [
+      'preStop:',
+      'unhealthyPodEvictionPolicy: IfHealthyBudget\n',
+      'terminationGracePeriodSeconds: 165\n',
+      'terminationGracePeriodSeconds: 195\n',
+    ],
     // Only headless Services lead to pods that aren't ready.
     lacks: /type: ClusterIP\n( .*\n)*? {2}publishNotReadyAddresses/,
   },
