@@ -36,7 +36,7 @@ const questionsMax = 3;
 const endMsMax = 120_000;
 
 /** Above this pressure, the machine is too busy to blame the database for a long time. */
-export const cpuPressureMax = 0.7;
+const cpuPressureMax = 0.7;
 
 /** Sends `count(*)` continuously, and measures how long there is no answer. */
 export function startOutageMeter(database: Database, table: CheckedTable, options: MeterOptions = {}): OutageMeter {

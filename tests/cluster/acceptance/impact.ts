@@ -1,4 +1,3 @@
-import { cpuPressureMax } from '../../chaos/checks/outages.ts';
 import type { QueryOutcome } from '../../chaos/clients/query-load.ts';
 
 /** What clients have noticed of one change of the cluster. */
@@ -22,7 +21,7 @@ export function describeImpact({ queries, requests, repeated, givenUp, cpuPressu
   const figures = [
     `${failures.length} of ${queries.length} queries failed, the longest took ${(longestMs / 1000).toFixed(1)} s`,
     `${givenUp} of ${requests} writes given up, ${repeated} repeated`,
-    `CPU pressure ${Math.round(100 * cpuPressure)} %${cpuPressure > cpuPressureMax ? ' (overloaded: failures are not judged)' : ''}`,
+    `CPU pressure ${Math.round(100 * cpuPressure)} %`,
   ];
   const byReason = Map.groupBy(failures, (failure) => failure.replace(/^[^:]*/, '').replace(/[\da-f-]{2,}/g, ''));
   const reasons = [...byReason.values()]
@@ -32,9 +31,8 @@ export function describeImpact({ queries, requests, repeated, givenUp, cpuPressu
   return `    ${figures.join('; ')}${reasons.join('')}`;
 }
 
-/** A violation if a query has failed or a sender has given up, unless the machine was overloaded. */
-export function noticedFailures({ change, queries, givenUp, cpuPressure }: Impact): string[] {
-  if (cpuPressure > cpuPressureMax) return [];
+/** A violation if a query has failed or a sender has given up. */
+export function noticedFailures({ change, queries, givenUp }: Impact): string[] {
   const failed = queries.filter(({ failure }) => failure !== undefined).length;
   return failed + givenUp === 0 ? [] : [`${failed} queries failed and ${givenUp} writes were given up: ${change}`];
 }

@@ -25,7 +25,7 @@ export interface Mode {
   readonly fitsOlder?: boolean;
   /** The object store: in a pod of the release, or beside the cluster. */
   readonly store?: 'minio' | 'seaweedfs' | 'external';
-  /** Whether the run fails if a query fails or a sender gives up during a trial, unless the machine is overloaded. */
+  /** Whether the run fails if a query fails or a sender gives up during a trial. */
   readonly allowsNoFailure?: boolean;
   /** Command-line flags of Helm. */
   readonly values: readonly string[];
@@ -85,32 +85,6 @@ const pod = (component: string, workload = `statefulset/signaldb-${component}`) 
 });
 
 export const modes: Readonly<Record<string, Mode>> = {
-  // Two pods of each service and three of the control plane. Clients must not notice a planned change.
-  redundant: {
-    trials: ['nodes', 'upgrade'],
-    hasRoutes: true,
-    allowsNoFailure: true,
-    store: 'external',
-    values: [
-      ...['--set', 'flowctl.replicas=3,runner.replicas=2'],
-      ...['--set', `store.url=s3://signaldb,store.endpoint=http://${externalStore.address}`],
-      ...['--set', `store.existingSecret=${externalStore.secret}`],
-      ...tlsWithRoutes,
-      ...smallRequests,
-      // Requests are also CPU weights. The pods that do the work must not starve while others start.
-      ...Object.entries({ querier: 150, writer: 80, acceptor: 50, router: 40, flowctl: 40, runner: 10 }).flatMap(
-        ([component, cpu]) => ['--set', `${component}.resources.requests.cpu=${cpu}m`],
-      ),
-    ],
-    controlPlanePod: 'signaldb-flowctl-0',
-    services: { acceptor: 2, querier: 2, router: 2, runner: 2, writer: 2 },
-    pods: [
-      ...['acceptor', 'writer', 'querier', 'runner', 'flowctl'].map((component) => pod(component)),
-      pod('router', 'deployment/signaldb-router'),
-    ],
-    changes: [],
-    tls: true,
-  },
   single: {
     trials: ['pods', 'nodes', 'upgrade'],
     hasRoutes: true,
@@ -177,6 +151,32 @@ export const modes: Readonly<Record<string, Mode>> = {
     controlPlanePod: 'signaldb-flowctl-0',
     services: { acceptor: 3, querier: 1, router: 1, runner: 1, writer: 1 },
     pods: [pod('flowctl')],
+    changes: [],
+    tls: true,
+  },
+  // Two pods of each service and three of the control plane. Clients must not notice a planned change.
+  redundant: {
+    trials: ['nodes', 'upgrade'],
+    hasRoutes: true,
+    allowsNoFailure: true,
+    store: 'external',
+    values: [
+      ...['--set', 'flowctl.replicas=3,runner.replicas=2'],
+      ...['--set', `store.url=s3://signaldb,store.endpoint=http://${externalStore.address}`],
+      ...['--set', `store.existingSecret=${externalStore.secret}`],
+      ...tlsWithRoutes,
+      ...smallRequests,
+      // Requests are also CPU weights. The pods that do the work must not starve while others start.
+      ...Object.entries({ querier: 150, writer: 80, acceptor: 50, router: 40, flowctl: 40, runner: 10 }).flatMap(
+        ([component, cpu]) => ['--set', `${component}.resources.requests.cpu=${cpu}m`],
+      ),
+    ],
+    controlPlanePod: 'signaldb-flowctl-0',
+    services: { acceptor: 2, querier: 2, router: 2, runner: 2, writer: 2 },
+    pods: [
+      ...['acceptor', 'writer', 'querier', 'runner', 'flowctl'].map((component) => pod(component)),
+      pod('router', 'deployment/signaldb-router'),
+    ],
     changes: [],
     tls: true,
   },
