@@ -1,12 +1,12 @@
 """Spark reads, filters and deletes rows of a day whose hours SignalDB has merged. See pyiceberg/merged-day.ts."""
 
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 from engines import by_spark, change, compare
 
 for table, rows in {"traces": 2000, "logs": 500, "metrics_gauge": 500}.items():
     ((first_seconds,),) = by_spark(f"SELECT unix_seconds(min(hour)) FROM default.{table}")
-    day = datetime.fromtimestamp(first_seconds, timezone.utc).replace(hour=0)
+    day = datetime.fromtimestamp(first_seconds, UTC).replace(hour=0)
     morning = f"hour >= '{day + timedelta(hours=7)}' AND hour < '{day + timedelta(hours=12)}'"
     assert by_spark(f"SELECT count(*) FROM default.{table} WHERE {morning}") == [(rows,)], table
     assert len(by_spark(f"SELECT * FROM default.{table}.partitions")) >= 2, table
