@@ -173,8 +173,9 @@ metadata:
     app.kubernetes.io/version: "0.3.0"
 spec:
   maxUnavailable: 1
-  # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
-  unhealthyPodEvictionPolicy: AlwaysAllow
+  # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
+  # A single pod that isn't ready doesn't keep a node from being drained.
+  unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:
     matchLabels:
       app.kubernetes.io/name: signaldb
@@ -192,7 +193,8 @@ metadata:
     app.kubernetes.io/version: "0.3.0"
 spec:
   maxUnavailable: 1
-  # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
+  # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
+  # A single pod that isn't ready doesn't keep a node from being drained.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
@@ -211,8 +213,9 @@ metadata:
     app.kubernetes.io/version: "0.3.0"
 spec:
   maxUnavailable: 1
-  # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
-  unhealthyPodEvictionPolicy: AlwaysAllow
+  # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
+  # A single pod that isn't ready doesn't keep a node from being drained.
+  unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:
     matchLabels:
       app.kubernetes.io/name: signaldb
@@ -230,8 +233,9 @@ metadata:
     app.kubernetes.io/version: "0.3.0"
 spec:
   maxUnavailable: 1
-  # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
-  unhealthyPodEvictionPolicy: AlwaysAllow
+  # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
+  # A single pod that isn't ready doesn't keep a node from being drained.
+  unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:
     matchLabels:
       app.kubernetes.io/name: signaldb
@@ -249,7 +253,8 @@ metadata:
     app.kubernetes.io/version: "0.3.0"
 spec:
   maxUnavailable: 1
-  # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
+  # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
+  # A single pod that isn't ready doesn't keep a node from being drained.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
@@ -268,8 +273,9 @@ metadata:
     app.kubernetes.io/version: "0.3.0"
 spec:
   maxUnavailable: 1
-  # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
-  unhealthyPodEvictionPolicy: AlwaysAllow
+  # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
+  # A single pod that isn't ready doesn't keep a node from being drained.
+  unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:
     matchLabels:
       app.kubernetes.io/name: signaldb
@@ -425,7 +431,7 @@ spec:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-  # Services look for the control plane also while it waits for the object store.
+  # Services look for the control plane also while it waits for the object store. Of several pods, they need a ready one.
   publishNotReadyAddresses: true
   ports:
     - name: grpc-control
@@ -598,8 +604,8 @@ spec:
       automountServiceAccountToken: false
       # Kubernetes' variables for Services would be taken for settings.
       enableServiceLinks: false
-      # An acceptor waits until its rows are committed.
-      terminationGracePeriodSeconds: 30
+      # An acceptor waits until its rows are committed. Routers and queriers finish their queries.
+      terminationGracePeriodSeconds: 80
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
@@ -632,7 +638,7 @@ spec:
             httpGet: { path: "/readyz?exclude=router.queries", port: http-ops }
             periodSeconds: 3
             timeoutSeconds: 3
-            failureThreshold: 2
+            failureThreshold: 8
           resources:
             limits:
               memory: 768Mi
@@ -701,7 +707,7 @@ spec:
       automountServiceAccountToken: false
       # Kubernetes' variables for Services would be taken for settings.
       enableServiceLinks: false
-      # An acceptor waits until its rows are committed.
+      # An acceptor waits until its rows are committed. Routers and queriers finish their queries.
       terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
@@ -819,7 +825,7 @@ spec:
       automountServiceAccountToken: false
       # Kubernetes' variables for Services would be taken for settings.
       enableServiceLinks: false
-      # An acceptor waits until its rows are committed.
+      # An acceptor waits until its rows are committed. Routers and queriers finish their queries.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -935,8 +941,8 @@ spec:
       automountServiceAccountToken: false
       # Kubernetes' variables for Services would be taken for settings.
       enableServiceLinks: false
-      # An acceptor waits until its rows are committed.
-      terminationGracePeriodSeconds: 30
+      # An acceptor waits until its rows are committed. Routers and queriers finish their queries.
+      terminationGracePeriodSeconds: 75
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
@@ -1050,7 +1056,7 @@ spec:
       automountServiceAccountToken: false
       # Kubernetes' variables for Services would be taken for settings.
       enableServiceLinks: false
-      # An acceptor waits until its rows are committed.
+      # An acceptor waits until its rows are committed. Routers and queriers finish their queries.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -1160,7 +1166,7 @@ spec:
       automountServiceAccountToken: false
       # Kubernetes' variables for Services would be taken for settings.
       enableServiceLinks: false
-      # An acceptor waits until its rows are committed.
+      # An acceptor waits until its rows are committed. Routers and queriers finish their queries.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true

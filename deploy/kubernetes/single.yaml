@@ -42,7 +42,8 @@ metadata:
     app.kubernetes.io/version: "0.3.0"
 spec:
   maxUnavailable: 1
-  # A pod that isn't ready serves nobody, so it doesn't keep a node from being drained.
+  # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
+  # A single pod that isn't ready doesn't keep a node from being drained.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
@@ -137,7 +138,7 @@ spec:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-  # Services look for the control plane also while it waits for the object store.
+  # Services look for the control plane also while it waits for the object store. Of several pods, they need a ready one.
   publishNotReadyAddresses: true
   ports:
     - name: grpc-control
@@ -248,7 +249,7 @@ spec:
       automountServiceAccountToken: false
       # Kubernetes' variables for Services would be taken for settings.
       enableServiceLinks: false
-      # An acceptor waits until its rows are committed.
+      # An acceptor waits until its rows are committed. Routers and queriers finish their queries.
       terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
