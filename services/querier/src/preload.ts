@@ -25,9 +25,9 @@ export interface PreloadDeps {
 
 const tenantsMax = 4;
 const queryWaitMsMax = 10_000;
-/** Tables without rows of this time are inactive. */
+/** Only files with rows that are at most this old are preloaded. */
 const activeNs = 8n * 86_400_000n * nsPerMs;
-/** For each signal of a tenant. */
+/** The most files whose metadata is preloaded, for each signal of a tenant. */
 const filesMax = 48;
 /** How long reading metadata may take, and a sample query. */
 const [metadataMsMax, sampleMsMax] = [10_000, 1000];

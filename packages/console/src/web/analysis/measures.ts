@@ -11,7 +11,7 @@ export interface Change extends ChangePoint {
   readonly parent?: string;
   /** The called service of `transitOut`, the name of a skipped span, or the type of an exception. */
   readonly name?: string;
-  /** The measure, by the end of each step. */
+  /** Its value in each step, keyed by the time at which the step ends. */
   readonly points: Series['points'];
 }
 

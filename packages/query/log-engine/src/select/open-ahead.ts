@@ -36,6 +36,7 @@ export async function* openAhead<Item, Opened>(
       held.add(item);
       heldBytes += bytes;
       queue.push({ item, opened });
+      // A failure is thrown when the item's turn comes.
       opened.then((result) => isEmpty?.(result) && release(item)).catch(() => {});
     }
   }

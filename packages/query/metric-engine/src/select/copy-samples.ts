@@ -81,7 +81,7 @@ export class StreamSamples {
     return true;
   }
 
-  /** Sets the start time from the sample on that is `offset` after the next one. */
+  /** Records the start time of the samples from position `length + offset` on. */
   noteStart(offset: number, startMs: number): void {
     if (this.length + offset === 0) this.firstStartMs = startMs;
     if (startMs === (this.startChanges?.startsMs.at(-1) ?? this.firstStartMs)) return;

@@ -13,7 +13,10 @@ const identifying = new Map([
 ]);
 const computedLabels = ['__name__', scopeLabel, ...Object.values(boundLabels)];
 
-/** Undefined if a value of the label may be computed, joined from several columns, or among the overflow. */
+/**
+ * The columns that hold a label's values. Undefined if its values may be computed, joined from several columns, or stored
+ * with the attributes that have no column.
+ */
 function pathsOf({ leaves }: RowGroup, label: string): string[] | undefined {
   if (computedLabels.includes(label) || label.startsWith('exported_')) return undefined;
   if (label === 'job' && leaves.has('resource.service.namespace')) return undefined;

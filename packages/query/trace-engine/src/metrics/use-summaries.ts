@@ -57,7 +57,8 @@ export function useOfBlock(summary: SpanSummary, block: SpanBlock, options: UseO
   const { metrics, needs, steps, hasExemplars, isExact } = options;
   const { from, to } = stepsBetween(steps, timesOf(block));
   if (isExact?.subarray(from, to).includes(0) === false) return undefined;
-  // Where a step ends within a cell, the row groups with this interval are scanned. That pays if they are few.
+  // If a step ends inside one of the summary's intervals, that interval's row groups have to be scanned.
+  // The summary is still worth using if there are at most half as many step ends as row groups.
   const { min, max } = timesOf(block);
   const stepEnds = Math.min(steps.count, stepOf(steps, max)) - Math.max(-1, stepOf(steps, min));
   const mayDivideCells = 2 * stepEnds <= block.rowGroups;
