@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -18,7 +20,7 @@ import { type Cluster, type ClusterPorts, type ProcessName, startCluster } from 
 import { until } from './until.ts';
 
 const timeoutMs = 300_000;
-/** After this time, a router or querier has cancelled all calls that aren't queries. */
+/** After this time, a router or querier has cancelled all calls that aren't queries or writes. */
 const otherCallsEndMs = 6500;
 
 describe('planned stops, with two processes of each service and three of the control plane', () => {
@@ -119,6 +121,23 @@ describe('planned stops, with two processes of each service and three of the con
       const violations = async () =>
         findViolations(ledger, await database.ids({ name: 'traces', idColumn: 'span_id' }), noRepeats);
       await until(violations, (found) => found.length === 0);
+    },
+    timeoutMs,
+  );
+
+  it(
+    'let a slow write end',
+    async () => {
+      const url = `http://127.0.0.1:${cluster.portsOf('router-2').routerHttp}/v1/logs`;
+      const write = request(url, { method: 'POST', headers: { 'content-type': 'application/json' } });
+      const responded = once(write, 'response');
+      write.write('{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"body":');
+      const stopped = cluster.process('router-2').kill('SIGTERM');
+      await sleep(otherCallsEndMs);
+      write.end('{"stringValue":"late"}}]}]}]}');
+      const [response] = await responded;
+      expect(response.resume().statusCode).toBe(200);
+      expect(await stopped).toBe(0);
     },
     timeoutMs,
   );

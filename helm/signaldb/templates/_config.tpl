@@ -4,8 +4,8 @@
 {{- $flowctl := include "signaldb.serviceHost" (dict "root" . "component" "flowctl") }}
 {{- $config := dict
   "log" (dict "format" "json")
-  "acceptor" (dict "stopDelayMs" 5000 "connectionAgeMsMax" 300000)
-  "router" (dict "stopDelayMs" 5000 "connectionAgeMsMax" 300000 "directEndpoints" false) }}
+  "acceptor" (dict "stopDelayMs" 10000 "connectionAgeMsMax" 300000)
+  "router" (dict "stopDelayMs" 10000 "connectionAgeMsMax" 300000 "directEndpoints" false) }}
 {{- if not $isSingle }}
 {{- $_ := set $config.acceptor "drainMsMax" 60000 }}
 {{- /* Queries wait for pods that are being replaced. */}}

@@ -129,9 +129,10 @@ spec:
       readinessProbe:
         httpGet: { path: {{ include "signaldb.readinessPath" .component | quote }}, port: http-ops }
         periodSeconds: 3
-        timeoutSeconds: 3
-        {{- /* A router that runs fails this check only if it is slow. While the other one is replaced, a slow router is better than none. */}}
-        failureThreshold: {{ eq .component "router" | ternary 8 2 }}
+        {{- /* While the other pod is replaced, a slow one is better than none. */}}
+        timeoutSeconds: 10
+        {{- /* Some proxies use a stopping pod until this probe has failed, so that must take less than `stopDelayMs`. The nodes of the control plane all fail it while they elect a leader. */}}
+        failureThreshold: {{ eq .component "flowctl" | ternary 5 2 }}
         {{- if has .component (list "writer" "querier") }}
         {{- /* These pods are used before they are ready, so this only paces an upgrade. Not every version of Kubernetes applies minReadySeconds to StatefulSets whose pods start in parallel. */}}
         initialDelaySeconds: {{ include "signaldb.rolloutPauseSeconds" $root }}

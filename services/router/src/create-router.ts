@@ -111,7 +111,11 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     webSockets: true,
     http1(request, response) {
       if (!keepsAlive && request.httpVersionMajor === 1) response.setHeader('connection', 'close');
-      return writePathOf(request.url) ? writes.handle(request, response) : api.routing(request, response);
+      if (!writePathOf(request.url)) return api.routing(request, response);
+      // A proxy reports an interrupted write as 500, which senders don't retry.
+      const running = remote?.inFlight.enter();
+      response.once('close', () => running?.[Symbol.dispose]());
+      return writes.handle(request, response);
     },
   });
   addStreamingQuerier(httpServer, { config, source, access });

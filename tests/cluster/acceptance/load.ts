@@ -19,8 +19,8 @@ import type { Release } from './release.ts';
 const spansPerSecond = 200;
 
 const queryPauseMs = 200;
-/** The pause of each of the clients that query all the time. Two cores have to serve them beside Kubernetes. */
-const clientPauseMs = 2000;
+/** The pause of each of the seven clients that query all the time. Two cores have to serve them, Kubernetes and starting pods. */
+const clientPauseMs = 5000;
 
 /** Longer than the writers need to commit. Until then, a query may see a repeated write twice. */
 const committedMs = 12_000;

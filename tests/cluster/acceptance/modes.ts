@@ -166,8 +166,8 @@ export const modes: Readonly<Record<string, Mode>> = {
       ...['--set', `store.existingSecret=${externalStore.secret}`],
       ...tlsWithRoutes,
       ...smallRequests,
-      // Requests are also CPU weights. The pods that do the work must not starve while others start.
-      ...Object.entries({ querier: 150, writer: 80, acceptor: 50, router: 40, flowctl: 40, runner: 10 }).flatMap(
+      // Requests are also CPU weights, so no pod starves while others start. All pods have to fit on one node.
+      ...Object.entries({ querier: 180, writer: 150, flowctl: 150, acceptor: 120, router: 110, runner: 20 }).flatMap(
         ([component, cpu]) => ['--set', `${component}.resources.requests.cpu=${cpu}m`],
       ),
     ],

@@ -28,6 +28,8 @@ export function startAddOns(dir: string, { adminConfig }: ControlPlane, startDae
     `--entrypoints.gateway.address=${addresses.gateway}`,
     '--providers.kubernetesgateway=true',
     '--global.checknewversion=false',
+    '--accesslog=true',
+    '--accesslog.filters.statuscodes=500-599',
   ]);
   const { address, accessKey, secretKey } = externalStore;
   mkdirSync(join(dir, 'store', 'signaldb'), { recursive: true }); // Each directory is a bucket.

@@ -96,7 +96,7 @@ const platforms: readonly Platform[] = [
       'config.acceptor.drainMsMax=5m',
     ],
     has: [
-      'terminationGracePeriodSeconds: 330\n',
+      'terminationGracePeriodSeconds: 335\n',
       '  nodeSelector:\n    disk: fast\n',
       '  tolerations:\n    - key: reserved\n',
     ],

@@ -43,6 +43,8 @@ export interface ControlPlaneChannel {
 const channelOptions = {
   // A tenant may have very many tables.
   'grpc.max_receive_message_length': 64 << 20,
+  // Otherwise each attempt to connect also asks the DNS server for a TXT record.
+  'grpc.service_config_disable_resolution': 1,
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.min_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 1000,
