@@ -17,6 +17,7 @@ export interface QueryLoadOptions {
 }
 
 export interface QueryOutcome {
+  readonly kind: string;
   readonly tookMs: number;
   /** The kind of the query and the reason, if it failed or lacked spans. */
   readonly failure?: string;
@@ -69,11 +70,11 @@ export function startQueryLoad({ url, headers = {}, database, ledger, pauseMs }:
     const beganMs = performance.now();
     try {
       await send();
-      return { tookMs: performance.now() - beganMs };
+      return { kind, tookMs: performance.now() - beganMs };
     } catch (error) {
       const { message, cause } = error as Error;
       const failure = `${kind}: ${message}${cause instanceof Error ? ` (${cause.message})` : ''}`;
-      return { tookMs: performance.now() - beganMs, failure, isIncomplete: error instanceof IncompleteError };
+      return { kind, tookMs: performance.now() - beganMs, failure, isIncomplete: error instanceof IncompleteError };
     }
   }
 

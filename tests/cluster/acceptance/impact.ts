@@ -17,9 +17,9 @@ const reasonsShown = 3;
 /** A line with the figures, and the most frequent reasons of failed queries. */
 export function describeImpact({ queries, requests, repeated, givenUp, cpuPressure }: Impact): string {
   const failures = queries.flatMap(({ failure }) => failure ?? []);
-  const longestMs = Math.max(0, ...queries.map(({ tookMs }) => tookMs));
+  const [longest = { kind: 'none', tookMs: 0 }] = queries.toSorted((a, b) => b.tookMs - a.tookMs);
   const figures = [
-    `${failures.length} of ${queries.length} queries failed, the longest took ${(longestMs / 1000).toFixed(1)} s`,
+    `${failures.length} of ${queries.length} queries failed, the longest (${longest.kind}) took ${(longest.tookMs / 1000).toFixed(1)} s`,
     `${givenUp} of ${requests} writes given up, ${repeated} repeated`,
     `CPU pressure ${Math.round(100 * cpuPressure)} %`,
   ];

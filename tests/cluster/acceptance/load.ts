@@ -16,8 +16,6 @@ import type { Mode } from './modes.ts';
 import { ingressUrl } from './network.ts';
 import type { Release } from './release.ts';
 
-const spansPerSecond = 200;
-
 const queryPauseMs = 200;
 /** The pause of each of the seven clients that query all the time. Two cores have to serve them, Kubernetes and starting pods. */
 const clientPauseMs = 5000;
@@ -51,7 +49,8 @@ export interface ClusterLoad {
   verify(): Promise<string>;
 }
 
-export async function startLoad(release: Release, { tls, hasRoutes, allowsNoFailure }: Mode): Promise<ClusterLoad> {
+export async function startLoad(release: Release, mode: Mode): Promise<ClusterLoad> {
+  const { tls, hasRoutes, allowsNoFailure, spansPerSecond = 200 } = mode;
   const host = (service: string) => `signaldb-${service}.${release.namespace}.svc.cluster.local`;
   // It has its own tenant, because `helm test` writes too.
   const headers = { authorization: `Bearer ${await release.token()}`, 'x-scope-orgid': 'load' };

@@ -27,6 +27,8 @@ export interface Mode {
   readonly store?: 'minio' | 'seaweedfs' | 'external';
   /** Whether the run fails if a query fails or a sender gives up during a trial. */
   readonly allowsNoFailure?: boolean;
+  /** Default: 200. */
+  readonly spansPerSecond?: number;
   /** Command-line flags of Helm. */
   readonly values: readonly string[];
   readonly controlPlanePod: string;
@@ -159,8 +161,12 @@ export const modes: Readonly<Record<string, Mode>> = {
     trials: ['nodes', 'upgrade'],
     hasRoutes: true,
     allowsNoFailure: true,
+    // With more, 13 pods that have just started need both cores, and the run would measure the machine.
+    spansPerSecond: 50,
     store: 'external',
     values: [
+      // A pod may wait for a core for more than a second, which would cause elections.
+      ...['--set', 'config.flowctl.electionTimeoutMs=3s'],
       ...['--set', 'flowctl.replicas=3,runner.replicas=2'],
       ...['--set', `store.url=s3://signaldb,store.endpoint=http://${externalStore.address}`],
       ...['--set', `store.existingSecret=${externalStore.secret}`],

@@ -30,6 +30,8 @@ export function startAddOns(dir: string, { adminConfig }: ControlPlane, startDae
     '--global.checknewversion=false',
     '--accesslog=true',
     '--accesslog.filters.statuscodes=500-599',
+    '--accesslog.filters.minduration=10s',
+    '--accesslog.filters.retryattempts=true',
   ]);
   const { address, accessKey, secretKey } = externalStore;
   mkdirSync(join(dir, 'store', 'signaldb'), { recursive: true }); // Each directory is a bucket.

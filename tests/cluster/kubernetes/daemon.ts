@@ -7,12 +7,20 @@ export type StartDaemon = (name: string, args: readonly string[], program?: stri
 
 const logLinesShown = 15;
 
+/**
+ * On a real node, these programs share one CPU weight or run elsewhere. Here each of their threads would weigh half as
+ * much as all pods together, and starve them whenever a pod is created.
+ */
+const background = /^(kubelet|containerd|kube-(apiserver|controller-manager|scheduler|router)|metrics-server)$/;
+const backgroundNiceness = '7';
+
 /** `onEnd` is called if a program ends, which none of them should do. */
 export function createDaemons(logDir: string, onEnd: (error: Error) => void): StartDaemon {
   return (name, args, program = name) => {
     const logFile = join(logDir, `${name}.log`);
     const output = openSync(logFile, 'a');
-    const child = spawn(program, args, { stdio: ['ignore', output, output] });
+    const niceness = background.test(name) ? backgroundNiceness : '0';
+    const child = spawn('nice', ['-n', niceness, program, ...args], { stdio: ['ignore', output, output] });
     child.on('error', onEnd);
     child.on('exit', (code, signal) => {
       const lines = readFileSync(logFile, 'utf8').trimEnd().split('\n').slice(-logLinesShown);

@@ -14,6 +14,7 @@ metadata:
   {{- $defaults := dict
     "nginx.ingress.kubernetes.io/backend-protocol" $protocol
     "nginx.ingress.kubernetes.io/proxy-body-size" "0"
+    "nginx.ingress.kubernetes.io/proxy-connect-timeout" "5"
     "nginx.ingress.kubernetes.io/proxy-read-timeout" "3600" }}
   {{- with merge (dict) (ternary $.Values.ingress.grpcAnnotations (dict) $isGrpc) $.Values.ingress.annotations $defaults }}
   annotations: {{- toYaml . | nindent 4 }}
