@@ -272,3 +272,11 @@ describe('neighbours', () => {
     expect(second?.registeredAtMs).toBeGreaterThan(0);
   });
 });
+
+it('encodes a version of a schema that has only the fields of version 0.2', () => {
+  const version: text.SchemaVersion = {
+    ...{ eventType: 'shop.orders', version: 1, fingerprint: 'f', format: 'json', changes: '' },
+    ...{ compatibleVersions: [], registeredAtMs: 1n, serviceIds: [] },
+  };
+  expect(text.SchemaVersion.decode(text.SchemaVersion.encode(version).finish())).toEqual(version);
+});

@@ -110,7 +110,11 @@ export function connectControlPlane(
     async listSchemas() {
       const { versions, connections } = await channel.unary(methods.listSchemas, {});
       return {
-        versions: versions.map((each) => ({ ...each, registeredAtMs: Number(each.registeredAtMs) })),
+        versions: versions.map((each) => ({
+          ...each,
+          registeredAtMs: Number(each.registeredAtMs),
+          readersOnly: each.readersOnly ?? false,
+        })),
         connections,
       };
     },
