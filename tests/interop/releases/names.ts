@@ -2,17 +2,16 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const libraries = ['grpc', 'flight', 'flight-sql', 'protocol', 'client', 'raft'];
+const libraries = ['grpc', 'flight', 'flight-sql', 'protocol', 'client', 'component', 'raft'];
 
 /** Each name with its kind, such as `setting SIGNALDB_LOG_LEVEL`. */
 export function publicNames(checkout: string): Set<string> {
   const read = (path: string) => readFileSync(join(checkout, path), 'utf8');
   const generated = readdirSync(join(checkout, 'proto/gen'), { recursive: true, encoding: 'utf8' });
   const modules = [
-    ...libraries.map((name) => `packages/${name}/src/index.ts`),
-    'packages/flight/src/codec.ts',
+    ...libraries.flatMap((name) => entryPoints(checkout, `packages/${name}`)),
     ...generated.filter((name) => name.endsWith('.ts')).map((name) => `proto/gen/${name}`),
-  ].filter((path) => existsSync(join(checkout, path)));
+  ];
   return new Set([
     ...modules.flatMap((path) => exportsOf(read(path)).map((name) => `export ${name} of ${path}`)),
     ...read('docs/configuration.md')
@@ -20,6 +19,13 @@ export function publicNames(checkout: string): Set<string> {
       .map((name) => `setting ${name}`),
     ...Object.keys(JSON.parse(read('package.json')).scripts).map((name) => `npm script ${name}`),
   ]);
+}
+
+/** The files that a package exports. Earlier releases lack some packages. */
+function entryPoints(checkout: string, directory: string): string[] {
+  const manifest = join(checkout, directory, 'package.json');
+  if (!existsSync(manifest)) return [];
+  return Object.values<string>(JSON.parse(readFileSync(manifest, 'utf8')).exports).map((file) => join(directory, file));
 }
 
 /** Values and types alike. */

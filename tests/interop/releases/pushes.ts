@@ -17,7 +17,8 @@ const pipeline = pipelineFile('lines', {
       id: 'counts',
       type: 'rollup',
       inputs: ['logs'],
-      config: { table: 'counts', time: 'time', every: '1h', by: ['body'], aggregates: { n: 'count(*)' } },
+      // With a number in `by`, the table's key in version 0.2 differs from that of a new table.
+      config: { table: 'counts', time: 'time', every: '1h', by: ['body', 'time'], aggregates: { n: 'count(*)' } },
     },
   ],
   sinks: [{ id: 'copy', type: 'table', inputs: ['logs'], config: { table: 'copied' } }],
