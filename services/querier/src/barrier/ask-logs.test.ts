@@ -212,6 +212,29 @@ describe('askLogs', () => {
     expect(tail.files.map(({ epoch, location }) => [epoch, location])).toEqual([[4, 'inproc://w2']]);
   });
 
+  it('stops waiting for a WAL that is late in its table, although queries of other tables succeed', async () => {
+    let rounds = 0;
+    const missing = [{ logId: 'l1', reason: 'its rows are not on disk yet', moved: true }];
+    const cluster = scene({
+      async hotFiles({ tables }) {
+        if (!tables.includes('traces') || ++rounds > 12) return [{}];
+        await askLogs(options, { ...request, tables: ['logs'] });
+        return [{ missing }];
+      },
+    });
+    const options: AskOptions = {
+      currentState: () => cluster.currentState(),
+      clients: cluster,
+      barrierTimeoutMs: 60_000,
+      hotFilesTimeoutMs: 60_000,
+      logMoveWaitMsMax: 20,
+      silentAcceptors: new RecentFailures(60_000),
+      movingLogs: new RecentFailures(60_000),
+      findSetAside: async () => [],
+    };
+    expect((await askLogs(options, request)).gaps).toMatchObject([{ reason: expect.stringContaining('not on disk') }]);
+  });
+
   describe('tells which tables lack rows that were set aside', () => {
     const told = { table: 'orders', tableUuid: 'u1', rows: 3, reason: 'no such column', uncertain: false };
     const gap = (reason: string) => ({

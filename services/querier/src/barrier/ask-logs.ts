@@ -16,7 +16,7 @@ import { createBackoff } from '@signaldb/runtime/async';
 import type { SetAsideSummary } from '@signaldb/tables/set-aside';
 import type { Gap } from './gap.ts';
 import type { HotFile, RecentBatch } from './hot-file.ts';
-import type { RecentFailures } from './recent-failures.ts';
+import { RecentFailures } from './recent-failures.ts';
 import { setAsideGaps } from './set-aside-gaps.ts';
 
 /** The rows that writers have beyond the tables' snapshots, and the gaps: what couldn't be found out. */
@@ -79,6 +79,9 @@ const controlPlaneKey = 'control plane';
 export async function askLogs(options: AskOptions, request: TailRequest): Promise<Tail> {
   const { movingLogs, logMoveWaitMsMax } = options;
   const backoff = createBackoff({ firstMs: 25, maxMs: 250 });
+  // A WAL may be late in one table only. Queries of other tables then keep removing it from `movingLogs`.
+  const ownFailures = new RecentFailures(Infinity);
+  const isOverdue = (key: string) => Math.max(movingLogs.ageMs(key), ownFailures.ageMs(key)) >= logMoveWaitMsMax;
   for (;;) {
     const known = await options.currentState();
     if (known.state.revision === 0) return { files: [], gaps: [{ reason: 'the cluster’s state is not known yet' }] };
@@ -93,7 +96,8 @@ export async function askLogs(options: AskOptions, request: TailRequest): Promis
     else if (known.isCurrent) movingLogs.delete(controlPlaneKey);
     const replaced = noteMissingAcceptors(movingLogs, known.state, asked, request);
     const awaited = [...asked.moving, ...replaced, ...(needsState ? [controlPlaneKey] : [])];
-    if (awaited.every((key) => movingLogs.ageMs(key) >= logMoveWaitMsMax)) return withSetAside(options, request, asked);
+    for (const key of awaited) ownFailures.add(key);
+    if (awaited.every(isOverdue)) return withSetAside(options, request, asked);
     await backoff.wait();
   }
 }
