@@ -302,7 +302,7 @@ export interface SchemaVersion {
   /** The registered services that support it. */
   serviceIds: string[];
   /** Only services that read the event type have registered it. It doesn't count as the newest version. */
-  readersOnly: boolean;
+  readersOnly?: boolean | undefined;
 }
 
 /** SignalDB: two healthy services, of which one reads event types that the other sends. */
@@ -2210,7 +2210,7 @@ function createBaseSchemaVersion(): SchemaVersion {
     registeredAtMs: 0n,
     changes: "",
     serviceIds: [],
-    readersOnly: false,
+    readersOnly: undefined,
   };
 }
 
@@ -2247,7 +2247,7 @@ export const SchemaVersion: MessageFns<SchemaVersion> = {
     for (const v of message.serviceIds) {
       writer.uint32(66).string(v!);
     }
-    if (message.readersOnly !== false) {
+    if (message.readersOnly !== undefined) {
       writer.uint32(72).bool(message.readersOnly);
     }
     return writer;
@@ -2390,7 +2390,7 @@ export const SchemaVersion: MessageFns<SchemaVersion> = {
         ? globalThis.Boolean(object.readersOnly)
         : isSet(object.readers_only)
         ? globalThis.Boolean(object.readers_only)
-        : false,
+        : undefined,
     };
   },
 
@@ -2420,7 +2420,7 @@ export const SchemaVersion: MessageFns<SchemaVersion> = {
     if (message.serviceIds?.length) {
       obj.serviceIds = message.serviceIds;
     }
-    if (message.readersOnly !== false) {
+    if (message.readersOnly !== undefined) {
       obj.readersOnly = message.readersOnly;
     }
     return obj;
@@ -2441,7 +2441,7 @@ export const SchemaVersion: MessageFns<SchemaVersion> = {
       : 0n;
     message.changes = object.changes ?? "";
     message.serviceIds = object.serviceIds?.map((e) => e) || [];
-    message.readersOnly = object.readersOnly ?? false;
+    message.readersOnly = object.readersOnly ?? undefined;
     return message;
   },
 };
