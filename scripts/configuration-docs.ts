@@ -12,7 +12,17 @@ export function configurationPage(): string {
   const controlPlane = describeConfig(defineConfig({ controlPlane: controlPlaneConfig }));
   const own = services.map((service) =>
     describeConfig(signaldbConfig, {
-      except: ['', 'log', 'memory', 'ops', 'store', 'auth', 'tls', 'rules', ...services.filter((name) => name !== service)],
+      except: [
+        '',
+        'log',
+        'memory',
+        'ops',
+        'store',
+        'auth',
+        'tls',
+        'rules',
+        ...services.filter((name) => name !== service),
+      ],
     }),
   );
   return `# Configuration

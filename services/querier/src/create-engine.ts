@@ -14,6 +14,7 @@ import { createAnswers } from './create-answers.ts';
 import { DuckPool } from './duckdb/duck-pool.ts';
 import { FileAccess } from './files/file-access.ts';
 import { LocalFiles } from './files/local-files.ts';
+import { SideFiles } from './files/side-files.ts';
 import { countSqlProcessEnds, createQuerierMetrics } from './metrics.ts';
 import { preload } from './preload.ts';
 import { deletedRows } from './row-groups/deleted-rows.ts';
@@ -146,8 +147,16 @@ export function createEngine(
   );
   const queries = new InFlight();
   const untracked = { part: (name: MemoryPart) => memory.part(name), track() {} };
-  const scratchAnswers = () =>
-    createAnswers({ ...data, config, memory: untracked, sideFiles: access.sideFiles }).answers;
+  const scratchAnswers = () => {
+    // Open summaries refer to the cache of columns, so these engines can't share the side files of the others.
+    const bytesMax = memory.part('querier.side-files');
+    const sideFiles = new SideFiles({
+      origins: data.origins,
+      traceFilterBytesMax: bytesMax,
+      sideFileBytesMax: bytesMax,
+    });
+    return createAnswers({ ...data, config, memory: untracked, sideFiles }).answers;
+  };
   const onError = (err: unknown) => logger.debug({ err }, 'a step of preloading has failed');
   return {
     preload: (signal) => preload({ catalog, engines, queries, scratchAnswers, onError }, signal),

@@ -102,6 +102,7 @@ class Attempts {
   readonly #beganMs = performance.now();
   #untried: Querier[];
   #waits = 0;
+  #hasRepeated = false;
   #areAllGone = true;
   #error: GrpcError | undefined;
 
@@ -130,14 +131,19 @@ class Attempts {
   }
 
   /** Throws an error that every other querier would return too. */
-  failed({ location }: Querier, error: unknown): void {
+  failed(querier: Querier, error: unknown): void {
     if (!(error instanceof GrpcError)) throw error;
+    // Another query was the cause, so this querier may succeed at once.
+    if (error.code === Status.UNAVAILABLE && error.metadata?.has(busyHeader) && !this.#hasRepeated) {
+      this.#hasRepeated = true;
+      this.#untried.push(querier);
+    }
     const isBusy = error.code === Status.RESOURCE_EXHAUSTED && error.metadata?.has(busyHeader);
     if (!isBusy && error.code !== Status.UNAVAILABLE) throw error;
     // What a querier has said is more useful than that another one is gone.
     if (!isGone(error)) this.#areAllGone = false;
     else if (!this.#areAllGone) return;
-    this.#error = asUnreachable(error, location);
+    this.#error = asUnreachable(error, querier.location);
   }
 
   get error(): GrpcError {

@@ -1,4 +1,5 @@
-import { GrpcError, Status } from '@signaldb/grpc';
+import { GrpcError, Metadata, Status } from '@signaldb/grpc';
+import { busyHeader } from '@signaldb/protocol';
 
 /** Why a process has ended: it used too much memory, a query didn't stop after its cancellation, or it crashed. */
 export type SandboxEndReason = 'memory' | 'cancelled' | 'crashed';
@@ -24,9 +25,13 @@ export const memoryLimits = {
  * The error of the calls that were running when the process ended.
  * @param exceeded says which limit of memory it has exceeded, if any
  * @param isAlone whether there was only one, which then is the cause
+ * @param isCancelling whether a cancelled query was still running. Routers repeat the others then
  */
-export function endError(exceeded: string | undefined, isAlone: boolean): GrpcError {
-  if (exceeded === undefined) return new GrpcError(Status.UNAVAILABLE, 'the tenant’s SQL process has ended; try again');
+export function endError(exceeded: string | undefined, isAlone: boolean, isCancelling: boolean): GrpcError {
+  if (exceeded === undefined) {
+    const metadata = isCancelling ? new Metadata({ [busyHeader]: 'true' }) : undefined;
+    return new GrpcError(Status.UNAVAILABLE, 'the tenant’s SQL process has ended; try again', metadata);
+  }
   if (isAlone) return new GrpcError(Status.RESOURCE_EXHAUSTED, exceeded);
   const advice = 'all of them were ended, and this statement may not be the cause: run it again';
   return new GrpcError(Status.UNAVAILABLE, `${exceeded}; ${advice}`);

@@ -349,7 +349,7 @@ export class Sandbox {
   #onClose(): void {
     this.#rows.close();
     this.#opened.resolve();
-    this.#end = endError(this.#outOfMemory, this.#calls.size <= 1);
+    this.#end = endError(this.#outOfMemory, this.#calls.size <= 1, this.#cancelling > 0);
     for (const { onEnd } of [...this.#calls.values()]) onEnd(this.#end);
   }
 }

@@ -217,7 +217,7 @@ describe('askLogs', () => {
     const missing = [{ logId: 'l1', reason: 'its rows are not on disk yet', moved: true }];
     const cluster = scene({
       async hotFiles({ tables }) {
-        if (!tables.includes('traces') || ++rounds > 12) return [{}];
+        if (!tables?.includes('traces') || ++rounds > 12) return [{}];
         await askLogs(options, { ...request, tables: ['logs'] });
         return [{ missing }];
       },

@@ -106,7 +106,7 @@ export class TableReader {
   /** Waits while uncommitted rows move between writers. */
   async #openSettled(request: ReadRequest, outcome: Outcome): Promise<OpenTables> {
     this.#lastTenant = request.tenant;
-    const until = performance.now() + this.#options.logMoveWaitMsMax;
+    let untilMs: number | undefined;
     const backoff = createBackoff({ firstMs: 25, maxMs: 250 });
     for (let areMarksStale = false; ; areMarksStale = true) {
       try {
@@ -114,7 +114,8 @@ export class TableReader {
         for (const [name, { columns }] of open.tables) this.#options.onTable?.(`${request.tenant}/${name}`, columns);
         return open;
       } catch (error) {
-        if (!(error instanceof TailMovedError) || performance.now() > until) throw readError(error);
+        untilMs ??= performance.now() + this.#options.logMoveWaitMsMax; // The barrier may have waited as long already.
+        if (!(error instanceof TailMovedError) || performance.now() > untilMs) throw readError(error);
       }
       await backoff.wait();
     }

@@ -123,6 +123,14 @@ function caller(options: RestCatalogClientOptions): ClientCall {
     const isRead = init.method === 'GET' || init.method === 'HEAD';
     // A node that has vanished uses up its time. The others need some too.
     const attemptMs = Math.ceil(isRead ? timeoutMs / roots.length : timeoutMs);
+    // One address may lead to several nodes, as a Service of Kubernetes does.
+    if (isRead && roots.length === 1) {
+      const signal = AbortSignal.timeout(Math.ceil(timeoutMs / 4));
+      const ask = (signal: AbortSignal) => answer(send, `${roots[0]}${path}`, { ...init, signal });
+      return ask(signal).catch((error) =>
+        signal.aborted ? ask(AbortSignal.timeout(Math.ceil(0.75 * timeoutMs))) : Promise.reject(error),
+      );
+    }
     for (let attempt = 1; ; attempt++) {
       const asked = current;
       try {

@@ -1,0 +1,26 @@
+import { expect, it } from '@jest/globals';
+import { GrpcError, Metadata, Status } from '@signaldb/grpc';
+import { busyHeader, type Ticket } from '@signaldb/protocol';
+import { type Querier, runTicket } from './querier-pool.ts';
+
+const ended = (headers = {}) => new GrpcError(Status.UNAVAILABLE, 'the SQL process has ended', new Metadata(headers));
+const byAnother = ended({ [busyHeader]: 'true' });
+
+it.each([
+  ['repeats a query that another one has ended', [byAnother], 'succeeds', 2],
+  ['repeats it only once', [byAnother, byAnother], 'fails', 2],
+  ['does not repeat a query that may be the cause', [ended()], 'fails', 1],
+])('with one querier, %s', async (_, errors, outcome, attempts) => {
+  let calls = 0;
+  async function* doGet() {
+    if (++calls <= errors.length) throw errors[calls - 1];
+    yield {};
+  }
+  const source = { queriers: () => [{ location: 'grpc://querier', doGet } as unknown as Querier] };
+  const ticket = { kind: 'sql', tenant: 'default', sql: 'SELECT 1' } as Ticket;
+  const result = await runTicket(source, ticket, {}).next().then(
+    () => 'succeeds',
+    () => 'fails',
+  );
+  expect([result, calls]).toEqual([outcome, attempts]);
+});
