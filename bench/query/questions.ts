@@ -40,7 +40,7 @@ const searches: readonly (readonly [name: string, q: string])[] = [
   ['slow spans', '{ duration > 1s }'],
   ['a regular expression', '{ name =~ "POST .*" && kind = server }'],
   ['either of two', '{ resource.service.name = "cart" || span.db.system.name = "redis" }'],
-  ['a needle', '{ span.app.user.id = "user-6838" }'],
+  ['a rare value', '{ span.app.user.id = "user-6838" }'],
   ['no match', '{ span.http.route = "/there/is/none" }'],
   ['roots', '{ nestedSetParent < 0 } | select(status, resource.service.name)'],
   ['root and duration', '{ rootServiceName = "web-gateway" && traceDuration > 2s }'],

@@ -308,7 +308,7 @@ data:
     acceptor:
       connectionAgeMsMax: 300000
       drainMsMax: 60000
-      stopDelayMs: 5000
+      stopDelayMs: 10000
     auth:
       file: /etc/signaldb/auth/auth.yaml
     controlPlane:
@@ -321,7 +321,7 @@ data:
     router:
       connectionAgeMsMax: 300000
       directEndpoints: false
-      stopDelayMs: 5000
+      stopDelayMs: 10000
     store:
       url: s3://bucket/prefix
 ---
@@ -598,14 +598,14 @@ spec:
         app.kubernetes.io/component: router
         app.kubernetes.io/version: "0.3.0"
       annotations:
-        checksum/config: 66d0f23386ff84bb94889f18861aacf863697d2173107f221d213133f919915d
+        checksum/config: b8bc6e1804c01bd2a41fa73666940b776eb440602d2a0a46e542330b1d31be8e
     spec:
       serviceAccountName: signaldb
       automountServiceAccountToken: false
       # Kubernetes' variables for Services would be taken for settings.
       enableServiceLinks: false
       # An acceptor waits until its rows are committed. Routers and queriers finish their queries.
-      terminationGracePeriodSeconds: 80
+      terminationGracePeriodSeconds: 85
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
@@ -637,8 +637,8 @@ spec:
           readinessProbe:
             httpGet: { path: "/readyz?exclude=router.queries", port: http-ops }
             periodSeconds: 3
-            timeoutSeconds: 3
-            failureThreshold: 8
+            timeoutSeconds: 10
+            failureThreshold: 2
           resources:
             limits:
               memory: 768Mi
@@ -701,14 +701,14 @@ spec:
         app.kubernetes.io/component: acceptor
         app.kubernetes.io/version: "0.3.0"
       annotations:
-        checksum/config: 1048fc9242b8d7de8dd1cfef0b3409a37a1c54b0c3a1bdbf9d8e34e35f4048a6
+        checksum/config: c81181ba3b5f0b405bde76db1639966ad39b6fa3fedc579f3847aa97b4869fe4
     spec:
       serviceAccountName: signaldb
       automountServiceAccountToken: false
       # Kubernetes' variables for Services would be taken for settings.
       enableServiceLinks: false
       # An acceptor waits until its rows are committed. Routers and queriers finish their queries.
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: 95
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
@@ -747,7 +747,7 @@ spec:
           readinessProbe:
             httpGet: { path: "/readyz", port: http-ops }
             periodSeconds: 3
-            timeoutSeconds: 3
+            timeoutSeconds: 10
             failureThreshold: 2
           resources:
             limits:
@@ -863,8 +863,8 @@ spec:
           readinessProbe:
             httpGet: { path: "/readyz?exclude=flowctl.store", port: http-ops }
             periodSeconds: 3
-            timeoutSeconds: 3
-            failureThreshold: 2
+            timeoutSeconds: 10
+            failureThreshold: 5
           resources:
             limits:
               memory: 768Mi
@@ -983,7 +983,7 @@ spec:
           readinessProbe:
             httpGet: { path: "/readyz", port: http-ops }
             periodSeconds: 3
-            timeoutSeconds: 3
+            timeoutSeconds: 10
             failureThreshold: 2
             initialDelaySeconds: 5
           resources:
@@ -1094,7 +1094,7 @@ spec:
           readinessProbe:
             httpGet: { path: "/readyz", port: http-ops }
             periodSeconds: 3
-            timeoutSeconds: 3
+            timeoutSeconds: 10
             failureThreshold: 2
           resources:
             limits:
@@ -1208,7 +1208,7 @@ spec:
           readinessProbe:
             httpGet: { path: "/readyz", port: http-ops }
             periodSeconds: 3
-            timeoutSeconds: 3
+            timeoutSeconds: 10
             failureThreshold: 2
             initialDelaySeconds: 5
           resources:

@@ -77,7 +77,7 @@ data:
     acceptor:
       connectionAgeMsMax: 300000
       logBytesMax: 5033164800
-      stopDelayMs: 5000
+      stopDelayMs: 10000
     auth:
       file: /etc/signaldb/auth/auth.yaml
     controlPlane:
@@ -91,7 +91,7 @@ data:
     router:
       connectionAgeMsMax: 300000
       directEndpoints: false
-      stopDelayMs: 5000
+      stopDelayMs: 10000
     writer:
       hotBytesMax: 4026531840
 ---
@@ -243,14 +243,14 @@ spec:
         app.kubernetes.io/component: single
         app.kubernetes.io/version: "0.3.0"
       annotations:
-        checksum/config: 0cd076593cfe2d87605685fe3f4bdb61b36224449392008783cc4367b89cf84b
+        checksum/config: 87241879e0c4d6ec09ed3296de9d372c8f030989bc9047d28c3844682077c73c
     spec:
       serviceAccountName: signaldb
       automountServiceAccountToken: false
       # Kubernetes' variables for Services would be taken for settings.
       enableServiceLinks: false
       # An acceptor waits until its rows are committed. Routers and queriers finish their queries.
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: 95
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
@@ -287,7 +287,7 @@ spec:
           readinessProbe:
             httpGet: { path: "/readyz?exclude=router.queries&exclude=flowctl.store&exclude=querier.store&exclude=querier.tables&exclude=querier.disk&exclude=writer.store&exclude=writer.disk", port: http-ops }
             periodSeconds: 3
-            timeoutSeconds: 3
+            timeoutSeconds: 10
             failureThreshold: 2
           resources:
             limits:

@@ -18,9 +18,11 @@ it.each([
   }
   const source = { queriers: () => [{ location: 'grpc://querier', doGet } as unknown as Querier] };
   const ticket = { kind: 'sql', tenant: 'default', sql: 'SELECT 1' } as Ticket;
-  const result = await runTicket(source, ticket, {}).next().then(
-    () => 'succeeds',
-    () => 'fails',
-  );
+  const result = await runTicket(source, ticket, {})
+    .next()
+    .then(
+      () => 'succeeds',
+      () => 'fails',
+    );
   expect([result, calls]).toEqual([outcome, attempts]);
 });

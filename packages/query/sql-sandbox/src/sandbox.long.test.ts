@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
+import { busyHeader } from '@signaldb/protocol';
 import { Sandbox, type SandboxResult } from './sandbox.ts';
 
 let dir: string;
@@ -209,6 +210,9 @@ describe('Sandbox', () => {
     await expect(run(sandbox, sql, AbortSignal.timeout(500))).rejects.toThrow(/timeout/);
     await sandbox.idle();
     expect(sandbox.hasEnded).toBe(true);
+    // Routers repeat the queries that get this error.
+    const { metadata } = await run(sandbox, 'SELECT 1').catch((error) => error);
+    expect(metadata.has(busyHeader)).toBe(true);
   }, 20_000);
 
   it('outlives calls that are cancelled while it starts', async () => {

@@ -10,6 +10,8 @@ import { tracesOf } from '../testing/spans.ts';
 import { TestWorld } from '../testing/test-world.ts';
 import { createTableReader } from './create-table-reader.ts';
 import type { IsGone } from './listed-files.ts';
+import { TableReader, type TableReaderOptions } from './table-reader.ts';
+import { TailMovedError } from './table-snapshot.ts';
 
 it('takes a file as unused only from the end of its query on, however long that runs', async () => {
   const world = await TestWorld.open();
@@ -46,4 +48,16 @@ it('takes a file as unused only from the end of its query on, however long that 
     clock.mockRestore();
     await world.close();
   }
+});
+
+it('lists rows again that have moved, also if the barrier has used up the time for waiting', async () => {
+  let [nowMs, barriers] = [0, 0];
+  const clock = jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  async function tail() {
+    nowMs += 31_000;
+    throw ++barriers === 1 ? new TailMovedError('committed in part') : new Error('the second barrier');
+  }
+  const reader = new TableReader({ barrier: { tail }, logMoveWaitMsMax: 30_000 } as unknown as TableReaderOptions);
+  const opened = reader.open({ tenant: 'default', tables: ['traces'], times: {} }, new Outcome());
+  await expect(opened.finally(() => clock.mockRestore())).rejects.toThrow('the second barrier');
 });
