@@ -2,14 +2,17 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const libraries = ['grpc', 'flight', 'flight-sql', 'protocol', 'client', 'component', 'raft'];
+const libraries = ['grpc', 'flight', 'flight-sql', 'protocol', 'client', 'raft'];
 
 /** Each name with its kind, such as `setting SIGNALDB_LOG_LEVEL`. */
 export function publicNames(checkout: string): Set<string> {
   const read = (path: string) => readFileSync(join(checkout, path), 'utf8');
   const generated = readdirSync(join(checkout, 'proto/gen'), { recursive: true, encoding: 'utf8' });
+  // In releases that don't pack `component`, that is the name of an internal package.
+  const packs = existsSync(join(checkout, 'scripts/pack.ts')) ? read('scripts/pack.ts') : '';
+  const packed = packs.includes("'component'") ? [...libraries, 'component'] : libraries;
   const modules = [
-    ...libraries.flatMap((name) => entryPoints(checkout, `packages/${name}`)),
+    ...packed.flatMap((name) => entryPoints(checkout, `packages/${name}`)),
     ...generated.filter((name) => name.endsWith('.ts')).map((name) => `proto/gen/${name}`),
   ];
   return new Set([
