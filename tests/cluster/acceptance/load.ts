@@ -17,7 +17,7 @@ import { ingressUrl } from './network.ts';
 import type { Release } from './release.ts';
 
 const queryPauseMs = 200;
-/** The pause of each of the seven clients that query all the time. Two cores have to serve them, Kubernetes and starting pods. */
+/** The time between two queries of one client. It is long because the whole cluster has to fit on two cores. */
 const clientPauseMs = 5000;
 
 /** Longer than the writers need to commit. Until then, a query may see a repeated write twice. */

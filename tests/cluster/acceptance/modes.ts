@@ -161,7 +161,7 @@ export const modes: Readonly<Record<string, Mode>> = {
     trials: ['nodes', 'upgrade'],
     hasRoutes: true,
     allowsNoFailure: true,
-    // With more, 13 pods that have just started need both cores, and the run would measure the machine.
+    // A higher rate overloads two cores while the 13 pods restart, and queries then fail for lack of CPU time.
     spansPerSecond: 50,
     store: 'external',
     values: [

@@ -8,8 +8,8 @@ export type StartDaemon = (name: string, args: readonly string[], program?: stri
 const logLinesShown = 15;
 
 /**
- * On a real node, these programs share one CPU weight or run elsewhere. Here each of their threads would weigh half as
- * much as all pods together, and starve them whenever a pod is created.
+ * These programs run with a lower priority. Otherwise they take most of the CPU time from the running pods whenever a
+ * pod is created. On a real node, a cgroup limits their share, or they run on other machines.
  */
 const background = /^(kubelet|containerd|kube-(apiserver|controller-manager|scheduler|router)|metrics-server)$/;
 const backgroundNiceness = '7';

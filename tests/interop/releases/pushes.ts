@@ -17,7 +17,7 @@ const pipeline = pipelineFile('lines', {
       id: 'counts',
       type: 'rollup',
       inputs: ['logs'],
-      // With a number in `by`, the table's key in version 0.2 differs from that of a new table.
+      // `time` is numeric, so version 0.2 gives the table another primary key than later ones, which have to keep it.
       config: { table: 'counts', time: 'time', every: '1h', by: ['body', 'time'], aggregates: { n: 'count(*)' } },
     },
   ],
