@@ -4,7 +4,7 @@ import { getPriority, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { v8Collector } from '@signaldb/grpc/garbage';
 import type { MemoryConsumer, MemoryPart } from '@signaldb/runtime';
-import { collectInThread, keepThreadSmall } from '@signaldb/runtime/garbage';
+import { keepThreadSmall } from '@signaldb/runtime/garbage';
 import { createAnswers } from '../create-answers.ts';
 import { SideFiles } from '../files/side-files.ts';
 import { answerTicket } from '../query/answers.ts';
@@ -70,7 +70,4 @@ const engines = createAnswers({
     main.call('deletedRows', { tenant, file: encodeFile(file), metadata: file.projection?.metadata }),
 });
 keepThreadSmall();
-// The flags of the process let each heap collect 160 MB of garbage, which suits ingest but not many threads.
-const collectMs = 250;
-setInterval(collectInThread, collectMs).unref();
 flushCompileCache(); // Node would do it at an orderly exit, but this thread is terminated.

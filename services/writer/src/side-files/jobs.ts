@@ -4,7 +4,6 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ByteReader } from '@signaldb/parquet';
 import { blockingReader, type SortFilesOptions, sortFiles } from '@signaldb/parquet/thread';
-import { collectInThread } from '@signaldb/runtime/garbage';
 import { kinds } from './kinds.ts';
 
 export interface SortJob extends SortFilesOptions {
@@ -36,7 +35,6 @@ export const jobs = {
   sideFile({ name, table, path, footer }: SideFileJob): Promise<Uint8Array> {
     const file = diskReader(path);
     const read = async (start: number, end: number): Promise<Uint8Array> => {
-      collectInThread();
       if (end <= file.size) return file.read(start, end);
       const own = await file.read(Math.min(start, file.size), file.size);
       return Buffer.concat([own, footer.subarray(Math.max(0, start - file.size), end - file.size)]);

@@ -31,6 +31,6 @@ it('collects garbage only in a quiet or large process that has grown, and not ag
   expect(limited({ used: 2000 })).toEqual([5, 2000]);
   expect(limited({ garbage: 280 })).toEqual([5, 2280]);
 
-  expect(after({ used: 20, garbage: 40 }, 'busyThread')).toEqual([5, 60]);
+  expect(after({ used: 20, garbage: 40 }, 'anyProcess')).toEqual([5, 60]);
   expect(after({ garbage: 60 }, 'idleThread')).toEqual([6, 20]);
 });

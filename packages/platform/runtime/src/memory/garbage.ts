@@ -4,7 +4,6 @@
 // The rule is the same for a process and for its threads: collect when memory has grown by some amount over its least
 // size since the last collection. Memory that is in use raises that size, so it doesn't cause collection after collection.
 import v8 from 'node:v8';
-import { isMainThread } from 'node:worker_threads';
 import { v8Collector } from '@signaldb/grpc/garbage';
 
 const MiB = 2 ** 20;
@@ -15,7 +14,6 @@ const thresholds = {
   anyProcess: (least: number) => Math.max(768 * MiB, 1.15 * least),
   // A thread's heap is small, so a collection takes about 10 ms.
   idleThread: (least: number) => least + Math.max(8 * MiB, least / 4),
-  busyThread: (least: number) => least + Math.max(48 * MiB, least / 4),
 };
 
 /** The memory of a process or of a thread. */
@@ -65,12 +63,25 @@ const thread = new Tidier({
   releaseFreed() {},
 });
 
-/** Call this once in a worker thread. */
+const checkMs = 2000;
+const idleShareMax = 0.05;
+
+/**
+ * Call this once in a worker thread. A busy thread is left to V8: a forced collection drops the shapes of all classes that
+ * have no object at that moment, and with them most optimized code. V8's incremental collections keep them.
+ */
 export function keepThreadSmall(): void {
-  setInterval(() => thread.collectIfGrown('idleThread'), 2000).unref();
+  let before = performance.eventLoopUtilization();
+  setInterval(() => {
+    if (performance.eventLoopUtilization(before).utilization <= idleShareMax) thread.collectIfGrown('idleThread');
+    before = performance.eventLoopUtilization();
+  }, checkMs).unref();
 }
 
-/** Call this during long work, in which no timer runs. It does nothing in the main thread. */
-export function collectInThread(): void {
-  if (!isMainThread) thread.collectIfGrown('busyThread');
+/**
+ * Makes V8 collect early in the threads that start from now on. They would otherwise have the main thread's limit, with
+ * which each of them gathers 160 MB of garbage.
+ */
+export function limitGarbageOfThreads(): void {
+  v8.setFlagsFromString('--initial-old-space-size=48');
 }

@@ -2,7 +2,7 @@ import type { Logger } from '../logging/logger.ts';
 import type { Metrics } from '../monitoring/metrics.ts';
 import { MemoryBudget, type MemoryBudgetOptions } from './budget.ts';
 import { findContainer } from './default-budget.ts';
-import { Tidier } from './garbage.ts';
+import { limitGarbageOfThreads, Tidier } from './garbage.ts';
 import { type ProcessMemory, processMemory } from './process-memory.ts';
 
 export interface WatchMemoryOptions extends Pick<MemoryBudgetOptions, 'services' | 'bytesMax'> {
@@ -25,6 +25,7 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   const memory = new MemoryBudget({ ...options, process: own });
   const tidier = new Tidier(own);
   keepTidy(own, tidier);
+  limitGarbageOfThreads();
   const { bytesMax, source, guard } = memory;
   logger.info({ bytesMax, source }, 'memory budget');
   const container = findContainer();
