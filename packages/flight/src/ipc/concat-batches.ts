@@ -81,19 +81,24 @@ function range({ valueOffsets, length }: Data): [from: number, to: number] {
 }
 
 function offsetsOf(parts: readonly Data[], length: number): Offsets {
-  const wide = (parts[0]!.valueOffsets as Offsets) instanceof BigInt64Array;
-  const offsets = wide ? new BigInt64Array(length + 1) : new Int32Array(length + 1);
+  const isWide = (parts[0]!.valueOffsets as Offsets) instanceof BigInt64Array;
+  const offsets = isWide ? new BigInt64Array(length + 1) : new Int32Array(length + 1);
   let row = 0;
   let end = 0;
   for (const part of parts) {
     const [from, to] = range(part);
-    for (let i = 1; i <= part.length; i++) {
-      const offset = end + Number(part.valueOffsets[i]) - from;
-      offsets[++row] = wide ? BigInt(offset) : offset;
-    }
+    const own = part.valueOffsets;
+    const shift = end - from;
+    if (isWide) for (let i = 1; i <= part.length; i++) offsets[row + i] = own[i] + BigInt(shift);
+    else shiftOffsets(own, part.length, shift, offsets as Int32Array, row);
+    row += part.length;
     end += to - from;
   }
   return offsets;
+}
+
+function shiftOffsets(own: Int32Array, count: number, shift: number, into: Int32Array, at: number): void {
+  for (let i = 1; i <= count; i++) into[at + i] = own[i]! + shift;
 }
 
 /** A part without nulls may have no bitmap. */

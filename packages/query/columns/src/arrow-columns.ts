@@ -65,7 +65,7 @@ interface DecodedField {
 /** Decodes a column of a batch. */
 export function decodeField(field: Field, data: Data): DecodedField {
   if (DataType.isDictionary(field.type) && data.dictionary?.data.length === 1) return decodeDictionary(field, data);
-  if (DataType.isUtf8(field.type) && data.nullCount === 0) return textColumn(data);
+  if (DataType.isUtf8(field.type)) return data.nullCount === 0 ? textColumn(data) : textColumnWithNulls(data);
   const { columns, data: packed } = packBatches([batchOf(field, data)], new Schema([field]));
   const shredded = createShredder(rowNumbers(data.length))(columns[0]!, packed[0]!);
   const types = leafColumns(columns).map(({ node }) => node.leaf!);
@@ -89,7 +89,7 @@ function batchOf(field: Field, data: Data): RecordBatch {
   return new RecordBatch(new Schema([field]), makeData({ type, length: data.length, nullCount: 0, children: [data] }));
 }
 
-/** Text without nulls is used in the batch's memory. */
+/** Text is used in the batch's memory. */
 function textColumn({ length, values, valueOffsets }: Data): DecodedField {
   const ends = new Uint32Array(valueOffsets.buffer, valueOffsets.byteOffset, length + 1);
   const starts = new Uint32Array(length + 1);
@@ -99,6 +99,23 @@ function textColumn({ length, values, valueOffsets }: Data): DecodedField {
   const text: Values = { kind: 'text', count: length, bytes, starts, ends };
   const size = starts.byteLength + ends.byteLength + ends[length]! - ends[0]!;
   return { value: [new DecodedColumn(text, { rows: length, length, lists: [] }, [])], bytes: size };
+}
+
+function textColumnWithNulls({ length, offset, nullCount, nullBitmap, values, valueOffsets }: Data): DecodedField {
+  const count = length - nullCount;
+  const [starts, ends] = [new Uint32Array(count + 1), new Uint32Array(count + 1)];
+  const codes = identityCodes(count, length, 0);
+  starts[0] = ends[0] = valueOffsets[0];
+  for (let row = 0, code = 0; code < count && row < length; row++) {
+    if (!getBit(nullBitmap, offset + row)) continue;
+    codes[row] = ++code;
+    starts[code] = valueOffsets[row];
+    ends[code] = valueOffsets[row + 1];
+  }
+  const bytes = Buffer.from(values.buffer, values.byteOffset, values.byteLength);
+  const text: Values = { kind: 'text', count, bytes, starts, ends };
+  const size = starts.byteLength + ends.byteLength + codes.byteLength + ends[count]! - ends[0]!;
+  return { value: [new DecodedColumn(text, { rows: length, length, lists: [], codes }, [])], bytes: size };
 }
 
 function decodeDictionary({ name, type }: Field, data: Data): DecodedField {

@@ -211,10 +211,15 @@ function decodeNested({ leaf, codec, pages, distinct, sink, codeMax, total }: En
   return nest(leaf, definition, repetition, present, codeMax);
 }
 
+/** A loop over three types of arrays is several times slower than copying these. */
+const smallCodes = new Uint16Array(0xffff);
+for (let i = 0; i < smallCodes.length; i++) smallCodes[i] = i + 1;
+
 /** The smallest array type for codes up to `codeMax`, filled with 1, 2, 3 and so on up to `count`. */
 export function identityCodes(codeMax: number, length: number, count = length): Codes {
   const codes = new (codeMax < 1 << 8 ? Uint8Array : codeMax < 1 << 16 ? Uint16Array : Uint32Array)(length);
-  for (let i = 0; i < count; i++) codes[i] = i + 1;
+  codes.set(smallCodes.subarray(0, count));
+  for (let i = smallCodes.length; i < count; i++) codes[i] = i + 1;
   return codes;
 }
 

@@ -133,22 +133,26 @@ class ValuesBuilder {
     }
   }
 
-  *#usedValues<K extends Values['kind']>(kind: K): Generator<[Extract<Values, { kind: K }>, number]> {
-    for (const { values, used } of this.#parts)
-      if (values.kind === kind) for (const code of used) yield [values as Extract<Values, { kind: K }>, code];
+  #partsOf<K extends Values['kind']>(_kind: K) {
+    return this.#parts as { readonly values: Extract<Values, { kind: K }>; readonly used: number[] }[];
   }
 
   #longs(): Values {
-    const longs = new BigInt64Array(this.#count + 1);
-    let at = 0;
-    for (const [values, code] of this.#usedValues('long')) longs[++at] = values.longs[code]!;
-    return { kind: 'long', count: this.#count, longs, words: new Int32Array(longs.buffer) };
+    const words = new Int32Array(2 * this.#count + 2);
+    let at = 2;
+    for (const { values, used } of this.#partsOf('long'))
+      for (let i = 0; i < used.length; i++) {
+        words[at++] = values.words[2 * used[i]!]!;
+        words[at++] = values.words[2 * used[i]! + 1]!;
+      }
+    return { kind: 'long', count: this.#count, longs: new BigInt64Array(words.buffer), words };
   }
 
   #doubles(): Values {
     const doubles = new Float64Array(this.#count + 1);
     let at = 0;
-    for (const [values, code] of this.#usedValues('double')) doubles[++at] = values.doubles[code]!;
+    for (const { values, used } of this.#partsOf('double'))
+      for (let i = 0; i < used.length; i++) doubles[++at] = values.doubles[used[i]!]!;
     return { kind: 'double', count: this.#count, doubles };
   }
 
@@ -156,18 +160,20 @@ class ValuesBuilder {
     const starts = new Uint32Array(this.#count + 1);
     const ends = new Uint32Array(this.#count + 1);
     let size = 0;
-    for (const [values, code] of this.#usedValues('text')) size += values.ends[code]! - values.starts[code]!;
+    for (const { values, used } of this.#partsOf('text'))
+      for (let i = 0; i < used.length; i++) size += values.ends[used[i]!]! - values.starts[used[i]!]!;
     const bytes = Buffer.allocUnsafe(size);
     let at = 0;
     let end = 0;
-    for (const [values, code] of this.#usedValues('text')) {
-      starts[++at] = end;
-      const from = values.starts[code]!;
-      const to = values.ends[code]!;
-      if (to - from > loopBytesMax) end += values.bytes.copy(bytes, end, from, to);
-      else for (let i = from; i < to; i++) bytes[end++] = values.bytes[i]!;
-      ends[at] = end;
-    }
+    for (const { values, used } of this.#partsOf('text'))
+      for (let i = 0; i < used.length; i++) {
+        starts[++at] = end;
+        const from = values.starts[used[i]!]!;
+        const to = values.ends[used[i]!]!;
+        if (to - from > loopBytesMax) end += values.bytes.copy(bytes, end, from, to);
+        else for (let byte = from; byte < to; byte++) bytes[end++] = values.bytes[byte]!;
+        ends[at] = end;
+      }
     return { kind: 'text', count: this.#count, bytes, starts, ends };
   }
 }

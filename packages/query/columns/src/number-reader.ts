@@ -29,7 +29,7 @@ function isReadable({ leaf: { element, type, maxRepetition }, data }: EncodedPag
 }
 
 const withRoom = (numbers: Float64Array, length: number): Float64Array =>
-  numbers.length >= length ? numbers : new Float64Array(length);
+  numbers.length >= length ? numbers : new Float64Array(length + (length >> 3));
 
 function lookUp(codes: Int32Array, dictionary: Float64Array, numbers: Float64Array): void {
   for (let i = 0; i < codes.length; i++) numbers[i] = dictionary[codes[i]! - 1]!;

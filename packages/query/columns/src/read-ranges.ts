@@ -9,6 +9,8 @@ export interface ByteRange {
 
 /** Ranges aren't joined beyond this size, because several connections transfer more than one. */
 const joinedBytesMax = 4 << 20;
+/** A range that is this many times as long as the greatest gap gets its own read, which saves copying it. */
+const gapsOfLongRange = 4;
 const blockBytes = 4096;
 
 /** Reads ranges of a file. Ranges with at most `gapBytesMax` bytes between them are read together. */
@@ -71,7 +73,9 @@ function startReads(file: ByteReader, ranges: readonly ByteRange[], gapBytesMax:
   for (const i of order) {
     const { start, end } = ranges[i]!;
     const last = reads.at(-1);
-    if (last && start - last.end <= gapBytesMax && (end <= last.end || end - last.start <= joinedBytesMax)) {
+    const isShort = (own: number) => ranges[own]!.end - ranges[own]!.start < gapsOfLongRange * gapBytesMax;
+    const isNear = last && start - last.end <= gapBytesMax && end - last.start <= joinedBytesMax;
+    if (last && (end <= last.end || (isNear && isShort(i) && isShort(last.members[0]!)))) {
       last.end = Math.max(last.end, end);
       last.members.push(i);
     } else reads.push({ start, end, members: [i] });

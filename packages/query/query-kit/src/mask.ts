@@ -57,7 +57,11 @@ export function count(mask: Mask): number {
 /** The numbers of the selected rows. */
 export function rowsIn(mask: Mask): Uint32Array {
   const rows = new Uint32Array(count(mask));
-  for (let row = 0, i = 0; row < mask.length; row++) if (mask[row] === 1) rows[i++] = row;
+  // Without a branch, because selected rows are unpredictable.
+  for (let row = 0, i = 0; i < rows.length; row++) {
+    rows[i] = row;
+    i += mask[row]!;
+  }
   return rows;
 }
 

@@ -34,6 +34,7 @@ export interface MetricsOptions {
   readonly exemplarsMax: number;
   readonly cache?: FunctionOptions['cache'];
   readonly signal?: AbortSignal | undefined;
+  readonly onPlanned?: FunctionOptions['onPlanned'];
 }
 
 export interface MetricsResult {
@@ -64,6 +65,7 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
     onCut,
     cache: options.cache,
     signal,
+    onPlanned: options.onPlanned,
   };
   try {
     const hasSpans = tenants.some(({ groups, files }) => groups.length + files.length > 0);

@@ -26,10 +26,8 @@ export interface PlacementOptions {
  * warm if they have run a query of the same kind. Cold ones first compile its code, which takes half a second.
  */
 const busyMsMax = {
-  /** An aggregation of spans, which reads all rows of its range. A shorter query isn't even planned. */
-  scan: { warm: 15, cold: 400 },
-  /** An aggregation of lines. A long one moves to cold threads earlier, because of its estimate. */
-  estimatedScan: { warm: 15, cold: 1500 },
+  /** An aggregation of spans or lines. A shorter one isn't even planned, and a long one moves early because of its estimate. */
+  scan: { warm: 15, cold: 1500 },
   /** A query that may need few of the rows of its range. */
   selective: { warm: 150, cold: 1000 },
   /** A range query of PromQL. Most long ones move earlier, because of their plan. */
@@ -163,8 +161,7 @@ export class QueryPlacement {
 function limitsOf({ kind }: AnsweredTicket, { hasManyRows }: Plan): { warm: number; cold: number } {
   if (kind === 'promql') return hasManyRows ? busyMsMax.planned : busyMsMax.recent;
   if (!hasManyRows) return busyMsMax.whole;
-  if (kind === 'log_metrics') return busyMsMax.estimatedScan;
-  return kind === 'metrics' ? busyMsMax.scan : busyMsMax.selective;
+  return kind === 'metrics' || kind === 'log_metrics' ? busyMsMax.scan : busyMsMax.selective;
 }
 
 /** The same for all refreshes of a panel. Of its times, only the length of the range counts, as a power of two. */

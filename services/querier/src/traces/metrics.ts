@@ -38,6 +38,7 @@ export async function queryMetrics(
         exemplarsMax: ticket.exemplars,
         cache: { results: context.rowGroups.results, scope: JSON.stringify(names) },
         signal: run.signal,
+        onPlanned: run.onPlanned,
       }),
     );
     run.outcome.addGroups(inspected);

@@ -128,26 +128,35 @@ function defaultStep(startNs: bigint, endNs: bigint): bigint {
 }
 
 function seriesOf(batch: RecordBatch, q: string): SeriesJson[] {
+  // Most series have the same times.
+  const known = new Map<bigint, string[]>();
+  function timesFrom(firstNs: bigint, stepNs: bigint, count: number): readonly string[] {
+    const times = known.get(firstNs) ?? [];
+    known.set(firstNs, times);
+    while (times.length < count) times.push(inMs(firstNs + BigInt(times.length) * stepNs));
+    return times;
+  }
   return metricsRows.parse(batch).map(({ labels: own, firstTime, step, ...found }) => {
     const labels = own.length > 0 ? own : [{ key: '__name__', value: { stringValue: nameOf(q) } }];
-    const samples = found.samples.flatMap((value, i) =>
-      value === undefined ? [] : [sample(firstTime + BigInt(i) * step, value)],
-    );
+    const samples: SampleJson[] = [];
+    const times = timesFrom(firstTime, step, found.samples.length);
+    for (let i = 0; i < found.samples.length; i++)
+      if (found.samples[i] !== undefined) samples.push(sample(times[i]!, found.samples[i]!));
     const exemplars = found.exemplars.map((exemplar) => ({
       labels: [
         { key: 'trace:id', value: { stringValue: exemplar.traceId } },
         { key: 'span:id', value: { stringValue: exemplar.spanId } },
       ],
-      ...sample(BigInt(exemplar.startNs), exemplar.value),
+      ...sample(inMs(BigInt(exemplar.startNs)), exemplar.value),
     }));
     return { labels, samples, ...(exemplars.length > 0 && { exemplars }) };
   });
 }
 
-const sample = (timeNs: bigint, value: number): SampleJson => ({
-  timestampMs: String(timeNs / nsPerMs),
-  ...(value !== 0 && { value: Number.isFinite(value) ? value : String(value) }),
-});
+const inMs = (timeNs: bigint): string => String(timeNs / nsPerMs);
+
+const sample = (timestampMs: string, value: number): SampleJson =>
+  value === 0 ? { timestampMs } : { timestampMs, value: Number.isFinite(value) ? value : String(value) };
 
 /** The metrics function, which names a series without labels. */
 const nameOf = (q: string): string => /\b(\w+_over_time|rate)\s*\(/.exec(q)?.[1] ?? 'value';

@@ -29,7 +29,8 @@ export interface PlannedRead extends Runs {
   readonly isAscending: boolean;
   readonly fromRow: number;
   readonly toRow: number;
-  readonly minTimeMs: number;
+  /** See `rankOf`. */
+  readonly rank: number;
 }
 
 export interface Plan {
@@ -54,6 +55,15 @@ const tooManySeries = (seriesMax: number): QueryError =>
 const gapRowsMax = 8192;
 /** Beyond this share of a group's rows, whole columns are read, which other queries can use too. */
 const partialShareMax = 0.5;
+
+const hourMs = 3_600_000;
+
+/**
+ * Reads are in the order of their first times, so that few series have to be sorted. The groups of merged hours keep
+ * the order of their file, because a series may continue from one into the next.
+ */
+const rankOf = ({ minTimeMs, maxTimeMs }: GroupSummary): number =>
+  maxTimeMs - minTimeMs > hourMs ? Math.floor(minTimeMs / hourMs) * hourMs : minTimeMs;
 
 const mapRuns = ({ streams, starts, lengths }: Runs, convert: (numbers: Uint32Array) => Uint32Array): Runs => ({
   streams: convert(streams),
@@ -140,14 +150,14 @@ export async function planReads(
         isAscending,
         fromRow: 0,
         toRow: index.rows,
-        minTimeMs: index.summary.minTimeMs,
+        rank: rankOf(index.summary),
         ...mapRuns(scratch, (numbers) => numbers.slice(0, count)),
       };
       reads.push(...narrowRead(whole, selectedRows));
     },
     selector.names,
   );
-  return { found, reads: reads.sort((a, b) => a.minTimeMs - b.minTimeMs), targets };
+  return { found, reads: reads.sort((a, b) => a.rank - b.rank), targets };
 }
 
 /** The columns of a read. A position in a run is the row `order[position]`, or else `position - fromRow`. */

@@ -79,8 +79,10 @@ async function fetchIndex(group: PointGroup, signal?: AbortSignal): Promise<() =
     });
 }
 
+/** Of a group with this many rows, the names of the metrics are read first. Most groups are of other tables. */
+const namedRowsMin = 4096;
 /** A smaller group is indexed as a whole at once, because several partial indexes would soon cost more. */
-const partialRowsMin = 4096;
+const partialRowsMin = 32_768;
 /** A group gets its whole index when selectors have asked for this many different sets of names. */
 const partialIndexesMax = 2;
 
@@ -105,11 +107,11 @@ async function fetchIndexOf(group: PointGroup, names: ReadonlySet<string>, signa
   const known = cache.known<GroupIndex>(key);
   if (known) return () => known.value;
   const rows = await group.open();
-  if (rows.rows < partialRowsMin) return fetchIndex(group, signal);
+  if (rows.rows < namedRowsMin) return fetchIndex(group, signal);
   const rowNames = await fetchRowNames(group, rows, signal);
   if (!rowNames.names.some((name) => names.has(name))) return undefined;
   const partial = cache.derived('partial indexes', () => ({ value: { count: 0 }, bytes: 64 }));
-  if (partial.count++ >= partialIndexesMax) return fetchIndex(group, signal);
+  if (rows.rows < partialRowsMin || partial.count++ >= partialIndexesMax) return fetchIndex(group, signal);
   const columns = await rows.read(sourcePaths(table, rows), signal);
   return () =>
     cache.derived(key, () => {

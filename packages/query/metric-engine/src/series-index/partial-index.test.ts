@@ -13,7 +13,7 @@ it('indexes only the named metrics of a large group at first, with the results o
   ];
   const groups = inBatches(
     otlpRequest({ 'service.name': 'a', zone: 'x' }, ...small),
-    otlpRequest({ 'service.name': 'b', zone: 'y' }, otlpMetric('gauge', 'many', points(5000, 3)), ...small),
+    otlpRequest({ 'service.name': 'b', zone: 'y' }, otlpMetric('gauge', 'many', points(33_000, 3)), ...small),
   );
   const isWhole = () => groups[0]!.cache.known('series index') !== undefined;
   const askAll = async (...queries: string[]) => {

@@ -34,7 +34,7 @@ export async function evaluateCompare(node: Compare, options: Options): Promise<
  * and counted again with the true one.
  */
 async function countTenant(node: Compare, comparer: SpanComparer, tenant: CollectedTenant, options: Options) {
-  const { steps, signal } = options;
+  const { steps, signal, onPlanned } = options;
   const withoutCounts: SpanGroup[] = [];
   const forRoots: SpanGroup[] = [];
   /** For row groups whose stored roots were used: their rows of traces that are in several row groups. */
@@ -58,6 +58,7 @@ async function countTenant(node: Compare, comparer: SpanComparer, tenant: Collec
   const over = (inspected: readonly SpanGroup[], places = tenant.places) => ({
     tenants: [{ ...tenant, inspected: inspected.filter(hasRows), places }],
     signal,
+    onPlanned,
   });
   await collect(node, comparer.pass({ spans: true }), over(withoutCounts));
   const placesOfParts = async () => withParts(await tenant.places(), sharedParts);
@@ -79,7 +80,8 @@ function withParts(places: PlacesInUse, parts: ReadonlyMap<SpanGroup, SpanGroup>
   return {
     sharedIn: (group) => places.sharedIn(wholeOf(group)),
     groupsOf: (fingerprint) => partsOf(places.groupsOf(fingerprint)),
-    neighboursOf: async (group) => partsOf(await places.neighboursOf(wholeOf(group))),
+    neighboursOf: async (group, among) =>
+      partsOf(await places.neighboursOf(wholeOf(group), new Set([...among].map(wholeOf)))),
     release: places.release,
   };
 }

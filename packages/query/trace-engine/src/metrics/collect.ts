@@ -30,13 +30,18 @@ export interface CollectedTenant {
 export interface CollectOptions {
   readonly tenants: readonly CollectedTenant[];
   readonly signal?: AbortSignal | undefined;
+  /** Called before a scan, with an estimate of its CPU time. */
+  readonly onPlanned?: ((cpuMs: number) => void) | undefined;
 }
+
+/** Measured for `rate()` and `compare()`. */
+const [cpuMsPerRow, cpuMsPerValue] = [100e-6, 40e-6];
 
 /** Gives a collector the spans that a function's pipeline selects. */
 export async function collect(
   { pipeline }: Metrics | Compare,
   collector: Collector,
-  { tenants, signal }: CollectOptions,
+  { tenants, signal, onPlanned }: CollectOptions,
 ): Promise<void> {
   const { paths, needsWholeTraces: wantsWholeTraces } = collector;
   for (const { inspected, places, traceLimit: limit, collected } of tenants) {
@@ -51,6 +56,9 @@ export async function collect(
         return addCached ? 'skip' : 'read';
       },
     };
+    const cpuMsOf = (group: SpanGroup) =>
+      cached(group) ? 0 : group.rows.rows * (cpuMsPerRow + cpuMsPerValue * new Set(paths(group)).size);
+    onPlanned?.(inspected.reduce((ms, group) => ms + cpuMsOf(group), 0));
     for await (const found of run.findIn(inspected, visits)) await collector.add(found.spans, found.mask, found);
   }
 }

@@ -9,7 +9,7 @@ import type { TenantSpans } from '../run/tenant-spans.ts';
 import { findBlocks, visitBlocks } from '../summary/find-blocks.ts';
 import { type SpanBlock, timesOf } from '../summary/read-summary.ts';
 import type { Aggregation, AggregationOptions } from './aggregation.ts';
-import { type Collector, collect, startsOfSteps } from './collect.ts';
+import { type CollectOptions, type Collector, collect, startsOfSteps } from './collect.ts';
 import { cachingCollector } from './partial-results.ts';
 import {
   groupsToScan,
@@ -21,7 +21,7 @@ import {
   useOfBlock,
 } from './use-summaries.ts';
 
-export interface FunctionOptions {
+export interface FunctionOptions extends Omit<CollectOptions, 'tenants'> {
   readonly tenants: readonly TenantSpans[];
   readonly steps: TimeSteps;
   readonly seriesMax: number;
@@ -30,7 +30,6 @@ export interface FunctionOptions {
   readonly onCut: () => void;
   /** Default: nothing is kept for later queries. `scope` tells apart the tenants that share the cache. */
   readonly cache?: { readonly results: PartialResults; readonly scope: string } | undefined;
-  readonly signal?: AbortSignal | undefined;
 }
 
 export const needsWholeTraces = ({ field, by }: Metrics): boolean => ![field, ...by].every(isOfSpanAlone);
@@ -45,7 +44,7 @@ export async function fill(
   aggregation: Aggregation,
   metrics: Metrics,
   limits: AggregationOptions,
-  { tenants, steps, exemplarsMax, cache, signal }: FunctionOptions,
+  { tenants, steps, exemplarsMax, cache, signal, onPlanned }: FunctionOptions,
   isExact: Uint8Array | undefined,
 ): Promise<void> {
   const times = startsOfSteps(steps);
@@ -57,7 +56,7 @@ export async function fill(
     collect(
       metrics,
       { ...needsOfScan(metrics, exemplarsMax), ...adding },
-      { tenants: [{ ...tenant, inspected }], signal },
+      { tenants: [{ ...tenant, inspected }], signal, onPlanned },
     );
   const inAllSteps = cachingCollector(metrics, aggregation, limits, cache?.results);
   const scanBlocks = (tenant: TenantSpans, blocks: ReadonlyMap<SpanGroup, UsedBlock>, areScanned: boolean) =>

@@ -29,7 +29,9 @@ it('gives the same places before and after it has indexed many traces', async ()
   for (let i = 1; i < 19; i++) {
     expect(await inUse.sharedIn(groups[i]!)).toEqual(new Set([fingerprint(5500 * i), fingerprint(5500 * (i + 1))]));
     expect(inUse.groupsOf(fingerprint(5500 * i))).toEqual(groups.slice(i - 1, i + 1));
-    expect(new Set(await inUse.neighboursOf(groups[i]!))).toEqual(new Set(groups.slice(i - 1, i + 2)));
+    const neighbours = async (among: typeof groups) => new Set(await inUse.neighboursOf(groups[i]!, new Set(among)));
+    expect(await neighbours(groups)).toEqual(new Set(groups.slice(i - 1, i + 2)));
+    expect(await neighbours(groups.slice(i))).toEqual(new Set(groups.slice(i, i + 2)));
   }
   inUse.release();
   places.clear();

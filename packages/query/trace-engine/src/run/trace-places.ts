@@ -20,8 +20,8 @@ export interface PlacesInUse {
   sharedIn(group: SpanGroup): Promise<ReadonlySet<number>>;
   /** The groups that may contain spans of a trace. */
   groupsOf(fingerprint: number): readonly SpanGroup[];
-  /** Groups that may have a trace in common with one of these groups. */
-  neighboursOf(group: SpanGroup): Promise<readonly SpanGroup[]>;
+  /** Those of some groups that may have a trace in common with a group. */
+  neighboursOf(group: SpanGroup, among: ReadonlySet<SpanGroup>): Promise<readonly SpanGroup[]>;
   /** May be called twice. */
   release(): void;
 }
@@ -36,7 +36,7 @@ const groupBytes = 256;
 
 /** More new traces than this enter the directory only when a query needs it. That takes 0.4 s for a million. */
 const indexedAtOnceMax = 100_000;
-/** Until then, a query compares this many groups with all others, which takes 3 ms each for a million. */
+/** Until then, a query compares groups directly. It may read all fingerprints this often, in 3 ms for a million. */
 const comparisonsMax = 16;
 
 /** After a refused query, callers should name fewer groups for this time. Later, more may fit, because compaction has replaced files. */
@@ -121,17 +121,23 @@ export class TracePlaces {
       for (const { number, fingerprints } of this.#pending) if (has(fingerprints, fingerprint)) numbers.push(number);
       return numbers.flatMap((number) => own.get(number) ?? []);
     };
-    let comparisons = 0;
-    const sharedIn = async (group: SpanGroup): Promise<ReadonlySet<number>> => {
+    let compared = 0;
+    const sharedWith = async (group: SpanGroup, among: Iterable<SpanGroup>): Promise<ReadonlySet<number>> => {
       const known = used.get(group)!;
-      if (this.#pending.size > 0 && comparisons++ < comparisonsMax) {
-        const others = [...used.values()].flatMap((other) => (other === known ? [] : [other.fingerprints]));
-        return inCommon(known.fingerprints, others);
+      if (this.#pending.size > 0 && compared < comparisonsMax * this.#traces) {
+        const others = [...among].flatMap((other) => (other === group ? [] : used.get(other)!));
+        compared += tracesIn(others);
+        return inCommon(
+          known.fingerprints,
+          others.map(({ fingerprints }) => fingerprints),
+        );
       }
       if (this.#pending.size > 0) await this.#index([...this.#pending]);
       return this.#directory.sharedIn(known.number);
     };
-    const neighboursOf = async (group: SpanGroup) => [...new Set([...(await sharedIn(group))].flatMap(groupsOf))];
+    const sharedIn = (group: SpanGroup) => sharedWith(group, used.keys());
+    const neighboursOf = async (group: SpanGroup, among: ReadonlySet<SpanGroup>) =>
+      [...new Set([...(await sharedWith(group, among))].flatMap(groupsOf))].filter((other) => among.has(other));
     return { sharedIn, groupsOf, neighboursOf, release };
   }
 

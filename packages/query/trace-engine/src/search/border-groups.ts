@@ -33,8 +33,8 @@ export async function borderGroups(
     const [places, slice] = [await placesOfAll(), new TimeSlice(signal)];
     for (const group of eligible) {
       if (isWithin(group.times, times)) continue;
-      for (const other of await places.neighboursOf(group)) {
-        if (!eligible.has(other) || !isPlausible(group, other)) continue;
+      for (const other of await places.neighboursOf(group, eligible)) {
+        if (!isPlausible(group, other)) continue;
         if (overlaps(hull(extentOf(group), extentOf(other)), times)) found.add(group).add(other);
       }
       await slice.pause();

@@ -99,7 +99,8 @@ function nanosecondsAfter(epoch: bigint, column: Column): Float64Array {
   return rowsOf(column, differences);
 }
 
-function rowsOf(column: Column, byValue: Float64Array): Float64Array {
+/** The number of each row's value. */
+export function rowsOf(column: Column, byValue: Float64Array): Float64Array {
   if (column.isIdentity) return byValue.subarray(1);
   const { codes } = column;
   const rows = new Float64Array(codes.length);

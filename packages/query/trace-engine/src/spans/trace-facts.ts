@@ -2,7 +2,7 @@ import { latest } from '@signaldb/query-kit/time';
 import { longReader, startReader } from './column-readers.ts';
 import { hasValue, none } from './span-links.ts';
 import { spanOrder } from './span-order.ts';
-import { numbersByValue, type Spans } from './spans.ts';
+import { numbersByValue, rowsOf, type Spans, sized } from './spans.ts';
 
 /**
  * Information about the traces of some spans, by trace number. It is only correct for traces whose spans are complete.
@@ -79,14 +79,10 @@ export function traceEnds(spans: Spans): (trace: number) => bigint {
 /** Durations in nanoseconds. */
 export function durationsOf(spans: Spans): Float64Array {
   return spans.derived('durations', () => {
-    const value = new Float64Array(spans.rows);
     const [column] = spans.columns('duration_ns');
-    if (column?.values.kind === 'long') {
-      const { codes, values, isIdentity } = column;
-      const numbers = numbersByValue(values);
-      for (let row = 0; row < value.length; row++) value[row] = numbers[isIdentity ? row + 1 : codes[row]!]!;
-    }
-    return { value, bytes: value.byteLength };
+    return sized(
+      column?.values.kind === 'long' ? rowsOf(column, numbersByValue(column.values)) : new Float64Array(spans.rows),
+    );
   });
 }
 

@@ -8,24 +8,28 @@ let durations: Float64Array | undefined;
 
 /** All objects share their memory, so only one may have entries at a time. */
 export class MergedSketch {
-  readonly #buckets: Numbers;
+  /** The two bytes of each entry's bucket. */
+  readonly #low: Uint8Array;
+  readonly #high: Uint8Array;
   readonly #further: Numbers;
   readonly #durations: Float64Array;
   #min = bucketCount;
   #max = -1;
 
   constructor(sketch: Part) {
-    this.#buckets = sketch.numbers('buckets');
     this.#further = sketch.numbers('further');
+    const [low, high] = sketch.planes('buckets');
+    this.#low = low ?? new Uint8Array(this.#further.length);
+    this.#high = high ?? new Uint8Array(this.#further.length);
     durations ??= new Float64Array(bucketCount).map((_, bucket) => durationInBucket(bucket));
     this.#durations = durations;
   }
 
   add(start: number, end: number): void {
-    const [buckets, further] = [this.#buckets, this.#further];
+    const [low, high, further] = [this.#low, this.#high, this.#further];
     let [min, max] = [this.#min, this.#max];
     for (let entry = start; entry < end; entry++) {
-      const bucket = buckets[entry]!;
+      const bucket = low[entry]! | (high[entry]! << 8);
       counts[bucket]! += 1 + further[entry]!;
       if (bucket < min) min = bucket;
       if (bucket > max) max = bucket;

@@ -93,6 +93,7 @@ interface StoredArray {
 export class Part {
   readonly #stored = new Map<string, StoredArray>();
   readonly #numbers = new Map<string, Numbers>();
+  readonly #planes = new Map<string, readonly Uint8Array[]>();
   readonly #columns = new Map<string, Column>();
   readonly #charge: (bytes: number) => void;
 
@@ -125,6 +126,18 @@ export class Part {
     return numbers;
   }
 
+  /** Plane i has byte i of each number of an array. A reader of few of the numbers saves joining all of them. */
+  planes(name: string): readonly Uint8Array[] {
+    let planes = this.#planes.get(name);
+    if (planes === undefined) {
+      const stored = this.#stored.get(name)!;
+      planes = planesIn(stored);
+      this.#planes.set(name, planes);
+      this.#charge(stored.length * planes.filter((plane, i) => plane !== stored.planes[i]).length);
+    }
+    return planes;
+  }
+
   /** The distinct strings of a column that the part has, by the codes of `numbers`. Code 0 is null. They aren't kept. */
   strings(name: string): string[] {
     return ['', ...JSON.parse(this.#stored.get(name)!.dictionary!.json.toString())];
@@ -141,8 +154,12 @@ export class Part {
   }
 }
 
-function joinPlanes({ length, planes: stored }: StoredArray): Numbers {
-  const planes = stored.map((plane) => (plane.length === length ? plane : decompressZstdFrame(plane)));
+const planesIn = ({ length, planes }: StoredArray): Buffer[] =>
+  planes.map((plane) => (plane.length === length ? plane : decompressZstdFrame(plane)));
+
+function joinPlanes(stored: StoredArray): Numbers {
+  const { length } = stored;
+  const planes = planesIn(stored);
   const [low, high] = planes;
   if (low === undefined) return new Uint8Array(length);
   if (high === undefined) return new Uint8Array(low.buffer, low.byteOffset, length);
