@@ -1,11 +1,15 @@
 // Each query has the result of a scan, and reads columns only of the groups whose summary can't serve it.
+import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from '@jest/globals';
+import { ColumnCache } from '@signaldb/columns';
 import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
 import type { Stream } from '@signaldb/loki-streams/testing/push-request';
+import { openSummary } from '@signaldb/side-files/summary';
 import { countLogs, listLabels, listLabelValues, listStreams, measureVolume } from '../explore/index.ts';
 import { evaluateMetric } from '../metric/evaluate-metric.ts';
 import { searchLogs } from '../search/search-logs.ts';
 import type { LogGroup } from '../select/log-group.ts';
+import { logSummaries } from '../select/log-summary.ts';
 import { storeLines } from '../testing/store-lines.ts';
 
 const second = 1_000_000_000n;
@@ -98,6 +102,17 @@ test.each<[string, string, Query]>([
   });
   expect(await query(watched)).toEqual(await query(stored.map((group) => ({ ...group, summary: undefined }))));
   expect([...read].sort().join(' ')).toBe(expected);
+});
+
+test('reads a summary that version 0.3 has stored', async () => {
+  const bytes = readFileSync(new URL('../testing/version-1.summaries', import.meta.url));
+  const place = { cache: new ColumnCache({ bytesMax: 1 << 20 }), key: '' };
+  const summaryOf = logSummaries(() => openSummary(async (start, end) => bytes.subarray(start, end), place));
+  const query = metric('sum by (pod, level) (bytes_over_time({app=~".+"} [2m]))', 120);
+  const [group] = (await storeLines(files[0]!, 'file')) as [LogGroup];
+  const expected = await query([stored[0]!]);
+  group.rows.read = group.rows.readRows = () => Promise.reject(new Error('a column is read'));
+  expect(await query([{ ...group, summary: () => summaryOf(0) }])).toEqual(expected);
 });
 
 test('a group is scanned if its summary is damaged, or if it repeats its own lines', async () => {

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it } from '@jest/globals';
 import { ColumnCache, openRowGroups } from '@signaldb/columns';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
@@ -18,7 +19,7 @@ import { spanGroup } from '../run/span-group.ts';
 import { TracePlaces } from '../run/trace-places.ts';
 import { fieldValues } from '../tags.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
-import { fileOf, summarize } from '../testing/summarize.ts';
+import { fileOf, summarize, summaryIn } from '../testing/summarize.ts';
 import { ruleOut } from './rule-out.ts';
 import { bucketOfDuration, durationInBucket } from './sketch.ts';
 
@@ -161,6 +162,20 @@ it.each<[string, string, Parameters<typeof rangeOf>]>([
   expect([...scanned].sort().join('')).toBe(read);
   expect(found.length).toBeGreaterThan(0);
   expect(found).toEqual(await samplesOf(text, withoutSummaries(), rangeOf(...range)));
+});
+
+it.each([
+  p99,
+  '{ status = error } | avg_over_time(duration)',
+  '{ resource.canary } | rate() by (resource.service.name)',
+  '{ span.http.status_code >= 500 } | rate() by (span.http.route)',
+  '{ event:name = "exception" } | rate() by (event.exception.type)',
+])('gives %s the samples of a scan from a summary that version 0.3 has stored', async (text) => {
+  const stored = await summaryIn(readFileSync(new URL('../testing/version-1.summaries', import.meta.url)));
+  const found = await samplesOf(text, [{ ...files[1]!, summary: async () => stored }], rangeOf(840, 900, 1600));
+  expect([...scanned]).toEqual([]);
+  expect(found.length).toBeGreaterThan(0);
+  expect(found).toEqual(await samplesOf(text, [withoutSummaries()[1]!], rangeOf(840, 900, 1600)));
 });
 
 it.each([
