@@ -75,6 +75,22 @@ const fewElements = 8;
 /** A loop copies this many bytes sooner than a native call does. */
 const loopBytesMax = 48;
 
+function pickCodes(codes: Codes, elements: Uint32Array, out: Uint32Array): void {
+  for (let i = 0; i < out.length; i++) out[i] = codes[elements[i]!]!;
+}
+
+/** Numbers codes from `last + 1`, and lists the former ones. With `numbers`, equal codes stay equal. Returns the last. */
+function renumber(codes: Uint32Array, used: number[], last: number, numbers: Uint32Array | undefined): number {
+  for (let i = 0; i < codes.length; i++) {
+    const code = codes[i]!;
+    if (code === 0) continue;
+    if (numbers === undefined || numbers[code] === 0) used.push(code);
+    if (numbers !== undefined && numbers[code] === 0) numbers[code] = last + used.length;
+    codes[i] = numbers === undefined ? last + used.length : numbers[code]!;
+  }
+  return last + used.length;
+}
+
 /**
  * Collects the values of some elements. A value is added several times if it occurs in several columns, or if there are
  * very few elements.
@@ -91,33 +107,13 @@ class ValuesBuilder {
   take(column: Column, elements: Uint32Array, out: Uint32Array): void {
     const { values, isIdentity } = column;
     if (values.kind !== this.#kind) throw new TypeError(`a column of ${values.kind} among others of ${this.#kind}`);
-    const codes = isIdentity ? undefined : column.codes;
-    const codeOf = (element: number): number => (codes === undefined ? element + 1 : codes[element]!);
-    if (values.kind === 'bool') {
-      for (let i = 0; i < elements.length; i++) out[i] = codeOf(elements[i]!);
-      return;
-    }
+    if (isIdentity) for (let i = 0; i < out.length; i++) out[i] = elements[i]! + 1;
+    else pickCodes(column.codes, elements, out);
+    if (values.kind === 'bool') return;
     const used: number[] = [];
     this.#parts.push({ values, used });
-    if (elements.length < values.count / fewElements) {
-      for (let i = 0; i < elements.length; i++) {
-        const code = codeOf(elements[i]!);
-        if (code === 0) continue;
-        used.push(code);
-        out[i] = ++this.#count;
-      }
-      return;
-    }
-    const numbers = new Uint32Array(values.count + 1);
-    for (let i = 0; i < elements.length; i++) {
-      const code = codeOf(elements[i]!);
-      if (code === 0) continue;
-      if (numbers[code] === 0) {
-        used.push(code);
-        numbers[code] = ++this.#count;
-      }
-      out[i] = numbers[code]!;
-    }
+    const numbers = elements.length < values.count / fewElements ? undefined : new Uint32Array(values.count + 1);
+    this.#count = renumber(out, used, this.#count, numbers);
   }
 
   finish(): Values {

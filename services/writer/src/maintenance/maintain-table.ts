@@ -15,6 +15,8 @@ export interface Visits {
   readonly compaction: CompactionNotes;
   /** The table's metadata file after the last visit that found nothing more to do. */
   done: string | undefined;
+  /** Whether the last visit has left files to compact for the next one. */
+  isBehind: boolean;
   /** When the last search for old rows and snapshots was, by `performance.now()`. */
   lookedMs: number;
   /** When the next search of the table's folder is, by `performance.now()`. */
@@ -39,6 +41,7 @@ const expiringMsMax = 20_000;
 export const firstVisit = (nowMs: number, orphanIntervalMs: number): Visits => ({
   compaction: newCompactionNotes(),
   done: undefined,
+  isBehind: false,
   lookedMs: Number.NEGATIVE_INFINITY,
   // The searches of different tables are spread over time, also after a restart.
   searchAtMs: nowMs + Math.random() * orphanIntervalMs,
@@ -71,6 +74,7 @@ export async function maintainTable(
     while (groups < groupsMax && (await compactTable(context, table, database, visits.compaction))) groups++;
   };
   const compaction = await settled(compactSome());
+  visits.isBehind = groups === groupsMax;
   const warnOfDamage = (error: unknown) => {
     if (!(error instanceof MissingManifestsError)) throw error;
     warnRarely(context, table, visits, 'old data files of a damaged table cannot be deleted', error);

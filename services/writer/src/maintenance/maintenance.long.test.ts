@@ -1,5 +1,6 @@
 import { copyFile, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Database } from '@signaldb/duckdb';
 import { currentSchema } from '@signaldb/iceberg';
@@ -61,6 +62,24 @@ describe('compaction', () => {
     expect(await harness.marks('default', 'traces')).toEqual({ a: { epoch: 1, lsn: 6 } });
     await commitEach(started, 7, 8, 2);
     expect(await content()).toHaveLength(16);
+  });
+
+  it('goes on before its next interval if a visit has left files to compact', async () => {
+    const { client, writer } = await harness.start({ ...still, compactFilesMin: 2, maintenanceIntervalMs: 100_000 });
+    const stream = openStream(client, { logId: 'a', epoch: 1 });
+    const lastHour = Math.floor(timeOfSpans() / 3_600_000);
+    for (let lsn = 1; lsn <= 20; lsn++) {
+      // Each day has one hour, so there is nothing to merge.
+      stream.send(spansOf([lsn], { hour: lastHour - 24 * (lsn % 10) }));
+      stream.through(lsn);
+      await stream.acknowledged(lsn, 'memory');
+      await writer.flush();
+    }
+    await writer.maintain();
+    const count = async () => (await harness.files('default', 'traces')).length;
+    for (let tries = 0; tries < 200 && (await count()) > 10; tries++) await pause(100);
+    expect(await count()).toBe(10);
+    expect(await content()).toHaveLength(40);
   });
 
   it('releases the memory of its database after a round', async () => {

@@ -62,6 +62,8 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   const dormant = new DormantTenants();
   let allVisitedMs = Number.NEGATIVE_INFINITY;
   let uploadsCleanedMs = Number.NEGATIVE_INFINITY;
+  /** Whether a table has more to compact than its visit took. The next round then doesn't wait for the interval. */
+  let isBehind = false;
   let running: Promise<void> | undefined;
   let database: Database | undefined;
   const tools = {
@@ -93,6 +95,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
 
   async function round(isWhole: boolean): Promise<void> {
     bursts.forget();
+    isBehind = false;
     await forgetDropped();
     const isAllTurn = isWhole || performance.now() - allVisitedMs >= config.allTablesIntervalMs;
     if (isAllTurn) dropped.clear();
@@ -164,6 +167,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
         const wasSettled = isSettled(table);
         await visit(table, { isForced });
         if (!wasSettled || !isSettled(table)) awake.add(table.tenant);
+        if (visits.get(uuid)!.isBehind) allVisitedMs = Number.NEGATIVE_INFINITY;
         context.keys.forget(uuid); // this memory is only for tables that are written to
       }
       for (const [tenant, uuids] of visited) if (!awake.has(tenant)) dormant.add(tenant, uuids);
@@ -178,6 +182,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
     const uuid = table.state.metadata['table-uuid'];
     const known = visits.get(uuid) ?? firstVisit(performance.now(), config.orphanIntervalMs);
     visits.set(uuid, known);
+    known.isBehind = false;
     const isPaused = (failing.get(uuid)?.retryAt ?? 0) > performance.now();
     if (isPaused && !isStale) return;
     try {
@@ -190,6 +195,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
       await context.guard.room(stopping);
       known.compaction.isByHand = isForced;
       await maintainTable(own, table, known, tools);
+      isBehind ||= known.isBehind;
       failing.delete(uuid);
     } catch (error) {
       known.done = undefined;
@@ -213,7 +219,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
 
   const run = (isWhole: boolean) => {
     running ??= round(isWhole)
-      .finally(() => Promise.all([closeDatabase(), jobs.closeIfLittleUsed()]))
+      .finally(() => Promise.all([closeDatabase(), isBehind || jobs.closeIfLittleUsed()]))
       .finally(() => {
         running = undefined;
       });
@@ -227,7 +233,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   };
   const startTimers = () => [
     setInterval(() => void run(false), config.maintenanceIntervalMs).unref(),
-    setInterval(() => void (bursts.check() && run(false)), burstCheckMs).unref(),
+    setInterval(() => void ((bursts.check() || isBehind) && run(false)), burstCheckMs).unref(),
   ];
   const timers = config.maintenanceIntervalMs > 0 ? startTimers() : [];
   return {

@@ -39,6 +39,7 @@ export function buildPartialIndex(
   const wanted = rowsOf(rowNames, names);
   const gathered = new Map([...columns].map(([path, column]) => [path, gatherColumn([{ column, rows: wanted }])!]));
   const { summary, data } = buildIndex(table, gathered, wanted.length);
-  const order = data.order.length === 0 ? wanted : Uint32Array.from(data.order, (row) => wanted[row]!);
+  const order = data.order.length === 0 ? wanted : new Uint32Array(wanted.length);
+  for (let i = 0; i < data.order.length; i++) order[i] = wanted[data.order[i]!]!;
   return new GroupIndex(summary, { ...data, order: narrow(order) }, { isPartial: true });
 }

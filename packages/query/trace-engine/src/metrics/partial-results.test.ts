@@ -57,10 +57,9 @@ it('estimates the time of a scan, but not for row groups whose results it has', 
   const query = parseMetricsQuery('{ duration > 7ns } | rate() by(name)');
   async function plannedMs(from: bigint) {
     const range = { startNs: epochNs + from * minuteNs, endNs: epochNs + (from + 5n) * minuteNs, stepNs: minuteNs };
-    let sum = 0;
-    const onPlanned = (ms: number) => void (sum += ms);
+    const onPlanned = jest.fn<(ms: number) => void>();
     await evaluateDense({ query, tenants, range, cache, seriesMax: 1000, exemplarsMax: 0, onPlanned });
-    return sum;
+    return onPlanned.mock.calls.reduce((sum, [ms]) => sum + ms, 0);
   }
   expect(await plannedMs(0n)).toBeGreaterThan(0);
   expect(await plannedMs(2n)).toBe(0);
