@@ -123,7 +123,7 @@ export const writerConfig = defineConfig({
   maintenanceIntervalMs: milliseconds()
     .default(60_000)
     .describe(
-      'Time between runs of retention, compaction and snapshot expiry, in milliseconds. A run follows at once if the last one has left work, or a large import has ended. 0 turns them off',
+      'Time between runs of retention, compaction and snapshot expiry, in milliseconds. A run follows at once if the last one has left files to compact, or a large import has ended. 0 turns them off',
     ),
   allTablesIntervalMs: milliseconds()
     .default(300_000)

@@ -13,7 +13,7 @@ const joinedBytesMax = 4 << 20;
 const gapsOfLongRange = 4;
 const blockBytes = 4096;
 
-/** Reads ranges of a file. Ranges with at most `gapBytesMax` bytes between them are read together. */
+/** Reads ranges of a file. Short ones with at most `gapBytesMax` bytes between them are read together. */
 export function readRanges(file: ByteReader, ranges: readonly ByteRange[], gapBytesMax: number): Promise<Uint8Array[]> {
   return Promise.all(startReads(file, ranges, gapBytesMax));
 }

@@ -132,6 +132,21 @@ it('keeps two columns apart that have the same name in different files', async (
   ]);
 });
 
+it('does not rewrite files again that have the names of renamed columns and cannot be joined', async () => {
+  await create([field(1, 'n')], []);
+  await harness.catalog.commitTable('default', 't', {
+    requirements: [],
+    updates: [{ action: 'set-properties', updates: { 'signaldb.former-names': '{"1":"N"}' } }],
+  });
+  for (const n of [1, 2]) await add(`SELECT ${n} AS n`, { ids: '{n: 1}' });
+  const { writer } = await harness.start({ compactFilesMin: 2, coldFileBytesMax: 1 });
+  await writer.maintain();
+  const before = await files();
+  await writer.maintain();
+  expect(await files()).toEqual(before);
+  expect(await rows()).toEqual([[1], [2]]);
+});
+
 it('writes default values for files that lack their column', async () => {
   const { metadata, 'metadata-location': uri } = await create(
     [field(1, 'n'), field(2, 'd')],

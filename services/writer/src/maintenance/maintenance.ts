@@ -195,7 +195,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
       await context.guard.room(stopping);
       known.compaction.isByHand = isForced;
       await maintainTable(own, table, known, tools);
-      isBehind ||= known.isBehind;
+      isBehind ||= known.isBehind && config.maintenanceIntervalMs > 0;
       failing.delete(uuid);
     } catch (error) {
       known.done = undefined;

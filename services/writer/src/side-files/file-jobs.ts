@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { getCompileCacheDir } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import { ParquetError } from '@signaldb/parquet';
 import type { JobReply, JobRequest, Jobs } from './jobs.ts';
@@ -55,7 +56,8 @@ export class FileJobs {
   }
 
   #start(): Worker {
-    const worker = new Worker(module);
+    // A thread doesn't inherit a cache of compiled code that the program has enabled itself.
+    const worker = new Worker(module, { env: { NODE_COMPILE_CACHE: getCompileCacheDir() ?? '', ...process.env } });
     // A job that is waiting gets the error too.
     worker.on('error', () => {
       if (this.#worker === worker) this.#worker = undefined;

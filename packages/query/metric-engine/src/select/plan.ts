@@ -35,7 +35,7 @@ export interface PlannedRead extends Runs {
 
 export interface Plan {
   readonly found: FoundSeries;
-  /** In the order of their first times. */
+  /** In the order of their ranks. */
   readonly reads: readonly PlannedRead[];
   /** For each stream of `target_info`, the spans of time in which its resource has points, in each row group. */
   readonly targets: ReadonlyMap<number, readonly Times[]>;

@@ -37,6 +37,9 @@ export interface CollectOptions {
 /** Measured for `rate()` and `compare()`. */
 const [cpuMsPerRow, cpuMsPerValue] = [100e-6, 40e-6];
 
+const cpuMsOf = (groups: readonly SpanGroup[], columns: number): number =>
+  groups.reduce((sum, { rows }) => sum + rows.rows, 0) * (cpuMsPerRow + columns * cpuMsPerValue);
+
 /** Gives a collector the spans that a function's pipeline selects. */
 export async function collect(
   { pipeline }: Metrics | Compare,
@@ -56,9 +59,8 @@ export async function collect(
         return addCached ? 'skip' : 'read';
       },
     };
-    const cpuMsOf = (group: SpanGroup) =>
-      cached(group) ? 0 : group.rows.rows * (cpuMsPerRow + cpuMsPerValue * new Set(paths(group)).size);
-    onPlanned?.(inspected.reduce((ms, group) => ms + cpuMsOf(group), 0));
+    const scanned = inspected.filter((group) => cached(group) === undefined);
+    if (scanned[0]) onPlanned?.(cpuMsOf(scanned, new Set(paths(scanned[0])).size));
     for await (const found of run.findIn(inspected, visits)) await collector.add(found.spans, found.mask, found);
   }
 }

@@ -38,7 +38,7 @@ export async function combineFiles(
   context: MaintenanceContext,
   table: MaintainedTable,
   database: () => Database,
-  group: readonly DataFile[],
+  { group, isMisnamed }: { readonly group: readonly DataFile[]; readonly isMisnamed: boolean },
   local: LocalFile[],
 ): Promise<void> {
   await using scratch = new ScratchFiles(context);
@@ -53,7 +53,7 @@ export async function combineFiles(
   const sources = isSorted ? await sortTogether(context, version, database(), local) : local.map(localSource);
   const cold = await storeSources(context, metadata, sources);
   // After a renaming, files are rewritten for their names alone.
-  if (!isSorted && !hasRenamedColumns(metadata) && cold.length >= group.length) {
+  if (!isSorted && !isMisnamed && cold.length >= group.length) {
     await discardColdFiles(context, cold);
     throw new ParquetError(
       "the files are too large to be rewritten row by row, and can't be joined as they are: a column is stored with several types, or writer.coldFileBytesMax is too small",

@@ -274,7 +274,7 @@ async function combineSome(
     if (!group) return false;
     const local: LocalFile[] = [];
     try {
-      await combineFiles(context, table, database, group, local);
+      await combineFiles(context, table, database, { group, isMisnamed: misnamed !== undefined }, local);
       return true;
     } catch (error) {
       // Files of other engines are the likely cause.
