@@ -1,5 +1,6 @@
 import http2 from 'node:http2';
-import { createServer, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { createGrpcServer, Status } from '@signaldb/grpc';
 import { connectFlight } from '../connect.ts';
@@ -41,6 +42,42 @@ it('loses no call when the server closes connections by age', async () => {
   await client.close();
   await server.close({ graceMs: 0 });
 });
+
+it.each(['the connection is lost', 'the client is closed'])(
+  'gives a slow reader all of a response that has arrived before %s',
+  async (event) => {
+    const server = createGrpcServer();
+    addFlightService(server, {
+      async *doAction() {
+        for (let i = 0; i < 100; i++) yield new Uint8Array(10_000);
+      },
+    });
+    const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
+    const sockets: Socket[] = [];
+    const relay = createServer((socket) => {
+      sockets.push(socket, connect(port, '127.0.0.1'));
+      socket.pipe(sockets[1]!).pipe(socket);
+      for (const one of sockets) one.on('error', () => {});
+    });
+    await new Promise<void>((resolve) => relay.listen(0, '127.0.0.1', resolve));
+    const location = `grpc://127.0.0.1:${(relay.address() as { port: number }).port}`;
+    const client = connectFlight(location, { bufferBytesMax: 50_000 });
+    let count = 0;
+    for await (const _ of client.doAction({ type: 'many', body: new Uint8Array() })) {
+      if (count++ > 0) continue;
+      while (sockets[0]!.bytesWritten < 1_000_000) await pause(10);
+      // The response to a later call shows that the first one has arrived.
+      await all(client.doAction({ type: 'many', body: new Uint8Array() }));
+      if (event === 'the client is closed') await client.close();
+      else for (const socket of sockets) socket.destroy();
+      await pause(100);
+    }
+    expect(count).toBe(100);
+    await client.close();
+    relay.close();
+    await server.close({ graceMs: 0 });
+  },
+);
 
 it('makes a rejected call again with all that it had sent, and gives up after a few times', async () => {
   let refusals = 2;

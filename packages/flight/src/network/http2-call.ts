@@ -96,7 +96,9 @@ export class Http2Call extends EventEmitter<CallEvents> {
   /** The stream has ended, possibly too early. */
   #ended(stream: ClientHttp2Stream, session: Http2Session | undefined, error?: Error): void {
     if (this.#isOver || stream !== this.#stream) return;
-    if (this.#status) this.#over(failureOf(this.#status));
+    // A success counts only if no message is left unread.
+    if (this.#status)
+      this.#over(failureOf(this.#status) ?? (stream.readableLength > 0 ? lost(stream, session, error) : undefined));
     else if (!this.#openAgain(stream, session)) this.#over(lost(stream, session, error));
   }
 
@@ -132,6 +134,8 @@ export class Http2Call extends EventEmitter<CallEvents> {
 
   #onTrailers(headers: IncomingHttpHeaders): void {
     this.#status = headers;
+    // The remaining messages are in memory anyway. In the stream's buffer, they would be lost with the connection.
+    this.#stream.resume();
     this.#settle();
   }
 
@@ -188,7 +192,7 @@ export class Http2Call extends EventEmitter<CallEvents> {
   }
 
   pause(): void {
-    this.#stream.pause();
+    if (!this.#status) this.#stream.pause();
   }
 
   resume(): void {
