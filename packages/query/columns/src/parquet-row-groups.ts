@@ -26,8 +26,8 @@ export interface OpenOptions {
   /** The file's key in the cache. */
   readonly key: string;
   /**
-   * Short parts of the file with at most this many bytes between them are read together. The default of 16 KiB suits
-   * local files.
+   * Parts of the file with at most this many bytes between them are read together. The default of 16 KiB suits local
+   * files.
    */
   readonly gapBytesMax?: number;
   /** Gives the elements of the file's schema the names by which its columns are read. */

@@ -57,12 +57,14 @@ it('coalesces the reads that begin together, and fails only those of a failed re
   expect(reads).toEqual(['0-2', '1000-1052', '0-2']);
 });
 
-it('reads a long range by itself, unless it contains the next one', async () => {
-  const { reads, file } = countedFile();
-  const ranges = [0, 10, 20, 420, 430, 440].map((start, i, all) => ({ start, end: all[i + 1] ?? 450 }));
-  const parts = await readRanges(file, [...ranges, { start: 30, end: 32 }], 100);
-  expect(reads).toEqual(['0-20', '20-420', '420-450']);
-  expect(parts.map((part) => part[0])).toEqual([0, 10, 20, 169, 179, 189, 30]);
+it('does not copy a range that is most of its read', async () => {
+  const { file } = countedFile();
+  const ranges = [0, 10].map((start) => ({ start, end: start === 0 ? 10 : 100 }));
+  const parts = await readRanges(file, ranges, 0);
+  expect(parts.map((part) => [part[0], part.length, part.buffer.byteLength])).toEqual([
+    [0, 10, 10],
+    [10, 90, 100],
+  ]);
 });
 
 it('keeps the blocks around small ranges, but not a failure', async () => {

@@ -9,11 +9,11 @@ export interface ByteRange {
 
 /** Ranges aren't joined beyond this size, because several connections transfer more than one. */
 const joinedBytesMax = 4 << 20;
-/** A range that is this many times as long as the greatest gap gets its own read, which saves copying it. */
-const gapsOfLongRange = 4;
+/** A range with this share of a joined read keeps the read's memory. The others are copied. */
+const sharedMin = 0.8;
 const blockBytes = 4096;
 
-/** Reads ranges of a file. Short ones with at most `gapBytesMax` bytes between them are read together. */
+/** Reads ranges of a file. Ranges with at most `gapBytesMax` bytes between them are read together. */
 export function readRanges(file: ByteReader, ranges: readonly ByteRange[], gapBytesMax: number): Promise<Uint8Array[]> {
   return Promise.all(startReads(file, ranges, gapBytesMax));
 }
@@ -73,9 +73,7 @@ function startReads(file: ByteReader, ranges: readonly ByteRange[], gapBytesMax:
   for (const i of order) {
     const { start, end } = ranges[i]!;
     const last = reads.at(-1);
-    const isShort = (own: number) => ranges[own]!.end - ranges[own]!.start < gapsOfLongRange * gapBytesMax;
-    const isNear = last && start - last.end <= gapBytesMax && end - last.start <= joinedBytesMax;
-    if (last && (end <= last.end || (isNear && isShort(i) && isShort(last.members[0]!)))) {
+    if (last && start - last.end <= gapBytesMax && (end <= last.end || end - last.start <= joinedBytesMax)) {
       last.end = Math.max(last.end, end);
       last.members.push(i);
     } else reads.push({ start, end, members: [i] });
@@ -84,10 +82,13 @@ function startReads(file: ByteReader, ranges: readonly ByteRange[], gapBytesMax:
   for (const { start, end, members } of reads) {
     // A reader that throws must fail only its own ranges.
     const read = (async () => file.read(start, end))();
-    // Copied, so that one column doesn't keep the memory of all of them. The method `slice` of a Buffer doesn't copy.
-    const copy = (own: ByteRange) =>
-      read.then((all) => new Uint8Array(all.subarray(own.start - start, own.end - start)));
-    for (const i of members) results[i] = members.length === 1 ? read : copy(ranges[i]!);
+    // Copied, so that a small column doesn't keep the memory of all of them. The method `slice` of a Buffer doesn't copy.
+    const partOf = (own: ByteRange) =>
+      read.then((all) => {
+        const part = all.subarray(own.start - start, own.end - start);
+        return part.length >= sharedMin * (end - start) ? part : new Uint8Array(part);
+      });
+    for (const i of members) results[i] = members.length === 1 ? read : partOf(ranges[i]!);
   }
   return ranges.map((_, i) => results[i] ?? Promise.resolve(new Uint8Array(0)));
 }
