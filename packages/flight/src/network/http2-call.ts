@@ -96,7 +96,7 @@ export class Http2Call extends EventEmitter<CallEvents> {
   /** The stream has ended, possibly too early. */
   #ended(stream: ClientHttp2Stream, session: Http2Session | undefined, error?: Error): void {
     if (this.#isOver || stream !== this.#stream) return;
-    // A success counts only if no message is left unread.
+    // The status OK with unread bytes means that the end of the response was lost.
     if (this.#status)
       this.#over(failureOf(this.#status) ?? (stream.readableLength > 0 ? lost(stream, session, error) : undefined));
     else if (!this.#openAgain(stream, session)) this.#over(lost(stream, session, error));
@@ -134,7 +134,7 @@ export class Http2Call extends EventEmitter<CallEvents> {
 
   #onTrailers(headers: IncomingHttpHeaders): void {
     this.#status = headers;
-    // The remaining messages are in memory anyway. In the stream's buffer, they would be lost with the connection.
+    // All messages have arrived. Read them now, because Node discards a stream's buffer if its connection closes.
     this.#stream.resume();
     this.#settle();
   }

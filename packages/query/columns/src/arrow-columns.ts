@@ -89,7 +89,7 @@ function batchOf(field: Field, data: Data): RecordBatch {
   return new RecordBatch(new Schema([field]), makeData({ type, length: data.length, nullCount: 0, children: [data] }));
 }
 
-/** Text is used in the batch's memory. */
+/** A text column without nulls. It refers to the batch's bytes instead of copying them. */
 function textColumn({ length, values, valueOffsets }: Data): DecodedField {
   const ends = new Uint32Array(valueOffsets.buffer, valueOffsets.byteOffset, length + 1);
   const starts = new Uint32Array(length + 1);

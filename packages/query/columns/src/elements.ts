@@ -211,7 +211,7 @@ function decodeNested({ leaf, codec, pages, distinct, sink, codeMax, total }: En
   return nest(leaf, definition, repetition, present, codeMax);
 }
 
-/** A loop over three types of arrays is several times slower than copying these. */
+/** The codes 1 to 65,535. Copying them is faster than a loop that has to handle three types of arrays. */
 const smallCodes = new Uint16Array(0xffff);
 for (let i = 0; i < smallCodes.length; i++) smallCodes[i] = i + 1;
 

@@ -9,7 +9,7 @@ export interface ByteRange {
 
 /** Ranges aren't joined beyond this size, because several connections transfer more than one. */
 const joinedBytesMax = 4 << 20;
-/** A range with this share of a joined read keeps the read's memory. The others are copied. */
+/** A range that is at least this fraction of a joined read is returned as a view into it. Smaller ones are copied. */
 const sharedMin = 0.8;
 const blockBytes = 4096;
 

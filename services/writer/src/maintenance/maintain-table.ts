@@ -15,7 +15,7 @@ export interface Visits {
   readonly compaction: CompactionNotes;
   /** The table's metadata file after the last visit that found nothing more to do. */
   done: string | undefined;
-  /** Whether the last visit has left files to compact for the next one. */
+  /** Whether the last visit stopped at `groupsMax`, so that there may be more files to compact. */
   isBehind: boolean;
   /** When the last search for old rows and snapshots was, by `performance.now()`. */
   lookedMs: number;

@@ -56,7 +56,7 @@ export class FileJobs {
   }
 
   #start(): Worker {
-    // A thread doesn't inherit a cache of compiled code that the program has enabled itself.
+    // Workers don't inherit `enableCompileCache()`, so its directory is passed in the environment.
     const worker = new Worker(module, { env: { NODE_COMPILE_CACHE: getCompileCacheDir() ?? '', ...process.env } });
     // A job that is waiting gets the error too.
     worker.on('error', () => {

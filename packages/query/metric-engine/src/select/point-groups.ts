@@ -79,7 +79,7 @@ async function fetchIndex(group: PointGroup, signal?: AbortSignal): Promise<() =
     });
 }
 
-/** Of a group with this many rows, the names of the metrics are read first. Most groups are of other tables. */
+/** From this many rows on, a group's metric names are read first, and it is indexed only if it has a wanted one. */
 const namedRowsMin = 4096;
 /** A smaller group is indexed as a whole at once, because several partial indexes would soon cost more. */
 const partialRowsMin = 32_768;

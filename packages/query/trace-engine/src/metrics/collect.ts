@@ -34,7 +34,7 @@ export interface CollectOptions {
   readonly onPlanned?: ((cpuMs: number) => void) | undefined;
 }
 
-/** Measured for `rate()` and `compare()`. */
+/** The CPU time of a scan for each row, and for each row and column. Measured with `rate()` and `compare()`. */
 const [cpuMsPerRow, cpuMsPerValue] = [100e-6, 40e-6];
 
 const cpuMsOf = (groups: readonly SpanGroup[], columns: number): number =>

@@ -20,7 +20,7 @@ export interface PlacesInUse {
   sharedIn(group: SpanGroup): Promise<ReadonlySet<number>>;
   /** The groups that may contain spans of a trace. */
   groupsOf(fingerprint: number): readonly SpanGroup[];
-  /** Those of some groups that may have a trace in common with a group. */
+  /** The groups in `among` that may share a trace with `group`. */
   neighboursOf(group: SpanGroup, among: ReadonlySet<SpanGroup>): Promise<readonly SpanGroup[]>;
   /** May be called twice. */
   release(): void;
@@ -36,7 +36,7 @@ const groupBytes = 256;
 
 /** More new traces than this enter the directory only when a query needs it. That takes 0.4 s for a million. */
 const indexedAtOnceMax = 100_000;
-/** Until then, a query compares groups directly. It may read all fingerprints this often, in 3 ms for a million. */
+/** Until then, a query compares fingerprints directly, for up to this many passes over all. A million take 3 ms. */
 const comparisonsMax = 16;
 
 /** After a refused query, callers should name fewer groups for this time. Later, more may fit, because compaction has replaced files. */

@@ -99,7 +99,7 @@ function nanosecondsAfter(epoch: bigint, column: Column): Float64Array {
   return rowsOf(column, differences);
 }
 
-/** The number of each row's value. */
+/** Expands an array with an element for each value of a column to one for each row. */
 export function rowsOf(column: Column, byValue: Float64Array): Float64Array {
   if (column.isIdentity) return byValue.subarray(1);
   const { codes } = column;

@@ -8,7 +8,7 @@ let durations: Float64Array | undefined;
 
 /** All objects share their memory, so only one may have entries at a time. */
 export class MergedSketch {
-  /** The two bytes of each entry's bucket. */
+  /** The low and the high byte of each entry's bucket number. */
   readonly #low: Uint8Array;
   readonly #high: Uint8Array;
   readonly #further: Numbers;
