@@ -81,7 +81,7 @@ class TableSource implements Source {
   /** The SQL types of the columns that SQL showed at the start, including the attributes of uncommitted rows. */
   #shown: ReadonlyMap<string, string> = new Map();
   #known: { readonly location: string | undefined; readonly metadata: TableMetadata | undefined } | undefined;
-  /** Where a new pipeline begins: at the table as it was when this step was opened, however long the others take. */
+  /** Where new rows begin: at the table as it was when this step was opened, however long the others take. */
   #first: TablePosition | undefined;
   #firstColumn = '';
   #isNextRowWise: boolean | undefined;
@@ -134,6 +134,9 @@ class TableSource implements Source {
     const from = this.#parse(range.from);
     const metadata = await this.#load();
     const to = range.to === undefined ? this.#next(from, metadata, range.rowsMax) : this.#parse(range.to);
+    // A start is held before it is recorded, and then chosen again, because a snapshot from before the hold may be expiring.
+    if (range.to === undefined && !from?.uuid && to?.uuid && metadata)
+      return JSON.stringify(this.#next(from, await this.#keepSnapshots(to, metadata), range.rowsMax));
     const part = from?.uuid && to && partBetween(from, to, this.#existing(metadata), this.#config.rewrites);
     if (part && !(range.shortcut && (await this.#readThrough(range.shortcut, part))))
       for await (const rows of this.#queries.rows({ sql: this.#sql(), part }))
@@ -174,7 +177,8 @@ class TableSource implements Source {
   /** The first round reads nothing. It only fixes where the reading begins. */
   #next(from: TablePosition | undefined, metadata: TableMetadata | undefined, rowsMax: number): TablePosition {
     const { delay, rewrites } = this.#config;
-    if (!from) return this.#first!;
+    if (!from)
+      return this.#first!.filesDone === undefined ? this.#first! : firstPosition(this.#table, metadata, 'beginning');
     const untilMs = delay > 0 ? this.#host.access.clusterKey.now() - delay : Number.POSITIVE_INFINITY;
     if (from.uuid)
       return nextPosition(from, this.#existing(metadata), { rowsMax, untilMs, rewrites, rollup: this.#rollup });
@@ -205,17 +209,19 @@ class TableSource implements Source {
     return this.#known.metadata;
   }
 
-  async #keepSnapshots({ sequence, filesDone, uuid }: TablePosition, metadata: TableMetadata): Promise<void> {
+  /** Returns the table as it is with the hold. */
+  async #keepSnapshots({ sequence, filesDone, uuid }: TablePosition, metadata: TableMetadata): Promise<TableMetadata> {
     const first = filesDone === undefined ? sequence + 1 : sequence;
     const behind = first - Number(metadata.properties[this.#hold]);
     const mayWait = behind > 0 && behind < holdLag.snapshots && performance.now() - this.#heldAt < holdLag.ms;
-    if (behind === 0 || mayWait || uuid !== metadata['table-uuid']) return;
-    await setProperty(
+    if (behind === 0 || mayWait || uuid !== metadata['table-uuid']) return metadata;
+    const held = await setProperty(
       this.#host.catalog,
       { tenant: this.#context.tenant, table: this.#table, uuid },
       this.#hold,
       String(first),
     );
     this.#heldAt = performance.now();
+    return held;
   }
 }

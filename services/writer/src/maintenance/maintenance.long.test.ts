@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Database } from '@signaldb/duckdb';
-import { currentSchema } from '@signaldb/iceberg';
+import { appendFiles, currentSchema } from '@signaldb/iceberg';
 import { readFooter } from '@signaldb/parquet';
 import { openTraceFilter } from '@signaldb/side-files/trace-index';
 import { openStream, spansOf, timeOfSpans } from '../testing/acceptor.ts';
@@ -145,6 +145,28 @@ describe('expiry', () => {
       path.includes('trace-'),
     );
     expect(left).toHaveLength(1);
+  });
+
+  it('keeps what a reader holds, also if another engine commits in the meantime', async () => {
+    const { catalog, store } = harness;
+    const started = await harness.start({ ...still, compactFilesMin: 100, snapshotAgeMsMax: 0, snapshotsMin: 1 });
+    await commitEach(started, 1, 3);
+    await catalog.commitTable('default', 'traces', {
+      requirements: [],
+      updates: [{ action: 'set-properties', updates: { 'signaldb.reader.p.s': '2' } }],
+    });
+    const commit = catalog.commitTable.bind(catalog);
+    const spy = jest.spyOn(catalog, 'commitTable').mockImplementation(async (ns, table, request) => {
+      if (request.updates.some(({ action }) => action === 'remove-snapshots')) {
+        spy.mockRestore();
+        await appendFiles({ catalog, store, ns, table, files: [] });
+      }
+      return commit(ns, table, request);
+    });
+    await pause(5);
+    await started.writer.maintain();
+    const { metadata } = await catalog.loadTable('default', 'traces');
+    expect(metadata.snapshots.map((snapshot) => snapshot['sequence-number'])).toEqual([2, 3, 4]);
   });
 
   it('survives a store that is unavailable', async () => {

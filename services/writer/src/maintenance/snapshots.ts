@@ -58,8 +58,9 @@ export async function expireOldSnapshots(
 ): Promise<void> {
   const { config, logger, now } = context;
   const { tenant, name, state } = table;
+  const limitsOf = (metadata: TableMetadata): SnapshotLimits => snapshotLimits(metadata, config, now());
   const { filesToDelete, missing, expired } = await commitTo(context, table, (target) =>
-    expireSnapshots({ ...target, ...snapshotLimits(state.metadata, config, now()) }),
+    expireSnapshots({ ...target, ...limitsOf(state.metadata), limitsOf }),
   );
   deletions.add(filesToDelete);
   logger.debug({ tenant, table: name, expired: expired.length, files: filesToDelete.length }, 'snapshots expired');

@@ -29,7 +29,10 @@ export interface SnapshotLimits {
   readonly nowMs?: number;
 }
 
-export type ExpireSnapshotsOptions = CommitTarget & SnapshotLimits;
+export interface ExpireSnapshotsOptions extends CommitTarget, SnapshotLimits {
+  /** Limits that depend on the table. They replace the others, and are asked for again after a conflict. */
+  readonly limitsOf?: (metadata: TableMetadata) => Partial<SnapshotLimits>;
+}
 
 export interface ExpireSnapshotsResult extends LoadTableResult {
   readonly expired: readonly Long[];
@@ -57,7 +60,7 @@ export async function expireSnapshots(options: ExpireSnapshotsOptions): Promise<
   let expired: readonly Snapshot[] = [];
   const prepare = async (base: TableMetadata): Promise<CommitAttempt | undefined> => {
     before = base;
-    expired = expiringSnapshots(base, options);
+    expired = expiringSnapshots(base, { ...options, ...options.limitsOf?.(base) });
     const gone = new Set(expired);
     const left = base.snapshots.filter((snapshot) => !gone.has(snapshot));
     const schemaIds = unusedSchemas(base, left);
