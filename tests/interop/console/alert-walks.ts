@@ -47,6 +47,22 @@ export async function demoAlerts(tab: Tab): Promise<void> {
   await tab.check('new-sql-rule');
 }
 
+/** What is typed in the moment when a field appears stays in it. */
+export async function quickTyping(tab: Tab): Promise<void> {
+  await tab.visit('alerts');
+  await tab.page.evaluate(`new MutationObserver((_, observer) => {
+    const input = document.querySelector('input[aria-label=Threshold]');
+    if (!input) return;
+    observer.disconnect();
+    input.value = '7';
+    input.dispatchEvent(new Event('input'));
+  }).observe(document.body, { childList: true, subtree: true })`);
+  await tab.visit('alerts/new', { q: 'vector(9)' });
+  await tab.sees('Type a number as the threshold');
+  await tab.settled();
+  assert.equal(await tab.page.getByLabel('Threshold', { exact: true }).inputValue(), '7');
+}
+
 /** A rule from a chart is saved, fires and is deleted. Its name and its labels are markup, and stay text. */
 export async function ownRule(tab: Tab): Promise<void> {
   const { page } = tab;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cluster, type StartClusterOptions, startCluster } from '../../system/cluster.ts';
 import { sendDemo } from '../../system/demo.ts';
-import { demoAlerts, failingRule, ownRule } from '../console/alert-walks.ts';
+import { demoAlerts, failingRule, ownRule, quickTyping } from '../console/alert-walks.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { causes, whatChanged } from '../console/cause-walks.ts';
 import { applyPipeline, sender, sendHostileData, sendOddData, storeOddRules } from '../console/data.ts';
@@ -53,6 +53,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
       await storeOddRules(originOf(ports.routerHttp));
       for (const walk of [
         demoAlerts,
+        quickTyping,
         tour,
         causes,
         queries,
@@ -71,7 +72,10 @@ export async function run({ log }: SuiteContext): Promise<void> {
         await walk(tab).then(
           () => log(`${walk.name} passed`),
           async (error) => {
-            failures.push(error);
+            const shown = await tab.page.locator('body').ariaSnapshot();
+            failures.push(
+              new Error(`${walk.name} failed at ${tab.page.url()}:\n${shown.slice(0, 1500)}`, { cause: error }),
+            );
             await tab.screenshot(`failed-${walk.name}`);
           },
         );

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { useEffect, useId, useState } from 'preact/hooks';
+import { useId, useLayoutEffect, useState } from 'preact/hooks';
 import { change, view } from '../client/view.ts';
 import { Icon, type IconName } from './icon.tsx';
 
@@ -122,7 +122,7 @@ export function Tabs(props: {
 /** What the user types. It is replaced when the applied text changes, as it does with the back button. */
 export function useDraft(applied: string): [string, (text: string) => void] {
   const [draft, setDraft] = useState(applied);
-  useEffect(() => setDraft(applied), [applied]);
+  useLayoutEffect(() => setDraft(applied), [applied]);
   return [draft, setDraft];
 }
 
