@@ -47,11 +47,12 @@ export async function storeSources(
   metadata: TableMetadata,
   sources: readonly Source[],
   isFinal: IsFinal = () => true,
+  options: Pick<StoreFileOptions, 'addSideFiles'> = {},
 ): Promise<ColdFile[]> {
   const cold: ColdFile[] = [];
   try {
     for (const group of groupSources(sources, context.config.coldFileBytesMax))
-      cold.push(...(await storeGroup(context, metadata, group, isFinal)));
+      cold.push(...(await storeGroup(context, metadata, group, isFinal, options)));
     return cold;
   } catch (error) {
     if (!context.stopping.aborted) await discardColdFiles(context, cold);
@@ -77,13 +78,14 @@ async function storeGroup(
   metadata: TableMetadata,
   group: readonly Source[],
   isFinal: IsFinal,
+  options: StoreFileOptions,
 ): Promise<ColdFile[]> {
   try {
-    return [await storeFile(context, metadata, group, isFinal)];
+    return [await storeFile(context, metadata, group, isFinal, options)];
   } catch (error) {
     if (!(error instanceof ParquetError) || group.length === 1) throw error;
     const cold: ColdFile[] = [];
-    for (const source of group) cold.push(await storeFile(context, metadata, [source], isFinal));
+    for (const source of group) cold.push(await storeFile(context, metadata, [source], isFinal, options));
     return cold;
   }
 }

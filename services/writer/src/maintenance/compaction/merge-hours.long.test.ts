@@ -1,10 +1,11 @@
 // Finished hours are merged into files of a day. Each row stays in its table once, whatever happens meanwhile.
 import { existsSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { afterAll, afterEach, beforeEach, expect, it } from '@jest/globals';
 import { openDatabase } from '@signaldb/duckdb';
 import { defaultSpec } from '@signaldb/iceberg';
+import { openSummary } from '@signaldb/side-files/summary';
 import { sideFileOf } from '@signaldb/tables';
 import type { WriterConfig } from '../../config.ts';
 import { openStream, sealed, spansOf } from '../../testing/acceptor.ts';
@@ -54,7 +55,7 @@ const signals = {
 type Table = keyof typeof signals;
 const tables = Object.keys(signals) as Table[];
 
-async function start(table: Table, config: Partial<WriterConfig> = {}) {
+async function start(table: Table, config: Partial<WriterConfig> = {}, rowsOf = signals[table].rowsOf) {
   const { writer, client } = await harness.start({ cutIntervalMs: 100_000, commitIntervalMs: 100_000, ...config });
   const stream = openStream(client, { logId: 'a', epoch: 1 });
   let lsn = 0;
@@ -63,7 +64,7 @@ async function start(table: Table, config: Partial<WriterConfig> = {}) {
     files,
     async write(...hours: number[]) {
       for (const hour of hours) {
-        stream.send(signals[table].rowsOf(hour, ++lsn));
+        stream.send(rowsOf(hour, ++lsn));
         stream.through(lsn);
         await stream.acknowledged(lsn, 'memory');
         await writer.flush();
@@ -126,6 +127,30 @@ it('keeps the trace-id filter of other hours if one file lacks its own', async (
   await rm(sideFileOf((await files())[1]!, 'traceFilter'));
   expect(await maintainAfter(3)).toEqual(['day=20', 'hour=20-01']);
   expect(existsSync(sideFileOf((await files())[0]!, 'traceFilter'))).toBe(true);
+});
+
+const manySpans = (hour: number, lsn: number) => spansOf([lsn], { hour: firstHour + hour, spans: 5000 });
+
+it('summarizes merged hours of spans together, although each had its own summary', async () => {
+  const { write, maintainAfter, files } = await start('traces', {}, manySpans);
+  nowMs = (firstHour + 3) * 3_600_000;
+  await write(0, 1);
+  expect(await maintainAfter(3)).toEqual(['hour=20-00', 'hour=20-01']);
+  for (const path of await files()) expect(existsSync(sideFileOf(path, 'spanSummary'))).toBe(true);
+  expect(await maintainAfter(6 * 60)).toEqual(['day=20']);
+  const [merged] = await files();
+  const bytes = await readFile(sideFileOf(merged!, 'spanSummary'));
+  const { blocks } = await openSummary(async (from, to) => bytes.subarray(from, to), { cache: {} as never, key: '' });
+  expect(blocks).toMatchObject([{ rowGroups: 2, info: { rows: 10_000, columns: { 'span.k': expect.any(Number) } } }]);
+});
+
+it('builds no summary for merged hours if the table forbids deleting files', async () => {
+  const { write, maintainAfter, files } = await start('traces', {}, manySpans);
+  await write(0, 1);
+  const updates = [{ action: 'set-properties' as const, updates: { 'gc.enabled': 'false' } }];
+  await harness.catalog.commitTable('default', 'traces', { requirements: [], updates });
+  expect(await maintainAfter(3)).toEqual(['day=20']);
+  expect(existsSync(sideFileOf((await files())[0]!, 'spanSummary'))).toBe(false);
 });
 
 it('removes merged hours when the last of them is beyond the retention', async () => {

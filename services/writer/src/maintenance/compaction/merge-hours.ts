@@ -7,6 +7,7 @@ import {
   type DataFile,
   defaultSpec,
   deserializeValue,
+  mayDeleteFiles,
   type TableMetadata,
   totalRows,
 } from '@signaldb/iceberg';
@@ -22,6 +23,7 @@ import { isBuiltFromFile } from '../../side-files/kinds.ts';
 import { commitTo, type MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitReplacement } from '../rewrite/commit-replacement.ts';
+import { storeBuiltSideFiles } from './add-side-files.ts';
 import { chooseMerges, filesOf, type Hours, hourMs, hoursPerDay, type Merge, type Retention } from './choose-hours.ts';
 import { download, localSource } from './combine-files.ts';
 import { seriesOrderOf, sortSeries } from './sort-series.ts';
@@ -31,6 +33,9 @@ import { seriesOrderOf, sortSeries } from './sort-series.ts';
  * its series.
  */
 const seriesRowBytes = 8;
+
+/** The side files that are built again. Hourly summaries repeat their groups, so one for all hours is smaller. */
+const rebuiltSideFiles = ['spanSummary'];
 
 /** The merges that are possible among the small files of a table. */
 export function findMerges(
@@ -106,7 +111,7 @@ async function daySpecId(context: MaintenanceContext, table: MaintainedTable): P
   return spec['spec-id'];
 }
 
-/** Copies the row groups as they are, and merges the side files. */
+/** Copies the row groups as they are, and merges the side files or builds them again. */
 async function concatenate(
   context: MaintenanceContext,
   table: MaintainedTable,
@@ -118,15 +123,19 @@ async function concatenate(
   const remove = filesOf(merge);
   // A merged file has a side file only if all its parts have it, and these can't be added later.
   const required = Object.keys(signal!.sideFiles).filter((name) => !isBuiltFromFile(name));
+  // Side files that nobody deletes would outlive their data.
+  const rebuilt = mayDeleteFiles(metadata) ? rebuiltSideFiles.filter((name) => name in signal!.sideFiles) : [];
   const sources: Source[] = [];
   for (const file of remove) {
     const local = await download(context, table, metadata, file, scratch);
     expectRewritable(local);
     if (!local.isOwn || required.some((name) => !local.sideFiles.includes(name)))
       throw new NotRewritableError(file['file-path'], 'another engine has written it, or it lacks its index');
-    sources.push({ ...localSource(local), ...target });
+    const sideFiles = local.sideFiles.filter((name) => !rebuilt.includes(name));
+    sources.push({ ...localSource(local), ...target, sideFiles });
   }
-  const cold = await storeSources(context, metadata, sources);
+  const addSideFiles = (path: string, key: string) => storeBuiltSideFiles(context, table, rebuilt, { path, key });
+  const cold = await storeSources(context, metadata, sources, () => true, { addSideFiles });
   const rows = totalRows(cold.map(({ dataFile }) => dataFile));
   if (cold.length >= remove.length || rows !== totalRows(remove)) {
     await discardColdFiles(context, cold);

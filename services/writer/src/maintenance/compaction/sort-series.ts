@@ -13,14 +13,14 @@ import {
 } from '@signaldb/iceberg';
 import { isNotFound } from '@signaldb/object-store';
 import { type ColumnNode, columnsOfIceberg, hasOtherEncodings, ParquetError, whyNotSortable } from '@signaldb/parquet';
-import { sideFileOf, sortedFileName, versionFields } from '@signaldb/tables';
+import { sortedFileName, versionFields } from '@signaldb/tables';
 import { type ColdFile, discardColdFiles, storeFile } from '../../commit/cold-files.ts';
 import { groupSources, type Source } from '../../commit/sources.ts';
 import { expectRewritable, isOwnFile, NotRewritableError, openDataFile } from '../../files/foreign-files.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitReplacement } from '../rewrite/commit-replacement.ts';
-import { buildSideFile } from './add-side-files.ts';
+import { storeBuiltSideFiles } from './add-side-files.ts';
 import type { FileRun } from './choose-runs.ts';
 
 /** The order of a table's rows, if compaction sorts them by series. */
@@ -128,20 +128,12 @@ async function storeRun(
   sources: readonly Source[],
   cold: ColdFile[],
 ): Promise<void> {
-  const { config, store, stopping } = context;
+  const { config } = context;
   const uuid = randomUUID();
   // Compaction finds sorted files again only if they are small.
   const bytesMax = Math.min(config.coldFileBytesMax, config.compactFileBytesMax * 0.75);
-  const addSideFiles = async (path: string, key: string): Promise<string[]> => {
-    const keys: string[] = [];
-    for (const name of Object.keys(table.state.signal!.sideFiles)) {
-      const bytes = await buildSideFile(context, table, { name, ...(await openDataFile(path, metadata)) });
-      if (!bytes) continue;
-      await store.put(sideFileOf(key, name), bytes, { signal: stopping });
-      keys.push(sideFileOf(key, name));
-    }
-    return keys;
-  };
+  const addSideFiles = (path: string, key: string) =>
+    storeBuiltSideFiles(context, table, Object.keys(table.state.signal!.sideFiles), { path, key });
   for (const group of groupSources(sources, bytesMax)) {
     for (let first = 0; first < group.length; first += partsMax) {
       const name = sortedFileName(uuid, cold.length);
