@@ -62,10 +62,22 @@ describe('without the control plane', () => {
     expect(tables.map(({ name }) => name)).toContain('traces');
   });
 
+  it('accepts the first rows of another table, and queries of spans go on', async () => {
+    const logRecords = [{ body: { stringValue: 'first line' } }];
+    const response = await fetch(`http://127.0.0.1:${cluster.ports.otlpHttp}/v1/logs`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ resourceLogs: [{ scopeLogs: [{ logRecords }] }] }),
+    });
+    expect(response.status).toBe(200);
+    await expectAll();
+  });
+
   it('everything is there once when it is back', async () => {
     cluster.process('flowctl').start();
     await cluster.process('flowctl').ready();
     await send(5);
     await expectAll();
+    expect(await user.sql('SELECT body FROM logs')).toEqual([{ body: 'first line' }]);
   });
 });

@@ -9,7 +9,7 @@ import { noRepeats, type Repeats } from '../../chaos/checks/repeats.ts';
 import { findViolations } from '../../chaos/checks/violations.ts';
 import { createOtlpCaller } from '../../chaos/clients/otlp-call.ts';
 import { startQueryLoad } from '../../chaos/clients/query-load.ts';
-import { startSpanLoad } from '../../chaos/clients/span-load.ts';
+import { type SpanLoadOptions, startSpanLoad } from '../../chaos/clients/span-load.ts';
 import { until } from '../../system/until.ts';
 import { type Impact, noticedFailures } from './impact.ts';
 import type { Mode } from './modes.ts';
@@ -29,6 +29,9 @@ const answerMsMax = 120_000;
 /** How long queries may fail while pods are replaced. There may be a single querier, which needs some seconds to start. */
 const outageMsMax = 60_000;
 
+/** A Service picks a pod at random for each connection. So many miss one of two pods once in 500,000 runs. */
+const connectionsToReachAll = 20;
+
 /**
  * Clients that send spans and retry like OpenTelemetry SDKs, and clients that query them all the time and never retry.
  * OTLP over gRPC and Flight SQL use the Services. All HTTP uses the router's port, through the Ingress if there is one.
@@ -40,6 +43,8 @@ export interface ClusterLoad {
   failedQueries(run: () => Promise<unknown>): Promise<string[]>;
   /** Fails unless a request on a new connection is acknowledged at the first attempt. */
   writeAsNewClient(): Promise<void>;
+  /** Sends spans on many new connections, and waits until a query has counted them. */
+  writeThroughAllAcceptors(): Promise<void>;
   /** Requests that were sent until now may be stored twice if they were repeated: older writers don't tell others of them. */
   excuseRepeats(): void;
   /**
@@ -58,21 +63,25 @@ export async function startLoad(release: Release, mode: Mode): Promise<ClusterLo
   const failures = new Map<string, number>();
   const seed = Math.floor(Math.random() * 2 ** 31);
   const url = new URL(hasRoutes ? ingressUrl('tempo') : `${tls ? 'https' : 'http'}://${host('router')}:3200`);
-  const senders = [
-    { host: host('acceptor'), port: 4317, tls },
-    { host: url.hostname, port: Number(url.port), tls: url.protocol === 'https:', protocol: 'http' as const },
-  ].map((target, i, all) =>
-    startSpanLoad({
+  let senderCount = 0;
+  const startSender = (target: Pick<SpanLoadOptions, 'host' | 'port' | 'tls' | 'protocol'>) => {
+    const ownSeed = seed + senderCount++;
+    return startSpanLoad({
       ...target,
       headers,
-      spansPerSecond: spansPerSecond / all.length,
-      seed: seed + i,
-      random: createRandom(seed + i),
+      spansPerSecond: spansPerSecond / 2,
+      seed: ownSeed,
+      random: createRandom(ownSeed),
       ledger,
       hasLostClients: false,
       onFailure: (status) => failures.set(statusName(status), (failures.get(statusName(status)) ?? 0) + 1),
-    }),
-  );
+    });
+  };
+  const acceptors = { host: host('acceptor'), port: 4317, tls };
+  const senders = [
+    startSender(acceptors),
+    startSender({ host: url.hostname, port: Number(url.port), tls: url.protocol === 'https:', protocol: 'http' }),
+  ];
   const table = { name: 'traces', idColumn: 'span_id' };
   const router = { host: host('router'), flightPort: 8082, httpPort: 3200, tls, headers };
   const database = openDatabase(router);
@@ -120,6 +129,10 @@ export async function startLoad(release: Release, mode: Mode): Promise<ClusterLo
       const [body] = makeTraceRequests({ requests: 1, spansPerRequest: 10, spansPerSecond, seed });
       const attempt = await caller.export(body!).finally(() => caller.close());
       if (!attempt.isAcknowledged) throw new Error(`a new client's write failed with ${statusName(attempt.status)}`);
+    },
+    async writeThroughAllAcceptors() {
+      for (let i = 0; i < connectionsToReachAll; i++) await startSender(acceptors).stop();
+      await count(table, answerMsMax);
     },
     excuseRepeats() {
       excusedUntil = Date.now();

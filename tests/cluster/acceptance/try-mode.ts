@@ -86,6 +86,8 @@ export async function tryMode(name: string, mode: Mode, options: TryOptions): Pr
   }
   const { controlPlane } = mode;
   if (controlPlane && trials.includes('control-plane')) {
+    // A writer needs the catalog for a WAL's first rows of a table, and an acceptor may have had none since its start.
+    await step('spans arrive through all acceptors', () => load.writeThroughAllAcceptors());
     await underLoad('the control plane has no pods for a while', () => stopWorkload(release, controlPlane));
     await showsStatus();
   }
