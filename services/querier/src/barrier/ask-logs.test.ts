@@ -321,8 +321,12 @@ describe('askLogs', () => {
     expect([rounds, tail.gaps.length]).toEqual([expected, 2 - expected]);
   });
 
-  it('waits for the control plane if an acceptor was replaced while that restarts', async () => {
+  it.each([
+    ['an acceptor was replaced while that restarts', false],
+    ['that has stopped before sending its first state', true],
+  ])('waits for the control plane if %s', async (_name, isBlank) => {
     const [before, after] = [scene({ barrier: refuse, behind: null }), scene()];
+    if (isBlank) before.blank();
     let rounds = 0;
     const tail = await askLogs(
       {

@@ -84,10 +84,9 @@ export async function askLogs(options: AskOptions, request: TailRequest): Promis
   const isOverdue = (key: string) => Math.max(movingLogs.ageMs(key), ownFailures.ageMs(key)) >= logMoveWaitMsMax;
   for (;;) {
     const known = await options.currentState();
-    if (known.state.revision === 0) return { files: [], gaps: [{ reason: 'the cluster’s state is not known yet' }] };
     // Each round asks for all WALs. If two of them have brought the same rows, these are listed with one WAL, and which
     // one may change between rounds.
-    const asked = await new Round(options, request, known).ask();
+    const asked = known.state.revision === 0 ? withoutState : await new Round(options, request, known).ask();
     for (const logId of asked.answered) movingLogs.delete(logId);
     for (const logId of asked.moving) movingLogs.add(logId);
     // A service that was replaced while the control plane restarts is found again when that is back.
@@ -143,6 +142,15 @@ interface Asked extends Tail {
   /** The other WALs. */
   readonly moving: readonly string[];
 }
+
+/** The outcome of a round before the first state has arrived. */
+const withoutState: Asked = {
+  files: [],
+  gaps: [{ reason: 'the cluster’s state is not known yet' }],
+  setAside: [],
+  answered: [],
+  moving: [],
+};
 
 interface WriterAnswer extends Tail {
   /** WALs that the writer doesn't receive yet, or no longer. */
