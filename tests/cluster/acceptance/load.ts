@@ -29,7 +29,7 @@ const answerMsMax = 120_000;
 /** How long queries may fail while pods are replaced. There may be a single querier, which needs some seconds to start. */
 const outageMsMax = 60_000;
 
-/** A Service picks a pod at random for each connection. So many miss one of two pods once in 500,000 runs. */
+/** A Kubernetes Service picks a pod at random. The chance that 20 connections all reach one of two is 1 in 500,000. */
 const connectionsToReachAll = 20;
 
 /**
@@ -43,7 +43,7 @@ export interface ClusterLoad {
   failedQueries(run: () => Promise<unknown>): Promise<string[]>;
   /** Fails unless a request on a new connection is acknowledged at the first attempt. */
   writeAsNewClient(): Promise<void>;
-  /** Sends spans on many new connections, and waits until a query has counted them. */
+  /** Sends spans on enough new connections to reach every acceptor, and waits until a query has counted them. */
   writeThroughAllAcceptors(): Promise<void>;
   /** Requests that were sent until now may be stored twice if they were repeated: older writers don't tell others of them. */
   excuseRepeats(): void;

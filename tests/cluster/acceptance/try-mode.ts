@@ -86,7 +86,8 @@ export async function tryMode(name: string, mode: Mode, options: TryOptions): Pr
   }
   const { controlPlane } = mode;
   if (controlPlane && trials.includes('control-plane')) {
-    // A writer needs the catalog for a WAL's first rows of a table, and an acceptor may have had none since its start.
+    // An acceptor's first spans can't be queried until the control plane is back (docs/durability.md). So all
+    // acceptors get some before it stops.
     await step('spans arrive through all acceptors', () => load.writeThroughAllAcceptors());
     await underLoad('the control plane has no pods for a while', () => stopWorkload(release, controlPlane));
     await showsStatus();

@@ -143,7 +143,7 @@ interface Asked extends Tail {
   readonly moving: readonly string[];
 }
 
-/** The outcome of a round before the first state has arrived. */
+/** Until the control plane has sent the cluster's state, no acceptor or writer is known that could be asked. */
 const withoutState: Asked = {
   files: [],
   gaps: [{ reason: 'the cluster’s state is not known yet' }],
