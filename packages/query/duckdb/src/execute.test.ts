@@ -21,3 +21,15 @@ it('stops a query that was aborted before DuckDB had started it', async () => {
   await sleep(50); // One of DuckDB's threads takes the task, unless it was interrupted.
   await connection.close();
 });
+
+it('tells a query that was closed before DuckDB had started it why it ends', async () => {
+  await using database = openDatabase({ threads: 2 });
+  const connection = database.connect();
+  const params = Object.defineProperty([0], 0, {
+    get() {
+      void connection.close();
+      return 1;
+    },
+  });
+  await expect(connection.query(`${endless} WHERE a.range > ?`, { params })).rejects.toMatchObject({ kind: 'Closed' });
+});

@@ -37,8 +37,8 @@ export class Lease {
 
   throwIfStopped(): void {
     this.#signal?.throwIfAborted();
-    if (this.#interrupted) throw new DuckDbError('Interrupted', 'the query was interrupted');
     if (this.#state === 'closing') throw new DuckDbError('Closed', 'the connection was closed during the call');
+    if (this.#interrupted) throw new DuckDbError('Interrupted', 'the query was interrupted');
   }
 
   /** Replaces an interruption by its cause. Returns other errors unchanged. */
