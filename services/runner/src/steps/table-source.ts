@@ -177,14 +177,15 @@ class TableSource implements Source {
   /** The first round reads nothing. It only fixes where the reading begins. */
   #next(from: TablePosition | undefined, metadata: TableMetadata | undefined, rowsMax: number): TablePosition {
     const { delay, rewrites } = this.#config;
-    if (!from)
-      return this.#first!.filesDone === undefined ? this.#first! : firstPosition(this.#table, metadata, 'beginning');
+    const beforeAll = (): TablePosition => firstPosition(this.#table, metadata, 'beginning');
+    if (!from && this.#config.from === 'beginning') return beforeAll();
+    if (!from && this.#first!.snapshot) return this.#first!;
     const untilMs = delay > 0 ? this.#host.access.clusterKey.now() - delay : Number.POSITIVE_INFINITY;
-    if (from.uuid)
+    if (from?.uuid)
       return nextPosition(from, this.#existing(metadata), { rowsMax, untilMs, rewrites, rollup: this.#rollup });
-    // A signal's table appears with its first rows, all of which are new.
+    // The table was empty or missing, as a signal's is until its first rows, so all its rows are new.
     const isWhole = metadata?.snapshots.every((snapshot) => snapshot['sequence-number'] <= metadata.snapshots.length);
-    return isWhole ? { ...from, uuid: metadata!['table-uuid'] } : firstPosition(this.#table, metadata, 'beginning');
+    return isWhole ? { ...(from ?? this.#first!), uuid: metadata!['table-uuid'] } : beforeAll();
   }
 
   #existing(metadata: TableMetadata | undefined): TableMetadata {
@@ -205,7 +206,7 @@ class TableSource implements Source {
     const location = (await this.#host.controlPlane.tableLocations(tenant)).get(table);
     if (!this.#known || this.#known.location !== location)
       this.#known = { location, metadata: await loadTable(this.#host.catalog, tenant, table) };
-    this.#first ??= firstPosition(table, this.#known.metadata, this.#config.from);
+    this.#first ??= firstPosition(table, this.#known.metadata, 'now');
     return this.#known.metadata;
   }
 
