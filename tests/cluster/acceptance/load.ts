@@ -29,7 +29,7 @@ const answerMsMax = 120_000;
 /** How long queries may fail while pods are replaced. There may be a single querier, which needs some seconds to start. */
 const outageMsMax = 60_000;
 
-/** A Kubernetes Service picks a pod at random. The chance that 20 connections all reach one of two is 1 in 500,000. */
+/** Each connection reaches a random acceptor. With two acceptors, 20 connections miss one in 1 of 500,000 runs. */
 const connectionsToReachAll = 20;
 
 /**

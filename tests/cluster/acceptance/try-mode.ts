@@ -86,8 +86,8 @@ export async function tryMode(name: string, mode: Mode, options: TryOptions): Pr
   }
   const { controlPlane } = mode;
   if (controlPlane && trials.includes('control-plane')) {
-    // An acceptor's first spans can't be queried until the control plane is back (docs/durability.md). So all
-    // acceptors get some before it stops.
+    // Known limit (docs/durability.md): queries fail if an acceptor gets its first spans while the control plane is down.
+    // This test doesn't cover that case: every acceptor gets spans before the control plane stops.
     await step('spans arrive through all acceptors', () => load.writeThroughAllAcceptors());
     await underLoad('the control plane has no pods for a while', () => stopWorkload(release, controlPlane));
     await showsStatus();

@@ -176,16 +176,19 @@ class TableSource implements Source {
 
   /** The first round reads nothing. It only fixes where the reading begins. */
   #next(from: TablePosition | undefined, metadata: TableMetadata | undefined, rowsMax: number): TablePosition {
-    const { delay, rewrites } = this.#config;
-    const beforeAll = (): TablePosition => firstPosition(this.#table, metadata, 'beginning');
-    if (!from && this.#config.from === 'beginning') return beforeAll();
-    if (!from && this.#first!.snapshot) return this.#first!;
-    const untilMs = delay > 0 ? this.#host.access.clusterKey.now() - delay : Number.POSITIVE_INFINITY;
-    if (from?.uuid)
+    if (from?.uuid) {
+      const { delay, rewrites } = this.#config;
+      const untilMs = delay > 0 ? this.#host.access.clusterKey.now() - delay : Number.POSITIVE_INFINITY;
       return nextPosition(from, this.#existing(metadata), { rowsMax, untilMs, rewrites, rollup: this.#rollup });
-    // The table was empty or missing, as a signal's is until its first rows, so all its rows are new.
+    }
+    const beforeAllRows = firstPosition(this.#table, metadata, 'beginning');
+    if (!from && this.#config.from === 'beginning') return beforeAllRows;
+    const start = from ?? this.#first!;
+    if (start.snapshot) return start;
+    // The table was empty or didn't exist at the start, so all its rows are new. They are read commit by commit if no
+    // snapshot has expired, and otherwise from the current snapshot.
     const isWhole = metadata?.snapshots.every((snapshot) => snapshot['sequence-number'] <= metadata.snapshots.length);
-    return isWhole ? { ...(from ?? this.#first!), uuid: metadata!['table-uuid'] } : beforeAll();
+    return isWhole ? { ...start, uuid: metadata!['table-uuid'] } : beforeAllRows;
   }
 
   #existing(metadata: TableMetadata | undefined): TableMetadata {
