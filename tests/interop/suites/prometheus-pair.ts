@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type ServiceProcess, startCluster } from '../../system/cluster.ts';
 import { connectPrometheus, type PrometheusClient, prometheusClientOf } from '../../system/prometheus-client.ts';
 import { until } from '../../system/until.ts';
+import { prometheus3 } from '../peers.ts';
 import { withPrometheus } from '../prometheus/servers.ts';
 import type { SuiteContext } from '../suite.ts';
 
@@ -17,7 +18,6 @@ import type { SuiteContext } from '../suite.ts';
  * same target and keeps running. At every second, SignalDB's rates have to be within 5 % of that server's.
  */
 export const name = 'prometheus-pair';
-export const needs = { PROMETHEUS_3: 'the program prometheus of version 3.14 or later' };
 
 const phaseMs = 15_000;
 const tolerance = 0.05;
@@ -97,7 +97,9 @@ async function stopInTurn(
   deepStrictEqual((await ours.ask('label/prometheus_replica/values', {}, 'GET')).data, []);
 }
 
-export async function run({ log }: SuiteContext): Promise<void> {
+export async function run(context: SuiteContext): Promise<void> {
+  const { log } = context;
+  const program = await prometheus3(context);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-pair-'));
   const flags = { writer: ['--writer-commit-interval-ms', '5000'] };
   const cluster = await startCluster({ dir, processes: 'five', ports: 'free', store: 'local', acceptors: 2, flags });
@@ -105,7 +107,6 @@ export async function run({ log }: SuiteContext): Promise<void> {
   try {
     await Promise.all([once(target, 'listening'), cluster.ready()]);
     const { port } = target.address() as AddressInfo;
-    const program = process.env.PROMETHEUS_3!;
     await withPrometheus(program, configOf(port, 2), (origin) =>
       withPrometheus(program, configOf(port, 0, cluster.ports.otlpHttp), (_, first) =>
         withPrometheus(program, configOf(port, 1, cluster.portsOf('acceptor-2').otlpHttp), (_, second) =>

@@ -4,32 +4,45 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { connectPrometheus, prometheusClientOf } from '../../system/prometheus-client.ts';
 import { until } from '../../system/until.ts';
+import { debianProgram, prometheus3 } from '../peers.ts';
 import { withPrometheus, withSignaldb } from '../prometheus/servers.ts';
 import type { SuiteContext } from '../suite.ts';
 
 /**
  * A real Prometheus scrapes SignalDB and writes to it, while SignalDB is killed. Then promtool has to read the same samples
- * from both. `REMOTE_WRITE=2` uses version 2.0, which needs Prometheus 3.
+ * from both. It is Debian's Prometheus 2, or with `REMOTE_WRITE=2` Prometheus 3 and version 2.0 of the protocol.
+ * `PROMETHEUS` names another program.
  */
 export const name = 'prometheus';
-export const needs = {
-  PROMETHEUS: 'the program prometheus, version 2.42 or later, with promtool in the same directory',
-};
 
 const kills = 3;
 
-async function promtool(...args: string[]): Promise<string> {
-  const program = join(dirname(process.env.PROMETHEUS!), 'promtool');
+async function promtool(prometheus: string, ...args: string[]): Promise<string> {
+  const program = join(dirname(prometheus), 'promtool');
   return (await promisify(execFile)(program, args, { maxBuffer: 1 << 30 })).stdout;
 }
 
 /** All samples up to a time, as a line for each series. */
-async function samplesAt(url: string, seconds: number): Promise<string[]> {
-  const text = await promtool('query', 'instant', '-o', 'json', `--time=${seconds}`, url, '{job="signaldb"}[1h]');
+async function samplesAt(program: string, url: string, seconds: number): Promise<string[]> {
+  const text = await promtool(
+    program,
+    'query',
+    'instant',
+    '-o',
+    'json',
+    `--time=${seconds}`,
+    url,
+    '{job="signaldb"}[1h]',
+  );
   return (JSON.parse(text) as object[]).map((series) => JSON.stringify(series)).sort();
 }
 
-export async function run({ log }: SuiteContext): Promise<void> {
+export async function run(context: SuiteContext): Promise<void> {
+  const { log } = context;
+  const isVersion2 = process.env.REMOTE_WRITE === '2';
+  const program =
+    process.env.PROMETHEUS ??
+    (await (isVersion2 ? prometheus3(context) : debianProgram(context, 'prometheus', 'prometheus')));
   await withSignaldb(['--writer-commit-interval-ms', '2000'], async (cluster) => {
     const { ports } = cluster;
     const url = `http://127.0.0.1:${ports.routerHttp}/prometheus`;
@@ -41,11 +54,11 @@ export async function run({ log }: SuiteContext): Promise<void> {
           url: `http://127.0.0.1:${ports.otlpHttp}/api/v1/write`,
           queue_config: { batch_send_deadline: '200ms', max_backoff: '1s' },
           metadata_config: { send_interval: '2s' },
-          ...(process.env.REMOTE_WRITE === '2' && { protobuf_message: 'io.prometheus.write.v2.Request' }),
+          ...(isVersion2 && { protobuf_message: 'io.prometheus.write.v2.Request' }),
         },
       ],
     };
-    await withPrometheus(process.env.PROMETHEUS!, config, async (origin, prometheus) => {
+    await withPrometheus(program, config, async (origin, prometheus) => {
       const [ours, theirs] = [prometheusClientOf(ports), connectPrometheus(origin, origin)];
       const numberOf = async (client: typeof ours, query: string) =>
         Number((await client.ask('query', { query })).data?.result[0]?.value[1] ?? 0);
@@ -70,17 +83,18 @@ export async function run({ log }: SuiteContext): Promise<void> {
         120_000,
       );
 
-      const expected = await samplesAt(origin, seconds);
+      const expected = await samplesAt(program, origin, seconds);
       ok(expected.length > 50, 'Prometheus has scraped too few series');
-      deepStrictEqual(await samplesAt(url, seconds), expected);
+      deepStrictEqual(await samplesAt(program, url, seconds), expected);
       const range = [`--start=${Math.floor(seconds) - 120}`, `--end=${Math.floor(seconds)}`, '--step=1s'];
-      const counted = (server: string) => promtool('query', 'range', ...range, server, 'count({job="signaldb"})');
+      const counted = (server: string) =>
+        promtool(program, 'query', 'range', ...range, server, 'count({job="signaldb"})');
       deepStrictEqual(await counted(url), await counted(origin));
-      match(await promtool('query', 'series', '--match=up', url), /__name__="up"/);
-      match(await promtool('query', 'labels', url, 'job'), /^signaldb$/m);
+      match(await promtool(program, 'query', 'series', '--match=up', url), /__name__="up"/);
+      match(await promtool(program, 'query', 'labels', url, 'job'), /^signaldb$/m);
       const metric = { metric: 'process_cpu_seconds_total' };
       // In version 2.0, Prometheus sends empty metadata by default.
-      if (process.env.REMOTE_WRITE !== '2')
+      if (!isVersion2)
         deepStrictEqual(await ours.ask('metadata', metric, 'GET'), await theirs.ask('metadata', metric, 'GET'));
       doesNotMatch(prometheus.output, /non-recoverable/);
       const samples = await numberOf(ours, `sum(count_over_time(up[1h] @ ${seconds}))`);

@@ -5,6 +5,7 @@ import { RandomOtlp } from '@signaldb/otlp-rows/testing/random-otlp';
 import type { SentSeries } from '@signaldb/otlp-rows/testing/remote-write';
 import { connectPrometheus, type PrometheusClient, prometheusClientOf } from '../../system/prometheus-client.ts';
 import { until } from '../../system/until.ts';
+import { prometheus3 } from '../peers.ts';
 import { differenceOf } from '../prometheus/compare-answers.ts';
 import { faultBehind, proveFaults } from '../prometheus/faults-of-prometheus.ts';
 import { RandomQueries } from '../prometheus/random-queries.ts';
@@ -19,7 +20,6 @@ import type { SuiteContext } from '../suite.ts';
  * `QUERIES` sets the number of queries in a round.
  */
 export const name = 'promql-random';
-export const needs = { PROMETHEUS_3: 'the program prometheus of version 3.14 or later' };
 
 const rounds = 10;
 const roundMs = 15 * 60_000;
@@ -71,7 +71,9 @@ async function compareLists(ours: PrometheusClient, theirs: PrometheusClient, qu
   }
 }
 
-export async function run({ log }: SuiteContext): Promise<void> {
+export async function run(context: SuiteContext): Promise<void> {
+  const { log } = context;
+  const program = await prometheus3(context);
   const seed = Number(process.env.SEED ?? randomInt(2 ** 31));
   const queriesPerRound = Number(process.env.QUERIES ?? 200);
   log(`SEED=${seed}`);
@@ -79,10 +81,10 @@ export async function run({ log }: SuiteContext): Promise<void> {
   const startMs = Date.UTC(2025, 0, 31, 23, 10);
   const series = randomSeries(random, startMs, startMs + rounds * roundMs);
   await withSignaldb(writerFlags, async ({ ports }) => {
-    await withPrometheus(process.env.PROMETHEUS_3!, {}, (origin) =>
+    await withPrometheus(program, {}, (origin) =>
       proveFaults(prometheusClientOf(ports, 'faults'), connectPrometheus(origin, origin)),
     );
-    await withPrometheus(process.env.PROMETHEUS_3!, {}, async (origin) => {
+    await withPrometheus(program, {}, async (origin) => {
       const [ours, theirs] = [prometheusClientOf(ports), connectPrometheus(origin, origin)];
       match((await theirs.ask('status/buildinfo', {}, 'GET')).data.version, /^3\.|^$/);
       const catalog = createRestCatalogClient({ uri: `http://127.0.0.1:${ports.flowctlHttp}` });

@@ -9,27 +9,22 @@ import { ServiceProcess } from '../../system/cluster.ts';
 import { connectPrometheus, type PrometheusClient, prometheusClientOf } from '../../system/prometheus-client.ts';
 import { type PostedAlert, type SeenAlert, type SeenRule, startReceiver } from '../../system/rule-client.ts';
 import { until } from '../../system/until.ts';
+import { debianProgram, prometheus3 } from '../peers.ts';
 import { withPrometheus, withSignaldb } from '../prometheus/servers.ts';
 import type { SuiteContext } from '../suite.ts';
 
 /**
  * A real Prometheus scrapes a real node exporter, and writes the raw samples to SignalDB. Both evaluate the same rules,
  * and each notifies an Alertmanager of its own. Recorded series, alerts and notifications have to agree, also while the
- * exporter is down and after it is back.
+ * exporter is down and after it is back. `RULE_FILES` names other rules, such as kube-prometheus' `manifests/*[rR]ule.yaml`.
  */
 export const name = 'rules';
-export const needs = {
-  PROMETHEUS_3: 'the program prometheus, version 3',
-  ALERTMANAGER: 'the program alertmanager',
-  NODE_EXPORTER: 'the program node_exporter',
-  RULE_FILES: 'rule files, such as the pattern manifests/*[rR]ule.yaml in a checkout of kube-prometheus',
-};
 
 const waitMs = 300_000;
 
 /** The groups with short times, and with an offset that covers the delay of remote write. */
 const shortGroups = () =>
-  expandPaths([process.env.RULE_FILES!])
+  expandPaths([process.env.RULE_FILES ?? join(import.meta.dirname, '../prometheus/node-rules.yaml')])
     .flatMap((file) => readRuleFile(file))
     .map(({ definition: { written } }) => ({
       ...written,
@@ -89,7 +84,13 @@ async function compareValues(
   return compared;
 }
 
-export async function run({ log }: SuiteContext): Promise<void> {
+export async function run(context: SuiteContext): Promise<void> {
+  const { log } = context;
+  const prometheus = await prometheus3(context);
+  const alertmanager =
+    process.env.ALERTMANAGER ?? (await debianProgram(context, 'prometheus-alertmanager', 'prometheus-alertmanager'));
+  const nodeExporter =
+    process.env.NODE_EXPORTER ?? (await debianProgram(context, 'prometheus-node-exporter', 'prometheus-node-exporter'));
   const cwd = await mkdtemp(join(tmpdir(), 'signaldb-rules-'));
   const receiver = await startReceiver();
   const [exporterAt, ...managersAt] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`) as [
@@ -106,9 +107,9 @@ export async function run({ log }: SuiteContext): Promise<void> {
       cwd,
       readyUrl: `http://${address}${path}`,
     });
-  const exporter = program(process.env.NODE_EXPORTER!, exporterAt, '/');
+  const exporter = program(nodeExporter, exporterAt, '/');
   const managers = managersAt.map((address, side) =>
-    program(process.env.ALERTMANAGER!, address, '/-/ready', [
+    program(alertmanager, address, '/-/ready', [
       `--config.file=${side}.json`,
       `--storage.path=${side}`,
       '--cluster.listen-address=',
@@ -149,7 +150,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
             },
           ],
         };
-        await withPrometheus(process.env.PROMETHEUS_3!, config, async (origin) => {
+        await withPrometheus(prometheus, config, async (origin) => {
           const clients = [prometheusClientOf(ports), connectPrometheus(origin, origin)] as const;
           const health = async (side: 0 | 1) => {
             const found: { rules: SeenRule[] }[] = (await clients[side].ask('rules', {}, 'GET')).data.groups;

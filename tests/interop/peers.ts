@@ -1,0 +1,54 @@
+// The programs with which SignalDB is compared, or which send to it. Each is installed once into the cache directory.
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { install } from './install.ts';
+import type { SuiteContext } from './suite.ts';
+
+const prometheusVersion = 'v0.316.0';
+
+/** Returns the path of Prometheus 3, with promtool in the same directory. `PROMETHEUS_3` names another one. */
+export async function prometheus3({ cacheDir, log }: SuiteContext): Promise<string> {
+  if (process.env.PROMETHEUS_3) return process.env.PROMETHEUS_3;
+  const directory = join(cacheDir, 'go', `prometheus@${prometheusVersion}`);
+  await fillOnce(directory, async (draft) => {
+    log(`building Prometheus ${prometheusVersion} from its Go module (once, some minutes)`);
+    const commands = ['prometheus', 'promtool'].map(
+      (name) => `github.com/prometheus/prometheus/cmd/${name}@${prometheusVersion}`,
+    );
+    // Service discovery needs the SDKs of all clouds, which take most of the build's time.
+    await install('go', ['install', '-tags', 'remove_all_sd', ...commands], { env: { ...process.env, GOBIN: draft } });
+  });
+  return join(directory, 'prometheus');
+}
+
+/**
+ * Returns the path of a program of a Debian package. The package is only unpacked, so no service is started. Root is
+ * needed only if apt has no package lists yet.
+ */
+export async function debianProgram({ cacheDir, log }: SuiteContext, name: string, program: string): Promise<string> {
+  const directory = join(cacheDir, 'debian', name);
+  await fillOnce(directory, async (cwd) => {
+    log(`unpacking Debian's package ${name} (once)`);
+    if (process.getuid?.() === 0) await install('apt-get', ['update', '-qq']);
+    await install('apt-get', ['download', '-qq', name], { cwd });
+    const [archive] = await readdir(cwd);
+    await install('dpkg-deb', ['--extract', archive!, '.'], { cwd });
+    await rm(join(cwd, archive!));
+  });
+  return join(directory, 'usr/bin', program);
+}
+
+/** Creates a directory as a whole or not at all. */
+async function fillOnce(directory: string, fill: (draft: string) => Promise<void>): Promise<void> {
+  if (existsSync(directory)) return;
+  await mkdir(dirname(directory), { recursive: true });
+  const draft = await mkdtemp(`${directory}.`);
+  try {
+    await fill(draft);
+    // A suite that runs at the same time may have been faster.
+    if (!existsSync(directory)) await rename(draft, directory);
+  } finally {
+    await rm(draft, { recursive: true, force: true });
+  }
+}
