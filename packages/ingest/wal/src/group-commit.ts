@@ -20,6 +20,8 @@ export interface CommitTarget {
   readonly segmentBytesMax: number;
   /** Ends the segment and creates one that begins with the given LSN. */
   roll(firstLsn: number): Promise<void>;
+  /** Makes sure that no further record gets this LSN. */
+  leaveUnused(lsn: number): void;
 }
 
 export interface GroupCommitOptions {
@@ -49,6 +51,8 @@ export interface GroupCommit {
   flushUpTo(lsn: number): void;
   /** Leaves the LSNs up to this one unused. Must not be called while records are waiting. */
   skipThrough(lsn: number): void;
+  /** Begins the next segment between two writes, if the open one has a record up to this LSN. Never rejects. */
+  endSegment(throughLsn: number): Promise<void>;
   /** The number of bytes that are waiting or being written. */
   readonly waitingBytes: number;
   /** Writes what is waiting. Resolves when nothing is waiting any more. */
@@ -71,12 +75,17 @@ export function createGroupCommit(options: GroupCommitOptions): GroupCommit {
   let timer: NodeJS.Timeout | undefined;
   let lastLsn = options.lastLsn;
   let failed: WalError | undefined;
+  const changes: (() => Promise<void>)[] = [];
 
   async function run(): Promise<void> {
-    while (queue[0] && queue[0].lsn <= dueLsn) {
+    while (changes.length > 0 || (queue[0] && queue[0].lsn <= dueLsn)) {
+      if (changes.length > 0) {
+        await changes.shift()!();
+        continue;
+      }
       if (failed) {
         settleAll(queue.splice(0), failed);
-        break;
+        continue;
       }
       const batch = await nextBatch();
       if (batch.length > 0) await commit(batch);
@@ -105,6 +114,21 @@ export function createGroupCommit(options: GroupCommitOptions): GroupCommit {
       else fail(error, 'begin a segment');
     }
     return [];
+  }
+
+  async function endSegment(throughLsn: number): Promise<void> {
+    const { segment } = target;
+    const isWritable = !failed && !segment.isUncut && segment.sealedAtLsn === undefined;
+    if (!isWritable || segment.records === 0 || segment.index[0]!.lsn > throughLsn) return;
+    try {
+      await target.roll(segment.lastLsn + 1);
+    } catch (error) {
+      if (!isNoSpace(error)) return fail(error, 'begin a segment');
+      // The attempt may have left a file that is named by this LSN. So it stays unused, as that of a refused record.
+      segment.sealedAtLsn = segment.lastLsn;
+      target.leaveUnused(segment.lastLsn + 1);
+      refuse(queue.splice(0), error);
+    }
   }
 
   function take(count: number): Pending[] {
@@ -204,6 +228,11 @@ export function createGroupCommit(options: GroupCommitOptions): GroupCommit {
       else timer ??= setTimeout(flushAll, options.deferMsMax);
     },
     flushUpTo,
+    endSegment: (throughLsn) =>
+      new Promise((resolve) => {
+        changes.push(() => endSegment(throughLsn).then(resolve));
+        flushUpTo(0);
+      }),
     skipThrough(lsn) {
       lastLsn = lsn;
     },

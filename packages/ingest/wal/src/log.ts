@@ -114,6 +114,12 @@ export interface Log {
    * after the retention time.
    */
   trim(throughLsn: number): Promise<void>;
+  /**
+   * Begins another segment if the open one has a record up to `throughLsn`, and deletes the segments that `trim` allows.
+   * The open segment is never deleted, so without this a quiet log keeps trimmed records. Must not overlap with `mend`
+   * or `skipTo`.
+   */
+  endSegment(throughLsn: number): Promise<void>;
   /** Finds the first record with the same key. It may still be waiting for the disk. */
   findWrite(record: Pick<Append, 'kind' | 'tenant' | 'idempotencyKey'>): KnownWrite | undefined;
   /** Waits until all appended records are on disk, then releases the folder. May be called twice. */

@@ -169,6 +169,9 @@ export async function openLog(options: LogOptions): Promise<Log> {
           await closeSegment(file, full);
           file = next;
         },
+        leaveUnused: (lsn) => {
+          nextLsn = Math.max(nextLsn, lsn + 1);
+        },
       },
       lastLsn: durableLsn,
       fsync: options.fsync ?? true,
@@ -380,6 +383,10 @@ export async function openLog(options: LogOptions): Promise<Log> {
       keepAside: (record) => orIoError(`keep a record of ${dir} aside`, () => keepRecordAside(io, dir, record)),
       trim: async (throughLsn) => {
         if (!closing) await trimmer.trim(segments, Math.min(throughLsn, durableLsn));
+      },
+      endSegment: async (throughLsn) => {
+        if (!closing) await commits.endSegment(throughLsn);
+        if (!closing) await trimmer.trim(segments, 0);
       },
       findWrite: ({ kind, tenant, idempotencyKey }) => {
         const entry = idempotencyKey && keys.find({ kind, tenant, key: idempotencyKey }, now());

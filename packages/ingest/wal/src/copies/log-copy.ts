@@ -26,6 +26,8 @@ export interface LogCopy {
   readonly position: LogPosition | undefined;
   /** All records up to this LSN are on disk. */
   readonly syncedLsn: number;
+  /** The copy has no record below this LSN. `undefined` if it is empty. */
+  readonly firstLsn: number | undefined;
   /** The size of all files. */
   readonly bytes: number;
   /** Writes a piece. @throws WalError INVALID_RECORD if it doesn't follow the last one, IO if it can't be written */
@@ -190,6 +192,9 @@ export async function openLogCopy(options: LogCopyOptions): Promise<LogCopy> {
       const last = segments.at(-1);
       return last && { segmentLsn: last.firstLsn, offset };
     },
+    get firstLsn() {
+      return segments[0]?.firstLsn;
+    },
     get syncedLsn() {
       return syncedLsn;
     },
@@ -223,10 +228,11 @@ export async function openLogCopy(options: LogCopyOptions): Promise<LogCopy> {
       return orIoError(`read ${dir}`, () => checkCopy(io, dir, trimmedLsn));
     },
     async trim(throughLsn) {
-      if (throughLsn <= trimmedLsn) return;
-      trimmedLsn = throughLsn;
+      // The segment that makes an earlier one dispensable may arrive after the LSN.
+      trimmedLsn = Math.max(trimmedLsn, throughLsn);
       let removed = 0;
-      while (segments.length > 1 && segments[1]!.firstLsn - 1 <= throughLsn) {
+      while (segments.length > 1 && segments[1]!.firstLsn - 1 <= trimmedLsn) {
+        if (segments.length === 2 && synced.bytes === 0) await sync(); // A power failure must not leave an empty copy.
         await orIoError(`trim ${dir}`, () => io.remove(pathOf(segments[0]!.firstLsn)));
         segments.shift();
         removed++;
