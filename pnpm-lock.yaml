@@ -1603,6 +1603,9 @@ importers:
       '@signaldb/log-engine':
         specifier: workspace:*
         version: link:../../packages/query/log-engine
+      '@signaldb/loki-streams':
+        specifier: workspace:*
+        version: link:../../packages/ingest/loki-streams
       '@signaldb/metric-engine':
         specifier: workspace:*
         version: link:../../packages/query/metric-engine

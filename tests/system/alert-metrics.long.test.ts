@@ -1,4 +1,4 @@
-import { mkdtempSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
+import { mkdtempSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
@@ -86,7 +86,7 @@ it('a damaged write-ahead log', async () => {
   const segment = readdirSync(folder)
     .filter((name) => name.endsWith('.wal'))
     .sort()
-    .at(-1)!;
+    .findLast((name) => readFileSync(join(folder, name)).includes('SDBR', 600))!;
   writeSync(openSync(join(folder, segment), 'r+'), Buffer.alloc(64, 0xff), 0, 64, 600);
   cluster.process('acceptor').start();
   await cluster.process('acceptor').ready();

@@ -19,19 +19,27 @@ describe('the commands for stored data', () => {
   let cluster: Cluster;
   let client: SystemClient;
   let flight: FlightClient;
-  beforeAll(async () => {
-    dir = mkdtempSync(join(tmpdir(), 'signaldb-maintain-'));
+  async function start(...more: string[]): Promise<void> {
     // Only the command maintains tables.
-    const flags = { signaldb: ['--writer-commit-interval-ms', '200', '--writer-maintenance-interval-ms', '0'] };
+    const flags = {
+      signaldb: ['--writer-commit-interval-ms', '200', '--writer-maintenance-interval-ms', '0', ...more],
+    };
     cluster = await startCluster({ dir, processes: 'one', ports: 'free', store: 'local', flags });
     await cluster.ready();
     client = createSystemClient({ ports: cluster.ports });
     flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`);
-  });
-  afterAll(async () => {
+  }
+  async function stop(): Promise<void> {
     await client?.close();
     await flight?.close();
     await cluster?.stop();
+  }
+  beforeAll(async () => {
+    dir = mkdtempSync(join(tmpdir(), 'signaldb-maintain-'));
+    await start('--acceptor-log-retain-ms', '3600000'); // so that committed records can be inspected
+  });
+  afterAll(async () => {
+    await stop();
     rmSync(dir, { recursive: true, force: true });
   });
 
@@ -114,6 +122,8 @@ describe('the commands for stored data', () => {
   });
 
   it('erase rows by a condition from every file, those that were just written included', async () => {
+    await stop();
+    await start();
     await write(7, 'disk');
     const flightUrl = `grpc://127.0.0.1:${cluster.ports.routerFlight}`;
     const said = await command(
@@ -130,7 +140,7 @@ describe('the commands for stored data', () => {
     const ids: number[] = [];
     for await (const batch of await left) for (const row of batch) ids.push(Number(row.id));
     expect(ids).toEqual([0, 1, 2, 3, 4, 5, 6, 8, 9, 10, 11, 100]);
-  });
+  }, 180_000);
 
   it('leave rows alone that are on their way while their table is altered', async () => {
     const sql = createFlightSqlClient(flight);

@@ -33,6 +33,7 @@ import { reportedLoad } from './reported-load.ts';
 import { createUserTables } from './user-tables/user-tables.ts';
 import { acceptorIdOf, openAcceptorLog } from './wal/acceptor-log.ts';
 import { mendLog, missingRecords } from './wal/mend-log.ts';
+import { startLogTrimmer } from './wal/trim-log.ts';
 
 export interface AcceptorDeps extends ServiceDeps {
   readonly config: AcceptorSettings;
@@ -147,6 +148,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     });
     const { catalog } = deps;
     const barrier = () => logEnds({ log, live, intake, sender, membership, copies });
+    const trimmer = opened.add('trimmer', startLogTrimmer({ log, admitted: admission.admitted, copies, logger }));
     const flight = withRights(
       createAcceptorFlight({
         write,
@@ -154,6 +156,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
         tables,
         catalog,
         barrier,
+        trim: trimmer.trim,
         copies: copies?.kept,
         tenants,
         limitActions: tenantLimits?.actions ?? [],

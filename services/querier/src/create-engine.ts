@@ -170,6 +170,10 @@ export function createEngine(
       answer: (ticket, run) => threads.placement.answer(ticket, run),
       tail: engines.tail,
       divide: async (request) => (await divide({ ...request, partsOf: () => request.parts })).borders,
+      async purge({ tenant, table }) {
+        await reader.purge(tenant, table);
+        await localFiles.purge(tenant);
+      },
       sql,
       metrics: counted,
       logger,

@@ -134,7 +134,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     bytes: () => httpServer.requestBytes + flightServer.requestBytes + (writes.requestBytes?.() ?? 0),
   });
   const version = programVersion;
-  const ownActions = (tenant: string) => adminActions(tenant, { controlPlane, cluster, source, version });
+  const ownActions = (tenant: string) => adminActions(tenant, { controlPlane, cluster, clusterKey, source, version });
   addFlightService(flightServer, createPublicFlight({ source, acceptorFor, access, config, version, ownActions }));
   for (const server of [httpServer, flightServer]) {
     server.addReflection(fileDescriptorSet);

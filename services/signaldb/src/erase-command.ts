@@ -1,9 +1,10 @@
 import { join } from 'node:path';
-import { connectFlight } from '@signaldb/flight';
+import { connectFlight, type FlightClient } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { checkName } from '@signaldb/iceberg';
 import { openConfiguredStore } from '@signaldb/object-store';
 import {
+  type Credentials,
   checkClusterStore,
   clientTls,
   clusterCommandConfig,
@@ -14,10 +15,13 @@ import {
   isConfirmed,
   withCluster,
 } from '@signaldb/operations';
+import { callAction } from '@signaldb/protocol';
+import { purgeCopiesAction } from '@signaldb/protocol/admin-actions';
 import { createLogger, defineCommand, defineConfig } from '@signaldb/runtime';
 import { eraseFromTable } from '@signaldb/writer';
 import { signaldbConfig } from './config.ts';
 import { progressPrinter } from './erase-progress.ts';
+import { eraseQueries } from './erase-queries.ts';
 import { explainFlightError, flightUrlOf, flightUrlSetting } from './flight-endpoint.ts';
 
 /** `signaldb erase <tenant> <table> <condition>`: erases personal data. */
@@ -37,29 +41,34 @@ export const erase = defineCommand({
     const credentials = credentialsOf(config);
     // With the cluster's key at hand, the account only counts the rows, so it needs no more than permission to read them.
     const ofCluster = clusterCredentials(config);
-    const authorization = credentials.key.authorization();
+    const ofOperator = ofCluster.source ? ofCluster : credentials;
     const endpoint = { url: flightUrlOf(config), credentials, ...clientTls(config) };
-    const flight = connectFlight(endpoint.url, {
-      headers: { 'x-scope-orgid': tenant, ...(authorization && { authorization }) },
-      ...(endpoint.tls && { tls: endpoint.tls }),
-    });
-    const client = createFlightSqlClient(flight);
-    const countRows = async () => {
-      const quoted = `"${table.replaceAll('"', '""')}"`;
-      let rows = 0;
-      for await (const batch of await client.query(`SELECT count(*) AS n FROM ${quoted} WHERE (${where}\n)`))
-        for (const row of batch) rows += Number(row.n);
-      return rows;
+    const connect = ({ key }: Credentials) => {
+      const authorization = key.authorization();
+      return connectFlight(endpoint.url, {
+        headers: { 'x-scope-orgid': tenant, ...(authorization && { authorization }) },
+        ...(endpoint.tls && { tls: endpoint.tls }),
+      });
     };
+    const flight = connect(credentials);
+    const { countRows, checkAttributes, undecidedRows } = eraseQueries(createFlightSqlClient(flight), table, where);
     try {
       process.stderr.write(`Counting the matching rows of ${tenant}.${table}.\n`);
-      const count = await countRows().catch(async (error) => {
-        throw await explainFlightError(error, endpoint);
-      });
+      const count = await checkAttributes()
+        .then(countRows)
+        .catch(async (error) => {
+          throw await explainFlightError(error, endpoint);
+        });
+      let undecided = await undecidedRows();
+      for (const rows of undecided) process.stderr.write(`This leaves ${rows}.\n`);
       const loss = `This erases ${count} rows of ${tenant}.${table} for good.`;
       if (!config.yes && !(await isConfirmed(`${loss} Erase them? [y/N] `)))
         throw new Error(`${loss} Nothing was changed. Add --yes to confirm.`);
-      const { rows, files } = await withCluster(
+      const {
+        rows,
+        files,
+        left: inStore,
+      } = await withCluster(
         config,
         async (plane, catalog) => {
           await checkClusterStore(store, catalog);
@@ -73,18 +82,38 @@ export const erase = defineCommand({
             tenant,
             table,
             where,
-            countRows,
+            async countRows() {
+              const rows = await countRows();
+              if (rows === 0) undecided = await undecidedRows();
+              return rows;
+            },
             onProgress: progressPrinter((line) => process.stderr.write(line)),
           });
         },
-        ofCluster.source ? ofCluster : credentials,
+        ofOperator,
       );
-      process.stdout.write(
-        `Erased ${rows} rows of ${tenant}.${table}, which were in ${files} files. No file of the table has them any more.\n`,
-      );
+      process.stderr.write('Deleting the copies in write-ahead logs, hot files and caches.\n');
+      const atServices = await purgeCopies(connect(ofOperator), table, config.writer.deleteGraceMs);
+      const left = [...undecided, ...inStore, ...atServices];
+      const summary = `Erased ${rows} rows of ${tenant}.${table}, which were in ${files} files.`;
+      for (const place of left) process.stderr.write(`Not erased: ${place}.\n`);
+      if (left.length > 0)
+        throw new Error(`${summary} Others may be left, as listed above. Remove the causes, and erase again.`);
+      process.stdout.write(`${summary} No file of the table has them any more.\n`);
     } finally {
       await flight.close();
       await store.close();
     }
   },
 });
+
+/** Returns a sentence for each service that may still have a copy, and closes the client. */
+async function purgeCopies(router: FlightClient, table: string, graceMs: number): Promise<readonly string[]> {
+  try {
+    return (await callAction(router, purgeCopiesAction, { table, graceMs })).flatMap(({ left }) => left);
+  } catch (error) {
+    return [`write-ahead logs, hot files and caches, because the router has failed: ${(error as Error).message}`];
+  } finally {
+    await router.close();
+  }
+}

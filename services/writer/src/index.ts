@@ -1,4 +1,6 @@
 export { type WriterConfig, writerConfig } from './config.ts';
 export { createWriter, type Writer } from './create-writer.ts';
 export { type MaintenanceStep, maintainTables, maintenanceSteps, type StepResult } from './maintenance/by-hand.ts';
+export { eraseCondition } from './maintenance/conditions/erase-condition.ts';
 export { type EraseProgress, eraseFromTable } from './maintenance/erase.ts';
+export { kindOf } from './retention-condition.ts';

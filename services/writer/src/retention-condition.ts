@@ -6,6 +6,16 @@ import { DataType } from 'apache-arrow';
 
 export type ValueKind = 'string' | 'number' | 'boolean';
 
+/** The kinds of Iceberg's types. */
+export const icebergKinds: Readonly<Record<string, ValueKind>> = {
+  string: 'string',
+  boolean: 'boolean',
+  int: 'number',
+  long: 'number',
+  float: 'number',
+  double: 'number',
+};
+
 /** A test of one column. */
 export interface Predicate {
   readonly column: string;
@@ -115,7 +125,8 @@ export function attributePrefixOf(column: string, table: SignalTable): string | 
   return Object.keys(table.attributes).find((prefix) => column.startsWith(`${prefix}.`));
 }
 
-function kindOf(type: DataType): ValueKind | undefined {
+/** The kind of an Arrow type. */
+export function kindOf(type: DataType): ValueKind | undefined {
   if (DataType.isInt(type) || DataType.isFloat(type)) return 'number';
   return DataType.isUtf8(type) ? 'string' : DataType.isBool(type) ? 'boolean' : undefined;
 }

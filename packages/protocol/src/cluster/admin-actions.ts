@@ -56,7 +56,15 @@ export const storageAction: Action<object, StoredTable> = {
 
 const tableRetention = answerMessage(
   'response to retention',
-  fields({ table: z.string(), ageMsMax: z.number().optional(), bytesMax: z.number().optional() }),
+  fields({
+    table: z.string(),
+    ageMsMax: z.number().optional(),
+    bytesMax: z.number().optional(),
+    /** The age of rows that no condition is true for. */
+    defaultAgeMsMax: z.number().optional(),
+    /** The rules that give some rows another age. */
+    conditions: z.array(fields({ condition: z.string(), ageMsMax: z.number().optional() })).optional(),
+  }),
 );
 export type TableRetention = Content<typeof tableRetention>;
 
@@ -66,4 +74,52 @@ export const retentionAction: Action<{ readonly tenant: string }, TableRetention
   description: 'returns the retention of a tenant’s traces, logs and metrics',
   request: requestMessage('retention request', fields({ tenant: z.string() })),
   result: tableRetention,
+};
+
+const purgeFields = {
+  table: z.string(),
+  /** Hot files that were committed at least this long ago are deleted. */
+  graceMs: z.number().nonnegative(),
+};
+const purgeCopiesRequest = requestMessage('PurgeCopies request', fields(purgeFields));
+const purgedCopies = answerMessage('response to PurgeCopies', fields({ left: z.array(z.string()) }));
+
+/** The last step of `signaldb erase`. `left` has a sentence for each service that may still have a copy. */
+export const purgeCopiesAction: Action<Content<typeof purgeCopiesRequest>, Content<typeof purgedCopies>> = {
+  type: 'PurgeCopies',
+  description: 'deletes committed rows from write-ahead logs, and replaced files from caches: {"table", "grace_ms"}',
+  request: purgeCopiesRequest,
+  result: purgedCopies,
+};
+
+const purgeRequest = requestMessage('purge request', fields({ ...purgeFields, tenant: z.string() }));
+export type PurgeRequest = Content<typeof purgeRequest>;
+
+/** Writers and queriers serve it for routers. They delete their copies of files that the table no longer has. */
+export const purgeAction: Action<PurgeRequest, never> = {
+  type: 'purge',
+  description: 'deletes local copies of files that have left their table',
+  request: purgeRequest,
+  result: answerMessage('response to purge', z.never()),
+};
+
+const trimRequest = requestMessage('trim request', fields({ throughLsn: z.number().optional() }));
+const trimmedLog = answerMessage(
+  'response to trim',
+  fields({
+    logId: z.string(),
+    /** As in the request. Default: the last LSN of the WAL. */
+    throughLsn: z.number(),
+    /** The WAL and the copies on this disk, each with the lowest LSN that it may still have. */
+    kept: z.array(fields({ logId: z.string(), firstLsn: z.number() })),
+  }),
+);
+export type TrimmedLog = Content<typeof trimmedLog>;
+
+/** Acceptors serve it for routers. The records up to the LSN are deleted as soon as they are committed. */
+export const trimAction: Action<Content<typeof trimRequest>, TrimmedLog> = {
+  type: 'trim',
+  description: 'ends the open segment of the write-ahead log, and deletes committed segments',
+  request: trimRequest,
+  result: trimmedLog,
 };

@@ -45,6 +45,11 @@ export class KeptCopy {
     return this.#copy?.bytes ?? 0;
   }
 
+  /** The copy has no record below this LSN. 0 until it is opened and has a piece. */
+  get firstLsn(): number {
+    return this.#copy?.firstLsn ?? 0;
+  }
+
   get syncedLsn(): number {
     return this.#copy?.syncedLsn ?? 0;
   }

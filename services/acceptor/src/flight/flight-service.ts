@@ -18,6 +18,7 @@ import {
   logCopyHeader,
   writeSamples,
 } from '@signaldb/protocol';
+import { trimAction } from '@signaldb/protocol/admin-actions';
 import { writeAckFor } from '@signaldb/protocol/write-stream';
 import type { KeptCopies } from '../copies/kept-copies.ts';
 import type { Intake } from '../intake.ts';
@@ -27,6 +28,7 @@ import { alterTable } from '../user-tables/alter-table.ts';
 import { describeTable } from '../user-tables/describe-table.ts';
 import type { UserTables } from '../user-tables/user-tables.ts';
 import { createView, dropView } from '../user-tables/user-views.ts';
+import type { LogTrimmer } from '../wal/trim-log.ts';
 import { callTenant } from './call-tenant.ts';
 import { guardedActions } from './service-rights.ts';
 import type { WriteStream } from './writes.ts';
@@ -37,6 +39,7 @@ export interface AcceptorFlightOptions {
   readonly tables: UserTables;
   /** The ends of this acceptor's log, and of those that it recovers. */
   readonly barrier: () => AsyncIterable<LogEnd>;
+  readonly trim: LogTrimmer['trim'];
   /** Absent if this acceptor keeps no copies of others' logs. */
   readonly copies?: Pick<KeptCopies, 'serve' | 'read'> | undefined;
   readonly catalog: Catalog;
@@ -115,6 +118,7 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
         return {};
       }),
       actionHandler(barrierAction, barrier),
+      actionHandler(trimAction, options.trim),
       ...limitActions,
       ...(copies ? [actionHandler(fetchLogCopy, (request) => copies.read(request))] : []),
     ]),

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { chmod, mkdir, open, stat, unlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { type FileOrigins, fetchFile, localPathOf } from './fetch-file.ts';
@@ -136,6 +136,15 @@ export class LocalFiles {
   /** Deletes the copies of the files with these ids, unless a query uses them. */
   forget(isGone: (id: string) => boolean): void {
     void this.#dropUnused(({ id }) => id !== undefined && isGone(id));
+  }
+
+  /**
+   * Deletes a tenant's copies from an earlier process that no query has used since, because it isn't known which files
+   * they are. Resolves when all deletions have ended.
+   */
+  async purge(tenant: string): Promise<void> {
+    await this.#dropUnused(({ id, path }) => id === undefined && dirname(path) === this.folderOf(tenant));
+    await Promise.all(this.#deleting.values());
   }
 
   #releaser(entry: Entry): () => void {

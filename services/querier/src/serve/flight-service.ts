@@ -16,6 +16,7 @@ import {
   type TicketOf,
   ticketMessage,
 } from '@signaldb/protocol';
+import { type PurgeRequest, purgeAction } from '@signaldb/protocol/admin-actions';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { Logger } from '@signaldb/runtime';
 import type { InFlight } from '@signaldb/runtime/async';
@@ -37,6 +38,8 @@ export interface FlightServiceOptions {
   readonly tail: Tail;
   readonly sql: SqlService;
   readonly divide: (request: DivideRequest) => Promise<bigint[]>;
+  /** Removes the files that have left a table from the caches. */
+  readonly purge: (request: PurgeRequest) => Promise<void>;
   readonly guard: QueryGuard;
   /** Counts the running queries, without live tails. */
   readonly inFlight?: InFlight;
@@ -85,6 +88,7 @@ export function createFlightService(options: FlightServiceOptions): Partial<Flig
         if (problems.length > 0) throw new GrpcError(Status.UNAVAILABLE, problems.join('; '));
         return undefined;
       }),
+      actionHandler(purgeAction, (request) => options.purge(request).then(() => undefined)),
       actionHandler(cancelQuery, async (query) => ({ cancelled: queries.cancel(query) })),
     ]),
   };

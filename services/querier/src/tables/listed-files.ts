@@ -84,9 +84,18 @@ export class ListedFiles {
       // If the table can't be read now, its files stay until the next check.
       for (const { id } of await this.#goneOf(files).catch(() => [])) gone.add(id);
     }
-    if (gone.size === 0) return;
-    for (const id of gone) this.#files.delete(id);
-    const ids = [...gone];
+    this.#forget([...gone]);
+  }
+
+  /** Checks all files of a table now. Rejects if the table can't be read. */
+  async purge(tenant: string, table: string): Promise<void> {
+    const files = [...this.#files.values()].filter((file) => file.tenant === tenant && file.table === table);
+    if (files.length > 0) this.#forget((await this.#goneOf(files)).map(({ id }) => id));
+  }
+
+  #forget(ids: readonly string[]): void {
+    if (ids.length === 0) return;
+    for (const id of ids) this.#files.delete(id);
     this.#options.onGone(isGoneOf(ids), ids);
   }
 

@@ -177,6 +177,11 @@ export class TableReader {
     }
   }
 
+  /** Reports the files that have left a table to `onFilesGone` now. */
+  purge(tenant: string, name: string): Promise<void> {
+    return this.#listed.purge(tenant, name);
+  }
+
   /** Gives access to files that are already known. Close it when the query has ended. */
   openFiles({ tenant, reader = 'engine', signal }: FilesRequest): Pick<OpenTables, 'files' | 'close'> {
     const files = this.#options.access.open(tenant, reader, signal);

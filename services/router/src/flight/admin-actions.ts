@@ -1,11 +1,13 @@
 // Actions for operators on the Flight endpoint for clients.
 import { accountOf, checkWrite, isOperator } from '@signaldb/access';
-import type { ControlPlane, JoinedService } from '@signaldb/cluster';
+import type { ClusterKey, ControlPlane, JoinedService } from '@signaldb/cluster';
 import type { CallContext } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type ActionHandler, actionHandler, callAction } from '@signaldb/protocol';
-import { maintenanceAction, statusAction } from '@signaldb/protocol/admin-actions';
+import { maintenanceAction, purgeCopiesAction, statusAction } from '@signaldb/protocol/admin-actions';
 import type { QuerierSource } from '../querier-pool.ts';
+import { sealedQuerier } from '../sealed-querier.ts';
+import { purgeCopies } from './purge-copies.ts';
 import { tables } from './querier-sql.ts';
 
 export interface AdminOptions {
@@ -15,10 +17,10 @@ export interface AdminOptions {
   readonly version: string;
 }
 
-/** The actions `Status` and `Maintenance`, for the calls of one tenant. */
+/** The actions `Status`, `Maintenance` and `PurgeCopies`, for the calls of one tenant. */
 export function adminActions(
   tenant: string,
-  { controlPlane, cluster, source, version }: AdminOptions,
+  { controlPlane, cluster, clusterKey, source, version }: AdminOptions & { readonly clusterKey: ClusterKey },
 ): ActionHandler[] {
   async function status(context: CallContext): Promise<object> {
     const [listed, services] = await Promise.allSettled([
@@ -44,13 +46,7 @@ export function adminActions(
   }
 
   async function maintain(context: CallContext): Promise<string[]> {
-    const account = accountOf(context);
-    checkWrite(account);
-    if (!isOperator(account))
-      throw new GrpcError(
-        Status.PERMISSION_DENIED,
-        `"${account.name}" may not start maintenance: its tenants have to be "*"`,
-      );
+    checkOperator(context);
     const writers = cluster.membership.services('writer');
     if (writers.length === 0) throw new GrpcError(Status.UNAVAILABLE, 'no writer is registered; try again in a moment');
     const { signal } = context;
@@ -66,5 +62,25 @@ export function adminActions(
       status: 'done' as const,
       writers: await maintain(context),
     })),
+    actionHandler({ ...purgeCopiesAction, clients: 'writers' }, async (request, context) => {
+      checkOperator(context);
+      const services = cluster.membership.state.services
+        .filter(({ role }) => ['acceptor', 'writer', 'querier'].includes(role))
+        .map(({ serviceId, role, location }) => {
+          const client = cluster.clients.get(location);
+          return { serviceId, role, client: role === 'querier' ? sealedQuerier(client, clusterKey) : client };
+        });
+      return { left: await purgeCopies({ ...request, tenant }, { services, signal: context.signal }) };
+    }),
   ];
+}
+
+function checkOperator(context: CallContext): void {
+  const account = accountOf(context);
+  checkWrite(account);
+  if (!isOperator(account))
+    throw new GrpcError(
+      Status.PERMISSION_DENIED,
+      `"${account.name}" may not start maintenance: its tenants have to be "*"`,
+    );
 }

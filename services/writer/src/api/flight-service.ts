@@ -1,6 +1,12 @@
 import type { FlightService } from '@signaldb/flight';
 import { actionHandler, actionService, fetchHotFile, hotFiles, recentBatches } from '@signaldb/protocol';
-import { maintenanceAction, retentionAction, storageAction, tenantsAction } from '@signaldb/protocol/admin-actions';
+import {
+  maintenanceAction,
+  purgeAction,
+  retentionAction,
+  storageAction,
+  tenantsAction,
+} from '@signaldb/protocol/admin-actions';
 import { serveTransaction } from '../receive/transaction.ts';
 import { serveWriteStream, type WriteStreams } from '../receive/write-stream.ts';
 import { listHotFiles, type ReadBarrier } from './read-barrier.ts';
@@ -23,6 +29,7 @@ export function writerFlightService(
       actionHandler(hotFiles, (request, call) => listHotFiles(parts, request, call)),
       actionHandler(fetchHotFile, ({ name }) => readHotFile(parts.context, name)),
       actionHandler(maintenanceAction, () => maintain().then(() => ({ status: 'done' as const, writers: [] }))),
+      actionHandler(purgeAction, ({ graceMs }) => parts.context.hotFiles.purge(graceMs).then(() => undefined)),
       actionHandler(tenantsAction, async function* () {
         yield* await parts.context.catalog.listNamespaces();
       }),

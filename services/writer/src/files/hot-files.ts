@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir, rm, unlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Value } from '@signaldb/iceberg';
 import type { EncodedFile } from '@signaldb/parquet';
 import type { Logger } from '@signaldb/runtime';
@@ -76,6 +77,8 @@ export interface HotFiles {
   scratchPath(): string;
   /** Deletes files after their grace period. */
   sweep(): Promise<void>;
+  /** Deletes the files that were retired at least `ageMs` before the call, even within their grace period. */
+  purge(ageMs: number): Promise<void>;
   readonly count: number;
   /** The number and the size of the uncommitted files. */
   readonly uncommitted: number;
@@ -108,6 +111,14 @@ export async function openHotFiles({ dir, graceMs, budget, logger }: HotFilesOpt
     unlink(path).catch((error) =>
       error.code === 'ENOENT' ? undefined : logger.warn({ err: error, path }, 'a hot file could not be deleted'),
     );
+
+  async function removeDue(dueMs: number): Promise<void> {
+    for (const [name, { file, untilMs }] of retired) {
+      if (untilMs > dueMs) break; // Files are retired in this order.
+      retired.delete(name);
+      for (const path of pathsOf(file)) await remove(path);
+    }
+  }
 
   return {
     async add(encoded, origin) {
@@ -150,13 +161,11 @@ export async function openHotFiles({ dir, graceMs, budget, logger }: HotFilesOpt
       return file && pathsOf(file).find((path) => path === file.path + suffix);
     },
     scratchPath: () => join(dir, `${bootId}-${++last}.tmp`),
-    async sweep() {
-      const now = performance.now();
-      for (const [name, { file, untilMs }] of retired) {
-        if (untilMs > now) break; // Files are retired in this order.
-        retired.delete(name);
-        for (const path of pathsOf(file)) await remove(path);
-      }
+    sweep: () => removeDue(performance.now()),
+    async purge(ageMs) {
+      const dueMs = performance.now() - ageMs + graceMs;
+      await sleep(committedListedMs); // Until then, queries may be told about the files.
+      await removeDue(dueMs);
     },
     get count() {
       return files.size + retired.size;

@@ -1,3 +1,4 @@
+import { copyFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { createLogger } from '@signaldb/runtime';
 import { sideFileOf } from '@signaldb/tables';
@@ -87,4 +88,11 @@ it.each([
 ])('ends with a reason when %s', async (_what, where, message) => {
   await expect(erase(where, { countRows: async () => 1, stuckMsMax: 0 })).rejects.toThrow(message);
   expect(await rows()).toHaveLength(9);
+});
+
+it('names a file with such rows that no snapshot lists, and no other', async () => {
+  const files = await harness.files('default', 'traces');
+  for (const file of files) await copyFile(file, file.replace('.parquet', '-uncommitted.parquet'));
+  const { left } = await erase(`"span.k" = 'v2'`, { now: Date.now });
+  expect(left).toEqual([expect.stringMatching(/^1 files that no snapshot lists, such as \S+-uncommitted\.parquet/)]);
 });

@@ -11,12 +11,16 @@ import {
   planFiles,
   takesRows,
 } from '@signaldb/iceberg';
-import { NotRewritableError, openDataFile, rowsOfFiles, rowsWhere } from '../files/foreign-files.ts';
+import { signalTableOf } from '@signaldb/tables';
+import { type FileToRead, NotRewritableError, openDataFile, rowsOfFiles, rowsWhere } from '../files/foreign-files.ts';
 import { ScratchFiles } from '../files/scratch-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
+import { icebergKinds } from '../retention-condition.ts';
 import { commitTo, type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
+import { eraseCondition } from './conditions/erase-condition.ts';
 import { expectManifests } from './missing-manifests.ts';
+import { findOrphans } from './orphans.ts';
 import { rewriteFiles } from './rewrite/rewrite-files.ts';
 import { rewriteKeyedFiles } from './rewrite/rewrite-keyed-files.ts';
 import { onShownValues } from './shown-values.ts';
@@ -26,6 +30,11 @@ export interface ErasedRows {
   readonly rows: number;
   /** Files that had such rows. */
   readonly files: number;
+}
+
+export interface ErasureResult extends ErasedRows {
+  /** A sentence for each place in the object store that may still have such rows. */
+  readonly left: readonly string[];
 }
 
 /** What an erasure is doing. */
@@ -40,7 +49,7 @@ export type EraseProgress =
 export interface EraseOptions extends StoredData {
   readonly tenant: string;
   readonly table: string;
-  /** An SQL condition over the table's columns, as they are stored. */
+  /** An SQL condition over the table's columns, as they are stored. See `eraseCondition` for the tables of signals. */
   readonly where: string;
   /** Returns how many such rows a query finds, including uncommitted ones. */
   readonly countRows: () => Promise<number>;
@@ -58,16 +67,17 @@ const waitReportMs = 60_000;
 
 /**
  * Erases rows from a table until no query finds any, then expires all older snapshots and deletes their files. Resolves
- * when the rows are in no file of the table any more. Throws an Error if that can't be achieved, DuckDbError if the
+ * when the rows are in no file of the table any more, with the other files that may have them. Throws an Error if that can't be achieved, DuckDbError if the
  * condition isn't valid.
  */
-export async function eraseFromTable(options: EraseOptions): Promise<ErasedRows> {
+export async function eraseFromTable(options: EraseOptions): Promise<ErasureResult> {
   const { catalog, tenant, table: name, signal, onProgress } = options;
   return withTools(options, async ({ context, database, deletions }) => {
     const table = maintainedTable(context, tenant, name, await catalog.loadTable(tenant, name));
     expectErasable(table);
     await using connection = database().connect();
     const erased = await eraseAll(context, table, { ...options, connection });
+    const erasedMs = context.now();
     const last = { olderThanMs: Number.MAX_SAFE_INTEGER, countMax: 1 };
     // The table is loaded again: with outdated metadata, there may seem to be nothing to expire.
     const { filesToDelete, missing } = await commitTo(context, table, (target) =>
@@ -82,8 +92,63 @@ export async function eraseFromTable(options: EraseOptions): Promise<ErasedRows>
     if (deletions.count > 0) report();
     const timer = setInterval(report, waitReportMs);
     await deletions.finish(signal).finally(() => clearInterval(timer));
-    return erased;
+    const left = [
+      ...(await setAsideRows(context, table)),
+      ...(await unlistedRows(context, table, { ...options, connection }, erasedMs)),
+    ];
+    return { ...erased, left };
   });
+}
+
+async function setAsideRows({ setAsideFiles }: MaintenanceContext, table: MaintainedTable): Promise<string[]> {
+  await setAsideFiles.refresh();
+  const files = setAsideFiles.all().filter((file) => file.tenant === table.tenant && file.table === table.name);
+  if (files.length === 0) return [];
+  return [
+    `${files.length} files with rows that were set aside: restore or discard them; see "signaldb set-aside list"`,
+  ];
+}
+
+/** The control plane's clock is known with a delay, and the store has its own. */
+const clockSlackMs = 60_000;
+
+/**
+ * Looks for the rows in files that no snapshot lists, which remain if a writer or an earlier erasure was interrupted.
+ * They aren't deleted here, because a commit of another engine may still be about to add them.
+ */
+async function unlistedRows(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  { connection, where }: Erasure,
+  erasedMs: number,
+): Promise<string[]> {
+  const { store, config } = context;
+  const all = { ...context, config: { ...config, orphanAgeMsMin: 0 }, now: () => erasedMs + clockSlackMs };
+  const found: string[] = [];
+  for (const { key } of await findOrphans(all, table)) {
+    if (!key.endsWith('.parquet')) continue;
+    await using scratch = new ScratchFiles(context);
+    const path = scratch.newPath();
+    try {
+      await store.download(key, path, { signal: context.stopping });
+    } catch (error) {
+      if ((error as { code?: unknown }).code === 'NOT_FOUND') continue;
+      throw error;
+    }
+    const file = await openDataFile(path, table.state.metadata);
+    if ((await countIn(context, table, connection, file, conditionOnFiles(where, table))) > 0)
+      found.push(store.uri(key));
+  }
+  if (found.length === 0) return [];
+  return [
+    `${found.length} files that no snapshot lists, such as ${found[0]}: "signaldb maintain --steps orphans" deletes those that are older than writer.orphanAgeMsMin`,
+  ];
+}
+
+function conditionOnFiles(where: string, { name, state }: MaintainedTable): string {
+  const schema = currentSchema(state.metadata);
+  const columns = new Map(schema.fields.map((field) => [field.name, icebergKinds[String(field.type)]]));
+  return onShownValues(eraseCondition(where, signalTableOf(name), columns).erased, schema);
 }
 
 /** Throws if old files have to stay, because then the rows would stay with them. */
@@ -150,7 +215,7 @@ async function eraseRows(
   for (const [checked, planned] of plan.files.entries()) {
     stopping.throwIfAborted();
     onProgress?.({ step: 'files', checked, files: plan.files.length, rows: rowsBefore + erased.rows });
-    const where = onShownValues(given, currentSchema(table.state.metadata));
+    const where = conditionOnFiles(given, table);
     const rows = await countRowsOf(context, table, connection, { planned, where });
     if (rows === 0) continue;
     try {
@@ -175,13 +240,22 @@ async function eraseRows(
 /** How many rows of a file the condition is true for. */
 export async function countRowsOf(
   context: MaintenanceContext,
-  { state }: MaintainedTable,
+  table: MaintainedTable,
   connection: Connection,
   { planned, where }: { readonly planned: PlannedFile; readonly where: string },
 ): Promise<number> {
   await using scratch = new ScratchFiles(context);
   const path = await scratch.copyOf(planned.file);
-  const file = await openDataFile(path, state.metadata, planned.file);
+  return await countIn(context, table, connection, await openDataFile(path, table.state.metadata, planned.file), where);
+}
+
+async function countIn(
+  context: MaintenanceContext,
+  { state }: MaintainedTable,
+  connection: Connection,
+  file: FileToRead,
+  where: string,
+): Promise<number> {
   const schema = currentSchema(state.metadata);
   const found = rowsWhere(rowsOfFiles([file], schema), where, file, schema);
   const counted = await connection.query(`SELECT count(*) FROM (${found})`, { signal: context.stopping });

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { pushScope } from '@signaldb/loki-streams';
 import { openStream, sealed, timeOfSpans } from '../testing/acceptor.ts';
 import { openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness, type StartedWriter } from '../testing/harness.ts';
@@ -23,17 +24,22 @@ const items: Record<string, readonly [severity: number, team?: string | number]>
 };
 
 /** Writes the items with the time at which the test began. */
-async function write({ client, writer }: StartedWriter, signal: 'logs' | 'metrics', logId = 'first') {
+async function write({ client, writer }: StartedWriter, signal: 'logs' | 'metrics', logId = 'first', scope = '') {
   const rows = Object.entries(items).map(([name, [severityNumber, team]]) => {
     const value = typeof team === 'number' ? { intValue: team } : { stringValue: team };
     const attributes = team === undefined ? [] : [{ key: 'team', value }];
     return { name, severityNumber, point: { timeUnixNano: `${timeOfSpans()}000000`, attributes } };
   });
-  const logRecords = rows.map(({ name, severityNumber, point }) => ({ ...point, severityNumber, eventName: name }));
+  const logRecords = rows.map(({ name, severityNumber, point }) => ({
+    ...point,
+    severityNumber,
+    eventName: name,
+    body: { stringValue: name === 'debug' ? 'level=debug' : 'a debug build has crashed' },
+  }));
   const metrics = rows.map(({ name, point }) => ({ name, gauge: { dataPoints: [{ ...point, asInt: 1 }] } }));
   const request =
     signal === 'logs'
-      ? { resourceLogs: [{ scopeLogs: [{ logRecords }] }] }
+      ? { resourceLogs: [{ scopeLogs: [{ scope: { name: scope }, logRecords }] }] }
       : { resourceMetrics: [{ scopeMetrics: [{ metrics }] }] };
   const stream = openStream(client, { logId, epoch: 1 });
   await stream.opened;
@@ -79,6 +85,16 @@ it.each([
   await write(started, 'logs');
   for (const [days, kept] of Object.entries(expected).sort(([a], [b]) => Number(a) - Number(b)))
     expect([days, await keptAfter(Number(days), started)]).toEqual([days, kept]);
+});
+
+it.each([
+  ['*=30d, */logs=3d where severity_number BETWEEN 1 AND 8', 'audit info overflow without'],
+  ['*=3d, */logs=30d where severity_number >= 17', 'audit info overflow without'],
+])('keeps pushed lines whose level was guessed: %s', async (retention, kept) => {
+  const started = await harness.start({ ...still, retention });
+  await write(started, 'logs', 'first', pushScope);
+  expect(await keptAfter(4, started)).toBe(kept);
+  expect(await keptAfter(31, started)).toBe('');
 });
 
 it('removes series from metrics that are sorted', async () => {

@@ -14,25 +14,17 @@ import {
 import { type SignalTable, timeColumnOf } from '@signaldb/tables';
 import { NotRewritableError } from '../files/foreign-files.ts';
 import { until } from '../files/row-times.ts';
-import { attributePrefixOf, type Predicate, type ValueKind } from '../retention-condition.ts';
+import { attributePrefixOf, icebergKinds, type Predicate } from '../retention-condition.ts';
 import { agesOf, parseRetentionRules, type RowAges } from '../retention-rules.ts';
 import { commitTo, type MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
+import { guessedLevelSql, levelColumns } from './conditions/guessed-level.ts';
 import { countRowsOf } from './erase.ts';
 import { FileTimes } from './retention.ts';
 import { rewriteFiles } from './rewrite/rewrite-files.ts';
 
 /** Says which files were checked, so that a restart doesn't read all old files again: docs/formats/tables.md. */
 const progressProperty = 'signaldb.retention-progress';
-
-const kinds: Readonly<Record<string, ValueKind>> = {
-  string: 'string',
-  boolean: 'boolean',
-  int: 'number',
-  long: 'number',
-  float: 'number',
-  double: 'number',
-};
 
 /** From this age on, the rows for which `where` is true are too old. */
 interface Stage {
@@ -56,14 +48,21 @@ function stagesOf({ defaultMs, rules }: RowAges, predicateSql: (predicate: Predi
   });
 }
 
-/** A predicate is unknown (NULL) if its column is missing or has another type, or the row's value is in the overflow. */
+/**
+ * A predicate is unknown (NULL) if its column is missing or has another type, or if the row's value is in the overflow
+ * or was guessed.
+ */
 function sqlOf({ column, kind, test }: Predicate, schema: IcebergSchema, table: SignalTable, problems: Set<string>) {
   const type = schema.fields.find(({ name }) => name === column)?.type;
-  if (type === undefined || (kind !== undefined && kind !== kinds[String(type)])) {
+  if (type === undefined || (kind !== undefined && kind !== icebergKinds[String(type)])) {
     problems.add(type === undefined ? `it has no column ${column}` : `its column ${column} doesn't hold ${kind}s`);
     return 'NULL::BOOLEAN';
   }
-  const sql = `(${quoteIdentifier(column)} ${test})`;
+  let sql = `(${quoteIdentifier(column)} ${test})`;
+  if (levelColumns.includes(column)) {
+    const isGuessed = guessedLevelSql((wanted) => schema.fields.some(({ name }) => name === wanted));
+    sql = `CASE WHEN ${isGuessed} THEN NULL ELSE ${sql} END`;
+  }
   const prefix = attributePrefixOf(column, table);
   if (prefix === undefined) return sql;
   const keys = `[entry.key FOR entry IN ${prefix}_overflow]`;

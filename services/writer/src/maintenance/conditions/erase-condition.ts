@@ -1,0 +1,121 @@
+// What the condition of an erasure means in the table of a signal. An attribute's value may be in the overflow column
+// instead of its own, and a level may be a guess. A row for which the condition can't be decided is kept and reported.
+import { quoteIdentifier } from '@signaldb/duckdb';
+import type { SignalTable } from '@signaldb/tables';
+import { attributePrefixOf, type Condition, parseCondition, type ValueKind } from '../../retention-condition.ts';
+import { type Attribute, attributeTestSql, hasOverflowSql } from './attribute-test.ts';
+import { guessedLevelSql, levelColumns } from './guessed-level.ts';
+
+/** A table's columns by name. Those with lists and other types have no kind. */
+export type ColumnKinds = ReadonlyMap<string, ValueKind | undefined>;
+
+export interface EraseCondition {
+  /** SQL that is true for the rows to erase. */
+  readonly erased: string;
+  /** SQL for the rows that stay although the condition may mean them, each with the reason and a remedy. */
+  readonly undecided: readonly { readonly where: string; readonly reason: string }[];
+  /** The named attributes that have no column, each with SQL for the rows that have it. */
+  readonly withoutColumn: readonly { readonly name: string; readonly where: string }[];
+}
+
+/** A condition in SQL, and the columns that it names. */
+interface Translated {
+  readonly attributes: readonly Attribute[];
+  readonly names: readonly string[];
+  /** With guessed levels taken as they are. */
+  readonly trusting: string;
+  /** @param isGuessed SQL for the rows whose level is unknown */
+  strict(isGuessed: string): string;
+  /** The rows with a value in the overflow column that decides, and can't be tested. */
+  readonly untested: string;
+}
+
+/** @param table undefined for a user's table, whose columns have all values */
+export function eraseCondition(where: string, table: SignalTable | undefined, columns: ColumnKinds): EraseCondition {
+  if (!table) return { erased: where, undecided: [], withoutColumn: [] };
+  const attributeOf = (name: string) => findAttribute(name, table, columns);
+  const simple = parsed(where);
+  const { attributes, names, trusting, strict, untested } = simple
+    ? byTests(simple, attributeOf)
+    : asWhole(where, attributeOf);
+  const hasLevel = table.name === 'logs' && names.some(isLevel);
+  const erased = hasLevel ? strict(guessedLevelSql((name) => columns.has(name))) : trusting;
+  const guessed = {
+    where: `(${trusting}) AND (${erased}) IS NOT TRUE`,
+    reason: 'their level was guessed from their words. Name them by their labels or their body',
+  };
+  const overflows = [...new Set(attributes.map(({ overflow }) => overflow))];
+  const inOverflow = {
+    where: untested,
+    reason: `the condition can't test their value in ${overflows.join(' or ')}. ${simple ? '' : 'Use only =, IN and LIKE with AND and OR, or '}${simple ? 'Test' : 'test'} that column, as in ${overflows[0]}::VARCHAR LIKE '%value%'`,
+  };
+  return {
+    erased,
+    undecided: [...(hasLevel ? [guessed] : []), ...(attributes.length > 0 ? [inOverflow] : [])],
+    withoutColumn: attributes
+      .filter(({ column }) => column === undefined)
+      .map((attribute) => ({ name: attribute.name, where: hasOverflowSql(attribute) })),
+  };
+}
+
+const isLevel = (name: string): boolean => levelColumns.includes(name.toLowerCase());
+
+function parsed(where: string): Condition | undefined {
+  try {
+    return parseCondition(where);
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
+
+/** Names in SQL ignore case. */
+function findAttribute(name: string, table: SignalTable, columns: ColumnKinds): Attribute | undefined {
+  const lower = name.toLowerCase();
+  const path = lower === 'service_name' ? 'resource.service.name' : lower;
+  const prefix = attributePrefixOf(path, table);
+  if (prefix === undefined) return undefined;
+  const stored = path === 'resource.service.name' ? 'service_name' : lower;
+  const column = [...columns.keys()].find((each) => each.toLowerCase() === stored);
+  const kind = column === undefined ? undefined : columns.get(column);
+  return { name, column, kind, overflow: `${prefix}_overflow`, key: path.slice(prefix.length + 1) };
+}
+
+/** A condition with the grammar of retention: each of its tests also applies to the values in the overflow column. */
+function byTests(condition: Condition, attributeOf: (name: string) => Attribute | undefined): Translated {
+  const parts = condition.map((part) => {
+    if (typeof part === 'string') return { name: '', sql: part };
+    const attribute = attributeOf(part.column);
+    const sql = attribute ? attributeTestSql(attribute, part) : `(${quoteIdentifier(part.column)} ${part.test})`;
+    return { name: part.column, sql, attribute };
+  });
+  const trusting = parts.map(({ sql }) => sql).join(' ');
+  const unknown = parts.flatMap(({ sql, attribute }) =>
+    attribute ? `${hasOverflowSql(attribute)} AND ${sql} IS NULL` : [],
+  );
+  return {
+    attributes: parts.flatMap(({ attribute }) => attribute ?? []),
+    names: parts.map(({ name }) => name),
+    trusting,
+    strict: (isGuessed) =>
+      parts
+        .map(({ name, sql }) => (isLevel(name) ? `CASE WHEN ${isGuessed} THEN NULL ELSE ${sql} END` : sql))
+        .join(' '),
+    untested: `(${unknown.join(' OR ')}) AND (${trusting}) IS NULL`,
+  };
+}
+
+/** A string, a comment, a name in double quotes, or a plain name. */
+const token = /'(?:[^']|'')*'|--.*|"((?:[^"]|"")+)"|([A-Za-z_]\w*)/g;
+
+/** Any other SQL sees only the columns. If it names an overflow column, it takes care of the values in there. */
+function asWhole(where: string, attributeOf: (name: string) => Attribute | undefined): Translated {
+  const names = [...where.matchAll(token)].flatMap(([, quoted, plain]) => quoted?.replaceAll('""', '"') ?? plain ?? []);
+  const attributes = names
+    .flatMap((name) => attributeOf(name) ?? [])
+    .filter(({ overflow }) => !names.some((name) => name.toLowerCase() === overflow));
+  const untested = ['FALSE', ...attributes.map(hasOverflowSql)].join(' OR ');
+  // The line break ends a comment at the end of the condition.
+  const trusting = `(${where}\n) AND NOT (${untested})`;
+  return { attributes, names, trusting, strict: (isGuessed) => `${trusting} AND NOT ${isGuessed}`, untested };
+}

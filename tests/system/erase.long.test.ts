@@ -1,0 +1,108 @@
+// `signaldb erase` in a cluster: afterwards no disk has the person's rows, or the command says which one may.
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { type Cluster, startCluster } from './cluster.ts';
+import { signaldbCommand } from './signaldb-command.ts';
+import { until } from './until.ts';
+
+const dir = mkdtempSync(join(tmpdir(), 'signaldb-erase-'));
+const token = 'the-token-of-the-operator';
+/** It has no repetitions, so compression leaves it as it is. */
+const secret = 'Zq8xK3vB7mW1';
+let cluster: Cluster;
+
+beforeAll(async () => {
+  const writer = ['--writer-commit-interval-ms', '200', '--writer-maintenance-interval-ms', '0'];
+  const auth = { tokens: [{ name: 'operator', token, tenants: '*', write: true }] };
+  cluster = await startCluster({ dir, ports: 'free', acceptors: 2, auth, flags: { writer } });
+  await cluster.ready(180_000);
+}, 180_000);
+afterAll(async () => {
+  await cluster?.stop('SIGKILL');
+  rmSync(dir, { recursive: true, force: true });
+});
+
+async function post(port: number, path: string, body: object): Promise<Response> {
+  const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+  const response = await fetch(`http://127.0.0.1:${port}${path}`, {
+    method: 'POST',
+    headers,
+    body: JSON.stringify(body),
+  });
+  if (!response.ok) throw new Error(await response.text());
+  return response;
+}
+
+async function send(acceptor: 'acceptor' | 'acceptor-2', body: string, value: object): Promise<void> {
+  const record = {
+    timeUnixNano: `${Date.now()}000000`,
+    body: { stringValue: body },
+    attributes: [{ key: 'user.id', value }],
+  };
+  await post(cluster.portsOf(acceptor).otlpHttp, '/v1/logs', {
+    resourceLogs: [{ scopeLogs: [{ logRecords: [record] }] }],
+  });
+  await bodies(); // The querier gets a copy, and the first value gives the column its type.
+}
+
+async function bodies(): Promise<string[]> {
+  const response = await post(cluster.ports.routerHttp, '/api/sql', { sql: 'SELECT body FROM logs ORDER BY 1' });
+  return ((await response.json()) as { rows: { body: string }[] }).rows.map(({ body }) => body);
+}
+
+/** The directories with files that contain the secret, such as `acceptor/wal`. */
+function places(): string[] {
+  const found = readdirSync(dir, { recursive: true, withFileTypes: true }).filter((entry) => {
+    try {
+      return entry.isFile() && readFileSync(join(entry.parentPath, entry.name)).includes(secret);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
+      throw error;
+    }
+  });
+  return [...new Set(found.map(({ parentPath }) => relative(dir, parentPath).split('/').slice(0, 2).join('/')))];
+}
+
+const erase = (where: string) =>
+  signaldbCommand(
+    cluster,
+    ...['erase', 'default', 'logs', where, '--yes', '--token', token, '--writer-delete-grace-ms', '0'],
+    ...['--store-url', cluster.store, '--flight-url', `grpc://127.0.0.1:${cluster.ports.routerFlight}`],
+    ...['--control-plane-catalog-uri', `http://127.0.0.1:${cluster.ports.flowctlHttp}`],
+  );
+
+it('removes values of every type from the table, WALs, their copies, hot files and caches', async () => {
+  await send('acceptor', secret, { intValue: 42 });
+  await send('acceptor-2', secret, { stringValue: '42' });
+  await send('acceptor', 'another user', { stringValue: 'bob' });
+  const copies = [
+    'acceptor/wal',
+    'acceptor/copies',
+    'acceptor-2/wal',
+    'acceptor-2/copies',
+    'querier/cache',
+    'writer/hot',
+  ];
+  await until(
+    () => bodies().then(places),
+    (found) => copies.every((place) => found.includes(place)),
+  );
+  expect(await erase(`"log.user.id" = '42'`)).toContain('Erased 2 rows');
+  expect(places()).toEqual([]);
+  expect(await bodies()).toEqual(['another user']);
+}, 300_000);
+
+it('fails for a misspelt attribute, and names the rows that it leaves', async () => {
+  await expect(erase('"log.usr.id" IS NULL')).rejects.toMatchObject({
+    stderr: expect.stringContaining('No row of logs has the attribute log.usr.id'),
+  });
+  await send('acceptor-2', 'a list', { arrayValue: { values: [{ stringValue: 'bob' }] } });
+  await expect(erase(`"log.user.id" = 'bob'`)).rejects.toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/Not erased: 1 rows of the table, because .* log_overflow.*\n.*Erased 1 rows/),
+  });
+  expect(await bodies()).toEqual(['a list']);
+  expect(await erase(`log_overflow::VARCHAR LIKE '%bob%'`)).toContain('Erased 1 rows');
+}, 300_000);
