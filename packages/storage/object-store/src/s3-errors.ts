@@ -26,10 +26,18 @@ const byName: Record<string, ObjectStoreErrorCode> = {
   Throttling: 'THROTTLED',
   ThrottlingException: 'THROTTLED',
   TooManyRequests: 'THROTTLED',
+  TooManyRequestsException: 'THROTTLED',
+  RequestThrottled: 'THROTTLED',
+  // A bucket that is encrypted with KMS passes these on with the status 400.
+  'KMS.ThrottlingException': 'THROTTLED',
+  'KMS.KMSInternalException': 'UNAVAILABLE',
+  'KMS.DependencyTimeoutException': 'UNAVAILABLE',
+  'KMS.KeyUnavailableException': 'UNAVAILABLE',
   // Another conditional write of the same key was in progress. This one had no effect, as if it was throttled.
   ConditionalRequestConflict: 'THROTTLED',
   // The body was damaged on its way.
   BadDigest: 'UNAVAILABLE',
+  IncompleteBody: 'UNAVAILABLE',
   InternalError: 'UNAVAILABLE',
   ServiceUnavailable: 'UNAVAILABLE',
   RequestTimeout: 'UNAVAILABLE',
@@ -55,9 +63,8 @@ export function s3Error(error: unknown, what: string, uri: string, answer: Answe
   if (error instanceof ObjectStoreError) return error;
   const { cause } = error as Error;
   if (cause instanceof ObjectStoreError) return cause; // `minio` wraps errors of its credentials provider.
-  const thrown = error as { name?: string; code?: unknown; message?: string };
-  const { name } = thrown;
-  const { code, message } = answer?.refusal ?? thrown;
+  const { name } = error as { name?: string };
+  const { code, message } = answer?.refusal ?? refusalOf(error);
   const named = typeof code === 'string' ? byName[code] : name ? byName[name] : undefined;
   const mapped = named ?? localErrorCode(error) ?? byAnswer(answer);
   const detail = [typeof code === 'string' && code !== message ? code : undefined, message || name].filter(Boolean);
@@ -67,6 +74,17 @@ export function s3Error(error: unknown, what: string, uri: string, answer: Answe
     `cannot ${what} ${uri}: ${detail.join(': ')}${status}`,
     error,
   );
+}
+
+/** S3 can fail after it has sent the status 200. `minio` then throws the elements of the error document as they are. */
+export function refusalOf(error: unknown): { readonly code: unknown; readonly message: string | undefined } {
+  const { code, message, Code, Message } = error as {
+    code?: unknown;
+    message?: string;
+    Code?: unknown;
+    Message?: string;
+  };
+  return { code: code ?? Code, message: message ?? Message };
 }
 
 /** Converts an error that DeleteObjects reports for one key. */

@@ -77,6 +77,8 @@ describe('an S3 server that fails', () => {
     ['503 of a proxy', status(503, '<html>no upstream</html>'), 'UNAVAILABLE', 3],
     ['throttling without an end', status(503, xml('SlowDown')), 'THROTTLED', 10],
     ['429', status(429), 'THROTTLED', 10],
+    ['throttling by KMS', status(400, xml('KMS.ThrottlingException')), 'THROTTLED', 10],
+    ['a fault of KMS', status(400, xml('KMS.KMSInternalException')), 'UNAVAILABLE', 3],
     ['resets without an end', reset, 'UNAVAILABLE', 3],
     ['silence', hang, 'UNAVAILABLE', 3],
     ['half answers', cutOff, 'UNAVAILABLE', 3],
@@ -84,6 +86,13 @@ describe('an S3 server that fails', () => {
     const { store, seen } = await storeOf([answer], answer === hang ? { silenceMsMax: 60 } : {});
     await expect(store.get('key')).rejects.toMatchObject({ code, message: expect.stringContaining('s3://bucket/key') });
     expect(seen).toHaveLength(requests);
+    await store.close();
+  });
+
+  it('counts as throttling if it responds to HEAD with a bare 503', async () => {
+    const { store, seen } = await storeOf([status(503)]);
+    await expect(store.stat('key')).rejects.toMatchObject({ code: 'THROTTLED' });
+    expect(seen).toHaveLength(10);
     await store.close();
   });
 

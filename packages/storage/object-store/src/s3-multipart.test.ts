@@ -95,6 +95,19 @@ it.each<[string, string, number, string]>([
   expect(seen.filter((what) => what.startsWith('DELETE'))).toEqual(['DELETE uploadId']);
 });
 
+it.each([
+  ['SlowDown', 'THROTTLED', 10],
+  ['InternalError', 'UNAVAILABLE', 3],
+  ['AccessDenied', 'ACCESS_DENIED', 1],
+])('reads the error %s that follows the status 200', async (name, code, attempts) => {
+  fault = (what, _request, response) => {
+    if (what === 'POST uploadId') response.end(xml(name));
+    return what === 'POST uploadId';
+  };
+  await expect(put()).rejects.toMatchObject({ code, message: expect.stringContaining(`${name}: why`) });
+  expect(seen.filter((what) => what === 'POST uploadId')).toHaveLength(attempts);
+});
+
 it('aborts the upload if its caller cancels it', async () => {
   const caller = new AbortController();
   fault = (what) => {

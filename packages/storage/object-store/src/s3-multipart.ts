@@ -1,6 +1,7 @@
 import { open } from 'node:fs/promises';
 import type { Client } from 'minio';
 import { checksumHeader } from './s3-client.ts';
+import { refusalOf } from './s3-errors.ts';
 
 export interface MultipartUpload {
   readonly client: Client;
@@ -46,7 +47,7 @@ export async function uploadInParts(upload: MultipartUpload): Promise<void> {
       } catch (error) {
         // If the answer to the first request was lost, the second request finds the complete object instead of the
         // upload.
-        const mayBeDone = isRepeated && (error as { code?: unknown }).code === 'NoSuchUpload';
+        const mayBeDone = isRepeated && refusalOf(error).code === 'NoSuchUpload';
         isRepeated = true;
         if (!mayBeDone || (await client.statObject(bucket, name)).size !== size) throw error;
       }

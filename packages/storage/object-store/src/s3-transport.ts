@@ -73,7 +73,7 @@ export function createS3Transport(options: S3TransportOptions): S3Transport {
         hasMetGoogle ||= isGoogleAnswer(response.headers);
         if (attempt) attempt.answer = { status, bucketRegion: response.headers['x-amz-bucket-region'] as string };
         if (!unreadByMinio.has(status)) return answered(response);
-        void readRefusal(response).then((refusal) => {
+        void readRefusal(response, requestOptions.method).then((refusal) => {
           if (attempt) attempt.answer = { status, refusal };
           answered(response);
         });
@@ -101,8 +101,8 @@ function signerOf(headers: http.OutgoingHttpHeaders): Signer | undefined {
   return accessKey === undefined ? undefined : { accessKey, sessionToken };
 }
 
-/** Reads the error document of an answer. An answer without one, such as that of a HEAD request, may still name the reason in its status line. */
-async function readRefusal(response: http.IncomingMessage): Promise<Refusal | undefined> {
+/** Reads the error document of an answer. The answer to HEAD has none, and its 503 usually means that S3 throttles. */
+async function readRefusal(response: http.IncomingMessage, method: string | undefined): Promise<Refusal | undefined> {
   let text = '';
   try {
     for await (const chunk of response.setEncoding('utf8')) {
@@ -114,5 +114,8 @@ async function readRefusal(response: http.IncomingMessage): Promise<Refusal | un
   }
   const code = /<Code>([\w.-]{1,100})<\/Code>/.exec(text)?.[1];
   if (code) return { code, message: /<Message>([^<]{1,500})<\/Message>/.exec(text)?.[1] ?? code };
-  return response.statusMessage === 'Slow Down' ? { code: 'SlowDown', message: 'Slow Down' } : undefined;
+  if (response.statusMessage === 'Slow Down') return { code: 'SlowDown', message: 'Slow Down' };
+  return method === 'HEAD' && response.statusCode === 503
+    ? { code: 'SlowDown', message: 'throttled or unavailable' }
+    : undefined;
 }
