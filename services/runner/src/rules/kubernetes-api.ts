@@ -12,16 +12,31 @@ export interface RuleObject {
   readonly spec?: unknown;
 }
 
+/** A response to a list request, unchecked. https://kubernetes.io/docs/reference/using-api/api-concepts/ */
+type Page =
+  | {
+      readonly items?: readonly RuleObject[];
+      readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string };
+    }
+  | undefined;
+
 const resource = { group: 'monitoring.coreos.com', version: 'v1', plural: 'prometheusrules' };
 const listMsMax = 60_000;
+const pageObjectsMax = 100;
+const pagesMax = 1000;
+/** The status for a version that the API has forgotten. It is normal, and calls for a new list. */
+const gone = 410;
 const remedies: Readonly<Record<number, string>> = {
   401: 'it rejects the credentials',
   403: 'allow the runner to list and watch prometheusrules',
   404: 'install the CustomResourceDefinition of PrometheusRule',
 };
 
+const statusOf = (error: unknown): number | undefined =>
+  error instanceof ApiException ? error.code : (error as { statusCode?: number }).statusCode;
+
 function explained(error: unknown): Error {
-  const status = error instanceof ApiException ? error.code : (error as { statusCode?: number }).statusCode;
+  const status = statusOf(error);
   if (status) return new Error(`the Kubernetes API responded with ${status}: ${remedies[status] ?? 'see its log'}`);
   const { message, cause } = error as Error;
   return new Error(`the Kubernetes API is unavailable: ${(cause as Error | undefined)?.message ?? message}`);
@@ -51,38 +66,71 @@ export function ruleObjectsApi(kubeconfig: string | undefined, namespace: string
   const scope = namespace === '*' ? '' : `/namespaces/${namespace}`;
   const path = `/apis/${resource.group}/${resource.version}${scope}/${resource.plural}`;
 
-  /** Resolves with true if the library has ended the watch because it was quiet. */
-  async function watchOnce(resourceVersion: string, signal: AbortSignal): Promise<boolean> {
-    const { promise, resolve, reject } = Promise.withResolvers<boolean>();
+  /**
+   * If the library ends the watch because it was quiet, this resolves with the version from which to continue. Bookmarks
+   * keep that version recent: the API remembers only the last few minutes.
+   */
+  async function watchOnce(from: string, signal: AbortSignal): Promise<string | undefined> {
+    const { promise, resolve, reject } = Promise.withResolvers<string | undefined>();
+    let resourceVersion = from;
+    const onEvent = (type: string, object: Partial<RuleObject> | undefined) => {
+      if (type === 'BOOKMARK') resourceVersion = object?.metadata?.resourceVersion ?? resourceVersion;
+      else resolve(undefined);
+    };
     const onEnd = (error?: Error | null) => {
-      if (!error || error.name === 'TimeoutError') resolve(Boolean(error));
+      if (!error || statusOf(error) === gone) resolve(undefined);
+      else if (error.name === 'TimeoutError') resolve(resourceVersion);
       else reject(explained(error));
     };
-    const watching = new Watch(config).watch(path, { resourceVersion, labelSelector }, () => resolve(false), onEnd);
+    const query = { resourceVersion, labelSelector, allowWatchBookmarks: true };
+    const watching = new Watch(config).watch(path, query, onEvent, onEnd);
     watching.catch(onEnd);
     try {
-      return await Promise.race([promise, aborted(signal).then(() => false)]);
+      return await Promise.race([promise, aborted(signal).then(() => undefined)]);
     } finally {
       watching.then((watch) => watch.abort(), onEnd);
+    }
+  }
+
+  async function listPage(paging: { readonly limit?: number; readonly _continue?: string }): Promise<Page> {
+    return within(listMsMax, 'the list of PrometheusRule objects', () =>
+      namespace === '*'
+        ? client.listClusterCustomObject({ ...request, ...paging })
+        : client.listNamespacedCustomObject({ ...request, ...paging, namespace }),
+    );
+  }
+
+  /** All pages are of one version. If that expires before the last page, everything is listed in one response. */
+  async function listPages(): Promise<Page[]> {
+    const pages = [await listPage({ limit: pageObjectsMax })];
+    try {
+      for (
+        let next = pages[0]?.metadata?.continue;
+        next && pages.length < pagesMax;
+        next = pages.at(-1)?.metadata?.continue
+      )
+        pages.push(await listPage({ limit: pageObjectsMax, _continue: next }));
+      return pages;
+    } catch (error) {
+      if (statusOf(error) !== gone) throw error;
+      return [await listPage({})];
     }
   }
 
   return {
     /** All objects as they are now. */
     async list(): Promise<{ items: readonly RuleObject[]; resourceVersion: string }> {
-      const list = await within(listMsMax, 'the list of PrometheusRule objects', () =>
-        namespace === '*'
-          ? client.listClusterCustomObject(request)
-          : client.listNamespacedCustomObject({ ...request, namespace }),
-      ).catch((error) => Promise.reject(explained(error)));
-      // A proxy's response must not pass for an empty list, which deletes rules.
-      if (!Array.isArray(list?.items) || !list.metadata?.resourceVersion)
+      const pages = await listPages().catch((error) => Promise.reject(explained(error)));
+      // A proxy's response or a part of the list must not pass for all of it, which deletes rules.
+      if (!pages.every((page) => Array.isArray(page?.items) && page.metadata?.resourceVersion))
         throw new Error('the response of the Kubernetes API is not a list of objects');
-      return { items: list.items, resourceVersion: list.metadata.resourceVersion };
+      const last = pages.at(-1)!.metadata!;
+      if (last.continue) throw new Error(`the list of PrometheusRule objects has more than ${pages.length} pages`);
+      return { items: pages.flatMap((page) => page!.items!), resourceVersion: last.resourceVersion! };
     },
     /** Resolves when objects may have changed since a list, or when the signal aborts. */
     async changed(resourceVersion: string, signal: AbortSignal): Promise<void> {
-      while (await watchOnce(resourceVersion, signal));
+      for (let from: string | undefined = resourceVersion; from !== undefined; ) from = await watchOnce(from, signal);
     },
   };
 }
