@@ -9,12 +9,12 @@ import { install } from './install.ts';
 const execute = promisify(execFile);
 
 /**
- * A jar from Maven's central repository (`group:artifact:version`, or with `:jar:classifier`). It is downloaded once
- * into the cache folder.
+ * A jar from Maven's central repository (`group:artifact:version`, or with `:jar:classifier`), or a file of
+ * another type (`:tar.gz`). It is downloaded once into the cache folder.
  */
 export async function mavenJar(cacheDir: string, artifact: string, log: (line: string) => void): Promise<string> {
-  const [, name, version, , classifier] = artifact.split(':');
-  const jar = join(cacheDir, 'jars', `${[name, version, ...(classifier ? [classifier] : [])].join('-')}.jar`);
+  const [, name, version, type = 'jar', classifier] = artifact.split(':');
+  const jar = join(cacheDir, 'jars', `${[name, version, ...(classifier ? [classifier] : [])].join('-')}.${type}`);
   if (existsSync(jar)) return jar;
   log(`fetching ${basename(jar)} (once)`);
   const draft = `${jar}.${process.pid}`;

@@ -48,6 +48,12 @@ export const notedTenants = (account: Account): string[] => [...(grants.get(acco
 export const wasAdmittedTo = (account: Account, tenant: string): boolean =>
   mayName(grants.get(account)?.admitted ?? account, tenant);
 
+/** Whether a call that writes has lost a tenant for that reason: its account can only read it. */
+export function isOnlyReadable(account: Account, tenant: string): boolean {
+  const granted = grants.get(account);
+  return granted?.hasWritten === true && mayName(granted.admitted, tenant) && !mayWrite(granted.admitted, tenant);
+}
+
 /** From here on, the call's account has only the tenants that it may change. */
 export function noteWrite(account: Account): void {
   const granted = grants.get(account);

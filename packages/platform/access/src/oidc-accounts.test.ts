@@ -78,6 +78,9 @@ it('accepts a token of the provider, also if its clock is ahead, beside the acco
   expect((await admit('collector-token')).name).toBe('collector');
 });
 
+const nested = '['.repeat(20_000) + ']'.repeat(20_000);
+const unsigned = (...parts: string[]) =>
+  [...parts, 'none'].map((part) => Buffer.from(part).toString('base64url')).join('.');
 const withHmac = () =>
   new SignJWT(claims()).setProtectedHeader({ alg: 'HS256', kid: 'first' }).sign(Buffer.from(JSON.stringify(key.jwk)));
 
@@ -93,12 +96,27 @@ it.each<[string, () => string | Promise<string>]>([
   ['has expired', () => key.sign(claims({ exp: startSeconds - 3600 }))],
   ['has no expiry time', () => key.sign(claims({ exp: undefined }))],
   ['"nbf" claim', () => key.sign(claims({ nbf: startSeconds + 120 }))],
+  ['has the type "logout+jwt"', () => key.sign(claims(), { typ: 'logout+jwt' })],
+  ['has the type "application/secevent+JWT"', () => key.sign(claims(), { typ: 'application/secevent+JWT' })],
+  [
+    'is a logout token',
+    () => key.sign(claims({ events: { 'http://schemas.openid.net/event/backchannel-logout': {} } })),
+  ],
+  ['has the type "Offline"', () => key.sign(claims({ typ: 'Offline' }))],
+  ['is bound to a key', () => key.sign(claims({ cnf: { jkt: 'thumbprint' } }))],
+  ['has the issuer [[[', () => unsigned('{"alg":"ES256"}', `{"iss":${nested}}`)],
+  ['has the algorithm [[[', () => unsigned(`{"alg":${nested}}`, JSON.stringify(claims()))],
+  ['the bearer token', () => unsigned(`{"alg":"ES256","kid":${nested},"typ":${nested}}`, JSON.stringify(claims()))],
   ['is unknown or has expired', () => 'a.b.c'],
 ])('rejects a token that %s', async (problem, make) => {
   const token = await make();
   const error = await admit(token).catch((thrown) => thrown);
   expect(error).toMatchObject({ code: Status.UNAUTHENTICATED, details: expect.stringContaining(problem) });
   expect(error.details + log).not.toContain(token);
+});
+
+it.each(['JWT', 'at+jwt', 'application/at+JWT'])('accepts a token of the type %s', async (typ) => {
+  expect(await statusOf(key.sign(claims({ typ: 'Bearer', events: ['a list'] }), { typ }))).toBe(Status.OK);
 });
 
 it('denies permission to a token that no mapping matches', async () => {
@@ -165,7 +183,7 @@ it('lets a reader of all tenants write only to its own, in either order of the c
   checkTenant(first, 'billing');
   expect(() => checkWrite(first)).toThrow(/can only read the tenant "billing".* mappings in the section "oidc"/);
   checkWrite(second);
-  expect(() => checkTenant(second, 'billing')).toThrow('may not use');
+  expect(() => checkTenant(second, 'billing')).toThrow('can only read the tenant "billing"');
   expect(isOperator(second)).toBe(false);
   checkTenant(third, 'shop');
   checkWrite(third);

@@ -6,8 +6,9 @@ import type { Account } from './account.ts';
 import { grant } from './grant.ts';
 import { type Claims, decidingClaims, nameOf, permissionsFor, whyUnmapped } from './oidc-claims.ts';
 import { invalidToken, Provider, quoted } from './oidc-provider.ts';
+import { Renewals } from './oidc-renewals.ts';
 import type { OidcSettings } from './oidc-settings.ts';
-import { SignIn } from './oidc-sign-in.ts';
+import { SignIn, type Tokens } from './oidc-sign-in.ts';
 
 /** What the provider has confirmed about a caller. */
 type Identity = {
@@ -33,6 +34,7 @@ export interface OidcAccountsOptions {
  */
 export class OidcAccounts {
   readonly #options: OidcAccountsOptions;
+  readonly #renewals = new Renewals<Tokens>();
   #configured: { readonly settings: OidcSettings; readonly provider: Provider } | undefined;
 
   constructor(options: OidcAccountsOptions) {
@@ -74,7 +76,7 @@ export class OidcAccounts {
       const { token } = await this.#sessionTokens().issue({ ...identity, claims: decidingClaims(claims, mappings) });
       return { token, expires: new Date(expiresMs) };
     };
-    return new SignIn({ ...this.#configured, clusterKey, logger, issue });
+    return new SignIn({ ...this.#configured, clusterKey, logger, issue, renewals: this.#renewals });
   }
 
   #sessionTokens() {

@@ -26,6 +26,8 @@ it.each([
   ['hd: example.org, email_verified: true', { hd: 'example.org' }, false],
   ['email: ada@example.org', { email: 'ada@example.org', email_verified: true }, true],
   ['email: ada@example.org', { email: 'ada@example.org', email_verified: false }, false],
+  ['email: ada@example.org', { email: 'ada@example.org', xms_edov: false }, false],
+  ['email: ada@example.org', { email: 'ada@example.org', xms_edov: '0' }, false],
   ['constructor.name: Object', {}, false],
 ])('{ %s } and the claims %j: %s', (conditions, claims, isMatch) => {
   const mappings = mappingsOf(`{ claims: { ${conditions} }, tenants: shop }`);
@@ -60,7 +62,8 @@ it('keeps only the groups that matter', () => {
 });
 
 it.each([
-  [{ groups: ['other'] }, /sent no value for: teams$/],
+  [{ groups: ['/shop'] }, /sent groups: "\/shop"\. The provider sent no value for: teams$/],
+  [{ groups: Array.from({ length: 500 }, (_, i) => i) }, /"8", "9" and 490 more\./],
   [{ _claim_names: { groups: 'src1' } }, /left out the claim "groups", because it has too many values/],
 ])('says why %j gives no tenant', (claims, reason) => {
   expect(whyUnmapped(claims, mappings)).toMatch(reason);

@@ -8,6 +8,7 @@ import { LRUCache } from 'lru-cache';
 import type { ServerMetadata } from 'openid-client';
 import { tokenDigest } from './access-file.ts';
 import type { Claims } from './oidc-claims.ts';
+import { standardIssuer } from './oidc-google.ts';
 import { isSecureUrl } from './oidc-settings.ts';
 
 /** How long a request to the provider may take. OTLP senders give up after 10 s. */
@@ -25,11 +26,20 @@ const algorithms = [
   'Ed25519',
 ];
 
+const quotedCharactersMax = 200;
+
 export const invalidToken = (problem: string): GrpcError =>
   new GrpcError(Status.UNAUTHENTICATED, `the bearer token ${problem}`);
 
 /** A value from a token or from the provider, for a message. */
-export const quoted = (value: unknown): string => JSON.stringify(value ?? null).slice(0, 200);
+export function quoted(value: unknown): string {
+  let count = 0;
+  // A value that is nested thousands of times would overflow the stack.
+  return JSON.stringify(value ?? null, (_, part) => (count++ < quotedCharactersMax ? part : null)).slice(
+    0,
+    quotedCharactersMax,
+  );
+}
 
 /**
  * The messages of an error and its causes: `fetch` names the system's error only in a cause. That of a SyntaxError is
@@ -95,13 +105,14 @@ export class Provider {
     const unverified = await decodeJwt(token);
     if (!unverified) return undefined;
     const { header, claims } = unverified;
-    if (claims.iss !== this.issuer)
+    if (standardIssuer(claims.iss) !== this.issuer)
       throw invalidToken(`has the issuer ${quoted(claims.iss)}, but oidc.issuer is "${this.issuer}"`);
     if (!algorithms.includes(header.alg ?? ''))
       throw invalidToken(
         `has the algorithm ${quoted(header.alg)}; the provider has to use a public key, as RS256 does`,
       );
     if (typeof claims.exp !== 'number') throw invalidToken('has no expiry time (the claim "exp")');
+    checkPurpose(header.typ, claims);
 
     await this.metadata();
     const keyId = quoted(header.kid);
@@ -179,6 +190,25 @@ export class Provider {
       this.#failure = reason;
     }
   }
+}
+
+/**
+ * A provider signs other JWTs with the same keys and for the same audience: logout tokens, security events, and tokens
+ * that are valid only with a proof of possession. https://www.rfc-editor.org/rfc/rfc8725#section-3.12
+ */
+function checkPurpose(type: unknown, { events, cnf, typ }: Claims): void {
+  const subtype = typeof type === 'string' ? /([^/]*)\+jwt$/i.exec(type.slice(-100))?.[1] : undefined;
+  if (subtype !== undefined && !/^(?:at|id(?:[_-]?token)?)$/i.test(subtype))
+    throw invalidToken(`has the type ${quoted(type)}; send an access token`);
+  if (typeof events === 'object' && events !== null && !Array.isArray(events))
+    throw invalidToken('is a logout token or another event (the claim "events"); send an access token');
+  // Keycloak names the purpose in a claim.
+  if (typ === 'Logout' || typ === 'Refresh' || typ === 'Offline')
+    throw invalidToken(`has the type "${typ}"; send an access token`);
+  if (cnf !== undefined && cnf !== null)
+    throw invalidToken(
+      'is bound to a key or certificate (the claim "cnf"); turn DPoP or mutual TLS off for its client',
+    );
 }
 
 /** The parts of a JWT, unchecked. Undefined if the token is none. */

@@ -2,6 +2,7 @@
 
 import { InputError, type YamlNode } from '@signaldb/runtime';
 import { Fields, tenantsIn } from './fields.ts';
+import { standardIssuer } from './oidc-google.ts';
 
 /** Gives permissions to the tokens whose claims match. */
 export interface Mapping {
@@ -57,7 +58,7 @@ export function isSecureUrl(text: unknown): boolean {
 }
 
 function issuerOf(fields: Fields): string {
-  const issuer = fields.text('issuer') ?? '';
+  const issuer = standardIssuer(fields.text('issuer') ?? '');
   if (!isSecureUrl(issuer))
     throw fields.problem(
       'issuer',

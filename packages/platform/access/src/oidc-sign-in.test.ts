@@ -80,6 +80,79 @@ it.each([
   });
 });
 
+const address = { email: 'ada@example.org' };
+const byAddress = { mappings: [{ claims: address, tenants: ['shop'] }] };
+
+it.each<[object, number, object, boolean]>([
+  [{}, 200, {}, true],
+  [{}, 200, { email_verified: false }, false],
+  [{}, 403, {}, false],
+  [{}, 200, { sub: 'bob', email_verified: true }, false],
+  [{ email_verified: true }, 403, {}, true],
+  [{ xms_edov: true }, 401, {}, true],
+  [{ email_verified: true }, 200, { email_verified: false }, false],
+  [{ email_verified: true, xms_edov: false }, 200, {}, false],
+])('an address with %j in the ID token, and UserInfo %d %j, signs in: %s', async (ofId, status, ofUserInfo, isIn) => {
+  configure(byAddress);
+  const finish = await start({ ...address, ...ofId });
+  issuer.responses.set('/userinfo', [status, { sub: 'ada', ...ofUserInfo }]);
+  const outcome = await finish().then(
+    () => 'signed in',
+    (error) => error.details,
+  );
+  expect(outcome).toMatch(isIn ? 'signed in' : 'email: "ada@example.org", which is not verified');
+});
+
+const renewWith = (tokens: object) =>
+  issuer.responses.set('/token', [200, { access_token: 'hidden-access', token_type: 'Bearer', ...tokens }]);
+
+it('keeps what only the ID token has said through refreshes without one, and follows UserInfo for the rest', async () => {
+  configure({ mappings: [...byAddress.mappings, { claims: { groups: 'shop' }, tenants: ['team'] }] });
+  let session = await (await start({ ...address, groups: ['shop'] }))();
+  renewWith({});
+  async function accountAfter(ofUserInfo: object) {
+    issuer.responses.set('/userinfo', [200, { sub: 'ada', ...ofUserInfo }]);
+    session = await accounts.signIn()!.refresh(session.refresh!);
+    return accounts.account(session.token);
+  }
+  expect(await accountAfter({ groups: ['shop'] })).toMatchObject({ name: address.email, tenants: ['shop', 'team'] });
+  expect(await accountAfter({})).toMatchObject({ name: address.email, tenants: ['shop'] });
+  await expect(accountAfter({ email_verified: false })).rejects.toThrow('not verified');
+});
+
+it.each([
+  [{ email: 'eve@example.org', email_verified: true }, {}],
+  [{ ...address, email_verified: false }, address],
+])('verifies no address by a refresh without an ID token, after %j', async (ofId, ofUserInfo) => {
+  const verified = ofId.email_verified ? { email_verified: true } : {};
+  const mappings = [
+    { claims: { ...address, ...verified }, tenants: ['lead'] },
+    { claims: { sub: 'ada' }, tenants: ['own'] },
+  ];
+  configure({ mappings });
+  const finish = await start(ofId);
+  issuer.responses.set('/userinfo', [200, { sub: 'ada', ...ofUserInfo }]);
+  const { refresh } = await finish();
+  renewWith({});
+  issuer.responses.set('/userinfo', [200, { sub: 'ada', ...address }]);
+  const { token } = await accounts.signIn()!.refresh(refresh!);
+  expect(await accounts.account(token)).toMatchObject({ tenants: ['own'] });
+});
+
+it('uses a single-use refresh token once, also if UserInfo was down, and not at all after a sign-out', async () => {
+  const { refresh } = await (await start())();
+  const renew = () => accounts.signIn()!.refresh(refresh!);
+  const userInfo = issuer.responses.get('/userinfo')!;
+  renewWith({ refresh_token: 'hidden-next' });
+  issuer.responses.set('/userinfo', [503, '']);
+  await expect(renew()).rejects.toThrow('unavailable');
+  issuer.responses.set('/token', [400, { error: 'invalid_grant' }]).set('/userinfo', userInfo);
+  const [session] = await Promise.all([renew(), renew()]);
+  expect(await accounts.account(session.token)).toMatchObject({ tenants: ['shop'] });
+  await accounts.signIn()!.end(session.refresh!);
+  await expect(renew()).rejects.toThrow('invalid_grant');
+});
+
 const respond = (path: string, status: number, body: object | string) => () =>
   issuer.responses.set(path, [status, body]);
 

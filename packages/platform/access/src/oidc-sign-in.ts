@@ -6,7 +6,8 @@ import type { ClusterKey } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Logger, readTextFile } from '@signaldb/runtime';
 import type * as OpenId from 'openid-client';
-import type { Claims } from './oidc-claims.ts';
+import { type Claims, claimsMissingIn, mergedClaims } from './oidc-claims.ts';
+import { promptParameters } from './oidc-google.ts';
 import {
   clockToleranceSeconds,
   decodeJwt,
@@ -15,6 +16,7 @@ import {
   quoted,
   reasonOf,
 } from './oidc-provider.ts';
+import type { Renewals } from './oidc-renewals.ts';
 import { isSecureUrl, type OidcSettings } from './oidc-settings.ts';
 
 export interface Session {
@@ -28,6 +30,7 @@ export interface Session {
 export interface SignInOptions {
   readonly settings: OidcSettings;
   readonly provider: Provider;
+  readonly renewals: Renewals<Tokens>;
   readonly clusterKey: ClusterKey;
   readonly logger: Pick<Logger, 'error'>;
   /** @throws GrpcError PERMISSION_DENIED if the claims give no tenant */
@@ -36,10 +39,12 @@ export interface SignInOptions {
 
 interface Sealed {
   flow: { redirectUri: string; verifier: string; state: string; nonce: string };
-  refresh: { refreshToken: string; subject: string };
+  /** `ofId` has what only the last ID token has said, since a refresh need not bring another. */
+  refresh: { refreshToken: string; subject: string; ofId?: Claims };
 }
 
-type Tokens = OpenId.TokenEndpointResponse & OpenId.TokenEndpointResponseHelpers;
+/** A response of the provider's token endpoint. */
+export type Tokens = OpenId.TokenEndpointResponse & OpenId.TokenEndpointResponseHelpers;
 
 /** How long a user may take at the provider's pages. */
 const flowSecondsMax = 3600;
@@ -72,7 +77,7 @@ export class SignIn {
         code_challenge_method: 'S256',
         state,
         nonce,
-        ...(asksAgain && { prompt: 'login' }),
+        ...promptParameters(this.#options.settings.issuer, asksAgain),
       });
       return { url: url.href, flow: await this.#seal('flow', { redirectUri, verifier, state, nonce }) };
     });
@@ -86,23 +91,27 @@ export class SignIn {
     return this.#withClient(async (openid, client) => {
       const checks = { pkceCodeVerifier: verifier, expectedState: state, expectedNonce: nonce };
       const tokens = await openid.authorizationCodeGrant(client, url, checks);
-      return this.#sessionOf(openid, client, tokens, tokens.claims()!.sub);
+      return this.#sessionOf(openid, client, tokens, { subject: tokens.claims()!.sub });
     });
   }
 
   /** Asks the provider again, so a user who was disabled or has left a group loses access. */
   async refresh(refresh: string): Promise<Session> {
-    const { refreshToken, subject } = await this.#open('refresh', refresh);
+    const earlier = await this.#open('refresh', refresh);
+    const { refreshToken, subject } = earlier;
     return this.#withClient(async (openid, client) => {
-      const tokens = await openid.refreshTokenGrant(client, refreshToken);
+      const tokens = await this.#options.renewals.use(refreshToken, subject, () =>
+        openid.refreshTokenGrant(client, refreshToken),
+      );
       if ((tokens.claims()?.sub ?? subject) !== subject) throw rejected('the provider has named another user');
-      return { refresh, ...(await this.#sessionOf(openid, client, tokens, subject)) };
+      return this.#sessionOf(openid, client, tokens, earlier);
     });
   }
 
   /** Revokes the refresh token, if the provider can do that. */
   async end(refresh: string): Promise<void> {
-    const { refreshToken } = await this.#open('refresh', refresh);
+    const { refreshToken, subject } = await this.#open('refresh', refresh);
+    this.#options.renewals.forget(subject);
     await this.#withClient(async (openid, client) => {
       if (client.serverMetadata().revocation_endpoint)
         await openid.tokenRevocation(client, refreshToken, { token_type_hint: 'refresh_token' });
@@ -110,14 +119,21 @@ export class SignIn {
   }
 
   /** Providers put groups into the ID token, the UserInfo response (Okta) or the access token (Keycloak's roles). */
-  async #sessionOf(openid: typeof OpenId, client: OpenId.Configuration, tokens: Tokens, subject: string) {
+  async #sessionOf(
+    openid: typeof OpenId,
+    client: OpenId.Configuration,
+    tokens: Tokens,
+    earlier: Partial<Sealed['refresh']> & { subject: string },
+  ): Promise<Session> {
     const { settings, clusterKey, issue } = this.#options;
-    const { access_token: accessToken, refresh_token: refreshToken } = tokens;
+    const { subject } = earlier;
+    const { access_token: accessToken, refresh_token: refreshToken = earlier.refreshToken } = tokens;
     const ofId = tokens.claims();
     // The token has come straight from the provider, so its signature needs no check.
     const decoded = (await decodeJwt(accessToken))?.claims;
     const ofAccess = decoded?.iss === settings.issuer ? decoded : undefined;
-    const ofUserInfo = client.serverMetadata().userinfo_endpoint
+    const hasUserInfo = Boolean(client.serverMetadata().userinfo_endpoint);
+    const ofUserInfo = hasUserInfo
       ? await openid.fetchUserInfo(client, accessToken, subject).catch((error) => {
           // The endpoint rejects an access token that is meant for another audience.
           if (isOutage(error)) throw error;
@@ -126,8 +142,12 @@ export class SignIn {
       : undefined;
     const seconds = [ofId?.exp, ofAccess?.exp, clusterKey.now() / 1000 + (tokens.expiresIn() ?? Infinity)];
     const expiresMs = Math.min(...seconds.filter((time) => typeof time === 'number')) * 1000;
-    const session = await issue({ ...ofAccess, ...ofUserInfo, ...ofId }, Math.floor(expiresMs));
-    return { ...session, ...(refreshToken && { refresh: await this.#seal('refresh', { refreshToken, subject }) }) };
+    const sources = ofId ? [ofAccess, ofUserInfo, ofId] : [earlier.ofId, ofAccess, ofUserInfo];
+    const claims = mergedClaims(sources, !hasUserInfo || ofUserInfo !== undefined);
+    const session = await issue(claims, Math.floor(expiresMs));
+    if (!refreshToken) return session;
+    const kept = claimsMissingIn({ ...ofAccess, ...ofUserInfo }, claims, settings.mappings);
+    return { ...session, refresh: await this.#seal('refresh', { refreshToken, subject, ofId: kept }) };
   }
 
   /** The library's errors contain the provider's responses with their tokens, so none of them leaves this method. */

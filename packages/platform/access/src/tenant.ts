@@ -1,7 +1,7 @@
 import { GrpcError, type Metadata, Status } from '@signaldb/grpc';
 import { tenantHeader, tenantPattern } from '@signaldb/protocol';
 import { type Account, mayName } from './account.ts';
-import { notedTenants, noteTenant, noteWrite, wasAdmittedTo } from './grant.ts';
+import { isOnlyReadable, notedTenants, noteTenant, noteWrite, wasAdmittedTo } from './grant.ts';
 
 /** The tenant of requests that name none, if the account allows it. */
 export const defaultTenant = 'default';
@@ -26,6 +26,7 @@ export function checkTenant(account: Account, tenant: string): void {
     noteTenant(account, tenant);
     return;
   }
+  if (isOnlyReadable(account, tenant)) throw readOnlyError(account, tenant);
   throw new GrpcError(Status.PERMISSION_DENIED, `"${account.name}" may not use the tenant "${tenant}"`);
 }
 
@@ -40,10 +41,14 @@ export function checkWrite(account: Account): void {
     noteWrite(account);
     return;
   }
+  throw readOnlyError(account, readOnly);
+}
+
+function readOnlyError(account: Account, tenant: string | undefined): GrpcError {
   const entry = account.expiresMs === undefined ? 'it' : 'one of its mappings in the section "oidc"';
-  throw new GrpcError(
+  return new GrpcError(
     Status.PERMISSION_DENIED,
-    `the account "${account.name}" can only read${readOnly ? ` the tenant "${readOnly}"` : ''}; set "write: true" for ${entry} in the authentication file`,
+    `the account "${account.name}" can only read${tenant ? ` the tenant "${tenant}"` : ''}; set "write: true" for ${entry} in the authentication file`,
   );
 }
 

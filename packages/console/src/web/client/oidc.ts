@@ -13,6 +13,7 @@ interface Renewal {
 }
 
 const retryMs = 10_000;
+const storageDelayMsMax = 60_000;
 
 const storedRenewal = (): Renewal | null => JSON.parse(localStorage.getItem(renewalKey) ?? 'null');
 const storeRenewal = (renewal: Renewal) => localStorage.setItem(renewalKey, JSON.stringify(renewal));
@@ -71,7 +72,7 @@ let renewing: Promise<void> | undefined;
 /** Gets a new token if half of the old one's lifetime is over. Never rejects. */
 export function renewOidcSession(): Promise<void> | undefined {
   // A provider may end the session if a refresh token is used twice, so tabs take turns. Locks need HTTPS or localhost.
-  if (dueRefresh())
+  if (dueRenewal())
     renewing ??= (navigator.locks?.request(renewalKey, renew) ?? renew()).finally(() => {
       renewing = undefined;
     });
@@ -79,19 +80,42 @@ export function renewOidcSession(): Promise<void> | undefined {
 }
 setInterval(renewOidcSession, 2000);
 
-function dueRefresh(): string | undefined {
+function dueRenewal(): Renewal | undefined {
   const renewal = storedRenewal();
-  return renewal && Date.now() >= renewal.dueMs ? renewal.refresh : undefined;
+  return renewal?.refresh && Date.now() >= renewal.dueMs ? renewal : undefined;
+}
+
+const pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
+
+/**
+ * Whether this is the first tab to attempt a renewal. A tab sees the storage of others with a delay, but their locks at
+ * once. So the first one holds a lock until all have seen the outcome.
+ */
+function claim({ dueMs }: Renewal): Promise<boolean> {
+  return new Promise((resolve) => {
+    if (!navigator.locks) return resolve(true);
+    void navigator.locks.request(`${renewalKey}.${dueMs}`, { ifAvailable: true }, (lock) => {
+      resolve(lock !== null);
+      return lock && pause(storageDelayMsMax);
+    });
+  });
 }
 
 async function renew(): Promise<void> {
-  const refresh = dueRefresh();
-  if (!refresh) return;
+  const renewal = dueRenewal();
+  if (!renewal) return;
+  if (!(await claim(renewal))) {
+    // The caller needs the other tab's token.
+    for (let tries = 0; tries < 50 && storedRenewal()?.dueMs === renewal.dueMs; tries++) await pause(100);
+    return;
+  }
+  const { refresh } = renewal;
   // Meanwhile, the user may sign out in any tab.
   const isCurrent = () => storedRenewal()?.refresh === refresh;
   try {
     const session = await call<Parameters<typeof store>[0]>('refresh', { refresh });
     if (isCurrent()) store(session);
+    else if (!hasOidcSession()) revoke(session.refresh);
   } catch (error) {
     if (!isCurrent()) return;
     const { status } = error as { status?: number };
@@ -105,9 +129,15 @@ export function forgetTokens(): void {
   for (const key of [tokenKey, renewalKey]) localStorage.removeItem(key);
 }
 
-/** The provider keeps its own session, so the next sign-in tells it to ask for credentials. */
+/**
+ * The provider may keep its own session, also after the tokens here have expired. So the next sign-in always tells it to
+ * ask for credentials.
+ */
 export function endOidcSession(): void {
-  const renewal = storedRenewal();
-  if (renewal) localStorage.setItem(signedOutKey, 'true');
-  if (renewal?.refresh) call('end', { refresh: renewal.refresh }).catch(() => {});
+  localStorage.setItem(signedOutKey, 'true');
+  revoke(storedRenewal()?.refresh);
+}
+
+function revoke(refresh: string | undefined): void {
+  if (refresh) call('end', { refresh }).catch(() => {});
 }
