@@ -82,6 +82,9 @@ it.each<[string, boolean, Record<string, string>?]>([
   ['{"level":"debug"', false],
   ['guessed by Loki', false, { 'log.detected_level': 'debug' }],
   ['the label says otherwise', false, { 'log.detected_level': 'debug', 'resource.level': 'info' }],
+  ['an unknown label', false, { 'resource.level': 'crit' }],
+  ['{"level":"emerg"}', false],
+  ['no level at all', true],
   ['a number', false, { 'resource.level': '20' }],
   ['{"msg":"a","level":"DEBUG"}', true],
   ['{"log":{"level":"debug"}}', true],
@@ -92,10 +95,10 @@ it.each<[string, boolean, Record<string, string>?]>([
   ['trace by OTLP', true, { scope_name: 'app' }],
 ])('the level of %s is stated: %s', async (body, isStated, more = {}) => {
   const label = more['log.detected_level'] ?? more['resource.level'];
-  const level = label ? levelOfText(label)! : levelOfLine(Buffer.from(body), 0, body.length);
+  const level = label ? (levelOfText(label) ?? 'unknown') : levelOfLine(Buffer.from(body), 0, body.length);
   await run('DELETE FROM lines');
   await insert('lines', { body, scope_name: pushScope, severity_number: severityOf(level), ...more });
-  const conditions = ['severity_number BETWEEN 1 AND 12', 'abs(severity_number) > 0'];
+  const conditions = ['severity_number < 13', 'abs(severity_number) >= 0'];
   if (more['log.detected_level']) conditions.push(`"log.detected_level" = 'debug'`);
   for (const where of conditions) expect(await outcome('lines', where)).toEqual(isStated ? [body, ''] : ['', body]);
 });

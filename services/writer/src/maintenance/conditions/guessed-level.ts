@@ -44,13 +44,16 @@ export function guessedLevelSql(hasColumn: (name: string) => boolean): string {
       `[lower(json_extract_string(entry.value, 'stringValue')) FOR entry IN ${scope}_overflow IF list_contains(${list(levelNames)}, entry.key)]`,
     ];
   });
+  const wordsOfLabels = `list_concat(${labels.join(', ')})`;
+  // 0 says that the sender has stated no level. That is wrong if it has stated an unknown one, such as `crit`.
+  const hasWord = `len([word FOR word IN list_concat(${wordsOfLabels}, ${wordsOfLine}) IF word != '']) > 0`;
   const stated = [
-    `list_has_any(${wordsOfLevel}, list_concat(${labels.join(', ')}))`,
+    `list_has_any(${wordsOfLevel}, ${wordsOfLabels})`,
     ...(hasColumn('log.severity_number')
       ? [`(TRY_CAST("log.severity_number"::VARCHAR AS SMALLINT)::INTEGER + 3) // 4 = (severity_number + 3) // 4`]
       : []),
     `list_has_any(${wordsOfLevel}, ${wordsOfLine})`,
   ];
-  return `(CASE WHEN scope_name IS DISTINCT FROM ${quoteLiteral(pushScope)} OR severity_number = 0 THEN FALSE
+  return `(CASE WHEN scope_name IS DISTINCT FROM ${quoteLiteral(pushScope)} THEN FALSE WHEN severity_number = 0 THEN ${hasWord}
     ${stated.map((test) => `WHEN ${test} THEN FALSE`).join(' ')} ELSE TRUE END)`;
 }
