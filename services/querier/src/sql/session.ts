@@ -10,9 +10,11 @@ import { allColumns } from '../tables/read-sql.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { filesOfTraces } from '../traces/span-files.ts';
+import { withAbsentAttributes } from './absent-attributes.ts';
 import { filesOfLogs } from './bounds/log-files.ts';
 import { allRows, isTraceId, type RowBounds } from './bounds/row-bounds.ts';
 import { createFunctions } from './builtins/builtins.ts';
+import { createClock } from './builtins/clock.ts';
 import { createPlaceFunctions } from './builtins/current-place.ts';
 import { createBuiltinView } from './builtins/views.ts';
 import { createSchemaView } from './metadata/information-schema.ts';
@@ -24,9 +26,10 @@ import { createDescribedView, createView, shownOf, type TableView } from './tabl
 /** SQL that creates everything that a statement names in its session. */
 export function sessionSql(
   statement: CheckedStatement,
-  views: readonly TableView[],
+  tables: readonly TableView[],
   information: { readonly tenant: string; readonly tables: readonly ListedTable[] },
 ): string[] {
+  const views = statement.ruleTimeMs === undefined ? tables : withAbsentAttributes(statement, tables);
   const texts = [statement, ...statement.storedViews.map(({ query }) => query)].map(({ sql }) => sql);
   const byName = new Map<string, TableView>(views.map((view) => [view.name, view]));
   return [
@@ -35,6 +38,7 @@ export function sessionSql(
       const table = byName.get(view.reads);
       return table === undefined ? [] : [createBuiltinView(view, shownOf(table))];
     }),
+    ...createClock(statement.ruleTimeMs),
     ...createFunctions(statement.functions),
     ...createPlaceFunctions(texts, information.tenant),
     ...statement.schemaViews.map((view) => createSchemaView(view, information.tenant, information.tables)),

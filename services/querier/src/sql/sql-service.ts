@@ -208,6 +208,7 @@ export class SqlService {
       readonly parameters?: string | undefined;
       readonly announcement?: Announcement | undefined;
       readonly inputs?: readonly string[];
+      readonly ruleTimeMs?: number | undefined;
     },
     outcome: Outcome,
     signal: AbortSignal,

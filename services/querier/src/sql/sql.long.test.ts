@@ -318,3 +318,52 @@ describe('prepared statements', () => {
     });
   });
 });
+
+describe('the query of a rule', () => {
+  // Five minutes after the spans.
+  const rule = { ruleTimeMs: Date.parse('2026-01-01T00:05:00Z') };
+
+  it.each([
+    ['now()', '2026-01-01 00:05:00+00'],
+    ['current_timestamp', '2026-01-01 00:05:00+00'],
+    ['get_current_timestamp()', '2026-01-01 00:05:00+00'],
+    ['transaction_timestamp()', '2026-01-01 00:05:00+00'],
+    ['localtimestamp', '2026-01-01 00:05:00'],
+    ['current_date', '2026-01-01'],
+    ['today()', '2026-01-01'],
+    ['current_time', '00:05:00+00'],
+    ['localtime', '00:05:00'],
+    ["age(DATE '2025-12-30')", '2 days'],
+    ["age(DATE '2020-01-03', DATE '2020-01-02')", '1 day'],
+    ["from_ns(ago('5 minutes'))", '2026-01-01 00:00:00'],
+  ])('reads its time from %s', async (expression, text) => {
+    expect(await values(`SELECT (${expression})::VARCHAR`, rule)).toEqual([text]);
+  });
+
+  it.each<[string, unknown]>([
+    ["SELECT count(*) FROM traces WHERE start_time BETWEEN ago('6 minutes') AND ago('0 seconds')", 20n],
+    ["SELECT count(*) FROM spans WHERE start_time > ago('6 minutes') AND start_time < now()", 20n],
+    ["SELECT count(*) FROM traces WHERE start_time > ago('4 minutes')", 0n],
+    ["SELECT sum(requests)::BIGINT FROM latency_by_service(ago('6 minutes'))", 20n],
+    [`SELECT count(*) FROM spans WHERE "span.new" = 'a' OR "span.new" > 5 OR "resource.new" OR "span.n" = 3`, 1n],
+    [`SELECT count(*) FROM (SELECT t."span.new", avg("span.other") FROM traces t GROUP BY 1)`, 1n],
+    [`SELECT count(*) FROM (SELECT service_name AS "span.own" FROM spans GROUP BY "span.own")`, 2n],
+    [`SELECT count(*) FROM log_lines WHERE "log.new" LIKE 'a%' AND time + INTERVAL 1 DAY > ago('1 day')`, 0n],
+  ])('%s', async (sql, value) => {
+    expect(await values(sql, rule)).toEqual([value]);
+  });
+
+  it('leaves the clock and the columns of other queries alone', async () => {
+    await values('SELECT now(), "span.new" FROM traces', rule);
+    expect(await values("SELECT now() = TIMESTAMPTZ '2026-01-01 00:05:00Z'")).toEqual([false]);
+    await expect(values('SELECT "span.new" FROM traces')).rejects.toThrow(/there is no column span.new/);
+  });
+
+  it('fails instead of hiding a value or reading the real clock', async () => {
+    await world.write('traces', tracesOf([{ trace: 'a', id: '1', attributes: { tags: [] } }]), 'overflow');
+    const sql = 'SELECT count(*) FROM spans WHERE "span.tags" IS NULL';
+    await expect(values(sql, { ...rule, tenant: 'overflow' })).rejects.toThrow(/attribute\(span_overflow, 'tags'\)/);
+    await expect(values('SELECT nme FROM traces', rule)).rejects.toThrow(/there is no column nme/);
+    await expect(values('SELECT system.main.now()', rule)).rejects.toThrow(/without "system"/);
+  });
+});

@@ -2,6 +2,7 @@ import { DuckDbError } from '@signaldb/duckdb';
 import { foldedName, withoutComments } from '@signaldb/duckdb/syntax';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { QuerierConfig } from '../config.ts';
+import { checkClockCalls } from './builtins/clock.ts';
 import { timestampAgo } from './builtins/scalar-functions.ts';
 import { invalidAt } from './errors/sql-errors.ts';
 import type { TableList } from './metadata/table-list.ts';
@@ -9,7 +10,7 @@ import type { Announcement } from './schemas/announcement.ts';
 import { checkStatement } from './statement/check-statement.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { withoutDefaultSchema } from './statement/default-schema.ts';
-import { agoEdits } from './times/ago-calls.ts';
+import { agoEdits, type FirstValid } from './times/ago-calls.ts';
 import { offsetEdits } from './times/offset-times.ts';
 import type { StoredViews } from './views/stored-views.ts';
 import type { Session } from './write/write-service.ts';
@@ -23,7 +24,7 @@ export interface StatementReaderOptions {
   readonly openSession: (tenant: string, query: CheckedStatement) => Promise<Session>;
 }
 
-interface QueryPlace {
+interface QueryPlace extends Pick<CheckedStatement, 'ruleTimeMs'> {
   /** The view that the statement is the query of. It can't read itself. */
   readonly view?: string | undefined;
   /** Its views have the queries that they had then. */
@@ -53,7 +54,7 @@ export class StatementReader {
     sandbox: Sandbox,
     tenant: string,
     sql: string,
-    { view, announcement, inputs = [] }: QueryPlace = {},
+    { view, announcement, inputs = [], ruleTimeMs }: QueryPlace = {},
   ): Promise<CheckedStatement> {
     this.#checkText(sql);
     const { tables, views, config } = this.#options;
@@ -69,14 +70,15 @@ export class StatementReader {
         this.#checkText(view.sql);
         return withoutDefaultSchema(view.sql, tenant);
       },
-      editsOf: async (query) => [
-        ...offsetEdits(query),
-        ...(await agoEdits(query, (texts) => this.#firstValid(sandbox, tenant, query, texts))),
-      ],
+      editsOf: async (query) => {
+        if (ruleTimeMs !== undefined) checkClockCalls(query);
+        const firstValid: FirstValid = (texts) => this.#firstValid(sandbox, tenant, { ...query, ruleTimeMs }, texts);
+        return [...offsetEdits(query), ...(await agoEdits(query, firstValid))];
+      },
       parse: (text) => sandbox.parse(text),
       ...(view !== undefined && { within: [view] }),
     });
-    return inputs.length === 0 ? checked : { ...checked, tables: checked.tables.filter(isOwn) };
+    return { ...checked, tables: checked.tables.filter(isOwn), ruleTimeMs };
   }
 
   /** The first of several texts for a query that DuckDB can plan. */

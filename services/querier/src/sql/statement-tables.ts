@@ -79,7 +79,7 @@ export class StatementTables {
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, RowBounds>> {
     const facts = await this.functionFacts();
-    return rowBoundsOf(rowConditionsOf(statement), { facts, sandbox, params, signal });
+    return rowBoundsOf(rowConditionsOf(statement), { facts, sandbox, params, signal, nowMs: statement.ruleTimeMs });
   }
 
   /** The caller closes what is returned. When `signal` aborts, no further file is fetched. */

@@ -21,6 +21,8 @@ export interface TableView {
   readonly rows?: Omit<TableRows, 'files'>;
   /** Rows with other times may be left out. */
   readonly times: TimeRange;
+  /** Conditions on the stored columns. Each is true, or fails the query. */
+  readonly checks?: readonly string[];
 }
 
 /** The columns of a view as SQL shows them. */
@@ -52,12 +54,12 @@ export function createDescribedView(view: TableView): string[] {
 
 /** SQL that creates a view of a table in a session. Without files, it only has the columns. */
 export function createView(view: TableView): string {
-  const { name, columns, files, times, rows = { deletes: new Map(), keys: undefined } } = view;
+  const { name, columns, files, times, checks = [], rows = { deletes: new Map(), keys: undefined } } = view;
   const shown = shownOf(view).map(({ name: column, expression }) =>
     expression === undefined ? quoteIdentifier(column) : `${expression} AS ${quoteIdentifier(column)}`,
   );
   const signal = signalTableOf(name);
-  const conditions = signal === undefined ? [] : timeCondition(signal.timeColumn, times);
+  const conditions = signal === undefined ? [] : [...timeCondition(signal.timeColumn, times), ...checks];
   const where = conditions.length === 0 ? '' : ` WHERE ${conditions.join(' AND ')}`;
   return `CREATE TEMP VIEW ${quoteIdentifier(name)} AS SELECT ${shown.join(', ')} FROM (${currentRowsSql({ files, ...rows }, columns)})${where}`;
 }

@@ -24,7 +24,8 @@ export function ticketOf(
     case 'traceql':
       return { kind: 'metrics', tenant, q, start: nsOf(Math.max(0, timeMs - rangeMs)), end, limit, exemplars: 1 };
     case 'sql':
-      return { kind: 'sql', tenant, sql: sqlAt(q, timeMs) };
+      // Queriers of the previous release ignore `ruleTimeMs`, so the text has the time too.
+      return { kind: 'sql', tenant, sql: sqlAt(q, timeMs), ruleTimeMs: timeMs };
   }
 }
 

@@ -23,6 +23,23 @@ function sqlProblem(expr: string): string | undefined {
   return isChange ? 'a rule cannot change tables' : undefined;
 }
 
+function traceqlProblem(expr: string): string | undefined {
+  try {
+    return void parseMetricsQuery(expr);
+  } catch (error) {
+    if (!isTraceSearch(expr)) throw error;
+    return `a rule needs a metrics function; add one, as in { status = error } | count_over_time() > 0`;
+  }
+}
+
+function isTraceSearch(expr: string): boolean {
+  try {
+    return Boolean(parseMetricsQuery(`${expr}\n| rate()`));
+  } catch {
+    return false;
+  }
+}
+
 const checks: Readonly<Record<Language, (expr: string) => string | undefined>> = {
   promql(expr) {
     const { type } = parsePromQL(expr);
@@ -33,7 +50,7 @@ const checks: Readonly<Record<Language, (expr: string) => string | undefined>> =
     isLogQuery(parseLogQL(expr))
       ? 'a rule needs a metric query, such as count_over_time({app="shop"} |= "error" [5m]) > 0'
       : undefined,
-  traceql: (expr) => void parseMetricsQuery(expr),
+  traceql: traceqlProblem,
   sql: sqlProblem,
 };
 
@@ -65,14 +82,33 @@ export function languagesOf(expr: string): Language[] {
 /** The language that an invalid query was most likely meant to be in, so that its author gets a useful message. */
 export function likelyLanguage(expr: string): Language {
   if (/^\s*with\s+\S+\s+as\b/i.test(expr)) return 'sql';
-  const code = expr.replace(/"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`/g, '""');
+  // A selector such as `{ name = "pay" }` is valid in LogQL too, and is more likely meant as that.
+  if (isTraceSearch(expr) && queryProblem(`rate(${expr}\n[1m])`, 'logql')) return 'traceql';
+  const code = expr.replace(/"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`/g, '""');
   if (/^[\s(]*\{/.test(code) && /\|\s*(?:rate|\w+_over_time)\s*\(|&&|\{\s*(?:\.|span[.:]|resource\.)/.test(code))
     return 'traceql';
   return /\||\}\s*!~/.test(code) ? 'logql' : 'promql';
 }
 
-const sqlTokens = new RegExp(String.raw`${sqlLiterals.source}|(?<![\w.])(now\s*\(\s*\)|current_timestamp\b)`, 'gi');
+const sqlTokens = new RegExp(
+  String.raw`${sqlLiterals.source}|(?<![\w.])(?:(now\s*\(\s*\)|current_timestamp\b)|((?:today|current_date)\s*\(\s*\))|(ago\s*\((?!\s*width\s*:=)))|[()]`,
+  'gi',
+);
 
-/** Replaces `now()` and `current_timestamp` in SQL with the time of an evaluation. */
-export const sqlAt = (sql: string, timeMs: number): string =>
-  sql.replace(sqlTokens, (token, now) => (now ? `(TIMESTAMPTZ '${new Date(timeMs).toISOString()}')` : token));
+/**
+ * Puts the time of an evaluation into SQL, for `now()`, `current_timestamp`, `today()` and `ago()`. The
+ * text then has the same result whenever it runs, as the link of an alert needs it.
+ */
+export function sqlAt(sql: string, timeMs: number): string {
+  const now = `(TIMESTAMPTZ '${new Date(timeMs).toISOString()}')`;
+  /** For each open parenthesis, the text that closes it. */
+  const closers: string[] = [];
+  return sql.replace(sqlTokens, (token, time, date, ago) => {
+    if (time || date) return time ? now : `(${now}::DATE)`;
+    if (token === ')') return closers.pop() ?? token;
+    // The call stays, because its type depends on its place. The clock cancels out.
+    if (ago) closers.push(' AS INTERVAL))))');
+    else if (token === '(') closers.push(')');
+    return ago ? `ago(to_microseconds(epoch_us(now()) - epoch_us(${now} - CAST(` : token;
+  });
+}

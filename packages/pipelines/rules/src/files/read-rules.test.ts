@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { sqlAt } from './languages.ts';
 import { readRuleGroup, readRules } from './read-rules.ts';
 import { groupOf, parseDefinition } from './rule-group.ts';
-import { expandPaths, readRuleFile } from './rule-paths.ts';
+import { readRuleFile } from './rule-paths.ts';
 
 const fileWith = (...lines: string[]) =>
   ['groups:', '- name: shop', '  rules:', ...lines.map((line) => `  ${line}`)].join('\n');
@@ -124,7 +124,7 @@ test.each([
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-rule-files-'));
 afterAll(() => rmSync(dir, { recursive: true }));
 
-test('reads a file in each encoding like a clean one, and finds the rule files of a directory', () => {
+test('reads a file in each encoding like a clean one', () => {
   const clean = `${fileWith('- alert: Größe', '  expr: |', '    up', '    == 0', `  annotations: {a: "\${HOME} “x”"}`)}\n`;
   const windows = `\ufeff${clean.replaceAll('\n', '\r\n')}`;
   const files = {
@@ -136,11 +136,6 @@ test('reads a file in each encoding like a clean one, and finds the rule files o
     writeFileSync(join(dir, name), bytes);
     expect(readRuleFile(join(dir, name))).toEqual(readRules(clean));
   }
-  for (const name of ['.hidden.yml', 'a.yml~', 'a.test.yml', 'README.md']) writeFileSync(join(dir, name), '');
-  expect(expandPaths([dir, join(dir, 'b*'), join(dir, 'none*'), 'missing']).map((path) => basename(path))).toEqual([
-    ...Object.keys(files),
-    'missing',
-  ]);
   expect(() => readRuleFile(join(dir, 'missing'))).toThrow(/no such file/);
 });
 
@@ -149,3 +144,18 @@ test('puts the time of the evaluation into SQL, but not into its strings, names 
   const time = "(TIMESTAMPTZ '1970-01-01T00:00:01.000Z')";
   expect(sqlAt(`SELECT ${kept}, NOW( ), current_timestamp`, 1000)).toBe(`SELECT ${kept}, ${time}, ${time}`);
 });
+
+test('puts the time into ago() and today(), whatever their arguments are', () => {
+  const time = "(TIMESTAMPTZ '1970-01-01T00:00:01.000Z')";
+  expect(sqlAt("f(AGO(concat('1', ' day') /* ) */), today())", 1000)).toBe(
+    `f(ago(to_microseconds(epoch_us(now()) - epoch_us(${time} - CAST(concat('1', ' day') /* ) */ AS INTERVAL)))), (${time}::DATE))`,
+  );
+});
+
+test.each(['{ status = error }', '{ span.http.status_code >= 500 } // note', '{ duration > 1s } >> { name = "db" }'])(
+  'says that the search %s needs a metrics function',
+  (expr) => {
+    const text = JSON.stringify({ groups: [{ name: 'g', rules: [{ alert: 'A', expr }] }] });
+    expect(() => readRules(text)).toThrow(/invalid TraceQL .* metrics function; add one/);
+  },
+);

@@ -6,6 +6,7 @@ import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { RecordBatch } from 'apache-arrow';
 import { rowsOf } from '../../duckdb/rows.ts';
 import { createFunctions, scalarFunctionOf } from '../builtins/builtins.ts';
+import { createClock } from '../builtins/clock.ts';
 import { type FunctionFacts, hasExactNumbers, integerOf, selectOf, stabilityOf, textOf } from './constants.ts';
 import type { RowCondition, RowConditions } from './row-conditions.ts';
 
@@ -25,6 +26,8 @@ export interface EvaluationOptions {
   readonly sandbox: Sandbox;
   readonly params: readonly Parameter[];
   readonly signal: AbortSignal;
+  /** The Unix time at which the statement's clock is stopped, if it is. */
+  readonly nowMs?: number | undefined;
 }
 
 /** The bounds are extended by this much, because floating-point numbers are inexact and TIMESTAMP has microseconds. */
@@ -45,13 +48,13 @@ export async function rowBoundsOf(
   const values = await evaluate(all, options);
   return new Map(
     [...conditions].map(([table, places]) => {
-      const [first = allRows, ...rest] = places.map((place) => boundsOf(place, values, options.facts));
+      const [first = allRows, ...rest] = places.map((place) => boundsOf(place, values, options));
       return [table, rest.reduce(either, first)];
     }),
   );
 }
 
-function boundsOf(place: readonly RowCondition[], values: Values, facts: FunctionFacts): RowBounds {
+function boundsOf(place: readonly RowCondition[], values: Values, options: EvaluationOptions): RowBounds {
   let times: TimeRange = allTime;
   let traceIds: readonly string[] | undefined;
   const needs: Needs[] = [];
@@ -61,7 +64,7 @@ function boundsOf(place: readonly RowCondition[], values: Values, facts: Functio
       const known = ids.filter((id) => id !== undefined).map((id) => (condition.isFolded ? folded(id) : id));
       if (known.length === ids.length && (traceIds === undefined || known.length < traceIds.length)) traceIds = known;
     } else if (condition.kind === 'words') needs.push(...wordsOf(values.get(condition.value) ?? ''));
-    else times = intersection(times, timesOf(condition, values, facts));
+    else times = intersection(times, timesOf(condition, values, options));
   }
   if (traceIds?.every(isTraceId)) needs.push({ type: 'or', of: traceIds.map((id) => ({ type: 'trace', id })) });
   return { times, ...(traceIds && { traceIds }), ...(needs.length > 0 && { needs: { type: 'and', of: needs } }) };
@@ -75,11 +78,11 @@ const wordsOf = (words: string): Needs[] => words.split(/[\s\p{Z}]+/u).map((text
 function timesOf(
   { kind, value }: Extract<RowCondition, { kind: 'min' | 'max' }>,
   values: Values,
-  facts: FunctionFacts,
+  { facts, nowMs }: EvaluationOptions,
 ): TimeRange {
   const text = values.get(value);
   if (text === undefined || !/^-?\d+$/.test(text)) return allTime;
-  const isOfNow = stabilityOf(value, facts) === 'of now';
+  const isOfNow = nowMs === undefined && stabilityOf(value, facts) === 'of now';
   // If a condition ends with the current day, the end may be a day later when the statement runs.
   if (isOfNow && kind === 'max') return allTime;
   return widen({ [kind]: limited(BigInt(text)) }, isOfNow ? nowSlackNs : slackNs);
@@ -141,7 +144,7 @@ function asText(condition: RowCondition): (sql: string) => string {
 
 async function calculate(
   expressions: readonly { readonly node: TreeNode; readonly wrap: (sql: string) => string }[],
-  { sandbox, params, signal }: EvaluationOptions,
+  { sandbox, params, signal, nowMs }: EvaluationOptions,
 ): Promise<unknown[]> {
   const row = async (setup: readonly string[], sql: string, values: readonly Parameter[]) => {
     const batches: RecordBatch[] = [];
@@ -157,6 +160,6 @@ async function calculate(
     [...nodesOf(node)].flatMap(({ function_name: name }) => (name && scalarFunctionOf(name) ? [name] : [])),
   );
   const select = [...columns, ...all].map((sql, i) => `${sql} AS c${i}`).join(', ');
-  const found = await row(createFunctions(functions), `SELECT ${select}`, params);
+  const found = await row([...createClock(nowMs), ...createFunctions(functions)], `SELECT ${select}`, params);
   return expressions.map((_, i) => found(`c${i}`));
 }

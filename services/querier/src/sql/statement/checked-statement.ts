@@ -29,6 +29,8 @@ export interface CheckedStatement {
   readonly references: References;
   /** What each name in FROM stands for. Names that WITH defines are absent. */
   readonly meanings: ReadonlyMap<TreeNode, TableMeaning>;
+  /** Set for the query of a rule, which runs at this Unix time and may name attributes that haven't occurred yet. */
+  readonly ruleTimeMs?: number | undefined;
 }
 
 export type TableMeaning =

@@ -1,0 +1,33 @@
+// A rule's query runs at the time of its evaluation, which may be long past. Macros in the session hide the functions
+// with which DuckDB reads the clock. Keywords such as `current_date`, views and `ago` call these functions too.
+import { invalidAt } from '../errors/sql-errors.ts';
+import type { CheckedStatement } from '../statement/checked-statement.ts';
+
+/** The overloads that replace each of DuckDB's functions, given an expression for the time. */
+const clockFunctions: Readonly<Record<string, (now: string) => string>> = {
+  now: (now) => `() AS ${now}`,
+  get_current_timestamp: (now) => `() AS ${now}`,
+  transaction_timestamp: (now) => `() AS ${now}`,
+  current_localtimestamp: (now) => `() AS ${now}::TIMESTAMP`,
+  current_date: (now) => `() AS ${now}::DATE`,
+  today: (now) => `() AS ${now}::DATE`,
+  get_current_time: (now) => `() AS ${now}::TIMETZ`,
+  current_localtime: (now) => `() AS ${now}::TIMESTAMP::TIME`,
+  age: (now) => `(a) AS system.main.age(${now}::DATE::TIMESTAMP, a), (a, b) AS system.main.age(a, b)`,
+};
+
+/** SQL that stops a session's clock at a Unix time in milliseconds. Without a time, the clock stays as it is. */
+export function createClock(timeMs: number | undefined): string[] {
+  if (timeMs === undefined) return [];
+  const now = `(TIMESTAMPTZ '${new Date(timeMs).toISOString()}')`;
+  return Object.entries(clockFunctions).map(([name, overloads]) => `CREATE TEMP MACRO "${name}"${overloads(now)}`);
+}
+
+/** @throws GrpcError if a call such as `system.main.now()` would bypass the macros */
+export function checkClockCalls({ sql, references }: CheckedStatement): void {
+  for (const { name, offset, node } of references.functions) {
+    const isQualified = [node.catalog, node.schema].some((part) => String(part).toLowerCase() === 'system');
+    if (isQualified && Object.hasOwn(clockFunctions, name.toLowerCase()))
+      throw invalidAt(sql, offset, `write ${name} without "system", so that it uses the time of the rule`);
+  }
+}
