@@ -26,6 +26,9 @@ export function textOf({ bytes, starts, ends }: TextValues, value: number): stri
   return bytes.toString('utf8', starts[value], ends[value]);
 }
 
+/** A copy of a string. V8 makes a substring a view, which keeps the whole of a longer string in memory. */
+export const detached = (text: string): string => ` ${text}`.slice(1);
+
 /** Sets 1 in `hits` for each text that passes. Returns whether any does. */
 export function markTexts(values: TextValues, passes: (text: string) => boolean, hits: Uint8Array): boolean {
   let any = false;

@@ -33,10 +33,7 @@ async function* resultsOf(rule: Rule, { tenant, timesMs, stepMs, offsetMs }: Ste
       for (const [i, timeMs] of series.timesMs.entries()) byTime.get(timeMs)?.push(sampleAt(series, i));
     samplesAt = (timeMs) => (result.type === 'matrix' ? byTime.get(timeMs)! : samplesOf(result));
   }
-  for (const timeMs of timesMs) {
-    yield { timeMs: timeMs + offsetMs, samples: await samplesAt(timeMs) };
-    await storage.pause();
-  }
+  for (const timeMs of timesMs) yield { timeMs: timeMs + offsetMs, samples: await samplesAt(timeMs) };
 }
 
 /** Its queries run one at a time, apart from those of the tenant's rules. */
@@ -52,9 +49,11 @@ export async function preview(request: RulePreviewRequest, { host, config }: Rul
   const limits = { ...config, seriesMax };
   const storage = new ClusterStorage({ host, config: limits, tenant, turns: new Turns(), retryUntilMs: 0, signal });
   const results = resultsOf(rule, { tenant, timesMs, stepMs, offsetMs }, storage);
-  const alerts = await previewAlerts(rule, results, siteOf(config, tenant)).catch(({ message, cause }: Error) => {
-    const isUnavailable = (cause as GrpcError | undefined)?.code === Status.UNAVAILABLE;
-    throw new GrpcError(isUnavailable ? Status.UNAVAILABLE : Status.INVALID_ARGUMENT, message);
-  });
+  const alerts = await previewAlerts(rule, results, siteOf(config, tenant), signal).catch(
+    ({ message, cause }: Error) => {
+      const isUnavailable = (cause as GrpcError | undefined)?.code === Status.UNAVAILABLE;
+      throw new GrpcError(isUnavailable ? Status.UNAVAILABLE : Status.INVALID_ARGUMENT, message);
+    },
+  );
   return { language: rule.language, stepMs, alerts };
 }

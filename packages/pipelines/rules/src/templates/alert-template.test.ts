@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { withKeptBytes } from '@signaldb/query-kit/testing';
 import { Expander, parseAlertTemplate } from './alert-template.ts';
 
 const sample = { labels: ['__name__', 'up', 'instance', 'db.shop.org:5432', 'note', '{{ $value }}'], value: 1_048_576 };
@@ -47,6 +48,7 @@ test.each([
   ['{{ humanize "x" }}', /invalid syntax/],
   ['{{ query "none" | first }}', /vector with no elements/],
   ['{{ query "broken" }}', /no querier/],
+  ['{{ printf "%040000d" 1 | query }}', /query has more than 32768 characters/],
   ['{{ value 1 }}', /expected a sample/],
   ['{{ match "(" "a" }}', /error calling match/],
   ['{{ range 100000 }}{{ range 100000 }}a{{ end }}{{ end }}', /too much work/],
@@ -61,4 +63,19 @@ test('runs each query once for all alerts', async () => {
   const { expand, queries } = expander();
   for (let i = 0; i < 2; i++) await expand('{{ query "x" }}{{ query "y" }}{{ query "x" }}');
   expect(queries).toEqual(['x', 'y']);
+});
+
+test('keeps nothing of the longer strings that its results are cut from', async () => {
+  const { expand } = expander();
+  const sources = ['{{ printf "%01000000d" 1 }}', '{{ slice (printf "%01000000d" 1) 0 50 }}'];
+  const { result, keptBytes } = await withKeptBytes(() => Promise.all(Array(40).fill(sources).flat().map(expand)));
+  expect(result.slice(0, 2).map(({ text }) => text.length)).toEqual([32_768, 50]);
+  expect(keptBytes).toBeLessThan(20 << 20);
+});
+
+test('limits the series that all queries of a rule return', async () => {
+  const query = async () => Array(100_001).fill(sample);
+  const own = new Expander({ externalUrl: '', externalLabels: [], timeMs: 0, query });
+  const { queryError } = await own.expand(parseAlertTemplate('A', '{{ query "x" | len }}'), sample);
+  expect(queryError?.message).toMatch(/more than 100000 series/);
 });

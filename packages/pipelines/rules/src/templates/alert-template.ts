@@ -8,6 +8,7 @@ import {
   type Value,
 } from '@signaldb/logql/template';
 import { type Histogram, type Labels, labelValue } from '@signaldb/promql';
+import { detached } from '@signaldb/query-kit';
 import { type AlertContext, alertFunctions } from './functions.ts';
 
 /** One series or row of a query's result. */
@@ -41,8 +42,12 @@ const variables =
 /** The limits of one expansion. Work is counted in characters. */
 const workMax = 4_000_000;
 const charsMax = 32 << 10;
-/** The limit of different queries in the templates of one rule, in one evaluation. */
+/** The limits of the different queries in the templates of one rule, in one evaluation, and of all their results. */
 const queriesMax = 1000;
+const queriedSeriesMax = 100_000;
+
+/** An alert keeps its texts for long, so they must not refer to the longer strings that they were cut from. */
+const cut = (text: string): string => detached(text.slice(0, charsMax)).toWellFormed();
 
 /** The pairs of name and value. */
 export function pairsOf(labels: Labels): [string, string][] {
@@ -104,6 +109,7 @@ export class Expander {
   readonly #results = new Map<string, Value[] | Error>();
   readonly #context: AlertContext;
   #work = 0;
+  #queriedSeries = 0;
   #queryError: Error | undefined;
 
   constructor(scope: TemplateScope) {
@@ -131,9 +137,17 @@ export class Expander {
   #resultOf(expr: string): Value[] {
     const result = this.#results.get(expr);
     if (Array.isArray(result)) return result;
-    if (!result && this.#results.size < queriesMax) throw new MissingResult(expr);
+    if (expr.length > charsMax) throw new TemplateFailure(`the query has more than ${charsMax} characters`);
+    if (!result && this.#results.size < queriesMax) throw new MissingResult(detached(expr));
     this.#queryError = result;
     throw new TemplateFailure(result?.message ?? `the rule's templates run more than ${queriesMax} queries`);
+  }
+
+  async #query(expr: string): Promise<Value[]> {
+    const samples = await this.#scope.query(expr);
+    this.#queriedSeries += samples.length;
+    if (this.#queriedSeries <= queriedSeriesMax) return samples.map(dataOf);
+    throw new Error(`the queries in the rule's templates return more than ${queriedSeriesMax} series; narrow them`);
   }
 
   async expand(template: AlertTemplate, sample: Sample): Promise<Expansion> {
@@ -146,13 +160,12 @@ export class Expander {
     for (;;) {
       try {
         const result = new TemplateRunner(template, this.#context).run(data);
-        if (typeof result === 'string') return { text: result.slice(0, charsMax).toWellFormed() };
+        if (typeof result === 'string') return { text: cut(result) };
         const text = `<error expanding template: error executing template ${template.name}: ${result.message}>`;
-        return { text: text.slice(0, charsMax), queryError: this.#queryError };
+        return { text: cut(text), queryError: this.#queryError };
       } catch (error) {
         if (!(error instanceof MissingResult)) throw error;
-        const samples = this.#scope.query(error.expr).then((found) => found.map(dataOf));
-        this.#results.set(error.expr, await samples.catch((failure: Error) => failure));
+        this.#results.set(error.expr, await this.#query(error.expr).catch((failure: Error) => failure));
       }
     }
   }

@@ -1,4 +1,5 @@
 // The line that passes through a pipeline. One object serves for all lines of a query, so a line allocates almost nothing.
+import { detached } from '@signaldb/query-kit';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { LabelMap } from '../template/value.ts';
 import { ByteCache } from './byte-cache.ts';
@@ -58,6 +59,8 @@ const nameLengthMax = 1024;
 /** The work for one line, in characters that templates read or write and that labels get. A longer line allows more. */
 const workMin = 1 << 20;
 const workPerByte = 32;
+/** Results and caches keep the strings of a line. If it has longer strings than this, they get copies. */
+const sharedLengthMax = 2048;
 const noBytes = Buffer.alloc(0);
 
 /** Makes a key a valid name: other characters become `_`, and a first digit gets one before it. */
@@ -106,6 +109,8 @@ export class Line extends LabelMap {
   #values: ByteCache<string> | undefined;
   #keyCount = 0;
   #workLeft = 0;
+  /** With less work left than this, the line may have long strings. */
+  #workLeftIfShort = 0;
   readonly #awaitedCount: number;
   readonly #wantedEnds: Uint8Array;
 
@@ -125,6 +130,7 @@ export class Line extends LabelMap {
     this.start = start;
     this.end = end;
     this.#workLeft = workMin + workPerByte * (end - start);
+    this.#workLeftIfShort = this.#workLeft - sharedLengthMax + (end - start);
     this.#text = undefined;
     this.missing = this.#awaitedCount;
     for (let label = this.listed.pop(); label !== undefined; label = this.listed.pop()) {
@@ -146,10 +152,15 @@ export class Line extends LabelMap {
   }
 
   set text(text: string) {
-    this.#text = text;
+    this.#text = this.#own(text);
     this.bytes = Buffer.from(text);
     this.start = 0;
     this.end = this.bytes.length;
+  }
+
+  /** A short part of a long string must not keep that string in memory. */
+  #own(text: string): string {
+    return this.#workLeft < this.#workLeftIfShort ? detached(text) : text;
   }
 
   /** The label of a name. The object is valid until the next line begins. */
@@ -205,7 +216,7 @@ export class Line extends LabelMap {
     this.spend(value.length);
     if (label.isAwaited && !label.isExtracted) this.missing--;
     label.isExtracted = true;
-    this.load(label, value, 'parsed');
+    this.load(label, this.#own(value), 'parsed');
   }
 
   /** The label in which a parser stores a field. It has a suffix if the line has a stored label of the field's name. */
@@ -230,7 +241,7 @@ export class Line extends LabelMap {
   /** Marks the line as one that a stage has failed for. */
   fail(error: string, details: string): void {
     this.load(this.error, error, 'parsed');
-    if (details !== '') this.load(this.errorDetails, details, 'parsed');
+    if (details !== '') this.load(this.errorDetails, this.#own(details), 'parsed');
   }
 
   /** Marks the line as one that a parser has failed for. A metric query that asks for `__error__` accepts such a line. */

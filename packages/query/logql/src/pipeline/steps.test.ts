@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { withKeptBytes } from '@signaldb/query-kit/testing';
 import { parseLogQuery } from '../parse/parse.ts';
 import { plainEntry } from '../testing/plain-logs.ts';
 import { compileEntries } from './entries.ts';
@@ -96,4 +97,24 @@ test('extractFields recognizes the format', () => {
     { parser: 'logfmt', fields: [{ name: 'a', value: '1' }] },
     undefined,
   ]);
+});
+
+test('keeps nothing of the long strings that a line or a label is cut from', async () => {
+  const long = '{{ repeat 250000 "x" | print __line__ }}';
+  const cut = long.replace('}}', '| trunc 30 }}');
+  const pipelines = [
+    `| line_format \`${cut}\``,
+    `| label_format a=\`${cut}\``,
+    `| line_format \`${long}\` | regexp "(?P<a>.{30})" | line_format "short"`,
+  ];
+  const { result, keptBytes } = await withKeptBytes(() =>
+    pipelines.flatMap((stages) => Array.from({ length: 100 }, (_, i) => run(stages, `line ${i}`))),
+  );
+  expect(result.map((entry) => entry?.line.length).slice(0, 100)).toEqual(Array(100).fill(30));
+  expect(keptBytes).toBeLessThan(12 << 20);
+});
+
+test('counts the search among many variables as work', () => {
+  const template = `{{ $a := 1 }}${'{{ $b := 1 }}'.repeat(900)}{{ range 2000 }}{{ $a }}{{ end }}`;
+  expect(() => run(`| line_format "${template}"`, '')).toThrow(/use fewer loops/);
 });

@@ -125,11 +125,17 @@ export class TemplateRunner {
     let jump: Jump;
     if (node.type === 'range') jump = this.#range(node, value) ? undefined : this.#nodes(node.otherwise, dot);
     else
-      jump = isTrue(value)
+      jump = this.#isTrue(value)
         ? this.#nodes(node.body, node.type === 'with' ? value : dot)
         : this.#nodes(node.otherwise, dot);
     this.#variables.length = known;
     return jump;
+  }
+
+  /** The labels have to be listed to see whether there are any. */
+  #isTrue(value: Value): boolean {
+    if (value instanceof LabelMap) this.#context.spend(sizeOf(value));
+    return isTrue(value);
   }
 
   /** Returns whether there was any element. */
@@ -154,6 +160,7 @@ export class TemplateRunner {
   }
 
   #variable(name: string): { value: Value } {
+    this.#context.spend(this.#variables.length);
     return (
       this.#variables.findLast((variable) => variable.name === name) ??
       this.#fail(this.#last!, `undefined variable: ${name}`)

@@ -144,7 +144,8 @@ export function printf(context: Context, format: string, values: readonly Value[
       if (next < 0 || next >= values.length) return `%!${verb}(${position === undefined ? 'MISSING' : 'BADINDEX'})`;
       context.check(length + Math.abs(width) + (precision ?? 0));
       const part = formatValue(context, values[next++], {
-        flags: width < 0 ? `${flags}-` : flags,
+        // Each element of a list looks at the flags, which a format may repeat any number of times.
+        flags: (flags.length > 5 ? [...new Set(flags)].join('') : flags) + (width < 0 ? '-' : ''),
         width: Math.abs(width),
         precision,
         verb,
