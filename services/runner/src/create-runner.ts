@@ -69,9 +69,11 @@ export async function createRunner(deps: RunnerDeps): Promise<Runner> {
     if (port !== undefined) logger.info({ flightPort: port }, 'the runner is listening');
     // With the same id, a restarted runner has its pipelines at once, and needn't wait for its former lease to end.
     const serviceId = inproc ? 'runner' : `runner-${config.advertisedHost ?? hostname()}-${port}`;
+    // Routers list them. The rest of a URL may be a secret.
+    const alertmanagers = deps.rules.alertmanagers.map((url) => new URL(url).origin).join(' ');
     cluster.register({
       flight: { ...config, port },
-      info: { serviceId, type: 'pipeline', role: 'runner', metadata: ruleRunnerMetadata },
+      info: { serviceId, type: 'pipeline', role: 'runner', metadata: { ...ruleRunnerMetadata, alertmanagers } },
       load: () => heartbeatFigures(supervisor.pipelines.values()),
     });
     return { host, settingsApplied: applied.promise, close: () => opened.run() };

@@ -78,7 +78,7 @@ function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
       },
     });
   }
-  for (const what of ['rules', 'alerts'] as const)
+  for (const what of ['rules', 'alerts', 'alertmanagers'] as const)
     api.route({ method, url: `/${what}`, handler: stateHandler(what, options.rules) });
   // Grafana edits the rules of a server that has this feature, through Mimir's API.
   const data = { ...buildInfo(prometheusVersion, options.version), features: { ruler_config_api: 'true' } };

@@ -11,13 +11,15 @@ const bodyBytesMax = 1 << 20;
 
 const rulerApis = [
   ['/prometheus/config/v1/rules', 'prometheus'],
+  // Cortex's path, which cortextool uses by default.
+  ['/api/v1/rules', 'prometheus'],
   ['/loki/api/v1/rules', 'loki'],
   ['/api/prom/rules', 'loki'],
 ] as const;
 
-/** Returns the `data` of Prometheus' `/api/v1/rules` or `/api/v1/alerts`, with warnings. */
+/** Returns the `data` of Prometheus' `/api/v1/rules`, `/alerts` or `/alertmanagers`, with warnings. */
 export const stateHandler =
-  (what: 'rules' | 'alerts', options: RulesApiOptions): Handler =>
+  (what: 'rules' | 'alerts' | 'alertmanagers', options: RulesApiOptions): Handler =>
   async (request, reply) =>
     (await import('./state-api.ts'))[what](request, reply, options);
 

@@ -3,7 +3,9 @@
 import { parseDefinition } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { stringify } from 'yaml';
-import { singleTenant } from '../http/request.ts';
+import { tables } from '../flight/querier-sql.ts';
+import { refuse } from '../http/params.ts';
+import { clientGone, singleTenant } from '../http/request.ts';
 import { sendText } from '../http/responses.ts';
 import { checkSql, entryOf, groupInBody, groupsOf, namesIn, type RulesApiOptions } from './call.ts';
 
@@ -38,10 +40,24 @@ export async function read(request: FastifyRequest, reply: FastifyReply, options
   return sendYaml(reply, Object.fromEntries(Array.from(byNamespace, ([name, groups]) => [name, groups.map(written)])));
 }
 
+/**
+ * The tools of a Loki without authentication need the tenant `fake`, while its agents send none. Their data is then in
+ * the tenant `default`, and the rules would be healthy without ever seeing it.
+ */
+async function checkFakeTenant(request: FastifyRequest, reply: FastifyReply, options: RulerOptions): Promise<void> {
+  if ((await groupsOf(request, options)).length > 0) return;
+  const found = await tables(options.source, 'fake', clientGone(reply)).catch(() => undefined);
+  if (found?.every(({ rows }) => rows <= 0))
+    refuse(
+      'the tenant "fake" has no data, so its rules would never fire. Data without a tenant is in "default": use --id=default. If your agents send "fake", load the rules after their first data',
+    );
+}
+
 export async function store(request: FastifyRequest, reply: FastifyReply, options: RulerOptions) {
   const { groupSource, controlPlane } = options;
   const tenant = singleTenant(request);
   const definition = groupInBody(request, groupSource === 'loki' ? 'logql' : 'promql');
+  if (tenant === 'fake') await checkFakeTenant(request, reply, options);
   await checkSql([definition], tenant, options);
   await controlPlane.rules.change({
     tenant,

@@ -94,6 +94,16 @@ export async function rules(request: FastifyRequest, reply: FastifyReply, option
   return { status: 'success', data: { groups: page, groupNextToken: listed[from + filters.limit]?.token }, ...notes };
 }
 
+/** The runners register with the origins of their Alertmanagers. */
+export async function alertmanagers(request: FastifyRequest, _: FastifyReply, { cluster }: RulesApiOptions) {
+  singleTenant(request);
+  const origins = cluster.membership
+    .services('runner')
+    .flatMap(({ metadata }) => metadata.alertmanagers?.split(' ') ?? []);
+  const active = [...new Set(origins)].filter(Boolean).map((origin) => ({ url: `${origin}/api/v2/alerts` }));
+  return { status: 'success', data: { activeAlertmanagers: active, droppedAlertmanagers: [] } };
+}
+
 export async function alerts(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
   const { groups, notes } = await statesOf(request, reply, options);
   return {

@@ -38,7 +38,7 @@ export function ruleJson(rule: Rule, state: RuleState | undefined, { hasAlerts }
     query: rule.expr.trim(),
     language: rule.language,
     labels: rule.labels,
-    health: !isEvaluated ? 'unknown' : state.error ? 'err' : 'ok',
+    health: state?.error ? 'err' : isEvaluated ? 'ok' : 'unknown',
     ...(state?.error && { lastError: state.error }),
     ...evaluationJson(state ?? {}),
   };
