@@ -71,3 +71,13 @@ it('accepts any host on other addresses than loopback, and if no hosts are given
   expect(browserRefusal(browserGuard, { ...request, isOnLoopback: false })).toBeUndefined();
   expect(browserRefusal({}, { ...request, isOnLoopback: true })).toBeUndefined();
 });
+
+it('rejects a foreign origin on reads of the URLs that ask for that', () => {
+  const guard = { ...browserGuard, guardsReadsOf: (url: string) => url === '/guarded' };
+  const refusal = (url: string, origin?: string) =>
+    browserRefusal(guard, { method: 'GET', url, headers: origin ? { origin } : {}, isOnLoopback: true });
+  expect(refusal('/guarded', 'https://other.test')).toMatch(/may not send this request/);
+  expect(refusal('/guarded', 'https://eu.shop.test')).toBeUndefined();
+  expect(refusal('/guarded')).toBeUndefined();
+  expect(refusal('/other', 'https://other.test')).toBeUndefined();
+});

@@ -12,6 +12,8 @@ export interface BrowserGuard {
   readonly origins?: AllowList | undefined;
   /** The origins for one URL, in place of `origins`. */
   readonly originsFor?: ((url: string) => AllowList | undefined) | undefined;
+  /** The URLs for which reading requests of other origins are rejected too. */
+  readonly guardsReadsOf?: ((url: string) => boolean) | undefined;
   /** If set, a port on a loopback address answers only to IP addresses, to names of this machine, and to these patterns. */
   readonly hosts?: AllowList | undefined;
 }
@@ -50,13 +52,15 @@ export function browserRefusal(
   const { origin } = headers;
   // Browsers hide the answers to a foreign page's requests from it, but not the messages of a WebSocket.
   const isWebSocket = asksForWebSocket(headers);
-  if (origin === undefined || (readMethods.includes(method) && !isWebSocket)) return undefined;
+  const isRead = readMethods.includes(method) && !isWebSocket;
+  if (origin === undefined || (isRead && !guard.guardsReadsOf?.(url))) return undefined;
   // Behind a proxy that changes `Host`, only the browser knows that the page has the same origin.
   if (headers['sec-fetch-site'] === 'same-origin' || origin.split('://')[1] === authority) return undefined;
   const origins = guard.originsFor?.(url) ?? guard.origins;
   if (origins?.allowed.some((pattern) => matchesPattern(pattern, origin))) return undefined;
   const advice = origins ? ` If the page is yours, add its origin to the setting ${origins.setting}.` : '';
-  return `Web pages of the origin ${quoted(origin)} may not ${isWebSocket ? 'open a WebSocket' : 'write'} to this port.${advice}`;
+  const action = isWebSocket ? 'open a WebSocket' : isRead ? 'send this request' : 'write';
+  return `Web pages of the origin ${quoted(origin)} may not ${action} to this port.${advice}`;
 }
 
 /** Whether a host or an origin matches a pattern, in which each `*` stands for any characters. */

@@ -27,7 +27,7 @@ export async function findFolderOwners(
   }
   return {
     ownerOf(location) {
-      const key = store.keyOf(location).replace(/\/+$/, '');
+      const key = store.keyOf(location).replace(/(?<!\/)\/+$/, '');
       if (owners.has(key)) return owners.get(key);
       const folder = withParents(key).find((above) => folders.has(above));
       return folder === undefined ? undefined : owners.get(folder);

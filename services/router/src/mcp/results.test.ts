@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { boundedJson, resultCharsMax, seriesResult } from './results.ts';
+import { boundedJson, resultCharsMax, seriesResult, withShortErrors } from './results.ts';
 
 it('drops the last items of the largest list, and counts them', () => {
   const large = Array.from({ length: 1000 }, (_, i) => `${i} ${'x'.repeat(100)}`);
@@ -31,4 +31,17 @@ it('puts series on one grid, the highest first', () => {
       ],
     },
   );
+});
+
+it('cuts errors of tools and of the protocol, as JSON and as events, and keeps results', () => {
+  const text = 'x'.repeat(5000);
+  const bodies = (message: object) => [JSON.stringify(message), `event: message\ndata: ${JSON.stringify(message)}\n\n`];
+  const content = (text: string) => [{ type: 'text', text }];
+  const messages = (text: string) => [
+    { id: 1, error: { code: -32602, message: text } },
+    { id: 1, result: { content: content(text), isError: true } },
+  ];
+  const short = `${'x'.repeat(2000)}… (5000 characters)`;
+  expect(messages(text).flatMap(bodies).map(withShortErrors)).toEqual(messages(short).flatMap(bodies));
+  for (const body of bodies({ id: 1, result: { content: content(text) } })) expect(withShortErrors(body)).toBe(body);
 });

@@ -13,6 +13,24 @@ export const rounded = (value: number): number | undefined =>
 export const cut = (text: string, charsMax: number): string =>
   text.length > charsMax ? `${text.slice(0, charsMax).toWellFormed()}… (${text.length} characters)` : text;
 
+/**
+ * Cuts the errors in the body of a response, which is a message of JSON-RPC or a stream of events with one in each
+ * line. Errors quote inputs and stored values of any size, and the SDK writes some of them itself.
+ */
+export function withShortErrors(body: string): string {
+  const shortened = (line: string): string => {
+    const start = line.indexOf('{');
+    const { error, result, ...message } = JSON.parse(line.slice(start));
+    if (error) message.error = { code: error.code, message: cut(error.message, stringCharsMax) };
+    else if (result?.isError)
+      message.result = { ...result, content: [{ type: 'text', text: cut(result.content[0].text, stringCharsMax) }] };
+    else return line;
+    return line.slice(0, start) + JSON.stringify(message);
+  };
+  const lines = body.split('\n');
+  return lines.map((line) => (line.length > stringCharsMax && line.endsWith('}') ? shortened(line) : line)).join('\n');
+}
+
 /** Series as values on one grid of times, the highest first. A step without a value is null. */
 export function seriesResult(series: readonly Series[], stepSeconds: number) {
   const first = series.reduce((least, { points }) => Math.min(least, ...points.keys()), Infinity);

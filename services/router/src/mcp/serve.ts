@@ -3,7 +3,7 @@ import type { FastifyReply } from 'fastify';
 import { clientGone } from '../http/request.ts';
 import { causeTools } from './cause-tools.ts';
 import { queryTools } from './query-tools.ts';
-import { boundedJson, cut, stringCharsMax } from './results.ts';
+import { boundedJson, withShortErrors } from './results.ts';
 import type { Tool } from './tool.ts';
 import { ToolCall } from './tool-call.ts';
 import { traceTool } from './trace-tool.ts';
@@ -25,10 +25,7 @@ function serverFor(reply: FastifyReply, version: string, signal: AbortSignal): M
   const annotations = { readOnlyHint: true, openWorldHint: false };
   for (const { name, description, inputSchema, run } of tools)
     server.registerTool(name, { description, inputSchema, annotations }, async (input) => {
-      const result = await run(new ToolCall(reply.request, signal, input), input).catch((error: Error) => {
-        // A query's error may quote a stored value of any size.
-        throw new Error(cut(error.message, stringCharsMax));
-      });
+      const result = await run(new ToolCall(reply.request, signal, input), input);
       return { content: [{ type: 'text', text: boundedJson(result) }] };
     });
   return server;
@@ -58,8 +55,9 @@ export async function serveMcp(reply: FastifyReply, version: string): Promise<Fa
   });
   try {
     const response = await handler.fetch(request);
-    const bytes = Buffer.from(await response.arrayBuffer());
-    return reply.code(response.status).headers(Object.fromEntries(response.headers)).send(bytes);
+    const bytes = Buffer.from(withShortErrors(await response.text()));
+    const { 'content-length': _, ...kept } = Object.fromEntries(response.headers);
+    return reply.code(response.status).headers(kept).send(bytes);
   } finally {
     // If one query of a tool fails, its others are still running.
     ended.abort();

@@ -199,6 +199,11 @@ describe('SQL', () => {
       });
   });
 
+  it.each(['/* ', '$a$ ', '$$ '])('takes an unclosed %sto run to the end, in one pass', (opener) => {
+    const sql = `SELECT ${opener}$from /* $b$ $to`;
+    expect(withRange(sql, { fromMs: 1, toMs: 2, stepSeconds: 1 })).toBe(sql);
+  });
+
   it('replaces the range outside of quotes', () => {
     expect(withRange(`$from '$to' "$to" $$ $to $$ $to $total`, { fromMs: 1, toMs: 2, stepSeconds: 1 })).toBe(
       `ago(to_microseconds(epoch_us(now()) - 1000)) '$to' "$to" $$ $to $$ ago(to_microseconds(epoch_us(now()) - 2000)) $total`,

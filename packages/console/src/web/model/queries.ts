@@ -42,9 +42,12 @@ export const withFilters = (query: string, filters: readonly string[]): string =
 /** Keeps the spans of the traces in which no span at all has failed. */
 export const inUnfailedTraces = (spans: string): string => `{} | ({ status = error } | count()) = 0 | ${spans}`;
 
-/** The query without its strings and comments, so that its structure can be tested with a pattern. */
+/**
+ * The query without its strings and comments, so that its structure can be tested with a pattern. An
+ * unclosed string runs to the end.
+ */
 export const withoutStrings = (query: string): string =>
-  query.replace(/"(?:\\.|[^"\\])*"|`[^`]*`|(?:#|\/\/).*/g, '').trim();
+  query.replace(/"(?:\\.|[^"\\])*"?|`[^`]*`|(?:#|\/\/).*/g, '').trim();
 
 export const hasHints = (query: string): boolean => /\bwith\s*\(/.test(withoutStrings(query));
 

@@ -25,7 +25,7 @@ export const defaultSummary = 'The value is {{ $value | humanize }}';
 export const needsRange = ({ language, query }: Pick<RuleDraft, 'language' | 'query'>): boolean =>
   language === 'traceql' || (language === 'sql' && usesRange(query));
 
-const subquery = (sql: string) => `(\n${sql.trim().replace(/;(\s*--[^'\n]*)*$/, '')}\n)`;
+const subquery = (sql: string) => `(\n${sql.trim().replace(/;\s*(--[^'\n]*(\n\s*|$))*$/, '')}\n)`;
 
 export function expressionOf({ language, query, condition, rangeSeconds }: RuleDraft): string {
   const comparison = condition && `${condition.operator} ${condition.threshold}`;
@@ -53,8 +53,7 @@ export function groupOfDraft(draft: RuleDraft) {
     ...(severity && { labels: { severity } }),
     annotations: { summary: draft.summary || defaultSummary },
   };
-  // The offset waits for data that senders are still batching.
-  return { name, interval: `${draft.intervalSeconds}s`, query_offset: '30s', rules: [rule] };
+  return { name, interval: `${draft.intervalSeconds}s`, rules: [rule] };
 }
 
 /**

@@ -51,3 +51,10 @@ it.each([
   const periods = periodsOfEpisodes([{ labels: {}, ...times }], 9);
   expect(periods.map(({ state, fromMs, toMs }) => `${state} ${fromMs} ${toMs}`).join()).toBe(expected);
 });
+
+it('removes the semicolon and the comments at the end of SQL, and reads a line of dashes in one pass', () => {
+  const ruler = '-'.repeat(200);
+  const columns = [{ name: 'n', type: 'Int64' }];
+  expect(sqlForRule(`FROM t; -- a\n  ${ruler}`, columns)).toContain('(\nFROM t\n)');
+  expect(sqlForRule(`FROM t; ${ruler} it's`, columns)).toContain(`${ruler} it's\n)`);
+});

@@ -30,7 +30,7 @@ function inCluster(): KubeConfig {
 const call = <T>(action: () => Promise<T>): Promise<T> =>
   within(callTimeoutMs, 'the Kubernetes API', action).catch((error) => {
     if (!(error instanceof ApiException)) throw error;
-    const reason = /"message":\s*"((?:\\.|[^"])*)"/.exec(String(error.body))?.[1]?.replaceAll('\\"', '"');
+    const reason = /"message":\s*"((?:\\.|[^"\\])*)"/.exec(String(error.body))?.[1]?.replaceAll('\\"', '"');
     const message = `Kubernetes answered ${error.code}: ${reason ?? error.message}`;
     throw error.code === 400 || error.code === 422 ? new PermanentError(message) : new Error(message);
   });

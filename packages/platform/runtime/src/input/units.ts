@@ -27,7 +27,7 @@ const prefixes = 'kmgtp';
 
 /** `MB` and Kubernetes' `M` are powers of 1000. `MiB` and `Mi` are powers of 1024. */
 function parseBytes(text: string): number | undefined {
-  const [, amount, prefix, suffix = ''] = /^(\d*\.?\d+)\s*(?:b|bytes?|([kmgtp])(ib|i|b)?)$/i.exec(text) ?? [];
+  const [, amount, prefix, suffix = ''] = /^((?:\d*\.)?\d+)\s*(?:b|bytes?|([kmgtp])(ib|i|b)?)$/i.exec(text) ?? [];
   if (amount === undefined) return undefined;
   if (prefix === undefined) return Number(amount);
   // `512m` is 512 MiB for Docker and Java, but half a byte for Kubernetes.
@@ -51,7 +51,7 @@ const timeUnits: readonly (readonly [names: RegExp, ms: number])[] = [
 function parseMilliseconds(text: string): number | undefined {
   let sum = 0;
   let read = 0;
-  for (const [part, amount, name = ''] of text.matchAll(/(\d*\.?\d+)\s*([a-z]+)\s*/giy)) {
+  for (const [part, amount, name = ''] of text.matchAll(/((?:\d*\.)?\d+)\s*([a-z]+)\s*/giy)) {
     const ms = timeUnits.find(([names]) => names.test(name))?.[1];
     if (ms === undefined) return undefined;
     sum += Number(amount) * ms;
