@@ -36,6 +36,7 @@ import {
   type TicketOf,
 } from '@signaldb/protocol';
 import { QueryError } from '@signaldb/query-kit/errors';
+import { parseSelectors } from '@signaldb/query-kit/syntax';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
 import { sourceOf } from '../row-groups/row-groups.ts';
@@ -99,7 +100,7 @@ function prepare(
   ticket: TicketOf<Exclude<LogKind, 'log_metrics' | 'log_search'>>,
 ): (options: ScanOptions) => Promise<RecordBatch[]> {
   if (ticket.kind === 'log_streams') {
-    const queries = ticket.match.map(selectorOf);
+    const queries = parseSelectors(ticket.match, selectorOf);
     return async (options) => {
       const rows = (await listStreams(queries, options)).map((stream) => ({ labels: [...stream] }));
       return inBatches(logStreamRows, rows, ({ labels }) => lengthOfPairs(labels));

@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { type Matcher, parseSelector } from '@signaldb/promql';
 import { callAction, evaluatesRules, type LiveRuleGroup, ruleGroupId, ruleStates } from '@signaldb/protocol';
+import { parseSelectors } from '@signaldb/query-kit/syntax';
 import { alertsJson, decodeState, groupJson, groupOf, parseDefinition, type Rule, ruleJson } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { refuse } from '../http/params.ts';
@@ -44,6 +45,14 @@ async function statesOf(request: FastifyRequest, reply: FastifyReply, options: R
   };
 }
 
+function selectorsOf(texts: readonly string[]): (readonly Matcher[])[] {
+  try {
+    return parseSelectors(texts, parseSelector);
+  } catch (error) {
+    return refuse(`invalid parameter "match[]": ${(error as Error).message}`);
+  }
+}
+
 function filtersOf(request: FastifyRequest) {
   const params = new URLSearchParams(`${request.url.replace(/^[^?]*\??/, '')}&${request.body ?? ''}`);
   const type = params.get('type')?.toLowerCase() || undefined;
@@ -54,14 +63,9 @@ function filtersOf(request: FastifyRequest) {
   const [limit, token] = [params.get('group_limit') || undefined, params.get('group_next_token') || undefined];
   if (limit !== undefined && !/^[1-9]\d*$/.test(limit)) refuse('invalid parameter "group_limit": it must be 1 or more');
   if (token && !limit) refuse('invalid parameter "group_next_token": it needs "group_limit"');
-  const selectors = params.getAll('match[]').map((text): readonly Matcher[] => {
-    try {
-      return parseSelector(text);
-    } catch (error) {
-      return refuse(`invalid parameter "match[]": ${(error as Error).message}`);
-    }
-  });
-  const allows = (name: string, value: string) => !params.has(name) || params.has(name, value);
+  const selectors = selectorsOf(params.getAll('match[]'));
+  const wanted = new Map(['rule_name[]', 'rule_group[]', 'file[]'].map((name) => [name, new Set(params.getAll(name))]));
+  const allows = (name: string, value: string) => wanted.get(name)!.size === 0 || wanted.get(name)!.has(value);
   // The value of a template isn't known in advance.
   const fixed = ({ labels }: Rule, name: string) =>
     Object.hasOwn(labels, name) && !labels[name]!.includes('{{') ? labels[name]! : '';

@@ -6,6 +6,7 @@ import {
   Budget,
   compareFloats,
   compareLabels,
+  computeLabels,
   Frame,
   type Grouping,
   groupLabels,
@@ -22,6 +23,7 @@ import {
   vectorWithScalar,
   vectorWithVector,
   withLabel,
+  workOfReplacement,
 } from '@signaldb/promql/vector';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { stepsMax } from '@signaldb/query-kit/time';
@@ -133,12 +135,12 @@ class Evaluation {
         return this.#aggregation(query);
       case 'binary':
         return this.#binary(query);
-      case 'label_replace':
+      case 'label_replace': {
+        const operand = await this.vector(query.operand);
+        const work = workOfReplacement(query.replacement);
         // Series may become equal, which is fine for an aggregation around this.
-        return (await this.vector(query.operand)).map((series) => ({
-          ...series,
-          labels: replaceLabel(query, series.labels),
-        }));
+        return computeLabels(this.#frame.budget, operand, work, (labels) => replaceLabel(query, labels));
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { instantQuery, parseSelector } from '@signaldb/promql';
+import { parseSelectors } from '@signaldb/query-kit/syntax';
 import { listExemplars } from '../exemplars.ts';
 import { listLabelNames, listLabelValues, listSeries } from '../lists.ts';
 import { seriesSourceOf } from '../series-source.ts';
@@ -118,5 +119,24 @@ describe('limits', () => {
   ])('rejects a query beyond %j', async (limits, query, limit) => {
     const source = seriesSourceOf(storeOf(twice, limits));
     await expect(instantQuery(query, t0 + 10, { source, limits })).rejects.toMatchObject({ code: 'LIMIT', limit });
+  });
+});
+
+describe('many matchers', () => {
+  it.each([
+    ['g{zone!="a", zone!="own", absent="", other!="x"}', 1],
+    ['g{zone=~"a|b", zone=~"b|own"}', 1],
+    ['g{zone!="", absent!=""}', 0],
+    ['h_bucket{le!="", le!="1", absent=""}', 2],
+  ])('%s selects %d series', async (selector, count) => {
+    expect(await listSeries(storeOf(groups), listing(selector))).toHaveLength(count);
+  });
+
+  it('share the limits of one query among the selectors of a list', () => {
+    const costly = '{a=~"(a.*){900}"}';
+    expect(() => parseSelectors(Array(100).fill(costly), parseSelector)).toThrow(/regular expressions are too large/);
+    expect(parseSelector(costly)).toHaveLength(1);
+    expect(parseSelectors(Array(250).fill('g'), parseSelector)).toHaveLength(250);
+    expect(() => parseSelectors(Array(251).fill('g'), parseSelector)).toThrow(/more than 250 selectors/);
   });
 });

@@ -8,6 +8,8 @@ import type { Times } from './point-groups.ts';
 import { metricKey, type SelectedMetric, selectOutputs } from './selected-metric.ts';
 import { LabelLookup, type LabelRules } from './stream-labels.ts';
 
+type LabelTest = Pick<Matcher, 'name' | 'matches'>;
+
 const cachedResultsMax = 100_000;
 
 /** Caches the results of a regular expression, because most row groups have the same values. */
@@ -24,15 +26,24 @@ function withCache(matcher: Matcher): Matcher {
 
 const [untested, accepted, rejected] = [0, 1, 2];
 
+/** One matcher for each label, because each test takes memory for all streams of an index. */
+function oneForEachLabel(matchers: readonly Matcher[]): LabelTest[] {
+  return Array.from(
+    Map.groupBy(matchers, ({ name }) => name),
+    ([name, all]) =>
+      all.length === 1 ? all[0]! : { name, matches: (value) => all.every(({ matches }) => matches(value)) },
+  );
+}
+
 /** The test of a matcher for the streams of one index. */
 class StreamTest {
-  readonly matcher: Matcher;
+  readonly matcher: LabelTest;
   readonly #values: readonly string[];
   readonly #lookup: LabelLookup;
   /** By the number of the label, plus 1. The first is for streams without the label. */
   readonly #results: Uint8Array;
 
-  constructor(rules: LabelRules, index: GroupIndex, matcher: Matcher) {
+  constructor(rules: LabelRules, index: GroupIndex, matcher: LabelTest) {
     this.matcher = matcher;
     this.#values = index.data.values;
     this.#lookup = new LabelLookup(rules, index, matcher.name);
@@ -57,6 +68,7 @@ export class Selector {
   readonly #isWanted: (metric: Metric) => boolean;
   readonly #nameMatchers: readonly Matcher[];
   readonly #labelMatchers: readonly Matcher[];
+  readonly #labelTests: readonly LabelTest[];
   /** The names of the metrics that can match, if the selector lists them. */
   readonly #candidates: ReadonlySet<string> | undefined;
   /** For each matcher that lists its values, their keys in a Bloom filter. */
@@ -74,6 +86,7 @@ export class Selector {
     // Merged series lack the replica labels, so all of them match `prometheus_replica=""`.
     const isAlwaysTrue = ({ name, operator }: Matcher) => operator === '=' && rules.replicaLabels?.includes(name);
     this.#labelMatchers = sorted.filter((matcher) => matcher.name !== '__name__' && !isAlwaysTrue(matcher));
+    this.#labelTests = oneForEachLabel(this.#labelMatchers);
     // The bounds of histograms and summaries aren't in the filter.
     this.#filterKeys = this.#labelMatchers
       .filter(({ name, values }) => values && !values.has('') && !Object.values(boundLabels).includes(name))
@@ -124,12 +137,17 @@ export class Selector {
   visitStreams(index: GroupIndex, times: Times, visit: (stream: number, selected: SelectedMetric) => void): void {
     const { summary } = index;
     const { metricStarts, firstTicks, lastTicks } = index.data;
-    const allTests = this.#labelMatchers.map((matcher) => new StreamTest(this.#rules, index, matcher));
+    // A label that the index lacks is empty in all its streams, and needs no test for each.
+    const { present = [], absent = [] } = Object.groupBy(this.#labelTests, ({ name }) =>
+      index.data.names.includes(name) ? 'present' : 'absent',
+    );
+    const required = absent.filter(({ matches }) => !matches(''));
+    const allTests = present.map((matcher) => new StreamTest(this.#rules, index, matcher));
     const firstTick = tickOf(summary, Math.max(times.startMs, summary.minTimeMs));
     const lastTick = tickOf(summary, Math.min(times.endMs, summary.maxTimeMs));
     for (let metric = 0; metric < summary.metrics.length; metric++) {
       const selected = this.selected(summary.metrics[metric]!);
-      if (!selected) continue;
+      if (!selected || required.some(({ name }) => name !== selected.boundLabel)) continue;
       const tests = allTests.filter(({ matcher }) => matcher.name !== selected.boundLabel);
       for (let stream = metricStarts[metric]!, end = metricStarts[metric + 1]!; stream < end; stream++) {
         let passed = 0;

@@ -24,7 +24,7 @@ export interface InstantCall {
   readonly edgesMs: Readonly<Record<'start' | 'end' | 'step', number>>;
 }
 
-type InstantFunction = (call: InstantCall) => Vector | Scalar;
+type InstantFunction = (call: InstantCall) => Vector | Scalar | Promise<Vector>;
 
 /** Replaces each float, and removes histograms. */
 const mapFloats = ({ frame, vector }: InstantCall, map: (value: number, step: number) => number | undefined): Vector =>
@@ -69,7 +69,7 @@ function sort({ frame, node, vector }: InstantCall, direction: 1 | -1): Vector {
 
 function sortByLabel({ frame, node, vector, strings }: InstantCall, direction: 1 | -1): Vector {
   if (frame.steps > 1) frame.annotate(annotations.sortInRangeQuery(), node.start);
-  const sorted = sortByLabels(vector, strings);
+  const sorted = sortByLabels(frame.budget, vector, strings);
   return direction === 1 ? sorted : sorted.reverse();
 }
 

@@ -4,16 +4,21 @@ import { QueryError } from '@signaldb/query-kit/errors';
 import { Regexp } from '@signaldb/query-kit/patterns';
 import { quote } from '../errors.ts';
 import type { Expression } from '../parse/ast.ts';
+import { type Budget, workPerLabel } from '../vector/budget.ts';
+import { computeLabels, workOfReplacement } from '../vector/compute-labels.ts';
 import type { Frame } from '../vector/frame.ts';
 import { compareLabels, labelsFrom, labelValue, withLabel } from '../vector/labels.ts';
-import { relabel } from '../vector/relabel.ts';
+import { mergeEqual } from '../vector/relabel.ts';
 import { hasSamples, stepsWithSamples, type Vector } from '../vector/series.ts';
 
 /** The longest value that a function may give a label. Nested calls could otherwise multiply its length without limit. */
 const labelLengthMax = 65_536;
+const nameLengthMax = 1024;
 
 /** @throws QueryError if the text can't be the name of a label */
 export function checkLabelName(name: string): void {
+  if (name.length > nameLengthMax)
+    throw new QueryError('LIMIT', `the name of a label is longer than ${nameLengthMax} characters`);
   if (name === '' || !name.isWellFormed()) throw new QueryError('EXECUTION', `invalid label name ${quote(name)}`);
 }
 
@@ -36,7 +41,7 @@ function patternOf(text: string): Regexp {
 }
 
 /** Evaluates `label_replace`. The replacement may contain `$1`, `$name`, `${name}` and `$$`. */
-export function labelReplace(frame: Frame, vector: Vector, strings: readonly string[]): Vector {
+export async function labelReplace(frame: Frame, vector: Vector, strings: readonly string[]): Promise<Vector> {
   const [target, replacement, source, text] = strings as [string, string, string, string];
   const pattern = patternOf(text);
   checkLabelName(target);
@@ -47,22 +52,24 @@ export function labelReplace(frame: Frame, vector: Vector, strings: readonly str
     return result;
   };
   const replaced = new Map<string, string | undefined>();
-  return relabel(frame, vector, (labels) => {
+  const changed = await computeLabels(frame.budget, vector, workOfReplacement(replacement), (labels) => {
     const value = labelValue(labels, source);
     if (!replaced.has(value)) replaced.set(value, replace(value));
     const result = replaced.get(value);
     return result === undefined ? labels : withLabel(labels, target, result);
   });
+  return mergeEqual(frame, changed);
 }
 
 /** Evaluates `label_join`. */
-export function labelJoin(frame: Frame, vector: Vector, strings: readonly string[]): Vector {
+export async function labelJoin(frame: Frame, vector: Vector, strings: readonly string[]): Promise<Vector> {
   const [target, separator, ...sources] = strings as [string, string, ...string[]];
   for (const name of [target, ...sources]) checkLabelName(name);
-  return relabel(frame, vector, (labels) => {
+  const changed = await computeLabels(frame.budget, vector, sources.length * workPerLabel, (labels) => {
     const values = sources.map((name) => labelValue(labels, name));
     return withLabel(labels, target, joinValue(values, separator));
   });
+  return mergeEqual(frame, changed);
 }
 
 /** Divides a value into runs of digits and runs of other characters. */
@@ -81,10 +88,13 @@ function compareChunks(a: readonly string[], b: readonly string[]): number {
 }
 
 /** Sorts series by the natural order of some labels, and then by all labels. */
-export function sortByLabels(vector: Vector, names: readonly string[]): Vector {
+export function sortByLabels(budget: Budget, vector: Vector, wanted: readonly string[]): Vector {
+  const present = new Set<string>();
+  for (const { labels } of vector) for (let i = 0; i < labels.length; i += 2) present.add(labels[i]!);
+  const names = [...new Set(wanted)].filter((name) => present.has(name));
   const keyed = vector.map((series) => ({
     series,
-    keys: names.map((name) => chunksOf(labelValue(series.labels, name))),
+    keys: names.map((name) => budget.reserveLabels([], chunksOf(labelValue(series.labels, name)))),
   }));
   keyed.sort(
     (a, b) =>

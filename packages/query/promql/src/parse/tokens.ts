@@ -22,7 +22,7 @@ export class Tokens extends TokenStream<Token> {
   listUntil<Item>(close: ')' | '}', readItem: () => Item): Item[] {
     const items: Item[] = [];
     while (!this.take(close)) {
-      items.push(readItem());
+      this.checkListLength(items.push(readItem()));
       if (!this.take(',') && this.symbol() !== close) this.unexpected(`"," or "${close}"`);
     }
     return items;

@@ -3,7 +3,7 @@
 import { QueryError } from '@signaldb/query-kit/errors';
 import { multiply } from '../histogram/arithmetic.ts';
 import { arithmetic, type Matching, type SampleOperator, type SetOperator } from '../operators.ts';
-import { workOf } from './budget.ts';
+import { workOf, workPerLabel } from './budget.ts';
 import type { Frame } from './frame.ts';
 import {
   filterLabels,
@@ -126,8 +126,17 @@ function multipleMatchesError({ many }: Matching, labels: Labels): QueryError {
 }
 
 /** Gives a series the labels of its results. If they have labels of its partner, it is divided where that changes. */
-function withResultLabels(operation: Operation, matching: Matching, series: Series, partners: Partners): Series[] {
-  const labelsWith = (partner?: Series) => partner && resultLabels(operation, matching, series.labels, partner.labels);
+function withResultLabels(
+  { budget }: Frame,
+  operation: Operation,
+  matching: Matching,
+  series: Series,
+  partners: Partners,
+): Series[] {
+  const labelsWith = (partner?: Series) => {
+    const labels = partner && resultLabels(operation, matching, series.labels, partner.labels);
+    return labels && matching.include.length > 0 ? budget.reserveLabels(series.labels, labels) : labels;
+  };
   if (partners.members.length === 1 || matching.include.length === 0)
     return [{ ...series, labels: labelsWith(partners.members[0])! }];
   return [...runsOf(series, (i) => partners.seriesAt(series.steps[i]!), labelsWith)];
@@ -174,7 +183,11 @@ export async function vectorWithVector(
       if (manySteps[step]) throw manyToManyError(labels, isSwapped ? 'left' : 'right', rivals);
     });
     const matches = manyGroups.get(key)?.members ?? [];
-    for (const series of matches) resultsOf.set(series, withResultLabels(operation, matching, series, partners));
+    for (const series of matches) {
+      const runs = withResultLabels(frame, operation, matching, series, partners);
+      resultsOf.set(series, runs);
+      if (frame.budget.recordWork(runs.length * matching.include.length * workPerLabel)) await frame.budget.pause();
+    }
     const results = matches.flatMap((series) => resultsOf.get(series)!);
     for (const rivals of matching.many ? Map.groupBy(results, (each) => labelsKey(each.labels)).values() : [results]) {
       rivalsNumber++;

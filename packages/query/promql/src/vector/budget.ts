@@ -5,12 +5,27 @@ import { SamplesBuilder } from '@signaldb/query-kit/series';
 export const workPerPause = 1_000_000;
 /** A histogram takes about as long as this many floats. */
 export const workPerHistogram = 32;
+/** The same for finding or setting one label of a series. */
+export const workPerLabel = 20;
 /** The same for the labels and arrays of a series. */
 const workPerSeries = 100;
 
 /** What processing some samples of a series counts for. */
 export const workOf = ({ histograms }: { readonly histograms: unknown }, samples: number): number =>
   workPerSeries + samples * (histograms ? workPerHistogram : 1);
+
+/** A computed label is copied into keys and results, so this many of its characters take the memory of a sample. */
+const labelCharsPerSample = 2;
+/** Any query may compute this many. */
+const labelCharsMin = 1 << 20;
+/** What a name or a value takes besides its characters. */
+const charsPerString = 4;
+
+function charsOf(labels: readonly string[]): number {
+  let chars = 0;
+  for (const text of labels) chars += charsPerString + text.length;
+  return chars;
+}
 
 /** The memory of one query, and its share of the event loop. */
 export class Budget {
@@ -21,6 +36,7 @@ export class Budget {
   readonly #samplesMax: number;
   readonly #pause: (() => Promise<void>) | undefined;
   #work = 0;
+  #labelChars = 0;
 
   constructor(samplesMax: number, pause?: () => Promise<void>) {
     this.#samplesMax = samplesMax;
@@ -34,6 +50,21 @@ export class Budget {
     throw new QueryError(
       'LIMIT',
       `the query needs more than ${this.#samplesMax} samples in memory; select fewer series, a shorter time or a longer step`,
+      'samplesMax',
+    );
+  }
+
+  /**
+   * Counts what labels have gained until the query ends, and returns the new ones.
+   * @throws QueryError if they exceed the limit
+   */
+  reserveLabels<Strings extends readonly string[]>(before: readonly string[], after: Strings): Strings {
+    this.#labelChars += Math.max(0, charsOf(after) - charsOf(before));
+    const charsMax = Math.max(labelCharsMin, labelCharsPerSample * this.#samplesMax);
+    if (this.#labelChars <= charsMax) return after;
+    throw new QueryError(
+      'LIMIT',
+      `the query's computed labels have more than ${charsMax} characters; select fewer series, or shorten the labels`,
       'samplesMax',
     );
   }

@@ -6,6 +6,7 @@ export { quantileOf } from '../statistics.ts';
 export { aggregate, aggregateTop, compareFloats } from './aggregate.ts';
 export { setOperation, vectorWithScalar, vectorWithVector } from './binary.ts';
 export { Budget } from './budget.ts';
+export { computeLabels, workOfReplacement } from './compute-labels.ts';
 export { Frame } from './frame.ts';
 export { compareLabels, groupLabels, type Labels, labelsFrom, labelsKey, labelValue, withLabel } from './labels.ts';
 export { mergeEqual } from './relabel.ts';

@@ -26,11 +26,21 @@ export function withLabel(labels: Labels, name: string, value: string): Labels {
   return labels.toSpliced(i, labels[i] === name ? 2 : 0, ...(value === '' ? [] : [name, value]));
 }
 
+/** A longer list of names is searched as a set. */
+const scannedNamesMax = 32;
+const nameSets = new WeakMap<readonly string[], ReadonlySet<string>>();
+
+function hasName(names: readonly string[], name: string): boolean {
+  if (names.length <= scannedNamesMax) return names.includes(name);
+  if (!nameSets.has(names)) nameSets.set(names, new Set(names));
+  return nameSets.get(names)!.has(name);
+}
+
 /** Keeps exactly the named labels, or exactly the others. */
 export function filterLabels(labels: Labels, { without, names }: Grouping): Labels {
   const kept: string[] = [];
   for (let i = 0; i < labels.length; i += 2)
-    if (names.includes(labels[i]!) !== without) kept.push(labels[i]!, labels[i + 1]!);
+    if (hasName(names, labels[i]!) !== without) kept.push(labels[i]!, labels[i + 1]!);
   return kept;
 }
 

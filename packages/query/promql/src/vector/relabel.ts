@@ -26,12 +26,6 @@ export function mergeEqual(frame: Frame, vector: Vector): Vector {
   });
 }
 
-/** Replaces the labels of each series, and merges those that become equal. */
-export function relabel(frame: Frame, vector: Vector, change: (labels: Labels) => Labels): Vector {
-  for (const series of vector) series.labels = change(series.labels);
-  return mergeEqual(frame, vector);
-}
-
 /** Removes the metric names and the series without samples, and merges the series that become equal. */
 export function dropNames(frame: Frame, vector: Vector): Vector {
   const present = vector.filter(hasSamples);

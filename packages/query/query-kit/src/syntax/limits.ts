@@ -5,6 +5,10 @@ export const parserLimits = {
   tokensMax: 100_000,
   /** Levels of parentheses, arguments and signs. */
   depthMax: 250,
+  /** Labels, matchers or arguments with commas between them. Each is applied to every series or line. */
+  listItemsMax: 1000,
+  /** The selectors of one request for a list. Each scans the series. */
+  selectorsMax: 250,
   /** Binary operators. A long list of alternatives, such as `a or b or …`, counts for only a few. */
   operatorsMax: 1000,
   /** TraceQL evaluates all its operators for a whole row group without a pause. */

@@ -1,12 +1,33 @@
-import { ArgumentError, type Position } from '../errors/index.ts';
+import { ArgumentError, type Position, QueryError } from '../errors/index.ts';
 import { patternBudget } from '../patterns/index.ts';
 import { parserLimits } from './limits.ts';
 import type { Scanner, Token } from './scanner.ts';
 
+/** Set while `parseSelectors` runs. */
+let sharedBudget: ReturnType<typeof patternBudget> | undefined;
+
+/**
+ * Parses the selectors of one request. Their regular expressions share the limit of one query.
+ * @throws QueryError
+ */
+export function parseSelectors<Selector>(texts: readonly string[], parse: (text: string) => Selector): Selector[] {
+  if (texts.length > parserLimits.selectorsMax)
+    throw new QueryError(
+      'BAD_QUERY',
+      `the request has more than ${parserLimits.selectorsMax} selectors; list values in one, as in {job=~"a|b"}`,
+    );
+  sharedBudget = patternBudget();
+  try {
+    return texts.map((text) => parse(text));
+  } finally {
+    sharedBudget = undefined;
+  }
+}
+
 /** A cursor over tokens for a recursive descent parser. It enforces `parserLimits`. Its errors are `ParseError`s. */
 export class TokenStream<T extends Token> {
   /** The limit for all regular expressions of the query. */
-  readonly spend = patternBudget();
+  readonly spend = sharedBudget ?? patternBudget();
   protected readonly tokens: readonly T[];
   protected index = 0;
   readonly #scanner: Scanner;
@@ -50,8 +71,12 @@ export class TokenStream<T extends Token> {
   /** Reads one or more items with commas between them. */
   list<Item>(item: () => Item): Item[] {
     const items = [item()];
-    while (this.take(',')) items.push(item());
+    while (this.take(',')) this.checkListLength(items.push(item()));
     return items;
+  }
+
+  protected checkListLength(length: number): void {
+    if (length > parserLimits.listItemsMax) this.fail(`a list has more than ${parserLimits.listItemsMax} items`);
   }
 
   /** Runs `parse` one level deeper. */
