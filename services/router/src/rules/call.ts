@@ -40,9 +40,8 @@ export function readBody<T>(request: FastifyRequest, read: (text: string) => T):
   }
 }
 
-export const groupInBody = (request: FastifyRequest, preferred?: 'promql' | 'logql'): GroupDefinition =>
-  readBody(request, (text) => readRuleGroup(text, { preferred })) ??
-  refuse('the body is empty; send a rule group as YAML');
+export const groupInBody = (request: FastifyRequest, options?: Parameters<typeof readRuleGroup>[1]): GroupDefinition =>
+  readBody(request, (text) => readRuleGroup(text, options)) ?? refuse('the body is empty; send a rule group as YAML');
 
 const sqlCheckMsMax = 10_000;
 const neverRuns = /syntax error|parser error|only queries|one statement at a time/i;

@@ -10,6 +10,8 @@ import { checkSql, entryOf, groupInBody, groupsOf, namesIn, type RulesApiOptions
 
 const editableSources = ['prometheus', 'loki', 'signaldb'];
 const previewMsMax = 120_000;
+/** Every account may ask for previews, and their queries and templates are parsed without a pause. */
+const previewLimits = { rulesMax: 1, limits: { bytes: 256 << 10, characters: 256 << 10, values: 2000 } };
 
 const paramOf = (request: FastifyRequest, name: string): string | undefined =>
   [(request.query as Record<string, string | string[] | undefined>)[name]].flat()[0];
@@ -80,7 +82,7 @@ export async function remove(request: FastifyRequest, reply: FastifyReply, optio
 
 /** Says when the only rule of a group would have fired between `start` and `end`. */
 export async function preview(request: FastifyRequest, reply: FastifyReply, { cluster }: RulesApiOptions) {
-  const [tenant, definition] = [singleTenant(request), groupInBody(request)];
+  const [tenant, definition] = [singleTenant(request), groupInBody(request, previewLimits)];
   const { rules } = definition.written;
   if (rules.length !== 1 || !rules[0]!.alert) refuse('a preview needs a group with exactly one rule, an alerting one');
   const timeMs = (name: string, otherwise: number) => {

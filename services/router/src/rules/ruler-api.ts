@@ -56,7 +56,7 @@ async function checkFakeTenant(request: FastifyRequest, reply: FastifyReply, opt
 export async function store(request: FastifyRequest, reply: FastifyReply, options: RulerOptions) {
   const { groupSource, controlPlane } = options;
   const tenant = singleTenant(request);
-  const definition = groupInBody(request, groupSource === 'loki' ? 'logql' : 'promql');
+  const definition = groupInBody(request, { preferred: groupSource === 'loki' ? 'logql' : 'promql' });
   if (tenant === 'fake') await checkFakeTenant(request, reply, options);
   await checkSql([definition], tenant, options);
   await controlPlane.rules.change({

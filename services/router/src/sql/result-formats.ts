@@ -21,29 +21,47 @@ export const formats = {
   parquet: { mediaType: 'application/vnd.apache.parquet', write: parquet },
 } satisfies Record<string, { mediaType: string; write(result: QueryResult, options: FormatOptions): Chunks }>;
 
-/** After this many rows of text, other requests get a turn. */
+/** After this many rows or characters of text, other requests get a turn. */
 const rowsAtOnce = 1024;
+const charsAtOnce = 1 << 20;
+/** A row is written without a pause, and escapes can make its text six times as long. */
+const rowCharsMax = 16 << 20;
 /** A Parquet file is made in memory, from rows of at most this size. */
 const parquetBytesMax = 64 << 20;
 
 /** The text of each row, joined in chunks. `line` is called with each batch's columns. */
 async function* lines(batches: QueryResult['batches'], line: (columns: JsonOfRow[]) => JsonOfRow): Chunks {
+  let rowChars = 0;
+  const spend = (chars: number) => {
+    rowChars += chars;
+    if (rowChars > rowCharsMax)
+      refuse(`a row has more than ${rowCharsMax >> 20} MiB as text. Shorten its values, or use the format arrow`);
+  };
   for await (const { schema, data, numRows } of batches) {
-    const textOf = line(data.children.map((column, i) => jsonOfColumn(column, schema.fields[i]!)));
-    for (let first = 0; first < numRows; first += rowsAtOnce) {
-      if (first > 0) await setImmediate();
-      yield Array.from({ length: Math.min(rowsAtOnce, numRows - first) }, (_, i) => textOf(first + i)).join('');
+    const textOf = line(data.children.map((column, i) => jsonOfColumn(column, schema.fields[i]!, spend)));
+    for (let row = 0; row < numRows; ) {
+      if (row > 0) await setImmediate();
+      let chunk = '';
+      for (const end = Math.min(numRows, row + rowsAtOnce); row < end && chunk.length < charsAtOnce; row++) {
+        rowChars = 0;
+        chunk += textOf(row);
+      }
+      yield chunk;
     }
   }
 }
 
 /** The names of the columns. A repeated name gets a number, as in `a`, `a_1`. */
 function uniqueNames({ fields }: Schema): string[] {
-  const used = new Set<string>();
+  /** For each name, the last number that was tried. */
+  const used = new Map<string, number>();
   return fields.map(({ name }) => {
     let unique = name;
-    for (let n = 1; used.has(unique); n++) unique = `${name}_${n}`;
-    used.add(unique);
+    while (used.has(unique)) {
+      used.set(name, used.get(name)! + 1);
+      unique = `${name}_${used.get(name)}`;
+    }
+    used.set(unique, 0);
     return unique;
   });
 }

@@ -33,6 +33,10 @@ it.each([
   expect(() => samplesOf(columns)).toThrow(message);
 });
 
+it('rejects a row of SQL that is too long for labels', () => {
+  expect(() => samplesOf({ a: ['x'.repeat(300_000)] })).toThrow(/a row has more than 262144 characters/);
+});
+
 it('divides many samples among requests that an acceptor takes', () => {
   const sample = { labels: ['a', 'x'.repeat(10_000)], value: 1 };
   const [one] = writeRequests([sample], 1);

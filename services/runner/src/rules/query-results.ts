@@ -39,6 +39,8 @@ function traceSamples(batch: RecordBatch): Sample[] {
   });
 }
 
+const rowCharsMax = 256 << 10;
+
 const isNumeric = ({ type }: Field) => DataType.isInt(type) || DataType.isFloat(type) || DataType.isDecimal(type);
 
 /** The column `value`, or the only numeric one. -1 if there is none. */
@@ -55,8 +57,14 @@ function valueColumnOf(fields: readonly Field[]): number {
 /** A row is a sample, and its other columns are labels. A row whose value is NULL is left out. */
 function rowSamples({ schema: { fields }, data, numRows }: RecordBatch): Sample[] {
   const valueColumn = valueColumnOf(fields);
+  let rowChars = 0;
+  const spend = (chars: number) => {
+    rowChars += chars;
+    if (rowChars > rowCharsMax)
+      throw new Error(`a row has more than ${rowCharsMax} characters, and its columns are labels; select less`);
+  };
   const columns = fields.map((field, i) => {
-    const json = jsonOfColumn(data.children[i]!, field);
+    const json = jsonOfColumn(data.children[i]!, field, spend);
     return (row: number): string => {
       const text = json(row);
       return text === 'null' ? '' : text.startsWith('"') ? JSON.parse(text) : text;
@@ -65,6 +73,7 @@ function rowSamples({ schema: { fields }, data, numRows }: RecordBatch): Sample[
   const names = fields.map(({ name }) => classicName(name));
   const samples: Sample[] = [];
   for (let row = 0; row < numRows; row++) {
+    rowChars = 0;
     const value = columns[valueColumn]?.(row) ?? '1';
     const pairs = names.map((name, i) => [name, i === valueColumn ? '' : columns[i]!(row)] as const);
     if (value !== '') samples.push({ labels: labelsFrom(pairs), value: Number(value) });

@@ -159,3 +159,8 @@ test.each(['{ status = error }', '{ span.http.status_code >= 500 } // note', '{ 
     expect(() => readRules(text)).toThrow(/invalid TraceQL .* metrics function; add one/);
   },
 );
+
+test('parses no query of a group with too many rules', () => {
+  const group = { name: 'g', rules: Array(2).fill({ alert: 'A', expr: '(' }) };
+  expect(() => readRuleGroup(JSON.stringify(group), { rulesMax: 1 })).toThrow(/^line 1: the group has 2 rules[^\n]*$/);
+});

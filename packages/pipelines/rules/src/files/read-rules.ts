@@ -28,6 +28,8 @@ export interface ReadOptions {
   /** The language of queries that are valid in PromQL and in LogQL. By default, the file's other rules decide. */
   readonly preferred?: 'promql' | 'logql' | undefined;
   readonly limits?: YamlLimits;
+  /** The most rules of a group. No query of a larger group is parsed. */
+  readonly rulesMax?: number;
 }
 
 const groupKeys = ['name', 'interval', 'query_offset', 'limit', 'language', 'labels', 'rules'];
@@ -119,7 +121,9 @@ function readGroup(fields: Fields, owner: Pick<FileGroup, 'namespace' | 'tenant'
   if (limit !== undefined && !/^\d{1,15}$/.test(limit))
     fields.report('limit', `"limit" must be a whole number, not ${shown(limit)}`);
   const language = fields.choice('language', languages);
-  const rules = fields.mappings('rules').map((rule) => readRule(rule, language, options));
+  const [items, { rulesMax = Infinity }] = [fields.mappings('rules'), options];
+  if (items.length > rulesMax) fields.report('rules', `the group has ${items.length} rules; send at most ${rulesMax}`);
+  const rules = items.length > rulesMax ? [] : items.map((rule) => readRule(rule, language, options));
   const written: WrittenGroup = {
     name: readName(fields, 'name'),
     interval,

@@ -7,19 +7,33 @@ export type JsonOfRow = (row: number) => string;
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 const quoted = (text: string): string => JSON.stringify(text);
 
+/** Is told about how many characters a part of a value needs, before it is written. It may throw to reject the value. */
+type Spend = (chars: number) => void;
+
+/** What an element of a list counts for, besides its strings. */
+const elementChars = 8;
+
 /** docs/sql.md lists the form of each type. */
-export function jsonOfColumn(data: Data, field: Pick<Field, 'metadata'>): JsonOfRow {
+export function jsonOfColumn(data: Data, field: Pick<Field, 'metadata'>, spend: Spend = () => {}): JsonOfRow {
   if (DataType.isNull(data.type)) return () => 'null';
-  const json = jsonOfValid(data, field);
+  const json = jsonOfValid(data, field, spend);
   return data.nullCount === 0 ? json : (row) => (data.getValid(row) ? json(row) : 'null');
 }
 
-function jsonOfValid(data: Data, field: Pick<Field, 'metadata'>): JsonOfRow {
+function jsonOfValid(data: Data, field: Pick<Field, 'metadata'>, spend: Spend): JsonOfRow {
   const { type, values, valueOffsets, stride } = data;
   const vector = new Vector([data]);
-  const child = (i: number) => jsonOfColumn(data.children[i]!, type.children[i]!);
+  const child = (i: number) => jsonOfColumn(data.children[i]!, type.children[i]!, spend);
+  const join = (json: JsonOfRow, from: number, to: number): string => {
+    spend((to - from) * elementChars);
+    return Array.from({ length: to - from }, (_, i) => json(from + i)).join();
+  };
   if (DataType.isUtf8(type) || DataType.isLargeUtf8(type))
-    return (row) => quoted(utf8.decode(values.subarray(Number(valueOffsets[row]), Number(valueOffsets[row + 1]))));
+    return (row) => {
+      const bytes = values.subarray(Number(valueOffsets[row]), Number(valueOffsets[row + 1]));
+      spend(bytes.length);
+      return quoted(utf8.decode(bytes));
+    };
   if (DataType.isDictionary(type)) {
     const words = data.dictionary!.data.flatMap((part) => {
       const json = jsonOfColumn(part, field);
@@ -35,7 +49,11 @@ function jsonOfValid(data: Data, field: Pick<Field, 'metadata'>): JsonOfRow {
     return (row) => quoted(intervalText(values.subarray(row * 4, row * 4 + 4)));
   if (DataType.isStruct(type)) {
     const members = type.children.map(({ name }, i) => [`${quoted(name)}:`, child(i)] as const);
-    return (row) => `{${members.map(([key, json]) => key + json(row)).join()}}`;
+    const keyChars = members.reduce((sum, [key]) => sum + key.length, 0);
+    return (row) => {
+      spend(keyChars);
+      return `{${members.map(([key, json]) => key + json(row)).join()}}`;
+    };
   }
   if (DataType.isFixedSizeList(type)) {
     const item = child(0);
@@ -43,7 +61,7 @@ function jsonOfValid(data: Data, field: Pick<Field, 'metadata'>): JsonOfRow {
   }
   if (DataType.isMap(type)) {
     const entries = data.children[0]!;
-    const [key, value] = entries.children.map((part, i) => jsonOfColumn(part, entries.type.children[i]!));
+    const [key, value] = entries.children.map((part, i) => jsonOfColumn(part, entries.type.children[i]!, spend));
     const entry = (i: number) => `${asKey(key!(i))}:${value!(i)}`;
     return (row) => `{${join(entry, valueOffsets[row], valueOffsets[row + 1])}}`;
   }
@@ -56,11 +74,12 @@ function jsonOfValid(data: Data, field: Pick<Field, 'metadata'>): JsonOfRow {
     return (row) => members[type.typeIdToChildIndex[data.typeIds[row]]!]!(row);
   }
   const extension = field.metadata.get('ARROW:extension:name');
-  return (row) => plainJson(vector.get(row), extension);
+  return (row) => plainJson(vector.get(row), extension, spend);
 }
 
-function plainJson(value: unknown, extension: string | undefined): string {
+function plainJson(value: unknown, extension: string | undefined, spend: Spend): string {
   if (value instanceof Uint8Array) {
+    spend(value.length);
     const hex = Buffer.from(value.buffer, value.byteOffset, value.length).toString('hex');
     return quoted(extension === 'arrow.uuid' ? hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-') : hex);
   }
@@ -69,9 +88,6 @@ function plainJson(value: unknown, extension: string | undefined): string {
 }
 
 const asKey = (json: string): string => (json.startsWith('"') ? json : quoted(json));
-
-const join = (json: JsonOfRow, from: number, to: number): string =>
-  Array.from({ length: to - from }, (_, i) => json(from + i)).join();
 
 function decimalText(unscaled: string, scale: number): string {
   if (scale <= 0) return unscaled;
