@@ -3,7 +3,7 @@
 // each copy exports the values of the copy that was loaded first.
 import { createHash } from 'node:crypto';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 
 export interface SharedEntriesOptions {
   readonly name: string;
@@ -11,7 +11,7 @@ export interface SharedEntriesOptions {
   readonly source: string;
   /** The folder with its compiled files. */
   readonly dist: string;
-  /** The names of its entry files, without extension. */
+  /** The paths of its entry files within `dist`, without extension. */
   readonly stems: readonly string[];
 }
 
@@ -26,7 +26,7 @@ export async function writeSharedEntries({ name, source, dist, stems }: SharedEn
     const values = Object.keys(await import(join(source, 'src', `${stem}.ts`)));
     const lines = [
       '// A program may contain several copies of this package. All of them export the values of the first one.',
-      ...loaded.map((entry, i) => `import * as entry${i} from './${entry}.js';`),
+      ...loaded.map((entry, i) => `import * as entry${i} from './${posix.relative(posix.dirname(stem), entry)}.js';`),
       `const shared = (globalThis[Symbol.for('${key}')] ??= {});`,
       ...loaded.map((entry, i) => `shared['${entry}'] ??= entry${i};`),
       `export const { ${values.join(', ')} } = shared['${stem}'];`,

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { checkOut, repository } from '../releases/checkout.ts';
+import { subpaths } from '../releases/names.ts';
+import { releases } from '../releases/releases.ts';
+import type { SuiteContext } from '../suite.ts';
 import { newProject, type Project, root } from './project.ts';
 
 /** An entry of each library, and a value that it exports. */
@@ -24,8 +28,11 @@ const error = await createFlightSqlClient(client).query('SELECT 1').catch((throw
 await client.close();
 console.log(error instanceof GrpcError ? 'one class' : error);`;
 
-/** Packs the libraries. Then compiles and runs a program with each tarball alone, and one with all of them. */
-export async function checkLibraries(dir: string, log: (line: string) => void): Promise<void> {
+/**
+ * Packs the libraries. Then compiles and runs a program with each tarball alone, one with all of them, and one for each
+ * release, which imports all that the release exported.
+ */
+export async function checkLibraries(dir: string, { cacheDir, log }: SuiteContext): Promise<void> {
   const folder = join(dir, 'tarballs');
   const all = await newProject(join(dir, 'all'));
   await all.run(process.execPath, join(root, 'scripts', 'pack.ts'), folder);
@@ -40,6 +47,21 @@ export async function checkLibraries(dir: string, log: (line: string) => void): 
   await all.install(...tarballs.map((file) => join(folder, file)));
   assert.equal(await compileAndRun(all, together), 'one class\n');
   log(`alone and together, with their types: ${Object.keys(libraries).join(', ')}`);
+  for (const { commit } of releases) log(`${commit}: ${await checkImports(all, await checkOut(commit, cacheDir))}`);
+  log(`this version: ${await checkImports(all, repository)}`);
+}
+
+/** Imports each value that the sources of a checkout export, by its subpath, from the project's packages. */
+async function checkImports(project: Project, checkout: string): Promise<string> {
+  const statements: string[] = [];
+  for (const { specifier, file } of subpaths(checkout)) {
+    const values = Object.keys(await import(join(checkout, file)));
+    const names = values.map((name) => `${name} as ${name}_${statements.length}`);
+    statements.push(`import { ${names.join(', ')} } from '${specifier}';`);
+  }
+  await writeFile(join(project.dir, 'imports.js'), statements.join('\n'));
+  await project.run(process.execPath, 'imports.js');
+  return `${statements.length} subpaths can be imported`;
 }
 
 async function compileAndRun(project: Project, program: string): Promise<string> {

@@ -1,22 +1,16 @@
 // The names on which users' programs depend, read from a checkout of any release.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
 
 const libraries = ['grpc', 'flight', 'flight-sql', 'protocol', 'client', 'raft'];
 
 /** Each name with its kind, such as `setting SIGNALDB_LOG_LEVEL`. */
 export function publicNames(checkout: string): Set<string> {
   const read = (path: string) => readFileSync(join(checkout, path), 'utf8');
-  const generated = readdirSync(join(checkout, 'proto/gen'), { recursive: true, encoding: 'utf8' });
-  // In releases that don't pack `component`, that is the name of an internal package.
-  const packs = existsSync(join(checkout, 'scripts/pack.ts')) ? read('scripts/pack.ts') : '';
-  const packed = packs.includes("'component'") ? [...libraries, 'component'] : libraries;
-  const modules = [
-    ...packed.flatMap((name) => entryPoints(checkout, `packages/${name}`)),
-    ...generated.filter((name) => name.endsWith('.ts')).map((name) => `proto/gen/${name}`),
-  ];
   return new Set([
-    ...modules.flatMap((path) => exportsOf(read(path)).map((name) => `export ${name} of ${path}`)),
+    ...subpaths(checkout).flatMap(({ specifier, file }) =>
+      exportsOf(read(file)).map((name) => `export ${name} of ${specifier}`),
+    ),
     ...read('docs/configuration.md')
       .match(/(?<=\| `)SIGNALDB_\w+/g)!
       .map((name) => `setting ${name}`),
@@ -24,11 +18,33 @@ export function publicNames(checkout: string): Set<string> {
   ]);
 }
 
-/** The files that a package exports. Earlier releases lack some packages. */
-function entryPoints(checkout: string, directory: string): string[] {
-  const manifest = join(checkout, directory, 'package.json');
+/** What a program can import from a packed library, and its source file relative to the checkout. */
+export interface Subpath {
+  readonly specifier: string;
+  readonly file: string;
+}
+
+/** The subpaths of all libraries that a checkout packs. */
+export function subpaths(checkout: string): Subpath[] {
+  const pack = join(checkout, 'scripts/pack.ts');
+  // In releases that don't pack `component`, that is the name of an internal package.
+  const hasComponent = existsSync(pack) && readFileSync(pack, 'utf8').includes("'component'");
+  const generated = globSync('**/*.ts', { cwd: join(checkout, 'proto/gen') }).map((name) => ({
+    specifier: `@signaldb/proto/${name.replace(/\.ts$/, '')}`,
+    file: `proto/gen/${name}`,
+  }));
+  const packed = hasComponent ? [...libraries, 'component'] : libraries;
+  return [...packed.flatMap((name) => subpathsOf(checkout, name)), ...generated];
+}
+
+/** Earlier releases lack some libraries. */
+function subpathsOf(checkout: string, library: string): Subpath[] {
+  const manifest = join(checkout, 'packages', library, 'package.json');
   if (!existsSync(manifest)) return [];
-  return Object.values<string>(JSON.parse(readFileSync(manifest, 'utf8')).exports).map((file) => join(directory, file));
+  return Object.entries<string>(JSON.parse(readFileSync(manifest, 'utf8')).exports).map(([subpath, file]) => ({
+    specifier: posix.join('@signaldb', library, subpath),
+    file: join('packages', library, file),
+  }));
 }
 
 /** Values and types alike. */

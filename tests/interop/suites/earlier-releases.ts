@@ -10,29 +10,12 @@ import { ServiceProcess } from '../../system/service-process.ts';
 import { checkOut, repository } from '../releases/checkout.ts';
 import { metricNames, publicNames } from '../releases/names.ts';
 import { checkPushes, sendPushes } from '../releases/pushes.ts';
+import { type Release, releases } from '../releases/releases.ts';
+import { checkRules, startRules } from '../releases/rules.ts';
 import { sendSignals, traceIdOf } from '../releases/signals.ts';
 import type { SuiteContext } from '../suite.ts';
 
 export const name = 'earlier-releases';
-
-interface Release {
-  readonly commit: string;
-  readonly tenants: readonly string[];
-  /** Flags that every later release has to accept too. */
-  readonly flags: readonly string[];
-  /** Whether it has Loki's push, remote write and pipelines. */
-  readonly hasPipelines?: boolean;
-}
-
-const releases: readonly Release[] = [
-  {
-    commit: '9af3391',
-    tenants: ['shop', 'dropped', 'set-aside'],
-    flags: ['--querier-search-limit-max=500', '--querier-tags-limit-max=500'],
-  },
-  { commit: 'b521aa90', tenants: ['shop'], flags: [] },
-  { commit: '92eeb4f4', tenants: ['shop'], flags: [], hasPipelines: true },
-];
 
 const execute = promisify(execFile);
 
@@ -53,7 +36,8 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
 const missing = (before: ReadonlySet<string>, now: ReadonlySet<string>): string[] =>
   [...before].filter((name) => !now.has(name));
 
-async function upgrade({ tenants, flags, hasPipelines }: Release, checkout: string, dataDir: string): Promise<void> {
+async function upgrade(release: Release, checkout: string, dataDir: string): Promise<void> {
+  const { tenants, flags, hasPipelines, hasRules } = release;
   const examples = join(checkout, 'examples/typescript');
   // In every release, this package depends on the libraries that the program imports.
   const cwd = join(checkout, 'services/router');
@@ -69,6 +53,7 @@ async function upgrade({ tenants, flags, hasPipelines }: Release, checkout: stri
     return metricNames(await get(ports.ops, '/metrics'));
   };
   const args = [`--data-dir=${dataDir}`, ...flags];
+  const alerts = hasRules ? await withServer(checkout, args, 'SIGTERM', startRules) : undefined;
   // The first round is committed when the server stops. The second one is only in the write-ahead log.
   await withServer(checkout, args, 'SIGTERM', write('a'));
   const metrics = await withServer(checkout, [...args, '--writer-commit-interval-ms=600000'], 'SIGKILL', write('b'));
@@ -88,6 +73,7 @@ async function upgrade({ tenants, flags, hasPipelines }: Release, checkout: stri
       await sendPushes(ports, 'c');
       await checkPushes(ports, ['a', 'b', 'c']);
     }
+    if (alerts) await checkRules(ports, alerts);
     const { orders } = await program(ports, 'shop', 'recreate', 'a');
     assert.deepEqual(orders, ['a'], 'a new table of the same name takes a key of the former one');
     const env = { ...process.env, SIGNALDB_HOST: `127.0.0.1:${ports.flight}` };

@@ -1,0 +1,22 @@
+/** A released commit of this repository. */
+export interface Release {
+  readonly commit: string;
+  readonly tenants: readonly string[];
+  /** Flags that every later release has to accept too. */
+  readonly flags: readonly string[];
+  /** Whether it has Loki's push, remote write and pipelines. */
+  readonly hasPipelines?: boolean;
+  readonly hasRules?: boolean;
+}
+
+/** All earlier releases, oldest first. Their programs and their data have to work with this code. */
+export const releases: readonly Release[] = [
+  {
+    commit: '9af3391',
+    tenants: ['shop', 'dropped', 'set-aside'],
+    flags: ['--querier-search-limit-max=500', '--querier-tags-limit-max=500'],
+  },
+  { commit: 'b521aa90', tenants: ['shop'], flags: [] },
+  { commit: '92eeb4f4', tenants: ['shop'], flags: [], hasPipelines: true },
+  { commit: '06d409b5', tenants: ['shop'], flags: [], hasPipelines: true, hasRules: true },
+];
