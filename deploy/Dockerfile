@@ -14,10 +14,12 @@ RUN mkdir /manifests && cp --parents --preserve=timestamps .npmrc pnpm-*.yaml $(
 FROM node:24-bookworm-slim AS build
 WORKDIR /build/src
 COPY --from=sources /manifests ./
-# The npm packages that the services import, and the compiler outside of them.
+# The npm packages that the services import, and the compiler outside of them. The version of Node.js that package.json
+# pins replaces that of the base image, whose tag may stand for an older one.
 RUN npx --yes "$(node -p 'require("./package.json").packageManager')" \
       install --prod --frozen-lockfile --ignore-scripts --config.node-linker=hoisted --filter '@signaldb/signaldb...' \
  && npm install --prefix /build --no-save "esbuild@$(node -p 'require("./package.json").devDependencies.esbuild')" \
+ && cp --remove-destination node_modules/node-linux-$(node -p process.arch)/bin/node /usr/local/bin/node \
  && mkdir /packages && cp -r node_modules /packages/ && rm -rf /packages/node_modules/@signaldb /packages/node_modules/.??* \
       /packages/node_modules/node-linux-* \
  && find /packages -name '*.map' -delete -o -name '*.ts' -delete -o -name '*.mts' -delete -o -name '*.cts' -delete
