@@ -2,7 +2,7 @@ import { type AddressInfo, createConnection, createServer, type Socket } from 'n
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { createGrpcServer, GrpcError, type GrpcServer, type ServiceImplementation, Status } from '@signaldb/grpc';
 import { ControlPlaneService } from '@signaldb/proto/flowctl/control_plane';
-import { behindInAnyTable, type ClusterState, emptyClusterState, wire } from '@signaldb/protocol';
+import { behindInAnyTable, type ClusterState, emptyClusterState, ruleStoreMethods, wire } from '@signaldb/protocol';
 import { connectControlPlane } from './connect.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { refusesConnections } from './refuses-connections.ts';
@@ -150,6 +150,15 @@ describe('connectControlPlane', () => {
     await expect(failed).rejects.toBeInstanceOf(GrpcError);
     await expect(failed).rejects.toMatchObject({ code: Status.NOT_FOUND, details: 'unknown' });
     await expect(controlPlane.listServices()).rejects.toMatchObject({ code: Status.UNIMPLEMENTED });
+  });
+
+  it('takes the response null as a confirmation', async () => {
+    const server = createGrpcServer();
+    server.addService({ save: ruleStoreMethods.save }, { save: async () => null });
+    const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
+    open.push({ close: () => server.close({ graceMs: 0 }) });
+    const key = { tenant: 'default', source: 'api', namespace: 'a', name: 'b' };
+    expect(await connect(port).rules.save({ ...key, epoch: 1, aliveAtMs: 1 })).toBeNull();
   });
 
   it('says what to do if an older control plane lacks a call', async () => {

@@ -133,7 +133,8 @@ export function openChannel({ address, tls, timeoutMs, clusterKey }: ChannelOpti
         used.makeUnaryRequest(
           method.path,
           method.requestSerialize,
-          method.responseDeserialize,
+          // grpc-js would take the response `null` for a missing one.
+          (bytes) => ({ message: method.responseDeserialize(bytes) }),
           request,
           metadata(headers),
           { deadline: Date.now() + deadlineMs },
@@ -144,7 +145,7 @@ export function openChannel({ address, tls, timeoutMs, clusterKey }: ChannelOpti
             }
             refusing.delete(node);
             silentSinceMs.delete(used);
-            resolve(response!);
+            resolve(response!.message);
           },
         );
       }),
