@@ -67,7 +67,7 @@ export const erase = defineCommand({
       const {
         rows,
         files,
-        left: inStore,
+        left: inStore = [],
       } = await withCluster(
         config,
         async (plane, catalog) => {

@@ -33,8 +33,8 @@ export interface ErasedRows {
 }
 
 export interface ErasureResult extends ErasedRows {
-  /** A sentence for each place in the object store that may still have such rows. */
-  readonly left: readonly string[];
+  /** A sentence for each place in the object store that may still have such rows. Absent if there is none. */
+  readonly left?: readonly string[];
 }
 
 /** What an erasure is doing. */
@@ -96,7 +96,7 @@ export async function eraseFromTable(options: EraseOptions): Promise<ErasureResu
       ...(await setAsideRows(context, table)),
       ...(await unlistedRows(context, table, { ...options, connection }, erasedMs)),
     ];
-    return { ...erased, left };
+    return { ...erased, ...(left.length > 0 && { left }) };
   });
 }
 
@@ -131,13 +131,14 @@ async function unlistedRows(
     const path = scratch.newPath();
     try {
       await store.download(key, path, { signal: context.stopping });
+      const file = await openDataFile(path, table.state.metadata);
+      if ((await countIn(context, table, connection, file, conditionOnFiles(where, table))) === 0) continue;
     } catch (error) {
+      context.stopping.throwIfAborted();
+      // Unless it was deleted meanwhile, a file that can't be read may have such rows too.
       if ((error as { code?: unknown }).code === 'NOT_FOUND') continue;
-      throw error;
     }
-    const file = await openDataFile(path, table.state.metadata);
-    if ((await countIn(context, table, connection, file, conditionOnFiles(where, table))) > 0)
-      found.push(store.uri(key));
+    found.push(store.uri(key));
   }
   if (found.length === 0) return [];
   return [
