@@ -6,9 +6,11 @@ import { type Balancer, startBalancer } from './clients/balancer.ts';
 export interface ClientBalancers {
   /** OTLP over gRPC of all acceptors. */
   readonly otlp: Balancer;
+  /** The HTTP port of all acceptors. */
+  readonly push: Balancer;
   /** Arrow Flight of all routers. */
   readonly flight: Balancer;
-  /** The Tempo API of all routers. */
+  /** The HTTP APIs of all routers. */
   readonly tempo: Balancer;
   /** Breaks every connection of the clients. */
   readonly cut: () => void;
@@ -23,11 +25,13 @@ export async function openClientBalancers(cluster: Cluster): Promise<ClientBalan
         .map((name) => ({ host: cluster.addressOf(name), port: cluster.portsOf(name)[port] })),
     );
   const otlp = await balancerOf('acceptor', 'otlpGrpc');
+  const push = await balancerOf('acceptor', 'otlpHttp');
   const flight = await balancerOf('router', 'routerFlight');
   const tempo = await balancerOf('router', 'routerHttp');
-  const all = [otlp, flight, tempo];
+  const all = [otlp, push, flight, tempo];
   return {
     otlp,
+    push,
     flight,
     tempo,
     cut() {

@@ -50,7 +50,7 @@ function roundsOf({ target, store }: ChaosOptions): RoundOptions[] {
   };
   const isForAll = target === 'all' || target === 'cluster';
   const services: readonly Target[] = isForAll
-    ? [...serviceNames, ...(store === 'local' ? [] : (['s3'] as const))]
+    ? [...serviceNames, 'runner', ...(store === 'local' ? [] : (['s3'] as const))]
     : [target as Target];
   const cluster: RoundOptions = {
     ...common,

@@ -6,7 +6,7 @@ import { type FaultKind, faultKinds, kindsOfFaults } from './faults/fault.ts';
  * Where faults are injected: one service of a cluster, any of its services, the single process, or first a cluster and
  * then the single process.
  */
-export type ChaosTarget = ServiceName | 'cluster' | 'single' | 'all';
+export type ChaosTarget = ServiceName | 'runner' | 'cluster' | 'single' | 'all';
 
 export interface ChaosOptions {
   readonly faults: number;
@@ -33,15 +33,15 @@ const kindLines = faultKinds.map((kind) => `    ${kind.padEnd(12)} ${kindsOfFaul
 export const usage = `npm run chaos -- [flags]
 
 Starts SignalDB as real processes and writes to it as real clients do: OTLP clients that retry as the OpenTelemetry SDKs
-do, through one address in front of all acceptors, and Flight writers with idempotency keys, through the routers.
-Meanwhile it injects faults, asks for the data all the time, and compares each answer with a ledger of what
-was acknowledged. Exit code 1 when a promise wasn't kept; then the data directory and the logs of all processes stay.
+do, senders of log lines and samples from changing pods, and Flight writers with idempotency keys. Rules raise an alert
+for each pod. Meanwhile it injects faults, asks for the data all the time, and compares each answer with a ledger of
+what was acknowledged. Exit code 1 when a promise wasn't kept; then the data directory and the logs of all processes stay.
 
   --faults N       how many faults; default 30
   --minutes N      no fault begins after this time; default 60
   --kinds A,B      kinds of faults; default all of these that are possible on this machine:
 ${kindLines}
-  --target WHAT    ${serviceNames.join(', ')}: only this service of a cluster;
+  --target WHAT    ${serviceNames.join(', ')}, runner: only this service of a cluster;
                    cluster: any service; single: the single process; all: a cluster, then the single process.
                    Default all
   --seed N         default random; printed, so that the plan can be repeated
@@ -55,7 +55,7 @@ ${kindLines}
   --dir FOLDER     data and logs; default a temporary directory
   --kills N        the same as --faults N --kinds kill,freeze,outage`;
 
-const targets: readonly string[] = [...serviceNames, 'cluster', 'single', 'all'];
+const targets: readonly string[] = [...serviceNames, 'runner', 'cluster', 'single', 'all'];
 
 /** Throws with the problem in one line. */
 export function parseOptions(args: readonly string[]): ChaosOptions {

@@ -4,16 +4,20 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { statusName } from '@signaldb/grpc';
 import { createRandom } from '../../bench/shop/random.ts';
 import { type Cluster, type ProcessName, startCluster } from '../system/cluster.ts';
+import { startReceiver } from '../system/rule-client.ts';
 import { until } from '../system/until.ts';
 import { type Database, openDatabase } from './checks/database.ts';
+import { logql, promql } from './checks/languages.ts';
 import { createLedger } from './checks/ledger.ts';
 import { type CheckedLedger, startLiveChecks } from './checks/live-checks.ts';
 import { describeOutages, startOutageMeter, tooLong } from './checks/outages.ts';
+import { type Pages, startPages } from './checks/pages.ts';
 import { createRepeats, type Repeats } from './checks/repeats.ts';
 import { committedRows } from './checks/table-files.ts';
 import { verify } from './checks/verify.ts';
 import { clock, type Violation } from './checks/violations.ts';
 import { type ClientBalancers, openClientBalancers } from './client-balancers.ts';
+import { lokiPush, otlpSums, type PushLoadOptions, remoteWrite, startPushLoad } from './clients/push-load.ts';
 import { createOrdersTable, ordersTable, startRowLoad } from './clients/row-load.ts';
 import { startSpanLoad } from './clients/span-load.ts';
 import { type Fault, type FaultKind, type Target, traitsOf } from './faults/fault.ts';
@@ -50,12 +54,15 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
   const shim = needs('needsShim') ? createShim(`${dir}-shim`) : undefined;
   // A single process has no network that could fail.
   const network = needs('needsNetwork') && options.processes === 'five' ? createNetwork() : undefined;
+  const receiver = await startReceiver(network?.ownAddress);
+  const webhook = `--rules-webhooks=${receiver.url}/`;
   const cluster = await startCluster({
     ...options,
+    runners: 1,
     ...(shim && { environment: shim.environment }),
     ...(network && { network }),
     ports: 'free',
-    flags: shortIntervalFlags,
+    flags: { ...shortIntervalFlags, runner: [webhook], signaldb: [...shortIntervalFlags.signaldb!, webhook] },
     onLine: logFiles(join(dir, 'logs')),
   });
   const kill = () => {
@@ -69,19 +76,53 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
     await createOrdersTable(balancers.flight.port);
     const spans = { table: { name: 'traces', idColumn: 'span_id' }, ledger: createLedger() };
     const rows = { table: { name: ordersTable, idColumn: 'id' }, ledger: createLedger() };
+    const pushed = pushedTables(`http://127.0.0.1:${balancers.tempo.port}`);
+    const pages = await startPages({
+      writePort: balancers.push.port,
+      queryPort: balancers.tempo.port,
+      receiver,
+      random: createRandom(options.seed + 4),
+      onFailure: () => undefined,
+    });
     const repeats = createRepeats(options.processes === 'five' ? options.writers : 1);
     const crashes: Violation[] = [];
-    const round = { crashes, repeats, options, cluster, shim, network, balancers, database, spans, rows };
+    const round = {
+      crashes,
+      repeats,
+      options,
+      cluster,
+      shim,
+      network,
+      balancers,
+      database,
+      spans,
+      rows,
+      pushed,
+      pages,
+    };
     const violations = await disturb(round);
-    const found = await verify({ repeats, cluster, database, tables: [spans, rows], settleMsMax, log });
-    return [...crashes, ...violations, ...found];
+    const found = await verify({ repeats, cluster, database, tables: [spans, rows, ...pushed], settleMsMax, log });
+    return [...crashes, ...violations, ...found, ...(await pages.verify(settleMsMax, log))];
   } finally {
     await database.close();
     await balancers.close();
     await cluster.stop('SIGKILL');
     process.off('exit', kill);
+    receiver.close();
     network?.close();
   }
+}
+
+/** A table, how its rows are sent, and the language that reads them. */
+type PushedTable = Required<CheckedLedger> & Pick<PushLoadOptions, 'encode'>;
+
+function pushedTables(routers: string): PushedTable[] {
+  const idColumn = 'value::BIGINT::VARCHAR';
+  return [
+    { table: { name: 'logs', idColumn: 'body' }, encode: lokiPush, language: logql(routers, '{job="chaos"}') },
+    { table: { name: 'metrics_gauge', idColumn }, encode: remoteWrite, language: promql(routers, 'chaos_sample') },
+    { table: { name: 'metrics_sum', idColumn }, encode: otlpSums, language: promql(routers, 'chaos_point') },
+  ].map((each) => ({ ...each, ledger: createLedger() }));
 }
 
 interface Round {
@@ -96,11 +137,13 @@ interface Round {
   readonly database: Database;
   readonly spans: CheckedLedger;
   readonly rows: CheckedLedger;
+  readonly pushed: readonly PushedTable[];
+  readonly pages: Pages;
 }
 
 /** Runs load, queries and faults at the same time. */
 async function disturb(round: Round): Promise<Violation[]> {
-  const { options, cluster, balancers, database, spans, rows, repeats, crashes } = round;
+  const { options, cluster, balancers, database, spans, rows, pushed, pages, repeats, crashes } = round;
   const { seed, spansPerSecond, log } = options;
   const failures = new Map<string, number>();
   const common = {
@@ -126,7 +169,10 @@ async function disturb(round: Round): Promise<Violation[]> {
     // Rows that only the disks of an acceptor and its writer have are lost together with these disks.
     durability: options.kinds.includes('disks') && options.processes === 'five' ? 'replicated' : 'disk',
   });
-  const checks = startLiveChecks(database, { spans, rows, repeats, random: createRandom(seed + 1) });
+  const pushLoads = pushed.map((each, i) =>
+    startPushLoad({ ...common, ...each, random: createRandom(seed + 5 + i), port: balancers.push.port }),
+  );
+  const checks = startLiveChecks(database, { spans, rows, pushed, repeats, random: createRandom(seed + 1) });
   const meter = startOutageMeter(database, spans.table);
   const supervisor = superviseProcesses(cluster, (name, how) =>
     crashes.push(`${name} ended by itself (${how}) at ${clock()}; see its log`),
@@ -164,7 +210,7 @@ async function disturb(round: Round): Promise<Violation[]> {
   await sleep(calmMs);
   supervisor.stop();
   log(`${clock()} the last fault is over; the clients end their retries`);
-  await Promise.all([spanLoad.stop(), rowLoad.stop()]);
+  await Promise.all([spanLoad, rowLoad, ...pushLoads, pages].map((load) => load.stop()));
   await Promise.all([checks.stop(), meter.stop()]);
 
   log(`${clock()} ${checks.answered} questions were answered meanwhile, ${checks.refused} rejected:`);
@@ -184,9 +230,9 @@ function progress({ options, spans, rows }: Round, fault: Fault, what: string, n
 }
 
 /** Resolves when all processes are ready, and the tables' files have everything that is acknowledged now. */
-async function recovered({ cluster, spans, rows }: Round): Promise<void> {
+async function recovered({ cluster, spans, rows, pushed }: Round): Promise<void> {
   await cluster.ready(settleMsMax);
-  for (const { table, ledger } of [spans, rows]) {
+  for (const { table, ledger } of [spans, rows, ...pushed]) {
     const { acknowledged } = ledger;
     const committed = () => committedRows(cluster, table).catch(() => 0);
     await until(committed, (count) => count >= acknowledged, settleMsMax).catch((error) => {

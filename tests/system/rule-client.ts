@@ -56,8 +56,10 @@ export interface PostedAlert extends Pick<SeenAlert, 'labels' | 'annotations'> {
   readonly generatorURL: string;
 }
 
+export type Receiver = Awaited<ReturnType<typeof startReceiver>>;
+
 /** A server that accepts all notifications and keeps them. */
-export async function startReceiver() {
+export async function startReceiver(host = '127.0.0.1') {
   // biome-ignore lint/suspicious/noExplicitAny: JSON of many shapes, looked at by tests
   const requests: { path: string; headers: IncomingHttpHeaders; atMs: number; body: any }[] = [];
   const server = createServer(async (request, response) => {
@@ -65,9 +67,9 @@ export async function startReceiver() {
     if (body) requests.push({ path: request.url!, headers: request.headers, atMs: Date.now(), body: JSON.parse(body) });
     response.end();
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  await once(server.listen(0, host), 'listening');
   return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    url: `http://${host}:${(server.address() as AddressInfo).port}`,
     requests,
     /** The alerts with this name that were posted to a path, in Alertmanager's API or in its webhook format. */
     alertsAt: (path: string, name: string): PostedAlert[] =>

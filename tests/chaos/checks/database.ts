@@ -1,7 +1,7 @@
 import { connectFlight, withCallHeaders } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 
-/** A table whose rows are compared with a ledger, and the column that identifies a row. */
+/** A table whose rows are compared with a ledger, and the column or expression of the string that identifies a row. */
 export interface CheckedTable {
   readonly name: string;
   readonly idColumn: string;

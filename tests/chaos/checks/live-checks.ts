@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '../../../bench/shop/random.ts';
 import type { CheckedTable, Database } from './database.ts';
+import type { Language } from './languages.ts';
 import type { Ledger } from './ledger.ts';
 import type { Repeats } from './repeats.ts';
 import { clock, describe, type Violation } from './violations.ts';
@@ -9,6 +10,8 @@ import { clock, describe, type Violation } from './violations.ts';
 export interface CheckedLedger {
   readonly table: CheckedTable;
   readonly ledger: Ledger;
+  /** The language that shows the rows too. It shows each once, even if a retry was stored twice. */
+  readonly language?: Language;
 }
 
 export interface LiveChecks {
@@ -24,6 +27,7 @@ export interface LiveChecks {
 export interface LiveChecksOptions {
   readonly spans: CheckedLedger;
   readonly rows: CheckedLedger;
+  readonly pushed: readonly Required<CheckedLedger>[];
   readonly repeats: Repeats;
   readonly random: Random;
 }
@@ -32,7 +36,8 @@ export interface LiveChecksOptions {
  * Queries the database while faults happen. It may refuse to answer, but an answer has to be correct: it contains
  * everything that was acknowledged before the query, nothing twice, and everything that an earlier answer contained.
  */
-export function startLiveChecks(database: Database, { spans, rows, repeats, random }: LiveChecksOptions): LiveChecks {
+export function startLiveChecks(database: Database, options: LiveChecksOptions): LiveChecks {
+  const { spans, rows, pushed, repeats, random } = options;
   const violations: Violation[] = [];
   const reasons = new Map<string, number>();
   let [answered, refused, isStopped] = [0, 0, false];
@@ -54,6 +59,19 @@ export function startLiveChecks(database: Database, { spans, rows, repeats, rand
       if (distinct < seen) violations.push(`${distinct} rows are counted, but an earlier answer had ${seen}: ${what}`);
       if (distinct > ledger.sent)
         violations.push(`${distinct} rows are counted, but only ${ledger.sent} were sent: ${what}`);
+    };
+  };
+
+  const checkLanguage = ({ table, ledger, language }: Required<CheckedLedger>) => {
+    let most = 0;
+    return async () => {
+      const leastExpected = Math.max(ledger.acknowledged, most);
+      const asked = clock();
+      const count = await language.count();
+      most = Math.max(most, count);
+      const what = `${language.name} counts ${count} rows of ${table.name}, asked at ${asked}, answered at ${clock()}`;
+      if (count < leastExpected) violations.push(`${what}, but ${leastExpected} were acknowledged or counted before`);
+      if (count > ledger.sent) violations.push(`${what}, but only ${ledger.sent} were sent`);
     };
   };
 
@@ -110,6 +128,8 @@ export function startLiveChecks(database: Database, { spans, rows, repeats, rand
   const done = Promise.all([
     repeat(checkCount(spans), 1_500),
     repeat(checkCount(rows), 1_500),
+    ...pushed.map((checked) => repeat(checkCount(checked), 4_000)),
+    ...pushed.map((checked) => repeat(checkLanguage(checked), 1_000)),
     repeat(checkTrace, 250),
     repeat(checkSearch, 1_000),
   ]);

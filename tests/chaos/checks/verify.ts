@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../../system/cluster.ts';
 import { until } from '../../system/until.ts';
-import type { Database, RowCount } from './database.ts';
+import type { Database } from './database.ts';
 import type { CheckedLedger } from './live-checks.ts';
 import type { Repeats } from './repeats.ts';
 import { committedRows, idsInFiles } from './table-files.ts';
@@ -60,7 +60,7 @@ async function verifyTable(checked: CheckedLedger, options: VerifyOptions): Prom
 }
 
 async function compare(
-  { table, ledger }: CheckedLedger,
+  { table, ledger, language }: CheckedLedger,
   when: string,
   { database, repeats, settleMsMax, log }: VerifyOptions,
 ): Promise<{ rows: number; found: Finding[] }> {
@@ -68,6 +68,10 @@ async function compare(
   const { rows, distinct } = await answerOf(ask, settleMsMax, log);
   const stored = await database.ids(table);
   const violations = findViolations(ledger, stored, repeats);
+  if (language) {
+    const shown = await answerOf(language.ids, settleMsMax, log);
+    violations.push(...findViolations(ledger, shown).map((what) => `in ${language.name}, ${what}`));
+  }
   log(
     `${clock()} ${table.name}, ${when}: ${rows} rows with ${distinct} ids stored; ${ledger.acknowledged} acknowledged; ${violations.length} violations`,
   );
@@ -77,11 +81,7 @@ async function compare(
 }
 
 /** Repeats a query until there is an answer, and reports why there was none before. */
-async function answerOf(
-  ask: () => Promise<RowCount>,
-  settleMsMax: number,
-  log: (line: string) => void,
-): Promise<RowCount> {
+async function answerOf<T>(ask: () => Promise<T>, settleMsMax: number, log: (line: string) => void): Promise<T> {
   const deadline = performance.now() + settleMsMax;
   for (let last = ''; ; await sleep(100)) {
     try {

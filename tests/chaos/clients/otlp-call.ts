@@ -48,23 +48,26 @@ export function createOtlpCaller(origin: string, headers: Readonly<Record<string
 /** A client of OTLP over HTTP. Its attempts have the gRPC statuses after which a client would act in the same way. */
 export function createOtlpHttpCaller(origin: string, headers: Readonly<Record<string, string>> = {}): OtlpCaller {
   return {
-    async export(body) {
-      try {
-        const response = await fetch(`${origin}/v1/traces`, {
-          method: 'POST',
-          headers: { 'content-type': 'application/x-protobuf', ...headers },
-          body: new Uint8Array(body),
-          signal: AbortSignal.timeout(timeoutMs),
-        });
-        await response.arrayBuffer();
-        if (response.ok) return { isAcknowledged: true };
-        return failed([429, 502, 503, 504].includes(response.status) ? Status.UNAVAILABLE : Status.UNKNOWN);
-      } catch (error) {
-        return failed((error as Error).name === 'TimeoutError' ? Status.DEADLINE_EXCEEDED : Status.UNAVAILABLE);
-      }
-    },
+    export: (body) => postOnce(`${origin}/v1/traces`, { 'content-type': 'application/x-protobuf', ...headers }, body),
     close() {},
   };
+}
+
+/** Makes one attempt at a write over HTTP. Never rejects. */
+export async function postOnce(
+  url: string,
+  headers: Readonly<Record<string, string>>,
+  body: Uint8Array,
+): Promise<Attempt> {
+  try {
+    const signal = AbortSignal.timeout(timeoutMs);
+    const response = await fetch(url, { method: 'POST', headers, body: new Uint8Array(body), signal });
+    await response.arrayBuffer();
+    if (response.ok) return { isAcknowledged: true };
+    return failed([429, 502, 503, 504].includes(response.status) ? Status.UNAVAILABLE : Status.UNKNOWN);
+  } catch (error) {
+    return failed((error as Error).name === 'TimeoutError' ? Status.DEADLINE_EXCEEDED : Status.UNAVAILABLE);
+  }
 }
 
 const failed = (status: number, retryDelayMs?: number): Attempt => ({ isAcknowledged: false, status, retryDelayMs });

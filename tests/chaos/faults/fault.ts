@@ -1,7 +1,7 @@
 import { type ServiceName, serviceNames } from '../../system/ports.ts';
 
 /** A service, the single process (`signaldb`), or the object store. */
-export type Target = ServiceName | 'signaldb' | 's3';
+export type Target = ServiceName | 'runner' | 'signaldb' | 's3';
 
 interface KindOfFault {
   readonly description: string;
@@ -22,7 +22,7 @@ interface KindOfFault {
   readonly needsNetwork?: boolean;
 }
 
-const everything: readonly Target[] = [...serviceNames, 'signaldb', 's3'];
+const everything: readonly Target[] = [...serviceNames, 'runner', 'signaldb', 's3'];
 const withData: readonly Target[] = ['flowctl', 'writer', 'acceptor', 'querier', 'signaldb'];
 /** Services whose data exists elsewhere too, so that a folder may be lost or restored from an older copy. */
 const expendable: readonly Target[] = ['acceptor', 'writer', 'querier'];
@@ -98,13 +98,13 @@ export const kindsOfFaults = {
   },
   isolate: {
     weight: 2,
-    targets: [...serviceNames, 's3'],
+    targets: [...serviceNames, 'runner', 's3'],
     needsNetwork: true,
     description: 'a process has no network for a while; its connections hang',
   },
   separate: {
     weight: 2,
-    targets: serviceNames,
+    targets: [...serviceNames, 'runner'],
     needsNetwork: true,
     description: 'two processes can’t reach each other for a while; others reach both',
   },

@@ -3,6 +3,8 @@ import type { ClusterNetwork, ProcessName } from '../../system/cluster.ts';
 
 /** A network in which each process has its own address and cable. */
 export interface Network extends ClusterNetwork {
+  /** The address at which the processes reach this one. */
+  readonly ownAddress: string;
   /** Disconnects a process from all others and from its clients. Its connections stay open, but transfer nothing. */
   isolate(name: ProcessName, isIsolated: boolean): void;
   /** Prevents two processes from reaching each other. All others can still reach both. */
@@ -57,6 +59,7 @@ export function createNetwork(): Network {
   }
 
   return {
+    ownAddress: `${subnet}.1`,
     addressOf: (name) => hostOf(name).address,
     launcher: (name) => ['nsenter', `--net=/run/netns/${hostOf(name).namespace}`],
     isolate: (name, isIsolated) => ip(`link set ${hostOf(name).cable} ${isIsolated ? 'down' : 'up'}`),
