@@ -1661,9 +1661,15 @@ importers:
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../../packages/storage/iceberg
+      '@signaldb/loki-streams':
+        specifier: workspace:*
+        version: link:../../packages/ingest/loki-streams
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../../packages/storage/object-store
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../packages/ingest/otlp-rows
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -1787,9 +1793,24 @@ importers:
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../../packages/storage/iceberg
+      '@signaldb/logql':
+        specifier: workspace:*
+        version: link:../../packages/query/logql
+      '@signaldb/loki-streams':
+        specifier: workspace:*
+        version: link:../../packages/ingest/loki-streams
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../packages/ingest/otlp-rows
+      '@signaldb/promql':
+        specifier: workspace:*
+        version: link:../../packages/query/promql
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../../packages/query/query-kit
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../packages/platform/runtime

@@ -10,6 +10,7 @@ import { makeUserRows } from './data/user-table.ts';
 import { createValues } from './data/values.ts';
 import { Database } from './database.ts';
 import type { Finding } from './finding.ts';
+import { Fleet } from './fleet/fleet.ts';
 import type { Input } from './input.ts';
 import { type OtlpRequest, otlpFormats, sendOtlp } from './send.ts';
 import { createUserTable, writeMethods, writeUserRows } from './write-user-rows.ts';
@@ -86,11 +87,12 @@ export async function runRound(options: RoundOptions): Promise<void> {
         findings++;
         options.report(finding, state);
       };
-      const { input, userRows } = source;
+      const { input, userRows, fleet } = source;
       const context = {
         random,
         input,
         userRows,
+        fleet,
         ports: database.ports,
         sql: connection.sql,
         isCommitted,
@@ -132,6 +134,7 @@ async function createSource(random: Random, { flight, sql }: Connection) {
   const input: Input = { spans: [], logs: [], points: [] };
   const userRows: ReturnType<typeof makeUserRows> = [];
   const partitions = await createUserTable(flight, sql, random);
+  const fleet = new Fleet(random);
   // Some rounds have enough rows for several row groups and pages.
   const factor = random.chance(0.1) ? 60 : 1;
 
@@ -167,6 +170,7 @@ async function createSource(random: Random, { flight, sql }: Connection) {
     const method = random.pick(writeMethods);
     const save = () => writeUserRows(connection.flight, connection.sql, method, rows);
     await attempt(method, `${rows.length} rows of things`, save, () => userRows.push(...rows));
+    await fleet.write(database.ports);
   }
-  return { input, userRows, partitions, write };
+  return { input, userRows, fleet, partitions, write };
 }

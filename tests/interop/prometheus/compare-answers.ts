@@ -13,16 +13,37 @@ function numbersOf([timeMs, sample]: ResultSeries['samples'][number]): number[] 
   return [timeMs, sample.count, sample.sum, ...buckets.flatMap((bucket) => Object.values(bucket))];
 }
 
-function differenceOfSeries(ours: ResultSeries | undefined, theirs: ResultSeries | undefined): string | undefined {
+function differenceOfSeries(
+  ours: ResultSeries | undefined,
+  theirs: ResultSeries | undefined,
+  peer: string,
+): string | undefined {
   for (let i = 0; i < Math.max(ours?.samples.length ?? 0, theirs?.samples.length ?? 0); i++) {
     const [a, b] = [ours?.samples[i], theirs?.samples[i]].map((sample) => (sample ? numbersOf(sample) : [])) as [
       number[],
       number[],
     ];
     if (a.length !== b.length || a[0] !== b[0] || !a.every((value, at) => isClose(value, b[at]!)))
-      return `${JSON.stringify((ours ?? theirs)!.labels)} has [${a}], but in Prometheus [${b}]`;
+      return `${JSON.stringify((ours ?? theirs)!.labels)} has [${a}], but in ${peer} [${b}]`;
   }
   return undefined;
+}
+
+const keyOf = ({ labels }: ResultSeries): string => labels.join('\0');
+
+/** Describes the first series that differs between SignalDB's result and that of a peer, whatever their order. */
+export function differenceOfResults(
+  ours: readonly ResultSeries[],
+  theirs: readonly ResultSeries[],
+  peer: string,
+): string | undefined {
+  const ourSeries = new Map(ours.map((each) => [keyOf(each), each]));
+  const theirSeries = new Map(theirs.map((each) => [keyOf(each), each]));
+  for (const key of new Set([...ourSeries.keys(), ...theirSeries.keys()])) {
+    const difference = differenceOfSeries(ourSeries.get(key), theirSeries.get(key), peer);
+    if (difference) return difference;
+  }
+  return ours.length === theirs.length ? undefined : `${ours.length} series, but in ${peer} ${theirs.length}`;
 }
 
 /** The kinds of annotations. Names and positions depend on which series came first. */
@@ -38,14 +59,9 @@ export function differenceOf(ours: ApiAnswer, theirs: ApiAnswer): string | undef
   if (ours.code !== 200) return undefined;
   const [a, b] = [resultOf(ours), resultOf(theirs)];
   if (a.type !== b.type) return `a ${a.type}, but in Prometheus a ${b.type}`;
-  const [ourSeries, theirSeries] = [a, b].map(
-    ({ series }) => new Map(series.map((each) => [each.labels.join('\0'), each])),
-  );
-  for (const key of new Set([...ourSeries!.keys(), ...theirSeries!.keys()])) {
-    const difference = differenceOfSeries(ourSeries!.get(key), theirSeries!.get(key));
-    if (difference) return difference;
-  }
-  if (a.type === 'matrix' && [...ourSeries!.keys()].join() !== [...theirSeries!.keys()].join())
+  const difference = differenceOfResults(a.series, b.series, 'Prometheus');
+  if (difference) return difference;
+  if (a.type === 'matrix' && a.series.map(keyOf).join() !== b.series.map(keyOf).join())
     return 'the series are in another order';
   const [ourKinds, theirKinds] = [a, b].map(({ warnings, infos }) => kindsOf([...warnings, ...infos]));
   return ourKinds === theirKinds ? undefined : `annotations [${ourKinds}], but in Prometheus [${theirKinds}]`;

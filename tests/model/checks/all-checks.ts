@@ -1,3 +1,6 @@
+import { checkAlerts } from '../fleet/alerts.ts';
+import { checkLogql } from '../fleet/logql.ts';
+import { checkPromql } from '../fleet/promql.ts';
 import type { Check } from './context.ts';
 import { checkSearch } from './search.ts';
 import { checkSignalTables } from './sql.ts';
@@ -14,4 +17,7 @@ export const allChecks: Readonly<Record<string, Check>> = {
   tags: checkTags,
   things: checkUserTable,
   views: checkViews,
+  promql: checkPromql,
+  logql: checkLogql,
+  alerts: checkAlerts,
 };

@@ -1,6 +1,7 @@
 import type { FlightSqlClient } from '@signaldb/flight-sql';
 import type { Random } from '../../../bench/shop/random.ts';
 import type { Finding } from '../finding.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 import type { Input } from '../input.ts';
 import type { ServerPorts } from '../server-messages.ts';
 import { type PlainObject, plainRows } from './arrow-values.ts';
@@ -11,6 +12,7 @@ export interface CheckContext {
   readonly input: Input;
   /** Rows that were written to the user table. */
   readonly userRows: readonly PlainObject[];
+  readonly fleet: Fleet;
   readonly ports: ServerPorts;
   readonly sql: FlightSqlClient;
   /** Whether all rows are in files that the catalog lists. */
